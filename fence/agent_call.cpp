@@ -138,13 +138,13 @@ std::string agent_input(AgentAction action, const wire::AgentCall& call,
     return input;
 }
 
-StatusWord status_word(const ProcessEnd& end) {
+AgentStatus agent_status(const ProcessEnd& end) {
     constexpr int on_code = 0;
     constexpr int off_code = 2;
-    if (end.how != ProcessEnd::How::exited) return StatusWord::unclear;
-    if (end.number == on_code) return StatusWord::on;
-    if (end.number != off_code) return StatusWord::unclear;
-    return has_word_off(end.output) ? StatusWord::off : StatusWord::off_by_code_alone;
+    if (end.how != ProcessEnd::How::exited) return AgentStatus::unclear;
+    if (end.number == on_code) return AgentStatus::on;
+    if (end.number != off_code) return AgentStatus::unclear;
+    return has_word_off(end.output) ? AgentStatus::off : AgentStatus::off_by_code_alone;
 }
 
 std::string described(std::string_view what, const ProcessEnd& end) {

@@ -52,14 +52,14 @@ struct ProcessEnd {
     bool was_good() const { return how == How::exited && number == 0; }
 };
 
-enum class StatusWord : std::uint8_t {
+enum class AgentStatus : std::uint8_t {
     on,
     off,
     off_by_code_alone,  ///< proves nothing yet: see above
     unclear,
 };
 
-StatusWord status_word(const ProcessEnd& end);
+AgentStatus agent_status(const ProcessEnd& end);
 
 /// `status ended with exit code 1: Unable to connect/login to fencing device`
 std::string described(std::string_view what, const ProcessEnd& end);

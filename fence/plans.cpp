@@ -68,15 +68,15 @@ Step OffPlan::heard(const ProcessEnd& end, Duration left) {
 Step OffPlan::on_status(const ProcessEnd& end, Duration left) {
     const bool precheck = state_ == State::precheck;
     const bool was_polled = std::exchange(was_polled_, !precheck);
-    switch (status_word(end)) {
-        case StatusWord::off:
+    switch (agent_status(end)) {
+        case AgentStatus::off:
             return Conclude{AgentOutcome::off,
                             precheck ? std::string(wire::was_off_before) : "status said off"};
-        case StatusWord::off_by_code_alone:
+        case AgentStatus::off_by_code_alone:
             last_ = doubt;
             return become(precheck ? State::precheck_monitor : State::verifying_monitor, left);
-        case StatusWord::on: last_ = "off succeeded, but status says on"; break;
-        case StatusWord::unclear:
+        case AgentStatus::on: last_ = "off succeeded, but status says on"; break;
+        case AgentStatus::unclear:
             if (!was_polled || !is_cut_short(end, left))
                 last_ = described("off succeeded, but status", end);
             break;
@@ -104,13 +104,13 @@ Step OnPlan::heard(const ProcessEnd& end, Duration left) {
         if (left <= Duration::zero()) return Conclude{AgentOutcome::done, "on succeeded"};
         return paused(left);
     }
-    switch (status_word(end)) {
-        case StatusWord::on: return Conclude{AgentOutcome::done, "status says on"};
-        case StatusWord::unclear:
+    switch (agent_status(end)) {
+        case AgentStatus::on: return Conclude{AgentOutcome::done, "status says on"};
+        case AgentStatus::unclear:
             return Conclude{AgentOutcome::done, "on succeeded, and status does not contradict it"};
         // The agent has just exited with 0, so exit code 2 is not an interpreter error.
-        case StatusWord::off_by_code_alone:
-        case StatusWord::off: break;
+        case AgentStatus::off_by_code_alone:
+        case AgentStatus::off: break;
     }
     if (left <= pause_)
         return Conclude{AgentOutcome::failed, "timed out: on succeeded, but status says off"};
@@ -131,13 +131,13 @@ Step ProbePlan::heard(const ProcessEnd& end, Duration left) {
         return Conclude{AgentOutcome::failed,
                         described(fmt::format("{}, and monitor", doubt), end)};
     }
-    switch (status_word(end)) {
-        case StatusWord::on: return Conclude{AgentOutcome::ready, wire::status_on};
-        case StatusWord::off: return Conclude{AgentOutcome::ready, wire::status_off};
-        case StatusWord::off_by_code_alone:
+    switch (agent_status(end)) {
+        case AgentStatus::on: return Conclude{AgentOutcome::ready, wire::status_on};
+        case AgentStatus::off: return Conclude{AgentOutcome::ready, wire::status_off};
+        case AgentStatus::off_by_code_alone:
             is_confirming_ = true;
             return RunAgent{AgentAction::monitor, left};
-        case StatusWord::unclear: break;
+        case AgentStatus::unclear: break;
     }
     return Conclude{AgentOutcome::failed, described("status", end)};
 }

@@ -173,7 +173,7 @@ void Guard::carry_out(const Tasks& tasks) {
 
 void Guard::examine(const Tasks::Examination& examination) {
     hypervisor_->examine(examination.vms,
-                         [this, number = examination.number](const ExaminedFaults& faults) {
+                         [this, number = examination.number](const PreflightResult& faults) {
                              reconciler_.examined(number, faults, read_clocks());
                              act_soon();
                          });

@@ -25,15 +25,15 @@ std::optional<std::uint64_t> number_in(const std::string& digits) {
 
 std::optional<HookRequest> parse_question(std::string_view text) {
     std::istringstream words{std::string(text)};
-    std::string verb, id, sign, epoch_digits, ticket_digits, surplus;
-    words >> verb >> id >> sign >> epoch_digits >> ticket_digits >> surplus;
+    std::string verb, id, sign, epoch_digits, nonce_digits, surplus;
+    words >> verb >> id >> sign >> epoch_digits >> nonce_digits >> surplus;
     const auto uuid = parse_uuid(id);
     const auto operation = from_word<HookRequest::Operation>(verb);
     const bool is_known = sign == "marked" || sign == "listed" || sign == "plain";
-    const auto epoch = number_in(epoch_digits), ticket = number_in(ticket_digits);
-    if (!operation || !uuid || !is_known || !epoch || !ticket || !surplus.empty())
+    const auto epoch = number_in(epoch_digits), nonce = number_in(nonce_digits);
+    if (!operation || !uuid || !is_known || !epoch || !nonce || !surplus.empty())
         return std::nullopt;
-    return HookRequest{*operation, *uuid, sign == "marked", sign == "listed", *epoch, *ticket};
+    return HookRequest{*operation, *uuid, sign == "marked", sign == "listed", *epoch, *nonce};
 }
 
 HookSocket::HookSocket(asio::io_context& io, std::filesystem::path path, Answer answer)

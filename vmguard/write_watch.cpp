@@ -31,7 +31,7 @@ std::vector<VmUuid> WriteWatch::recorded_vms() const {
 }
 
 void WriteWatch::follow(const ListedVm& vm, Instant now) {
-    if (!is_active(vm.is) || vm.pid == 0) return;
+    if (!is_active(vm.run_state) || vm.pid == 0) return;
     Recording& last = recordings_[vm.uuid];
     const bool has_changed = last.vm != vm;
     if (last.is_running || (!has_changed && now < last.due)) return;

@@ -47,11 +47,11 @@ tl::expected<Agreement, std::string> Agreement::open(const Settings& settings,
         auto read = wire::decode_state(restored.snapshot.bytes);
         if (!read || read->index != restored.snapshot.index.value) {
             const auto level = wire::level_of_state(restored.snapshot.bytes);
-            if (level && *level > level_read)
+            if (level && *level > supported_level)
                 return tl::unexpected(
                     fmt::format("the ledger was written by {}: install that release of Inquest, or "
                                 "the one that the other nodes run",
-                                release_of(*level)));
+                                first_version_of(*level)));
             return tl::unexpected<std::string>("the ledger's snapshot is damaged");
         }
         state = std::move(*read);
@@ -69,7 +69,7 @@ Agreement::Agreement(const Settings& settings, ledger::Restored restored, Cluste
       attempts_(replica_),
       orders_(replica_),
       vms_(replica_.state.index),
-      release_needed_(tail_.scan(replica_)),
+      version_needed_(tail_.scan(replica_)),
       coordinate_due_(now) {
     followers_.on_applied(replica_.state);
 }
@@ -83,10 +83,10 @@ void Agreement::step(Instant now, const Event& event, Actions& out) {
 }
 
 void Agreement::finish(Step& step) {
-    if (auto release = tail_.scan(replica_); !release_needed_) release_needed_ = std::move(release);
-    if (release_needed_ && !replica_.outdated) {
-        replica_.outdated = release_needed_;
-        step.emit(Outdated{*release_needed_});
+    if (auto version = tail_.scan(replica_); !version_needed_) version_needed_ = std::move(version);
+    if (version_needed_ && !replica_.outdated) {
+        replica_.outdated = version_needed_;
+        step.emit(Outdated{*version_needed_});
     }
     requests_.settle(step);
 
@@ -173,9 +173,9 @@ void Agreement::on(Step& step, const Proposals& proposals) {
         {{step, proposals, power_, orders_}, attempts_, tail_, vms_, followers_});
 }
 
-void Agreement::on(Step& step, const Contacts& contacts) {
-    if (contacts.heard != replica_.contacts.heard) leadership_.on_heard_members_changed();
-    replica_.contacts = contacts;
+void Agreement::on(Step& step, const Reachability& reachability) {
+    if (reachability.heard != replica_.reachability.heard) leadership_.on_heard_members_changed();
+    replica_.reachability = reachability;
     if (!frozen()) follow_heartbeats(step);
 }
 
@@ -229,8 +229,8 @@ void Agreement::on(Step& step, const Heard& heard) {
 
 void Agreement::receive(Step& step, const ledger::Message& message) {
     if (leadership_.ignores(replica_, message)) return;
-    if (!release_needed_) release_needed_ = release_needed(message);
-    if (release_needed_) return;
+    if (!version_needed_) version_needed_ = version_needed(message);
+    if (version_needed_) return;
     step_raft(step, ledger::Received{message});
     if (shows_nothing_newer(message, replica_.raft)) orders_.on_up_to_date(replica_);
 }
@@ -244,8 +244,9 @@ void Agreement::receive(Step& step, MemberId from, const Request& request) {
         if (is_for_us) followers_.take(replica_, from, *level);
         return;
     }
-    if (const auto* room = std::get_if<RoomReport>(&request); room != nullptr && is_member)
-        return vms_.take(from, *room, step.now());
+    if (const auto* resources = std::get_if<ResourceReport>(&request);
+        resources != nullptr && is_member)
+        return vms_.take(from, *resources, step.now());
     if (const auto* finding = std::get_if<FindingReport>(&request); finding != nullptr && is_member)
         return vms_.take(from, *finding);
     if (const auto* report = std::get_if<ProgressReport>(&request); report != nullptr && is_for_us)

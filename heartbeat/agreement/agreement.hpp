@@ -37,7 +37,7 @@ struct Refusals {
 
 class Agreement {
  public:
-    /// Fails if the snapshot in `restored` is damaged, or comes from a later release.
+    /// Fails if the snapshot in `restored` is damaged, or comes from a later version.
     [[nodiscard]] static tl::expected<Agreement, std::string> open(const Settings& settings,
                                                                    ledger::Restored restored,
                                                                    Instant now);
@@ -51,7 +51,7 @@ class Agreement {
     const ledger::Ledger& ledger() const { return replica_.raft; }
     LedgerView ledger_view() const { return tail_.view(replica_); }
     std::vector<AgreedKey> keys() const { return current_keys(replica_); }
-    const Contacts& contacts() const { return replica_.contacts; }
+    const Reachability& reachability() const { return replica_.reachability; }
     const Refusals& refusals() const { return refusals_; }
 
     MemberId coordinator() const { return replica_.coordinator(); }
@@ -75,8 +75,8 @@ class Agreement {
         return followers_.applied_by(replica_, member);
     }
 
-    /// True if the state was confirmed within confirmation_lasts. Only then may this node switch a
-    /// fence device. Any request of its own that is applied in time confirms it.
+    /// True if the state was confirmed within confirmation_lifetime. Only then may this node switch
+    /// a fence device. Any request of its own that is applied in time confirms it.
     bool is_current(Instant now) const { return orders_.is_current(replica_, now); }
     bool needs_barrier() const { return orders_.needs_barrier(replica_); }
     bool is_in_boot_grace(const Condemnation& condemnation) const {
@@ -103,7 +103,7 @@ class Agreement {
     void on(Step& step, const Proposals& proposals);
     void on(Step& step, const FenceResult& result);
     void on(Step& step, const placement::HypervisorStatus& seen);
-    void on(Step& step, const Contacts& contacts);
+    void on(Step& step, const Reachability& reachability);
     void on(Step& step, const PowerResult& result);
     void on(Step& step, const DeviceProbe& probe);
     void receive(Step& step, const ledger::Message& message);
@@ -137,7 +137,7 @@ class Agreement {
     FenceOrders orders_;
     VmOwnership vms_;
 
-    std::optional<std::string> release_needed_;  ///< by an entry that this node has met
+    std::optional<std::string> version_needed_;  ///< by an entry that this node has met
     CoordinatorChanged announced_;
     Instant coordinate_due_;
     Refusals refusals_;

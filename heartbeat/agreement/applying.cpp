@@ -33,7 +33,7 @@ void Agreement::step_raft(Step& step, const ledger::Event& event) {
         else
             take(step, action);
     }
-    if (!snapshot_at || replica_.status == Replica::Status::failed || release_needed_) return;
+    if (!snapshot_at || replica_.status == Replica::Status::failed || version_needed_) return;
     INQUEST_ASSERT(snapshot_at->value == state().index);
     step_raft(step, ledger::SnapshotTaken{*snapshot_at, wire::encode(state())});
 }
@@ -62,12 +62,12 @@ void Agreement::take(Step& step, ledger::Action& action) {
 
 void Agreement::apply_entry(Step& step, const ledger::Entry& entry) {
     // A restored log may hold a later release's entry further on. The entries before it count.
-    auto needed = release_needed(entry.bytes);
-    const bool is_skipped = needed || (release_needed_ && entry.index.value != state().index + 1);
-    if (!release_needed_) release_needed_ = std::move(needed);
+    auto needed = version_needed(entry.bytes);
+    const bool is_skipped = needed || (version_needed_ && entry.index.value != state().index + 1);
+    if (!version_needed_) version_needed_ = std::move(needed);
     if (is_skipped) return;
     if (entry.bytes.empty()) {
-        pass(replica_.state, entry.index.value, {});
+        skip_entry(replica_.state, entry.index.value, {});
         followers_.on_applied(state());
         return finish_removal(step, entry.index);
     }

@@ -9,47 +9,46 @@
 namespace inquest::agreement {
 namespace {
 
-using Round = Condemnations::Context;
-
-bool has_applied_vm_losses(const Round& round, MemberId member) {
-    return round.vms.has_applied_vm_losses(round.fencing.step.replica(), round.followers, member);
+bool has_applied_vm_losses(const Condemnations::Context& context, MemberId member) {
+    return context.vms.has_applied_vm_losses(context.fencing.step.replica(), context.followers,
+                                             member);
 }
 
 /// Null unless the core hears the condemned member again.
-const AcquitProposal* heard_again(const Round& round, MemberId member) {
-    for (const AcquitProposal& proposal : round.fencing.proposals.acquit) {
+const AcquitProposal* heard_again(const Condemnations::Context& context, MemberId member) {
+    for (const AcquitProposal& proposal : context.fencing.proposals.acquit) {
         if (proposal.member == member) return &proposal;
     }
     return nullptr;
 }
 
-ClusterEntry acquittal(const Round& round, const AcquitProposal& proposal) {
-    const Replica& replica = round.fencing.step.replica();
+ClusterEntry acquittal(const Condemnations::Context& context, const AcquitProposal& proposal) {
+    const Replica& replica = context.fencing.step.replica();
     Acquitted acquitted{proposal.member, proposal.condemnation};
     const AgreedMember* member = replica.state.member(proposal.member);
     if (member != nullptr && member->condemnation && member->condemnation->abandoned)
         acquitted.waited =
-            round.attempts.known_for(member->condemnation->abandoned->index, replica.now);
+            context.attempts.known_for(member->condemnation->abandoned->index, replica.now);
     return replica.own_entry(acquitted);
 }
 
-void acquit_heard_members(const Round& round) {
-    Step& step = round.fencing.step;
+void acquit_heard_members(const Condemnations::Context& context) {
+    Step& step = context.fencing.step;
     if (!step.replica().is_all_committed()) return;
-    for (const AcquitProposal& proposal : round.fencing.proposals.acquit) {
-        if (!has_applied_vm_losses(round, proposal.member)) continue;
-        if (round.attempts.has_manual_fence_due(round.fencing, proposal.member)) continue;
-        step.propose_if_valid(acquittal(round, proposal));
+    for (const AcquitProposal& proposal : context.fencing.proposals.acquit) {
+        if (!has_applied_vm_losses(context, proposal.member)) continue;
+        if (context.attempts.has_manual_fence_due(context.fencing, proposal.member)) continue;
+        step.propose_if_valid(acquittal(context, proposal));
     }
 }
 
 /// A member that is heard is acquitted instead, unless it cannot learn which VMs it has lost. An
 /// uncommitted entry may be that acquittal.
-void record_expired_watchdogs(const Round& round) {
-    Step& step = round.fencing.step;
-    for (const ElapsedProposal& proposal : round.fencing.proposals.elapsed) {
-        const bool is_heard = heard_again(round, proposal.member) != nullptr;
-        if (is_heard && has_applied_vm_losses(round, proposal.member)) continue;
+void record_expired_watchdogs(const Condemnations::Context& context) {
+    Step& step = context.fencing.step;
+    for (const ElapsedProposal& proposal : context.fencing.proposals.elapsed) {
+        const bool is_heard = heard_again(context, proposal.member) != nullptr;
+        if (is_heard && has_applied_vm_losses(context, proposal.member)) continue;
         if (!step.replica().is_all_committed()) continue;
         step.propose_if_valid(step.replica().own_entry(
             SelfFenceElapsed{proposal.member, proposal.condemnation, proposal.waited}));
@@ -58,12 +57,13 @@ void record_expired_watchdogs(const Round& round) {
 
 /// True if the member is heard, and only an abandoned order or its next report delays the
 /// acquittal.
-bool awaits_acquittal(const Round& round, MemberId member, const FenceWaits& waits) {
-    const AcquitProposal* heard = heard_again(round, member);
+bool awaits_acquittal(const Condemnations::Context& context, MemberId member,
+                      const FenceWaits& waits) {
+    const AcquitProposal* heard = heard_again(context, member);
     if (heard == nullptr) return false;
-    const Replica& replica = round.fencing.step.replica();
-    const EntryRefusal refusal = check(replica.state, acquittal(round, *heard));
-    if (has_applied_vm_losses(round, member)) return refusal == EntryRefusal::too_soon;
+    const Replica& replica = context.fencing.step.replica();
+    const EntryRefusal refusal = check(replica.state, acquittal(context, *heard));
+    if (has_applied_vm_losses(context, member)) return refusal == EntryRefusal::too_soon;
     return (refusal == EntryRefusal::none || refusal == EntryRefusal::too_soon) &&
            waits.ended < reports_missed_max * replica.settings.report_interval;
 }
@@ -105,7 +105,7 @@ bool Condemnations::has_evidence(const Context& context, const AgreedMember& mem
     }
     // Without a coordinator the member could neither report a new boot nor follow the voters.
     return owns_any(replica.state, member.id) && is_boot_old_enough(replica, member.id) &&
-           replica.now >= after(replica.coordinator_since, own_report_time);
+           replica.now >= after(replica.coordinator_since, self_report_grace);
 }
 
 void Condemnations::condemn(const Context& context, const CondemnProposal& proposal,

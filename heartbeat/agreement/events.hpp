@@ -52,7 +52,7 @@ struct DiskStatus {
 /// caller reports the hypervisor on every change and once a second. A report older than
 /// report_age_max counts as none, and the node then gets no VM.
 using Event = std::variant<Heard, Wake, ledger::Persisted, Ask, DiskStatus, Proposals, FenceResult,
-                           placement::HypervisorStatus, Contacts, PowerResult, DeviceProbe>;
+                           placement::HypervisorStatus, Reachability, PowerResult, DeviceProbe>;
 
 // ---- Actions ------------------------------------------------------------------------------------
 
@@ -107,7 +107,7 @@ struct Unreadable {
 /// The cluster's level is above what this program reads. The node no longer follows or leads. Its
 /// VMs run for as long as the others grant it a lease. Emitted once.
 struct Outdated {
-    std::string release;  ///< the oldest release that reads the level
+    std::string version;  ///< the oldest version that reads the level
 };
 
 using Action = std::variant<ledger::Persist, SendMessage, Applied, StateReplaced, KeysChanged,

@@ -49,7 +49,7 @@ bool may_be_booting(const FenceAttempts::Context& context, const AgreedMember& t
     const bool is_own =
         replica.raft.log().term_at(ledger::Index(condemnation.index)) == replica.raft.term();
     if (is_own && condemnation.cause == Cause::silence) return false;
-    if (replica.now >= after(replica.coordinator_since, own_report_time)) return false;
+    if (replica.now >= after(replica.coordinator_since, self_report_grace)) return false;
     return replica.raft.heard(target.id) > replica.coordinator_since ||
            ledger::contains(context.proposals.executors, target.id);
 }
@@ -82,8 +82,8 @@ FenceWaits FenceAttempts::waits_of(const AgreedMember& target, Instant now) {
     if (!condemnation.attempt) return waits;
     const FenceAttempt& attempt = *condemnation.attempt;
     waits.begun = known_for(attempt.index, now);
-    const bool is_void = !awaits_device(attempt) && !can_self_fence(target);
-    if (is_void || has_failed(attempt) || is_complete(attempt))
+    const bool cannot_complete = !awaits_device(attempt) && !can_self_fence(target);
+    if (cannot_complete || has_failed(attempt) || is_complete(attempt))
         waits.ended = elapsed(attempt.index, Since::ended, now);
     return waits;
 }
@@ -99,7 +99,7 @@ std::optional<ClusterEntry> FenceAttempts::next_entry(const Context& context,
                                                       const FenceWaits& waits) const {
     const Replica& replica = context.step.replica();
     const Condemnation& condemnation = *target.condemnation;
-    // A member with a full or hung state disk, or too old a release, still sends heartbeats but
+    // A member with a full or hung state disk, or too old a version, still sends heartbeats but
     // never learns of its order. So it comes last, whatever its probes have reported.
     const auto is_responsive = [&](MemberId member) { return replica.is_responsive(member); };
     FenceExecutors executors;
@@ -122,8 +122,8 @@ std::optional<ClusterEntry> FenceAttempts::next_entry(const Context& context,
         entry = replica.own_entry(std::move(*begun));
     } else if (condemnation.hold == Hold::storm) {
         entry = replica.own_entry(HoldLifted{target.id, condemnation.index,
-                                             HoldLifted::Because::storm_over,
-                                             replica.wall_seconds(), age});
+                                             HoldLifted::Reason::storm_over, replica.wall_seconds(),
+                                             age});
     }
     if (entry && check(replica.state, *entry) != EntryRefusal::none) entry.reset();
     return entry;
@@ -177,7 +177,7 @@ std::optional<OrderEnded> FenceAttempts::expired_order(const Replica& replica) {
     };
     for (const AgreedMember& member : replica.state.members) {
         for (const OpenUnfencing& open : member.unfencings) time(member.id, open.order);
-        if (member.open_off) time(member.id, *member.open_off);
+        if (member.pending_fence) time(member.id, *member.pending_fence);
     }
     order_stopwatches_ = std::move(timed);
     return expired;

@@ -35,7 +35,7 @@ class FenceAttempts {
     /// Proposes the next hold or attempt, for the condemned nodes in the order of their priority.
     void advance(const Context& context, const AwaitsAcquittal& awaits_acquittal);
     /// True if an administrator has ordered the fence, and a device can begin now. No heartbeat
-    /// acquits the node then. Once every level has failed, it is acquitted like any other.
+    /// acquits the node then. Once every fence level has failed, it is acquitted like any other.
     bool has_manual_fence_due(const Context& context, MemberId member);
     /// The hold with which a new condemnation begins.
     Hold first_hold(const Context& context, const AgreedMember& member) const;

@@ -27,7 +27,7 @@ bool awaits_any_device(const ClusterState& state) {
 
 /// By then a node that has booted has reported that to the current coordinator.
 Instant boots_reported(const Replica& replica) {
-    return after(replica.coordinator_since, own_report_time);
+    return after(replica.coordinator_since, self_report_grace);
 }
 
 }  // namespace
@@ -70,7 +70,7 @@ void FenceOrders::on_applied(const Replica& replica, const ledger::Entry& entry,
     find_own_boot(replica);
 }
 
-/// Below level 3 there is no barrier, and the leader's last message must do as the confirmation.
+/// Below level 3 there is no barrier, and the leader's last message serves as the confirmation.
 void FenceOrders::on_up_to_date(const Replica& replica) {
     has_new_orders_ = has_new_orders_ || awaits_any_device(replica.state);
     if (replica.state.level < 3 && replica.has_applied_own_term()) confirmed_at_ = replica.now;
@@ -78,7 +78,7 @@ void FenceOrders::on_up_to_date(const Replica& replica) {
 
 bool FenceOrders::is_current(const Replica& replica, Instant now) const {
     return replica.status == Replica::Status::member && confirmed_at_ &&
-           now - *confirmed_at_ <= confirmation_lasts;
+           now - *confirmed_at_ <= confirmation_lifetime;
 }
 
 bool FenceOrders::needs_barrier(const Replica& replica) const {
@@ -123,10 +123,10 @@ bool FenceOrders::waits_for_boot_report(const Replica& replica, const FenceReque
 
 void FenceOrders::issue(Step& step) {
     const Replica& replica = step.replica();
-    const bool is_old_level = replica.state.level < 3;
+    const bool lacks_read_barrier = replica.state.level < 3;
     const bool follows_leader = (std::exchange(has_new_orders_, false) || replica.coordinates()) &&
                                 replica.has_applied_own_term();
-    if (is_old_level && replica.coordinates() && follows_leader) confirmed_at_ = replica.now;
+    if (lacks_read_barrier && replica.coordinates() && follows_leader) confirmed_at_ = replica.now;
     std::map<FenceRequestId, FenceRequest> orders = due_orders(replica);
     std::erase_if(issued_, [&](const auto& issued) {
         const bool is_gone = !orders.contains(issued.first);
@@ -134,7 +134,7 @@ void FenceOrders::issue(Step& step) {
         return is_gone;
     });
     if (replica.status != Replica::Status::member || replica.coordinator() == no_member_id) return;
-    if (is_old_level ? !follows_leader : !is_current(replica, replica.now)) return;
+    if (lacks_read_barrier ? !follows_leader : !is_current(replica, replica.now)) return;
     for (auto& [id, order] : orders) {
         if (waits_for_boot_report(replica, order)) continue;
         if (!issued_.try_emplace(id).second) continue;

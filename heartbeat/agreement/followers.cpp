@@ -57,28 +57,28 @@ std::optional<std::uint64_t> Followers::applied_by(const Replica& replica, Membe
 }
 
 Level Followers::level_of(const Replica& replica, MemberId member) const {
-    if (member == replica.self()) return level_read;
+    if (member == replica.self()) return supported_level;
     const auto known = levels_.find(member);
     const bool is_known = known != levels_.end() && is_recent(replica, known->second.when);
     return is_known ? known->second.level : replica.state.level;
 }
 
 std::optional<LevelSet> Followers::next_level(const Replica& replica) const {
-    Level level = level_read;
+    Level level = supported_level;
     for (const AgreedMember& member : replica.state.members) {
         if (member.standing == AgreedMember::Standing::joined)
             level = std::min(level, level_of(replica, member.id));
     }
     if (level <= replica.state.level) return std::nullopt;
-    return LevelSet{level, std::string(release_of(level))};
+    return LevelSet{level, std::string(first_version_of(level))};
 }
 
 std::vector<MemberId> Followers::level_blockers(const Replica& replica) const {
     std::vector<MemberId> all;
-    if (!replica.coordinates() || replica.state.level >= level_read) return all;
+    if (!replica.coordinates() || replica.state.level >= supported_level) return all;
     for (const AgreedMember& member : replica.state.members) {
         if (member.standing == AgreedMember::Standing::joined &&
-            level_of(replica, member.id) < level_read)
+            level_of(replica, member.id) < supported_level)
             all.push_back(member.id);
     }
     return all;

@@ -1,5 +1,5 @@
-// The guard against fence storms, as the coordinator applies it. Several nodes that vanish together
-// suggest a cut network, so their fencing is held. The coordinator rechecks it at each wake.
+// Prevents fencing storms. Several nodes that vanish together suggest a network partition, so the
+// coordinator puts their fencing on hold, and rechecks that at each wake.
 #pragma once
 
 #include "heartbeat/core/cluster/cluster_entry.hpp"
@@ -21,7 +21,7 @@ class Holds {
     struct Context {
         const ClusterState& state;
         const Proposals& proposals;
-        /// Do all power devices of one of the member's levels report it off?
+        /// Do all power devices of one of the member's fence levels report it off?
         std::function<bool(const AgreedMember&)> is_off;
         Instant now{};
         std::int64_t wall_seconds = 0;
@@ -32,7 +32,7 @@ class Holds {
     /// Credits each new stopwatch with the time that had passed before it started, so that a
     /// restart does not make an old fence young. `wall_seconds` is the coordinator's time of day.
     void date_fences(const ClusterState& state, Instant now, std::int64_t wall_seconds);
-    /// The age of the limiting_fence(). Nothing at level 0, and where no fence limits.
+    /// The age of the limiting_fence(). Nothing at cluster level 0, and where no fence limits.
     std::optional<Duration> last_fence_age(const ClusterState& state, std::uint64_t condemnation,
                                            Instant now) const;
 

@@ -19,7 +19,7 @@ std::uint64_t digest_of_findings(const placement::Findings& findings) {
 
 void HostReports::complete(Known& known) {
     if (!known.report || known.report->findings_digest == known.findings_digest) return;
-    const RoomReport& report = *known.report;
+    const ResourceReport& report = *known.report;
     const bool has_all =
         known.arriving_digest == report.findings_digest && known.arriving.size() == report.findings;
     if (report.findings > 0 && !has_all) return;
@@ -29,11 +29,11 @@ void HostReports::complete(Known& known) {
                                                 known.arriving.begin(), known.arriving.end());
 }
 
-void HostReports::take(MemberId from, const RoomReport& report, Instant now) {
+void HostReports::take(MemberId from, const ResourceReport& report, Instant now) {
     Known& known = known_[from];
     known.report = report;
     known.heard = now;
-    if (report.room.ready) known.ready = now;
+    if (report.resources.ready) known.ready = now;
     complete(known);
 }
 
@@ -54,7 +54,7 @@ placement::Hosts HostReports::hosts(Instant now) const {
     for (const auto& [member, known] : known_) {
         if (!known.report) continue;
         all.push_back({.member = member,
-                       .room = known.report->room,
+                       .resources = known.report->resources,
                        .age = now - known.heard,
                        .findings = known.findings,
                        .since_ready = known.ready ? now - *known.ready : Duration::max()});

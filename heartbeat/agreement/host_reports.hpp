@@ -1,6 +1,6 @@
 // The newest report of each host, for placement. A report is several datagrams: the findings one by
-// one, and then the room, which names them by their digest and their number. A host's findings
-// change only when a whole set has arrived, so a lost datagram never hides an obstacle.
+// one, and then the ResourceReport, which names them by their digest and their number. A host's
+// findings change only when a whole set has arrived, so a lost datagram never hides an obstacle.
 #pragma once
 
 #include "heartbeat/placement/host_report.hpp"
@@ -11,13 +11,13 @@
 
 namespace inquest::agreement {
 
-struct RoomReport {
-    placement::HostRoom room;
+struct ResourceReport {
+    placement::HostResources resources;
     bool is_detailed = false;  ///< false: the form below level 3, without findings
     std::uint64_t findings_digest = 0;
     std::uint16_t findings = 0;
 
-    friend bool operator==(const RoomReport&, const RoomReport&) = default;
+    friend bool operator==(const ResourceReport&, const ResourceReport&) = default;
 };
 
 struct FindingReport {
@@ -31,7 +31,7 @@ std::uint64_t digest_of_findings(const placement::Findings& findings);
 
 class HostReports {
  public:
-    void take(MemberId from, const RoomReport& report, Instant now);
+    void take(MemberId from, const ResourceReport& report, Instant now);
     void take(MemberId from, const FindingReport& report);
     /// Forgets the hosts that are no members any more.
     void follow(const ClusterState& state);
@@ -41,7 +41,7 @@ class HostReports {
 
  private:
     struct Known {
-        std::optional<RoomReport> report;
+        std::optional<ResourceReport> report;
         Instant heard;
         std::optional<Instant> ready;  ///< the last report that said so
         std::shared_ptr<const placement::Findings> findings;

@@ -25,7 +25,7 @@ bool is_dispensable(const Replica& replica) {
 
 bool campaigns_late(const Replica& replica) {
     return replica.is_on_another_machine() ||
-           (!replica.contacts.may_lead && replica.coordinator() == no_member_id);
+           (!replica.reachability.may_lead && replica.coordinator() == no_member_id);
 }
 
 Instant raft_deadline(const Replica& replica) {
@@ -34,14 +34,14 @@ Instant raft_deadline(const Replica& replica) {
 }
 
 bool Leadership::must_step_down(const Replica& replica) {
-    if (!replica.coordinates() || replica.contacts.may_lead) return false;
+    if (!replica.coordinates() || replica.reachability.may_lead) return false;
     if (replica.now < next_step_down_ || !is_dispensable(replica)) return false;
     next_step_down_ = after(replica.now, steps_down_every);
     return true;
 }
 
 bool Leadership::ignores(const Replica& replica, const ledger::Message& message) {
-    if (!ledger::is_request(message) || !ledger::contains(replica.contacts.lost, message.from))
+    if (!ledger::is_request(message) || !ledger::contains(replica.reachability.lost, message.from))
         return false;
     const Duration patience = elections_awaited * replica.settings.ledger.election_max;
     if (replica.coordinator() == no_member_id &&

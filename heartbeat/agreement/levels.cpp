@@ -4,26 +4,26 @@
 
 namespace inquest::agreement {
 
-std::optional<std::string> release_needed(std::span<const std::byte> entry) {
+std::optional<std::string> version_needed(std::span<const std::byte> entry) {
     const auto level = wire::level_of_entry(entry);
     if (!level || *level == 0) return std::nullopt;
-    if (*level > level_read) return std::string(release_of(*level));
+    if (*level > supported_level) return std::string(first_version_of(*level));
     const auto read = wire::decode_entry(entry);
     const auto* set = read ? std::get_if<LevelSet>(&read->body) : nullptr;
-    if (set == nullptr || set->level <= level_read) return std::nullopt;
-    return set->release;
+    if (set == nullptr || set->level <= supported_level) return std::nullopt;
+    return set->version;
 }
 
 /// The first such entry is a LevelSet, which has the release's real name.
-std::optional<std::string> release_needed(const ledger::Message& message) {
+std::optional<std::string> version_needed(const ledger::Message& message) {
     if (const auto* append = std::get_if<ledger::Append>(&message.body)) {
         for (const ledger::Entry& entry : append->entries) {
-            if (auto release = release_needed(entry.bytes)) return release;
+            if (auto release = version_needed(entry.bytes)) return release;
         }
     } else if (const auto* chunk = std::get_if<ledger::SnapshotChunk>(&message.body)) {
         const auto level = wire::level_of_state(chunk->bytes);
-        if (chunk->offset_bytes == 0 && level && *level > level_read)
-            return std::string(release_of(*level));
+        if (chunk->offset_bytes == 0 && level && *level > supported_level)
+            return std::string(first_version_of(*level));
     }
     return std::nullopt;
 }

@@ -15,7 +15,7 @@
 namespace inquest::agreement {
 
 /// The release that it takes to read this. Nothing: this program reads it.
-std::optional<std::string> release_needed(std::span<const std::byte> entry);
-std::optional<std::string> release_needed(const ledger::Message& message);
+std::optional<std::string> version_needed(std::span<const std::byte> entry);
+std::optional<std::string> version_needed(const ledger::Message& message);
 
 }  // namespace inquest::agreement

@@ -47,7 +47,7 @@ std::optional<std::string> LogTail::scan(const Replica& replica) {
     }
     std::optional<std::string> release;
     for (ledger::Index index = scanned_ + 1; index <= log.last(); index = index + 1) {
-        if (!release) release = release_needed(log.at(index).bytes);
+        if (!release) release = version_needed(log.at(index).bytes);
         const auto read = wire::decode_entry(log.at(index).bytes);
         if (!read) continue;
         if (const auto* set = std::get_if<TimingSet>(&read->body))

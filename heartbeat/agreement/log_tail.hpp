@@ -17,7 +17,7 @@ namespace inquest::agreement {
 
 class LogTail {
  public:
-    /// Reads each new entry once, and all of them again after a truncation. Returns the release
+    /// Reads each new entry once, and all of them again after a truncation. Returns the version
     /// that the first unreadable one needs.
     std::optional<std::string> scan(const Replica& replica);
 

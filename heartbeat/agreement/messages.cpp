@@ -9,10 +9,10 @@ namespace {
 constexpr std::uint8_t version = 1;
 constexpr std::uint8_t an_entry = 1;
 constexpr std::uint8_t a_report = 2;
-constexpr std::uint8_t a_room = 3;
+constexpr std::uint8_t a_resource_report = 3;
 constexpr std::uint8_t a_level = 4;
 constexpr std::uint8_t a_power_off_report = 5;
-constexpr std::uint8_t a_detailed_room = 6;
+constexpr std::uint8_t a_detailed_resource_report = 6;
 constexpr std::uint8_t a_finding = 7;
 constexpr std::uint8_t a_reply = 1;
 constexpr std::uint8_t a_clock = 2;
@@ -24,18 +24,18 @@ void fields(Pack& pack, typename Pack::template Of<ProgressReport>& report) {
 }
 
 template <typename Pack>
-void fields(Pack& pack, typename Pack::template Of<RoomReport>& report) {
-    auto& room = report.room;
-    pack.number(room.as_of);
-    pack.word(room.ready, 2);
-    pack.number(room.memory.available_mib);
-    pack.number(room.vcpus);
-    pack.number(room.starting);
-    pack.list(room.copies, placement::copies_max, [&](auto& vm) { pack.fixed(vm); });
+void fields(Pack& pack, typename Pack::template Of<ResourceReport>& report) {
+    auto& resources = report.resources;
+    pack.number(resources.as_of);
+    pack.word(resources.ready, 2);
+    pack.number(resources.memory.available_mib);
+    pack.number(resources.vcpus);
+    pack.number(resources.starting);
+    pack.list(resources.copies, placement::copies_max, [&](auto& vm) { pack.fixed(vm); });
     if (!report.is_detailed) return;
-    pack.number(room.memory.total_mib);
-    wire::memory_details(pack, room.memory);
-    pack.word(room.examines_arrivals, 2);
+    pack.number(resources.memory.total_mib);
+    wire::memory_details(pack, resources.memory);
+    pack.word(resources.reports_preflight, 2);
     pack.number(report.findings_digest);
     pack.number(report.findings);
 }
@@ -101,9 +101,9 @@ wire::Bytes encode(const Request& request) {
     } else if (const auto* report = std::get_if<ProgressReport>(&request)) {
         writer.number(a_report);
         fields(writer, *report);
-    } else if (const auto* room = std::get_if<RoomReport>(&request)) {
-        writer.number(room->is_detailed ? a_detailed_room : a_room);
-        fields(writer, *room);
+    } else if (const auto* resources = std::get_if<ResourceReport>(&request)) {
+        writer.number(resources->is_detailed ? a_detailed_resource_report : a_resource_report);
+        fields(writer, *resources);
     } else if (const auto* finding = std::get_if<FindingReport>(&request)) {
         writer.number(a_finding);
         fields(writer, *finding);
@@ -120,8 +120,9 @@ wire::Bytes encode(const Request& request) {
 std::optional<Request> decode_request(std::span<const std::byte> bytes) {
     const std::uint8_t kind = kind_of(bytes);
     if (kind == a_report) return decode_as<ProgressReport, Request>(bytes.subspan(2));
-    if (kind == a_room || kind == a_detailed_room)
-        return decode_as<RoomReport, Request>(bytes.subspan(2), {.is_detailed = kind != a_room});
+    if (kind == a_resource_report || kind == a_detailed_resource_report)
+        return decode_as<ResourceReport, Request>(bytes.subspan(2),
+                                                  {.is_detailed = kind != a_resource_report});
     if (kind == a_finding) return decode_as<FindingReport, Request>(bytes.subspan(2));
     if (kind == a_level) return decode_as<LevelReport, Request>(bytes.subspan(2));
     if (kind == a_power_off_report) return decode_as<PowerOffReport, Request>(bytes.subspan(2));

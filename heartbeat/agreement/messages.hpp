@@ -42,9 +42,10 @@ struct PowerOffReport {
     friend bool operator==(const PowerOffReport&, const PowerOffReport&) = default;
 };
 
-/// Rooms, findings and PowerOffReport go to all members; the others go to the coordinator.
-using Request = std::variant<ClusterEntry, ProgressReport, RoomReport, LevelReport, PowerOffReport,
-                             FindingReport>;
+/// ResourceReport, FindingReport and PowerOffReport go to all members; the others go to the
+/// coordinator.
+using Request = std::variant<ClusterEntry, ProgressReport, ResourceReport, LevelReport,
+                             PowerOffReport, FindingReport>;
 
 /// The coordinator's reply to a request that is not applied yet: it is refused, or waits.
 struct Reply {

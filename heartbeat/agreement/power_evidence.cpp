@@ -4,20 +4,21 @@ namespace inquest::agreement {
 
 void PowerEvidence::poll(Step& step) {
     const Replica& replica = step.replica();
-    for (PowerReported& seen : monitor_.unrecorded(replica.state, replica.contacts, step.now())) {
+    for (PowerReported& seen :
+         monitor_.unrecorded(replica.state, replica.reachability, step.now())) {
         const ClusterEntry entry = replica.own_entry(std::move(seen));
         if (replica.coordinates())
             record(step, entry);
         else if (replica.coordinator() != no_member_id)
             step.send(replica.coordinator(), entry);
     }
-    for (PowerQuery& query : monitor_.due(replica.state, replica.contacts, step.now()))
+    for (PowerQuery& query : monitor_.due(replica.state, replica.reachability, step.now()))
         step.emit(std::move(query));
 }
 
 std::optional<PowerOffReport> PowerEvidence::take(const Replica& replica,
                                                   const PowerResult& result) {
-    return monitor_.take(result, replica.state, replica.contacts);
+    return monitor_.take(result, replica.state, replica.reachability);
 }
 
 void PowerEvidence::take(const Replica& replica, const PowerOffReport& seen) {
@@ -26,7 +27,7 @@ void PowerEvidence::take(const Replica& replica, const PowerOffReport& seen) {
 
 void PowerEvidence::broadcast(Step& step, const PowerOffReport& seen) {
     take(step.replica(), seen);
-    for (const MemberId member : step.replica().contacts.heard) {
+    for (const MemberId member : step.replica().reachability.heard) {
         if (member != step.replica().self()) step.send(member, seen);
     }
 }
@@ -48,7 +49,7 @@ bool PowerEvidence::is_off_since(const ClusterState& state, const AgreedMember& 
 
 std::optional<std::size_t> PowerEvidence::fence_level_off(const Replica& replica,
                                                           const AgreedMember& member) const {
-    if (replica.state.level < 3 || ledger::contains(replica.contacts.heard, member.id))
+    if (replica.state.level < 3 || ledger::contains(replica.reachability.heard, member.id))
         return std::nullopt;
     return monitor_.fence_level_off(replica.state, member,
                                     replica.now - PowerMonitor::answer_lasts);

@@ -29,10 +29,11 @@ class PowerEvidence {
     /// Proposes a member's PowerReported, once however many members report it. It sends no reply.
     void record(Step& step, const ClusterEntry& entry);
 
-    /// True if all power devices of one level have reported the member off since that instant.
+    /// True if all power devices of one fence level have reported the member off since that
+    /// instant.
     bool is_off_since(const ClusterState& state, const AgreedMember& member, Instant since) const;
-    /// The level whose devices report an unheard member off now. Nothing below level 3, where no
-    /// entry can say that an attempt rests on it.
+    /// The fence level whose devices report an unheard member off now. Nothing below cluster level
+    /// 3, where no entry can say that an attempt rests on it.
     std::optional<std::size_t> fence_level_off(const Replica& replica,
                                                const AgreedMember& member) const;
 

@@ -24,8 +24,9 @@ PowerDevices power_devices(const ClusterState& state, const FenceLevel& level) {
 bool is_in_use(const ClusterState& state) { return state.level >= 1 && state.armed == Armed::yes; }
 
 /// Does a VM wait for what becomes of this member?
-bool is_awaited(const ClusterState& state, const AgreedMember& member, const Contacts& contacts) {
-    if (!ledger::contains(contacts.missed, member.id) || is_exempt_from_fencing(state, member))
+bool is_awaited(const ClusterState& state, const AgreedMember& member,
+                const Reachability& reachability) {
+    if (!ledger::contains(reachability.missed, member.id) || is_exempt_from_fencing(state, member))
         return false;
     // An attempt that the guard against storms has let pass needs no witness any more.
     if (member.condemnation && (state.level < 3 || is_counted(state, *member.condemnation)))
@@ -52,17 +53,17 @@ PowerMonitor::Notes& PowerMonitor::notes_of(const AgreedMember& member, const Fe
 /// Every member asks until the device has said "on". About a missed node the first member asks at
 /// once. Each further one stands in a second later, unless it has a report by then.
 Instant PowerMonitor::next_question(const Notes& notes, const AgreedMember& target,
-                                    const Contacts& contacts) const {
-    if (notes.awaited || !may_ask(notes.device, self_)) return never;
+                                    const Reachability& reachability) const {
+    if (notes.awaited || !may_run_device(notes.device, self_)) return never;
     const auto paced = [&](Duration pause) {
         return notes.asked ? after(*notes.asked, pause) : Instant{};
     };
     if (!reported_on(notes, target))
-        return ledger::contains(contacts.heard, target.id) ? paced(notes.retry_pause) : never;
+        return ledger::contains(reachability.heard, target.id) ? paced(notes.retry_pause) : never;
     if (!notes.missed_since) return never;
     const auto rank = std::count_if(
-        contacts.heard.begin(), contacts.heard.end(),
-        [&](MemberId other) { return other < self_ && may_ask(notes.device, other); });
+        reachability.heard.begin(), reachability.heard.end(),
+        [&](MemberId other) { return other < self_ && may_run_device(notes.device, other); });
     if (rank == 0) return paced(target.condemnation ? asked_seldom : asked_every);
     const Instant reported =
         notes.reported_off ? after(*notes.reported_off, 2 * asked_seldom) : Instant{};
@@ -70,8 +71,8 @@ Instant PowerMonitor::next_question(const Notes& notes, const AgreedMember& targ
         {after(*notes.missed_since, rank * asked_every), paced(rank * asked_seldom), reported});
 }
 
-std::vector<PowerQuery> PowerMonitor::due(const ClusterState& state, const Contacts& contacts,
-                                          Instant now) {
+std::vector<PowerQuery> PowerMonitor::due(const ClusterState& state,
+                                          const Reachability& reachability, Instant now) {
     std::erase_if(notes_, [&](const auto& noted) {
         return state.member(noted.first.first) == nullptr ||
                state.device(noted.first.second) == nullptr;
@@ -82,17 +83,17 @@ std::vector<PowerQuery> PowerMonitor::due(const ClusterState& state, const Conta
     // A missed node without VMs is asked about too, since it could hold the fencing of another.
     const bool is_any_awaited = std::any_of(
         state.members.begin(), state.members.end(),
-        [&](const AgreedMember& member) { return is_awaited(state, member, contacts); });
+        [&](const AgreedMember& member) { return is_awaited(state, member, reachability); });
     const auto consider = [&](const AgreedMember& member, const FenceDevice& device) {
         Notes& notes = notes_of(member, device);
         const bool is_proven = member.condemnation && member.condemnation->receipt != Receipt::none;
-        if (ledger::contains(contacts.heard, member.id)) notes.reported_off.reset();
+        if (ledger::contains(reachability.heard, member.id)) notes.reported_off.reset();
         if (is_any_awaited && !is_proven && !is_exempt_from_fencing(state, member) &&
-            ledger::contains(contacts.missed, member.id))
+            ledger::contains(reachability.missed, member.id))
             notes.missed_since = notes.missed_since.value_or(now);
         else
             notes.missed_since.reset();
-        if (const Instant at = next_question(notes, member, contacts); at > now) {
+        if (const Instant at = next_question(notes, member, reachability); at > now) {
             next_ = std::min(next_, at);
             return;
         }
@@ -114,12 +115,12 @@ std::vector<PowerQuery> PowerMonitor::due(const ClusterState& state, const Conta
 /// A node that has just lost its power is heard for a moment longer. So an "off" voids the ledger's
 /// "on" only if the node is still heard when that moment is over.
 std::vector<PowerReported> PowerMonitor::unrecorded(const ClusterState& state,
-                                                    const Contacts& contacts, Instant now) {
+                                                    const Reachability& reachability, Instant now) {
     std::vector<PowerReported> reports;
     if (state.level < 3) return reports;
     const auto consider = [&](const AgreedMember& member, const FenceDevice& device) {
         Notes& notes = notes_of(member, device);
-        if (notes.answered_on == false && !ledger::contains(contacts.heard, member.id))
+        if (notes.answered_on == false && !ledger::contains(reachability.heard, member.id))
             notes.answered_on.reset();
         if (!notes.answered_on) return;
         const Duration doubt = 2 * state.timing.path_limit + asked_every;
@@ -138,14 +139,15 @@ std::vector<PowerReported> PowerMonitor::unrecorded(const ClusterState& state,
 
 std::optional<PowerOffReport> PowerMonitor::take(const PowerResult& result,
                                                  const ClusterState& state,
-                                                 const Contacts& contacts) {
+                                                 const Reachability& reachability) {
     const AgreedMember* member = state.member(result.target);
     const FenceDevice* device = state.device(result.device);
     if (member == nullptr || device == nullptr) return std::nullopt;
     Notes& notes = notes_of(*member, *device);
     notes.awaited = false;
     if (result.power == Power::unknown) return std::nullopt;
-    if (ledger::contains(contacts.heard, member->id)) notes.answered_on = result.power == Power::on;
+    if (ledger::contains(reachability.heard, member->id))
+        notes.answered_on = result.power == Power::on;
     if (result.power == Power::on) notes.reported_off.reset();
     if (result.power == Power::on || !reported_on(notes, *member) || !is_in_use(state))
         return std::nullopt;

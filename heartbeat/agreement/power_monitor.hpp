@@ -34,16 +34,17 @@ class PowerMonitor {
     explicit PowerMonitor(MemberId self) : self_(self) {}
 
     /// The questions that this node has to ask now.
-    std::vector<PowerQuery> due(const ClusterState& state, const Contacts& contacts, Instant now);
+    std::vector<PowerQuery> due(const ClusterState& state, const Reachability& reachability,
+                                Instant now);
     Instant next_deadline() const { return next_; }
 
     /// The answers that the ledger lacks, each once in asked_every: for the coordinator.
-    std::vector<PowerReported> unrecorded(const ClusterState& state, const Contacts& contacts,
-                                          Instant now);
+    std::vector<PowerReported> unrecorded(const ClusterState& state,
+                                          const Reachability& reachability, Instant now);
 
     /// Returns the report for all members, if the answer is evidence.
     std::optional<PowerOffReport> take(const PowerResult& result, const ClusterState& state,
-                                       const Contacts& contacts);
+                                       const Reachability& reachability);
     void take(const PowerOffReport& seen, const ClusterState& state, Instant now);
 
     /// A level whose power devices have all reported "off" since then; if possible, a usable one.
@@ -67,7 +68,7 @@ class PowerMonitor {
     static bool reported_on(const Notes& notes, const AgreedMember& member);
     Notes& notes_of(const AgreedMember& member, const FenceDevice& device);
     Instant next_question(const Notes& notes, const AgreedMember& target,
-                          const Contacts& contacts) const;
+                          const Reachability& reachability) const;
 
     MemberId self_;
     std::map<std::pair<MemberId, std::string>, Notes> notes_;

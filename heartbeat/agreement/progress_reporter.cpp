@@ -31,7 +31,7 @@ void ProgressReporter::report_if_due(Step& step) {
         due_ = step.now() + replica.settings.report_interval;
     }
     step.send(coordinator, durable_);
-    if (replica.state.level < level_read) step.send(coordinator, LevelReport{level_read});
+    if (replica.state.level < supported_level) step.send(coordinator, LevelReport{supported_level});
 }
 
 void ProgressReporter::take(const Replica& replica, MemberId from, const ClockReport& clock) {

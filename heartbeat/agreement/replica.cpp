@@ -27,7 +27,7 @@ bool Replica::has_applied_own_term() const {
 bool Replica::is_responsive(MemberId member) const {
     if (member == self() || !coordinates()) return true;
     const bool is_asked_seldom =
-        !raft.membership().votes(member) && !ledger::contains(contacts.missed, member);
+        !raft.membership().votes(member) && !ledger::contains(reachability.missed, member);
     const Duration pause = is_asked_seldom ? settings.ledger.learner_interval : Duration::zero();
     return now - raft.heard(member) < settings.ledger.election_min + pause;
 }

@@ -24,7 +24,7 @@ struct Replica {
     Replica(const Settings& given, ledger::Restored restored, ClusterState snapshot, Instant start);
 
     MemberId self() const { return settings.ledger.self; }
-    /// True if this member takes no part in Raft: its disk accepts no writes, or its release is too
+    /// True if this member takes no part in Raft: its disk accepts no writes, or its version is too
     /// old.
     bool frozen() const { return space != DiskStatus::Space::enough || outdated.has_value(); }
     MemberId coordinator() const { return frozen() ? no_member_id : raft.leader(); }
@@ -55,8 +55,8 @@ struct Replica {
 
     Status status = Status::member;
     DiskStatus::Space space = DiskStatus::Space::enough;
-    std::optional<std::string> outdated;  ///< the release that this node needs to take part again
-    Contacts contacts;                    ///< whose heartbeats the core hears
+    std::optional<std::string> outdated;  ///< the version that this node needs to take part again
+    Reachability reachability;            ///< whose heartbeats the core hears
 
     std::uint64_t restored_last;  ///< the last surviving entry of the restored log
     std::uint64_t last_write_requested = 0;

@@ -12,7 +12,7 @@ namespace {
 /// A daemon that has just started has few reports, and would give all VMs to the first host.
 constexpr int rounds_before_assigning = 2;
 
-/// A storage cut takes a VM from its owner at once, before another node gets it.
+/// A storage fence takes a VM from its owner at once, before another node gets it.
 bool may_take_vms_away(const ClusterEntry& entry) {
     return std::holds_alternative<VmAssigned>(entry.body) ||
            std::holds_alternative<FenceResultRecorded>(entry.body) ||
@@ -49,16 +49,17 @@ void VmOwnership::report_if_due(Step& step) {
     const placement::Findings none;
     const bool is_detailed = replica.state.level >= 3;
     const placement::Findings& findings = is_detailed ? hypervisor_->findings : none;
-    RoomReport room{room_of(replica.state, self, *hypervisor_), is_detailed,
-                    digest_of_findings(findings), static_cast<std::uint16_t>(findings.size())};
-    room.room.examines_arrivals = room.room.examines_arrivals && is_detailed;
+    ResourceReport summary{resources_of(replica.state, self, *hypervisor_), is_detailed,
+                           digest_of_findings(findings),
+                           static_cast<std::uint16_t>(findings.size())};
+    summary.resources.reports_preflight = summary.resources.reports_preflight && is_detailed;
     for (const placement::Finding& finding : findings) {
-        const FindingReport report{room.findings_digest, finding};
+        const FindingReport report{summary.findings_digest, finding};
         if (is_member) take(self, report);
         send_to_all(step, report);
     }
-    if (is_member) take(self, room, now);
-    send_to_all(step, room);
+    if (is_member) take(self, summary, now);
+    send_to_all(step, summary);
 }
 
 void VmOwnership::on_applied(const ClusterState& state, const ClusterEntry& entry) {
@@ -67,7 +68,7 @@ void VmOwnership::on_applied(const ClusterState& state, const ClusterEntry& entr
 
 placement::Hosts VmOwnership::hosts(const Replica& replica) const {
     placement::Hosts all = reports_.hosts(replica.now);
-    for (placement::Host& host : all) host.answers = replica.is_responsive(host.member);
+    for (placement::Host& host : all) host.is_responsive = replica.is_responsive(host.member);
     return all;
 }
 
@@ -84,7 +85,7 @@ bool VmOwnership::has_applied_vm_losses(const Replica& replica, const Followers&
     // A manual fence may have replaced a condemnation that had its receipt.
     const bool is_fenced =
         known != nullptr && known->condemnation &&
-        (is_accounted_for(*known->condemnation) || !known->condemnation->cut.empty());
+        (is_accounted_for(*known->condemnation) || !known->condemnation->fenced_storages.empty());
     return !is_fenced || replica.state.vms.list.empty() || member == replica.self() ||
            followers.has_applied(replica, member, changed_at_);
 }

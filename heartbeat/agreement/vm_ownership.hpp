@@ -1,5 +1,5 @@
-// Chooses the owners of VMs. Each member sends its free resources (RoomReport) to all others, so
-// that a new coordinator can place a VM at once; the coordinator then asks heartbeat/placement.
+// Chooses the owners of VMs. Each member sends its free resources (ResourceReport) to all others,
+// so that a new coordinator can place a VM at once; the coordinator then asks heartbeat/placement.
 //
 // The caller reports every applied entry. The class thereby knows whether a fenced member has
 // learnt which VMs it has lost.
@@ -18,7 +18,7 @@ class VmOwnership {
     explicit VmOwnership(std::uint64_t index) : changed_at_(index) {}
 
     void take(const placement::HypervisorStatus& seen, Instant now);
-    void take(MemberId from, const RoomReport& report, Instant now) {
+    void take(MemberId from, const ResourceReport& report, Instant now) {
         reports_.take(from, report, now);
     }
     void take(MemberId from, const FindingReport& report) { reports_.take(from, report); }
@@ -32,7 +32,7 @@ class VmOwnership {
     /// The newest report of each host, this one included.
     placement::Hosts hosts(const Replica& replica) const;
     std::optional<VmAssigned> next_assignment(const Replica& replica) const;
-    /// False while a member that has lost VMs by a receipt or a storage cut has not applied that
+    /// False while a member that has lost VMs by a receipt or a storage fence has not applied that
     /// loss. An acquittal would give it leases while its own state still names it as their owner.
     bool has_applied_vm_losses(const Replica& replica, const Followers& followers,
                                MemberId member) const;

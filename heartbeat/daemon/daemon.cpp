@@ -175,7 +175,7 @@ int Daemon::run() {
     core_.arm_timer();
     journal_.notify("READY=1");
     io_.run();
-    lease_->release_watchdog(loop_->is_silent(), guard_->client().has_guard());
+    lease_->close_watchdog_if_safe(loop_->is_silent(), guard_->client().has_guard());
     watchdog_.finish_unguard();
     journal_.notify("STOPPING=1");
     journal_.log(Level::notice, failed_ ? "inquestd ends" : "inquestd stopped");
@@ -199,7 +199,7 @@ ReplyContext Daemon::reply_context() const {
             .outages = health_->outages(),
             .kept = supervisor_.is_there(),
             .preflight = guard.preflight(),
-            .guard = guard.status() && guard.guard_level() >= 1 ? &*guard.status() : nullptr};
+            .guard = guard.status() && guard.guard_protocol() >= 1 ? &*guard.status() : nullptr};
 }
 
 void Daemon::take(EventLogOutput output) {

@@ -36,7 +36,7 @@ void EventLoop::wake() {
     // 1. Give the core its inputs. A VM that has just started must count before the next feed.
     lease_.accept_watchdog();
     lease_.follow_adoptions();
-    if (lease_.follow_arming(guard_.has_old_guard())) guard_.client().send_desired_state();
+    if (lease_.follow_arming(guard_.ignores_disarm())) guard_.client().send_desired_state();
     const Clocks clocks = read_clocks();
     receive_heartbeats(clocks);
     guard_.client().receive();
@@ -47,7 +47,7 @@ void EventLoop::wake() {
 
     // 3. Act, and set the next deadline.
     carry_out(clocks);
-    membership_.follow(core_.node().contacts());
+    membership_.follow(core_.node().reachability());
     publish_pulse(clocks.now);
     events_.report_final_log(clocks);
     lease_.tick_watchdog(clocks.now);
@@ -97,8 +97,8 @@ void EventLoop::carry_out(const Clocks& clocks) {
     membership_.submit(proposals);
 }
 
-/// The pulse shows peers that this loop runs, and how long it has waited for the disk and the
-/// guard.
+/// Advances the pulse, the counter that peers read over RDMA to see that this loop runs. It also
+/// shows how long the loop has waited for the disk and the guard.
 void EventLoop::publish_pulse(Instant now) {
     const Identity& own = core_.identity();
     const AgreementRunner* const runner = membership_.runner();
@@ -137,7 +137,7 @@ void EventLoop::stop_heartbeats() {
     is_silent_ = true;
     systemd_.show_removed();
     keeper_.withdraw();
-    lease_.release_watchdog(is_silent_, guard_.client().has_guard());
+    lease_.close_watchdog_if_safe(is_silent_, guard_.client().has_guard());
     // No wake follows that would serve the clients which wait for one.
     boost::asio::post(io_, [this] {
         while (control_.serve_waiting()) continue;

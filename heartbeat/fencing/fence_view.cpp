@@ -25,13 +25,14 @@ bool is_planned(const ClusterState& state, MemberId by, MemberId target, const s
     const FenceDevice* device = state.device(name);
     if (member == nullptr || device == nullptr || by == target || !state.member(by)) return false;
     const auto& run_by = device->run_by;
-    const bool may_ask =
+    const bool may_run_device =
         run_by.empty() || std::find(run_by.begin(), run_by.end(), by) != run_by.end();
     const auto names_it = [&](const FencePart& part) { return part.device == name; };
-    return may_ask && std::any_of(member->fence.levels.begin(), member->fence.levels.end(),
-                                  [&](const FenceLevel& level) {
-                                      return std::any_of(level.begin(), level.end(), names_it);
-                                  });
+    return may_run_device &&
+           std::any_of(member->fence.levels.begin(), member->fence.levels.end(),
+                       [&](const FenceLevel& level) {
+                           return std::any_of(level.begin(), level.end(), names_it);
+                       });
 }
 
 std::string name_of(const ClusterState& state, MemberId member) {

@@ -28,7 +28,7 @@ std::vector<Fenceability> wanted_of(const ClusterState& state, MemberId self) {
                 const bool there = std::any_of(wanted.begin(), wanted.end(), [&](const auto& each) {
                     return each.target == member.id && each.device.name == part.device;
                 });
-                if (device == nullptr || there || !may_ask(*device, self)) continue;
+                if (device == nullptr || there || !may_run_device(*device, self)) continue;
                 wanted.push_back({.device = *device, .target = member.id, .node = member.name});
             }
         }
@@ -48,7 +48,7 @@ void Probes::follow(const ClusterState& state, Instant now) {
             one = *known;
         else
             one.due = now + random_.below(first_within);
-        if (state.level >= 1) one.gap = gap_in_cut(state, one.device, one.target);
+        if (state.level >= 1) one.gap = storage_fence_gap(state, one.device, one.target);
     }
     all_ = std::move(wanted);
 }

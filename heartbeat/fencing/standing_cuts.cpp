@@ -16,8 +16,8 @@ namespace {
 bool has_cut(const Condemnation& condemnation, const FenceDevice& device) {
     return device.proves == FenceProof::storage &&
            std::any_of(device.covers.begin(), device.covers.end(), [&](const auto& storage) {
-               return std::binary_search(condemnation.cut.begin(), condemnation.cut.end(),
-                                         digest_of(storage));
+               return std::binary_search(condemnation.fenced_storages.begin(),
+                                         condemnation.fenced_storages.end(), digest_of(storage));
            });
 }
 
@@ -30,7 +30,7 @@ std::vector<StandingCuts::Cut> StandingCuts::cuts_in(const ClusterState& state) 
         for (const FenceLevel& level : member.fence.levels) {
             for (const FencePart& part : level) {
                 const FenceDevice* device = state.device(part.device);
-                if (device == nullptr || !may_ask(*device, self_)) continue;
+                if (device == nullptr || !may_run_device(*device, self_)) continue;
                 if (!has_cut(*member.condemnation, *device)) continue;
                 Cut cut{*device, member.id, member.name, member.condemnation->index};
                 if (find_in(all, [&](const Cut& each) { return each.is_same(cut); }) == nullptr)

@@ -27,8 +27,8 @@ bool StepWriter::confirm(const Context& context) {
     if (context.is_current) return true;
     if (context.state.level < 3 || !context.has_coordinator || context.now < barrier_due_)
         return false;
-    barrier_due_ = context.now + confirmation_lasts;
-    ask(NoChange{}, confirmation_lasts);
+    barrier_due_ = context.now + confirmation_lifetime;
+    ask(NoChange{}, confirmation_lifetime);
     return false;
 }
 

@@ -194,11 +194,12 @@ void Unfencing::lift(Device& device, const Context& context, StepWriter& out) {
         device.begun = 0;
     } else {
         const auto& announced = device.announcement;
-        const bool is_fresh = announced && context.now - announced->asked_at <= confirmation_lasts;
+        const bool is_fresh =
+            announced && context.now - announced->asked_at <= confirmation_lifetime;
         if (!is_fresh && context.now >= device.due)
             device.announcement = Announcement{
                 out.ask(UnfencingBegun{self_, incarnation_, device.settings.name, state.index},
-                        confirmation_lasts),
+                        confirmation_lifetime),
                 context.now};
         const HandledRequest* handled = is_fresh ? state.request(announced->request) : nullptr;
         if (handled == nullptr || handled->outcome != EntryRefusal::none) return;

@@ -25,7 +25,7 @@ void DefinitionProposals::submit_pending(const ClusterState& state,
 bool DefinitionProposals::stands(const ClusterState& state,
                                  const wire::DefinitionProposal& proposal) {
     const GuardedVm* vm = owned_here(state.vms, proposal.uuid, proposal.epoch, here_);
-    return vm != nullptr && state.level >= 1 && digests_.of(*vm) == proposal.domain;
+    return vm != nullptr && state.level >= 1 && digests_.of(*vm) == proposal.digest;
 }
 
 bool DefinitionProposals::advance(const ClusterState& state, const LedgerRequests& requests,

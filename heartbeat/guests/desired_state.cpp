@@ -3,7 +3,7 @@
 #include "heartbeat/core/cluster/unguard_rules.hpp"
 #include "heartbeat/core/cluster/vm_options.hpp"
 #include "heartbeat/guests/host_findings.hpp"
-#include "heartbeat/placement/fit.hpp"
+#include "heartbeat/placement/scheduler.hpp"
 
 #include <algorithm>
 
@@ -11,13 +11,13 @@ namespace inquest::guests {
 namespace {
 
 /// True if the owner is this node under the running kernel, so that the VM's process may be here.
-bool is_this_kernels(const VmOwner& owner, const ThisBoot& here) {
+bool is_this_boot(const VmOwner& owner, const ThisBoot& here) {
     return owner.member == here.self && owner.boot_tag == here.boot_tag;
 }
 
 /// True if the VM is requested to move to that member.
 bool is_moving_to(const GuardedVm& vm, MemberId member) {
-    return vm.at != no_member_id && vm.at == member && shall_run_at(vm, member);
+    return vm.destination != no_member_id && vm.destination == member && shall_run_at(vm, member);
 }
 
 /// The address that a migration to the member uses; empty if it has no IP path.
@@ -30,31 +30,32 @@ std::string address_of(const ClusterState& state, MemberId id) {
     return "";
 }
 
-/// True if every level of its owner's plan powers the node off. A node that is only cut off from
-/// its storage keeps running beside the VM's next owner.
+/// True if every fence level of its owner's plan powers the node off. A node that is only cut off
+/// from its storage keeps running beside the VM's next owner.
 bool is_fenced_by_power(const ClusterState& state, const GuardedVm& vm) {
     const AgreedMember* owner = vm.owner ? state.member(vm.owner->member) : nullptr;
     return owner != nullptr && is_confirmed_by_power(state, owner->fence);
 }
 
-/// A storage cut has freed the VM from this boot, where it may still execute.
-bool is_lost_to_cut(const ClusterState& state, const GuardedVm& vm, const ThisBoot& here) {
+/// A storage fence has freed the VM from this boot, where it may still execute.
+bool is_lost_to_storage_fence(const ClusterState& state, const GuardedVm& vm,
+                              const ThisBoot& here) {
     const AgreedMember* self = state.member(here.self);
-    return vm.owner && is_this_kernels(*vm.owner, here) && self != nullptr && self->condemnation &&
-           is_covered_by_cut(self->condemnation->cut, vm);
+    return vm.owner && is_this_boot(*vm.owner, here) && self != nullptr && self->condemnation &&
+           are_disks_fenced(self->condemnation->fenced_storages, vm);
 }
 
 /// The definitions in one DesiredState share one size limit. Those that do not fit are sent when
 /// the earlier ones are done.
 std::vector<wire::Unguarding> unguardings(const ClusterState& state, MemberId self) {
     std::vector<wire::Unguarding> all;
-    std::size_t room = definition_bytes_max;
+    std::size_t bytes_left = definition_bytes_max;
     for (const UnguardedVm& vm : state.vms.unguarded) {
         if (all.size() >= wire::unguardings_max) break;
         if (!is_pending(vm, self)) continue;
         const std::string_view definition = vm.keep_node == self ? vm.definition.text() : "";
-        if (definition.size() > room) continue;
-        room -= definition.size();
+        if (definition.size() > bytes_left) continue;
+        bytes_left -= definition.size();
         const AgreedMember* keep_node = state.member(vm.keep_node);
         all.push_back({vm.uuid, vm.index, vm.name, keep_node == nullptr ? "" : keep_node->name,
                        std::string(definition)});
@@ -62,36 +63,41 @@ std::vector<wire::Unguarding> unguardings(const ClusterState& state, MemberId se
     return all;
 }
 
-wire::MoveTerms move_terms(const ClusterState& state, const GuardedVm& vm,
-                           const placement::Fit& fit, const placement::Hosts& hosts) {
-    using Target = wire::MoveTarget;
-    wire::MoveTerms terms{
-        .agreed = vm.move, .timeout = migration_timeout(vm.settings), .can_end = state.level >= 3};
-    const auto host = std::ranges::find(hosts, vm.at, &placement::Host::member);
-    const AgreedMember* target = state.member(vm.at);
-    if (host != hosts.end()) terms.report_age = std::min(host->age, migration_timeout_max);
-    const placement::Obstacles obstacles = fit.obstacles(vm, vm.at);
+wire::MoveParameters move_parameters(const ClusterState& state, const GuardedVm& vm,
+                                     const placement::Scheduler& scheduler,
+                                     const placement::Hosts& hosts) {
+    using Destination = wire::DestinationState;
+    wire::MoveParameters parameters{.request = vm.move,
+                                    .timeout = migration_timeout(vm.settings),
+                                    .can_report_failure = state.level >= 3};
+    const auto host = std::ranges::find(hosts, vm.destination, &placement::Host::member);
+    const AgreedMember* destination = state.member(vm.destination);
+    if (host != hosts.end()) parameters.report_age = std::min(host->age, migration_timeout_max);
+    const placement::Obstacles obstacles = scheduler.obstacles(vm, vm.destination);
     const placement::Obstacle* block = first_block(obstacles, placement::Purpose::requested);
     // A hypervisor may be just restarting, new disks are soon agreed on, and a finding from before
     // the move may be outdated.
-    const bool may_pass = block == nullptr || block->kind == placement::Obstacle::Kind::not_ready ||
-                          block->refusal == EntryRefusal::drifted;
-    const bool is_settled =
-        !may_pass && (block->refusal != EntryRefusal::none || fit.has_examined(vm, vm.at));
-    if (target == nullptr || fit.host(vm.at) == nullptr)
-        terms.target = Target::silent;
+    const bool is_transient = block == nullptr ||
+                              block->kind == placement::Obstacle::Kind::not_ready ||
+                              block->refusal == EntryRefusal::drifted;
+    const bool is_settled = !is_transient && (block->refusal != EntryRefusal::none ||
+                                              scheduler.has_run_preflight(vm, vm.destination));
+    if (destination == nullptr || scheduler.host(vm.destination) == nullptr)
+        parameters.destination = Destination::silent;
     else if (is_settled)
-        terms.target = Target::unfit;
-    else if (block != nullptr || !fit.has_examined(vm, vm.at))
-        terms.target = Target::unconfirmed;
-    if (target != nullptr && block != nullptr) terms.obstacle = describe(*block, vm, *target);
-    return terms;
+        parameters.destination = Destination::unfit;
+    else if (block != nullptr || !scheduler.has_run_preflight(vm, vm.destination))
+        parameters.destination = Destination::unconfirmed;
+    if (destination != nullptr && block != nullptr)
+        parameters.obstacle = describe(*block, vm, *destination);
+    return parameters;
 }
 
-wire::Arrived arrived(const GuardedVm& vm, const ThisBoot& here) {
-    if (!vm.arrival || vm.arrival->member != here.self || vm.arrival->epoch + 1 != vm.epoch)
-        return wire::Arrived::no;
-    return vm.arrival->is_paused ? wire::Arrived::paused : wire::Arrived::running;
+wire::MigratedIn migrated_in(const GuardedVm& vm, const ThisBoot& here) {
+    if (!vm.last_migration || vm.last_migration->member != here.self ||
+        vm.last_migration->epoch + 1 != vm.epoch)
+        return wire::MigratedIn::no;
+    return vm.last_migration->is_paused ? wire::MigratedIn::paused : wire::MigratedIn::running;
 }
 
 /// `inquest vm start` clears the record.
@@ -110,11 +116,11 @@ wire::DesiredVm desired_vm_of(const ClusterState& state, const GuardedVm& vm,
             .epoch = vm.epoch,
             .goal = goal_of(state, vm, here),
             .when_isolated = when_isolated(state, vm),
-            .since = owner == nullptr ? 0 : vm.owner->index,
+            .ownership_index = owner == nullptr ? 0 : vm.owner->index,
             .drift = vm.drift.member == here.self ? vm.drift.what : VmDrift::What::none,
             .disks = vm.settings.disks,
             .shutdown_timeout = vm.settings.shutdown_timeout,
-            .arrived = arrived(vm, here),
+            .migrated_in = migrated_in(vm, here),
             .is_allowed = is_allowed_on(vm, here.self),
             .stays_off = on_shutdown(vm.settings) == OnShutdown::stay_off,
             .is_saved = is_saved(vm),
@@ -126,7 +132,7 @@ std::vector<wire::MigrationPeer> migration_peers(const ClusterState& state, Memb
     std::vector<wire::MigrationPeer> peers;
     for (const placement::Host& host : hosts) {
         const AgreedMember* member = state.member(host.member);
-        if (member != nullptr && member->id != self && host.room.ready &&
+        if (member != nullptr && member->id != self && host.resources.ready &&
             host.age <= placement::report_age_max)
             peers.push_back({member->name, address_of(state, member->id)});
     }
@@ -138,9 +144,9 @@ std::vector<wire::MigrationPeer> migration_peers(const ClusterState& state, Memb
 const GuardedVm* owned_here(const GuardedVms& vms, const VmUuid& uuid, std::uint64_t epoch,
                             const ThisBoot& here) {
     const GuardedVm* vm = vms.vm(uuid);
-    const bool stands =
-        vm != nullptr && vm->owner && vm->epoch == epoch && is_this_kernels(*vm->owner, here);
-    return stands ? vm : nullptr;
+    const bool is_current =
+        vm != nullptr && vm->owner && vm->epoch == epoch && is_this_boot(*vm->owner, here);
+    return is_current ? vm : nullptr;
 }
 
 std::uint64_t DefinitionDigests::of(const GuardedVm& vm) {
@@ -156,13 +162,13 @@ std::uint64_t DefinitionDigests::of(const GuardedVm& vm) {
 wire::VmGoal goal_of(const ClusterState& state, const GuardedVm& vm, const ThisBoot& here) {
     using Goal = wire::VmGoal;
     if (!is_owned(state, vm))
-        return is_lost_to_cut(state, vm, here) ? Goal::foreign : Goal::unowned;
-    if (!is_this_kernels(*vm.owner, here))
+        return is_lost_to_storage_fence(state, vm, here) ? Goal::foreign : Goal::unowned;
+    if (!is_this_boot(*vm.owner, here))
         return is_moving_to(vm, here.self) ? Goal::arrive : Goal::foreign;
     if (vm.owner->incarnation != here.incarnation) return Goal::stop;
     if (shall_run_at(vm, here.self)) return Goal::run;
-    if (!is_moving_to(vm, vm.at)) return Goal::stop;
-    // No other node may own a VM that has drifted. From level 3 on its guard ends the move.
+    if (!is_moving_to(vm, vm.destination)) return Goal::stop;
+    // No other node may own a VM that has drifted. From cluster level 3 on its guard ends the move.
     return vm.drift.what == VmDrift::What::none || state.level >= 3 ? Goal::leave : Goal::run;
 }
 
@@ -195,16 +201,16 @@ wire::DesiredState desired_state_of(const ClusterState& state, const ThisBoot& h
         .definition_bytes_max =
             static_cast<std::uint32_t>(limits_at(state.level).definition_bytes_of_vm),
         .peers = migration_peers(state, here.self, hosts)};
-    std::optional<placement::Fit> fit;  // only a move needs it
+    std::optional<placement::Scheduler> scheduler;  // only a move needs it
     for (const GuardedVm& vm : state.vms.list) {
         wire::DesiredVm& one = desired.vms.emplace_back(desired_vm_of(state, vm, here));
-        one.domain = digests.of(vm);
+        one.digest = digests.of(vm);
         if (one.goal != wire::VmGoal::leave) continue;
-        if (!fit) fit.emplace(state, hosts);
-        const AgreedMember* target = state.member(vm.at);
-        one.to = address_of(state, vm.at);
-        one.to_node = target == nullptr ? "" : target->name;
-        one.move = move_terms(state, vm, *fit, hosts);
+        if (!scheduler) scheduler.emplace(state, hosts);
+        const AgreedMember* destination = state.member(vm.destination);
+        one.to = address_of(state, vm.destination);
+        one.to_node = destination == nullptr ? "" : destination->name;
+        one.move = move_parameters(state, vm, *scheduler, hosts);
     }
     for (const AgreedMember& member : state.members) {
         const Receipt receipt = member.condemnation ? member.condemnation->receipt : Receipt::none;
@@ -218,12 +224,12 @@ wire::DesiredState desired_state_of(const ClusterState& state, const ThisBoot& h
 placement::HypervisorStatus hypervisor_status(const ClusterState& state, MemberId self,
                                               const std::optional<wire::GuardStatus>& guard_status,
                                               const wire::Preflight* preflight,
-                                              std::uint8_t guard_level, bool leased) {
+                                              std::uint8_t guard_protocol, bool leased) {
     if (!guard_status) return {};
     placement::HypervisorStatus seen{.ready = leased && guard_status->error.empty(),
                                      .memory = guard_status->memory,
                                      .vcpus = guard_status->vcpus,
-                                     .examines_arrivals = guard_level >= 2};
+                                     .reports_preflight = guard_protocol >= 2};
     if (preflight != nullptr) seen.findings = placement_findings(*preflight, state, self);
     for (const wire::VmStatus& vm : guard_status->vms) {
         if (wire::may_run(vm.state)) seen.running.push_back(vm.uuid);
@@ -263,7 +269,7 @@ std::optional<VmReleased> release_of(const GuardedVms& vms, const wire::VmStatus
 std::optional<VmMoveFailed> failed_move_of(const GuardedVms& vms, const wire::MoveEnd& end,
                                            const ThisBoot& here) {
     const GuardedVm* vm = owned_here(vms, end.uuid, end.epoch, here);
-    if (vm == nullptr || !end.migrated_to.empty() || vm->at == no_member_id ||
+    if (vm == nullptr || !end.migrated_to.empty() || vm->destination == no_member_id ||
         vm->move.index != end.move)
         return std::nullopt;
     return VmMoveFailed{vm->uuid,  vm->owner->member, vm->owner->incarnation,
@@ -271,8 +277,8 @@ std::optional<VmMoveFailed> failed_move_of(const GuardedVms& vms, const wire::Mo
                         end.why};
 }
 
-std::vector<wire::MoveEnd> move_ends_of_old_guard(const GuardedVms& vms,
-                                                  const wire::GuardStatus& guard_status) {
+std::vector<wire::MoveEnd> move_ends_for_guard_0_3(const GuardedVms& vms,
+                                                   const wire::GuardStatus& guard_status) {
     std::vector<wire::MoveEnd> ends;
     for (const wire::VmStatus& seen : guard_status.vms) {
         const GuardedVm* vm = vms.vm(seen.uuid);

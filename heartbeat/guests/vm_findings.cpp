@@ -127,7 +127,7 @@ std::optional<VmFinding> of_unknown_disks(const ClusterState& state, const Guard
         "disks-unknown", vm.owner ? name_of(state, vm.owner->member) : "",
         "its disks are not identified, so a node could start it from other files of the same names",
         awaits_level ? fmt::format("upgrade all nodes to {}, which knows more than {} disks",
-                                   inquest::release_of(3), inline_disks_max)
+                                   inquest::first_version_of(3), inline_disks_max)
                      : fmt::format("run `inquest vm guard {}` on a node that reaches all of them",
                                    shell_word(vm.name)),
         false};

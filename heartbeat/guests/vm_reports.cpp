@@ -12,7 +12,7 @@ namespace inquest::guests {
 namespace {
 
 /// The limit on concurrent requests. A commit takes milliseconds, and others need the ledger too.
-constexpr std::size_t releases_max = 16;
+constexpr std::size_t pending_requests_max = 16;
 /// A UPS shuts all nodes down at once. Wait this long for the others to report their shutdown, so
 /// that no VM moves to one of them.
 constexpr Duration others_report_within = std::chrono::milliseconds(900);
@@ -41,10 +41,10 @@ void VmReports::evacuate(const ClusterState& state, const placement::Hosts& host
     if (!guard_status_ || !guard_status_->shuts_down) return;
     if (!shuts_down_since_) shuts_down_since_ = now;
     if (now < after(*shuts_down_since_, others_report_within)) return;
-    std::erase_if(departing_, [&](const auto& one) { return !is_waiting(one.second); });
-    for (const VmTargetSet& entry : placement::plan_departures(state, hosts, here_.self)) {
-        if (departing_.size() >= releases_max) return;
-        if (!departing_.contains(entry.uuid)) departing_[entry.uuid] = requests_.ask(entry);
+    std::erase_if(evacuating_, [&](const auto& one) { return !is_waiting(one.second); });
+    for (const VmTargetSet& entry : placement::plan_evacuation(state, hosts, here_.self)) {
+        if (evacuating_.size() >= pending_requests_max) return;
+        if (!evacuating_.contains(entry.uuid)) evacuating_[entry.uuid] = requests_.ask(entry);
     }
 }
 
@@ -56,17 +56,17 @@ bool VmReports::is_waiting(RequestId request) const {
 void VmReports::submit_releases(const ClusterState& state) {
     std::erase_if(releasing_, [&](const auto& one) { return !is_waiting(one.second); });
     for (const wire::VmStatus& seen : guard_status_->vms) {
-        if (releasing_.size() >= releases_max) return;
+        if (releasing_.size() >= pending_requests_max) return;
         if (releasing_.contains(seen.uuid)) continue;
         auto release = release_of(state.vms, seen, here_);
         if (!release) continue;
         if (state.level >= 1) release->how = wire::presentable(seen.why, last_stop_bytes_max);
         const auto end = std::ranges::find(guard_status_->moves, seen.uuid, &wire::MoveEnd::uuid);
-        const AgreedMember* target = end == guard_status_->moves.end()
-                                         ? nullptr
-                                         : state.member(std::string_view(end->migrated_to));
-        if (target != nullptr && state.level >= 3) {
-            release->migrated_to = target->id;
+        const AgreedMember* destination = end == guard_status_->moves.end()
+                                              ? nullptr
+                                              : state.member(std::string_view(end->migrated_to));
+        if (destination != nullptr && state.level >= 3) {
+            release->migrated_to = destination->id;
             release->is_paused = end->is_paused;
         }
         releasing_[seen.uuid] = requests_.ask(*release);
@@ -77,7 +77,7 @@ void VmReports::submit_failed_moves(const ClusterState& state) {
     if (state.level < 3) return;
     std::erase_if(ending_moves_, [&](const auto& one) { return !is_waiting(one.second); });
     for (const wire::MoveEnd& end : guard_status_->moves) {
-        if (ending_moves_.size() >= releases_max) return;
+        if (ending_moves_.size() >= pending_requests_max) return;
         auto failed =
             ending_moves_.contains(end.uuid) ? std::nullopt : failed_move_of(state.vms, end, here_);
         if (!failed) continue;
@@ -95,7 +95,7 @@ void VmReports::submit_unguards_done(const ClusterState& state) {
             pending.push_back({vm.uuid, vm.index, here_.self});
     }
     for (const VmUnguardDone& report : pending) {
-        if (finishing_unguards_.size() >= releases_max) return;
+        if (finishing_unguards_.size() >= pending_requests_max) return;
         if (!finishing_unguards_.contains(report.unguarded))
             finishing_unguards_[report.unguarded] = requests_.ask(report);
     }
@@ -152,7 +152,7 @@ wire::HypervisorReport VmReports::status(Level level) const {
     status.memory_free_mib = guard_status_->memory.available_mib;
     status.vcpus = guard_status_->vcpus;
     status.vms = guard_status_->vms;
-    // Release 0.3 cannot read `unknown`, and shows just that of a VM that is left out.
+    // Version 0.3 cannot read `unknown`, but shows an omitted VM as unknown.
     std::erase_if(status.vms, [&](const wire::VmStatus& vm) {
         return level < 3 && vm.state == wire::VmState::unknown;
     });

@@ -57,7 +57,7 @@ class VmReports {
     DefinitionProposals proposals_;
     std::optional<wire::GuardStatus> guard_status_;
     std::map<VmUuid, RequestId> releasing_;  ///< the pending requests, as are the next three
-    std::map<VmUuid, RequestId> departing_;
+    std::map<VmUuid, RequestId> evacuating_;
     std::map<VmUuid, RequestId> ending_moves_;
     std::map<std::uint64_t, RequestId> finishing_unguards_;  ///< by UnguardedVm::index
     std::optional<Instant> shuts_down_since_;

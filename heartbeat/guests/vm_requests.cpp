@@ -49,8 +49,9 @@ std::optional<wire::Complaint> shared_disk(const ClusterState& state, const VmUu
 
 /// `feature` is the subject of the sentence.
 tl::unexpected<wire::Complaint> needs_upgrade(std::string_view feature) {
-    return refused(fmt::format("{} needs release {} on all nodes", feature, inquest::release_of(3)),
-                   "finish the upgrade first: `inquest status` shows the versions");
+    return refused(
+        fmt::format("{} needs release {} on all nodes", feature, inquest::first_version_of(3)),
+        "finish the upgrade first: `inquest status` shows the versions");
 }
 
 /// The settings that the user chooses. `known`: the VM, if it is guarded already.
@@ -171,9 +172,9 @@ VmAnswer entry_for(const wire::VmGuardChange& change, const ClusterState& state,
             "this node's guard has not shown " + change.vm + " as one that can be guarded",
             "give the command again");
     const GuardedVm* known = state.vms.vm(found->uuid);
-    const bool is_anothers =
+    const bool is_owned_elsewhere =
         known != nullptr && is_owned(state, *known) && known->owner->member != here.self;
-    if (is_anothers) {
+    if (is_owned_elsewhere) {
         const std::string owner = other_node(state, known->owner->member);
         return refused(
             fmt::format("{} belongs to {} now, whose XML of it may be newer", change.vm, owner),
@@ -210,9 +211,10 @@ VmAnswer entry_for(const wire::VmUnguardChange& change, const ClusterState& stat
     const auto keep_node = keep_node_of(change, state, *vm, here.self);
     if (!keep_node) return tl::unexpected(keep_node.error());
     if (may_be_migrating(state, *vm))
-        return refused(fmt::format("{} is moving to {}", change.vm, other_node(state, vm->at)),
-                       "wait until `inquest vm list` shows it there, and give the command on that "
-                       "node");
+        return refused(
+            fmt::format("{} is moving to {}", change.vm, other_node(state, vm->destination)),
+            "wait until `inquest vm list` shows it there, and give the command on that "
+            "node");
     if (!is_owned(state, *vm))
         return ProposedEntry{VmUnguarded{vm->uuid, no_member_id, *keep_node}, false};
     if (vm->owner->member == here.self)
@@ -230,17 +232,18 @@ VmAnswer entry_for(const wire::VmTargetChange& change, const ClusterState& state
     VmTargetSet request{.uuid = vm->uuid, .target_role = change.target_role};
     request.from_agreed = change.from_agreed && vm->drift.what != VmDrift::What::none;
     if (change.is_live_only && state.level < 3) return needs_upgrade("--live");
-    const auto at = change.node.empty() ? no_member_id : member_of(state, change.node);
+    const auto destination = change.node.empty() ? no_member_id : member_of(state, change.node);
     const auto from = change.from.empty() ? no_member_id : member_of(state, change.from);
-    if (!at || !from) return tl::unexpected(at ? from.error() : at.error());
-    request.at = *at;
+    if (!destination || !from)
+        return tl::unexpected(destination ? from.error() : destination.error());
+    request.destination = *destination;
     request.from = *from;
     request.is_live_only = change.is_live_only;
     // Without a node the entry would cancel the move, which a plain start does not mean.
-    const bool is_start =
-        change.target_role == TargetRole::running && *at == no_member_id && *from == no_member_id;
+    const bool is_start = change.target_role == TargetRole::running &&
+                          *destination == no_member_id && *from == no_member_id;
     if (is_start && is_move_under_way(state, *vm) && !vm->move.is_cancelled) {
-        request.at = vm->at;
+        request.destination = vm->destination;
         request.is_live_only = vm->move.is_live_only;
     }
     return ProposedEntry{request, false};

@@ -92,7 +92,7 @@ std::string obstacles_of_hosts(const VmOverview& overview, const GuardedVm& vm) 
     constexpr std::size_t named_max = 4;
     std::multimap<placement::Obstacle::Kind, std::string, std::greater<>> all;
     for (const AgreedMember& member : overview.state.members) {
-        const placement::Obstacles obstacles = overview.fit.obstacles(vm, member.id);
+        const placement::Obstacles obstacles = overview.scheduler.obstacles(vm, member.id);
         const placement::Obstacle* block = placement::first_block(obstacles, Purpose::automatic);
         if (block != nullptr && member.role != Role::witness)
             all.emplace(block->kind,
@@ -114,18 +114,18 @@ VmSummary waiting_standing(const VmOverview& overview, const GuardedVm& vm) {
     const std::string why = placement::why_waiting(overview.state, *found);
     switch (found->blocker) {
         case placement::VmBlocker::given_up:
-        case placement::VmBlocker::pausing:
+        case placement::VmBlocker::backing_off:
             return {"failed", why + last_reason(overview.state, vm), ""};
-        case placement::VmBlocker::next: return {"starting", why, ""};
+        case placement::VmBlocker::none: return {"starting", why, ""};
         case placement::VmBlocker::no_node:
         case placement::VmBlocker::group:
         case placement::VmBlocker::no_memory:
             return {"waiting", why + obstacles_of_hosts(overview, vm), ""};
-        case placement::VmBlocker::observing:
+        case placement::VmBlocker::not_armed:
         case placement::VmBlocker::owner_not_fenced:
         case placement::VmBlocker::drifted:
-        case placement::VmBlocker::awaits_target:
-        case placement::VmBlocker::starts_first: break;
+        case placement::VmBlocker::awaits_destination:
+        case placement::VmBlocker::nodes_busy: break;
     }
     return {"waiting", why, ""};
 }
@@ -176,7 +176,7 @@ VmSummary checked_standing(const VmOverview& overview, const GuardedVm& vm) {
 /// All obstacles of that member. A witness needs no second reason.
 std::string verdict_on(const VmOverview& overview, const GuardedVm& vm,
                        const AgreedMember& member) {
-    placement::Obstacles all = overview.fit.obstacles(vm, member.id);
+    placement::Obstacles all = overview.scheduler.obstacles(vm, member.id);
     if (member.role == Role::witness) all.resize(1);
     std::vector<std::string> texts;
     if (placement::first_block(all, Purpose::automatic) == nullptr)
@@ -206,8 +206,8 @@ Explanation claim(std::string text) {
 VmOverview overview_of(const ClusterState& state, const VmView& view, placement::Hosts hosts,
                        Instant now, std::int64_t wall_seconds) {
     placement::VmPlan plan = placement::plan_vms(state, hosts, wall_seconds);
-    placement::Fit fit(state, hosts);
-    return {state, view, std::move(hosts), std::move(fit), std::move(plan.waiting), now};
+    placement::Scheduler scheduler(state, hosts);
+    return {state, view, std::move(hosts), std::move(scheduler), std::move(plan.waiting), now};
 }
 
 VmSummary summary_of(const VmOverview& overview, const GuardedVm& vm) {
@@ -230,7 +230,8 @@ std::string obstacle_text(const VmOverview& overview, const GuardedVm& vm,
 std::vector<MemberId> fitting_members(const VmOverview& overview, const GuardedVm& vm) {
     std::vector<MemberId> fitting;
     for (const AgreedMember& member : overview.state.members) {
-        if (overview.fit.fits(vm, member.id, Purpose::automatic)) fitting.push_back(member.id);
+        if (overview.scheduler.fits(vm, member.id, Purpose::automatic))
+            fitting.push_back(member.id);
     }
     return fitting;
 }

@@ -20,7 +20,7 @@ struct VmOverview {
     const ClusterState& state;
     const VmView& view;
     placement::Hosts hosts;  ///< that may have room
-    placement::Fit fit;
+    placement::Scheduler scheduler;
     std::vector<placement::WaitingVm> waiting;  ///< for a node, and why
     Instant now{};
     /// This node has a coordinator, and its lease shows that it is heard. Else `state` may be old.

@@ -32,22 +32,24 @@ void take_memory(HostMemory& memory, std::uint32_t page_kib, std::uint32_t mib) 
     memory.available_mib -= std::min(mib, memory.available_mib);
 }
 
-HostRoom room_of(const ClusterState& state, MemberId self, const HypervisorStatus& seen) {
-    HostRoom room{.as_of = state.index,
-                  .ready = seen.ready,
-                  .memory = seen.memory,
-                  .vcpus = seen.vcpus,
-                  .examines_arrivals = seen.examines_arrivals};
+HostResources resources_of(const ClusterState& state, MemberId self, const HypervisorStatus& seen) {
+    HostResources resources{.as_of = state.index,
+                            .ready = seen.ready,
+                            .memory = seen.memory,
+                            .vcpus = seen.vcpus,
+                            .reports_preflight = seen.reports_preflight};
     for (const GuardedVm& vm : state.vms.list) {
         const bool runs = std::ranges::count(seen.running, vm.uuid) > 0;
         const bool is_ours = is_owned(state, vm) && vm.owner->member == self;
         if (is_ours && !runs && shall_run_at(vm, self)) {
-            ++room.starting;
-            take_memory(room.memory, page_kib_of(seen.findings, vm.uuid), vm.settings.memory_mib);
+            ++resources.starting;
+            take_memory(resources.memory, page_kib_of(seen.findings, vm.uuid),
+                        vm.settings.memory_mib);
         }
-        if (runs && !is_ours && room.copies.size() < copies_max) room.copies.push_back(vm.uuid);
+        if (runs && !is_ours && resources.copies.size() < copies_max)
+            resources.copies.push_back(vm.uuid);
     }
-    return room;
+    return resources;
 }
 
 }  // namespace inquest::placement

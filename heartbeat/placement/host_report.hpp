@@ -1,5 +1,5 @@
 // What a host reports so that other members can place VMs on it: its free resources, and the
-// findings of its examination, which is the guard's check of each VM's prerequisites.
+// findings of its preflight check, in which the guard examines each VM's prerequisites.
 #pragma once
 
 #include "heartbeat/core/cluster/cluster_state.hpp"
@@ -14,12 +14,12 @@
 
 namespace inquest::placement {
 
-/// One result of a host's examination, and the VMs that it concerns.
+/// One result of a host's preflight check, and the VMs that it concerns.
 struct Finding {
     enum class Kind : std::uint8_t {
         missing,        ///< a start would fail cleanly: a bridge, a disk or a secret is not there
         wrong_disk,     ///< a name of the VM leads to another disk here
-        no_answer,      ///< the examination hangs, or a disk fails
+        no_answer,      ///< the check hangs, or a disk fails
         backing_off,    ///< a start has just failed here, and the next try waits
         huge_pages,     ///< the VM takes its memory from the pool of pages of `number` KiB
         examined,       ///< the VM moves here, and these findings are newer than that move
@@ -27,7 +27,7 @@ struct Finding {
         no_connection,  ///< the hypervisor cannot connect to that of the member `number`
     };
     Kind kind = Kind::missing;
-    std::string text{};  ///< for people, without the names of the host and of the VMs
+    std::string text{};  ///< for display, without the names of the host and of the VMs
     std::uint32_t number = 0;
     std::vector<VmUuid> vms{};
 
@@ -47,7 +47,7 @@ struct HypervisorStatus {
     HostMemory memory{};
     std::uint16_t vcpus = 0;        ///< processors of this machine
     std::vector<VmUuid> running{};  ///< guarded VMs that may run here: starting, paused, ending too
-    bool examines_arrivals = false;  ///< false: a guard of release 0.3, which reports no `examined`
+    bool reports_preflight = false;  ///< false: a guard of version 0.3, which reports no `examined`
     Findings findings{};
 
     friend bool operator==(const HypervisorStatus&, const HypervisorStatus&) = default;
@@ -57,7 +57,7 @@ struct HypervisorStatus {
 inline constexpr std::size_t copies_max = 16;
 
 /// The same for other members, without the findings. It fits one datagram.
-struct HostRoom {
+struct HostResources {
     std::uint64_t as_of = 0;  ///< the ledger index at which it was computed
     bool ready = false;
     HostMemory memory{};  ///< as if all VMs that it owned at `as_of` were running
@@ -66,12 +66,12 @@ struct HostRoom {
     /// VMs that have a process there without its ownership: they migrate in, or were started by
     /// hand.
     std::vector<VmUuid> copies{};
-    bool examines_arrivals = false;
+    bool reports_preflight = false;
 
-    friend bool operator==(const HostRoom&, const HostRoom&) = default;
+    friend bool operator==(const HostResources&, const HostResources&) = default;
 };
 
-HostRoom room_of(const ClusterState& state, MemberId self, const HypervisorStatus& seen);
+HostResources resources_of(const ClusterState& state, MemberId self, const HypervisorStatus& seen);
 
 /// An older report is stale.
 inline constexpr Duration report_age_max{std::chrono::seconds(5)};
@@ -79,13 +79,13 @@ inline constexpr Duration report_age_max{std::chrono::seconds(5)};
 /// A member's newest report, as one node has it.
 struct Host {
     MemberId member;
-    HostRoom room;
+    HostResources resources;
     Duration age{};
     std::shared_ptr<const Findings> findings{};  ///< null: none
-    bool answers = true;     ///< false: it has not answered this coordinator lately
-    Duration since_ready{};  ///< since its last report that said `ready`
+    bool is_responsive = true;  ///< false: it has not answered this coordinator lately
+    Duration since_ready{};     ///< since its last report that said `ready`
 
-    bool is_heard() const { return answers && age <= report_age_max; }
+    bool is_heard() const { return is_responsive && age <= report_age_max; }
 };
 using Hosts = std::vector<Host>;
 

@@ -1,5 +1,5 @@
 // Formats placement obstacles for users.
-#include "heartbeat/placement/fit.hpp"
+#include "heartbeat/placement/scheduler.hpp"
 
 #include <fmt/format.h>
 

@@ -8,8 +8,8 @@
 namespace inquest::placement {
 namespace {
 
-/// Long enough for a restart of the target's guard or daemon.
-constexpr Duration target_timeout = std::chrono::seconds(10);
+/// Long enough for a restart of the destination's guard or daemon.
+constexpr Duration destination_timeout = std::chrono::seconds(10);
 
 /// The VMs that should run and match `is_chosen`, the highest priority first.
 template <typename IsChosen>
@@ -34,14 +34,14 @@ std::vector<const GuardedVm*> vms_of(const ClusterState& state, MemberId member)
 std::optional<VmBlocker> own_blocker_of(const ClusterState& state, const GuardedVm& vm,
                                         std::int64_t wall_seconds) {
     if (is_owned(state, vm)) return VmBlocker::owner_not_fenced;
-    if (!may_be_placed(state, vm)) return VmBlocker::observing;
+    if (!may_be_placed(state, vm)) return VmBlocker::not_armed;
     if (has_given_up(vm)) return VmBlocker::given_up;
     const VmFailure* last = last_counted_failure(vm);
     if (last == nullptr) return std::nullopt;
     // A clock that was set back does not prolong the pause.
-    const std::int64_t since = wall_seconds - last->wall_seconds;
-    const std::int64_t pause = restart_pause(failures_lately(vm)) / std::chrono::seconds(1);
-    if (since >= 0 && since < pause) return VmBlocker::pausing;
+    const std::int64_t elapsed = wall_seconds - last->wall_seconds;
+    const std::int64_t pause = restart_backoff(recent_failures(vm)) / std::chrono::seconds(1);
+    if (elapsed >= 0 && elapsed < pause) return VmBlocker::backing_off;
     return std::nullopt;
 }
 
@@ -52,11 +52,12 @@ bool has_healthy_owner(const ClusterState& state, const GuardedVm& vm) {
 }
 
 /// True if the VM has migrated to a node that is not ready now, but was a moment ago.
-bool awaits_target(const GuardedVm& vm, const Hosts& hosts) {
-    if (!vm.arrival || vm.arrival->epoch != vm.epoch) return false;
-    const auto target = std::ranges::find(hosts, vm.arrival->member, &Host::member);
-    const bool is_away = target != hosts.end() && !(target->is_heard() && target->room.ready);
-    return is_away && target->since_ready < target_timeout;
+bool awaits_destination(const GuardedVm& vm, const Hosts& hosts) {
+    if (!vm.last_migration || vm.last_migration->epoch != vm.epoch) return false;
+    const auto destination = std::ranges::find(hosts, vm.last_migration->member, &Host::member);
+    const bool is_away =
+        destination != hosts.end() && !(destination->is_heard() && destination->resources.ready);
+    return is_away && destination->since_ready < destination_timeout;
 }
 
 VmBlocker blocker_of(const Obstacle& obstacle) {
@@ -72,34 +73,34 @@ struct Choice {
 };
 
 /// A finding may be wrong or outdated. So if no node fits, the VM is tried on one that only lacks a
-/// resource. After a failed start that node backs off (Finding::Kind::backing_off), which limits
-/// the rate of such tries.
-Choice choose(const ClusterState& state, const Fit& fit, const GuardedVm& vm) {
+/// bridge, a disk or a secret. After a failed start that node backs off
+/// (Finding::Kind::backing_off), which limits the rate of such tries.
+Choice choose(const ClusterState& state, const Scheduler& scheduler, const GuardedVm& vm) {
     const Purpose purpose = vm.is_started_by_hand ? Purpose::requested : Purpose::automatic;
-    const MemberId holder = fit.holder_of_copy(vm);
+    const MemberId holder = scheduler.holder_of_copy(vm);
     std::vector<MemberId> fitting;
     std::vector<MemberId> overcommitted;
     std::vector<MemberId> doubtful;
     VmBlocker blocker = VmBlocker::no_node;
     for (const AgreedMember& member : state.members) {
         if (holder != no_member_id && member.id != holder) continue;
-        Obstacles obstacles = fit.obstacles(vm, member.id);
+        Obstacles obstacles = scheduler.obstacles(vm, member.id);
         const bool is_missing = std::erase_if(obstacles, [](const Obstacle& one) {
                                     return one.kind == Obstacle::Kind::missing;
                                 }) > 0;
         if (const Obstacle* block = first_block(obstacles, purpose))
             blocker = std::max(blocker, blocker_of(*block));
         else if (!obstacles.empty() && obstacles.back().kind == Obstacle::Kind::busy)
-            blocker = is_missing ? blocker : VmBlocker::starts_first;
+            blocker = is_missing ? blocker : VmBlocker::nodes_busy;
         else
             (is_missing          ? doubtful
              : obstacles.empty() ? fitting
                                  : overcommitted)
                 .push_back(member.id);
     }
-    if (fitting.empty() && blocker == VmBlocker::starts_first) return {no_member_id, blocker};
+    if (fitting.empty() && blocker == VmBlocker::nodes_busy) return {no_member_id, blocker};
     for (const std::vector<MemberId>* candidates : {&fitting, &overcommitted, &doubtful}) {
-        if (!candidates->empty()) return {fit.best(vm, *candidates), VmBlocker::next};
+        if (!candidates->empty()) return {scheduler.best(vm, *candidates), VmBlocker::none};
     }
     return {no_member_id, vm.drift.what == VmDrift::What::none || blocker != VmBlocker::no_node
                               ? blocker
@@ -107,25 +108,25 @@ Choice choose(const ClusterState& state, const Fit& fit, const GuardedVm& vm) {
 }
 
 /// Reserves resources for each of these VMs in turn.
-std::vector<Move> moves_of(Fit fit, const std::vector<const GuardedVm*>& vms,
+std::vector<Move> moves_of(Scheduler scheduler, const std::vector<const GuardedVm*>& vms,
                            MemberId only = no_member_id) {
     std::vector<Move> moves;
     for (const GuardedVm* vm : vms) {
         MemberId to = only;
         if (only == no_member_id)
-            to = fit.best_target(*vm);
-        else if (!fit.fits(*vm, only, Purpose::automatic))
+            to = scheduler.best_destination(*vm);
+        else if (!scheduler.fits(*vm, only, Purpose::automatic))
             to = no_member_id;
-        if (to != no_member_id) fit.reserve(*vm, to);
+        if (to != no_member_id) scheduler.reserve(*vm, to);
         moves.push_back({vm->uuid, vm->owner->member, to,
-                         to == no_member_id ? "" : fit.restart_reason(*vm, to)});
+                         to == no_member_id ? "" : scheduler.restart_reason(*vm, to)});
     }
     return moves;
 }
 
 }  // namespace
 
-Duration restart_pause(std::size_t failures) {
+Duration restart_backoff(std::size_t failures) {
     constexpr Duration first = std::chrono::seconds(30);
     constexpr Duration longest = std::chrono::minutes(5);
     if (failures < 2) return Duration::zero();
@@ -136,41 +137,41 @@ Duration restart_pause(std::size_t failures) {
 
 VmPlan plan_vms(const ClusterState& state, const Hosts& hosts, std::int64_t wall_seconds) {
     VmPlan plan;
-    std::optional<Fit> fit;  // most calls find no VM to place
+    std::optional<Scheduler> scheduler;  // most calls find no VM to place
     const auto waits = [&](const GuardedVm& vm) { return !has_healthy_owner(state, vm); };
     for (const GuardedVm* vm : by_priority(state, waits)) {
         auto blocker = own_blocker_of(state, *vm, wall_seconds);
-        if (!blocker && awaits_target(*vm, hosts)) blocker = VmBlocker::awaits_target;
+        if (!blocker && awaits_destination(*vm, hosts)) blocker = VmBlocker::awaits_destination;
         if (blocker) {
             plan.waiting.push_back({vm->uuid, *blocker});
             continue;
         }
-        if (!fit) fit.emplace(state, hosts);
-        const Choice choice = choose(state, *fit, *vm);
+        if (!scheduler) scheduler.emplace(state, hosts);
+        const Choice choice = choose(state, *scheduler, *vm);
         plan.waiting.push_back({vm->uuid, choice.blocker});
         if (choice.member == no_member_id) continue;
         if (!plan.next)
-            plan.next = VmAssigned{vm->uuid, choice.member,
-                                   state.member(choice.member)->incarnation, vm->epoch + 1,
-                                   state.level >= 3 && fit->holder_of_copy(*vm) == choice.member};
-        fit->reserve(*vm, choice.member);
+            plan.next = VmAssigned{
+                vm->uuid, choice.member, state.member(choice.member)->incarnation, vm->epoch + 1,
+                state.level >= 3 && scheduler->holder_of_copy(*vm) == choice.member};
+        scheduler->reserve(*vm, choice.member);
     }
     return plan;
 }
 
 std::vector<Move> plan_drain(const ClusterState& state, const Hosts& hosts, MemberId member) {
-    return moves_of(Fit(state, hosts), vms_of(state, member));
+    return moves_of(Scheduler(state, hosts), vms_of(state, member));
 }
 
 std::vector<Move> plan_return(const ClusterState& state, const Hosts& hosts, MemberId member) {
     const auto is_away = [&](const GuardedVm& vm) {
         return vm.home == member && is_owned(state, vm) && vm.owner->member != member;
     };
-    return moves_of(Fit(state, hosts), by_priority(state, is_away), member);
+    return moves_of(Scheduler(state, hosts), by_priority(state, is_away), member);
 }
 
 std::vector<Shortage> capacity(const ClusterState& state, const Hosts& hosts) {
-    const Fit now(state, hosts);
+    const Scheduler now(state, hosts);
     std::vector<Shortage> all;
     for (const AgreedMember& lost : state.members) {
         if (now.host(lost.id) == nullptr || !owns_any(state, lost.id)) continue;
@@ -182,13 +183,14 @@ std::vector<Shortage> capacity(const ClusterState& state, const Hosts& hosts) {
     return all;
 }
 
-std::vector<VmTargetSet> plan_departures(const ClusterState& state, const Hosts& hosts,
+std::vector<VmTargetSet> plan_evacuation(const ClusterState& state, const Hosts& hosts,
                                          MemberId leaving) {
     std::vector<VmTargetSet> all;
     for (const Move& move : plan_drain(state, hosts, leaving)) {
         if (move.to == no_member_id || !shall_run_at(*state.vms.vm(move.vm), leaving)) continue;
-        all.push_back(
-            {.uuid = move.vm, .at = move.to, .from = state.level >= 3 ? leaving : no_member_id});
+        all.push_back({.uuid = move.vm,
+                       .destination = move.to,
+                       .from = state.level >= 3 ? leaving : no_member_id});
     }
     return all;
 }

@@ -1,11 +1,11 @@
 // Plans for several VMs, in the order of their priority: the next start, a drain and its return,
-// and the loss of each node. Each asks fit.hpp where a VM can run.
+// and the loss of each node. Each asks scheduler.hpp where a VM can run.
 #pragma once
 
 #include "heartbeat/base/words.hpp"
 #include "heartbeat/core/cluster/cluster_state.hpp"
 #include "heartbeat/core/cluster/vm_entry.hpp"
-#include "heartbeat/placement/fit.hpp"
+#include "heartbeat/placement/scheduler.hpp"
 
 #include <chrono>
 #include <cstddef>
@@ -19,32 +19,32 @@ namespace inquest::placement {
 
 /// Why a VM that should run has no owner that runs it, from the hardest blocker to the mildest.
 enum class VmBlocker : std::uint8_t {
-    observing,         ///< the cluster is not armed
-    owner_not_fenced,  ///< its owner is not fenced yet, and may still run it
-    given_up,          ///< it has failed too often, and waits for `inquest vm start`
-    pausing,           ///< it has failed, and waits for its back-off
-    drifted,           ///< only the lost node reaches its current disks
-    awaits_target,     ///< it has migrated, and its target is not ready for the moment
-    no_node,           ///< no node can run it
-    group,             ///< every candidate runs another VM of its anti-affinity group
-    no_memory,         ///< no candidate has enough memory
-    starts_first,      ///< the candidates are busy starting other VMs
-    next,              ///< it is being assigned
+    not_armed,           ///< the cluster is not armed
+    owner_not_fenced,    ///< its owner is not fenced yet, and may still run it
+    given_up,            ///< it has failed too often, and waits for `inquest vm start`
+    backing_off,         ///< it has failed, and waits for its back-off
+    drifted,             ///< only the lost node reaches its current disks
+    awaits_destination,  ///< it has migrated, and its destination is not ready for the moment
+    no_node,             ///< no node can run it
+    group,               ///< every candidate runs another VM of its anti-affinity group
+    no_memory,           ///< no candidate has enough memory
+    nodes_busy,          ///< the candidates are busy starting other VMs
+    none,                ///< it is being assigned
 };
 
 constexpr std::string_view word(VmBlocker blocker) {
     switch (blocker) {
-        case VmBlocker::observing: return "observing";
+        case VmBlocker::not_armed: return "observing";
         case VmBlocker::owner_not_fenced: return "not-proven";
         case VmBlocker::given_up: return "given-up";
-        case VmBlocker::pausing: return "pausing";
+        case VmBlocker::backing_off: return "pausing";
         case VmBlocker::drifted: return "drifted";
-        case VmBlocker::awaits_target: return "awaits-target";
+        case VmBlocker::awaits_destination: return "awaits-target";
         case VmBlocker::no_node: return "no-node";
         case VmBlocker::group: return "group";
         case VmBlocker::no_memory: return "no-memory";
-        case VmBlocker::starts_first: return "starts-first";
-        case VmBlocker::next: return "next";
+        case VmBlocker::nodes_busy: return "starts-first";
+        case VmBlocker::none: return "next";
     }
     return "?";
 }
@@ -52,7 +52,7 @@ inline constexpr std::size_t vm_blockers = word_count<VmBlocker>();
 
 struct WaitingVm {
     VmUuid vm{};
-    VmBlocker blocker = VmBlocker::next;
+    VmBlocker blocker = VmBlocker::none;
 
     friend bool operator==(const WaitingVm&, const WaitingVm&) = default;
 };
@@ -71,7 +71,7 @@ std::string describe(const ClusterState& state, const WaitingVm& waiting);
 std::string why_waiting(const ClusterState& state, const WaitingVm& waiting);
 
 /// The back-off before a VM with that many failures is assigned again.
-Duration restart_pause(std::size_t failures);
+Duration restart_backoff(std::size_t failures);
 
 struct Move {
     VmUuid vm{};
@@ -82,8 +82,8 @@ struct Move {
     friend bool operator==(const Move&, const Move&) = default;
 };
 
-/// A target for each VM that should run on that member. A VM that is already moving keeps its
-/// target.
+/// A destination for each VM that should run on that member. A VM that is already moving keeps its
+/// destination.
 std::vector<Move> plan_drain(const ClusterState& state, const Hosts& hosts, MemberId member);
 /// The moves that return the VMs which were drained from that member for maintenance.
 std::vector<Move> plan_return(const ClusterState& state, const Hosts& hosts, MemberId member);
@@ -101,7 +101,7 @@ std::vector<Shortage> capacity(const ClusterState& state, const Hosts& hosts);
 
 /// The destinations for the VMs of a member that shuts down. VMs that have one already, or fit
 /// nowhere, are left out.
-std::vector<VmTargetSet> plan_departures(const ClusterState& state, const Hosts& hosts,
+std::vector<VmTargetSet> plan_evacuation(const ClusterState& state, const Hosts& hosts,
                                          MemberId leaving);
 
 }  // namespace inquest::placement

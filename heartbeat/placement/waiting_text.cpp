@@ -40,7 +40,7 @@ std::string why_drifted(const ClusterState& state, const GuardedVm& vm) {
 /// True if the reason has a subject of its own. Otherwise the VM is its subject.
 bool has_own_subject(const GuardedVm& vm, VmBlocker blocker) {
     if (blocker == VmBlocker::drifted) return vm.drift.what == VmDrift::What::changing;
-    return blocker == VmBlocker::observing || blocker == VmBlocker::owner_not_fenced ||
+    return blocker == VmBlocker::not_armed || blocker == VmBlocker::owner_not_fenced ||
            blocker == VmBlocker::no_node || blocker == VmBlocker::group ||
            blocker == VmBlocker::no_memory;
 }
@@ -50,22 +50,22 @@ bool has_own_subject(const GuardedVm& vm, VmBlocker blocker) {
 std::string why_waiting(const ClusterState& state, const WaitingVm& waiting) {
     const GuardedVm& vm = *state.vms.vm(waiting.vm);
     switch (waiting.blocker) {
-        case VmBlocker::observing: return "the cluster only observes (`inquest arm`)";
+        case VmBlocker::not_armed: return "the cluster only observes (`inquest arm`)";
         case VmBlocker::owner_not_fenced: return why_not_fenced(state, vm);
         case VmBlocker::given_up:
             return fmt::format("has failed more than {} times, and waits for `inquest vm start {}`",
                                vm.settings.restarts.most, shell_word(vm.name));
-        case VmBlocker::pausing: return "has failed, and is restarted after a delay";
+        case VmBlocker::backing_off: return "has failed, and is restarted after a delay";
         case VmBlocker::drifted: return why_drifted(state, vm);
         case VmBlocker::no_node: return "no node can run it";
-        case VmBlocker::awaits_target: return "waits for the node that it has migrated to";
+        case VmBlocker::awaits_destination: return "waits for the node that it has migrated to";
         case VmBlocker::group:
             return fmt::format("each node that may run it runs another VM of group {}",
                                vm.settings.group);
         case VmBlocker::no_memory:
             return fmt::format("no node that may run it has {} MiB free", vm.settings.memory_mib);
-        case VmBlocker::starts_first: return "waits until others have started";
-        case VmBlocker::next: return "is about to start";
+        case VmBlocker::nodes_busy: return "waits until others have started";
+        case VmBlocker::none: return "is about to start";
     }
     return "waits";
 }

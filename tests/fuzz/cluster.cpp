@@ -81,8 +81,8 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
     if (const auto state = wire::decode_state(bytes)) {
         one_form(wire::encode(*state), bytes);
         static_cast<void>(configuration(*state));
-        static_cast<void>(
-            placement::plan_vms(*state, {{.member = MemberId(1), .room = {.ready = true}}}, 0));
+        static_cast<void>(placement::plan_vms(
+            *state, {{.member = MemberId(1), .resources = {.ready = true}}}, 0));
     }
     if (const auto request = agreement::decode_request(bytes)) one_form(encode(*request), bytes);
     if (const auto answer = agreement::decode_answer(bytes)) one_form(encode(*answer), bytes);

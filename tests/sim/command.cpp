@@ -37,7 +37,7 @@ void describe_seeds(CLI::App& verb, SeedsOrder& seeds) {
                     "duration of fault injection in each run, before all faults clear")
         ->capture_default_str();
     verb.add_option("--level", seeds.level, "keep the ledger of every world at this level")
-        ->check(CLI::Range(unsigned{oldest_level}, unsigned{level_read}));
+        ->check(CLI::Range(unsigned{oldest_level}, unsigned{supported_level}));
 }
 
 void describe_swarm(CLI::App& app, Command& command) {
@@ -63,7 +63,7 @@ void describe_swarm(CLI::App& app, Command& command) {
     draw->add_option("--nodes", command.seeds.nodes, "as for swarm")->capture_default_str();
     draw->add_option("--minutes", command.seeds.minutes, "as for swarm")->capture_default_str();
     draw->add_option("--level", command.seeds.level, "as for swarm")
-        ->check(CLI::Range(unsigned{oldest_level}, unsigned{level_read}));
+        ->check(CLI::Range(unsigned{oldest_level}, unsigned{supported_level}));
     draw->callback([&command] { command.verb = Command::Verb::draw; });
 }
 

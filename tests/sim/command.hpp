@@ -29,7 +29,7 @@ struct SeedsOrder {
     std::uint64_t from = 1;
     std::string nodes = "3..7";
     double minutes = 1;
-    unsigned level = level_read;
+    unsigned level = supported_level;
     unsigned jobs = 1;
     bool trace = false;
     int shrink = 5;          ///< so many failed seeds are shrunk and kept

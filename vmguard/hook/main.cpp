@@ -161,14 +161,14 @@ int before_libvirt_start(const char* name, const char* operation, const std::str
     return 1;
 }
 
-/// Prints the XML that libvirt is to go on with. See with_ticket().
+/// Prints the XML that libvirt is to go on with. See with_nonce().
 int before_libvirt_migration(const char* name, const std::string& xml) {
-    std::uint64_t ticket = 0;
-    if (::getrandom(&ticket, sizeof ticket, 0) != sizeof ticket)
+    std::uint64_t nonce = 0;
+    if (::getrandom(&nonce, sizeof nonce, 0) != sizeof nonce)
         return refuse(name, "the kernel gives the hook no random number");
-    const std::string ticketed = inquest::vmguard::with_ticket(xml, ticket | 1);
-    if (before_libvirt_start(name, "migrate", ticketed) != 0) return 1;
-    return std::fputs(ticketed.c_str(), stdout) >= 0 && std::fflush(stdout) == 0 ? 0 : 1;
+    const std::string xml_with_nonce = inquest::vmguard::with_nonce(xml, nonce | 1);
+    if (before_libvirt_start(name, "migrate", xml_with_nonce) != 0) return 1;
+    return std::fputs(xml_with_nonce.c_str(), stdout) >= 0 && std::fflush(stdout) == 0 ? 0 : 1;
 }
 
 }  // namespace

@@ -250,8 +250,8 @@ class Examiner {
 
 }  // namespace
 
-ExaminedFaults libvirt_examination(const Connection& connection, const std::vector<Examined>& vms,
-                                   const std::filesystem::path& state, DomainLister& lister) {
+PreflightResult libvirt_examination(const Connection& connection, const std::vector<Examined>& vms,
+                                    const std::filesystem::path& state, DomainLister& lister) {
     const auto domains = all_domains(connection);
     if (!domains) return std::nullopt;
     Examiner examiner(connection, *domains);

@@ -13,7 +13,7 @@ namespace inquest::vmguard {
 
 /// What is wrong. Nothing where libvirt has gone meanwhile:
 /// then nothing is known. Waits for libvirt, and for the storage of the disks.
-ExaminedFaults libvirt_examination(const Connection& connection, const std::vector<Examined>& vms,
-                                   const std::filesystem::path& state, DomainLister& lister);
+PreflightResult libvirt_examination(const Connection& connection, const std::vector<Examined>& vms,
+                                    const std::filesystem::path& state, DomainLister& lister);
 
 }  // namespace inquest::vmguard

@@ -48,11 +48,11 @@ std::string trial_start(const Connection& connection) {
 HookState HookProof::follow(const Connection& connection, const std::function<void()>& done) {
     const std::string file = hook_fingerprint();
     if (file.empty())
-        return {HookState::Is::failed,
+        return {HookState::Status::failed,
                 fmt::format("{} is missing: reinstall inquest-guardd", hook_file)};
     const std::lock_guard lock(mutex_);
     if (file != file_ || connection != connection_.lock()) {
-        if (state_.is == HookState::Is::proven) state_ = {HookState::Is::untested};
+        if (state_.status == HookState::Status::proven) state_ = {HookState::Status::untested};
         due_ = {};
     }
     if (is_testing_ || read_clocks().now < due_) return state_;
@@ -76,10 +76,10 @@ void HookProof::test(const Connection& connection) {
         due_ = never;
         unclear_ = 0;
     } else if (said.find(absent_disk) != std::string::npos) {
-        state_ = {HookState::Is::failed,
+        state_ = {HookState::Status::failed,
                   "libvirt does not ask it: reload libvirtd or virtqemud; their guests run on"};
     } else if (++unclear_ > unclear_tolerated) {
-        state_ = {HookState::Is::failed, "a test start fails: " + libvirt_error()};
+        state_ = {HookState::Status::failed, "a test start fails: " + libvirt_error()};
     } else {
         due_ = after(read_clocks().now, std::chrono::seconds(1));
     }

@@ -22,7 +22,7 @@ class HookProof : public std::enable_shared_from_this<HookProof> {
     void test(const Connection& connection);
 
     std::mutex mutex_;
-    HookState state_{HookState::Is::untested};
+    HookState state_{HookState::Status::untested};
     std::weak_ptr<virConnect> connection_;  ///< of the last test
     std::string file_;                      ///< the hook's fingerprint at the last test
     Instant due_;

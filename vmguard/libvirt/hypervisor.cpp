@@ -102,7 +102,7 @@ std::optional<Error> carried_out(const Connection& connection, const ActionReque
         case VmAction::shut_down: return error_unless(virDomainShutdown(domain.get()) == 0);
         case VmAction::pause: return error_unless(virDomainSuspend(domain.get()) == 0);
         case VmAction::resume: return resume(domain);
-        case VmAction::secure: return secure(domain);
+        case VmAction::protect: return secure(domain);
         case VmAction::unmark:
         case VmAction::finish_unguard: return set_mark(domain, nullptr);
         case VmAction::undefine:
@@ -299,7 +299,7 @@ void LibvirtHypervisor::carry_out(const ActionRequest& request) {
         case VmAction::shut_down:
         case VmAction::pause:
         case VmAction::resume:
-        case VmAction::secure:
+        case VmAction::protect:
         case VmAction::undefine:
         case VmAction::unmark: return ticking_.take(job);
     }
@@ -315,10 +315,10 @@ void LibvirtHypervisor::find(const std::string& name) {
 }
 
 void LibvirtHypervisor::examine(const std::vector<Examined>& vms,
-                                std::function<void(const ExaminedFaults&)> done) {
+                                std::function<void(const PreflightResult&)> done) {
     examining_.take([dispatcher = dispatcher_, lister = lister_, vms, done = std::move(done),
                      state = settings_.state](const Connection& connection, const std::string&) {
-        ExaminedFaults faults =
+        PreflightResult faults =
             connection ? libvirt_examination(connection, vms, state, *lister) : std::nullopt;
         dispatcher->post([done, faults = std::move(faults)] { done(faults); });
     });

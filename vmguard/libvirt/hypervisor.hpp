@@ -40,7 +40,7 @@ class LibvirtHypervisor : public Hypervisor {
     void carry_out(const ActionRequest& request) override;
     void find(const std::string& name) override;
     void examine(const std::vector<Examined>& vms,
-                 std::function<void(const ExaminedFaults&)> done) override;
+                 std::function<void(const PreflightResult&)> done) override;
     StorageJob connection_test(const std::string& address) const override;
     StorageJob firmware_saver(const std::string& definition) const override;
     Adoption firmware_adopter(const std::string& definition, Guarded guarded) const override;

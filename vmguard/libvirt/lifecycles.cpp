@@ -55,7 +55,7 @@ void Lifecycles::complete(Listing& listing) {
     std::set<VmUuid> listed, active;
     for (const ListedVm& vm : listing.vms) {
         listed.insert(vm.uuid);
-        if (is_active(vm.is)) active.insert(vm.uuid);
+        if (is_active(vm.run_state)) active.insert(vm.uuid);
     }
     std::unique_lock lock(mutex_);
     std::erase_if(endings_, [&](const auto& one) {

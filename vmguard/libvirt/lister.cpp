@@ -23,7 +23,7 @@
 namespace inquest::vmguard {
 namespace {
 
-using Is = ListedVm::Is;
+using RunState = ListedVm::RunState;
 
 constexpr Duration traits_last = std::chrono::minutes(1);
 constexpr Duration names_patience = std::chrono::seconds(2);
@@ -37,23 +37,23 @@ struct FreeText {
 
 /// A domain without an id does not run, whatever state it is kept in. While it starts it has one
 /// already, and is still said to be off.
-Is judged(int state, int reason, bool has_id) {
+RunState judged(int state, int reason, bool has_id) {
     if (!has_id) {
         const bool migrated = state == VIR_DOMAIN_SHUTOFF && reason == VIR_DOMAIN_SHUTOFF_MIGRATED;
-        return migrated ? Is::migrated : Is::off;
+        return migrated ? RunState::migrated : RunState::off;
     }
-    if (state == VIR_DOMAIN_CRASHED) return Is::crashed;
-    if (state == VIR_DOMAIN_PMSUSPENDED) return Is::asleep;
-    if (state != VIR_DOMAIN_PAUSED) return Is::running;
+    if (state == VIR_DOMAIN_CRASHED) return RunState::crashed;
+    if (state == VIR_DOMAIN_PMSUSPENDED) return RunState::suspended;
+    if (state != VIR_DOMAIN_PAUSED) return RunState::running;
     switch (reason) {
-        case VIR_DOMAIN_PAUSED_IOERROR: return Is::stuck;
+        case VIR_DOMAIN_PAUSED_IOERROR: return RunState::io_error;
         // What it does by itself, and ends by itself.
         case VIR_DOMAIN_PAUSED_STARTING_UP:
         case VIR_DOMAIN_PAUSED_SHUTTING_DOWN:
         case VIR_DOMAIN_PAUSED_SNAPSHOT:
         case VIR_DOMAIN_PAUSED_SAVE:
-        case VIR_DOMAIN_PAUSED_DUMP: return Is::running;
-        default: return Is::paused;
+        case VIR_DOMAIN_PAUSED_DUMP: return RunState::running;
+        default: return RunState::paused;
     }
 }
 
@@ -147,22 +147,24 @@ Listing DomainLister::take(const Connection& connection) {
         if (wire::uuid_text(seen.uuid) == trial_uuid) continue;
         const bool has_id = virDomainGetID(record.dom) != static_cast<unsigned>(-1);
         const int reason = parameter(record, "state.reason");
-        seen.is = judged(parameter(record, "state.state"), reason, has_id);
-        if (seen.is == Is::stuck) seen.storage = failed_disks_of(seen.uuid, listing.asked);
-        seen.interrupted = seen.is == Is::paused && reason == paused_by_failed_call;
-        if (seen.is == Is::off) seen.end = end_by_reason(reason);
+        seen.run_state = judged(parameter(record, "state.state"), reason, has_id);
+        if (seen.run_state == RunState::io_error)
+            seen.storage = failed_disks_of(seen.uuid, listing.asked);
+        seen.interrupted = seen.run_state == RunState::paused && reason == paused_by_failed_call;
+        if (seen.run_state == RunState::off) seen.end = end_by_reason(reason);
         // What is handed over is paused, and no event tells when that is done.
         const bool starts_up = has_id && parameter(record, "state.state") == VIR_DOMAIN_PAUSED &&
                                reason == VIR_DOMAIN_PAUSED_STARTING_UP;
-        if (seen.is == Is::paused || starts_up) look_again_at(seen.uuid);
+        if (seen.run_state == RunState::paused || starts_up) look_again_at(seen.uuid);
         if (!describe(record.dom, seen, listing.asked))
             listing.error = Error{"libvirt cannot describe " + seen.name + ": " + libvirt_error()};
         // A copy that migrates in keeps that reason until all memory is here, which may be never.
-        if (starts_up && seen.handover) seen.is = Is::paused;
+        if (starts_up && seen.handover) seen.run_state = RunState::paused;
         follow_migration(seen, launched.contains(seen.uuid), listing.asked);
         // QEMU stops the guest to send the last pages, and libvirt resumes it if that fails.
-        if (seen.migration && seen.is == Is::paused && reason == VIR_DOMAIN_PAUSED_MIGRATION) {
-            seen.is = Is::running;
+        if (seen.migration && seen.run_state == RunState::paused &&
+            reason == VIR_DOMAIN_PAUSED_MIGRATION) {
+            seen.run_state = RunState::running;
             seen.is_halted = true;
         }
         listing.vms.push_back(std::move(seen));
@@ -181,7 +183,7 @@ Listing DomainLister::take(const Connection& connection) {
 /// The migration of an earlier guard shows by the mark that it has left.
 void DomainLister::follow_migration(ListedVm& vm, bool is_launched, Instant now) {
     const bool is_marked = vm.handover && !vm.handover->complete;
-    if (!is_active(vm.is) || (!is_launched && !is_marked)) return forget_migration(vm.uuid);
+    if (!is_active(vm.run_state) || (!is_launched && !is_marked)) return forget_migration(vm.uuid);
     vm.migration = progress_of(vm.uuid, now);
     if (is_launched && !vm.migration) vm.migration.emplace();
 }
@@ -233,7 +235,7 @@ bool DomainLister::describe(virDomainPtr domain, ListedVm& vm, Instant now) {
         traits->marked ? definition_of(domain, VIR_DOMAIN_XML_SECURE) : traits->defined;
     if (!defined) return false;
     std::string live;
-    if (is_active(vm.is)) {
+    if (is_active(vm.run_state)) {
         vm.pid = qemu_pid(vm.name);
         live = xml_of(domain, VIR_DOMAIN_XML_SECURE);
         const int runs = live.empty() ? -1 : virDomainIsActive(domain);

@@ -17,7 +17,7 @@ namespace {
 using Cause = FailedMove::Cause;
 
 constexpr Duration job_poll_interval = std::chrono::milliseconds(200);
-/// An aborted job lasts until libvirtd gives up on a lost target, by default after 30 s.
+/// An aborted job lasts until libvirtd gives up on a lost destination, by default after 30 s.
 constexpr Duration abort_timeout = std::chrono::seconds(90);
 
 /// Marks only the live domain, so the mark ends with its QEMU.
@@ -52,17 +52,18 @@ ActionResult unanswered_move(const ActionRequest& request, std::string why) {
 ActionResult refused_move(const ActionRequest& request) {
     const int code = virGetLastErrorCode();
     if (code == VIR_ERR_OPERATION_ABORTED) return aborted_move(request);
-    const bool is_lasting = code == VIR_ERR_MIGRATE_UNSAFE || code == VIR_ERR_CPU_INCOMPATIBLE ||
-                            says_unmigratable(virGetLastErrorMessage());
-    return failed_move(request, libvirt_error(), is_lasting ? Cause::needs_restart : Cause::error);
+    const bool is_permanent = code == VIR_ERR_MIGRATE_UNSAFE || code == VIR_ERR_CPU_INCOMPATIBLE ||
+                              says_unmigratable(virGetLastErrorMessage());
+    return failed_move(request, libvirt_error(),
+                       is_permanent ? Cause::needs_restart : Cause::error);
 }
 
 ActionResult migrate(virDomainPtr domain, const ActionRequest& request, const std::string& to) {
     virTypedParameterPtr parameters = nullptr;
     int count = 0;
-    int room = 0;
-    // Use the target's known address, not what its host name resolves to here.
-    virTypedParamsAddString(&parameters, &count, &room, VIR_MIGRATE_PARAM_URI,
+    int capacity = 0;
+    // Use the destination's known address, not what its host name resolves to here.
+    virTypedParamsAddString(&parameters, &count, &capacity, VIR_MIGRATE_PARAM_URI,
                             ("tcp://" + uri_host(request.to)).c_str());
     constexpr unsigned flags = VIR_MIGRATE_LIVE | VIR_MIGRATE_PEER2PEER | VIR_MIGRATE_PAUSED |
                                VIR_MIGRATE_PERSIST_DEST | VIR_MIGRATE_ABORT_ON_ERROR |
@@ -75,11 +76,12 @@ ActionResult migrate(virDomainPtr domain, const ActionRequest& request, const st
     return result;
 }
 
-/// The VM is gone here, so the target has the only copy.
-bool complete_handover(const Connection& there, const std::string& to,
+/// The VM is gone here, so the destination has the only copy.
+bool complete_handover(const Connection& destination, const std::string& to,
                        const ActionRequest& request) {
-    const Connection alive =
-        virConnectIsAlive(there.get()) == 1 ? there : connect_to_peer(to).value_or(nullptr);
+    const Connection alive = virConnectIsAlive(destination.get()) == 1
+                                 ? destination
+                                 : connect_to_peer(to).value_or(nullptr);
     if (!alive) return false;
     const Domain copy = domain_of(alive, request.uuid);
     return copy && set_handover(copy.get(), Handover{request.epoch, true});
@@ -96,9 +98,9 @@ std::optional<ActionResult> await_earlier_job(virDomainPtr domain, const ActionR
     if (!has_migrated(domain))
         return migrations.is_aborted(request.uuid) ? std::optional(aborted_move(request))
                                                    : std::nullopt;
-    // Only the copy proves that the earlier job had the same target.
-    const auto there = connect_to_peer(to);
-    if (there && complete_handover(*there, to, request))
+    // Only the copy proves that the earlier job had the same destination.
+    const auto destination = connect_to_peer(to);
+    if (destination && complete_handover(*destination, to, request))
         return ActionResult{request.action, request.uuid};
     return unanswered_move(request,
                            "an earlier migration has completed, and its copy is not found");
@@ -141,11 +143,11 @@ ActionResult libvirt_move(const Connection& connection, const ActionRequest& req
     if (const auto earlier = await_earlier_job(domain.get(), request, to, migrations))
         return *earlier;
 
-    const auto there = connect_to_peer(to, is_aborted);
+    const auto destination = connect_to_peer(to, is_aborted);
     if (is_aborted()) return aborted_move(request);
-    if (!there) return failed_move(request, there.error(), Cause::needs_restart);
-    // libvirt refuses a VM that the target still has under an earlier name.
-    if (const Domain old = domain_of(*there, request.uuid)) {
+    if (!destination) return failed_move(request, destination.error(), Cause::needs_restart);
+    // libvirt refuses a VM that the destination still has under an earlier name.
+    if (const Domain old = domain_of(*destination, request.uuid)) {
         if (auto error = rename_inactive(old.get(), virDomainGetName(domain.get())))
             return failed_move(request, std::move(error->message));
     }
@@ -164,7 +166,7 @@ ActionResult libvirt_move(const Connection& connection, const ActionRequest& req
     }
     // A failure is tolerable: from cluster level 3 on, the release in the ledger also confirms the
     // copy.
-    complete_handover(*there, to, request);
+    complete_handover(*destination, to, request);
     return {request.action, request.uuid};
 }
 

@@ -1,9 +1,9 @@
 // Migrates a VM live so that it never runs on both nodes, whichever node dies and whichever reply
 // is lost (docs/internals/safety.md).
 //
-// By default libvirt resumes the VM on the target, and also on the source if the target's reply is
-// lost. So the copy arrives paused, and stays paused until the ledger names its new owner. The
-// source marks the copy as complete once its own QEMU is gone, which only the source can know.
+// By default libvirt resumes the VM on the destination, and also on the source if the destination's
+// reply is lost. So the copy arrives paused, and stays paused until the ledger names its new owner.
+// The source marks the copy as complete once its own QEMU is gone, which only the source can know.
 #pragma once
 
 #include "vmguard/libvirt/connection.hpp"
@@ -22,8 +22,8 @@ using OutgoingJob = tl::expected<std::optional<MigrationProgress>, std::string>;
 /// Blocks while the domain's QEMU does not answer.
 OutgoingJob outgoing_job(virDomainPtr domain);
 
-/// `uri`: the target's libvirt, with {} for its address. After a failure no migration job runs,
-/// unless the error is `unanswered`.
+/// `uri`: the destination's libvirt, with {} for its address. After a failure no migration job
+/// runs, unless the error is `unanswered`.
 ActionResult libvirt_move(const Connection& connection, const ActionRequest& request,
                           const std::string& uri, Migrations& migrations);
 

@@ -24,7 +24,7 @@ bool is_lock_error() {
 
 std::optional<Error> back_up_definition(virDomainPtr domain, const ActionRequest& request,
                                         const std::filesystem::path& state) {
-    if (!request.keeps_replaced || is_same_definition(request.replaces, request.definition))
+    if (!request.backs_up_replaced || is_same_definition(request.replaces, request.definition))
         return std::nullopt;
     const std::string name = fmt::format("{}.{}.xml", file_stem_of(domain), std::time(nullptr));
     return files::write_private(state / "replaced" / name, request.replaces);
@@ -94,7 +94,7 @@ std::optional<Error> libvirt_define(const Connection& connection, const ActionRe
     if (before && virDomainIsActive(before.get()) != 0) return Error{"it has just been started"};
     std::optional<Error> error = FirmwareState(state, request.definition).restore();
     ActionRequest replacing = request;
-    replacing.keeps_replaced = true;
+    replacing.backs_up_replaced = true;
     if (!error && before) error = back_up_definition(before.get(), replacing, state);
     if (error) return error;
     const std::string xml =

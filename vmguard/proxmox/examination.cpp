@@ -148,7 +148,7 @@ vmguard::Candidate candidate(Context& context, const std::string& id) {
             .notes = vm.notes};
 }
 
-vmguard::ExaminedFaults examination(Context& context, const std::vector<vmguard::Examined>& vms) {
+vmguard::PreflightResult examination(Context& context, const std::vector<vmguard::Examined>& vms) {
     const Surveyed cluster = context.read();
     if (!cluster) return std::nullopt;
     wire::Preflight preflight;

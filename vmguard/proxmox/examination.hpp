@@ -11,6 +11,6 @@ namespace inquest::proxmox {
 vmguard::Candidate candidate(Context& context, const std::string& id);
 
 /// May hang with a storage.
-vmguard::ExaminedFaults examination(Context& context, const std::vector<vmguard::Examined>& vms);
+vmguard::PreflightResult examination(Context& context, const std::vector<vmguard::Examined>& vms);
 
 }  // namespace inquest::proxmox

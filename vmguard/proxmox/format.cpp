@@ -95,7 +95,9 @@ class SummaryFormat final : public vmguard::Format {
         return proxmox::names_missing_thing(message);
     }
     std::string unmark_command() const override { return "qm set ID --delete hookscript"; }
-    std::string unasked_hook() const override { return "its hook script does not ask the guard"; }
+    std::string skipped_hook_text() const override {
+        return "its hook script does not ask the guard";
+    }
 };
 
 }  // namespace

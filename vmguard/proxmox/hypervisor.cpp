@@ -76,7 +76,7 @@ vmguard::ActionResult perform(Context& context, const vmguard::ActionRequest& re
         case VmAction::resume: return done(resume(id));
         case VmAction::move: return move_live(context, request, *move);
         case VmAction::abort_move: return abort_move(request, move);
-        case VmAction::secure: return done(slowly(secure(context, id)));
+        case VmAction::protect: return done(slowly(secure(context, id)));
         // All nodes share one definition, so none is removed.
         case VmAction::undefine:
         case VmAction::finish_unguard:
@@ -180,13 +180,13 @@ class ProxmoxHypervisor final : public vmguard::Hypervisor {
     }
 
     void examine(const std::vector<vmguard::Examined>& vms,
-                 std::function<void(const vmguard::ExaminedFaults&)> done) override {
+                 std::function<void(const vmguard::PreflightResult&)> done) override {
         unsigned lane = 0;
         while (!examining_.insert(lane).second) ++lane;
         run(
             "examine " + std::to_string(lane),
             [vms](Context& context) { return examination(context, vms); },
-            [this, lane, done = std::move(done)](const vmguard::ExaminedFaults& faults) {
+            [this, lane, done = std::move(done)](const vmguard::PreflightResult& faults) {
                 examining_.erase(lane);
                 done(faults);
             });
@@ -232,7 +232,7 @@ class ProxmoxHypervisor final : public vmguard::Hypervisor {
         const std::string id = id_of(question.uuid);
         const auto desired = context_->desired_of(id);
         question.migration_epoch = desired ? desired->epoch : 0;
-        question.ticket = 1;
+        question.nonce = 1;
         std::optional<Error> why = rules(question);
         question.operation = vmguard::HookRequest::Operation::prepare;
         if (!why) why = rules(question);

@@ -15,7 +15,7 @@ namespace inquest::proxmox {
 namespace {
 
 using namespace std::chrono_literals;
-using Is = vmguard::ListedVm::Is;
+using RunState = vmguard::ListedVm::RunState;
 using End = vmguard::ListedVm::End;
 
 /// pmxcfs holds a write for up to 8 s after a node has died.
@@ -26,14 +26,14 @@ constexpr Duration mark_lags = 3s;
 /// qmeventd ends the QEMU of a guest that has powered off, unless a backup still reads from it.
 constexpr Duration qmeventd_takes = 3s;
 
-Is is_of(const std::string& status) {
-    if (status == "io-error") return Is::stuck;
-    if (status == "suspended") return Is::asleep;
+RunState is_of(const std::string& status) {
+    if (status == "io-error") return RunState::io_error;
+    if (status == "suspended") return RunState::suspended;
     if (status == "shutdown" || status == "guest-panicked" || status == "internal-error")
-        return Is::crashed;
+        return RunState::crashed;
     const bool is_paused = status == "paused" || status == "postmigrate" || status == "inmigrate" ||
                            status == "prelaunch";
-    return is_paused ? Is::paused : Is::running;
+    return is_paused ? RunState::paused : RunState::running;
 }
 
 HostMemory memory_of(const Survey& cluster, const std::vector<vmguard::ListedVm>& vms) {
@@ -121,13 +121,13 @@ vmguard::ListedVm VmLister::listed(const Context& context, const Context::View& 
         orphans.clear(id);
     if (!known.qemu) {
         if (!desired || !vmguard::is_ours(*desired)) known.may_have_migrated = false;
-        if (known.may_have_migrated && !is_filed) vm.is = Is::migrated;
+        if (known.may_have_migrated && !is_filed) vm.run_state = RunState::migrated;
         // The survey may be older than the move, so only the move tells a hand-over from a crash.
         if (orphans.has(id) || departures.has(id))
-            vm.is = Is::running;
+            vm.run_state = RunState::running;
         else if (desired && vmguard::is_ours(*desired) &&
                  departed.text(id).starts_with(std::to_string(desired->epoch) + " "))
-            vm.is = Is::migrated;
+            vm.run_state = RunState::migrated;
         return vm;
     }
     const bool is_held =
@@ -137,14 +137,14 @@ vmguard::ListedVm VmLister::listed(const Context& context, const Context::View& 
     if (is_held && value_of(guest.settings, "lock") == "backup") return vm;
 
     const bool awaits_qmeventd = known.powered_off && known.end == End::unknown;
-    vm.is = awaits_qmeventd ? Is::running : is_of(known.status);
+    vm.run_state = awaits_qmeventd ? RunState::running : is_of(known.status);
     vm.pid = known.qemu->pid();
     vm.live = vm.defined;
-    if (vm.is == Is::stuck) vm.storage = "a disk";
+    if (vm.run_state == RunState::io_error) vm.storage = "a disk";
     if (known.status == "running") arrivals.clear(id);
     const std::string epoch = known.qemu->has_option("-incoming") ? arrivals.text(id) : "";
     if (!epoch.empty()) {
-        vm.is = Is::paused;
+        vm.run_state = RunState::paused;
         vm.handover = {std::strtoull(epoch.c_str(), nullptr, 10),
                        value_of(view.marks, id) == epoch + " " + view.cluster.self};
         vm.handover->has_never_run = true;
@@ -154,16 +154,16 @@ vmguard::ListedVm VmLister::listed(const Context& context, const Context::View& 
     }
     const bool departs = departures.has(id);
     if (departs) {
-        vm.is = paused_departures.has(id) ? Is::paused : Is::running;
-        vm.is_halted = is_of(known.status) == Is::paused || known.status == "finish-migrate";
+        vm.run_state = paused_departures.has(id) ? RunState::paused : RunState::running;
+        vm.is_halted = is_of(known.status) == RunState::paused || known.status == "finish-migrate";
         // qm's log has no figure for what remains.
         const auto migration = migration_of(id, 300ms);
         if (migration && migration->runs) vm.migration = migration->progress;
     }
-    vm.interrupted = vm.is == Is::paused && !departs && interruptions.has(id);
+    vm.interrupted = vm.run_state == RunState::paused && !departs && interruptions.has(id);
     known.may_have_migrated =
         !vm.handover && (is_filed || departs || known.status == "postmigrate");
-    if (!is_filed && !departs && !vm.handover) vm.filed_at = guest.node;
+    if (!is_filed && !departs && !vm.handover) vm.registered_on = guest.node;
     return vm;
 }
 
@@ -186,12 +186,13 @@ vmguard::Listing VmLister::take(const Context& context, Instant asked) {
         const Guest& guest = view.cluster.guest(id);
         vm.marked = guarded.contains(id) &&
                     (guest.node != view.cluster.self || guest.settings.contains("hookscript"));
-        if (vm.is != Is::off || !vm.defined.empty()) listing.vms.push_back(std::move(vm));
+        if (vm.run_state != RunState::off || !vm.defined.empty())
+            listing.vms.push_back(std::move(vm));
     }
     std::sort(listing.vms.begin(), listing.vms.end(),
               [](const auto& a, const auto& b) { return a.uuid < b.uuid; });
     const auto desired = context.desired();
-    listing.hold = hold_of(view, desired ? *desired : wire::DesiredState{}, asked);
+    listing.start_blocker = hold_of(view, desired ? *desired : wire::DesiredState{}, asked);
     listing.memory = memory_of(view.cluster, listing.vms);
     listing.vcpus = static_cast<std::uint16_t>(std::thread::hardware_concurrency());
     return listing;

@@ -156,7 +156,7 @@ class Move {
     }
     bool is_wanted() const {
         return is_requested() && !control_.is_aborted &&
-               !context_.desired_of(id_).value_or(desired_).move.agreed.is_cancelled;
+               !context_.desired_of(id_).value_or(desired_).move.request.is_cancelled;
     }
     static MoveFailure aborted() { return {Cause::cancelled, "the migration was aborted"}; }
 

@@ -20,7 +20,7 @@ vmguard::HookState keep_refusals(const Context& context) {
         }
     }
     if (!error) return {};
-    return {vmguard::HookState::Is::failed, error->message};
+    return {vmguard::HookState::Status::failed, error->message};
 }
 
 std::optional<Error> secure(Context& context, const std::string& id) {

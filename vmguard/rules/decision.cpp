@@ -9,10 +9,10 @@ namespace inquest::vmguard {
 namespace rule {
 
 Decision no_action(const LocalVm& vm, std::string why) {
-    const State state = vm.pending.has(VmAction::start) ? State::starting
-                        : !vm.is_active()               ? State::absent
-                        : vm.actual->is == Is::running  ? State::running
-                                                        : State::paused;
+    const State state = vm.pending.has(VmAction::start)             ? State::starting
+                        : !vm.is_active()                           ? State::absent
+                        : vm.actual->run_state == RunState::running ? State::running
+                                                                    : State::paused;
     return {.state = state, .why = std::move(why)};
 }
 
@@ -28,7 +28,7 @@ Decision power_off(std::string why, std::string how) {
     return {.state = State::stopping,
             .why = std::move(why),
             .action = VmAction::destroy,
-            .event = event::PowerCutRequested{std::move(how)}};
+            .event = event::PowerOffRequested{std::move(how)}};
 }
 
 /// A pending start may succeed before it is listed, so the guard destroys the VM without waiting.
@@ -43,12 +43,13 @@ Decision isolated(const LocalVm& vm) {
             if (!runs) break;
             // A pause cannot stop a start, a migration, or a suspended guest that may wake by
             // itself.
-            if (!vm.is_active() || vm.in<phase::Migrating>() || vm.actual->is == Is::asleep)
+            if (!vm.is_active() || vm.in<phase::Migrating>() ||
+                vm.actual->run_state == RunState::suspended)
                 return power_off(why);
-            if (vm.actual->is != Is::running) break;
+            if (vm.actual->run_state != RunState::running) break;
             decision.action = VmAction::pause;
             // Record the pause, so that a restarted guard resumes the VM.
-            decision.record = VmRecord{vm.desired->since, RecordedState::paused};
+            decision.record = VmRecord{vm.desired->ownership_index, RecordedState::paused};
     }
     return decision;
 }
@@ -57,7 +58,7 @@ namespace {
 
 /// It has migrated in, and has not run here.
 bool is_incoming_copy(const LocalVm& vm) {
-    return vm.is_active() && vm.actual->is == Is::paused && vm.actual->handover &&
+    return vm.is_active() && vm.actual->run_state == RunState::paused && vm.actual->handover &&
            vm.actual->handover->epoch == vm.desired->epoch;
 }
 
@@ -77,8 +78,8 @@ Decision arriving(const LocalVm& vm, const HostContext& host) {
     // The copy counts as running, so the watchdog would reset the host for it.
     if (host.is_isolated()) return power_off("there is no lease");
     const ListedVm& actual = *vm.actual;
-    const bool is_stray = actual.is == Is::running && !actual.handover && !actual.live.empty() &&
-                          !host.format.was_handed_over(actual.live);
+    const bool is_stray = actual.run_state == RunState::running && !actual.handover &&
+                          !actual.live.empty() && !host.format.was_handed_over(actual.live);
     return is_stray ? foreign(vm, host) : no_action(vm, "it is migrating in");
 }
 
@@ -106,7 +107,7 @@ std::optional<Decision> evicted(const LocalVm& vm, const HostContext& host, Inst
 
 Decision released(const LocalVm& vm, const HostContext& host) {
     if (vm.is_active()) return power_off("it runs under an epoch that has ended");
-    if (!vm.has_ended(vm.desired->since) || vm.may_run()) return release(vm);
+    if (!vm.has_ended(vm.desired->ownership_index) || vm.may_run()) return release(vm);
     const auto* stopped = vm.in<phase::Stopped>();
     const std::string how = stopped == nullptr ? "" : stopped->how;
     // The end of the hypervisor's message has the cause.
@@ -126,7 +127,7 @@ Decision by_goal(const LocalVm& vm, const HostContext& host, const VmContext& co
         return host.is_isolated() && vm.may_run()
                    ? isolated(vm)
                    : no_action(vm, "this node's ledger lags behind what is noted here");
-    if (is_ours(desired) && vm.is_ending(desired.since)) return released(vm, host);
+    if (is_ours(desired) && vm.is_ending(desired.ownership_index)) return released(vm, host);
     if (is_ours(desired) && vm.in<phase::Migrating>() && !host.is_isolated())
         return watch_migration(vm, host);
     const std::optional<Instant> since = evicted_since(vm, host);
@@ -176,9 +177,10 @@ Decision decide(const LocalVm& vm, const HostContext& host, const VmContext& con
     // Memory that was saved before this run must never be restored.
     const bool has_old_memory =
         vm.is_active() && vm.actual->has_saved_memory && vm.in<phase::Running>();
-    const bool is_insecure =
+    const bool needs_protection =
         vm.actual && (!vm.actual->marked || vm.actual->autostart || has_old_memory);
-    if (is_insecure && !decision.action && !decision.event) decision.action = VmAction::secure;
+    if (needs_protection && !decision.action && !decision.event)
+        decision.action = VmAction::protect;
     rule::mark_unknown_if_stale(decision, vm, host);
     return decision;
 }

@@ -20,8 +20,8 @@ namespace inquest::vmguard {
 inline constexpr Duration shutdown_grace_default = std::chrono::seconds(60);
 /// While the machine shuts down, a VM waits this long for a node to move to.
 inline constexpr Duration evacuation_timeout = std::chrono::seconds(8);
-/// A move waits this long for a report of its target, before and after a try.
-inline constexpr Duration target_report_timeout = std::chrono::seconds(15);
+/// A move waits this long for a report of its destination, before and after a try.
+inline constexpr Duration destination_report_timeout = std::chrono::seconds(15);
 inline constexpr Duration storage_retry_interval = std::chrono::seconds(10);
 /// A VM that Ceph has blocklisted is powered off after this many checks, with a resume between
 /// them.
@@ -39,8 +39,8 @@ struct HostContext {
     Duration shutdown_grace = shutdown_grace_default;
     bool has_daemon =
         true;  ///< false: inquestd has gone since its last DesiredState, so nothing starts
-    HookState::Is hook = HookState::Is::proven;
-    bool is_held = false;  ///< the hypervisor starts nothing now
+    HookState::Status hook = HookState::Status::proven;
+    bool is_start_blocked = false;  ///< the hypervisor starts nothing now
     /// Running VMs may run on without `leased`: inquestd has renewed the lease without a
     /// DesiredState, or the cluster is disarmed. That lets no VM start, resume or move.
     bool may_keep_running = false;
@@ -53,7 +53,7 @@ struct HostContext {
 
 /// What other parts of the guard know of one VM.
 struct VmContext {
-    std::string_view restart_reason{};  ///< why it cannot migrate live, by the last examination
+    std::string_view restart_reason{};  ///< why it cannot migrate live, by the last preflight check
     bool awaits_ledger = false;         ///< a stop that may keep it off is not committed yet
 };
 
@@ -67,9 +67,9 @@ struct Decision {
     std::optional<MoveError> move_failed;  ///< for the ledger
     std::string progress;                  ///< replaces `why`, but not in the log
     bool fetch = false;                    ///< its definition is missing
-    bool probe = false;         ///< probe its addresses and RBD watchers for a second copy
-    bool check_images = false;  ///< check whether Ceph has blocklisted it
-    Instant again = never;      ///< the guard decides again then, even without an event
+    bool probe = false;          ///< probe its addresses and RBD watchers for a second copy
+    bool check_images = false;   ///< check whether Ceph has blocklisted it
+    Instant recheck_at = never;  ///< the guard decides again then, even without an event
 };
 
 Decision decide(const LocalVm& vm, const HostContext& host, const VmContext& context = {});

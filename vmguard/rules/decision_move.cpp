@@ -1,6 +1,6 @@
 // The rule for a VM that is to move to another node. It falls back from live migration to a restart
-// only if the request allows that, and the target has just reported that it is ready. After any
-// other failure the VM keeps running here.
+// only if the request allows that, and the destination has just reported that it is ready. After
+// any other failure the VM keeps running here.
 #include "heartbeat/core/settings/duration_text.hpp"
 #include "vmguard/rules/decision_parts.hpp"
 
@@ -12,19 +12,19 @@ namespace inquest::vmguard::rule {
 namespace {
 
 using Cause = FailedMove::Cause;
-using Target = wire::MoveTarget;
+using Destination = wire::DestinationState;
 
 /// Live migrations to try before a restart. The first may fail because a hypervisor is restarting.
 constexpr int migration_tries = 2;
-/// The second try waits for a report that the target sends this long after the first has failed: a
-/// target needs 3 s to notice that its hypervisor has gone.
+/// The second try waits for a report that the destination sends this long after the first has
+/// failed: a destination needs 3 s to notice that its hypervisor has gone.
 constexpr Duration retry_report_delay = std::chrono::seconds(4);
-/// The restart waits for a report that the target sends this long after the second failure.
+/// The restart waits for a report that the destination sends this long after the second failure.
 constexpr Duration restart_report_delay = std::chrono::milliseconds(500);
-/// A restart needs a report of the target that is no older.
+/// A restart needs a report of the destination that is no older.
 constexpr Duration restart_report_age_max = std::chrono::milliseconds(2500);
-/// A migration is aborted when its target has sent no report for this long.
-constexpr Duration target_lost_after = std::chrono::seconds(8);
+/// A migration is aborted when its destination has sent no report for this long.
+constexpr Duration destination_lost_after = std::chrono::seconds(8);
 /// The switchover pause normally takes under a second. After this time the VM shows as paused.
 constexpr Duration switchover_time_max = std::chrono::seconds(3);
 /// Below cluster level 3 the ledger cannot record a failed move, so the guard retries it.
@@ -32,7 +32,7 @@ constexpr Duration move_retry_interval = std::chrono::seconds(30);
 
 const MoveError cancelled{Cause::cancelled, "its move was cancelled"};
 
-Instant target_reported_at(const LocalVm& vm, const HostContext& host) {
+Instant destination_reported_at(const LocalVm& vm, const HostContext& host) {
     return host.desired_at -
            std::min(vm.desired->move.report_age, host.desired_at.time_since_epoch());
 }
@@ -60,7 +60,8 @@ std::string progress_text(const std::string& lead, const MigrationProgress& prog
 /// switchover that hangs is an outage, and must not show as `running`.
 void show_switchover(Decision& decision, const LocalVm& vm, const phase::Migrating& migrating) {
     decision.state = State::running;
-    if (!vm.is_active() || (vm.actual->is != Is::paused && !vm.actual->is_halted)) return;
+    if (!vm.is_active() || (vm.actual->run_state != RunState::paused && !vm.actual->is_halted))
+        return;
     if (vm.listed >= after(std::max(vm.seen_running, migrating.began), switchover_time_max)) {
         decision.state = State::paused;
         decision.progress = decision.why + ": " + wire::paused_for_handover +
@@ -75,13 +76,14 @@ std::optional<MoveError> reason_to_abort(const LocalVm& vm, const phase::Migrati
     const wire::DesiredVm& desired = *vm.desired;
     if (migrating.abort) return migrating.abort;
     if (migrating.is_abandoned || desired.goal != wire::VmGoal::leave ||
-        desired.move.agreed.is_cancelled)
+        desired.move.request.is_cancelled)
         return cancelled;
     if (host.now >= after(migrating.began, desired.move.timeout))
         return MoveError{Cause::error, fmt::format("its migration to {} did not finish within {}",
                                                    desired.to_node, text(desired.move.timeout))};
-    // Only inquestd reports on the target, so its absence aborts nothing.
-    if (desired.move.target == Target::silent && desired.move.report_age >= target_lost_after)
+    // Only inquestd reports on the destination, so its absence aborts nothing.
+    if (desired.move.destination == Destination::silent &&
+        desired.move.report_age >= destination_lost_after)
         return MoveError{Cause::cancelled,
                          desired.to_node + " stopped answering during the migration"};
     return std::nullopt;
@@ -103,18 +105,19 @@ Decision report(const LocalVm& vm, const HostContext& host, const MoveError& err
     return decision;
 }
 
-/// Waits for the target, or gives up. Returns nullopt once the target has reported that it is
-/// ready, at `since` or later.
-std::optional<Decision> await_target(const LocalVm& vm, const HostContext& host,
-                                     Instant waiting_since, Instant since,
-                                     const std::string& failure) {
+/// Waits for the destination, or gives up. Returns nullopt once the destination has reported that
+/// it is ready, at `since` or later.
+std::optional<Decision> await_destination(const LocalVm& vm, const HostContext& host,
+                                          Instant waiting_since, Instant since,
+                                          const std::string& failure) {
     const wire::DesiredVm& desired = *vm.desired;
-    if (desired.move.target == Target::ready && target_reported_at(vm, host) >= since)
+    if (desired.move.destination == Destination::ready &&
+        destination_reported_at(vm, host) >= since)
         return std::nullopt;
     const Instant until =
-        after(waiting_since, host.shutdown_began ? evacuation_timeout : target_report_timeout);
+        after(waiting_since, host.shutdown_began ? evacuation_timeout : destination_report_timeout);
     const std::string after_failure = failure.empty() ? "" : "; " + failure;
-    if (desired.move.target == Target::unfit)
+    if (desired.move.destination == Destination::unfit)
         return give_up(
             vm, host,
             {Cause::error, desired.to_node + " " + desired.move.obstacle + after_failure});
@@ -126,7 +129,7 @@ std::optional<Decision> await_target(const LocalVm& vm, const HostContext& host,
                                                : desired.move.obstacle) +
                                           after_failure});
     Decision decision = no_action(vm, "its move waits for a report of " + desired.to_node);
-    decision.again = until;
+    decision.recheck_at = until;
     return decision;
 }
 
@@ -134,11 +137,11 @@ Decision migrate(const LocalVm& vm, const HostContext& host) {
     if (host.migrations >= migrations_max)
         return no_action(vm, "its move waits for other migrations");
     Decision decision = no_action(vm, wire::migrating_to + vm.desired->to_node);
-    // Below cluster level 3 the node may be downgraded to release 0.3, whose guard cannot read a
-    // target in the record.
-    const std::string target = vm.desired->move.can_end ? vm.desired->to_node : "";
-    const VmRecord leaving{vm.desired->since, RecordedState::leaving, target,
-                           vm.actual->is == Is::paused};
+    // Below cluster level 3 the node may be downgraded to version 0.3, whose guard cannot read a
+    // destination in the record.
+    const std::string destination = vm.desired->move.can_report_failure ? vm.desired->to_node : "";
+    const VmRecord leaving{vm.desired->ownership_index, RecordedState::leaving, destination,
+                           vm.actual->run_state == RunState::paused};
     if (vm.record != leaving) {
         decision.record = leaving;
         return decision;
@@ -150,50 +153,50 @@ Decision migrate(const LocalVm& vm, const HostContext& host) {
 
 Decision restart(const LocalVm& vm, const HostContext& host, Instant waiting_since,
                  const MoveError& error) {
-    if (vm.desired->move.agreed.is_live_only) return give_up(vm, host, error);
-    if (auto waits =
-            await_target(vm, host, waiting_since, host.now - restart_report_age_max, error.why))
+    if (vm.desired->move.request.is_live_only) return give_up(vm, host, error);
+    if (auto waits = await_destination(vm, host, waiting_since, host.now - restart_report_age_max,
+                                       error.why))
         return *waits;
     return stop(vm, host, error.why);
 }
 
 Decision begin_move(const LocalVm& vm, const HostContext& host, const VmContext& context) {
-    const Is is = vm.actual->is;
-    if (is == Is::asleep)
+    const RunState run_state = vm.actual->run_state;
+    if (run_state == RunState::suspended)
         return give_up(vm, host, {Cause::error, "its guest is asleep; wake it first"});
     // QEMU before 10.0 crashes on the second migration of a guest that has not run in between.
-    if (is == Is::paused && vm.is_recorded(RecordedState::arrived))
+    if (run_state == RunState::paused && vm.is_recorded(RecordedState::arrived))
         return give_up(
             vm, host,
             {Cause::error, "it has been paused since its last migration; resume it first"});
-    if (is == Is::stuck)
+    if (run_state == RunState::io_error)
         return restart(vm, host, vm.desired_since,
                        {Cause::needs_restart, "a storage error has paused it"});
-    if (!context.restart_reason.empty() && !vm.desired->move.agreed.is_live_only)
+    if (!context.restart_reason.empty() && !vm.desired->move.request.is_live_only)
         return restart(vm, host, vm.desired_since,
                        {Cause::needs_restart, std::string(context.restart_reason)});
     // A move may have waited long for its turn.
-    const Instant since = std::max(vm.desired_since, vm.target_was_ready);
-    if (auto waits = await_target(vm, host, since, Instant(), "")) return *waits;
+    const Instant since = std::max(vm.desired_since, vm.destination_was_ready);
+    if (auto waits = await_destination(vm, host, since, Instant(), "")) return *waits;
     return migrate(vm, host);
 }
 
 Decision after_failure(const LocalVm& vm, const phase::MoveFailed& failed,
                        const HostContext& host) {
-    const wire::MoveTerms& terms = vm.desired->move;
+    const wire::MoveParameters& parameters = vm.desired->move;
     if (failed.is_final && host.shutdown_began) return stop(vm, host, failed.error.why);
     if (failed.is_final) {
         Decision decision = report(vm, host, failed.error);
-        if (!terms.can_end && host.now >= after(failed.when, move_retry_interval))
+        if (!parameters.can_report_failure && host.now >= after(failed.when, move_retry_interval))
             decision.event = event::TimedOut{};
         return decision;
     }
-    if (terms.agreed.is_live_only || failed.error.cause == Cause::cancelled)
+    if (parameters.request.is_live_only || failed.error.cause == Cause::cancelled)
         return give_up(vm, host, failed.error);
     const Duration delay =
         failed.tries < migration_tries ? retry_report_delay : restart_report_delay;
     if (auto waits =
-            await_target(vm, host, failed.when, after(failed.when, delay), failed.error.why))
+            await_destination(vm, host, failed.when, after(failed.when, delay), failed.error.why))
         return *waits;
     return failed.tries < migration_tries ? migrate(vm, host)
                                           : restart(vm, host, failed.when, failed.error);
@@ -201,7 +204,7 @@ Decision after_failure(const LocalVm& vm, const phase::MoveFailed& failed,
 
 /// A stopped VM moves by being released, which would lose its managed save image.
 Decision leave_while_off(const LocalVm& vm, const HostContext& host) {
-    const VmMove& move = vm.desired->move.agreed;
+    const VmMove& move = vm.desired->move.request;
     const bool keeps_memory =
         vm.in<phase::Saved>() && (move.is_live_only || move.is_cancelled) && !host.shutdown_began;
     if (!keeps_memory) return stop(vm, host);
@@ -215,14 +218,16 @@ Decision leave_while_off(const LocalVm& vm, const HostContext& host) {
 }  // namespace
 
 bool has_migrated(const LocalVm& vm) {
-    return vm.actual && vm.actual->is == Is::migrated && vm.is_recorded(RecordedState::leaving);
+    return vm.actual && vm.actual->run_state == RunState::migrated &&
+           vm.is_recorded(RecordedState::leaving);
 }
 
 Decision watch_migration(const LocalVm& vm, const HostContext& host) {
     const phase::Migrating& migrating = *vm.in<phase::Migrating>();
     if (!vm.was_listed()) return not_listed_yet(vm, host);
-    const std::string& target = vm.desired->to_node;
-    const std::string lead = wire::migrating_to + (target.empty() ? "another node" : target);
+    const std::string& destination = vm.desired->to_node;
+    const std::string lead =
+        wire::migrating_to + (destination.empty() ? "another node" : destination);
     Decision decision = no_action(vm, lead);
     if (vm.actual && vm.actual->migration)
         decision.progress = progress_text(lead, *vm.actual->migration);
@@ -246,17 +251,17 @@ Decision leave(const LocalVm& vm, const HostContext& host, const VmContext& cont
     if (vm.pending.has(VmAction::start) || !vm.is_known()) return not_listed_yet(vm, host);
     if (!vm.is_active()) return leave_while_off(vm, host);
     const auto* down = vm.in<phase::ShuttingDown>();
-    const bool is_cancelled = vm.desired->move.agreed.is_cancelled;
+    const bool is_cancelled = vm.desired->move.request.is_cancelled;
     if (is_cancelled && !vm.pending.may_change_state())
         return host.shutdown_began ? stop(vm, host) : report(vm, host, cancelled);
     if (down != nullptr && !down->is_withdrawn) return stop(vm, host);
     const bool has_run_again =
-        vm.is_recorded(RecordedState::arrived) && vm.actual->is == Is::running;
+        vm.is_recorded(RecordedState::arrived) && vm.actual->run_state == RunState::running;
     const bool is_unsettled =
-        down != nullptr || vm.in<phase::PoweringOff>() || vm.actual->is == Is::crashed;
+        down != nullptr || vm.in<phase::PoweringOff>() || vm.actual->run_state == RunState::crashed;
     if (awaits_resume(vm) || has_run_again || is_unsettled) return keep_running(vm, host);
     if (vm.pending.may_change_state()) return no_action(vm, "");
-    if (!vm.holds.release.empty()) return no_action(vm, vm.holds.release);
+    if (!vm.blockers.release.empty()) return no_action(vm, vm.blockers.release);
     const auto* failed = vm.in<phase::MoveFailed>();
     return failed != nullptr ? after_failure(vm, *failed, host) : begin_move(vm, host, context);
 }

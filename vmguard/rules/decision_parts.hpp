@@ -5,7 +5,7 @@
 
 namespace inquest::vmguard::rule {
 
-using Is = ListedVm::Is;
+using RunState = ListedVm::RunState;
 using State = wire::VmState;
 
 // decision.cpp

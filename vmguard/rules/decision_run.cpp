@@ -26,12 +26,12 @@ bool may_use_ceph(const LocalVm& vm, const HostContext& host) {
 std::optional<Decision> accept_incoming_copy(const LocalVm& vm) {
     const wire::DesiredVm& desired = *vm.desired;
     const auto& handover = vm.actual->handover;
-    if (!handover || vm.actual->is == Is::running) return std::nullopt;
-    const bool is_new = !vm.record || vm.record->since < desired.since;
+    if (!handover || vm.actual->run_state == RunState::running) return std::nullopt;
+    const bool is_new = !vm.record || vm.record->ownership_index < desired.ownership_index;
     // The copy of a source that died may appear after this node has recorded its own start.
     const bool came_late = handover->has_never_run && vm.is_recorded(RecordedState::begun);
     if (!is_new && !came_late) return std::nullopt;
-    const bool is_released = desired.arrived != wire::Arrived::no;
+    const bool is_released = desired.migrated_in != wire::MigratedIn::no;
     if (!vm.is_known() || (!handover->is_known && !is_released))
         return no_action(vm, "it has migrated in");
     const bool is_complete = handover->complete || is_released;
@@ -39,8 +39,9 @@ std::optional<Decision> accept_incoming_copy(const LocalVm& vm) {
         return power_off("its migration to this node was not completed");
     Decision decision = no_action(vm, "it has migrated in");
     decision.record =
-        VmRecord{desired.since, desired.arrived == wire::Arrived::paused ? RecordedState::arrived
-                                                                         : RecordedState::paused};
+        VmRecord{desired.ownership_index, desired.migrated_in == wire::MigratedIn::paused
+                                              ? RecordedState::arrived
+                                              : RecordedState::paused};
     return decision;
 }
 
@@ -58,7 +59,7 @@ std::optional<VmEvent> stop_timeout_event(const LocalVm& vm, const HostContext& 
 /// True if the VM was paused because the lease ended, or for the switchover of a migration that
 /// then failed.
 bool is_paused_by_guard(const LocalVm& vm) {
-    if (vm.actual->is != Is::paused || !vm.record) return false;
+    if (vm.actual->run_state != RunState::paused || !vm.record) return false;
     return vm.record->what == RecordedState::paused ||
            (vm.is_recorded(RecordedState::leaving) && !vm.record->is_paused);
 }
@@ -66,17 +67,17 @@ bool is_paused_by_guard(const LocalVm& vm) {
 void retry_storage(Decision& decision, const LocalVm& vm, const HostContext& host) {
     decision.why = vm.actual->interrupted ? "the hypervisor left it paused after a call that failed"
                                           : "its storage did not answer";
-    decision.again = after(vm.storage.resumed, storage_retry_interval);
-    if (host.now < decision.again) return;
+    decision.recheck_at = after(vm.storage.resumed, storage_retry_interval);
+    if (host.now < decision.recheck_at) return;
     decision.action = VmAction::resume;
-    decision.check_images = vm.actual->is == Is::stuck && may_use_ceph(vm, host);
+    decision.check_images = vm.actual->run_state == RunState::io_error && may_use_ceph(vm, host);
 }
 
 /// Delays or vetoes the start until a probe finds no sign that the VM runs elsewhere. Returns
 /// nullopt if the start may proceed.
 std::optional<Decision> probe_first(const LocalVm& vm, const HostContext& host) {
     const auto* stopped = vm.in<phase::Stopped>();
-    const bool needs_probe = stopped != nullptr && vm.desired->vetoes == wire::Vetoes::heeded &&
+    const bool needs_probe = stopped != nullptr && vm.desired->vetoes == wire::Vetoes::enforced &&
                              vm.has_text() && (!vm.text.probes.empty() || may_use_ceph(vm, host));
     if (!needs_probe) return std::nullopt;
     const LifeProbe& probe = stopped->probe;
@@ -87,29 +88,31 @@ std::optional<Decision> probe_first(const LocalVm& vm, const HostContext& host) 
             : Instant();
     const bool is_due = host.now >= counts_until;
     if (is_alive)
-        return Decision{
-            .state = State::vetoed, .why = *probe.life, .probe = is_due, .again = counts_until};
+        return Decision{.state = State::vetoed,
+                        .why = *probe.life,
+                        .probe = is_due,
+                        .recheck_at = counts_until};
     if (is_due)
         return Decision{.state = State::absent, .why = "it is about to start", .probe = true};
     return std::nullopt;
 }
 
 Decision start(const LocalVm& vm, const HostContext& host) {
-    const bool heeds_vetoes = vm.desired->vetoes == wire::Vetoes::heeded;
+    const bool enforces_vetoes = vm.desired->vetoes == wire::Vetoes::enforced;
     if (auto veto = outside_migration_veto(vm)) return *veto;
-    if (vm.holds.disks_unknown)
+    if (vm.blockers.disks_unknown)
         return {.state = State::failed,
                 .why =
                     "it ended while its disks were changing: see `inquest vm start --help` for "
                     "--from-agreed"};
-    if (heeds_vetoes && !vm.holds.second_writer.empty())
-        return {.state = State::vetoed, .why = vm.holds.second_writer};
-    if (!vm.holds.start.empty()) return {.state = State::absent, .why = vm.holds.start};
+    if (enforces_vetoes && !vm.blockers.second_writer.empty())
+        return {.state = State::vetoed, .why = vm.blockers.second_writer};
+    if (!vm.blockers.start.empty()) return {.state = State::absent, .why = vm.blockers.start};
     if (auto probing = probe_first(vm, host)) return *probing;
     Decision decision{
         .state = State::absent, .why = "it is about to start", .fetch = !vm.has_text()};
     if (!vm.is_recorded(RecordedState::begun))
-        decision.record = VmRecord{vm.desired->since, RecordedState::begun};
+        decision.record = VmRecord{vm.desired->ownership_index, RecordedState::begun};
     if (decision.fetch || decision.record) return decision;
     decision.action = VmAction::start;
     decision.event = event::StartRequested{};
@@ -123,37 +126,39 @@ Decision wait(const phase::Waiting& waiting, const HostContext& host) {
     const State state = waiting.reason == Reason::failure       ? State::failed
                         : waiting.reason == Reason::locked_disk ? State::vetoed
                                                                 : State::absent;
-    return {.state = state, .why = waiting.why, .again = waiting.until};
+    return {.state = state, .why = waiting.why, .recheck_at = waiting.until};
 }
 
 }  // namespace
 
 bool awaits_resume(const LocalVm& vm) {
-    return vm.is_active() && vm.actual->is == Is::paused &&
+    return vm.is_active() && vm.actual->run_state == RunState::paused &&
            (vm.actual->interrupted || accept_incoming_copy(vm) || is_paused_by_guard(vm));
 }
 
 Decision keep_running(const LocalVm& vm, const HostContext& host) {
     if (auto decision = accept_incoming_copy(vm)) return *decision;
-    const Is is = vm.actual->is;
-    if (is == Is::crashed)
+    const RunState run_state = vm.actual->run_state;
+    if (run_state == RunState::crashed)
         return {.state = State::stopping, .why = "it has crashed", .action = VmAction::destroy};
-    if (is == Is::stuck && vm.storage.blocklisted >= blocklist_checks)
+    if (run_state == RunState::io_error && vm.storage.blocklisted >= blocklist_checks)
         return power_off("Ceph has shut it out for good, and its images answer again");
     Decision decision = no_action(vm, "");
     const auto* running = vm.in<phase::Running>();
     const bool resumes = is_paused_by_guard(vm);
-    if (running != nullptr && running->has_skipped_hook) decision.why = host.format.unasked_hook();
-    if (is == Is::asleep) decision.why = "its guest is asleep (suspended to RAM)";
-    if (is == Is::paused && !resumes) decision.why = "it was paused by hand";
+    if (running != nullptr && running->has_skipped_hook)
+        decision.why = host.format.skipped_hook_text();
+    if (run_state == RunState::suspended) decision.why = "its guest is asleep (suspended to RAM)";
+    if (run_state == RunState::paused && !resumes) decision.why = "it was paused by hand";
     if (resumes) decision.action = VmAction::resume;
-    if (is == Is::stuck || vm.actual->interrupted) retry_storage(decision, vm, host);
+    if (run_state == RunState::io_error || vm.actual->interrupted)
+        retry_storage(decision, vm, host);
     if (!decision.action) decision.event = stop_timeout_event(vm, host);
     // The records `paused` and `arrived` stay until the VM runs.
     const bool keeps_record =
-        resumes || (is == Is::paused && vm.is_recorded(RecordedState::arrived));
+        resumes || (run_state == RunState::paused && vm.is_recorded(RecordedState::arrived));
     if (!keeps_record && !vm.is_recorded(RecordedState::begun))
-        decision.record = VmRecord{vm.desired->since, RecordedState::begun};
+        decision.record = VmRecord{vm.desired->ownership_index, RecordedState::begun};
     return decision;
 }
 
@@ -170,8 +175,8 @@ Decision run(const LocalVm& vm, const HostContext& host, const VmContext& contex
     if (vm.in<phase::Saved>() && vm.desired->is_saved)
         return {.state = State::paused,
                 .why = "its memory was saved by hand; `inquest vm start` restores it"};
-    if (host.hook == HookState::Is::failed || host.is_held) return release(vm);
-    if (host.hook == HookState::Is::untested)
+    if (host.hook == HookState::Status::failed || host.is_start_blocked) return release(vm);
+    if (host.hook == HookState::Status::untested)
         return {.state = State::absent, .why = wire::hook_unproven};
     const auto* waiting = vm.in<phase::Waiting>();
     const bool is_reverting =

@@ -25,18 +25,20 @@ class Tracker {
           agreed_(observation.agreed),
           actual_(observation.actual),
           ours_(is_ours(desired_)),
-          runs_(is_active(actual_.is)) {}
+          runs_(is_active(actual_.run_state)) {}
 
     void look() {
         if (!goes_on_here()) give_up();
-        const bool takes_over = ours_ && it_.since != desired_.since;
+        const bool takes_over = ours_ && it_.ownership_index != desired_.ownership_index;
         // The record that knew why the VM drifted is lost.
         if (takes_over && is_drifted(desired_) && !knows_its_drift()) it_.disks_unknown = true;
         if (takes_over && runs_) adopt_running();
-        if (takes_over && (runs_ || it_.rests_on == desired_.domain)) it_.since = desired_.since;
-        if (ours_ && it_.since == desired_.since) it_.rests_on = desired_.domain;
+        if (takes_over && (runs_ || it_.rests_on == desired_.digest))
+            it_.ownership_index = desired_.ownership_index;
+        if (ours_ && it_.ownership_index == desired_.ownership_index)
+            it_.rests_on = desired_.digest;
         // Known edits have migrated along. A disk that is new at this look may be a snapshot.
-        if (actual_.is == ListedVm::Is::migrated && ours_) it_.pending.clear();
+        if (actual_.run_state == ListedVm::RunState::migrated && ours_) it_.pending.clear();
         read_definition();
         if (ours_ && runs_) follow_running();
         // A change that does not count as an edit may be the pivot of a block job.
@@ -53,9 +55,10 @@ class Tracker {
     }
     bool counts_edits() const {
         // The ledger may still name this node's last boot as the owner.
-        const bool was_ours = it_.since != 0 && it_.since == desired_.since;
-        if ((was_ours || is_drifted(desired_)) && it_.rests_on == desired_.domain) return true;
-        return (ours_ || desired_.goal == VmGoal::unowned) && it_.rests_on == desired_.domain;
+        const bool was_ours =
+            it_.ownership_index != 0 && it_.ownership_index == desired_.ownership_index;
+        if ((was_ours || is_drifted(desired_)) && it_.rests_on == desired_.digest) return true;
+        return (ours_ || desired_.goal == VmGoal::unowned) && it_.rests_on == desired_.digest;
     }
 
     /// The node may have died before it saw the mark that it had proposed for a new disk.
@@ -66,9 +69,9 @@ class Tracker {
     /// No: another node has had the VM, or a person has decided for the agreed definition.
     bool goes_on_here() const {
         if (is_drifted(desired_)) return true;
-        const bool is_agreed_alike = it_.rests_on == desired_.domain;
+        const bool is_agreed_alike = it_.rests_on == desired_.digest;
         if (it_.drifted && !runs_ && (is_agreed_alike || it_.disks_unknown)) return false;
-        if (ours_ && it_.since == desired_.since) return true;
+        if (ours_ && it_.ownership_index == desired_.ownership_index) return true;
         return counts_edits() && desired_.epoch <= it_.epoch + (ours_ ? 1 : 0);
     }
 
@@ -82,7 +85,7 @@ class Tracker {
 
     void set_aside() {
         it_.stray_edit = true;
-        it_.rests_on = it_.since = 0;
+        it_.rests_on = it_.ownership_index = 0;
     }
 
     /// The guard has not started it: it ran before it was guarded, or it has migrated in. libvirt
@@ -111,9 +114,9 @@ class Tracker {
         const std::string before = std::exchange(*it_.seen, defined);
         const bool has_migrated_in = runs_ && !ours_ && actual_.handover;
         if (!has_migrated_in && !format_.is_same_definition(before, defined)) take_edit(before);
-        if (it_.rests_on == desired_.domain || !format_.is_same_definition(defined, agreed_))
+        if (it_.rests_on == desired_.digest || !format_.is_same_definition(defined, agreed_))
             return;
-        it_.rests_on = desired_.domain;
+        it_.rests_on = desired_.digest;
         it_.stray_edit = false;
         it_.pending.clear();
     }
@@ -187,8 +190,8 @@ void track_start(Definition& definition, const wire::DesiredVm& desired,
     definition.seen = defined;
     definition.pending.clear();
     definition.stray_edit = false;
-    definition.rests_on = desired.domain;
-    definition.since = desired.since;
+    definition.rests_on = desired.digest;
+    definition.ownership_index = desired.ownership_index;
 }
 
 std::string definition_to_enroll(const Format& format, const Definition& definition,

@@ -25,7 +25,8 @@ struct Definition {
     std::string current;              ///< the VM as it is; empty: as agreed
     Targets pending;                  ///< edited disks that are not in `current` yet
     std::uint64_t rests_on = 0;       ///< the agreed definition that `seen` goes back to; 0: none
-    std::uint64_t since = 0;  ///< the ownership under which `seen` was last the VM's definition
+    /// The ownership under which `seen` was last the VM's definition.
+    std::uint64_t ownership_index = 0;
     std::uint64_t epoch = 0;  ///< the VM's, at the last look
     bool unagreed = false;    ///< `current` differs from what is agreed
     bool stray_edit = false;

@@ -8,7 +8,7 @@ namespace {
 template <typename Record, typename Each>
 void numbers(Record& definition, const Each& each) {
     each("rests-on", definition.rests_on);
-    each("since", definition.since);
+    each("since", definition.ownership_index);
     each("epoch", definition.epoch);
     each("unagreed", definition.unagreed);
     each("stray-edit", definition.stray_edit);

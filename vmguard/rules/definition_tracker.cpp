@@ -37,10 +37,10 @@ std::set<domain::Source> sources_of(const std::vector<domain::Disk>& disks) {
 }  // namespace
 
 void DefinitionTracker::step(LocalVm& vm, const Step& step) {
-    vm.holds = {};
+    vm.blockers = {};
     if (!step.desired.syncs_definitions) changed_ = step.now;
     if (!can_be_tracked(vm)) {
-        if (step.desired.syncs_definitions && !vm.has_text()) vm.holds.release = being_agreed;
+        if (step.desired.syncs_definitions && !vm.has_text()) vm.blockers.release = being_agreed;
     } else {
         look_at(vm, step);
         if (is_ours(*vm.desired)) {
@@ -50,7 +50,7 @@ void DefinitionTracker::step(LocalVm& vm, const Step& step) {
         const bool is_patient =
             step.now < after(ran_, agreement_patience) && !step.desired.condemned;
         if (is_saving_ && is_patient && !vm.is_active())
-            vm.holds.release = "its firmware state is being saved";
+            vm.blockers.release = "its firmware state is being saved";
     }
     remark(vm, step);
     if (stored_ != definition_) step.tasks.definitions[vm.uuid] = stored_ = definition_;
@@ -79,13 +79,13 @@ const std::string& DefinitionTracker::current(const LocalVm& vm) const {
 ActionRequest DefinitionTracker::start(const Format& format, const LocalVm& vm) const {
     // An edit of a disk that was made before a migration is no longer known as one.
     const bool names_other_disks =
-        definition_.rests_on == vm.desired->domain &&
+        definition_.rests_on == vm.desired->digest &&
         !format.differing_disks(look_.actual.defined, current(vm)).empty();
     return {.action = VmAction::start,
             .uuid = vm.uuid,
             .definition = current(vm),
             .replaces = look_.actual.defined,
-            .keeps_replaced = definition_.rests_on == 0 || names_other_disks,
+            .backs_up_replaced = definition_.rests_on == 0 || names_other_disks,
             .disks = look_.moved.empty() ? vm.desired->disks : std::vector<AgreedDisk>()};
 }
 
@@ -104,7 +104,8 @@ void DefinitionTracker::look_at(const LocalVm& vm, const Step& step) {
               .jobs = block_jobs(step.format, actual.live),
               .only_live = runs ? step.format.only_live(actual.live, current(vm)) : "",
               .has_firmware_state = step.format.has_firmware_state(current(vm))};
-    const bool is_same_owner = look_.desired && look_.desired->since == vm.desired->since;
+    const bool is_same_owner =
+        look_.desired && look_.desired->ownership_index == vm.desired->ownership_index;
     if (!is_same_owner || before != definition_.current || look.jobs != look_.jobs)
         changed_ = step.now;
     look_ = std::move(look);
@@ -155,7 +156,7 @@ std::vector<AgreedDisk> DefinitionTracker::disks_to_agree(const LocalVm& vm,
 wire::DefinitionProposal DefinitionTracker::proposal(const LocalVm& vm, const Step& step) const {
     const wire::DesiredVm& desired = *vm.desired;
     wire::DefinitionProposal next{
-        .uuid = vm.uuid, .epoch = desired.epoch, .domain = desired.domain};
+        .uuid = vm.uuid, .epoch = desired.epoch, .digest = desired.digest};
     // An agreed definition ends the mark, so none is proposed while a block job may pivot.
     if (!look_.jobs.empty() || definition_.disks_unknown) {
         next.drift = Drift::changing;
@@ -203,18 +204,19 @@ void DefinitionTracker::propose(LocalVm& vm, const Step& step) {
     const bool is_patient =
         step.now < after(changed_, agreement_patience) && !step.desired.condemned;
     if (lacks_mark || (is_patient && (is_pending || next.drift == Drift::changing)))
-        vm.holds.release = being_agreed;
-    if (lacks_mark) vm.holds.start = being_agreed;
-    vm.holds.disks_unknown = definition_.disks_unknown;
+        vm.blockers.release = being_agreed;
+    if (lacks_mark) vm.blockers.start = being_agreed;
+    vm.blockers.disks_unknown = definition_.disks_unknown;
 }
 
 /// Saves each second while the VM runs, and once more after its end. A live migration carries the
 /// state itself.
 void DefinitionTracker::save_firmware(const LocalVm& vm, const Step& step) {
-    const bool runs = look_.actual.is == ListedVm::Is::running;
+    const bool runs = look_.actual.run_state == ListedVm::RunState::running;
     if (runs) ran_ = step.now;
-    const bool has_ended = look_.actual.is == ListedVm::Is::off && ran_ >= save_begun_ &&
-                           ran_ != Instant() && step.now < after(ran_, agreement_patience);
+    const bool has_ended = look_.actual.run_state == ListedVm::RunState::off &&
+                           ran_ >= save_begun_ && ran_ != Instant() &&
+                           step.now < after(ran_, agreement_patience);
     const bool is_due = has_ended || (runs && step.now >= after(save_begun_, repeated_after));
     if (!look_.has_firmware_state || is_saving_ || !is_due) return;
     step.tasks.saves[vm.uuid] = current(vm);

@@ -126,7 +126,7 @@ void Examinations::step(const std::vector<const LocalVm*>& vms, Instant now, Tas
 
 // ---- What was found -----------------------------------------------------------------------------
 
-void Examinations::take(std::uint64_t number, const ExaminedFaults& found, Instant now) {
+void Examinations::take(std::uint64_t number, const PreflightResult& found, Instant now) {
     const auto node = running_.extract(number);
     checks_at_ = {};
     if (!found) not_before_ = after(now, tried_again);
@@ -200,7 +200,8 @@ wire::Preflight Examinations::preflight(const std::vector<const LocalVm*>& vms, 
         if (hangs_on(vm->uuid, record, now))
             add(Fault::no_answer, "the examination of its disks hangs; check this node's storage");
         if (now < record.rests_until) add(Fault::backing_off, record.failed_start);
-        if (is_ours(*vm->desired) && vm->actual && vm->actual->is == ListedVm::Is::stuck)
+        if (is_ours(*vm->desired) && vm->actual &&
+            vm->actual->run_state == ListedVm::RunState::io_error)
             add(Fault::needs_restart, "a storage error has paused it");
         if (record.page_kib != 0) all.huge_pages.push_back({vm->uuid, record.page_kib});
         if (vm->desired->goal == wire::VmGoal::arrive && record.number != 0 &&

@@ -24,7 +24,7 @@ class Examinations {
     /// `vms`: all that have a desired state. Sets `tasks.examination` and `tasks.preflight` when
     /// due.
     void step(const std::vector<const LocalVm*>& vms, Instant now, Tasks& tasks);
-    void take(std::uint64_t number, const ExaminedFaults& found, Instant now);
+    void take(std::uint64_t number, const PreflightResult& found, Instant now);
     /// The next step sets `tasks.preflight`.
     void repeat() { reported_.reset(), checks_at_ = {}; }
 

@@ -23,7 +23,7 @@ struct Size {
     std::uint16_t vcpus = 0;
 };
 
-/// A thing that the node has, or has not.
+/// A prerequisite of a VM that a node may lack.
 struct Need {
     enum class Kind : std::uint8_t {
         network,    ///< of the hypervisor
@@ -93,7 +93,7 @@ class Format {
     /// The command that takes the guard's mark off a VM.
     virtual std::string unmark_command() const = 0;
     /// The finding and its remedy for a start about which the hook has not asked.
-    virtual std::string unasked_hook() const = 0;
+    virtual std::string skipped_hook_text() const = 0;
 
  protected:
     ~Format() = default;

@@ -1,7 +1,7 @@
-// What libvirt's hook asks the guard, and where: one packet there, one back.
+// The protocol between libvirt's hook and the guard: one request packet, and one reply.
 //
 //   prepare 2f1c9d4e-0b6a-4c55-9a57-3f0d8f6b7a10 marked        or listed, or plain
-//   migrate 2f1c9d4e-0b6a-4c55-9a57-3f0d8f6b7a10 marked 4 817  with a hand-over's epoch and ticket
+//   migrate 2f1c9d4e-0b6a-4c55-9a57-3f0d8f6b7a10 marked 4 817  with a migration's epoch and nonce
 //   yes
 //   no n2 owns it
 //
@@ -46,7 +46,7 @@ inline bool is_asked(std::string_view operation) {
 
 inline bool is_marked(std::string_view xml) { return xml.find(mark_uri) != std::string_view::npos; }
 
-/// Of libvirt's own XML; empty where there is none.
+/// The UUID in XML that libvirt has formatted; empty if there is none.
 inline std::string_view uuid_in(std::string_view xml) {
     constexpr std::string_view before = "<uuid>";
     const std::size_t begin = xml.find(before);
@@ -79,21 +79,21 @@ inline std::string_view migration_epoch_in(std::string_view xml) {
 }
 
 /// libvirt starts an incoming QEMU from the XML that the `migrate` hook has printed, and no other
-/// start passes through that hook. So a random ticket in that XML identifies the migration at
-/// `prepare`. The source's guard replaces the whole mark when the migration ends.
+/// start passes through that hook. So a nonce in that XML (the attribute `ticket`) identifies the
+/// migration at `prepare`. The source's guard replaces the whole mark when the migration ends.
 /// Pre: the XML has a migration's epoch.
-inline std::string with_ticket(std::string xml, std::uint64_t ticket) {
+inline std::string with_nonce(std::string xml, std::uint64_t nonce) {
     const auto digits = migration_epoch_in(xml);
     const auto behind_epoch = static_cast<std::size_t>(digits.data() - xml.data()) + digits.size();
-    return xml.insert(behind_epoch, "\" ticket=\"" + std::to_string(ticket));
+    return xml.insert(behind_epoch, "\" ticket=\"" + std::to_string(nonce));
 }
 
 inline std::string hook_question(std::string_view operation, std::string_view xml, bool listed) {
     const char* const sign = is_marked(xml) ? " marked" : listed ? " listed" : " plain";
     const std::string epoch(migration_epoch_in(xml));
-    const std::string ticket(epoch.empty() ? "" : migration_number_in(xml, "ticket"));
+    const std::string nonce(epoch.empty() ? "" : migration_number_in(xml, "ticket"));
     return std::string(operation) + " " + std::string(uuid_in(xml)) + sign +
-           (epoch.empty() ? "" : " " + epoch) + (ticket.empty() ? "" : " " + ticket);
+           (epoch.empty() ? "" : " " + epoch) + (nonce.empty() ? "" : " " + nonce);
 }
 
 /// The guard starts this domain to prove that libvirt asks the hook, which always refuses it.

@@ -28,7 +28,7 @@ namespace inquest::vmguard {
 /// The mark on a VM that migrates live. The copy arrives paused, and resumes only after its last
 /// owner has marked this very copy as complete.
 struct Handover {
-    std::uint64_t epoch = 0;  ///< that it was moved under
+    std::uint64_t epoch = 0;  ///< of the source's ownership
     bool complete = false;
     bool is_known = true;        ///< false: the last owner's mark may not have arrived yet
     bool has_never_run = false;  ///< on this node; false where the hypervisor cannot tell
@@ -45,14 +45,14 @@ struct MigrationProgress {
 };
 
 struct ListedVm {
-    enum class Is : std::uint8_t {
+    enum class RunState : std::uint8_t {
         off,
         migrated,  ///< off here, because it has migrated away
         running,
-        paused,   ///< by a person, or by us
-        stuck,    ///< paused, because its storage did not answer
-        crashed,  ///< and kept as it was: it runs no more, but holds its disks still
-        asleep,   ///< its guest has suspended itself to RAM; `resume` wakes it
+        paused,     ///< by an administrator, or by the guard
+        io_error,   ///< paused, because its storage did not answer
+        crashed,    ///< preserved after a crash: its disks are still open
+        suspended,  ///< its guest has suspended itself to RAM; `resume` wakes it
     };
     /// How a VM that is off has ended.
     enum class End : std::uint8_t {
@@ -64,36 +64,36 @@ struct ListedVm {
     };
     VmUuid uuid{};
     std::string name;
-    Is is = Is::off;
+    RunState run_state = RunState::off;
     bool marked = false;     ///< its own definition says that it is guarded
     bool autostart = false;  ///< the hypervisor would start it by itself
     std::optional<Handover> handover;
-    std::string storage{};  ///< of one that is stuck: the disks that did not answer
+    std::string storage{};  ///< with `io_error`: the disks that did not answer
     std::string defined{};  ///< its inactive definition; empty: it is transient
     std::string
         live{};  ///< its definition as it runs, read after `defined`; empty: it does not run
     bool interrupted = false;  ///< the hypervisor has left it paused after a call that failed
     End end = End::unknown;
-    std::string filed_at{};  ///< the other node that the hypervisor's own record names for it
-    int pid = 0;             ///< of its QEMU; 0: it has none, or it is not known
+    std::string registered_on{};  ///< the other node that the hypervisor's own record names for it
+    int pid = 0;                  ///< of its QEMU; 0: it has none, or it is not known
     bool has_saved_memory = false;  ///< the hypervisor keeps an image of it for the next start
     std::uint32_t snapshots = 0;    ///< whose metadata only this node has
     std::optional<MigrationProgress> migration{};  ///< of a migration away from here
-    bool is_halted = false;  ///< that migration has stopped the guest, whatever `is` says
+    bool is_halted = false;  ///< that migration has stopped the guest, in any `run_state`
 
     friend bool operator==(const ListedVm&, const ListedVm&) = default;
 };
 
-constexpr bool is_active(ListedVm::Is is) {
-    return is != ListedVm::Is::off && is != ListedVm::Is::migrated;
+constexpr bool is_active(ListedVm::RunState run_state) {
+    return run_state != ListedVm::RunState::off && run_state != ListedVm::RunState::migrated;
 }
 
-/// Does the hypervisor ask the guard before each start? Without that a person could start a second
-/// copy of a guarded VM.
+/// Does the hypervisor ask the guard before each start? Without that an administrator could start a
+/// second copy of a guarded VM.
 struct HookState {
-    enum class Is : std::uint8_t { proven, untested, failed };
+    enum class Status : std::uint8_t { proven, untested, failed };
 
-    Is is = Is::proven;
+    Status status = Status::proven;
     std::string why{};  ///< of a failure, with the remedy
 };
 
@@ -105,7 +105,7 @@ struct Listing {
     HostMemory memory{};
     std::uint16_t vcpus = 0;
     HookState hook{};
-    std::string hold{};  ///< why it starts nothing now, though it can list its VMs
+    std::string start_blocker{};  ///< why it starts nothing now, though it can list its VMs
     /// The reverts, reboots and undefines since the last listing, each reported once.
     std::vector<std::pair<VmUuid, VmFailure::What>> events{};
     /// How transient VMs have ended lately; `vms` no longer has them.
@@ -115,12 +115,12 @@ struct Listing {
 enum class VmAction : std::uint8_t {
     start,
     shut_down,  ///< presses the power button; the guest may delay or ignore it
-    destroy,    ///< as if its power was cut
+    destroy,    ///< a forced power-off
     pause,
     resume,
-    move,            ///< to another node, as it runs; there it stays paused
-    secure,          ///< marks it as guarded and takes its autostart away
-    unmark,          ///< it is guarded no more
+    move,            ///< a live migration; the VM stays paused on the destination
+    protect,         ///< marks it as guarded and disables its autostart
+    unmark,          ///< removes the mark of a guarded VM
     finish_unguard,  ///< this node keeps it: defines it as given, if it is off, and removes its
                      ///< mark
     undefine,        ///< another node keeps it: saves its definition, and removes that
@@ -134,16 +134,16 @@ std::string_view word(VmAction action);
 struct ActionRequest {
     VmAction action = VmAction::start;
     VmUuid uuid{};
-    std::string definition;   ///< for a start: what it is defined as from now on
+    std::string definition;   ///< for a start: the definition to use
     std::string to;           ///< for a move: an address of that node
-    std::uint64_t epoch = 0;  ///< for a move: that it is owned under here; else Unguarding::index
+    std::uint64_t epoch = 0;  ///< for a move: the owner's epoch; else Unguarding::index
     /// For a start: the definition that it overwrites. The hypervisor does nothing where it has
     /// another one by now, and reports the start as unanswered.
     std::string replaces{};
-    bool keeps_replaced = false;      ///< that one has an edit: a copy of it is kept
+    bool backs_up_replaced = false;   ///< `replaces` was edited by hand
     std::vector<AgreedDisk> disks{};  ///< for a start: those that it must find (wrong_disk)
-    /// For a start: the VM has run nowhere since this node saved its memory, so it goes on from
-    /// that. Otherwise saved memory is discarded.
+    /// For a start: the VM has run nowhere since this node saved its memory, so that image is
+    /// restored. Otherwise saved memory is discarded.
     bool restores = false;
 };
 
@@ -188,7 +188,7 @@ struct Candidate {
     std::vector<std::string> notes{};
 };
 
-/// A guarded VM, as input to an examination of this node.
+/// A guarded VM, as input to an examination: this node's preflight check of its prerequisites.
 struct Examined {
     VmUuid uuid{};
     std::string definition;   ///< that it would be started from
@@ -198,7 +198,7 @@ struct Examined {
     std::string live{};               ///< its definition as it runs here; empty: it does not
 };
 /// Nothing if the hypervisor did not complete the examination.
-using ExaminedFaults = std::optional<wire::Preflight>;
+using PreflightResult = std::optional<wire::Preflight>;
 inline constexpr unsigned examinations_max = 16;
 /// The guard runs at most this many migrations at a time.
 inline constexpr unsigned migrations_max = 2;
@@ -214,8 +214,8 @@ struct HookRequest {
     bool listed = false;  ///< it was guarded when this node last knew
     /// The epoch under which its source has marked it for a migration; 0: it has no such mark.
     std::uint64_t migration_epoch = 0;
-    /// Drawn for one `migrate`, and repeated only by the `prepare` of that migration; 0: none.
-    std::uint64_t ticket = 0;
+    /// Random for each `migrate`, and repeated only by the `prepare` of that migration; 0: none.
+    std::uint64_t nonce = 0;
     /// The back end has not handed the guard's own start to the hypervisor yet.
     bool precedes_own_start = false;
 
@@ -264,10 +264,11 @@ class Hypervisor {
     virtual void carry_out(const ActionRequest& request) = 0;
     /// Exactly one Candidate follows.
     virtual void find(const std::string& name) = 0;
-    /// What keeps them from running here, or would harm them, follows once. An examination may hang
-    /// with a disk, and must not hold up the next one: up to examinations_max run at a time.
+    /// Runs the preflight check, and calls `done` once with what would block or harm these VMs
+    /// here. A check may hang on a disk, and must not delay the next: up to examinations_max run at
+    /// a time.
     virtual void examine(const std::vector<Examined>& vms,
-                         std::function<void(const ExaminedFaults&)> done) = 0;
+                         std::function<void(const PreflightResult&)> done) = 0;
 
     /// A job that may wait for storage. The guard runs it on another thread, where it may outlive
     /// the hypervisor.
@@ -275,7 +276,7 @@ class Hypervisor {
     /// Saves the VM's NVRAM, TPM state and console passwords where other nodes find them. Returns
     /// the error, if any.
     virtual StorageJob firmware_saver(const std::string& definition) const = 0;
-    /// The same for `inquest vm guard`. Returns notes for the person; empty ones are left out.
+    /// The same for `inquest vm guard`. Returns notes for the user; empty ones are left out.
     using Adoption = std::function<std::vector<std::string>()>;
     virtual Adoption firmware_adopter(const std::string& definition, Guarded guarded) const = 0;
     /// Tests whether this hypervisor can connect to that of the node at `address`, as a migration

@@ -19,7 +19,7 @@
 namespace inquest::vmguard {
 
 /// A VM that was resumed after an I/O error and runs for this long has disks that answer.
-inline constexpr Duration storage_settles = std::chrono::seconds(5);
+inline constexpr Duration storage_recovery_time = std::chrono::seconds(5);
 
 enum class Blocklisted : std::uint8_t { no, yes };
 
@@ -32,9 +32,9 @@ struct StartDefinition {
 };
 
 /// Reasons of other parts of the guard to delay a step of the VM; empty: none.
-struct Holds {
+struct Blockers {
     std::string start;
-    std::string release;  ///< holds a move too
+    std::string release;  ///< blocks a move too
     std::string second_writer;
     bool disks_unknown = false;  ///< it is unknown which disks hold its newest data
 };
@@ -65,7 +65,7 @@ class PendingActions {
 
 /// False for the actions that change only a definition.
 constexpr bool changes_state(VmAction action) {
-    return action != VmAction::secure && action != VmAction::unmark;
+    return action != VmAction::protect && action != VmAction::unmark;
 }
 
 struct LocalVm {
@@ -75,9 +75,10 @@ struct LocalVm {
     std::optional<wire::DesiredVm> desired;  ///< nothing: no DesiredState has named it
     Instant owned_since;                     ///< when the guard first learned of this ownership
     Instant desired_since;                   ///< and of this goal, or of this move
-    Instant target_was_ready;  ///< the last DesiredState that said so of its move's target
+    /// The last DesiredState that said so of its move's destination.
+    Instant destination_was_ready;
     StartDefinition text;
-    Holds holds;
+    Blockers blockers;
 
     std::optional<ListedVm> actual;  ///< nothing: the hypervisor has none of that uuid
     Instant listed;                  ///< when the guard requested that list of domains
@@ -100,14 +101,15 @@ struct LocalVm {
     }
 
     /// Its agreed definition has arrived in full.
-    bool has_text() const { return desired && text.complete && text.digest == desired->domain; }
+    bool has_text() const { return desired && text.complete && text.digest == desired->digest; }
     /// The desired state comes from a ledger that lags: the record names a newer ownership.
     bool is_desired_stale() const {
-        return desired && record && desired->since > 0 && record->since > desired->since;
+        return desired && record && desired->ownership_index > 0 &&
+               record->ownership_index > desired->ownership_index;
     }
     bool is_known() const { return listed > changed; }
     bool was_listed() const { return listed > Instant(); }
-    bool is_active() const { return actual && vmguard::is_active(actual->is); }
+    bool is_active() const { return actual && vmguard::is_active(actual->run_state); }
     /// True if the ledger lists the VM or its definition carries our mark.
     bool is_guarded() const { return desired || (actual && actual->marked); }
     /// What is unknown counts as running.
@@ -119,17 +121,19 @@ struct LocalVm {
     bool may_run() const { return may_have_process() || is_draining(); }
     /// True if that is recorded for the current ownership. Pre: it has a desired state.
     bool is_recorded(RecordedState what) const {
-        return record && record->since == desired->since && record->what == what;
+        return record && record->ownership_index == desired->ownership_index &&
+               record->what == what;
     }
     /// The decision to end an ownership is final, even before it is written.
-    bool is_ending(std::uint64_t since) const {
-        return ends(pending_record, since) || has_ended(since);
+    bool is_ending(std::uint64_t ownership_index) const {
+        return ends(pending_record, ownership_index) || has_ended(ownership_index);
     }
-    bool has_ended(std::uint64_t since) const { return ends(record, since); }
+    bool has_ended(std::uint64_t ownership_index) const { return ends(record, ownership_index); }
 
  private:
-    static bool ends(const std::optional<VmRecord>& stored, std::uint64_t since) {
-        return stored && stored->since >= since && stored->what == RecordedState::ended;
+    static bool ends(const std::optional<VmRecord>& stored, std::uint64_t ownership_index) {
+        return stored && stored->ownership_index >= ownership_index &&
+               stored->what == RecordedState::ended;
     }
 };
 

@@ -12,17 +12,18 @@ constexpr Duration migration_permit_lasts = std::chrono::seconds(30);
 
 }  // namespace
 
-Permit::Permit(Operation operation, std::uint64_t since, Instant now, std::uint64_t ticket)
+Permit::Permit(Operation operation, std::uint64_t ownership_index, Instant now, std::uint64_t nonce)
     : operation_(operation),
-      since_(since),
-      ticket_(ticket),
+      ownership_index_(ownership_index),
+      nonce_(nonce),
       expires_(after(
           now, operation == Operation::own_start ? start_permit_lasts : migration_permit_lasts)) {}
 
-bool Permit::use(Operation operation, std::uint64_t since, Instant now, std::uint64_t ticket) {
+bool Permit::use(Operation operation, std::uint64_t ownership_index, Instant now,
+                 std::uint64_t nonce) {
     if (operation != operation_) return false;
-    if (since != since_) return false;
-    if (ticket != ticket_) return false;
+    if (ownership_index != ownership_index_) return false;
+    if (nonce != nonce_) return false;
     if (now >= expires_) return false;
     operation_ = Operation::none;
     return true;

@@ -12,18 +12,19 @@ class Permit {
     enum class Operation : std::uint8_t { none, own_start, incoming_migration };
 
     Permit() = default;
-    /// `since`: the ownership that it is given under, as in DesiredVm. `ticket`: as in
-    /// HookRequest.
-    Permit(Operation operation, std::uint64_t since, Instant now, std::uint64_t ticket = 0);
+    /// `ownership_index`: as in DesiredVm. `nonce`: as in HookRequest.
+    Permit(Operation operation, std::uint64_t ownership_index, Instant now,
+           std::uint64_t nonce = 0);
 
-    /// True at most once: for its own operation, ownership and ticket, and before it expires.
-    bool use(Operation operation, std::uint64_t since, Instant now, std::uint64_t ticket = 0);
+    /// True at most once: for its own operation, ownership and nonce, and before it expires.
+    bool use(Operation operation, std::uint64_t ownership_index, Instant now,
+             std::uint64_t nonce = 0);
     bool is_unused() const { return operation_ != Operation::none; }
 
  private:
     Operation operation_ = Operation::none;
-    std::uint64_t since_ = 0;
-    std::uint64_t ticket_ = 0;
+    std::uint64_t ownership_index_ = 0;
+    std::uint64_t nonce_ = 0;
     Instant expires_;
 };
 

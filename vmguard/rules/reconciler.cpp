@@ -32,8 +32,8 @@ Phase phase_of(const VmRecord& record) {
 }
 
 bool is_same_goal(const wire::DesiredVm& a, const wire::DesiredVm& b) {
-    return a.since == b.since && a.goal == b.goal && a.to == b.to &&
-           a.move.agreed.index == b.move.agreed.index;
+    return a.ownership_index == b.ownership_index && a.goal == b.goal && a.to == b.to &&
+           a.move.request.index == b.move.request.index;
 }
 
 std::string in_quotes(const std::string& why) {
@@ -86,8 +86,8 @@ HostContext Reconciler::host_context(const Clocks& now) const {
         .write_error = write_error_,
         .shutdown_grace = shutdown_grace_,
         .has_daemon = has_daemon_,
-        .hook = listing_.hook.is,
-        .is_held = !listing_.hold.empty(),
+        .hook = listing_.hook.status,
+        .is_start_blocked = !listing_.start_blocker.empty(),
         .may_keep_running = lasts(lease_) || !lease_.is_enforced,
         .desired_at = desired_ ? desired_->lease.read.now : Instant(),
         .shutdown_began = shutdown_began_,
@@ -131,9 +131,10 @@ void Reconciler::assign(const wire::DesiredVm& desired, const Clocks& now) {
     Entry& entry = this->entry(desired.uuid);
     LocalVm& vm = entry.vm;
     entry.forgotten.reset();
-    const bool is_new = !vm.desired || vm.desired->since != desired.since;
+    const bool is_new = !vm.desired || vm.desired->ownership_index != desired.ownership_index;
     // The first DesiredState of a restarted guard may name the ownership of its record.
-    if (is_new && (!vm.record || vm.record->since < desired.since)) vm.apply(event::NewOwnership{});
+    if (is_new && (!vm.record || vm.record->ownership_index < desired.ownership_index))
+        vm.apply(event::NewOwnership{});
     if (is_new) {
         vm.owned_since = now.now;
         entry.failures_in_a_row = 0;
@@ -148,7 +149,8 @@ void Reconciler::assign(const wire::DesiredVm& desired, const Clocks& now) {
         vm.apply(event::DesiredChanged{desired.goal == wire::VmGoal::run && !shutdown_began_});
         if (desired.goal == wire::VmGoal::arrive) entry.permit = {};
     }
-    if (desired.move.target == wire::MoveTarget::ready) vm.target_was_ready = now.now;
+    if (desired.move.destination == wire::DestinationState::ready)
+        vm.destination_was_ready = now.now;
     vm.name = desired.name;
     vm.desired = desired;
 }
@@ -158,8 +160,8 @@ void Reconciler::receive(const wire::DefinitionPiece& piece, const Clocks& now) 
     if (found == entries_.end()) return;
     Entry& entry = found->second;
     StartDefinition& text = entry.vm.text;
-    if (!entry.vm.desired || entry.vm.desired->domain != piece.domain) return;
-    if (text.digest != piece.domain) text = {.digest = piece.domain, .probes = piece.probes};
+    if (!entry.vm.desired || entry.vm.desired->digest != piece.digest) return;
+    if (text.digest != piece.digest) text = {.digest = piece.digest, .probes = piece.probes};
     if (text.complete || piece.offset != text.definition.size()) return;
     text.definition += piece.definition;
     text.complete = text.definition.size() == piece.definition_bytes;
@@ -170,7 +172,7 @@ void Reconciler::receive(const wire::DefinitionPiece& piece, const Clocks& now) 
     next_ = now.now;
 }
 
-void Reconciler::examined(std::uint64_t number, const ExaminedFaults& found, const Clocks& now) {
+void Reconciler::examined(std::uint64_t number, const PreflightResult& found, const Clocks& now) {
     examinations_.take(number, found, now.now);
     next_ = now.now;
 }
@@ -233,7 +235,7 @@ Tasks Reconciler::step(const Clocks& now) {
         const Decision decision = decide_on(entry, host);
         carry_out(entry, decision, now, tasks);
         if (!was_migrating && entry.vm.pending.has(VmAction::move)) ++host.migrations;
-        if (decision.again > now.now) next_ = std::min(next_, decision.again);
+        if (decision.recheck_at > now.now) next_ = std::min(next_, decision.recheck_at);
         log_state(entry, decision, tasks);
         if (entry.vm.desired) named.push_back(&entry.vm);
     }
@@ -260,10 +262,10 @@ void Reconciler::log_state(Entry& entry, const Decision& decision, Tasks& tasks)
 void Reconciler::fetch(Entry& entry, const Clocks& now, Tasks& tasks) {
     const LocalVm& vm = entry.vm;
     if (now.now < after(entry.fetched, ask_again)) return;
-    const bool goes_on = vm.text.digest == vm.desired->domain;
+    const bool goes_on = vm.text.digest == vm.desired->digest;
     const std::size_t offset = goes_on ? vm.text.definition.size() : 0;
     tasks.piece_requests.push_back(
-        {vm.uuid, vm.desired->domain, static_cast<std::uint32_t>(offset)});
+        {vm.uuid, vm.desired->digest, static_cast<std::uint32_t>(offset)});
     entry.fetched = now.now;
 }
 
@@ -293,9 +295,9 @@ std::optional<std::vector<Examined>> Reconciler::to_examine() const {
 void Reconciler::carry_out(Entry& entry, const Decision& decision, const Clocks& now,
                            Tasks& tasks) {
     LocalVm& vm = entry.vm;
-    const std::uint64_t recorded_since = vm.record ? vm.record->since : 0;
-    if (decision.record && decision.record->since >= recorded_since &&
-        !vm.is_ending(decision.record->since)) {
+    const std::uint64_t recorded_since = vm.record ? vm.record->ownership_index : 0;
+    if (decision.record && decision.record->ownership_index >= recorded_since &&
+        !vm.is_ending(decision.record->ownership_index)) {
         records_due_[vm.uuid] = *decision.record;
         vm.pending_record = decision.record;
     }
@@ -335,7 +337,7 @@ bool Reconciler::submit(Entry& entry, VmAction action, const Clocks& now, Tasks&
             return false;
         }
         request.definition = *ready;
-        entry.permit = Permit(Permit::Operation::own_start, vm.desired->since, now.now);
+        entry.permit = Permit(Permit::Operation::own_start, vm.desired->ownership_index, now.now);
     }
     if (action == VmAction::move) {
         request.to = vm.desired->to;

@@ -59,7 +59,7 @@ class Reconciler {
     void saved(const VmUuid& uuid, const std::optional<Error>& error, const Clocks& now);
 
     /// The result of the Tasks::examination of that number.
-    void examined(std::uint64_t number, const ExaminedFaults& found, const Clocks& now);
+    void examined(std::uint64_t number, const PreflightResult& found, const Clocks& now);
     /// The next step sets Tasks::preflight, if anything is known.
     void repeat_preflight() { examinations_.repeat(); }
 
@@ -160,7 +160,7 @@ class Reconciler {
     std::optional<Instant> handing_over_;  ///< the machine shuts down: the last instant with work
     std::optional<Instant> last_listed_;   ///< when the newest good listing was asked
     VmRecords records_;                    ///< on the disk
-    VmRecords records_due_;                ///< to be there
+    VmRecords records_due_;                ///< to be written
     std::optional<VmRecords> writing_;
     Instant write_at_;  ///< not before
     std::optional<Error> write_error_;

@@ -15,7 +15,7 @@ constexpr Duration claims_last = std::chrono::seconds(1);
 
 /// QEMU completes a migration only after it has flushed its disks and given them up.
 bool has_flushed(const LocalVm& vm) {
-    return vm.actual && vm.actual->is == ListedVm::Is::migrated && vm.record &&
+    return vm.actual && vm.actual->run_state == ListedVm::RunState::migrated && vm.record &&
            vm.record->what == RecordedState::leaving;
 }
 
@@ -61,12 +61,13 @@ void Reconciler::follow_disks(Instant now, Tasks& tasks) {
     disk_report_ = {};
     if (!desired_) return;
     for (auto& [uuid, entry] : entries_) {
-        if (entry.vm.desired && entry.vm.actual && listing_.hook.is == HookState::Is::failed)
+        if (entry.vm.desired && entry.vm.actual &&
+            listing_.hook.status == HookState::Status::failed)
             disk_report_.remarks.push_back(
                 {uuid, wire::VmRemark::What::no_hook, listing_.hook.why});
-        if (entry.vm.desired && entry.vm.actual && !entry.vm.actual->filed_at.empty())
+        if (entry.vm.desired && entry.vm.actual && !entry.vm.actual->registered_on.empty())
             disk_report_.remarks.push_back(
-                {uuid, wire::VmRemark::What::misplaced, entry.vm.actual->filed_at});
+                {uuid, wire::VmRemark::What::misplaced, entry.vm.actual->registered_on});
         if (entry.vm.desired)
             entry.tracker.step(entry.vm,
                                {*format_, now, *desired_, identities_, tasks, disk_report_});
@@ -78,7 +79,7 @@ void Reconciler::follow_disks(Instant now, Tasks& tasks) {
         find_second_writers(now);
     }
     for (const wire::VmRemark& remark : second_writers_)
-        entry(remark.vm).vm.holds.second_writer = remark.about;
+        entry(remark.vm).vm.blockers.second_writer = remark.about;
     disk_report_.remarks.insert(disk_report_.remarks.begin(), second_writers_.begin(),
                                 second_writers_.end());
     bound_remarks(disk_report_.remarks);

@@ -11,7 +11,7 @@ namespace {
 using namespace std::chrono_literals;
 using End = ListedVm::End;
 using ErrorKind = ActionError::Kind;
-using Is = ListedVm::Is;
+using RunState = ListedVm::RunState;
 using Reason = phase::Waiting::Reason;
 using What = VmFailure::What;
 
@@ -42,12 +42,13 @@ bool may_have_run(const ActionResult& result) {
 /// What follows from the action's success, until the next listing says so.
 void assume_done(LocalVm& vm, VmAction action) {
     if (action == VmAction::start)
-        vm.actual = {.uuid = vm.uuid, .name = vm.name, .is = Is::running, .marked = true};
+        vm.actual = {
+            .uuid = vm.uuid, .name = vm.name, .run_state = RunState::running, .marked = true};
     if (!vm.actual) return;
-    if (action == VmAction::destroy) vm.actual->is = Is::off;
-    if (action == VmAction::move) vm.actual->is = Is::migrated;
-    if (action == VmAction::pause) vm.actual->is = Is::paused;
-    if (action == VmAction::resume) vm.actual->is = Is::running;
+    if (action == VmAction::destroy) vm.actual->run_state = RunState::off;
+    if (action == VmAction::move) vm.actual->run_state = RunState::migrated;
+    if (action == VmAction::pause) vm.actual->run_state = RunState::paused;
+    if (action == VmAction::resume) vm.actual->run_state = RunState::running;
 }
 
 End end_of(const LocalVm& vm, const Listing& listing) {
@@ -60,7 +61,8 @@ End end_of(const LocalVm& vm, const Listing& listing) {
 
 /// The hypervisor forgets the reason of an end when it restarts, and the ledger does not.
 bool is_saved_here(const LocalVm& vm, End end) {
-    const bool has_run_here = vm.desired && vm.record && vm.record->since == vm.desired->since;
+    const bool has_run_here =
+        vm.desired && vm.record && vm.record->ownership_index == vm.desired->ownership_index;
     return has_run_here && vm.actual && vm.actual->has_saved_memory &&
            (end == End::saved || vm.desired->is_saved);
 }
@@ -68,7 +70,7 @@ bool is_saved_here(const LocalVm& vm, End end) {
 /// False if an orderly end may result from a request of the previous guard.
 bool is_by_person(const LocalVm& vm) {
     const bool may_restart = vm.desired && vm.desired->goal == wire::VmGoal::leave &&
-                             !vm.desired->move.agreed.is_live_only;
+                             !vm.desired->move.request.is_live_only;
     const auto* running = vm.in<phase::Running>();
     const auto* migrating = vm.in<phase::Migrating>();
     return !may_restart && (running == nullptr || running->is_confirmed) &&
@@ -95,7 +97,7 @@ void Reconciler::receive_listing(const Listing& listing, const Clocks& now) {
     listing_ = listing;
     last_listed_ = listing.asked;
     for (const ListedVm& actual : listing.vms) {
-        if (actual.marked && is_active(actual.is)) entry(actual.uuid);
+        if (actual.marked && is_active(actual.run_state)) entry(actual.uuid);
     }
     for (auto& [uuid, entry] : entries_) {
         if (listing.asked > entry.vm.changed) observe(entry, listing, now);
@@ -108,20 +110,20 @@ void Reconciler::observe(Entry& entry, const Listing& listing, const Clocks& now
     vm.listed = listing.asked;
     vm.actual = actual == listing.vms.end() ? std::nullopt : std::optional(*actual);
     if (vm.name.empty() && vm.actual) vm.name = vm.actual->name;
-    if (vm.actual && vm.actual->is == Is::running && !vm.actual->is_halted)
+    if (vm.actual && vm.actual->run_state == RunState::running && !vm.actual->is_halted)
         vm.seen_running = listing.asked;
-    if (vm.actual && vm.actual->is == Is::stuck) {
+    if (vm.actual && vm.actual->run_state == RunState::io_error) {
         vm.storage.disks = vm.actual->storage;
         vm.storage.seen = listing.asked;
     }
-    if (!vm.is_active() || listing.asked >= after(vm.storage.seen, storage_settles))
+    if (!vm.is_active() || listing.asked >= after(vm.storage.seen, storage_recovery_time))
         vm.storage.blocklisted = 0;
     if (vm.is_active()) {
         vm.writes.expect();
         vm.apply(event::SeenActive{});
-        vm.has_crashed = vm.actual->is == Is::crashed;
+        vm.has_crashed = vm.actual->run_state == RunState::crashed;
         if (now.now >= after(entry.failed, failures_forgotten)) entry.failures_in_a_row = 0;
-    } else if (vm.actual && vm.actual->is == Is::migrated) {
+    } else if (vm.actual && vm.actual->run_state == RunState::migrated) {
         const bool is_by_guard = vm.record && vm.record->what == RecordedState::leaving;
         vm.apply(is_by_guard ? VmEvent(event::SeenMigrated{}) : event::SeenMigratedOutside{});
     } else if (desired_ && !vm.pending.has(VmAction::start)) {

@@ -7,11 +7,11 @@ namespace inquest::vmguard {
 namespace {
 
 /// The source writes the epoch into the running domain's metadata, which migrates with it. A start
-/// from the target's own definition has no epoch. A start from a copy of the source's XML has no
-/// ticket, the nonce that the `migrate` hook adds (hook_question.hpp).
+/// from the destination's own definition has no epoch. A start from a copy of the source's XML has
+/// no nonce, which the `migrate` hook adds (hook_question.hpp).
 bool is_awaited_migration(const HookRequest& question, const wire::DesiredVm& desired) {
     return desired.goal == wire::VmGoal::arrive && question.migration_epoch == desired.epoch &&
-           question.ticket != 0;
+           question.nonce != 0;
 }
 
 /// Why every start of the VM is refused here; nothing if this node may run it.
@@ -32,7 +32,7 @@ std::optional<Error> refusal_to_start(const LocalVm& vm, const HostContext& host
             return Error{"this node has no lease"};
         case wire::VmGoal::run: break;
     }
-    if (vm.is_ending(desired.since)) return Error{"this node has given it back"};
+    if (vm.is_ending(desired.ownership_index)) return Error{"this node has given it back"};
     if (host.condemned) return Error{"this node is condemned"};
     if (!host.leased) return Error{"this node has no lease"};
     if (host.shutdown_began && !vm.pending.has(VmAction::start))
@@ -76,14 +76,15 @@ std::optional<Error> Reconciler::answer(const HookRequest& question, const Clock
             if (!is_named || !is_awaited_migration(question, *found->second.vm.desired))
                 return Error{"only inquest vm move migrates it"};
             found->second.permit =
-                Permit(Permit::Operation::incoming_migration, found->second.vm.desired->since,
-                       now.now, question.ticket);
+                Permit(Permit::Operation::incoming_migration,
+                       found->second.vm.desired->ownership_index, now.now, question.nonce);
             return std::nullopt;
         case HookRequest::Operation::restore:
             if (is_named &&
                 may_restore(found->second.vm, host_context(now),
                             found->second.permit.is_unused() && !question.precedes_own_start))
                 return std::nullopt;
+            // The VM may have written to its disks since the save.
             return Error{"its disks have gone on since its memory was saved"};
         case HookRequest::Operation::backup:
             if (has_daemon_ && is_named && found->second.vm.desired->goal == wire::VmGoal::unowned)
@@ -109,7 +110,7 @@ std::optional<Error> Reconciler::admit(Entry& entry, const HookRequest& question
     if (desired.goal == wire::VmGoal::arrive) {
         const bool is_admitted = is_awaited_migration(question, desired) &&
                                  entry.permit.use(Permit::Operation::incoming_migration,
-                                                  desired.since, now.now, question.ticket);
+                                                  desired.ownership_index, now.now, question.nonce);
         if (is_admitted) return std::nullopt;
         return Error{desired.owner + " owns it"};
     }
@@ -125,7 +126,7 @@ std::optional<Error> Reconciler::admit(Entry& entry, const HookRequest& question
     }
     const bool is_own_start =
         !question.precedes_own_start &&
-        entry.permit.use(Permit::Operation::own_start, desired.since, now.now);
+        entry.permit.use(Permit::Operation::own_start, desired.ownership_index, now.now);
     if (is_own_start) return std::nullopt;
     return Error{"inquest is starting it already"};
 }

@@ -14,8 +14,8 @@ bool is_reportable(const LocalVm& vm) {
 
 /// Between two tries it runs for a moment, and its disks are as they were.
 std::string silent_storage(const LocalVm& vm, Instant now) {
-    const bool is_stuck = vm.actual && vm.actual->is == ListedVm::Is::stuck;
-    const bool is_tried = vm.is_active() && now < after(vm.storage.seen, storage_settles);
+    const bool is_stuck = vm.actual && vm.actual->run_state == ListedVm::RunState::io_error;
+    const bool is_tried = vm.is_active() && now < after(vm.storage.seen, storage_recovery_time);
     return is_stuck || is_tried ? vm.storage.disks : "";
 }
 
@@ -32,7 +32,7 @@ std::optional<wire::MoveEnd> move_end(const LocalVm& vm, const Decision& decisio
     if (decision.move_failed)
         return wire::MoveEnd{.uuid = vm.uuid,
                              .epoch = vm.desired->epoch,
-                             .move = vm.desired->move.agreed.index,
+                             .move = vm.desired->move.request.index,
                              .cause = decision.move_failed->cause,
                              .why = decision.move_failed->why};
     if (decision.state != wire::VmState::gone || !vm.is_recorded(RecordedState::ended) ||
@@ -52,7 +52,7 @@ wire::GuardStatus Reconciler::status(const Clocks& now) const {
     const HostContext host = host_context(now);
     wire::GuardStatus status{
         .guests = RunningVms::none,
-        .error = host.is_responsive ? listing_.hold : message_or_empty(listing_.error),
+        .error = host.is_responsive ? listing_.start_blocker : message_or_empty(listing_.error),
         .memory = listing_.memory,
         .vcpus = listing_.vcpus};
     for (const auto& [uuid, entry] : entries_) {
@@ -65,9 +65,9 @@ wire::GuardStatus Reconciler::status(const Clocks& now) const {
     }
     // Before the first DesiredState the guard does not know which VMs are guarded.
     if (!host.is_responsive || !desired_) status.guests = RunningVms::unknown;
-    status.has_offer = !enrolling_.empty();
+    status.is_enrolling = !enrolling_.empty();
     if (!host.is_responsive && status.error.empty()) status.error = wire::not_answered_yet;
-    if (host.is_responsive && host.hook != HookState::Is::proven)
+    if (host.is_responsive && host.hook != HookState::Status::proven)
         status.error =
             wire::hook_unproven + (listing_.hook.why.empty() ? "" : ": " + listing_.hook.why);
     status.failures = failures_;

@@ -131,7 +131,7 @@ Phase on(ShuttingDown down, const ShutdownRequested& requested) {
     return down;
 }
 template <OneOf<Starting, Running, Migrating, MoveFailed, ShuttingDown> P>
-Phase on(P, const PowerCutRequested& requested) {
+Phase on(P, const PowerOffRequested& requested) {
     return PoweringOff{requested.how};
 }
 

@@ -22,7 +22,7 @@ struct LifeProbe {
     std::optional<std::string> life{};  ///< the sign of life that the probe has found
 };
 
-/// Why a move does not go on.
+/// Why a move has failed.
 struct MoveError {
     FailedMove::Cause cause = FailedMove::Cause::error;
     std::string why{};
@@ -32,7 +32,7 @@ namespace phase {
 
 /// It has no process. The guard starts it as soon as it may.
 struct Stopped {
-    std::string how{};  ///< for the ledger: the guard cut its power, or could not migrate it
+    std::string how{};  ///< for the ledger: the guard powered it off, or could not migrate it
     LifeProbe probe{};
 };
 
@@ -86,15 +86,16 @@ struct ShuttingDown {
     bool is_withdrawn = false;  ///< it is to run again, and may still obey the button
 };
 
-/// The guard has requested its power cut.
+/// The guard has requested a forced power-off.
 struct PoweringOff {
     std::string how{};
 };
 
-/// A person has saved its memory. It has run nowhere since, as this node still owns it.
+/// An administrator has saved its memory. It has run nowhere since, as this node still owns it.
 struct Saved {};
 
-/// A person has migrated it past the guard, so it may run on a host that the cluster does not know.
+/// An administrator has migrated it without the guard, so it may run on a host that the cluster
+/// does not know.
 struct MigratedOutside {};
 
 }  // namespace phase
@@ -153,7 +154,7 @@ struct ShutdownRequested {
     bool is_pressed = true;  ///< false: the guard resumes the VM first
     std::string move_error{};
 };
-struct PowerCutRequested {
+struct PowerOffRequested {
     std::string how{};
 };
 
@@ -168,7 +169,7 @@ using VmEvent =
                  event::StartRequested, event::Started, event::StartFailed,
                  event::MigrationRequested, event::AbortRequested, event::MigrationUnanswered,
                  event::MigrationFailed, event::MigrationEnded, event::MoveGivenUp,
-                 event::ShutdownRequested, event::PowerCutRequested, event::TimedOut>;
+                 event::ShutdownRequested, event::PowerOffRequested, event::TimedOut>;
 
 Phase next_phase(Phase phase, const VmEvent& event);
 

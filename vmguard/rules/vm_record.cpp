@@ -35,8 +35,8 @@ std::optional<VmUuid> parse_uuid(std::string_view text) {
 std::string to_text(const VmRecords& records) {
     std::string text;
     for (const auto& [uuid, record] : records)
-        text += fmt::format("{} {} {}{}{}\n", uuid_text(uuid), record.since, word(record.what),
-                            record.to_node.empty() ? "" : " " + record.to_node,
+        text += fmt::format("{} {} {}{}{}\n", uuid_text(uuid), record.ownership_index,
+                            word(record.what), record.to_node.empty() ? "" : " " + record.to_node,
                             record.is_paused && !record.to_node.empty() ? " paused" : "");
     return text;
 }
@@ -50,7 +50,7 @@ std::optional<VmRecords> parse_records(std::string_view text) {
         const std::string_view number = taken(line, ' ');
         VmRecord record;
         const auto read =
-            std::from_chars(number.data(), number.data() + number.size(), record.since);
+            std::from_chars(number.data(), number.data() + number.size(), record.ownership_index);
         const auto what = from_word<RecordedState>(taken(line, ' '));
         record.to_node = taken(line, ' ');
         record.is_paused = line == "paused";

@@ -7,7 +7,7 @@
 // another node's.
 //
 // The file has one VM a line: `2f1c9d4e-0b6a-4c55-9a57-3f0d8f6b7a10 1204 begun`. A migration adds
-// its target, and `paused`.
+// its destination, and `paused`.
 #pragma once
 
 #include "heartbeat/base/words.hpp"
@@ -24,7 +24,7 @@ namespace inquest::vmguard {
 
 enum class RecordedState : std::uint8_t {
     begun,    ///< it may run here
-    paused,   ///< by us, because the lease had ended
+    paused,   ///< by the guard, because the lease had ended
     ended,    ///< its process is gone and its last write done
     leaving,  ///< the guard migrates it, so a listing of `migrated` is expected
     arrived,  ///< it has migrated in paused, and has not run since
@@ -42,10 +42,10 @@ constexpr std::string_view word(RecordedState state) {
 }
 
 struct VmRecord {
-    std::uint64_t since = 0;  ///< DesiredVm::since
+    std::uint64_t ownership_index = 0;  ///< as in DesiredVm
     RecordedState what = RecordedState::begun;
     std::string to_node{};   ///< with `leaving`, and with the `ended` that follows a migration
-    bool is_paused = false;  ///< with `to_node`: a person had paused the VM
+    bool is_paused = false;  ///< with `to_node`: an administrator had paused the VM
 
     friend bool operator==(const VmRecord&, const VmRecord&) = default;
 };

@@ -44,7 +44,7 @@ void ask_clusters(const Command& command, Duration patience, Take take) {
     for (const FenceDevice& device : state->devices) {
         if (device.agent != config::ceph_agent) continue;
         has_device = true;
-        if (may_ask(device, self->id) || !config::plug_addresses(device, self->id).empty())
+        if (may_run_device(device, self->id) || !config::plug_addresses(device, self->id).empty())
             take(ceph::ask_cluster(login_of(command, device), patience), &device, *state, *self);
     }
     if (has_device || !has_ceph_configuration()) return;

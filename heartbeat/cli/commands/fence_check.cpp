@@ -171,7 +171,7 @@ Complaints fence_complaints(const config::HostConfig& config, const std::filesys
         if (auto objection = first_objection(device, config.cluster)) {
             objection->severity = of_objections;
             all.push_back(*objection);
-        } else if (may_ask(device, config.self) || lets_in(device, config)) {
+        } else if (may_run_device(device, config.self) || lets_in(device, config)) {
             devices.push_back(checked(device, config));
         }
     }

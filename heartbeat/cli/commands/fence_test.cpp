@@ -73,7 +73,7 @@ Json rehearsed(const FencePart& part, const wire::AgentReport& answer) {
 
 Json tested(const FencePart& part, const ClusterConfig& cluster, MemberId self,
             const Rehearse& rehearse) {
-    if (part.kind == Kind::itself)
+    if (part.kind == Kind::self_fencing)
         return not_rehearsed(part, "uses the watchdog; run `inquest doctor` on that node");
     if (part.kind == Kind::operator_confirmed)
         return not_rehearsed(part, "needs an operator to run `inquest confirm-off`");

@@ -33,7 +33,7 @@ Mover::Mover(const Command& command) : command_(command), has_terms_(cluster_lev
 std::optional<wire::ErrorReply> Mover::check_flags(const std::string& what) const {
     if (!command_.vm.live || has_terms_) return std::nullopt;
     return wire::ErrorReply{
-        {what, fmt::format("--live needs release {} on all nodes", release_of(3)),
+        {what, fmt::format("--live needs release {} on all nodes", first_version_of(3)),
          "leave it out; until then a failed migration restarts the VM"},
         wire::Exit::failed};
 }

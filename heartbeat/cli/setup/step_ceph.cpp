@@ -57,7 +57,7 @@ void add_plug(FenceDevice& device, const ceph::Cluster& ceph, const ClusterState
     device.plugs.insert(std::find_if(device.plugs.begin(), device.plugs.end(),
                                      [&](const FencePlug& plug) { return plug.member > self; }),
                         {self, fmt::format("{}", fmt::join(addresses, ","))});
-    if (!may_ask(device, self))
+    if (!may_run_device(device, self))
         device.run_by.insert(std::upper_bound(device.run_by.begin(), device.run_by.end(), self),
                              self);
     tell(fmt::format("Fencing this node blocks {}, and frees its VMs on {}.",
@@ -79,7 +79,7 @@ bool has_ceph_plug(const ClusterState& state, MemberId member) {
 
 bool lacks_ceph_key(const ClusterState& state, MemberId member) {
     const FenceDevice* device = wizards_device(state);
-    return device != nullptr && may_ask(*device, member) &&
+    return device != nullptr && may_run_device(*device, member) &&
            state.member(member)->role != Role::witness && !has_ceph_plug(state, member);
 }
 

@@ -189,7 +189,7 @@ void test_other_bmcs(const Session& session, const ClusterState& state, MemberId
         const FenceDevice* device =
             levels.empty() ? nullptr : state.device(levels.front().front().device);
         if (member.id == self || device == nullptr || device->agent != ipmi_agent ||
-            !may_ask(*device, self))
+            !may_run_device(*device, self))
             continue;
         if (power_state(session, *device, member) == Reported::nothing && !device->secrets.empty())
             try_other_passwords(session, *device, member);
@@ -200,7 +200,7 @@ void test_other_bmcs(const Session& session, const ClusterState& state, MemberId
 bool is_left_out(const FenceDevice& device, const config::HostConfig& host) {
     const auto& members = host.cluster.members;
     const MemberConfig& self = host.member(host.self);
-    return device.name.starts_with("bmc-") && !may_ask(device, self.id) &&
+    return device.name.starts_with("bmc-") && !may_run_device(device, self.id) &&
            self.role != Role::witness && self.fence.levels.empty() &&
            std::any_of(members.begin(), members.end(),
                        [](const MemberConfig& one) { return one.role == Role::witness; });
@@ -231,7 +231,7 @@ void excuse_witness(const Session& session) {
 
 /// Ceph joins a first level that switches the power, and is the last device to be tried alone.
 std::vector<FenceLevel> recommended_levels(const ClusterState& state, const AgreedMember& member) {
-    const FencePart ceph{.device = ceph_device}, itself{.kind = FencePart::Kind::itself};
+    const FencePart ceph{.device = ceph_device}, itself{.kind = FencePart::Kind::self_fencing};
     const bool adds_ceph =
         has_ceph_plug(state, member.id) && !config::names_device(member.fence, ceph_device);
     std::vector<FenceLevel> levels = member.fence.levels;
@@ -275,7 +275,7 @@ void ask_fence_passwords(const Session& session) {
     for (const FenceDevice& device : host.cluster.devices) {
         const bool is_needed = device.agent == ipmi_agent && has_agent(ipmi_agent) &&
                                !device.secrets.empty() &&
-                               (may_ask(device, host.self) || is_left_out(device, host));
+                               (may_run_device(device, host.self) || is_left_out(device, host));
         if (is_needed && !std::filesystem::exists(secrets_file(session, device)))
             ask_password(session, device, password_key(device), "later");
     }

@@ -111,7 +111,7 @@ wire::Complaint sentence(EntryRefusal refusal) {
         case EntryRefusal::no_attempt:
             return {"", "another attempt to power off that node has begun",
                     "see `inquest explain NODE`"};
-        case EntryRefusal::not_fit:
+        case EntryRefusal::invalid_executor:
             return {"", "that node may not use that fence device",
                     "see `run_by` in `inquest config show`"};
         case EntryRefusal::storm:
@@ -153,7 +153,7 @@ wire::Complaint sentence(EntryRefusal refusal) {
                     "prove to be off, in each of its levels",
                     "take `self` and `operator` out of that node's levels, or choose `stop` for "
                     "the VM"};
-        case EntryRefusal::no_switch:
+        case EntryRefusal::no_fence_device:
             return {"", "none of that node's levels uses a fence device",
                     "give it one (docs/guides/fencing.md), and see `inquest fence status`"};
         case EntryRefusal::old_level:

@@ -70,11 +70,11 @@ bool is_long(const VmDefinition& text) {
 }
 bool needs_level_3(const DefinitionPart& body) { return is_long(body.whole); }
 bool needs_level_3(const VmGuarded& body) {
-    return body.annex || body.keeps_definition || is_long(body.settings.definition) ||
+    return body.extended || body.keeps_definition || is_long(body.settings.definition) ||
            body.name.size() > limits_at(2).vm_name_bytes;
 }
 bool needs_level_3(const VmRedefined& body) {
-    return body.annex || !body.name.empty() || is_long(body.definition);
+    return body.extended || !body.name.empty() || is_long(body.definition);
 }
 bool needs_level_3(const VmAssigned& body) { return body.has_copy; }
 bool needs_level_3(const VmReleased& body) { return body.migrated_to != no_member_id; }

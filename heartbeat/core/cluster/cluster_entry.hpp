@@ -138,8 +138,8 @@ struct Condemned {
     MemberId member;
     Incarnation incarnation;
     Hold hold = Hold::none;
-    Duration silence{};     ///< of all paths, at every member that could testify
-    Electorate testifiers;  ///< the voters that testified to it, ascending: a majority
+    Duration silence{};   ///< of all paths, at every member that could testify
+    VoterSet testifiers;  ///< the voters that testified to it, ascending: a majority
     std::int64_t wall_seconds = 0;
     std::string person{};  ///< who requested the fencing; empty: automatic
     Cause cause = Cause::silence;
@@ -179,13 +179,13 @@ struct ConfirmationRevoked {
 
 /// Ends the hold of a condemnation, so that fencing can begin.
 struct HoldLifted {
-    enum class Because : std::uint8_t {
+    enum class Reason : std::uint8_t {
         person,      ///< an administrator has run `inquest release`
         storm_over,  ///< the earlier fencings have left the window
     };
     MemberId member;
     std::uint64_t condemnation = 0;  ///< its index
-    Because because = Because::person;
+    Reason reason = Reason::person;
     std::int64_t wall_seconds = 0;             ///< since 1970, by the coordinator's clock
     std::optional<Duration> last_fence_age{};  ///< as in FenceBegun
 
@@ -247,7 +247,7 @@ struct StormGuardSet {
     friend bool operator==(const StormGuardSet&, const StormGuardSet&) = default;
 };
 
-/// Begins a fence attempt with the devices of this level. It blocks an acquittal.
+/// Begins a fence attempt with the devices of one fence level. It blocks an acquittal.
 struct FenceBegun {
     MemberId member;
     std::uint64_t condemnation = 0;  ///< its index
@@ -257,8 +257,8 @@ struct FenceBegun {
     std::int64_t wall_seconds = 0;
     /// The age of limiting_fence() by the coordinator's clock; from cluster level 1 on.
     std::optional<Duration> last_fence_age{};
-    /// All power devices of the level report the node off. The limit on fencing storms has nothing
-    /// to protect, so it neither holds nor counts this attempt.
+    /// All power devices of the fence level report the node off. The limit on fencing storms has
+    /// nothing to protect, so it neither holds nor counts this attempt.
     bool reported_off = false;
 
     friend bool operator==(const FenceBegun&, const FenceBegun&) = default;
@@ -280,11 +280,11 @@ struct FenceResultRecorded {
 /// Every member reads this level: entries are judged by its rules from now on.
 struct LevelSet {
     Level level = 0;
-    std::string release;  ///< the first one that reads it, for members that do not
+    std::string version;  ///< the first one that reads it, for members that do not
 
     friend bool operator==(const LevelSet&, const LevelSet&) = default;
 };
-inline constexpr std::size_t release_bytes_max = 31;
+inline constexpr std::size_t version_name_bytes_max = 31;
 
 /// A member has this address on a path from now on.
 struct AddressSet {

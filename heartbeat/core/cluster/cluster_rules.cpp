@@ -131,7 +131,7 @@ Refusal make(ClusterState& state, const Invited& invited) {
     if (state.member(member.name) != nullptr) return Refusal::name_taken;
     if (!state.members.empty() && has_begun(member)) return Refusal::malformed;
     if (member.condemnation || member.self_fencing || member.fence != FencePlan{} ||
-        member.machine != MachineId{} || !member.unfencings.empty() || member.open_off ||
+        member.machine != MachineId{} || !member.unfencings.empty() || member.pending_fence ||
         member.loss_index != 0 || member.enforcement != Enforcement::on || member.keeps_vms ||
         !member.reported_on.empty())
         return Refusal::malformed;
@@ -212,8 +212,8 @@ Refusal add_key(ClusterState& state, const AgreedKey& added) {
 /// The target of a move may hold the VM's only copy before it owns the VM.
 bool receives_any(const ClusterState& state, const AgreedMember& member) {
     return !member.condemnation && std::ranges::any_of(state.vms.list, [&](const GuardedVm& vm) {
-        return vm.at == member.id && vm.target_role == TargetRole::running &&
-               (vm.owner || vm.arrival);
+        return vm.destination == member.id && vm.target_role == TargetRole::running &&
+               (vm.owner || vm.last_migration);
     });
 }
 
@@ -381,8 +381,9 @@ Refusal make(ClusterState& state, const OvercommitSet& payload) {
 
 /// A level above this program's is never judged here: the member stops participating first.
 Refusal make(ClusterState& state, const LevelSet& set) {
-    if (set.release.empty() || set.release.size() > release_bytes_max) return Refusal::malformed;
-    if (set.level <= state.level || set.level > level_read) return Refusal::old_level;
+    if (set.version.empty() || set.version.size() > version_name_bytes_max)
+        return Refusal::malformed;
+    if (set.level <= state.level || set.level > supported_level) return Refusal::old_level;
     // Earlier levels spare every node in maintenance, and an administrator may rely on that.
     for (AgreedMember& member : state.members) {
         if (state.level < 3 && set.level >= 3)
@@ -519,7 +520,7 @@ EntryRefusal check(const ClusterState& state, const ClusterEntry& entry) {
 
 EntryRefusal apply(ClusterState& state, std::uint64_t index, const ClusterEntry& entry,
                    std::span<const std::byte> bytes) {
-    pass(state, index, bytes);
+    skip_entry(state, index, bytes);
     ClusterState next = state;
     const Refusal outcome = make(next, entry);
     if (outcome == Refusal::none) state = std::move(next);
@@ -530,7 +531,7 @@ EntryRefusal apply(ClusterState& state, std::uint64_t index, const ClusterEntry&
     return outcome;
 }
 
-void pass(ClusterState& state, std::uint64_t index, std::span<const std::byte> bytes) {
+void skip_entry(ClusterState& state, std::uint64_t index, std::span<const std::byte> bytes) {
     INQUEST_ASSERT(index > state.index);
     Digest digest(state.hash);
     digest.add(index);

@@ -1,7 +1,7 @@
 // Applies committed entries to the replicated state.
 //
-// Every member calls apply() or pass() for each entry in log order, so all accept or refuse alike.
-// A proposer may call check() first to save an entry, but only apply() is binding.
+// Every member calls apply() or skip_entry() for each entry in log order, so all accept or refuse
+// alike. A proposer may call check() first to save an entry, but only apply() is binding.
 #pragma once
 
 #include "heartbeat/core/cluster/cluster_entry.hpp"
@@ -21,7 +21,7 @@ EntryRefusal apply(ClusterState& state, std::uint64_t index, const ClusterEntry&
                    std::span<const std::byte> bytes);
 
 /// Skips one of Raft's own entries: only the index and the hash advance.
-void pass(ClusterState& state, std::uint64_t index, std::span<const std::byte> bytes);
+void skip_entry(ClusterState& state, std::uint64_t index, std::span<const std::byte> bytes);
 
 /// True if the state may have forgotten a request that was applied after that index.
 bool has_forgotten(const ClusterState& state, std::uint64_t after_index);

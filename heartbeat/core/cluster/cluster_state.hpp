@@ -70,7 +70,7 @@ inline constexpr std::size_t enforcements = 3;
 struct AgreedPath {
     std::string name;
     PathKind kind = PathKind::udp;
-    std::string fate;
+    std::string fate;  ///< the config key for its failure domain, such as a switch
     std::uint16_t port = 0;
     Switched admin = Switched::on;
 
@@ -85,17 +85,18 @@ struct PathAddress {
     friend bool operator==(const PathAddress&, const PathAddress&) = default;
 };
 
-/// Why fencing of a condemned incarnation is on hold (StormGuard).
+/// Why fencing of a condemned incarnation is on hold (StormGuard). The command `inquest release`
+/// lifts a hold; it has nothing to do with an owner's release of a VM.
 enum class Hold : std::uint8_t {
     none,
     too_many,   ///< more nodes than the limit are missing at once
-    same_fate,  ///< another missing node shares its rack, chassis or power
+    same_fate,  ///< another missing node is in its failure domain (FencePlan::fate)
     storm,      ///< the limit of fencings within the window is reached
 };
 inline constexpr std::size_t holds = 4;
 
 /// All storages that devices can cover.
-inline constexpr std::size_t storages_cut_max = fence_devices_max * fence_covers_max;
+inline constexpr std::size_t fenced_storages_max = fence_devices_max * fence_covers_max;
 
 /// The decision that one incarnation of a member must stop running VMs (docs/internals/safety.md).
 struct Condemnation {  // NOLINT(clang-analyzer-optin.performance.Padding): at most one a member
@@ -103,7 +104,7 @@ struct Condemnation {  // NOLINT(clang-analyzer-optin.performance.Padding): at m
     Incarnation incarnation;
     Hold hold = Hold::none;
     Duration silence{};             ///< of all paths, when it was proposed
-    Electorate testifiers;          ///< the voters that testified to it, ascending
+    VoterSet testifiers;            ///< the voters that testified to it, ascending
     std::int64_t wall_seconds = 0;  ///< since 1970, by the coordinator's clock; for display
     Receipt receipt = Receipt::none;
     std::string person;          ///< the user who ran `inquest confirm-off`
@@ -113,11 +114,12 @@ struct Condemnation {  // NOLINT(clang-analyzer-optin.performance.Padding): at m
     std::uint16_t attempts = 0;  ///< fence attempts begun so far
     std::optional<FenceAttempt> attempt;  ///< the last one; none: it may be acquitted
     /// The storages that it is cut off from, ascending. VMs that use only these can be recovered.
-    std::vector<std::uint64_t> cut{};
+    std::vector<std::uint64_t> fenced_storages{};
     Cause cause = Cause::silence;
     /// An earlier attempt was replaced before all its devices had answered.
     std::optional<OpenOrder> abandoned{};
-    /// Attempts begun at each level, modulo 256. They select the member that runs the next one.
+    /// Attempts begun at each fence level, modulo 256. They select the member that runs the next
+    /// one.
     std::array<std::uint8_t, fence_levels_max> tries{};
 
     friend bool operator==(const Condemnation&, const Condemnation&) = default;
@@ -140,12 +142,13 @@ struct AgreedMember {
     std::vector<PathAddress> addresses;        ///< ascending by path
     std::optional<SelfFencing> self_fencing;   ///< of `incarnation`; none: it enforces nothing
     std::optional<Condemnation> condemnation;  ///< of `incarnation`
-    FencePlan fence;                           ///< no levels: it has no fence device
+    FencePlan fence;                           ///< no fence levels: it has no fence device
     MachineId machine{};                       ///< of `incarnation`
     std::vector<OpenUnfencing> unfencings{};
-    /// An "off" against an earlier boot. Until it expires, this boot gets no VM and lifts no cut.
-    std::optional<OpenOrder> open_off{};
-    /// The newest entry that acquitted it after a storage cut, which may have cost it VMs.
+    /// A fence order against an earlier boot that may still take effect. Until it expires, this
+    /// boot gets no VM and does not unfence itself.
+    std::optional<OpenOrder> pending_fence{};
+    /// The newest entry that acquitted it after a storage fence, which may have cost it VMs.
     std::uint64_t loss_index = 0;
     Enforcement enforcement = Enforcement::on;  ///< of `incarnation`
     bool keeps_vms = false;  ///< in maintenance: its VMs were left there by `--keep-vms`

@@ -16,7 +16,7 @@ namespace {
 using Refusal = EntryRefusal;
 
 /// True if the list has only voters, each once, and a majority of them.
-bool are_a_majority(const ClusterState& state, const Electorate& testifiers) {
+bool are_a_majority(const ClusterState& state, const VoterSet& testifiers) {
     const bool ascend = std::adjacent_find(testifiers.begin(), testifiers.end(),
                                            std::greater_equal<>()) == testifiers.end();
     const bool all_vote =
@@ -48,7 +48,7 @@ EntryRefusal check_manual_request(const AgreedMember& member, const Condemned& c
     if (!is_purely_manual(condemned)) return Refusal::malformed;
     const auto& levels = member.fence.levels;
     return std::any_of(levels.begin(), levels.end(), has_device) ? Refusal::none
-                                                                 : Refusal::no_switch;
+                                                                 : Refusal::no_fence_device;
 }
 
 /// A node in maintenance mode is not condemned automatically, so `confirm-off` both condemns it and
@@ -86,7 +86,8 @@ bool has_fenced_itself(const Condemnation& condemnation) {
     return condemnation.receipt == Receipt::no_vms ||
            condemnation.receipt == Receipt::self_fence_elapsed ||
            std::any_of(tasks.begin(), tasks.end(), [](const FenceTask& task) {
-               return task.part.kind == FencePart::Kind::itself && task.result == FenceStatus::done;
+               return task.part.kind == FencePart::Kind::self_fencing &&
+                      task.result == FenceStatus::done;
            });
 }
 
@@ -152,8 +153,8 @@ EntryRefusal acquit(ClusterState& state, const Acquitted& acquitted) {
     if (current->abandoned && acquitted.waited < order_lifetime(*current->abandoned))
         return Refusal::too_soon;
     // The node is still cut off from its storage, so its VMs are recovered elsewhere.
-    if (!current->cut.empty()) clear_fenced_ownerships(state, acquitted.member);
-    if (!current->cut.empty() && state.level >= 3) member->loss_index = state.index;
+    if (!current->fenced_storages.empty()) clear_fenced_ownerships(state, acquitted.member);
+    if (!current->fenced_storages.empty() && state.level >= 3) member->loss_index = state.index;
     member->condemnation.reset();
     return Refusal::none;
 }
@@ -185,10 +186,10 @@ EntryRefusal revoke_confirmation(ClusterState& state, const ConfirmationRevoked&
 EntryRefusal lift_hold(ClusterState& state, const HoldLifted& lifted) {
     Condemnation* current = current_condemnation(state.member(lifted.member), lifted.condemnation);
     if (current == nullptr) return Refusal::no_condemnation;
-    const bool is_manual = lifted.because == HoldLifted::Because::person;
+    const bool is_manual = lifted.reason == HoldLifted::Reason::person;
     const bool is_storm =
         is_storm_active(state, current->index, lifted.wall_seconds, lifted.last_fence_age);
-    // An administrator can also release a node that only a later fencing storm holds back.
+    // An administrator can also lift the limit for a node that only a later fencing storm delays.
     const bool waits =
         current->hold != Hold::none || (is_manual && is_storm && !current->hold_lifted);
     if (!waits) return Refusal::already;

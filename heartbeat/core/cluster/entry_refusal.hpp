@@ -21,7 +21,7 @@ enum class EntryRefusal : std::uint8_t {
     no_member,      ///< there is no member of that id
     no_path,        ///< there is no path of that number, or a gap would be left before it
     kind_fixed,     ///< a path's name and kind stay as they are
-    no_room,
+    no_room,        ///< a limit on the size of the state is reached
     joined_already,
     wrong_invitation,  ///< not the secret of the invitation
     last_member,       ///< no member, or no voter, would be left
@@ -45,7 +45,7 @@ enum class EntryRefusal : std::uint8_t {
     no_device,         ///< there is no fence device of that name
     device_in_use,     ///< a plan names it
     no_attempt,        ///< the named attempt is not current
-    not_fit,           ///< that member may not run that device, or is the target
+    invalid_executor,  ///< that member may not run that device, or is the target
     storm,             ///< the limit on recent fencings is reached
     no_confirmation,   ///< there is no `confirm-off` to revoke
     not_trusted,       ///< that node's watchdog is not trusted for self-fencing
@@ -59,14 +59,14 @@ enum class EntryRefusal : std::uint8_t {
     old_epoch,         ///< another owner was named meanwhile
     not_allowed,       ///< a witness, or not among the nodes that the VM may run on
     unconfirmed,       ///< a `keep-running` VM needs fencing by devices alone
-    no_switch,         ///< no fence level of that node has a device
+    no_fence_device,   ///< no fence level of that node has a device
     old_level,         ///< the cluster's level lacks this entry, or is as high already
     other_machine,     ///< the previous machine of this name may still run guarded VMs
     disk_taken,        ///< another guarded VM writes to one of its disks
     drifted,           ///< other nodes cannot start it as it is
     too_old,           ///< the request may have been handled and forgotten since it was sent
     withdrawn,         ///< the requester withdrew it before it took effect
-    loss_not_applied,  ///< the node has lost a VM to a storage cut, and may still run it
+    loss_not_applied,  ///< the node has lost a VM to a storage fence, and may still run it
     too_many_disks,    ///< of one VM, or of all together
     old_arming,        ///< the cluster was armed or disarmed once more meanwhile
     moving,            ///< another move of that VM has not ended yet
@@ -109,7 +109,7 @@ constexpr std::string_view word(EntryRefusal refusal) {
         case EntryRefusal::no_device: return "no-device";
         case EntryRefusal::device_in_use: return "device-in-use";
         case EntryRefusal::no_attempt: return "no-attempt";
-        case EntryRefusal::not_fit: return "not-fit";
+        case EntryRefusal::invalid_executor: return "not-fit";
         case EntryRefusal::storm: return "storm";
         case EntryRefusal::no_confirmation: return "no-word";
         case EntryRefusal::not_trusted: return "not-trusted";
@@ -123,7 +123,7 @@ constexpr std::string_view word(EntryRefusal refusal) {
         case EntryRefusal::old_epoch: return "old-epoch";
         case EntryRefusal::not_allowed: return "not-allowed";
         case EntryRefusal::unconfirmed: return "unconfirmed";
-        case EntryRefusal::no_switch: return "no-switch";
+        case EntryRefusal::no_fence_device: return "no-switch";
         case EntryRefusal::old_level: return "old-level";
         case EntryRefusal::other_machine: return "other-machine";
         case EntryRefusal::disk_taken: return "disk-taken";

@@ -123,7 +123,7 @@ class Teller {
                            name(withdrawn.member));
     }
     std::string operator()(const HoldLifted& lifted) const {
-        if (lifted.because == HoldLifted::Because::storm_over)
+        if (lifted.reason == HoldLifted::Reason::storm_over)
             return fmt::format(
                 "fencing of {} resumes: no other node was fenced within fence.window",
                 name(lifted.member));
@@ -236,10 +236,13 @@ class Teller {
         if (request.target_role == TargetRole::stopped)
             return fmt::format("{} is requested to stop", name(request.uuid));
         const GuardedVm* vm = before_.vms.vm(request.uuid);
-        if (vm != nullptr && is_move_under_way(before_, *vm) && request.at != vm->at)
-            return fmt::format("the move of {} to {} is cancelled", vm->name, name(vm->at));
-        return fmt::format("{} is requested to run{}", name(request.uuid),
-                           request.at == no_member_id ? "" : " on " + name(request.at));
+        if (vm != nullptr && is_move_under_way(before_, *vm) &&
+            request.destination != vm->destination)
+            return fmt::format("the move of {} to {} is cancelled", vm->name,
+                               name(vm->destination));
+        return fmt::format(
+            "{} is requested to run{}", name(request.uuid),
+            request.destination == no_member_id ? "" : " on " + name(request.destination));
     }
     std::string operator()(const VmAssigned& given) const {
         return fmt::format("{} belongs to {}, epoch {}", name(given.uuid), name(given.member),
@@ -264,7 +267,7 @@ class Teller {
         return fmt::format("placement may overcommit a host's memory by {} %", set.percent);
     }
     std::string operator()(const LevelSet& set) const {
-        return fmt::format("all members run {} or later; its features are enabled", set.release);
+        return fmt::format("all members run {} or later; its features are enabled", set.version);
     }
     std::string operator()(const VmRedefined& followed) const {
         if (!followed.name.empty())

@@ -42,7 +42,7 @@ struct FenceTask {
     FenceStatus result = FenceStatus::awaited;
     std::string why;  ///< the reason of a failure
     /// The node may have been unfencing itself with this device when the attempt began. The order
-    /// "on" may land after the order "off", so this cut frees no VM.
+    /// "on" may land after the order "off", so this task frees no VM.
     bool races_unfencing = false;
 
     friend bool operator==(const FenceTask&, const FenceTask&) = default;

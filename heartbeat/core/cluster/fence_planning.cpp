@@ -26,29 +26,29 @@ std::size_t tries_of(const ClusterState& state, const AgreedMember& target,
     return target.condemnation->attempts;
 }
 
-/// Each try of a level goes to the next member, since a device that fails from one place may work
-/// from another. Members with a good probe come first.
+/// Each try of a fence level goes to the next member, since a device that fails from one place may
+/// work from another. Members with a good probe come first.
 MemberId choose_executor(const FenceDevice& device, MemberId target, const FenceContext& context,
                          std::size_t turn) {
-    std::vector<MemberId> fit;
+    std::vector<MemberId> candidates;
     for (const int rank : {0, 1, 2}) {
         for (const MemberId executor : context.executors) {
-            const bool may = executor != target && may_ask(device, executor);
+            const bool may = executor != target && may_run_device(device, executor);
             if (may && probe_rank(context, executor, target, device) == rank)
-                fit.push_back(executor);
+                candidates.push_back(executor);
         }
     }
-    return fit.empty() ? no_member_id : fit[turn % fit.size()];
+    return candidates.empty() ? no_member_id : candidates[turn % candidates.size()];
 }
 
-/// Only a power-off frees the VMs of a node that does not enforce its lease. Any other level would
-/// harm them without freeing them, or never finish.
+/// Only a power-off frees the VMs of a node that does not enforce its lease. Any other fence level
+/// would harm them without freeing them, or never finish.
 bool is_futile(const ClusterState& state, const AgreedMember& target,
                const FenceLevel& fence_level) {
     if (target.enforcement == Enforcement::on) return false;
     if (target.condemnation->requested_by.empty())
         return !is_confirmed_by_power(state, {.levels = {fence_level}});
-    // An administrator gets any level that finishes, or that at least powers the node off.
+    // An administrator gets any fence level that finishes, or that at least powers the node off.
     return has_self_fencing(fence_level) &&
            std::none_of(fence_level.begin(), fence_level.end(), [&](const FencePart& part) {
                const FenceDevice* device = state.device(part.device);
@@ -56,7 +56,8 @@ bool is_futile(const ClusterState& state, const AgreedMember& target,
            });
 }
 
-/// Returns nullopt if the level has no device, or if no member can run one of its devices now.
+/// Returns nullopt if the fence level has no device, or if no member can run one of its devices
+/// now.
 std::optional<FenceBegun> begin(const ClusterState& state, const AgreedMember& target,
                                 const FenceContext& context, std::size_t fence_level) {
     if (is_futile(state, target, target.fence.levels[fence_level])) return std::nullopt;
@@ -77,7 +78,8 @@ std::optional<FenceBegun> begin(const ClusterState& state, const AgreedMember& t
     return begun;
 }
 
-/// The first level from `first` on that can begin now. A hold allows only one that reports off.
+/// The first fence level from `first` on that can begin now. A hold allows only one that reports
+/// off.
 std::optional<FenceBegun> begin_at(const ClusterState& state, const AgreedMember& target,
                                    const FenceContext& context, std::size_t first) {
     const bool is_held = target.condemnation->hold != Hold::none;
@@ -98,9 +100,9 @@ bool is_stuck(const ClusterState& state, const FenceAttempt& attempt,
               const FenceExecutors& executors, Duration begun) {
     return std::any_of(attempt.tasks.begin(), attempt.tasks.end(), [&](const FenceTask& task) {
         if (task.part.kind != Kind::device || task.result != FenceStatus::awaited) return false;
-        const bool there =
+        const bool is_available =
             std::find(executors.begin(), executors.end(), task.by) != executors.end();
-        return !there || begun >= task_timeout(state, task);
+        return !is_available || begun >= task_timeout(state, task);
     });
 }
 
@@ -132,11 +134,12 @@ bool awaits_device(const FenceAttempt& attempt) {
 bool is_receipt_needed(const ClusterState& state, const AgreedMember& member) {
     const Condemnation& current = *member.condemnation;
     // At cluster level 0, `inquest fence off` cannot fence a condemned node later.
-    if (state.level < 1 || !current.requested_by.empty() || !current.cut.empty()) return true;
+    if (state.level < 1 || !current.requested_by.empty() || !current.fenced_storages.empty())
+        return true;
     return owns_any(state, member.id) || (current.attempt && awaits_device(*current.attempt));
 }
 
-bool may_ask(const FenceDevice& device, MemberId member) {
+bool may_run_device(const FenceDevice& device, MemberId member) {
     return device.run_by.empty() ||
            std::find(device.run_by.begin(), device.run_by.end(), member) != device.run_by.end();
 }
@@ -154,7 +157,7 @@ std::optional<FenceBegun> next_fence(const ClusterState& state, const AgreedMemb
     if (condemnation.receipt != Receipt::none || !is_receipt_needed(state, target))
         return std::nullopt;
     if (!condemnation.attempt) {
-        if (condemnation.cause == Cause::no_lease && waits.condemned < own_report_time)
+        if (condemnation.cause == Cause::no_lease && waits.condemned < self_report_grace)
             return std::nullopt;
         // The delay prevents a fence race, so it does not apply to an administrator's request.
         const bool waits_longer = waits.condemned < target.fence.delay;
@@ -162,17 +165,17 @@ std::optional<FenceBegun> next_fence(const ClusterState& state, const AgreedMemb
         return begin_at(state, target, context, context.fence_level_off.value_or(0));
     }
     const FenceAttempt& attempt = *condemnation.attempt;
-    // Only self-fencing is left of the level, and it cannot count: the watchdog is missing or
+    // Only self-fencing is left of the fence level, and it cannot count: the watchdog is missing or
     // untrusted.
-    const bool is_void = !awaits_device(attempt) && !can_self_fence(target);
-    if (is_void || has_failed(attempt) || is_complete(attempt)) {
+    const bool cannot_complete = !awaits_device(attempt) && !can_self_fence(target);
+    if (cannot_complete || has_failed(attempt) || is_complete(attempt)) {
         if (auto next = begin_at(state, target, context, attempt.fence_level + std::size_t{1}))
             return next;
         if (waits.ended < fence_pause(rounds_of(target))) return std::nullopt;
         return begin_at(state, target, context, 0);
     }
     if (!is_stuck(state, attempt, context.executors, waits.begun)) return std::nullopt;
-    // Retry the same level. If no member can run it any more, start from the first.
+    // Retry the same fence level. If no member can run it any more, start from the first.
     if (auto again = begin_at(state, target, context, attempt.fence_level)) return again;
     return begin_at(state, target, context, 0);
 }

@@ -3,10 +3,10 @@
 //
 // The coordinator calls next_fence() repeatedly, and proposes the entry that it returns.
 //
-// An attempt runs one fence level. If one of its devices fails, the next level follows at once;
-// after the last level the first follows after a pause. If the member that runs a device is lost or
-// times out, another member takes over, and first checks the device's status. A level that already
-// reports the node off goes first, even during a hold.
+// An attempt runs one fence level. If one of its devices fails, the next fence level follows at
+// once; after the last fence level the first follows after a pause. If the member that runs a
+// device is lost or times out, another member takes over, and first checks the device's status. A
+// fence level that already reports the node off goes first, even during a hold.
 #pragma once
 
 #include "heartbeat/base/fixed_vector.hpp"
@@ -38,7 +38,7 @@ struct DeviceProbe {
 struct FenceContext {
     const FenceExecutors& executors;
     std::span<const DeviceProbe> probes{};
-    /// A level whose power devices all report the node off.
+    /// A fence level whose power devices all report the node off.
     std::optional<std::size_t> fence_level_off{};
 };
 
@@ -53,21 +53,21 @@ struct FenceWaits {
 /// Time beyond the device's timeout for a member to report the result.
 inline constexpr Duration fence_answer_time{std::chrono::seconds(5)};
 /// A node without a lease may still reach the ledger, and report that its VMs have stopped.
-inline constexpr Duration own_report_time{std::chrono::seconds(5)};
+inline constexpr Duration self_report_grace{std::chrono::seconds(5)};
 inline constexpr Duration fence_pause_first{std::chrono::seconds(10)};
 inline constexpr Duration fence_pause_longest{std::chrono::minutes(5)};
 
 /// A member changes a device only this long after it has confirmed that its state is current.
-inline constexpr Duration confirmation_lasts{std::chrono::seconds(3)};
+inline constexpr Duration confirmation_lifetime{std::chrono::seconds(3)};
 
 /// From the commit that ends the reason for an order until that order must be over.
 constexpr Duration order_lifetime(const OpenOrder& order) {
-    return confirmation_lasts + order.timeout + fence_answer_time;
+    return confirmation_lifetime + order.timeout + fence_answer_time;
 }
 
 /// True if any task of the attempt has failed.
 bool has_failed(const FenceAttempt& attempt);
-/// True if every task is done. If that gave no receipt, the next level follows.
+/// True if every task is done. If that gave no receipt, the next fence level follows.
 bool is_complete(const FenceAttempt& attempt);
 /// True if a device has not answered yet.
 bool awaits_device(const FenceAttempt& attempt);
@@ -80,9 +80,9 @@ inline bool has_ended_in_failure(const FenceAttempt& attempt) {
 bool is_receipt_needed(const ClusterState& state, const AgreedMember& member);
 
 /// True if that member may run this device.
-bool may_ask(const FenceDevice& device, MemberId member);
+bool may_run_device(const FenceDevice& device, MemberId member);
 
-/// The pause before the levels are tried again, after `rounds` full passes.
+/// The pause before the fence levels are tried again, after `rounds` full passes.
 Duration fence_pause(int rounds);
 
 /// The attempt to begin now; nullopt if it is too early or no device can be run. fence_rules.hpp

@@ -21,7 +21,7 @@ std::optional<bool> would_do(const FencePart& part, const AgreedMember& member,
                              std::span<const DeviceSight> sights) {
     switch (part.kind) {
         case Kind::device: return is_ready(part.device, sights);
-        case Kind::itself:
+        case Kind::self_fencing:
             if (!member.self_fencing) return std::nullopt;
             return member.self_fencing->watchdog.trusted == Trusted::yes;
         case Kind::operator_confirmed: return false;

@@ -21,10 +21,11 @@ bool is_valid_executor(const ClusterState& state, const FenceDevice& device, Mem
     const AgreedMember* member = state.member(executor);
     if (member == nullptr || executor == target) return false;
     if (member->standing != AgreedMember::Standing::joined) return false;
-    return may_ask(device, executor);
+    return may_run_device(device, executor);
 }
 
-/// The level's parts as tasks, with the member that runs each device; nullopt if they do not match.
+/// The fence level's parts as tasks, with the member that runs each device; nullopt if they do not
+/// match.
 std::optional<std::vector<FenceTask>> tasks_of(const ClusterState& state,
                                                const FenceLevel& fence_level,
                                                const FenceBegun& begun) {
@@ -52,25 +53,27 @@ bool switches_power(const std::vector<FenceTask>& tasks) {
     });
 }
 
-/// The receipt of a completed level. A power-off outranks a storage cut in the same level.
+/// The receipt of a completed fence level. A power-off outranks a storage fence.
 Receipt receipt_of(const FenceAttempt& attempt) {
     return switches_power(attempt.tasks) ? Receipt::power_off : Receipt::storage_cut;
 }
 
 /// Adds the storages that the attempt's devices cover, in ascending order.
-void add_cut(const ClusterState& state, MemberId member, const FenceAttempt& attempt,
-             std::vector<std::uint64_t>& cut) {
+void add_fenced_storages(const ClusterState& state, MemberId member, const FenceAttempt& attempt,
+                         std::vector<std::uint64_t>& fenced_storages) {
     // Such a node keeps its VMs running without a lease, and would write again after unfencing.
     if (state.member(member)->enforcement != Enforcement::on) return;
     for (const FenceTask& task : attempt.tasks) {
         const FenceDevice* device = state.device(task.part.device);
         if (device == nullptr || task.proves != FenceProof::storage) continue;
         if (task.races_unfencing) continue;
-        if (!gap_in_cut(state, *device, member).empty()) continue;
-        for (const std::string& storage : device->covers) cut.push_back(digest_of(storage));
+        if (!storage_fence_gap(state, *device, member).empty()) continue;
+        for (const std::string& storage : device->covers)
+            fenced_storages.push_back(digest_of(storage));
     }
-    std::sort(cut.begin(), cut.end());
-    cut.erase(std::unique(cut.begin(), cut.end()), cut.end());
+    std::sort(fenced_storages.begin(), fenced_storages.end());
+    fenced_storages.erase(std::unique(fenced_storages.begin(), fenced_storages.end()),
+                          fenced_storages.end());
 }
 
 void conclude(const ClusterState& state, MemberId member, Condemnation& condemnation) {
@@ -81,7 +84,7 @@ void conclude(const ClusterState& state, MemberId member, Condemnation& condemna
         condemnation.receipt = receipt;
         return;
     }
-    add_cut(state, member, attempt, condemnation.cut);
+    add_fenced_storages(state, member, attempt, condemnation.fenced_storages);
     if (!owns_any(state, member)) condemnation.receipt = receipt;
 }
 
@@ -114,8 +117,8 @@ void keep_open_orders(const ClusterState& state, AgreedMember& member) {
     if (!member.condemnation || !member.condemnation->attempt) return;
     abandon_orders(state, *member.condemnation);
     if (const auto& abandoned = member.condemnation->abandoned) {
-        const Duration earlier = member.open_off.value_or(OpenOrder{}).timeout;
-        member.open_off = OpenOrder{state.index, std::max(abandoned->timeout, earlier)};
+        const Duration earlier = member.pending_fence.value_or(OpenOrder{}).timeout;
+        member.pending_fence = OpenOrder{state.index, std::max(abandoned->timeout, earlier)};
     }
 }
 
@@ -251,7 +254,7 @@ EntryRefusal begin_fence(ClusterState& state, const FenceBegun& begun) {
     const FencePlan& plan = state.member(begun.member)->fence;
     if (begun.fence_level >= plan.levels.size()) return Refusal::malformed;
     auto tasks = tasks_of(state, plan.levels[begun.fence_level], begun);
-    if (!tasks) return Refusal::not_fit;
+    if (!tasks) return Refusal::invalid_executor;
     if (begun.reported_off && !switches_power(*tasks)) return Refusal::malformed;
     if (!is_manual && !begun.reported_off && !is_counted(state, *current)) {
         state.fences.push_back({current->index, begun.member, begun.wall_seconds});
@@ -276,7 +279,7 @@ EntryRefusal record_fence_result(ClusterState& state, const FenceResultRecorded&
         return Refusal::no_attempt;
     if (answered.task >= current->attempt->tasks.size()) return Refusal::malformed;
     FenceTask& task = current->attempt->tasks[answered.task];
-    if (task.part.kind != Kind::device || task.by != answered.by) return Refusal::not_fit;
+    if (task.part.kind != Kind::device || task.by != answered.by) return Refusal::invalid_executor;
     if (task.result != FenceStatus::awaited) return Refusal::already;
     if (answered.result == FenceStatus::awaited || answered.why.size() > fence_why_bytes_max)
         return Refusal::malformed;
@@ -300,7 +303,7 @@ bool record_self_fence(const ClusterState& state, const AgreedMember& member,
     if (!condemnation.attempt) return false;
     bool noted = false;
     for (FenceTask& task : condemnation.attempt->tasks) {
-        if (task.part.kind != Kind::itself || task.result != FenceStatus::awaited) continue;
+        if (task.part.kind != Kind::self_fencing || task.result != FenceStatus::awaited) continue;
         task.result = FenceStatus::done;
         noted = true;
     }

@@ -37,7 +37,7 @@ const RecentFence* limiting_fence(const ClusterState& state, std::uint64_t conde
 bool is_counted(const ClusterState& state, const Condemnation& condemnation);
 
 /// True if the limit on recent fencings is reached. `age` is that of limiting_fence(). Entries of
-/// level 0 carry none, and are judged by the wall clock.
+/// cluster level 0 carry none, and are judged by the wall clock.
 bool is_storm_active(const ClusterState& state, std::uint64_t condemnation,
                      std::int64_t wall_seconds, std::optional<Duration> age);
 
@@ -49,11 +49,12 @@ EntryRefusal begin_fence(ClusterState& state, const FenceBegun& begun);
 void abandon_orders(const ClusterState& state, Condemnation& condemnation);
 /// A new boot ends the member's condemnation, but not the agent calls that are still running.
 void keep_open_orders(const ClusterState& state, AgreedMember& member);
-/// The last successful task of a level gives a receipt. A storage cut gives one only if it covers
-/// every VM of the node. Otherwise it frees the VMs that it covers, and the other levels continue.
+/// The last successful task of a fence level gives a receipt. A storage fence gives one only if it
+/// covers every VM of the node. Otherwise it frees the VMs that it covers, and the other fence
+/// levels continue.
 EntryRefusal record_fence_result(ClusterState& state, const FenceResultRecorded& answered);
 /// Records that the self-fencing wait is over: a receipt if the plan says so, or one task of a
-/// level that needs more. Returns false if it is neither.
+/// fence level that needs more. Returns false if it is neither.
 bool record_self_fence(const ClusterState& state, const AgreedMember& member,
                        Condemnation& condemnation);
 

@@ -23,7 +23,7 @@ std::string describe_task(const ClusterState& state, const FenceTask& task) {
     std::string what = word(task.part);
     switch (task.part.kind) {
         case Kind::device: break;
-        case Kind::itself:
+        case Kind::self_fencing:
             return task.result == FenceStatus::done
                        ? "its lease and its watchdog have run out"
                        : "its lease and its watchdog must have run out too";
@@ -66,17 +66,17 @@ std::string why_held(const ClusterState& state, Hold hold) {
 std::string why_nothing(const ClusterState& state, const AgreedMember& member) {
     if (member.fence.levels.empty()) return "it has no fence device";
     if (!asks_devices(member.fence)) return "none of its fencing levels has a device";
-    const bool is_wished = !member.condemnation->requested_by.empty();
-    if (state.armed == Armed::no && !is_wished)
+    const bool is_manual = !member.condemnation->requested_by.empty();
+    if (state.armed == Armed::no && !is_manual)
         return "no fence device is run, because the cluster is not armed";
-    if (is_exempt_from_fencing(state, member) && !is_wished)
+    if (is_exempt_from_fencing(state, member) && !is_manual)
         return "no fence device is run, because it is in maintenance";
     if (!is_receipt_needed(state, member))
         return fmt::format(
             "no fence device is run, because it owns no guarded VM (`inquest fence off {}` runs "
             "one)",
             member.name);
-    if (member.enforcement != Enforcement::on && !is_wished)
+    if (member.enforcement != Enforcement::on && !is_manual)
         return "it does not enforce its lease, so only a power-off or `inquest confirm-off` frees "
                "its VMs";
     return "fencing is about to start";

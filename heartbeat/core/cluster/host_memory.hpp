@@ -20,9 +20,8 @@ inline constexpr std::size_t huge_page_pools_max = 8;
 inline constexpr std::uint16_t overcommit_percent_max = 1000;
 
 struct HostMemory {
-    std::uint32_t total_mib = 0;  ///< 0: not known
-    std::uint32_t available_mib =
-        0;  ///< MemAvailable, and the part of the ZFS cache that gives way
+    std::uint32_t total_mib = 0;      ///< 0: not known
+    std::uint32_t available_mib = 0;  ///< MemAvailable, and the reclaimable ZFS cache
     std::uint32_t committed_mib = 0;  ///< that running guests have not touched yet, and may take
     std::vector<HugePagePool> pools{};
 

@@ -9,7 +9,7 @@ namespace inquest {
 namespace {
 
 void end_move(GuardedVm& vm, FailedMove::Cause cause, std::string why) {
-    vm.failed_move = FailedMove{std::exchange(vm.at, no_member_id), cause, std::move(why)};
+    vm.failed_move = FailedMove{std::exchange(vm.destination, no_member_id), cause, std::move(why)};
     vm.move = {};
     if (vm.home == vm.owner->member) vm.home = no_member_id;
 }
@@ -24,9 +24,9 @@ bool is_move_under_way(const ClusterState& state, const GuardedVm& vm) {
 
 EntryRefusal change_move(GuardedVm& vm, const VmTargetSet& entry) {
     const VmMove before = vm.move;
-    if (entry.at == no_member_id || entry.at == vm.owner->member)
+    if (entry.destination == no_member_id || entry.destination == vm.owner->member)
         vm.move.is_cancelled = true;
-    else if (entry.at == vm.at && !vm.move.is_cancelled)
+    else if (entry.destination == vm.destination && !vm.move.is_cancelled)
         vm.move.is_live_only = entry.is_live_only;
     else
         return EntryRefusal::moving;
@@ -38,18 +38,20 @@ EntryRefusal fail_move(ClusterState& state, const VmMoveFailed& entry) {
     if (vm == nullptr) return EntryRefusal::no_vm;
     if (!is_from_owner(*vm, entry)) return EntryRefusal::not_owner;
     if (entry.why.size() > vm_failure_why_bytes_max) return EntryRefusal::malformed;
-    if (vm->at == no_member_id || vm->move.index != entry.move) return EntryRefusal::already;
+    if (vm->destination == no_member_id || vm->move.index != entry.move)
+        return EntryRefusal::already;
     end_move(*vm, entry.cause, entry.why);
     return EntryRefusal::none;
 }
 
 void end_moves_to(ClusterState& state, const AgreedMember& member) {
     for (GuardedVm& vm : state.vms.list) {
-        if (vm.arrival && vm.arrival->member == member.id && !vm.owner) vm.arrival.reset();
-        if (vm.at != member.id) continue;
+        if (vm.last_migration && vm.last_migration->member == member.id && !vm.owner)
+            vm.last_migration.reset();
+        if (vm.destination != member.id) continue;
         if (state.level >= 3 && vm.owner)
             end_move(vm, FailedMove::Cause::error, member.name + " was lost");
-        vm.at = no_member_id;
+        vm.destination = no_member_id;
     }
 }
 

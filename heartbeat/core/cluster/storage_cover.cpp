@@ -26,7 +26,8 @@ bool is_ip_address(std::string_view word) {
 
 }  // namespace
 
-std::string gap_in_cut(const ClusterState& state, const FenceDevice& device, MemberId member) {
+std::string storage_fence_gap(const ClusterState& state, const FenceDevice& device,
+                              MemberId member) {
     if (device.proves != FenceProof::storage) return "";
     if (device.covers.empty())
         return "it covers no storage, so its cut frees no VM: set `covers`, and push the "

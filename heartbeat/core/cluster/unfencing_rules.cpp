@@ -12,7 +12,7 @@ EntryRefusal begin_unfencing(ClusterState& state, const UnfencingBegun& begun) {
     if (member == nullptr) return EntryRefusal::no_member;
     if (member->incarnation != begun.incarnation) return EntryRefusal::old_incarnation;
     if (member->condemnation) return EntryRefusal::condemned;
-    if (member->open_off) return EntryRefusal::being_fenced;
+    if (member->pending_fence) return EntryRefusal::being_fenced;
     if (begun.applied < member->loss_index) return EntryRefusal::loss_not_applied;
     const FenceDevice* device = state.device(begun.device);
     if (device == nullptr || device->proves != FenceProof::storage) return EntryRefusal::no_device;
@@ -30,9 +30,9 @@ EntryRefusal begin_unfencing(ClusterState& state, const UnfencingBegun& begun) {
 EntryRefusal end_order(ClusterState& state, const OrderEnded& ended) {
     AgreedMember* member = state.member(ended.member);
     if (member == nullptr) return EntryRefusal::no_member;
-    if (member->open_off && member->open_off->index == ended.begun) {
-        if (ended.waited < order_lifetime(*member->open_off)) return EntryRefusal::too_soon;
-        member->open_off.reset();
+    if (member->pending_fence && member->pending_fence->index == ended.begun) {
+        if (ended.waited < order_lifetime(*member->pending_fence)) return EntryRefusal::too_soon;
+        member->pending_fence.reset();
         return EntryRefusal::none;
     }
     auto& all = member->unfencings;

@@ -78,7 +78,8 @@ void forget_in_unguarded(GuardedVms& vms, MemberId gone) {
 }
 
 bool may_be_migrating(const ClusterState& state, const GuardedVm& vm) {
-    return is_owned(state, vm) && vm.at != no_member_id && vm.at != vm.owner->member;
+    return is_owned(state, vm) && vm.destination != no_member_id &&
+           vm.destination != vm.owner->member;
 }
 
 bool is_pending(const UnguardedVm& vm, MemberId member) {

@@ -2,7 +2,7 @@
 // and the core does not read it.
 //
 // The state is copied at each entry, and the definitions of a cluster take megabytes. So copies
-// share one immutable text. An entry has no room for a text either: it names one that earlier
+// share one immutable text. A text does not fit an entry either: the entry names one that earlier
 // entries have transferred in parts (vm_entry.hpp).
 #pragma once
 
@@ -16,13 +16,14 @@
 
 namespace inquest {
 
-inline constexpr std::size_t definition_bytes_max = limits_at(level_read).definition_bytes_of_vm;
+inline constexpr std::size_t definition_bytes_max =
+    limits_at(supported_level).definition_bytes_of_vm;
 
 class VmDefinition {
  public:
     VmDefinition() = default;
     explicit VmDefinition(std::string text);
-    /// One whose text is elsewhere.
+    /// A reference to a definition, without its text.
     static VmDefinition named(std::uint64_t digest, std::uint32_t bytes);
 
     std::uint64_t digest() const { return digest_; }

@@ -1,7 +1,7 @@
 #include "heartbeat/core/cluster/vm_entry.hpp"
 
 #include "heartbeat/core/cluster/cluster_state.hpp"
-#include "heartbeat/core/cluster/vm_annex.hpp"
+#include "heartbeat/core/cluster/vm_extended_settings.hpp"
 
 #include <algorithm>
 
@@ -14,10 +14,10 @@ std::optional<DefinitionPart> next_part(const GuardedVms& vms, const VmDefinitio
     if (known_text(vms, definition).has_text()) return std::nullopt;
     const VmDefinition whole = VmDefinition::named(definition.digest(), definition.bytes());
     const auto begun =
-        std::find_if(vms.arriving.begin(), vms.arriving.end(),
-                     [&](const ArrivingDefinition& one) { return one.whole == whole; });
+        std::find_if(vms.partial.begin(), vms.partial.end(),
+                     [&](const PartialDefinition& one) { return one.whole == whole; });
     // Where another text came under that digest it starts over.
-    const bool goes_on = begun != vms.arriving.end() && begun->text.size() < text.size() &&
+    const bool goes_on = begun != vms.partial.end() && begun->text.size() < text.size() &&
                          text.substr(0, begun->text.size()) == begun->text;
     const std::size_t from = goes_on ? begun->text.size() : 0;
     return DefinitionPart{whole, static_cast<std::uint32_t>(from),
@@ -27,7 +27,7 @@ std::optional<DefinitionPart> next_part(const GuardedVms& vms, const VmDefinitio
 }  // namespace
 
 VmDefinition known_text(const GuardedVms& vms, const VmDefinition& named) {
-    for (const ArrivingDefinition& one : vms.arriving) {
+    for (const PartialDefinition& one : vms.partial) {
         if (one.whole != named || one.text.size() != named.bytes()) continue;
         VmDefinition whole(one.text);
         if (whole == named) return whole;
@@ -43,27 +43,27 @@ std::variant<DefinitionPart, VmGuarded> next_to_guard(const GuardedVms& vms,
     auto part_of_text =
         request.keeps_definition ? std::nullopt : next_part(vms, request.settings.definition);
     if (part_of_text) return std::move(*part_of_text);
-    const VmAnnex annex{request.settings.disks, request.settings.options};
+    const ExtendedSettings extended{request.settings.disks, request.settings.options};
     // An entry has room for a long name or for the disks.
-    const bool is_crowded = request.name.size() > name_bytes_max && !annex.disks.empty();
-    if (!annex.is_needed() && !is_crowded) return request;
+    const bool is_crowded = request.name.size() > name_bytes_max && !extended.disks.empty();
+    if (!extended.is_needed() && !is_crowded) return request;
     VmGuarded entry = request;
     entry.settings.disks.clear();
     entry.settings.options.clear();
-    entry.annex = VmDefinition(annex_text(annex));
-    if (auto part = next_part(vms, *entry.annex)) return std::move(*part);
+    entry.extended = VmDefinition(extended_settings_text(extended));
+    if (auto part = next_part(vms, *entry.extended)) return std::move(*part);
     return entry;
 }
 
 std::variant<DefinitionPart, VmRedefined> next_to_redefine(const GuardedVms& vms,
                                                            const VmRedefined& request) {
     if (auto part = next_part(vms, request.definition)) return std::move(*part);
-    const VmAnnex annex{request.disks, {}};
-    if (!annex.is_needed()) return request;
+    const ExtendedSettings extended{request.disks, {}};
+    if (!extended.is_needed()) return request;
     VmRedefined entry = request;
     entry.disks.clear();
-    entry.annex = VmDefinition(annex_text(annex));
-    if (auto part = next_part(vms, *entry.annex)) return std::move(*part);
+    entry.extended = VmDefinition(extended_settings_text(extended));
+    if (auto part = next_part(vms, *entry.extended)) return std::move(*part);
     return entry;
 }
 

@@ -36,8 +36,9 @@ struct VmGuarded {
     VmSettings settings;
     /// That boot becomes the owner. If empty, the VM stays stopped until a start is requested.
     std::optional<Running> running{};
-    /// Names the text that has `settings.disks` and `settings.options`, which are then empty here.
-    std::optional<VmDefinition> annex{};
+    /// Refers to the ExtendedSettings with the disks and options, which are then empty in
+    /// `settings`.
+    std::optional<VmDefinition> extended{};
     /// Only the options of a guarded VM change. Its name, definition, size and disks stay.
     bool keeps_definition = false;
 
@@ -63,10 +64,11 @@ struct VmUnguardDone {
     friend bool operator==(const VmUnguardDone&, const VmUnguardDone&) = default;
 };
 
+/// Starts, stops or moves a VM: sets its target role, as in Pacemaker, and its destination.
 struct VmTargetSet {
     VmUuid uuid{};
     TargetRole target_role = TargetRole::running;
-    MemberId at = no_member_id;  ///< the target node; no_member_id: any node
+    MemberId destination = no_member_id;  ///< no_member_id: any node
     /// An administrator's override: start from the stored definition although the VM has drifted.
     bool from_agreed = false;
     /// A drain or a shutdown moves the VM only while it should still run on this owner, so that it
@@ -96,8 +98,9 @@ struct VmReleased {
     MemberId member;
     Incarnation incarnation;
     std::uint64_t epoch = 0;
-    std::string how{};                    ///< GuardedVm::last_stop, from level 1 on
-    MemberId migrated_to = no_member_id;  ///< as in VmArrival; no_member_id: the VM has stopped
+    std::string how{};  ///< GuardedVm::last_stop, from level 1 on
+    /// As in CompletedMigration; no_member_id: the VM has stopped.
+    MemberId migrated_to = no_member_id;
     bool is_paused = false;
 
     friend bool operator==(const VmReleased&, const VmReleased&) = default;
@@ -147,8 +150,8 @@ struct VmRedefined {
     std::uint16_t vcpus = 0;
     VmDefinition definition;
     std::vector<AgreedDisk> disks;
-    std::optional<VmDefinition> annex{};  ///< names the text that has `disks`
-    std::string name{};                   ///< its new name; empty: unchanged
+    std::optional<VmDefinition> extended{};  ///< names the text that has `disks`
+    std::string name{};                      ///< its new name; empty: unchanged
 
     friend bool operator==(const VmRedefined&, const VmRedefined&) = default;
 };
@@ -169,9 +172,9 @@ struct VmDrifted {
 /// neither, the result has no text.
 VmDefinition known_text(const GuardedVms& vms, const VmDefinition& named);
 
-/// The next entry to propose for `request`: the parts of its definition, those of an annex if it
-/// needs one, and then `request` itself. Call it until the state shows the VM. Pre: the definition
-/// has its text.
+/// The next entry to propose for `request`: the parts of its definition, those of its
+/// ExtendedSettings if it needs them, and then `request` itself. Call it until the state shows the
+/// VM. Pre: the definition has its text.
 std::variant<DefinitionPart, VmGuarded> next_to_guard(const GuardedVms& vms,
                                                       const VmGuarded& request);
 /// The same for a changed definition.

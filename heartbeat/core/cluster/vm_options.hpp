@@ -1,5 +1,5 @@
 // The meaning of the named options of a VM (VmOption). An option that is absent or has a value of a
-// later release has its default.
+// later version has its default.
 #pragma once
 
 #include "heartbeat/core/cluster/vm_state.hpp"

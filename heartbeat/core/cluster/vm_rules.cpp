@@ -2,7 +2,7 @@
 
 #include "heartbeat/core/cluster/cluster_state.hpp"
 #include "heartbeat/core/cluster/move_rules.hpp"
-#include "heartbeat/core/cluster/vm_annex.hpp"
+#include "heartbeat/core/cluster/vm_extended_settings.hpp"
 #include "heartbeat/core/cluster/vm_options.hpp"
 
 #include <algorithm>
@@ -76,31 +76,31 @@ bool are_definitions_too_long(const ClusterState& state) {
     return bytes > limits_at(state.level).definition_bytes;
 }
 
-auto arriving(std::vector<ArrivingDefinition>& all, const VmDefinition& whole) {
+auto find_partial(std::vector<PartialDefinition>& all, const VmDefinition& whole) {
     return std::find_if(all.begin(), all.end(),
-                        [&](const ArrivingDefinition& one) { return one.whole == whole; });
+                        [&](const PartialDefinition& one) { return one.whole == whole; });
 }
 
 void consume(GuardedVms& vms, const VmDefinition& text) {
-    std::erase_if(vms.arriving, [&](const ArrivingDefinition& one) { return one.whole == text; });
+    std::erase_if(vms.partial, [&](const PartialDefinition& one) { return one.whole == text; });
 }
 
-/// Copies the disks and options from an annex into the settings.
+/// Copies the disks and options from an ExtendedSettings text into the settings.
 Refusal unpack(GuardedVms& vms, const VmDefinition& named, VmSettings& settings) {
     const VmDefinition text = known_text(vms, named);
     if (!text.has_text()) return Refusal::no_definition;
-    auto annex = parse_annex(text.text());
-    if (!annex) return Refusal::malformed;
-    settings.disks = std::move(annex->disks);
-    settings.options = std::move(annex->options);
+    auto extended = parse_extended_settings(text.text());
+    if (!extended) return Refusal::malformed;
+    settings.disks = std::move(extended->disks);
+    settings.options = std::move(extended->options);
     consume(vms, named);
     return Refusal::none;
 }
 
 // ---- Owners -------------------------------------------------------------------------------------
 
-Refusal own(ClusterState& state, GuardedVm& vm, MemberId id, Incarnation incarnation,
-            HasCopy has_copy = HasCopy::no) {
+Refusal set_owner(ClusterState& state, GuardedVm& vm, MemberId id, Incarnation incarnation,
+                  HasCopy has_copy = HasCopy::no) {
     if (!may_be_placed(state, vm)) return Refusal::not_armed;
     const Refusal refusal = check_owner(state, vm, id, has_copy);
     if (refusal != Refusal::none) return refusal;
@@ -111,7 +111,7 @@ Refusal own(ClusterState& state, GuardedVm& vm, MemberId id, Incarnation incarna
     ++vm.epoch;
     vm.is_released = false;
     vm.is_started_by_hand = false;
-    vm.at = no_member_id;
+    vm.destination = no_member_id;
     vm.move = {};
     vm.failed_move.reset();
     if (vm.home == id) vm.home = no_member_id;
@@ -133,9 +133,9 @@ bool is_owner_condemned(const ClusterState& state, const GuardedVm& vm) {
 
 /// A VM without an owner may already run on a node. That node reports it, and becomes its owner.
 Refusal adopt(ClusterState& state, GuardedVm& vm, const VmGuarded::Running& running) {
-    const Refusal refusal = own(state, vm, running.member, running.incarnation);
+    const Refusal refusal = set_owner(state, vm, running.member, running.incarnation);
     if (refusal == Refusal::none) vm.target_role = TargetRole::running;
-    vm.arrival.reset();
+    vm.last_migration.reset();
     return refusal;
 }
 
@@ -180,12 +180,12 @@ Refusal set_options(ClusterState& state, const VmUuid& uuid, VmSettings settings
 
 }  // namespace
 
-bool is_covered_by_cut(const std::vector<std::uint64_t>& cut, const GuardedVm& vm) {
+bool are_disks_fenced(const std::vector<std::uint64_t>& fenced_storages, const GuardedVm& vm) {
     // A VM that has drifted writes other disks than the agreed ones.
     if (vm.drift.what != VmDrift::What::none) return false;
     const std::vector<AgreedDisk>& disks = vm.settings.disks;
     return !disks.empty() && std::all_of(disks.begin(), disks.end(), [&](const AgreedDisk& disk) {
-        return std::binary_search(cut.begin(), cut.end(), disk.storage);
+        return std::binary_search(fenced_storages.begin(), fenced_storages.end(), disk.storage);
     });
 }
 
@@ -198,7 +198,7 @@ bool is_owner_fenced(const ClusterState& state, const GuardedVm& vm) {
                               member->condemnation->incarnation == owner.incarnation;
     if (!is_condemned) return false;
     return member->condemnation->receipt != Receipt::none ||
-           is_covered_by_cut(member->condemnation->cut, vm);
+           are_disks_fenced(member->condemnation->fenced_storages, vm);
 }
 
 bool is_owned(const ClusterState& state, const GuardedVm& vm) {
@@ -264,7 +264,7 @@ EntryRefusal check_owner(const ClusterState& state, const GuardedVm& vm, MemberI
         return Refusal::no_member;
     if (member->boot_tag == 0) return Refusal::old_incarnation;
     if (member->condemnation) return Refusal::condemned;
-    if (member->open_off) return Refusal::being_fenced;
+    if (member->pending_fence) return Refusal::being_fenced;
     const bool is_new_here = has_copy == HasCopy::no;
     if (is_new_here && member->maintenance == Maintenance::on) return Refusal::in_maintenance;
     if (member->role == Role::witness || (is_new_here && !is_allowed_on(vm, id)))
@@ -281,15 +281,15 @@ EntryRefusal check_owner(const ClusterState& state, const GuardedVm& vm, MemberI
 
 /// A first part starts or restarts the transfer. The oldest unfinished one is evicted if needed.
 EntryRefusal take_definition(ClusterState& state, const DefinitionPart& entry) {
-    std::vector<ArrivingDefinition>& all = state.vms.arriving;
+    std::vector<PartialDefinition>& all = state.vms.partial;
     const std::size_t through = entry.offset + entry.text.size();
     if (entry.text.empty() || entry.text.size() > definition_part_bytes_max ||
         through > entry.whole.bytes())
         return Refusal::malformed;
-    auto begun = arriving(all, entry.whole);
+    auto begun = find_partial(all, entry.whole);
     if (entry.offset == 0) {
         if (begun != all.end()) all.erase(begun);
-        if (all.size() >= limits_at(state.level).texts_arriving) all.erase(all.begin());
+        if (all.size() >= limits_at(state.level).partial_definitions) all.erase(all.begin());
         all.push_back({VmDefinition::named(entry.whole.digest(), entry.whole.bytes()), entry.text});
         return Refusal::none;
     }
@@ -302,7 +302,8 @@ EntryRefusal take_definition(ClusterState& state, const DefinitionPart& entry) {
 EntryRefusal guard(ClusterState& state, const VmGuarded& entry) {
     GuardedVms& vms = state.vms;
     VmSettings settings = entry.settings;
-    if (const Refusal refusal = entry.annex ? unpack(vms, *entry.annex, settings) : Refusal::none;
+    if (const Refusal refusal =
+            entry.extended ? unpack(vms, *entry.extended, settings) : Refusal::none;
         refusal != Refusal::none)
         return refusal;
     if (entry.keeps_definition) return set_options(state, entry.uuid, std::move(settings));
@@ -351,31 +352,32 @@ EntryRefusal set_target(ClusterState& state, const VmTargetSet& entry) {
     if (entry.target_role == TargetRole::running && is_move_under_way(state, *vm))
         return change_move(*vm, entry);
     const bool had_drifted = vm->drift.what != VmDrift::What::none;
-    // Without the drift mark, a storage cut could free a VM that still runs on other disks.
+    // Without the drift mark, a storage fence could free a VM that still runs on other disks.
     if (entry.from_agreed && had_drifted && is_owner_condemned(state, *vm)) return Refusal::owned;
     if (entry.from_agreed) vm->drift = {};
-    const bool is_there = is_owned(state, *vm) && vm->owner->member == entry.at;
-    if (entry.at != no_member_id && !is_there) {
+    const bool is_there = is_owned(state, *vm) && vm->owner->member == entry.destination;
+    if (entry.destination != no_member_id && !is_there) {
         if (entry.target_role != TargetRole::running) return Refusal::malformed;
-        const Refusal refusal = check_owner(state, *vm, entry.at);
+        const Refusal refusal = check_owner(state, *vm, entry.destination);
         if (refusal != Refusal::none) return refusal;
     }
-    const MemberId at = is_there ? no_member_id : entry.at;
+    const MemberId destination = is_there ? no_member_id : entry.destination;
     const bool is_retry = entry.target_role == TargetRole::running &&
                           (!vm->failures.empty() || (entry.from_agreed && had_drifted));
     const bool is_by_hand =
         state.level >= 3 && entry.target_role == TargetRole::running && !is_owned(state, *vm);
-    const bool is_same = vm->target_role == entry.target_role && vm->at == at;
+    const bool is_same = vm->target_role == entry.target_role && vm->destination == destination;
     if (is_same && !is_retry && vm->is_started_by_hand == is_by_hand) return Refusal::already;
     vm->is_started_by_hand = is_by_hand;
     vm->failed_move.reset();
-    vm->move =
-        state.level >= 3 && at != no_member_id ? VmMove{state.index, entry.is_live_only} : VmMove{};
+    vm->move = state.level >= 3 && destination != no_member_id
+                   ? VmMove{state.index, entry.is_live_only}
+                   : VmMove{};
     vm->target_role = entry.target_role;
-    vm->at = at;
+    vm->destination = destination;
     vm->last_stop.clear();
-    if (at != no_member_id) vm->home = home_of(state, *vm);
-    // A start request clears the failures, like a resource cleanup.
+    if (destination != no_member_id) vm->home = home_of(state, *vm);
+    // A start request clears the failures, like Pacemaker's `crm_resource --cleanup`.
     if (entry.target_role == TargetRole::running) vm->failures.clear();
     return Refusal::none;
 }
@@ -386,10 +388,11 @@ EntryRefusal assign_owner(ClusterState& state, const VmAssigned& entry) {
     if (is_owned(state, *vm)) return Refusal::owned;
     if (entry.epoch != vm->epoch + 1) return Refusal::old_epoch;
     if (vm->target_role != TargetRole::running) return Refusal::target_stopped;
-    if (vm->arrival && (vm->arrival->member != entry.member || vm->arrival->epoch != vm->epoch))
-        vm->arrival.reset();
-    return own(state, *vm, entry.member, entry.incarnation,
-               entry.has_copy ? HasCopy::yes : HasCopy::no);
+    if (vm->last_migration &&
+        (vm->last_migration->member != entry.member || vm->last_migration->epoch != vm->epoch))
+        vm->last_migration.reset();
+    return set_owner(state, *vm, entry.member, entry.incarnation,
+                     entry.has_copy ? HasCopy::yes : HasCopy::no);
 }
 
 EntryRefusal release(ClusterState& state, const VmReleased& entry) {
@@ -400,10 +403,10 @@ EntryRefusal release(ClusterState& state, const VmReleased& entry) {
     vm->owner.reset();
     vm->last_stop = entry.how;
     vm->is_released = state.level >= 3;
-    vm->arrival.reset();
+    vm->last_migration.reset();
     if (entry.migrated_to != no_member_id)
-        vm->arrival = {entry.migrated_to, entry.epoch, entry.is_paused};
-    if (vm->move.is_cancelled) vm->at = no_member_id;
+        vm->last_migration = {entry.migrated_to, entry.epoch, entry.is_paused};
+    if (vm->move.is_cancelled) vm->destination = no_member_id;
     return Refusal::none;
 }
 
@@ -421,7 +424,7 @@ EntryRefusal record_failure(ClusterState& state, const VmFailed& entry) {
     const bool is_switched_off = entry.what == What::shut_down || entry.what == What::destroyed;
     if (is_switched_off && on_shutdown(vm->settings) == OnShutdown::stay_off) {
         vm->target_role = TargetRole::stopped;
-        vm->at = no_member_id;
+        vm->destination = no_member_id;
     }
     return Refusal::none;
 }
@@ -438,8 +441,8 @@ EntryRefusal redefine(ClusterState& state, const VmRedefined& entry) {
     settings.vcpus = entry.vcpus;
     settings.disks = entry.disks;
     settings.definition = entry.definition;
-    if (entry.annex) {
-        const Refusal refusal = unpack(state.vms, *entry.annex, settings);
+    if (entry.extended) {
+        const Refusal refusal = unpack(state.vms, *entry.extended, settings);
         if (refusal != Refusal::none) return refusal;
         settings.options = vm->settings.options;
     }

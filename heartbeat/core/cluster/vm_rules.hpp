@@ -15,8 +15,8 @@ namespace inquest {
 bool is_owner_fenced(const ClusterState& state, const GuardedVm& vm);
 
 /// True if these storages hold every disk that the VM writes; false if its disks are unknown. Pre:
-/// `cut` is ascending.
-bool is_covered_by_cut(const std::vector<std::uint64_t>& cut, const GuardedVm& vm);
+/// `fenced_storages` is ascending.
+bool are_disks_fenced(const std::vector<std::uint64_t>& fenced_storages, const GuardedVm& vm);
 
 /// True if the VM has an owner that is not fenced.
 bool is_owned(const ClusterState& state, const GuardedVm& vm);
@@ -35,11 +35,11 @@ bool may_be_placed(const ClusterState& state, const GuardedVm& vm);
 /// from the state, which would discard the receipt.
 void clear_fenced_ownerships(ClusterState& state, MemberId member);
 
-/// True if every level of the plan is confirmed by devices alone, without self-fencing. Only then
-/// may a VM be set to keep running without a lease.
+/// True if every fence level of the plan is confirmed by devices alone, without self-fencing. Only
+/// then may a VM be set to keep running without a lease.
 bool is_confirmed_by_devices(const FencePlan& plan);
-/// True if every level also has a power device. Only then is a VM really left running without a
-/// lease, because a node that is cut off from its storage may still be alive.
+/// True if every fence level also has a power device. Only then is a VM really left running without
+/// a lease, because a node that is cut off from its storage may still be alive.
 bool is_confirmed_by_power(const ClusterState& state, const FencePlan& plan);
 
 /// True if the member owns a `keep-running` VM, which relies on such a plan.

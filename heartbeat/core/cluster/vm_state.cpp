@@ -24,7 +24,7 @@ const VmFailure* last_counted_failure(const GuardedVm& vm) {
     return found == vm.failures.rend() ? nullptr : &*found;
 }
 
-std::size_t failures_lately(const GuardedVm& vm) {
+std::size_t recent_failures(const GuardedVm& vm) {
     const VmFailure* last = last_counted_failure(vm);
     if (last == nullptr) return 0;
     const std::int64_t newest = last->wall_seconds;
@@ -36,15 +36,16 @@ std::size_t failures_lately(const GuardedVm& vm) {
     return static_cast<std::size_t>(lately);
 }
 
-bool has_given_up(const GuardedVm& vm) { return failures_lately(vm) > vm.settings.restarts.most; }
+bool has_given_up(const GuardedVm& vm) { return recent_failures(vm) > vm.settings.restarts.most; }
 
 bool shall_run_at(const GuardedVm& vm, MemberId owner) {
     const bool has_not_started =
         std::any_of(vm.failures.begin(), vm.failures.end(), [&](const VmFailure& failure) {
             return failure.epoch == vm.epoch && is_failed_start(failure.what);
         });
-    return vm.target_role == TargetRole::running && (vm.at == no_member_id || vm.at == owner) &&
-           !has_not_started && !has_given_up(vm);
+    return vm.target_role == TargetRole::running &&
+           (vm.destination == no_member_id || vm.destination == owner) && !has_not_started &&
+           !has_given_up(vm);
 }
 
 }  // namespace inquest

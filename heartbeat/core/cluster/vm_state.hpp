@@ -21,17 +21,17 @@
 
 namespace inquest {
 
-inline constexpr std::size_t guarded_vms_max = limits_at(level_read).vms;
-inline constexpr std::size_t vm_name_bytes_max = limits_at(level_read).vm_name_bytes;
+inline constexpr std::size_t guarded_vms_max = limits_at(supported_level).vms;
+inline constexpr std::size_t vm_name_bytes_max = limits_at(supported_level).vm_name_bytes;
 inline constexpr Duration shutdown_timeout_max = std::chrono::hours(24);
 inline constexpr std::size_t last_stop_bytes_max = 120;
 inline constexpr std::size_t probe_addresses_max = 8;
 /// The newest failures are kept. Every restart limit is lower than this.
 inline constexpr std::size_t vm_failures_max = 16;
 /// Disks that one VM writes, and that all guarded VMs write together.
-inline constexpr std::size_t written_disks_max = limits_at(level_read).disks_of_vm;
+inline constexpr std::size_t written_disks_max = limits_at(supported_level).disks_of_vm;
 inline constexpr std::size_t all_disks_max = 20'480;
-/// An entry has room for this many; more travel in an annex (vm_annex.hpp).
+/// This many fit an entry; more go into ExtendedSettings.
 inline constexpr std::size_t inline_disks_max = limits_at(2).disks_of_vm;
 inline constexpr std::size_t vm_options_max = 64;
 inline constexpr std::size_t vm_option_name_bytes_max = 63;
@@ -109,9 +109,9 @@ struct VmSettings {
     std::uint32_t memory_mib = 0;     ///< > 0
     std::uint16_t vcpus = 0;          ///< > 0
     VmDefinition definition;
-    /// Ascending, each once. Empty: not known, so no storage cut frees the VM.
+    /// Ascending, each once. Empty: not known, so no storage fence frees the VM.
     std::vector<AgreedDisk> disks{};
-    /// From the power button to the power cut; zero: the default of its node's guard.
+    /// From the ACPI shutdown request to the forced power-off; zero: the guard's default.
     Duration shutdown_timeout{};
     std::vector<VmOption> options{};  ///< ascending by name, each once
 
@@ -216,8 +216,8 @@ struct VmDrift {
 inline constexpr std::size_t vm_drifts = 3;
 inline constexpr std::size_t drift_bytes_max = 200;
 
-/// The options of the move to GuardedVm::at. From level 3 on only the owner ends a move, by a
-/// release or by VmMoveFailed: until then the target may hold the VM's only copy.
+/// The options of the move to GuardedVm::destination. From level 3 on only the owner ends a move,
+/// by a release or by VmMoveFailed: until then the destination may hold the VM's only copy.
 struct VmMove {
     std::uint64_t index = 0;    ///< of the entry that asked for it
     bool is_live_only = false;  ///< false: the owner may restart the VM if it cannot migrate
@@ -250,12 +250,13 @@ constexpr std::string_view word(FailedMove::Cause cause) {
 }
 
 /// The owner of `epoch` has migrated the VM to that member, which then held its only copy.
-struct VmArrival {
+struct CompletedMigration {
     MemberId member;
     std::uint64_t epoch = 0;
     bool is_paused = false;  ///< it was paused before the migration, and stays so
 
-    friend constexpr bool operator==(const VmArrival&, const VmArrival&) = default;
+    friend constexpr bool operator==(const CompletedMigration&,
+                                     const CompletedMigration&) = default;
 };
 
 struct GuardedVm {
@@ -263,8 +264,8 @@ struct GuardedVm {
     std::string name;
     VmSettings settings;
     TargetRole target_role = TargetRole::stopped;
-    MemberId at = no_member_id;    ///< the requested next node; no_member_id: wherever it fits
-    MemberId home = no_member_id;  ///< the node to which it returns after maintenance
+    MemberId destination = no_member_id;  ///< of a requested move or start; no_member_id: any node
+    MemberId home = no_member_id;         ///< the node to which it returns after maintenance
     std::optional<VmOwner> owner;
     std::uint64_t epoch = 0;          ///< of the last owner; 0: it never had one
     std::vector<VmFailure> failures;  ///< oldest first
@@ -275,18 +276,18 @@ struct GuardedVm {
     /// An administrator has requested its start, which may exceed the overcommit limit.
     bool is_started_by_hand = false;
     VmMove move{};
-    std::optional<FailedMove> failed_move{};  ///< until its next move or owner
-    std::optional<VmArrival> arrival{};       ///< of its last release
+    std::optional<FailedMove> failed_move{};             ///< until its next move or owner
+    std::optional<CompletedMigration> last_migration{};  ///< if its last ownership ended that way
 
     friend bool operator==(const GuardedVm&, const GuardedVm&) = default;
 };
 
 /// A definition of which only some parts are committed.
-struct ArrivingDefinition {
+struct PartialDefinition {
     VmDefinition whole;  ///< digest and size only
     std::string text;    ///< so far
 
-    friend bool operator==(const ArrivingDefinition&, const ArrivingDefinition&) = default;
+    friend bool operator==(const PartialDefinition&, const PartialDefinition&) = default;
 };
 
 /// A VM that is no longer guarded, while some nodes still have to clean up their definitions of it:
@@ -304,9 +305,9 @@ struct UnguardedVm {
 };
 
 struct GuardedVms {
-    std::vector<GuardedVm> list;               ///< ascending by uuid
-    std::vector<ArrivingDefinition> arriving;  ///< the newest last
-    std::vector<UnguardedVm> unguarded{};      ///< oldest first
+    std::vector<GuardedVm> list;             ///< ascending by uuid
+    std::vector<PartialDefinition> partial;  ///< the newest last
+    std::vector<UnguardedVm> unguarded{};    ///< oldest first
 
     const GuardedVm* vm(const VmUuid& uuid) const;
     GuardedVm* vm(const VmUuid& uuid);
@@ -319,7 +320,7 @@ struct GuardedVms {
 const VmFailure* last_counted_failure(const GuardedVm& vm);
 
 /// The restarts that it has used within its window before that failure, that one included.
-std::size_t failures_lately(const GuardedVm& vm);
+std::size_t recent_failures(const GuardedVm& vm);
 
 /// True if it has exceeded its restart limit. It then waits for an administrator's start.
 bool has_given_up(const GuardedVm& vm);

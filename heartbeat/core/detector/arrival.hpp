@@ -2,9 +2,9 @@
 // day at any moment; deadlines need BootClock, which cannot.
 //
 // Therefore the stamp is only used for an *age*, taken at the drain that reads the datagram, and
-// the age is bounded by what is certain without any clock of day: the datagram came after the
-// socket was last empty, and before now. A step of the clock moves an arrival by no more than the
-// time between two drains, in whichever direction (docs/internals/verdicts.md, the stall gate).
+// the age is bounded by what is certain without the wall clock: the datagram came after the socket
+// was last empty, and before now. A step of the clock moves an arrival by no more than the time
+// between two drains, in whichever direction (docs/internals/verdicts.md, the stall gate).
 #pragma once
 
 #include "heartbeat/base/time.hpp"
@@ -16,8 +16,8 @@ namespace inquest {
 
 /// Arrival of a datagram with the kernel's `stamp` (CLOCK_REALTIME since 1970). `emptied` is the
 /// last instant at which the socket was certainly empty: its last full drain, or its opening.
-/// Without a stamp the arrival is `clocks.now`: to take a beat for younger than it is delays a
-/// verdict by at most one drain, to take it for older could accuse.
+/// Without a stamp the arrival is `clocks.now`: too late a time delays a verdict by at most one
+/// drain, while too early a time could cause a false one.
 /// Result: in [emptied, clocks.now].
 constexpr Instant arrival(std::optional<Duration> stamp, const Clocks& clocks, Instant emptied) {
     if (!stamp) return clocks.now;

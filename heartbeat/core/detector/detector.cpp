@@ -9,16 +9,17 @@ namespace {
 
 /// A sequence number further than this from the base restarts the estimate, to avoid an overflow.
 /// Four mean deviations of this size still fit.
-constexpr Duration reach_max = Duration::max() / 64;
+constexpr Duration span_max = Duration::max() / 64;
 
 /// One arrival's weight is one eighth in the mean and one quarter in the deviation (RFC 6298).
 constexpr std::uint32_t settled_after = 8;
 
 }  // namespace
 
-void Arrivals::heard(Sequence sequence, Instant arrived) {
-    const bool reachable = sequence.value >= base_.value && sequence.value - base_.value < reach();
-    if (learnt_ == 0 || !reachable) {
+void ArrivalEstimator::heard(Sequence sequence, Instant arrived) {
+    const bool is_in_range =
+        sequence.value >= base_.value && sequence.value - base_.value < steps_max();
+    if (learnt_ == 0 || !is_in_range) {
         base_ = sequence;
         offset_ = arrived;
         deviation_ = Duration::zero();
@@ -32,15 +33,17 @@ void Arrivals::heard(Sequence sequence, Instant arrived) {
     learnt_ = std::min(learnt_ + 1, settled_after);
 }
 
-Instant Arrivals::expected(Sequence sequence) const {
+Instant ArrivalEstimator::expected(Sequence sequence) const {
     INQUEST_ASSERT(learnt_ > 0);
     return offset_ + since_base(sequence);
 }
 
-std::uint64_t Arrivals::reach() const { return static_cast<std::uint64_t>(reach_max / slot_); }
+std::uint64_t ArrivalEstimator::steps_max() const {
+    return static_cast<std::uint64_t>(span_max / slot_);
+}
 
-Duration Arrivals::since_base(Sequence sequence) const {
-    const std::uint64_t steps = std::min(sequence.value - base_.value, reach());
+Duration ArrivalEstimator::since_base(Sequence sequence) const {
+    const std::uint64_t steps = std::min(sequence.value - base_.value, steps_max());
     return slot_ * static_cast<Duration::rep>(steps);
 }
 

@@ -1,8 +1,8 @@
 // The failure detector of one path: it turns arrival times into `fresh`, `late` or `silent`.
 //
-// The caller keeps one Detector for each path to a peer and one Arrivals for each peer. It reports
-// every beat with heard() and its own stalls with extend(), and then calls judge(). A late path
-// only raises doubt. A silent path counts as testimony against the peer.
+// The caller keeps one Detector for each path to a peer and one ArrivalEstimator for each peer. It
+// reports every beat with heard() and its own stalls with extend(), and then calls judge(). A late
+// path only raises doubt. A silent path counts as testimony against the peer.
 //
 // A deadline that follows the *expected* arrival needs less slack than a timeout that restarts at
 // each arrival, and makes fewer mistakes (Chen, Toueg, Aguilera, "On the quality of service of
@@ -22,10 +22,10 @@ namespace inquest {
 /// Estimates when a peer's beats are due, from its beats on all paths. Beat number s left at
 /// `offset + s * slot` on the peer's clock, so all paths share one offset. Chen uses the mean of
 /// the last arrivals; this mean is exponential, which needs no window.
-class Arrivals {
+class ArrivalEstimator {
  public:
     /// Pre: slot > 0. `slot` is the peer's beat interval divided by its number of paths.
-    explicit Arrivals(Duration slot) : slot_(slot) {}
+    explicit ArrivalEstimator(Duration slot) : slot_(slot) {}
 
     void heard(Sequence sequence, Instant arrived);
     /// Discards the estimate. Call it when the peer's sequence numbers restart.
@@ -43,7 +43,7 @@ class Arrivals {
 
  private:
     Duration since_base(Sequence sequence) const;
-    std::uint64_t reach() const;
+    std::uint64_t steps_max() const;
 
     Duration slot_;
     Sequence base_{};

@@ -11,7 +11,7 @@ enum class PathState : std::uint8_t {
     late,    ///< a deadline has passed, not yet the limit
     silent,  ///< the limit has passed
     blind,   ///< this side cannot testify; see BlindReason
-    frozen,  ///< RDMA only: the READ succeeds, the pulse does not move
+    frozen,  ///< RDMA only: the READ succeeds, but the peer hangs (pulse_watch.hpp)
 };
 inline constexpr int path_states = 5;
 

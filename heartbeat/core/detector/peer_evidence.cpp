@@ -2,7 +2,7 @@
 // peer_path_states.cpp.
 #include "heartbeat/core/detector/peer_evidence.hpp"
 
-#include "heartbeat/core/detector/disk_patience.hpp"
+#include "heartbeat/core/detector/disk_limits.hpp"
 
 #include <algorithm>
 
@@ -17,9 +17,9 @@ Timing laxer(Timing a, const Timing& b) {
     return a;
 }
 
-Detector::Limits limits_of(const Timing& timing, const PeerEvidence::PathNotes& notes) {
-    return notes.is_disk ? disk_limits(timing)
-                         : Detector::Limits{timing.beat_interval, timing.path_limit};
+Detector::Limits limits_of(const Timing& timing, const PeerEvidence::PathRecord& record) {
+    return record.is_disk ? disk_limits(timing)
+                          : Detector::Limits{timing.beat_interval, timing.path_limit};
 }
 
 /// What the ledger has of the peer's boots is true also where this node has heard none of them.
@@ -41,18 +41,18 @@ PeerEvidence::PeerEvidence(const ClusterConfig& cluster, const std::vector<bool>
     : timing_(cluster.timing),
       lenient_(timing_),
       interval_expected_(timing_.beat_interval),
-      patience_(timing_.path_limit),
+      evidence_lifetime_(timing_.path_limit),
       own_hash_(cluster.hash),
       slot_(slot_of(timing_, connects.size())),
       arrivals_(slot_),
       paths_(connects.size()),
       expected_since_(started) {
-    know_kinds(cluster);
+    set_path_kinds(cluster);
     for (std::size_t i = 0; i < paths_.size(); ++i) expect(paths_[i], connects[i], started);
 }
 
 /// A path keeps its kind for as long as it exists.
-void PeerEvidence::know_kinds(const ClusterConfig& cluster) {
+void PeerEvidence::set_path_kinds(const ClusterConfig& cluster) {
     for (std::size_t i = 0; i < paths_.size() && i < cluster.paths.size(); ++i)
         paths_[i].is_disk = cluster.paths[i].kind == PathKind::disk;
 }
@@ -67,22 +67,22 @@ void PeerEvidence::follow(const ClusterConfig& cluster, const std::vector<bool>&
     arrivals_.restart(slot_);
     const std::size_t before = paths_.size();
     paths_.resize(connects.size());
-    know_kinds(cluster);
+    set_path_kinds(cluster);
     for (std::size_t i = 0; i < paths_.size(); ++i) {
-        PathNotes& notes = paths_[i];
-        if (i >= before || notes.connects != connects[i]) expect(notes, connects[i], now);
-        if (notes.detector) notes.detector->widen(limits_of(lenient_, notes), now);
+        PathRecord& record = paths_[i];
+        if (i >= before || record.connects != connects[i]) expect(record, connects[i], now);
+        if (record.detector) record.detector->widen(limits_of(lenient_, record), now);
     }
 }
 
 /// A path that is switched on is met anew: of the time before there is no evidence. What was taken
 /// on it once stays known to its replay guard.
-void PeerEvidence::expect(PathNotes& notes, bool connects, Instant now) {
-    notes.connects = connects;
-    notes.detector.reset();
-    notes.cell = connects ? Cell{} : off_cell;
-    notes.since = now;
-    notes.expected_since = now;
+void PeerEvidence::expect(PathRecord& record, bool connects, Instant now) {
+    record.connects = connects;
+    record.detector.reset();
+    record.cell = connects ? Cell{} : off_cell;
+    record.since = now;
+    record.expected_since = now;
 }
 
 bool PeerEvidence::agree_on(Incarnation incarnation, std::uint32_t boot_tag, Instant now) {
@@ -109,9 +109,9 @@ void PeerEvidence::forget(Instant now) {
     last_relayed_.reset();
     relay_replay_ = {};
     arrivals_.restart();
-    for (PathNotes& notes : paths_) {
-        notes.replay = {};
-        expect(notes, notes.connects, now);
+    for (PathRecord& record : paths_) {
+        record.replay = {};
+        expect(record, record.connects, now);
     }
 }
 
@@ -143,7 +143,7 @@ void PeerEvidence::begin_incarnation(const Beat& beat, Instant now) {
     first_heard_ = now;
     expected_since_ = now;
     arrivals_.restart();
-    for (PathNotes& notes : paths_) notes.detector.reset();
+    for (PathRecord& record : paths_) record.detector.reset();
 }
 
 BeatRefusal PeerEvidence::heard(const Beat& beat, PathId path, Instant arrived, Instant now) {
@@ -153,17 +153,17 @@ BeatRefusal PeerEvidence::heard(const Beat& beat, PathId path, Instant arrived, 
     const bool same_session = beat.incarnation == incarnation_ && beat.session == session_;
     if (const BeatRefusal refusal = admit(beat, now); refusal != BeatRefusal::none) return refusal;
     // A queue held it back for longer than the limit, by the sender's own count.
-    PathNotes& notes = paths_[path.value];
-    const std::uint64_t slots = slots_behind_max(beat, notes);
+    PathRecord& record = paths_[path.value];
+    const std::uint64_t slots = slots_behind_max(beat, record);
     if (newest_.value > slots && beat.sequence.value < newest_.value - slots)
         return BeatRefusal::replayed;
-    if (!notes.replay.take(beat)) return BeatRefusal::replayed;
+    if (!record.replay.take(beat)) return BeatRefusal::replayed;
     // A supervisor counts from elsewhere and begins anew: nothing was lost on the way there.
     if (beat.restarting && !restarting_) arrivals_.restart();
-    count(notes, beat, same_session && !beat.restarting);
+    count(record, beat, same_session && !beat.restarting);
     note_newest(beat);
 
-    note_arrival(notes, beat, arrived);
+    note_arrival(record, beat, arrived);
     if (last_heard_ && same_session) gaps_.add(arrived - *last_heard_, now);
     last_heard_ = std::max(last_heard_.value_or(arrived), arrived);
     counted_from_ = std::max(counted_from_, arrived);
@@ -171,43 +171,43 @@ BeatRefusal PeerEvidence::heard(const Beat& beat, PathId path, Instant arrived, 
 }
 
 /// When a beat comes to light on a disk says little of when the next one is due on a network.
-void PeerEvidence::note_arrival(PathNotes& notes, const Beat& beat, Instant arrived) {
-    const Detector::Limits limits = limits_for(beat, notes);
-    if (!notes.detector) notes.detector.emplace(limits, arrived);
-    if (notes.is_disk)
-        return notes.detector->heard(arrived, arrived + limits.interval, Duration::zero(), limits);
+void PeerEvidence::note_arrival(PathRecord& record, const Beat& beat, Instant arrived) {
+    const Detector::Limits limits = limits_for(beat, record);
+    if (!record.detector) record.detector.emplace(limits, arrived);
+    if (record.is_disk)
+        return record.detector->heard(arrived, arrived + limits.interval, Duration::zero(), limits);
     arrivals_.heard(beat.sequence, arrived);
-    const Sequence next(beat.sequence.value + stride_);
-    notes.detector->heard(arrived, arrivals_.expected(next), arrivals_.margin(), limits);
+    const Sequence next(beat.sequence.value + sender_paths_);
+    record.detector->heard(arrived, arrivals_.expected(next), arrivals_.margin(), limits);
 }
 
 /// Beats of a peer with another configuration may come at any interval that there may be.
-std::uint64_t PeerEvidence::slots_behind_max(const Beat& beat, const PathNotes& notes) const {
+std::uint64_t PeerEvidence::slots_behind_max(const Beat& beat, const PathRecord& record) const {
     const int paths = std::max<int>(beat.paths, 1);
     const Duration slot = beat.config_hash == own_hash_ ? slot_ : beat_interval_min / paths;
-    return static_cast<std::uint64_t>(limits_of(timing_, notes).limit / slot);
+    return static_cast<std::uint64_t>(limits_of(timing_, record).limit / slot);
 }
 
 /// A beat that was sent under this node's configuration promises the next one in its interval. One
 /// that was not promises it in the interval of before.
-Detector::Limits PeerEvidence::limits_for(const Beat& beat, const PathNotes& notes) const {
-    return limits_of(beat.config_hash == own_hash_ ? timing_ : lenient_, notes);
+Detector::Limits PeerEvidence::limits_for(const Beat& beat, const PathRecord& record) const {
+    return limits_of(beat.config_hash == own_hash_ ? timing_ : lenient_, record);
 }
 
 /// Where the sender counts other paths than before, numbers on the path do not tell what was lost.
-void PeerEvidence::count(PathNotes& notes, const Beat& beat, bool same_session) {
-    const std::uint8_t stride = std::max<std::uint8_t>(beat.paths, 1);
-    if (same_session && notes.detector && !beat.stalled && beat.sequence > notes.newest) {
-        const std::uint64_t steps = (beat.sequence.value - notes.newest.value) / stride;
+void PeerEvidence::count(PathRecord& record, const Beat& beat, bool same_session) {
+    const std::uint8_t sender_paths = std::max<std::uint8_t>(beat.paths, 1);
+    if (same_session && record.detector && !beat.stalled && beat.sequence > record.newest) {
+        const std::uint64_t steps = (beat.sequence.value - record.newest.value) / sender_paths;
         // What a disk had no time for was overtaken by a newer beat, and not lost.
-        const bool comparable = notes.stride == stride && !notes.is_disk;
-        notes.quality.heard(comparable ? std::max<std::uint64_t>(steps, 1) : 1);
+        const bool comparable = record.sender_paths == sender_paths && !record.is_disk;
+        record.quality.heard(comparable ? std::max<std::uint64_t>(steps, 1) : 1);
     }
-    notes.newest = beat.sequence;
-    notes.stride = stride;
-    if (stride == stride_) return;
-    stride_ = stride;
-    arrivals_.restart(slot_of(timing_, stride));
+    record.newest = beat.sequence;
+    record.sender_paths = sender_paths;
+    if (sender_paths == sender_paths_) return;
+    sender_paths_ = sender_paths;
+    arrivals_.restart(slot_of(timing_, sender_paths));
 }
 
 BeatRefusal PeerEvidence::relayed(const Beat& beat, Instant arrived, Instant now) {
@@ -244,28 +244,28 @@ void PeerEvidence::pulse_seen(PathId path, const PulseCount& count, Instant begu
 }
 
 void PeerEvidence::extend(Duration stall, Instant now) {
-    for (PathNotes& notes : paths_) {
-        if (notes.detector) notes.detector->extend(stall, now);
-        notes.pulse.extend(stall, now);
+    for (PathRecord& record : paths_) {
+        if (record.detector) record.detector->extend(stall, now);
+        record.pulse.extend(stall, now);
     }
     counted_from_ = std::min(counted_from_ + stall, now);
     relay_counted_from_ = std::min(relay_counted_from_ + stall, now);
     expected_since_ = std::min(expected_since_ + stall, now);
-    for (PathNotes& notes : paths_)
-        notes.expected_since = std::min(notes.expected_since + stall, now);
+    for (PathRecord& record : paths_)
+        record.expected_since = std::min(record.expected_since + stall, now);
 }
 
-void PeerEvidence::speaks_to_others(Instant now) {
-    stranger_at_ = now;
+void PeerEvidence::on_beat_omits_us(Instant now) {
+    omitted_us_at_ = now;
     expected_since_ = now;
 }
 
-void PeerEvidence::speaks_to_us(Instant now) {
-    if (!stranger_at_) return;
-    stranger_at_.reset();
-    for (PathNotes& notes : paths_) {
-        if (notes.detector && notes.detector->judge(now) == PathState::silent)
-            notes.detector.reset();
+void PeerEvidence::on_beat_lists_us(Instant now) {
+    if (!omitted_us_at_) return;
+    omitted_us_at_.reset();
+    for (PathRecord& record : paths_) {
+        if (record.detector && record.detector->judge(now) == PathState::silent)
+            record.detector.reset();
     }
 }
 
@@ -276,15 +276,15 @@ void PeerEvidence::excuse(PathId path, Instant now) {
 
 FixedVector<Cell, paths_max> PeerEvidence::cells() const {
     FixedVector<Cell, paths_max> cells;
-    for (const PathNotes& notes : paths_) cells.push_back(notes.cell);
+    for (const PathRecord& record : paths_) cells.push_back(record.cell);
     return cells;
 }
 
 std::optional<Instant> PeerEvidence::frozen_since() const {
     std::optional<Instant> since;
-    for (const PathNotes& notes : paths_) {
-        if (notes.cell.state == PathState::frozen)
-            since = std::max(since, std::optional(notes.pulse.moved()));
+    for (const PathRecord& record : paths_) {
+        if (record.cell.state == PathState::frozen)
+            since = std::max(since, std::optional(record.pulse.moved()));
     }
     return since;
 }
@@ -299,7 +299,7 @@ std::optional<Duration> PeerEvidence::longest_silence(Instant now) const {
 }
 
 bool PeerEvidence::hears_by_relay(Instant now) const {
-    return last_relayed_ && !left_ && now - relay_counted_from_ < patience_;
+    return last_relayed_ && !left_ && now - relay_counted_from_ < evidence_lifetime_;
 }
 
 }  // namespace inquest

@@ -66,18 +66,18 @@ struct LocalSide {
 
 class PeerEvidence {
  public:
-    struct PathNotes {
+    struct PathRecord {
         Cell cell;
         Instant since{};                   ///< of the cell's state
         std::optional<Detector> detector;  ///< from the first beat of this incarnation on
         ReplayGuard replay;
         Sequence newest;
-        std::uint8_t stride = 0;  ///< paths that the sender of the newest beat counted
-        std::uint64_t flaps = 0;  ///< changes to `silent`
-        bool connects = false;    ///< both nodes are on it and it is switched on
+        std::uint8_t sender_paths = 0;  ///< paths that the sender of the newest beat counted
+        std::uint64_t flaps = 0;        ///< changes to `silent`
+        bool connects = false;          ///< both nodes are on it and it is switched on
         bool is_disk = false;
         Instant expected_since{};  ///< since when it should have been heard
-        PulseWatch pulse;          ///< of a path over RDMA
+        PulseWatch pulse;          ///< RDMA paths only
         Instant closed_at{};       ///< the peer's kernel ended its connection there; 0: never
         Quality quality;           ///< last: it is long, and judging does not read it
     };
@@ -85,7 +85,7 @@ class PeerEvidence {
     /// The periods in which this node could not observe.
     struct Gate {
         bool closed = false;
-        Instant relistens_until{};  ///< it heard no peer, so the fault may be its own
+        Instant rejoin_grace_until{};  ///< it heard no peer, so the fault may be its own
     };
 
     PeerEvidence(const ClusterConfig& cluster, const std::vector<bool>& connects, Instant started);
@@ -96,11 +96,11 @@ class PeerEvidence {
     void follow(const ClusterConfig& cluster, const std::vector<bool>& connects, Instant now);
     /// The peer's beat does not list this node: it has another configuration, and sends nothing
     /// here. Its silence is no evidence for a boot grace from then.
-    void speaks_to_others(Instant now);
+    void on_beat_omits_us(Instant now);
     /// The peer's beat lists this node. If it did not before, its paths start over.
-    void speaks_to_us(Instant now);
+    void on_beat_lists_us(Instant now);
     /// How long a relayed beat proves life, and another peer's beat proves that a path works.
-    void be_patient(Duration patience) { patience_ = patience; }
+    void set_evidence_lifetime(Duration lifetime) { evidence_lifetime_ = lifetime; }
 
     /// From now on rejects beats of a boot before the committed one, or of another boot with its
     /// number. Evidence from the latter is discarded; returns true if there was any.
@@ -123,13 +123,13 @@ class PeerEvidence {
     /// The next instant at which judge() could find something else.
     Instant next_deadline(Instant now, const std::vector<LocalSide>& sides) const;
 
-    const PathNotes& path(std::size_t path) const { return paths_[path]; }
+    const PathRecord& path(std::size_t path) const { return paths_[path]; }
     std::size_t path_count() const { return paths_.size(); }
     FixedVector<Cell, paths_max> cells() const;
 
     Incarnation incarnation() const { return incarnation_; }
     Session session() const { return session_; }
-    /// Of this session, by any way.
+    /// The newest sequence number of this session, direct or relayed.
     Sequence newest() const { return newest_; }
     std::uint32_t config_hash() const { return config_hash_; }
     /// Its newest beat was sent under this node's configuration.
@@ -140,55 +140,56 @@ class PeerEvidence {
     /// The interval at which it expects beats until then; at most this node's own.
     Duration interval_expected() const { return interval_expected_; }
     /// Newest beat of any kind.
-    std::optional<Instant> last_life() const { return std::max(last_heard_, last_relayed_); }
+    std::optional<Instant> last_beat() const { return std::max(last_heard_, last_relayed_); }
     /// Others have heard it since: it is back, or was.
     void cancel_goodbye() { left_ = false; }
     bool left() const { return left_; }
     /// Its newest beat came from its keeper: its daemon has died, but the node runs.
     bool restarting() const { return restarting_; }
     bool ever_heard() const { return incarnation_ != Incarnation{}; }
-    /// Newest beat on any path of its own.
+    /// Newest direct beat.
     std::optional<Instant> last_heard() const { return last_heard_; }
     /// Newest relayed beat.
     std::optional<Instant> last_relayed() const { return last_relayed_; }
     bool hears_by_relay(Instant now) const;
-    /// Since when its software is seen to stand still, where a path says so now.
+    /// Since when its event loop has hung, if a path is `frozen` now.
     std::optional<Instant> frozen_since() const;
     Instant first_heard() const { return first_heard_; }
-    /// Without any beat of its own: now, or at the worst of the last minutes; nothing: never heard.
+    /// The longest gap between direct beats in the last minutes, the current one included; nullopt
+    /// if it was never heard.
     std::optional<Duration> longest_silence(Instant now) const;
     /// Why the path has its state, for display.
     std::string reason(std::size_t path, Instant now, const std::vector<LocalSide>& sides) const;
 
  private:
     BeatRefusal admit(const Beat& beat, Instant now);
-    std::uint64_t slots_behind_max(const Beat& beat, const PathNotes& notes) const;
-    Detector::Limits limits_for(const Beat& beat, const PathNotes& notes) const;
-    void note_arrival(PathNotes& notes, const Beat& beat, Instant arrived);
-    void know_kinds(const ClusterConfig& cluster);
-    void count(PathNotes& notes, const Beat& beat, bool same_session);
-    void expect(PathNotes& notes, bool connects, Instant now);
-    bool is_stranger(Instant now) const;
+    std::uint64_t slots_behind_max(const Beat& beat, const PathRecord& record) const;
+    Detector::Limits limits_for(const Beat& beat, const PathRecord& record) const;
+    void note_arrival(PathRecord& record, const Beat& beat, Instant arrived);
+    void set_path_kinds(const ClusterConfig& cluster);
+    void count(PathRecord& record, const Beat& beat, bool same_session);
+    void expect(PathRecord& record, bool connects, Instant now);
+    bool omits_this_node(Instant now) const;
     void begin_incarnation(const Beat& beat, Instant now);
     void forget(Instant now);
     void note_newest(const Beat& beat);
-    Cell judge_path(const PathNotes& notes, Instant now, const LocalSide& side, Gate gate) const;
-    bool rests_on_put_off_deadline(const Detector& detector, PathState state, Instant now) const;
-    BlindReason why_put_off(const Detector& detector, const LocalSide& side) const;
-    Cell never_heard(const PathNotes& notes, Instant now, const LocalSide& side) const;
-    Instant excused_until(const PathNotes& notes) const;
+    Cell judge_path(const PathRecord& record, Instant now, const LocalSide& side, Gate gate) const;
+    bool depends_on_postponement(const Detector& detector, PathState state, Instant now) const;
+    BlindReason postponement_reason(const Detector& detector, const LocalSide& side) const;
+    Cell never_heard(const PathRecord& record, Instant now, const LocalSide& side) const;
+    Instant boot_grace_end(const PathRecord& record) const;
     bool overdue_together(Instant now) const;
     Instant together_late_after(Instant now) const;
-    std::size_t carrying_paths(Instant now) const;
+    std::size_t active_paths(Instant now) const;
 
     Timing timing_;
     Timing lenient_;              ///< the limits for a beat under another configuration
     Duration interval_expected_;  ///< by a peer that has the old configuration
-    Duration patience_;
+    Duration evidence_lifetime_;
     std::uint32_t own_hash_;
     Duration slot_;
-    Arrivals arrivals_;
-    std::vector<PathNotes> paths_;
+    ArrivalEstimator arrivals_;
+    std::vector<PathRecord> paths_;
     ReplayGuard relay_replay_;
     Incarnation incarnation_;
     Session session_;
@@ -196,8 +197,8 @@ class PeerEvidence {
     Incarnation agreed_incarnation_;
     std::uint32_t agreed_boot_tag_ = 0;  ///< 0: of no boot
     std::uint32_t config_hash_ = 0;
-    std::uint8_t stride_ = 0;  ///< paths that the peer counts
-    std::optional<Instant> stranger_at_;
+    std::uint8_t sender_paths_ = 0;  ///< paths that the peer counts
+    std::optional<Instant> omitted_us_at_;
     bool left_ = false;
     bool restarting_ = false;
     Sequence newest_;         ///< of any path

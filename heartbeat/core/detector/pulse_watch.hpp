@@ -1,8 +1,8 @@
-// What a peer's memory says of its software, where it is read over RDMA without asking that.
+// Detects a hung peer by its pulse (`pulse_limit` in the configuration). The pulse is a counter in
+// the peer's memory: its event loop increments it at each wake, and this node reads it over RDMA.
 //
-// A card answers for a machine whose kernel or programs hang. So an answer alone is no sign of
-// life: the counter in it, which the peer's deciding thread moves at each turn, must have moved.
-// And no answer proves nothing: cards, cables and connections fail too.
+// An RDMA adapter answers even if its host's kernel or daemon hangs, so only a counter that
+// advances is a sign of life. A failed read proves nothing: adapters and cables fail too.
 #pragma once
 
 #include "heartbeat/base/ids.hpp"
@@ -16,7 +16,7 @@
 
 namespace inquest {
 
-/// How far a peer's deciding thread has come.
+/// The number of iterations of a peer's event loop.
 struct PulseCount {
     Incarnation incarnation;
     Session session;
@@ -25,8 +25,8 @@ struct PulseCount {
     friend constexpr auto operator<=>(const PulseCount&, const PulseCount&) = default;
 };
 
-/// How long its disk and its VM guard had owed that thread an answer when it turned: a thread that
-/// stands still may have waited for the same.
+/// How long the event loop had been waiting for its disk and its guard at the last iteration. That
+/// may explain a hang.
 struct PulseWaits {
     Duration disk{};
     Duration guard{};
@@ -36,35 +36,35 @@ struct PulseWaits {
 
 class PulseWatch {
  public:
-    /// `begun`: when this node began to read it, so that it is no older than that.
+    /// `begun`: the start of the RDMA read. The value is no older than that.
     void read(const PulseCount& count, Instant begun, const PulseWaits& waits = {}) {
         read_ = std::max(read_, begun);
-        // Less than before is a recording.
+        // A lower count is a replay.
         if (newest_ && count <= *newest_) return;
         newest_ = count;
         waits_ = waits;
         moved_ = begun;
     }
-    /// This node saw nothing for `stall` until `now`.
+    /// This node stalled for `stall`, until `now`.
     void extend(Duration stall, Instant now) {
         read_ = std::min(read_ + stall, now);
         moved_ = std::min(moved_ + stall, now);
     }
 
-    /// Of a path whose beats have been missed for `limit`: late, where the peer's software was seen
-    /// to turn since; frozen, where it was seen to stand still for `stands`.
-    PathState judge(Instant now, Duration limit, Duration stands) const {
+    /// The state of a path that has had no beat for `limit`: late if the counter still advances,
+    /// frozen if it is readable but unchanged for `pulse_limit`, and otherwise silent.
+    PathState judge(Instant now, Duration limit, Duration pulse_limit) const {
         if (!newest_) return PathState::silent;
-        const Duration patience = std::max(limit, stands);
+        const Duration timeout = std::max(limit, pulse_limit);
         if (now - moved_ < limit) return PathState::late;
-        const bool is_answered = now - read_ < patience;
-        return is_answered && read_ - moved_ >= patience ? PathState::frozen : PathState::silent;
+        const bool is_answered = now - read_ < timeout;
+        return is_answered && read_ - moved_ >= timeout ? PathState::frozen : PathState::silent;
     }
 
     Instant moved() const { return moved_; }
     const PulseWaits& waits() const { return waits_; }  ///< when it last moved
-    Instant next_deadline(Duration limit, Duration stands) const {
-        return newest_ ? std::min(moved_ + limit, read_ + std::max(limit, stands)) : never;
+    Instant next_deadline(Duration limit, Duration pulse_limit) const {
+        return newest_ ? std::min(moved_ + limit, read_ + std::max(limit, pulse_limit)) : never;
     }
 
  private:

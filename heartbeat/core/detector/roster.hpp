@@ -31,6 +31,7 @@ class Roster {
     bool votes(std::size_t index) const { return members_[index].votes; }
     bool joined(std::size_t index) const { return members_[index].joined; }
     const std::string& path_name(std::size_t path) const { return path_names_[path]; }
+    /// The path's failure domain, from the config key `fate`.
     const std::string& fate(std::size_t path) const { return fates_[path]; }
 
     /// Are both on this path, and is it switched on?

@@ -21,7 +21,7 @@ class StallGate {
     /// New limits apply from the next stall on. A current one keeps its end.
     void follow(Limits limits) { limits_ = limits; }
 
-    /// The node woke at `now` for the deadline `promised`. Returns the stall's length, or zero.
+    /// The node woke at `now` for `deadline`. Returns the stall's length, or zero.
     Duration woke(Instant now, Instant deadline);
 
     bool closed(Instant now) const { return now < opens_at_; }
@@ -29,7 +29,7 @@ class StallGate {
     Duration last_stall() const { return last_stall_; }
     /// Three stalls in a row: this node cannot testify, which the administrator should know.
     bool cannot_testify() const { return in_a_row_ >= 3; }
-    /// When the row is over, if nothing happens until then.
+    /// When the series of stalls is over, unless another one follows.
     Instant row_ends() const { return after(opens_at_, limits_.row); }
 
  private:

@@ -12,15 +12,15 @@ std::optional<Reading> later(const std::optional<Reading>& a, const std::optiona
 
 }  // namespace
 
-void Departures::sent(Sequence sequence, const Reading& when) {
+void SendTimes::sent(Sequence sequence, const Reading& when) {
     newest_ = sequence;
     if (kept_ > 0 && when.now - back(0).when.now < spacing_) return;
     ring_[next_] = {sequence, when};
-    next_ = (next_ + 1) % places;
-    kept_ = std::min(kept_ + 1, places);
+    next_ = (next_ + 1) % capacity;
+    kept_ = std::min(kept_ + 1, capacity);
 }
 
-std::optional<Reading> Departures::of(Sequence sequence) const {
+std::optional<Reading> SendTimes::of(Sequence sequence) const {
     if (sequence > newest_) return std::nullopt;
     for (std::size_t steps = 0; steps < kept_; ++steps) {
         if (back(steps).first <= sequence) return back(steps).when;
@@ -28,31 +28,31 @@ std::optional<Reading> Departures::of(Sequence sequence) const {
     return std::nullopt;
 }
 
-void Lease::follow(const Electorate& voters, bool grants, const Reading& when) {
+void Lease::follow(const VoterSet& voters, bool grants, const Reading& when) {
     kept_ = later(kept_, anchor(when));
     if (voters != voters_) newest_ = {};
     voters_ = voters;
     grants_ = grants;
 }
 
-void Lease::last(Duration length) {
+void Lease::set_length(Duration length) {
     length_ = length;
-    departures_.keep(length);
+    send_times_.keep(length);
 }
 
 void Lease::end() {
     kept_.reset();
     inherited_ = {};
     newest_ = {};
-    departures_.forget();
+    send_times_.forget();
 }
 
-void Lease::granted(MemberId voter, const Electorate& voters, const Grant& grant) {
+void Lease::granted(MemberId voter, const VoterSet& voters, const Grant& grant) {
     if (grant.session != session_ || voters != voters_) return;
     const auto* const found = std::find(voters_.begin(), voters_.end(), voter);
     if (found == voters_.end()) return;
     std::optional<Reading>& newest = newest_[static_cast<std::size_t>(found - voters_.begin())];
-    newest = later(newest, departures_.of(grant.sequence));
+    newest = later(newest, send_times_.of(grant.sequence));
 }
 
 /// What this node grants to itself is as new as can be.

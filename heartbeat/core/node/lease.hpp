@@ -30,11 +30,11 @@ static_assert(blocking(1) == 1 && blocking(2) == 1 && blocking(3) == 2 && blocki
 static_assert(blocking(5) == 3);
 
 /// The send time of each beat, as far back as a lease reaches.
-class Departures {
+class SendTimes {
  public:
-    /// Keeps what `reach` needs, and more.
-    explicit Departures(Duration reach) { keep(reach); }
-    void keep(Duration reach) { spacing_ = reach / (places / 2); }
+    /// Remembers at least the beats of the last `history`.
+    explicit SendTimes(Duration history) { keep(history); }
+    void keep(Duration history) { spacing_ = history / (capacity / 2); }
 
     /// Records a beat; the clocks were read before it was sent. Sequences rise.
     void sent(Sequence sequence, const Reading& when);
@@ -45,17 +45,17 @@ class Departures {
     void forget() { kept_ = 0; }
 
  private:
-    static constexpr std::size_t places = 512;
-    struct Departure {
+    static constexpr std::size_t capacity = 512;
+    struct SendTime {
         Sequence first;  ///< of the beats from here to the next element
         Reading when;
     };
-    const Departure& back(std::size_t steps) const {
-        return ring_[(next_ + places - 1 - steps) % places];
+    const SendTime& back(std::size_t steps) const {
+        return ring_[(next_ + capacity - 1 - steps) % capacity];
     }
 
     Duration spacing_;
-    std::array<Departure, places> ring_{};
+    std::array<SendTime, capacity> ring_{};
     std::size_t next_ = 0;
     std::size_t kept_ = 0;
     Sequence newest_;
@@ -80,15 +80,15 @@ class Lease {
  public:
     /// Pre: length > 0.
     Lease(MemberId self, Session session, Duration length)
-        : self_(self), session_(session), length_(length), departures_(length) {}
+        : self_(self), session_(session), length_(length), send_times_(length) {}
 
     /// Sets the voters from the ledger. Grants among the previous voters keep their end: all were
     /// given before the new voters could condemn without the old. `grants`: this node grants itself
     /// too.
-    void follow(const Electorate& voters, bool grants, const Reading& when);
+    void follow(const VoterSet& voters, bool grants, const Reading& when);
     /// The new length applies to earlier grants at once. A node shortens its lease before it
     /// reports that, and lengthens it only afterwards.
-    void last(Duration length);
+    void set_length(Duration length);
     /// Ends the lease now. Only grants of later beats begin a new one.
     void end();
 
@@ -96,9 +96,9 @@ class Lease {
     void inherit(const LeaseEnd& end) { inherited_ = end; }
     LeaseEnd ending(const Reading& now) const { return {now, remaining(now), length_}; }
 
-    void sent(Sequence sequence, const Reading& when) { departures_.sent(sequence, when); }
+    void sent(Sequence sequence, const Reading& when) { send_times_.sent(sequence, when); }
     /// `voter` says that among `voters` it grants this beat.
-    void granted(MemberId voter, const Electorate& voters, const Grant& grant);
+    void granted(MemberId voter, const VoterSet& voters, const Grant& grant);
 
     /// The remaining time; zero: there is no lease.
     Duration remaining(const Reading& now) const;
@@ -114,8 +114,8 @@ class Lease {
     MemberId self_;
     Session session_;
     Duration length_;
-    Departures departures_;
-    Electorate voters_;
+    SendTimes send_times_;
+    VoterSet voters_;
     bool grants_ = false;
     LeaseEnd inherited_;
     std::array<std::optional<Reading>, voters_max> newest_{};  ///< by index in voters_

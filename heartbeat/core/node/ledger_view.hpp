@@ -23,7 +23,7 @@ struct KnownCondemnation {
     enum class Stage : std::uint8_t {
         appended,   ///< in the log, and perhaps truncated again
         committed,  ///< decided
-        held,       ///< decided, and the guard against fence storms waits
+        held,       ///< committed, but fencing is on hold (Hold)
         fenced,     ///< a receipt says that the incarnation runs nothing any more
     };
     MemberId member;
@@ -57,14 +57,14 @@ struct KnownBoot {
 /// Before the first view the core grants nothing and holds no lease. The caller passes each change
 /// before any message that follows from it leaves this node.
 struct LedgerView {
-    Electorate voters;    ///< of the last configuration that is settled; empty: none is known
+    VoterSet voters;      ///< of the last configuration that is settled; empty: none is known
     bool grants = false;  ///< this node is a voter, and its ledger is intact
     bool armed = false;   ///< verdicts have consequences
     /// The shortest lease of the timings that are appended and not applied yet.
     Duration lease_at_most = Duration::max();
     FixedVector<KnownCondemnation, members_max> condemned;
     FixedVector<KnownBoot, members_max> boots{};
-    /// False: the members know this node by another machine, on which its guests may run still. It
+    /// False: the members know this node by another machine, on which its VMs may still run. It
     /// sends no beat before they have accepted this one.
     bool may_send_beats = true;
 

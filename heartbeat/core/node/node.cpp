@@ -22,8 +22,8 @@ Node::Node(const ClusterConfig& cluster, const Identity& identity, Instant now)
       woke_(now),
       sides_(roster_.path_count()),
       self_since_(now),
-      apart_until_(now),
-      relisten_until_(now),
+      inquorate_until_(now),
+      rejoin_grace_until_(now),
       next_wake_(schedule_.due()) {
     INQUEST_ASSERT(identity.incarnation.value >= 1 && identity.session.value >= 1);
     for (std::size_t index = 0; index < roster_.size(); ++index) {
@@ -69,13 +69,14 @@ void Node::on(const Wake& wake, Instant now, Actions& out) {
 Instant Node::find_deadline(Instant now) const {
     Instant next = std::min(schedule_.due(), matrix_.next_deadline(now));
     if (gate_.closed(now)) next = std::min(next, gate_.opens_at());
-    if (lease_word_ == "granted") next = std::min(next, after(now, lease_.remaining(reading(now))));
+    if (lease_state_ == "granted")
+        next = std::min(next, after(now, lease_.remaining(reading(now))));
     if (watchdog_ && may_feed(now)) next = std::min(next, watchdog_->feed_due);
     for (const KnownCondemnation& known : ledger_.condemned) {
         const std::optional<Duration> left = self_fence_left(known, now);
         if (left && *left > Duration::zero()) next = std::min(next, after(now, *left));
     }
-    if (relisten_until_ > now) next = std::min(next, relisten_until_);
+    if (rejoin_grace_until_ > now) next = std::min(next, rejoin_grace_until_);
     for (std::size_t index = 0; index < peers_.size(); ++index) {
         if (index == roster_.self()) continue;
         const Peer& peer = peers_[index];

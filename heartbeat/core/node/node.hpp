@@ -21,12 +21,12 @@
 #include "heartbeat/core/node/action.hpp"
 #include "heartbeat/core/node/event.hpp"
 #include "heartbeat/core/node/lease.hpp"
+#include "heartbeat/core/node/poison_pill_timer.hpp"
 #include "heartbeat/core/node/reach.hpp"
 #include "heartbeat/core/node/relays.hpp"
 #include "heartbeat/core/node/report.hpp"
 #include "heartbeat/core/node/stopwatches.hpp"
 #include "heartbeat/core/node/supervisor_beats.hpp"
-#include "heartbeat/core/node/warning.hpp"
 #include "heartbeat/core/settings/config.hpp"
 #include "heartbeat/core/settings/explanation.hpp"
 
@@ -78,7 +78,7 @@ class Node {
     /// This node's right to run guarded VMs, as of its last wake.
     const Lease& lease() const { return lease_; }
     /// As of its last wake.
-    Contacts contacts() const;
+    Reachability reachability() const;
     RunningVms guests() const { return guests_; }
     /// Both clocks at its last wake.
     Reading latest_reading() const { return {woke_, raw_}; }
@@ -109,10 +109,10 @@ class Node {
             bool is_reported = false;
         };
         std::optional<Duplicate> duplicate;
-        bool recorded = false;             ///< "would have failed over" for this loss
-        std::optional<Instant> cut_since;  ///< found partitioned, without a break
-        std::optional<Instant> fenced_at;  ///< when its receipt was committed
-        Reach reach{};
+        bool recorded = false;                     ///< "would have failed over" for this loss
+        std::optional<Instant> partitioned_since;  ///< found partitioned, without a break
+        std::optional<Instant> fenced_at;          ///< when its receipt was committed
+        VoterReachability reach{};
         bool discards_grants = false;  ///< it uses other voters or another key
     };
 
@@ -140,7 +140,7 @@ class Node {
     Duration pace(Instant now) const;
 
     // Evidence.
-    bool know_boots(Instant now);
+    bool apply_committed_boots(Instant now);
     void accept(std::size_t index, const BeatHeard& heard, Instant now);
     void note_duplicate(std::size_t index, const Beat& beat, Instant now, Actions& out);
     bool has_duplicate(std::size_t index) const;
@@ -183,8 +183,8 @@ class Node {
 
     // The leases of peers.
     bool is_agreed_boot(std::size_t index, Incarnation heard) const;
-    Reach::Directions directions(std::size_t index, MemberId voter, bool in_doubt,
-                                 Instant now) const;
+    VoterReachability::Directions directions(std::size_t index, MemberId voter, bool in_doubt,
+                                             Instant now) const;
     void judge_reach(Instant now);
     bool is_reached(std::size_t index, Instant now) const;
     Instant unreached_due(const Peer& peer) const;
@@ -252,10 +252,10 @@ class Node {
     Relays relays_;
     SentBeats sent_;
     Lease lease_;
-    LedgerView ledger_;                     ///< the last update
-    std::string_view lease_word_ = "none";  ///< the last reported state
-    std::uint64_t lease_ended_by_ = 0;      ///< a condemnation read from a disk; 0: it expired
-    Warning warning_;
+    LedgerView ledger_;                      ///< the last update
+    std::string_view lease_state_ = "none";  ///< the last reported state
+    std::uint64_t lease_ended_by_ = 0;       ///< a condemnation read from a disk; 0: it expired
+    PoisonPillTimer poison_pill_;
     Stopwatches stopwatches_;
     std::optional<OpenWatchdog> watchdog_;
     RunningVms guests_ = RunningVms::unknown;
@@ -266,12 +266,12 @@ class Node {
     std::vector<Peer> peers_;  ///< by roster index; this node's own entry is unused
     Verdict self_verdict_ = Verdict::unknown;
     Instant self_since_;
-    Instant apart_until_;     ///< last instant without quorum
-    Instant relisten_until_;  ///< path_limit after the end of an isolation
+    Instant inquorate_until_;     ///< last instant without quorum
+    Instant rejoin_grace_until_;  ///< path_limit after the end of an isolation
     Instant reach_judged_{};
     bool ever_heard_anyone_ = false;
     bool leaving_ = false;
-    bool unfit_reported_ = false;  ///< "cannot testify" has been reported
+    bool abstention_reported_ = false;  ///< "cannot testify" has been reported
     Stalls stalls_;
     std::array<std::uint64_t, beat_refusals> refused_{};
     std::uint64_t beats_heard_ = 0;

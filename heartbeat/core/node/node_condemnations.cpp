@@ -141,9 +141,9 @@ void Node::emit_proposals(Instant now, Actions& out) const {
     }
     proposals.executors.push_back(identity_.self);
     for (std::size_t index = 0; index < peers_.size(); ++index) {
-        const bool fit =
+        const bool is_up =
             peers_[index].verdict == Verdict::alive || peers_[index].verdict == Verdict::degraded;
-        if (index != roster_.self() && fit) proposals.executors.push_back(roster_.id(index));
+        if (index != roster_.self() && is_up) proposals.executors.push_back(roster_.id(index));
     }
     for (const KnownCondemnation& known : ledger_.condemned) {
         proposals.awaits_receipt = proposals.awaits_receipt || awaits_receipt(known.stage);

@@ -45,7 +45,7 @@ void Node::follow_members(const ClusterConfig& cluster, const PreviousIndexes& b
         peers.back().evidence.follow(cluster, roster_.connections(index), now);
     }
     peers_ = std::move(peers);
-    know_boots(now);
+    apply_committed_boots(now);
 }
 
 /// Patience and pace as long as somebody who was heard lately has not followed. Both end only when
@@ -66,7 +66,7 @@ void Node::update_limits(Instant now) {
     }
     limits_ = wanted;
     matrix_.end_views_after(limits_.limit);
-    for (Peer& peer : peers_) peer.evidence.be_patient(limits_.limit);
+    for (Peer& peer : peers_) peer.evidence.set_evidence_lifetime(limits_.limit);
     const Duration interval = pace(now);
     relays_.pace(interval);
     if (interval / static_cast<Duration::rep>(roster_.path_count()) != schedule_.slot())
@@ -76,7 +76,7 @@ void Node::update_limits(Instant now) {
 /// Somebody who has not followed, and is or was heard so lately that it may still go by the
 /// configuration of before. One that is gone for longer is not waited for.
 bool Node::awaited(const PeerEvidence& evidence, Instant now) const {
-    const std::optional<Instant> life = evidence.last_life();
+    const std::optional<Instant> life = evidence.last_beat();
     return !evidence.follows() && life && now < after(*life, timing_.boot_grace);
 }
 

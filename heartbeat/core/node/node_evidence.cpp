@@ -48,7 +48,7 @@ void Node::on(const BeatHeard& heard, Instant now, Actions& out) {
 }
 
 /// True if the beats that were accepted for a member came from another boot.
-bool Node::know_boots(Instant now) {
+bool Node::apply_committed_boots(Instant now) {
     bool forgets = false;
     for (const KnownBoot& boot : ledger_.boots) {
         const auto index = roster_.index_of(boot.member);
@@ -66,16 +66,16 @@ void Node::accept(std::size_t index, const BeatHeard& heard, Instant now) {
     const Instant arrived = std::min(heard.arrived, now);
     matrix_.heard(index, heard.beat, arrived);
     if (matrix_.view(index).of[roster_.self()].made)
-        peers_[index].evidence.speaks_to_us(now);
+        peers_[index].evidence.on_beat_lists_us(now);
     else
-        peers_[index].evidence.speaks_to_others(now);
+        peers_[index].evidence.on_beat_omits_us(now);
     take_grant(heard);
     if (heard.retired_key)
         relays_.heard(index, without_grants(heard.beat), arrived);
     else
         relays_.heard(index, heard.beat, arrived);
     const bool is_direct = heard.beat.via == no_member_id;
-    const Electorate& voters = heard.beat.electorate;
+    const VoterSet& voters = heard.beat.electorate;
     peers_[index].discards_grants =
         (is_direct && heard.retired_key) || (!voters.empty() && voters != ledger_.voters);
     if (!is_direct) return;
@@ -94,7 +94,7 @@ void Node::note_end_of_isolation(Instant arrived) {
         if (side.heard_anyone) newest = std::max(newest, std::optional(side.last_heard_anyone));
     }
     if (newest && arrived - *newest >= limits_.limit)
-        relisten_until_ = std::max(relisten_until_, arrived + limits_.limit);
+        rejoin_grace_until_ = std::max(rejoin_grace_until_, arrived + limits_.limit);
 }
 
 void Node::note_echo(std::size_t index, const BeatHeard& heard) {
@@ -230,17 +230,17 @@ void Node::stalled(Duration stall, Instant now, Actions& out) {
 }
 
 void Node::report_ability_to_testify(Instant now, Actions& out) {
-    if (gate_.cannot_testify() == unfit_reported_) return;
-    unfit_reported_ = gate_.cannot_testify();
+    if (gate_.cannot_testify() == abstention_reported_) return;
+    abstention_reported_ = gate_.cannot_testify();
     Transition change = transition(Transition::Kind::stall, roster_.self(), now);
-    change.from = unfit_reported_ ? "running" : "cannot-testify";
-    change.to = unfit_reported_ ? "cannot-testify" : "running";
-    if (unfit_reported_) change.reason = "woke late three times in a row";
+    change.from = abstention_reported_ ? "running" : "cannot-testify";
+    change.to = abstention_reported_ ? "cannot-testify" : "running";
+    if (abstention_reported_) change.reason = "woke late three times in a row";
     out.push_back(std::move(change));
 }
 
 void Node::judge_paths(Instant now, Actions& out) {
-    const PeerEvidence::Gate gate{gate_.closed(now), relisten_until_};
+    const PeerEvidence::Gate gate{gate_.closed(now), rejoin_grace_until_};
     for (std::size_t index = 0; index < peers_.size(); ++index) {
         if (index == roster_.self()) continue;
         PeerEvidence& evidence = peers_[index].evidence;

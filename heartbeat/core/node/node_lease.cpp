@@ -1,5 +1,5 @@
 // Leases: the grants that this node sends, and those that it receives.
-#include "heartbeat/core/detector/disk_patience.hpp"
+#include "heartbeat/core/detector/disk_limits.hpp"
 #include "heartbeat/core/node/node.hpp"
 #include "heartbeat/core/settings/phrase.hpp"
 
@@ -31,7 +31,7 @@ void Node::on(const LedgerView& update, Instant now, Actions&) {
     // A new boot alone needs no new verdict: the member's beats announce it too.
     LedgerView before = std::exchange(ledger_, update);
     before.boots = update.boots;
-    const bool must_rejudge = know_boots(now) || before != update;
+    const bool must_rejudge = apply_committed_boots(now) || before != update;
     const bool grants_itself =
         update.grants && !is_condemned(roster_.self(), identity_.incarnation);
     lease_.follow(update.voters, grants_itself, reading(now));
@@ -43,7 +43,7 @@ void Node::on(const LedgerView& update, Instant now, Actions&) {
 
 /// A condemned node gets no new grants anyway. The pill only ends its current lease early.
 void Node::on(const PoisonPillSeen& update, Instant now, Actions&) {
-    if (!warning_.on_seen(update.condemnation, now, poison_pill_patience(timing_))) return;
+    if (!poison_pill_.on_seen(update.condemnation, now, poison_pill_delay(timing_))) return;
     lease_.end();
     lease_ended_by_ = update.condemnation;
     next_wake_ = std::min(next_wake_, now);
@@ -57,7 +57,7 @@ void Node::limit_lease() {
     Duration length = std::min(timing_.lease, ledger_.lease_at_most);
     if (is_condemned(roster_.self(), identity_.incarnation))
         length = std::min(length, lease_.length());
-    if (length != lease_.length()) lease_.last(length);
+    if (length != lease_.length()) lease_.set_length(length);
 }
 
 /// A beat that is signed with a retired key proves life, but its grant does not count.
@@ -80,10 +80,10 @@ std::optional<Grant> Node::grant_for(std::size_t index) const {
 
 void Node::judge_lease(Instant now, Actions& out) {
     const bool holds = lease_.remaining(reading(now)) > Duration::zero();
-    const std::string_view word = holds ? "granted" : lease_word_ == "none" ? "none" : "ended";
-    if (word == lease_word_) return;
+    const std::string_view word = holds ? "granted" : lease_state_ == "none" ? "none" : "ended";
+    if (word == lease_state_) return;
     Transition change = transition(Transition::Kind::lease, roster_.self(), now);
-    change.from = lease_word_;
+    change.from = lease_state_;
     change.to = word;
     change.facts = fmt::format("length={}", phrase(lease_.length()));
     if (!holds)
@@ -92,7 +92,7 @@ void Node::judge_lease(Instant now, Actions& out) {
                                                            phrase(lease_.length()));
     else
         lease_ended_by_ = 0;
-    lease_word_ = word;
+    lease_state_ = word;
     out.push_back(std::move(change));
 }
 

@@ -23,8 +23,8 @@ bool Node::is_agreed_boot(std::size_t index, Incarnation heard) const {
 }
 
 /// `in_doubt`: the answer for a direction of which no current view speaks.
-Reach::Directions Node::directions(std::size_t index, MemberId voter, bool in_doubt,
-                                   Instant now) const {
+VoterReachability::Directions Node::directions(std::size_t index, MemberId voter, bool in_doubt,
+                                               Instant now) const {
     const auto at = roster_.index_of(voter);
     if (!at) return {in_doubt, in_doubt};
     if (*at == index) return {true, true};
@@ -40,11 +40,11 @@ Reach::Directions Node::directions(std::size_t index, MemberId voter, bool in_do
 
 /// Only time that this node has watched, with a quorum, counts against a peer.
 void Node::judge_reach(Instant now) {
-    const bool has_watched = now - reach_judged_ <= limits_.limit && apart_until_ < now;
+    const bool has_watched = now - reach_judged_ <= limits_.limit && inquorate_until_ < now;
     reach_judged_ = now;
     for (std::size_t index = 0; index < peers_.size(); ++index) {
         if (index == roster_.self()) continue;
-        Reach& reach = peers_[index].reach;
+        VoterReachability& reach = peers_[index].reach;
         if (!has_watched || reach.voters() != ledger_.voters || condemnation(index) != nullptr) {
             reach.restart(ledger_.voters, now);
             continue;
@@ -58,7 +58,7 @@ void Node::judge_reach(Instant now) {
 bool Node::is_reached(std::size_t index, Instant now) const {
     std::size_t reaching = 0;
     for (const MemberId voter : ledger_.voters) {
-        const Reach::Directions working = directions(index, voter, false, now);
+        const VoterReachability::Directions working = directions(index, voter, false, now);
         reaching += working.to_voter && working.to_peer ? 1 : 0;
     }
     return !ledger_.voters.empty() && reaching >= blocking(ledger_.voters.size());
@@ -86,11 +86,11 @@ std::optional<Explanation> Node::explain_reach(std::size_t index, Instant now) c
     return leaf;
 }
 
-Contacts Node::contacts() const {
-    Contacts all;
+Reachability Node::reachability() const {
+    Reachability all;
     const bool is_cut_off =
         self_verdict_ == Verdict::isolated && woke_ - self_since_ >= 2 * limits_.limit;
-    all.may_lead = !is_cut_off && lease_word_ != "ended";
+    all.may_lead = !is_cut_off && lease_state_ != "ended";
     all.heard.push_back(identity_.self);
     if (gate_.cannot_testify()) return all;
     for (std::size_t index = 0; index < peers_.size(); ++index) {

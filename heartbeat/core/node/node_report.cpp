@@ -16,23 +16,24 @@ std::optional<Duration> age_at(std::optional<Instant> instant, Instant now) {
 
 PathReport report_path(const PeerEvidence& evidence, std::size_t path,
                        const std::vector<LocalSide>& sides, Instant now) {
-    const PeerEvidence::PathNotes& notes = evidence.path(path);
+    const PeerEvidence::PathRecord& record = evidence.path(path);
     PathReport report;
     report.path = path;
-    report.cell = notes.cell;
+    report.cell = record.cell;
     report.reason = evidence.reason(path, now, sides);
-    report.since = notes.since;
-    report.rtt = notes.quality.rtt();
-    report.losses = notes.quality.loss();
-    report.rtts = notes.quality.rtts();
-    report.jitter = notes.quality.jitter();
-    report.trips = notes.quality.trips();
-    report.flaps = notes.flaps;
-    if (!notes.detector) return report;
-    report.age = now - notes.detector->last_arrival();
-    if (notes.cell.state == PathState::blind) return report;  // what we miss is not the peer's loss
-    const auto overdue = *report.age / notes.detector->limits().interval;
-    report.loss = notes.quality.recent_loss().ratio(
+    report.since = record.since;
+    report.rtt = record.quality.rtt();
+    report.losses = record.quality.loss();
+    report.rtts = record.quality.rtts();
+    report.jitter = record.quality.jitter();
+    report.trips = record.quality.trips();
+    report.flaps = record.flaps;
+    if (!record.detector) return report;
+    report.age = now - record.detector->last_arrival();
+    if (record.cell.state == PathState::blind)
+        return report;  // what we miss is not the peer's loss
+    const auto overdue = *report.age / record.detector->limits().interval;
+    report.loss = record.quality.recent_loss().ratio(
         overdue > 1 ? static_cast<std::uint64_t>(overdue - 1) : 0);
     return report;
 }

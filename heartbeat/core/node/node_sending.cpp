@@ -68,18 +68,18 @@ PeerRow Node::row(std::size_t index, std::size_t path, Instant now) const {
     row.peer = roster_.id(index);
     row.incarnation = evidence.incarnation();
     // A goodbye is told with its own age, however it came.
-    const auto newest = evidence.left() ? evidence.last_life() : evidence.last_heard();
+    const auto newest = evidence.left() ? evidence.last_beat() : evidence.last_heard();
     if (const auto heard = newest) {
         const auto age = std::chrono::duration_cast<milliseconds>(now - *heard).count();
         if (age >= 0 && age < age_unknown_ms) row.age_ms = static_cast<std::uint16_t>(age);
     }
     row.relayed = evidence.hears_by_relay(now);
     row.left = evidence.left();
-    const PeerEvidence::PathNotes& notes = evidence.path(path);
-    if (notes.detector) {
-        const Duration held = now - notes.detector->last_arrival();
+    const PeerEvidence::PathRecord& record = evidence.path(path);
+    if (record.detector) {
+        const Duration held = now - record.detector->last_arrival();
         if (held >= Duration::zero() && held < Duration(std::uint32_t(-1))) {
-            row.echo = Echo{static_cast<std::uint16_t>(notes.newest.value & 0xffff),
+            row.echo = Echo{static_cast<std::uint16_t>(record.newest.value & 0xffff),
                             static_cast<std::uint32_t>(held.count())};
         }
     }

@@ -21,7 +21,7 @@ PeerAssessment Node::find(std::size_t index, Instant now) const {
                   .newest = evidence.incarnation(),
                   .own = identity_.incarnation,
                   .last_known = std::max(evidence.last_heard(), evidence.last_relayed()),
-                  .alone_until = std::max(apart_until_, relisten_until_ - limits_.limit),
+                  .alone_until = std::max(inquorate_until_, rejoin_grace_until_ - limits_.limit),
                   .path_limit = limits_.limit,
                   .relayed = evidence.hears_by_relay(now),
                   .left = evidence.left(),
@@ -34,7 +34,7 @@ PeerAssessment Node::find(std::size_t index, Instant now) const {
 void Node::judge_verdicts(Instant now, Actions& out) {
     judge_self(now, out);
     const int together = matrix_.votes_together(roster_, identity_.incarnation, now);
-    if (!has_quorum(together, roster_.voters())) apart_until_ = now;
+    if (!has_quorum(together, roster_.voters())) inquorate_until_ = now;
     for (std::size_t index = 0; index < peers_.size(); ++index) {
         if (index == roster_.self()) continue;
         Peer& peer = peers_[index];
@@ -99,7 +99,7 @@ Verdict Node::settle(Peer& peer, Verdict found, Instant now) const {
         found == Verdict::alive || found == Verdict::degraded || found == Verdict::partitioned;
     const bool heard_for_long = for_long(peer.heard_since, heard);
     const bool well_for_long = for_long(peer.well_since, found == Verdict::alive);
-    const bool cut_for_long = for_long(peer.cut_since, found == Verdict::partitioned);
+    const bool cut_for_long = for_long(peer.partitioned_since, found == Verdict::partitioned);
     const Verdict before = peer.verdict;
     if (found == Verdict::lost) peer.lost_at = now;
     // A member that briefly cannot testify does not retract its testimony.
@@ -159,7 +159,7 @@ void Node::judge_self(Instant now, Actions& out) {
 /// since. For a peer that this node has never heard, it is the time when a majority first
 /// testified.
 Instant Node::silent_since(const Peer& peer) const {
-    const Instant counted = std::max(peer.silent_from, apart_until_);
+    const Instant counted = std::max(peer.silent_from, inquorate_until_);
     return peer.evidence.ever_heard() ? counted : std::max(counted, peer.since);
 }
 

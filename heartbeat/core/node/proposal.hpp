@@ -18,8 +18,8 @@ namespace inquest {
 /// Proposes to condemn a member.
 struct CondemnProposal {
     MemberId member;
-    Duration silence{};     ///< since the last beat that any member heard
-    Electorate testifiers;  ///< voters that testify to the silence, ascending
+    Duration silence{};   ///< since the last beat that any member heard
+    VoterSet testifiers;  ///< voters that testify to the silence, ascending
 
     friend bool operator==(const CondemnProposal&, const CondemnProposal&) = default;
 };
@@ -70,13 +70,13 @@ struct Proposals {
 
 /// The members that this node hears and misses. Leader election uses them, and the power state of
 /// missed members is queried.
-struct Contacts {
+struct Reachability {
     FixedVector<MemberId, members_max> heard;   ///< this node included
     FixedVector<MemberId, members_max> missed;  ///< suspect or lost; empty without a quorum
     FixedVector<MemberId, members_max> lost;
     bool may_lead = true;  ///< false: this node hears no member, or its lease has ended
 
-    friend bool operator==(const Contacts&, const Contacts&) = default;
+    friend bool operator==(const Reachability&, const Reachability&) = default;
 };
 
 }  // namespace inquest

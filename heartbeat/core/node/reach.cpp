@@ -4,17 +4,17 @@
 
 namespace inquest {
 
-void Reach::restart(const Electorate& voters, Instant now) {
+void VoterReachability::restart(const VoterSet& voters, Instant now) {
     voters_ = voters;
     worked_.fill({now, now});
 }
 
-void Reach::note(std::size_t voter, Directions working, Instant now) {
+void VoterReachability::note(std::size_t voter, Directions working, Instant now) {
     if (working.to_voter) worked_[voter].to_voter = now;
     if (working.to_peer) worked_[voter].to_peer = now;
 }
 
-Instant Reach::last() const {
+Instant VoterReachability::last() const {
     Instant newest{};
     for (std::size_t i = 0; i < voters_.size(); ++i) {
         std::size_t as_recent = 0;
@@ -25,9 +25,9 @@ Instant Reach::last() const {
     return newest;
 }
 
-Electorate Reach::missing() const {
+VoterSet VoterReachability::missing() const {
     const Instant since = last();
-    Electorate all;
+    VoterSet all;
     for (std::size_t i = 0; i < voters_.size(); ++i) {
         if (worked_[i].both() <= since) all.push_back(voters_[i]);
     }

@@ -13,7 +13,7 @@
 
 namespace inquest {
 
-class Reach {
+class VoterReachability {
  public:
     struct Directions {
         bool to_voter = true;
@@ -21,15 +21,15 @@ class Reach {
     };
 
     /// Counts every voter as in reach at this instant.
-    void restart(const Electorate& voters, Instant now);
-    const Electorate& voters() const { return voters_; }
+    void restart(const VoterSet& voters, Instant now);
+    const VoterSet& voters() const { return voters_; }
     /// `voter` is an index into voters().
     void note(std::size_t voter, Directions working, Instant now);
 
     /// The last instant at which a blocking set was in reach. Pre: there are voters.
     Instant last() const;
     /// The voters that have been out of reach since then, ascending: a majority.
-    Electorate missing() const;
+    VoterSet missing() const;
 
  private:
     struct Worked {
@@ -39,7 +39,7 @@ class Reach {
         Instant both() const { return std::min(to_voter, to_peer); }
     };
 
-    Electorate voters_;
+    VoterSet voters_;
     std::array<Worked, voters_max> worked_{};
 };
 

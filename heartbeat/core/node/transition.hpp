@@ -1,4 +1,4 @@
-// One change worth telling a person: it becomes one log line, one event, one line of expect.log.
+// A change of state for the administrator: one log line, one event, and one line of expect.log.
 #pragma once
 
 #include "heartbeat/base/time.hpp"
@@ -18,16 +18,16 @@ struct Transition {
         would_have_failed_over,  ///< what an armed cluster would have done
         calls_for_condemnation,  ///< an armed cluster's observer has seen enough
         coordinator,             ///< who leads the ledger, as this node knows it
-        agreed,                  ///< an entry of the ledger had its turn
+        agreed,                  ///< an entry of the ledger was applied
         lease,                   ///< this node's own: `none`, `granted` or `ended`
         watchdog,                ///< this node's own: `fed` or `starved`
-        space,                   ///< room on the disk of this node's ledger: `enough` or `low`
-        configuration,           ///< this node follows other files; `peer` is this node itself
-        fencing,                 ///< whether devices could switch the peer off
-        leg,                     ///< of a bond below paths of this node: `good`, `broken`, ...
-        flapping,                ///< a path or leg goes up and down all the time, or is calm again
-        final_log,               ///< a line that a hung peer told last, read from its memory
-        vm,                      ///< a finding about a guarded VM begins or ends on `peer`
+        space,          ///< free space on the disk of this node's ledger: `enough` or `low`
+        configuration,  ///< this node follows other files; `peer` is this node itself
+        fencing,        ///< whether devices could switch the peer off
+        leg,            ///< of a bond below paths of this node: `good`, `broken`, ...
+        flapping,       ///< a path or leg goes up and down all the time, or is calm again
+        final_log,      ///< one of a hung peer's last log lines, read from its memory
+        vm,             ///< a finding about a guarded VM begins or ends on `peer`
     };
 
     Kind kind = Kind::verdict;
@@ -38,7 +38,7 @@ struct Transition {
     std::string from;  ///< words of docs/internals/verdicts.md
     std::string to;
     std::string facts;   ///< key=value, for machines; may be empty
-    std::string reason;  ///< a phrase for a person; may be empty
+    std::string reason;  ///< for display; may be empty
 };
 
 constexpr std::string_view word(Transition::Kind kind) {

@@ -9,7 +9,7 @@ constexpr std::string_view itself = "self";
 constexpr std::string_view person = "operator";
 
 FencePart part_named(std::string_view name) {
-    if (name == itself) return {FencePart::Kind::itself, ""};
+    if (name == itself) return {FencePart::Kind::self_fencing, ""};
     if (name == person) return {FencePart::Kind::operator_confirmed, ""};
     return {FencePart::Kind::device, std::string(name)};
 }
@@ -19,7 +19,7 @@ FencePart part_named(std::string_view name) {
 std::string word(const FencePart& part) {
     switch (part.kind) {
         case FencePart::Kind::device: return part.device;
-        case FencePart::Kind::itself: return std::string(itself);
+        case FencePart::Kind::self_fencing: return std::string(itself);
         case FencePart::Kind::operator_confirmed: return std::string(person);
     }
     return "?";

@@ -1,8 +1,9 @@
-// By what devices a lost node can be switched off, and in what order they are tried.
+// The fencing topology: the devices that can fence each node, and the order in which they are
+// tried.
 //
-// A device is an executable fence agent (ClusterLabs fence-agents, FenceAgentAPI) with its options;
-// what it must keep to itself stands in a file of each node that runs it, and never here. Each node
-// has levels: they are tried in their order, and all parts of one must succeed.
+// A device is a fence agent (ClusterLabs fence-agents, FenceAgentAPI) with its options. Its secrets
+// are in a file on each node that runs it, never in the ledger. As in Pacemaker, each node has
+// fence levels: they are tried in order, and all parts of one must succeed.
 #pragma once
 
 #include "heartbeat/base/fixed_vector.hpp"
@@ -21,27 +22,27 @@
 
 namespace inquest {
 
-inline constexpr std::size_t fence_devices_max = limits_at(level_read).fence_devices;
+inline constexpr std::size_t fence_devices_max = limits_at(supported_level).fence_devices;
 /// The highest `fence.limit`.
 inline constexpr std::size_t storm_limit_max = 32;
 inline constexpr std::size_t fence_levels_max = 4;
-/// Parts of one level.
+/// Parts of one fence level.
 inline constexpr std::size_t fence_parts_max = 4;
 inline constexpr std::size_t fence_options_max = 24;
 /// Of a device's name, so that a plan of many fits a datagram.
 inline constexpr std::size_t fence_name_bytes_max = 31;
 /// Of an option's name or value, and of a plug.
 inline constexpr std::size_t fence_word_bytes_max = 127;
-/// Storages that one device cuts.
+/// Storages that one device fences.
 inline constexpr std::size_t fence_covers_max = 8;
-/// A device is one sentence of the ledger, which must fit a datagram with room to spare.
+/// A device is one ledger entry, which must fit a datagram.
 inline constexpr std::size_t fence_device_bytes_max = 900;
 inline constexpr Duration fence_timeout_min{std::chrono::seconds(1)};
 inline constexpr Duration fence_timeout_max{std::chrono::minutes(10)};
 inline constexpr Duration fence_timeout_default{std::chrono::seconds(60)};
 inline constexpr Duration fence_delay_max{std::chrono::minutes(5)};
 
-/// What a device proves when it says that it has done its work.
+/// What a device's success proves.
 enum class FenceProof : std::uint8_t {
     power,    ///< the machine is off
     storage,  ///< it reaches neither the guests' disks nor any network
@@ -80,23 +81,22 @@ struct FenceDevice {
     std::vector<FencePlug> plugs;      ///< ascending by member
     std::string secrets;           ///< the name of a file in /etc/inquest/fence; empty: it has none
     std::vector<MemberId> run_by;  ///< ascending; empty: by any member
-    Duration timeout = fence_timeout_default;  ///< of everything that one order asks of it
-    /// Ascending, of one that proves storage: what it keeps a node from ("wwn:0x5000...",
-    /// "rbd:vms").
+    Duration timeout = fence_timeout_default;  ///< for all agent calls of one order
+    /// The storages that a storage device fences, ascending ("wwn:0x5000...", "rbd:vms").
     std::vector<std::string> covers{};
 
     friend bool operator==(const FenceDevice&, const FenceDevice&) = default;
 };
 
-/// One thing that must succeed in a level.
+/// One thing that must succeed in a fence level.
 struct FencePart {
     enum class Kind : std::uint8_t {
         device,              ///< the one of that name
-        itself,              ///< the node has lost its lease, and its watchdog has run out
-        operator_confirmed,  ///< a person has seen that it is off
+        self_fencing,        ///< the node has lost its lease, and its watchdog has run out
+        operator_confirmed,  ///< an administrator has seen that it is off
     };
     Kind kind = Kind::device;
-    std::string device;  ///< empty where it is none
+    std::string device;  ///< empty for the other kinds
 
     friend bool operator==(const FencePart&, const FencePart&) = default;
 };
@@ -106,32 +106,33 @@ inline constexpr std::size_t fence_part_kinds = 3;
 using FenceLevel = std::vector<FencePart>;
 
 inline bool has_self_fencing(const FenceLevel& level) {
-    return std::any_of(level.begin(), level.end(),
-                       [](const FencePart& part) { return part.kind == FencePart::Kind::itself; });
+    return std::any_of(level.begin(), level.end(), [](const FencePart& part) {
+        return part.kind == FencePart::Kind::self_fencing;
+    });
 }
 
-/// Does it ask any device?
+/// True if any part is a device.
 inline bool has_device(const FenceLevel& level) {
     return std::any_of(level.begin(), level.end(),
                        [](const FencePart& part) { return part.kind == FencePart::Kind::device; });
 }
 
-/// How one member is switched off.
+/// How one member is fenced.
 struct FencePlan {
     std::vector<FenceLevel> levels;
-    Duration delay{};           ///< that a device waits after the condemnation
-    std::uint8_t priority = 0;  ///< who is switched off first; the higher
-    std::string fate;           ///< what the machine shares with others: rack, power, chassis
+    Duration delay{};           ///< from the condemnation to the first attempt
+    std::uint8_t priority = 0;  ///< higher ones are fenced first
+    std::string fate;           ///< the config key for its failure domain: rack, power, chassis
     /// The administrator confirms that each of the node's outlets alone cuts all its power.
     bool any_outlet_suffices = false;
 
     friend bool operator==(const FencePlan&, const FencePlan&) = default;
 };
 
-/// The guard against fence storms.
+/// The rate limit that prevents a fencing storm.
 struct StormGuard {
-    std::uint8_t limit = 1;                    ///< so many are switched off, 1..storm_limit_max
-    Duration window{std::chrono::minutes(5)};  ///< within so long
+    std::uint8_t limit = 1;                    ///< fencings, 1..storm_limit_max
+    Duration window{std::chrono::minutes(5)};  ///< the period in which they count
 
     friend bool operator==(const StormGuard&, const StormGuard&) = default;
 };

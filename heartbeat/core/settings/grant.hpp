@@ -1,4 +1,4 @@
-// What voters grant each other, of which leases are made (lease.hpp).
+// The grants that renew a lease (lease.hpp).
 #pragma once
 
 #include "heartbeat/base/fixed_vector.hpp"
@@ -15,6 +15,6 @@ struct Grant {
 };
 
 /// The voters among whom a grant counts, ascending by id; empty: the sender grants nothing.
-using Electorate = FixedVector<MemberId, voters_max>;
+using VoterSet = FixedVector<MemberId, voters_max>;
 
 }  // namespace inquest

@@ -16,7 +16,7 @@ enum class Receipt : std::uint8_t {
     self_fence_elapsed,  ///< its lease and its watchdog have certainly expired
     no_vms,              ///< the node reports that it runs no guarded VM
     power_off,           ///< a fence device has powered it off, and reports off
-    storage_cut,         ///< fence devices have cut it off from its VMs' disks and every network
+    storage_cut,         ///< storage fencing: it reaches neither its VMs' disks nor any network
 };
 
 constexpr std::string_view word(Receipt receipt) {

@@ -23,11 +23,11 @@ namespace {
 namespace asio = boost::asio;
 
 /// A device that does not answer a probe within this time is not ready.
-constexpr Duration probe_time = std::chrono::seconds(20);
+constexpr Duration probe_timeout = std::chrono::seconds(20);
 
 /// The time limit of the alert program.
-constexpr Duration notice_time = std::chrono::seconds(10);
-constexpr std::ptrdiff_t notices_max = 16;
+constexpr Duration alert_timeout = std::chrono::seconds(10);
+constexpr std::ptrdiff_t alerts_max = 16;
 
 bool send_all(int fd, const std::string& text) {
     return service::send(fd, text) == service::Sent::all;
@@ -43,7 +43,7 @@ Fencing::Fencing(asio::io_context& io, std::filesystem::path socket, Journal& jo
       state_(state),
       answered_(std::move(answered)),
       timer_(io) {
-    timer_.on_ring([this] { give_up_late_ones(); });
+    timer_.on_expiry([this] { expire_jobs(); });
 }
 
 std::optional<std::string> Fencing::objection_to(const FenceDevice& device, MemberId target) const {
@@ -52,7 +52,7 @@ std::optional<std::string> Fencing::objection_to(const FenceDevice& device, Memb
 }
 
 bool Fencing::connect() {
-    if (line_) return true;
+    if (connection_) return true;
     Descriptor fd = service::connected_socket(socket_);
     if (fd.get() < 0) {
         connection_error_ =
@@ -60,7 +60,7 @@ bool Fencing::connect() {
         return false;
     }
     connection_error_.reset();
-    line_ = std::make_shared<asio::posix::stream_descriptor>(io_, fd.release());
+    connection_ = std::make_shared<asio::posix::stream_descriptor>(io_, fd.release());
     wait_for_answer();
     return true;
 }
@@ -71,7 +71,7 @@ void Fencing::ask(const agreement::FenceRequest& order) {
                              order.check_first ? " (checking status first)" : ""));
     this->order(
         {.id = order.id,
-         .gives_up = read_clocks().now + order.device.timeout + fence_answer_time / 2,
+         .deadline = read_clocks().now + order.device.timeout + fence_answer_time / 2,
          .device = order.device.name,
          .node = order.node,
          .objection = objection_to(order.device, order.target)},
@@ -84,14 +84,14 @@ void Fencing::ask(const agreement::FenceRequest& order) {
 }
 
 std::uint64_t Fencing::probe(const FenceDevice& device, MemberId target, const std::string& node,
-                             Probed probed) {
-    const Duration timeout = std::min(device.timeout, probe_time);
+                             JobDone on_done) {
+    const Duration timeout = std::min(device.timeout, probe_timeout);
     order({.id = {},
-           .good = wire::AgentOutcome::ready,
-           .gives_up = read_clocks().now + timeout + fence_answer_time / 2,
+           .expected = wire::AgentOutcome::ready,
+           .deadline = read_clocks().now + timeout + fence_answer_time / 2,
            .device = device.name,
            .node = node,
-           .probed = std::move(probed),
+           .on_done = std::move(on_done),
            .objection = objection_to(device, target)},
           [&](wire::AgentJobId number) -> wire::AgentJob {
               wire::FenceProbe made{.id = number, .call = wire::call_of(device, target, node)};
@@ -101,28 +101,28 @@ std::uint64_t Fencing::probe(const FenceDevice& device, MemberId target, const s
     return last_number_;
 }
 
-std::uint64_t Fencing::let_in(const FenceDevice& device, MemberId self, const std::string& node,
-                              Probed answered) {
+std::uint64_t Fencing::unfence(const FenceDevice& device, MemberId self, const std::string& node,
+                               JobDone answered) {
     order({.id = {},
-           .good = wire::AgentOutcome::done,
-           .gives_up = read_clocks().now + device.timeout + fence_answer_time / 2,
+           .expected = wire::AgentOutcome::done,
+           .deadline = read_clocks().now + device.timeout + fence_answer_time / 2,
            .device = device.name,
            .node = node,
-           .probed = std::move(answered)},
+           .on_done = std::move(answered)},
           [&](wire::AgentJobId number) -> wire::AgentJob {
               return wire::FenceOn{.id = number, .call = wire::call_of(device, self, node)};
           });
     return last_number_;
 }
 
-std::uint64_t Fencing::cut_again(const FenceDevice& device, MemberId target,
-                                 const std::string& node, Probed answered) {
+std::uint64_t Fencing::refence_storage(const FenceDevice& device, MemberId target,
+                                       const std::string& node, JobDone answered) {
     order({.id = {},
-           .good = wire::AgentOutcome::off,
-           .gives_up = read_clocks().now + device.timeout + fence_answer_time / 2,
+           .expected = wire::AgentOutcome::off,
+           .deadline = read_clocks().now + device.timeout + fence_answer_time / 2,
            .device = device.name,
            .node = node,
-           .probed = std::move(answered),
+           .on_done = std::move(answered),
            .objection = objection_to(device, target)},
           [&](wire::AgentJobId number) -> wire::AgentJob {
               return wire::FenceOff{.id = number,
@@ -133,29 +133,28 @@ std::uint64_t Fencing::cut_again(const FenceDevice& device, MemberId target,
 }
 
 void Fencing::give_up(std::uint64_t number) {
-    if (waiting_.erase(number) == 0) return;
-    if (line_)
-        send_all(line_->native_handle(),
+    if (jobs_.erase(number) == 0) return;
+    if (connection_)
+        send_all(connection_->native_handle(),
                  wire::to_text(wire::FenceGiveUp{wire::AgentJobId(number)}));
-    arm();
+    set_timer();
 }
 
 void Fencing::notify(const std::string& program, std::vector<FenceOption> environment) {
-    const auto under_way = std::count_if(waiting_.begin(), waiting_.end(), [](const auto& waits) {
-        return waits.second.node.empty();
-    });
-    if (under_way >= notices_max)
+    const auto under_way = std::count_if(
+        jobs_.begin(), jobs_.end(), [](const auto& entry) { return entry.second.node.empty(); });
+    if (under_way >= alerts_max)
         return journal_.log(
             Level::warning,
             fmt::format("alerts: dropped an alert: {} is busy with {} others", program, under_way));
     order({.id = {},
-           .good = wire::AgentOutcome::done,
-           .gives_up = read_clocks().now + notice_time + fence_answer_time / 2,
+           .expected = wire::AgentOutcome::done,
+           .deadline = read_clocks().now + alert_timeout + fence_answer_time / 2,
            .device = program,
            .node = "",
-           .probed =
-               [this, program](bool good, const std::string& why) {
-                   if (!good)
+           .on_done =
+               [this, program](bool succeeded, const std::string& why) {
+                   if (!succeeded)
                        journal_.log(Level::warning,
                                     fmt::format("alerts: delivery to {} failed: {}", program, why));
                }},
@@ -163,110 +162,111 @@ void Fencing::notify(const std::string& program, std::vector<FenceOption> enviro
               return wire::FenceNotify{.id = number,
                                        .program = program,
                                        .environment = std::move(environment),
-                                       .timeout = notice_time};
+                                       .timeout = alert_timeout};
           });
 }
 
-void Fencing::order(Waiting waiting, const std::function<wire::AgentJob(wire::AgentJobId)>& made) {
+void Fencing::order(Job job, const std::function<wire::AgentJob(wire::AgentJobId)>& made) {
     const std::uint64_t number = ++last_number_;
-    auto failure = waiting.objection;
-    waiting_[number] = std::move(waiting);
+    auto failure = job.objection;
+    jobs_[number] = std::move(job);
     const std::string text = wire::to_text(made(wire::AgentJobId(number)));
-    if (!failure && (!connect() || !send_all(line_->native_handle(), text)))
+    if (!failure && (!connect() || !send_all(connection_->native_handle(), text)))
         failure = connection_error_.value_or("inquest-fenced is not accepting requests");
     // Post the failure: the caller is in the middle of a step.
-    if (failure) asio::post(io_, [this, number, why = *failure] { settle(number, false, why); });
-    arm();
+    if (failure) asio::post(io_, [this, number, why = *failure] { finish(number, false, why); });
+    set_timer();
 }
 
 void Fencing::drop(const agreement::FenceRequestId& id) {
-    for (auto waits = waiting_.begin(); waits != waiting_.end();) {
-        if (waits->second.probed || waits->second.id != id) {
-            ++waits;
+    for (auto entry = jobs_.begin(); entry != jobs_.end();) {
+        if (entry->second.on_done || entry->second.id != id) {
+            ++entry;
             continue;
         }
-        if (line_)
-            send_all(line_->native_handle(),
-                     wire::to_text(wire::FenceGiveUp{wire::AgentJobId(waits->first)}));
+        if (connection_)
+            send_all(connection_->native_handle(),
+                     wire::to_text(wire::FenceGiveUp{wire::AgentJobId(entry->first)}));
         journal_.log(Level::notice, fmt::format("fence: cancelling the request to {} to fence {}",
-                                                waits->second.device, waits->second.node));
-        waits = waiting_.erase(waits);
+                                                entry->second.device, entry->second.node));
+        entry = jobs_.erase(entry);
     }
 }
 
 void Fencing::wait_for_answer() {
-    line_->async_wait(asio::posix::descriptor_base::wait_read,
-                      [this, line = line_](boost::system::error_code error) {
-                          if (error || line != line_) return;
-                          hear();
-                      });
+    connection_->async_wait(asio::posix::descriptor_base::wait_read,
+                            [this, connection = connection_](boost::system::error_code error) {
+                                if (error || connection != connection_) return;
+                                read_replies();
+                            });
 }
 
-void Fencing::hear() {
+void Fencing::read_replies() {
     std::vector<char> buffer(wire::fence_message_bytes_max + 1);
-    const Line line = line_;
-    while (line == line_) {
+    const Connection connection = connection_;
+    while (connection == connection_) {
         const ssize_t got =
-            ::recv(line->native_handle(), buffer.data(), buffer.size(), MSG_DONTWAIT);
+            ::recv(connection->native_handle(), buffer.data(), buffer.size(), MSG_DONTWAIT);
         if (got < 0 && (errno == EAGAIN || errno == EINTR)) return wait_for_answer();
-        if (got <= 0) return lose("inquest-fenced has exited");
+        if (got <= 0) return on_disconnect("inquest-fenced has exited");
         const auto answer = wire::parse_agent_report(
             std::string_view(buffer.data(), static_cast<std::size_t>(got)));
-        if (!answer) return lose("invalid reply from inquest-fenced: " + answer.error());
+        if (!answer) return on_disconnect("invalid reply from inquest-fenced: " + answer.error());
         take(*answer);
     }
 }
 
 /// inquest-fenced may already have carried out the open jobs, so a new attempt checks first.
-void Fencing::lose(const std::string& why) {
-    line_.reset();
+void Fencing::on_disconnect(const std::string& why) {
+    connection_.reset();
     connection_error_ = why;
     journal_.log(Level::error, "fence: " + why);
-    while (!waiting_.empty()) settle(waiting_.begin()->first, false, why);
+    while (!jobs_.empty()) finish(jobs_.begin()->first, false, why);
 }
 
 void Fencing::take(const wire::AgentReport& answer) {
     if (answer.answer == wire::AgentOutcome::begun) return;
-    const auto waits = waiting_.find(answer.id.value);
-    if (waits == waiting_.end()) return;
-    settle(answer.id.value, answer.answer == waits->second.good, answer.why);
+    const auto entry = jobs_.find(answer.id.value);
+    if (entry == jobs_.end()) return;
+    finish(answer.id.value, answer.answer == entry->second.expected, answer.why);
 }
 
-void Fencing::settle(std::uint64_t number, bool good, const std::string& why) {
-    const auto waits = waiting_.find(number);
-    if (waits == waiting_.end()) return;
-    const Waiting settled = std::move(waits->second);
-    waiting_.erase(waits);
-    arm();
+void Fencing::finish(std::uint64_t number, bool succeeded, const std::string& why) {
+    const auto entry = jobs_.find(number);
+    if (entry == jobs_.end()) return;
+    const Job finished = std::move(entry->second);
+    jobs_.erase(entry);
+    set_timer();
     const std::string shown = wire::presentable(why, inquest::fence_why_bytes_max);
-    if (settled.probed) return settled.probed(good, shown);
-    journal_.log(good ? Level::notice : Level::error,
-                 fmt::format("fence: {} {} {}: {}", settled.device,
-                             good ? "has fenced" : "has not fenced", settled.node, shown));
-    answered_({settled.id, good ? FenceStatus::done : FenceStatus::failed, good ? "" : shown,
-               good && wire::power_reply_of(why) == wire::PowerReply::already_off});
+    if (finished.on_done) return finished.on_done(succeeded, shown);
+    journal_.log(succeeded ? Level::notice : Level::error,
+                 fmt::format("fence: {} {} {}: {}", finished.device,
+                             succeeded ? "has fenced" : "has not fenced", finished.node, shown));
+    answered_({finished.id, succeeded ? FenceStatus::done : FenceStatus::failed,
+               succeeded ? "" : shown,
+               succeeded && wire::power_reply_of(why) == wire::PowerReply::already_off});
 }
 
 /// inquest-fenced enforces its own time limits; this covers one that hangs or was suspended. It
 /// must not run an old job when it wakes, because the node may be healthy again by then.
-void Fencing::give_up_late_ones() {
+void Fencing::expire_jobs() {
     const Instant now = read_clocks().now;
     std::vector<std::uint64_t> late;
-    for (const auto& [number, waits] : waiting_) {
-        if (now >= waits.gives_up) late.push_back(number);
+    for (const auto& [number, job] : jobs_) {
+        if (now >= job.deadline) late.push_back(number);
     }
     for (const std::uint64_t number : late) {
-        if (line_)
-            send_all(line_->native_handle(),
+        if (connection_)
+            send_all(connection_->native_handle(),
                      wire::to_text(wire::FenceGiveUp{wire::AgentJobId(number)}));
-        settle(number, false, "inquest-fenced timed out");
+        finish(number, false, "inquest-fenced timed out");
     }
-    arm();
+    set_timer();
 }
 
-void Fencing::arm() {
+void Fencing::set_timer() {
     Instant next = never;
-    for (const auto& [number, waits] : waiting_) next = std::min(next, waits.gives_up);
+    for (const auto& [number, job] : jobs_) next = std::min(next, job.deadline);
     timer_.set(next);
 }
 

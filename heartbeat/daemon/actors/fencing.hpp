@@ -28,52 +28,52 @@ class Fencing {
  public:
     using Answered = std::function<void(const agreement::FenceResult&)>;
     /// Whether the job succeeded, and the device's output.
-    using Probed = std::function<void(bool, const std::string&)>;
+    using JobDone = std::function<void(bool, const std::string&)>;
 
     Fencing(boost::asio::io_context& io, std::filesystem::path socket, Journal& journal,
             const ClusterState& state, Answered answered);
 
     void ask(const agreement::FenceRequest& order);
     void drop(const agreement::FenceRequestId& id);
-    /// Tests whether the device could fence the member, and changes nothing. `probed` is called
+    /// Tests whether the device could fence the member, and changes nothing. `on_done` is called
     /// once, later.
     std::uint64_t probe(const FenceDevice& device, MemberId target, const std::string& node,
-                        Probed probed);
+                        JobDone on_done);
     /// Unfences this node's storage. `answered` is called once, later, unless give_up() is called
     /// with the returned number.
-    std::uint64_t let_in(const FenceDevice& device, MemberId self, const std::string& node,
-                         Probed answered);
-    /// Repeats a storage cut that is no longer in effect. `answered` is called once, later. Returns
-    /// the number for give_up().
-    std::uint64_t cut_again(const FenceDevice& device, MemberId target, const std::string& node,
-                            Probed answered);
+    std::uint64_t unfence(const FenceDevice& device, MemberId self, const std::string& node,
+                          JobDone answered);
+    /// Repeats a storage fence that is no longer in effect. `answered` is called once, later.
+    /// Returns the number for give_up().
+    std::uint64_t refence_storage(const FenceDevice& device, MemberId target,
+                                  const std::string& node, JobDone answered);
     void give_up(std::uint64_t number);
     /// Runs the alert program, for at most ten seconds and only a few at a time. Alerts beyond that
     /// limit are only logged.
     void notify(const std::string& program, std::vector<FenceOption> environment);
 
  private:
-    struct Waiting {
+    struct Job {
         agreement::FenceRequestId id;
-        wire::AgentOutcome good = wire::AgentOutcome::off;  ///< the one answer that is good
-        Instant gives_up{};
+        wire::AgentOutcome expected = wire::AgentOutcome::off;  ///< the outcome that means success
+        Instant deadline{};
         std::string device;
-        std::string node;                        ///< empty: a notice
-        Probed probed{};                         ///< of all but a power-off
+        std::string node;                        ///< empty: an alert
+        JobDone on_done{};                       ///< empty for the order of a fence attempt
         std::optional<std::string> objection{};  ///< the job fails with this, and is never sent
     };
-    using Line = std::shared_ptr<boost::asio::posix::stream_descriptor>;
+    using Connection = std::shared_ptr<boost::asio::posix::stream_descriptor>;
 
-    void order(Waiting waiting, const std::function<wire::AgentJob(wire::AgentJobId)>& made);
+    void order(Job job, const std::function<wire::AgentJob(wire::AgentJobId)>& made);
     std::optional<std::string> objection_to(const FenceDevice& device, MemberId target) const;
     bool connect();
     void wait_for_answer();
-    void hear();
-    void lose(const std::string& why);
+    void read_replies();
+    void on_disconnect(const std::string& why);
     void take(const wire::AgentReport& answer);
-    void settle(std::uint64_t number, bool good, const std::string& why);
-    void give_up_late_ones();
-    void arm();
+    void finish(std::uint64_t number, bool succeeded, const std::string& why);
+    void expire_jobs();
+    void set_timer();
 
     boost::asio::io_context& io_;
     std::filesystem::path socket_;
@@ -81,8 +81,8 @@ class Fencing {
     const ClusterState& state_;
     Answered answered_;
     BootTimer timer_;
-    Line line_;
-    std::map<std::uint64_t, Waiting> waiting_;  ///< by job number
+    Connection connection_;
+    std::map<std::uint64_t, Job> jobs_;  ///< by job number
     std::uint64_t last_number_ = 0;
     std::optional<std::string> connection_error_;
 };

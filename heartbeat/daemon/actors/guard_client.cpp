@@ -19,7 +19,7 @@ constexpr Duration preflight_lifetime = 30s;
 /// Short enough for the shortest lease.
 constexpr Duration interval_without_ledger = 200ms;
 
-/// The source of a move follows the reports of its target at this pace.
+/// The source of a move follows the reports of its destination at this pace.
 constexpr Duration interval_of_move = 200ms;
 
 /// The guard must get a renewed lease well before its current one ends.
@@ -45,7 +45,7 @@ GuardClient::GuardClient(boost::asio::io_context& io, std::filesystem::path sock
                    [this](const std::string& why) {
                        journal_.log(Level::warning, "guard: connection rejected: " + why);
                    }}) {
-    timer_.on_ring([this] { send_desired_state(); });
+    timer_.on_expiry([this] { send_desired_state(); });
 }
 
 void GuardClient::on_connect() {
@@ -81,9 +81,9 @@ void GuardClient::take(const wire::GuardStatus& status) {
                      "guard: " + (status.error.empty() ? "the hypervisor is ready" : status.error));
     const bool is_first = !status_;
     const auto trusted = callbacks_.on_status(status);
-    if (!trusted && trusted.error() != distrust_)
+    if (!trusted && trusted.error() != untrusted_reason_)
         journal_.log(Level::error, "guard: not trusted, starting no VMs: " + trusted.error());
-    distrust_ = trusted ? std::nullopt : std::optional(trusted.error());
+    untrusted_reason_ = trusted ? std::nullopt : std::optional(trusted.error());
     status_ = trusted ? std::optional(status) : std::nullopt;
     if (is_first && status_) send_desired_state();
 }
@@ -126,12 +126,12 @@ bool GuardClient::may_send(const wire::LeaseUpdate& lease) {
 }
 
 /// A daemon that has not met a coordinator since its start cannot say which VMs it owns. Its lease
-/// is valid nevertheless. A guard of release 0.3 does not read this message.
+/// is valid nevertheless. A guard of version 0.3 does not read this message.
 void GuardClient::send_lease() {
     const wire::LeaseUpdate lease = callbacks_.lease_without_ledger();
     const bool is_known =
         lease.left > Duration::zero() || !lease.is_enforced || lease.read.now >= silent_until_;
-    if (is_known && socket_.level() >= 2) socket_.send(lease);
+    if (is_known && socket_.protocol() >= 2) socket_.send(lease);
 }
 
 /// Sends nothing before the guard's first status, which records that VMs may run in this boot.
@@ -153,8 +153,8 @@ void GuardClient::send_desired_state() {
     desired.vote_needed = callbacks_.vote_needed();
     desired.failures_acked = callbacks_.failures_acked();
     for (wire::DesiredVm& vm : desired.vms) {
-        const auto word = overridden_.find(vm.uuid);
-        if (word != overridden_.end() && word->second == vm.epoch)
+        const auto epoch = overridden_.find(vm.uuid);
+        if (epoch != overridden_.end() && epoch->second == vm.epoch)
             vm.vetoes = wire::Vetoes::overridden;
     }
     socket_.send(desired);

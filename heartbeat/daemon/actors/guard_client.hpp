@@ -45,7 +45,7 @@ class GuardClient {
             on_status;
         /// newest_preflight() has changed.
         std::function<void()> on_preflight;
-        /// The members' reports, which show whether a migration's target is ready.
+        /// The members' reports, which show whether a migration's destination is ready.
         std::function<placement::Hosts()> hosts;
         std::function<void(const wire::DefinitionProposal&)> on_proposal;
         /// The questions and answers of the other nodes' guards.
@@ -73,7 +73,7 @@ class GuardClient {
     /// block its start in this epoch.
     void override_veto(const VmUuid& uuid, std::uint64_t epoch) { overridden_[uuid] = epoch; }
     bool has_guard() const { return socket_.has_guard(); }
-    std::uint8_t guard_level() const { return socket_.level(); }
+    std::uint8_t guard_protocol() const { return socket_.protocol(); }
     /// The time since the guard's last message, which is due each second; zero without a guard.
     Duration silent_for(Instant now) const {
         return has_guard() ? std::max(now - heard_at_, Duration::zero()) : Duration::zero();
@@ -107,8 +107,8 @@ class GuardClient {
     std::optional<wire::GuardStatus> status_;
     std::optional<wire::Preflight> preflight_;
     Instant preflight_heard_{};
-    std::optional<std::string> distrust_;  ///< why the guard is not trusted, as logged last
-    Instant silent_until_;                 ///< see may_send()
+    std::optional<std::string> untrusted_reason_;  ///< why the guard is not trusted, as logged last
+    Instant silent_until_;                         ///< see may_send()
     BootTimer timer_;
     GuardSocket socket_;
 };

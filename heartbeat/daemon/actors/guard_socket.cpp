@@ -35,7 +35,7 @@ void GuardSocket::accept(Descriptor fd) {
     }
     service::enlarge_send_buffer(fd.get(), send_buffer_bytes);
     line_ = std::make_shared<asio::posix::stream_descriptor>(io_, fd.release());
-    level_ = 0;
+    protocol_ = 0;
     inbox_ = {};
     outbox_ = {};
     awaits_room_ = false;
@@ -68,7 +68,8 @@ void GuardSocket::receive() {
                 "inquest-guardd");
         const auto* hello = std::get_if<wire::PieceRequest>(&*report);
         if (hello != nullptr && hello->uuid == wire::guard_hello.uuid)
-            level_ = static_cast<std::uint8_t>(std::min(hello->domain, wire::guard_hello.domain));
+            protocol_ =
+                static_cast<std::uint8_t>(std::min(hello->digest, wire::guard_hello.digest));
         else
             callbacks_.on_report(*report);
     }
@@ -76,7 +77,7 @@ void GuardSocket::receive() {
 
 void GuardSocket::send(const wire::GuardOrder& order) {
     if (line_ == nullptr) return;
-    write([&](const auto& send) { outbox_.add(wire::encode(order, level_), level_, send); });
+    write([&](const auto& send) { outbox_.add(wire::encode(order, protocol_), protocol_, send); });
 }
 
 void GuardSocket::write(const std::function<void(const wire::GuardOutbox::Send&)>& work) {

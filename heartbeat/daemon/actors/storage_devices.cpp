@@ -41,7 +41,7 @@ StorageDevices::StorageDevices(boost::asio::io_context& io, Fencing& fencing, Jo
       parts_(std::move(parts)),
       decisions_(parts_.self, parts_.incarnation, saved_in(parts_.file, journal), parts_.seed),
       timer_(io) {
-    timer_.on_ring([this] { step(); });
+    timer_.on_expiry([this] { step(); });
 }
 
 /// Requests come last: one may change the state at once, and lead to another step.
@@ -64,8 +64,8 @@ void StorageDevices::run(const fencing::DeviceCommand& order) {
         finish(order, is_good, why);
     };
     const auto ask = order.action == Action::status ? &Fencing::probe
-                     : order.action == Action::off  ? &Fencing::cut_again
-                                                    : &Fencing::let_in;
+                     : order.action == Action::off  ? &Fencing::refence_storage
+                                                    : &Fencing::unfence;
     running_[order.id] = (fencing_.*ask)(order.device, order.target, order.node, done);
 }
 

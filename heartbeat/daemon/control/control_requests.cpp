@@ -56,7 +56,8 @@ std::string ControlRequests::find_domain(const std::string& name) {
         return domain_reply(nullptr);
     if (kind != wire::HostError::none) return refused(error, "see `journalctl -u inquest-guardd`");
     // A guard of release 0.3 drops the connection when it is asked for a longer name.
-    if (auto refusal = guests::name_refusal(name, guard_.guard_level() < 2 ? 2 : level_read))
+    if (auto refusal =
+            guests::name_refusal(name, guard_.guard_protocol() < 2 ? 2 : supported_level))
         return wire::to_text(wire::ErrorReply{std::move(*refusal), wire::Exit::failed});
     return domain_reply(guard_.find(name));
 }

@@ -208,7 +208,7 @@ void check_releases(const ReplyContext& k, ordered_json& checks) {
         "releases", "warning",
         fmt::format("{} run{} an older release or {} offline, so the features of {} are disabled",
                     listed(older), older.size() == 1 ? "s" : "", older.size() == 1 ? "is" : "are",
-                    release_of(level_read)),
+                    first_version_of(supported_level)),
         "upgrade them one by one, or remove a node that is permanently lost"));
 }
 

@@ -3,7 +3,7 @@
 #include "heartbeat/daemon/control/doctor_checks.hpp"
 #include "heartbeat/guests/host_findings.hpp"
 #include "heartbeat/guests/vm_findings.hpp"
-#include "heartbeat/placement/fit.hpp"
+#include "heartbeat/placement/scheduler.hpp"
 
 #include <fmt/format.h>
 
@@ -103,13 +103,13 @@ void check_migration(const wire::Preflight& preflight, ordered_json& checks) {
 void check_placement(const ReplyContext& k, const AgreedMember& self, ordered_json& checks) {
     const AgreementRunner& runner = *k.membership.runner();
     const ClusterState& state = runner.agreement().state();
-    const placement::Fit fit(state, runner.agreement().vm_hosts());
+    const placement::Scheduler scheduler(state, runner.agreement().vm_hosts());
     std::size_t others = 0, fitting = 0;
     std::string example;
     for (const GuardedVm& vm : state.vms.list) {
         if (!is_allowed_on(vm, self.id) || (vm.owner && vm.owner->member == self.id)) continue;
         ++others;
-        const placement::Obstacles obstacles = fit.obstacles(vm, self.id);
+        const placement::Obstacles obstacles = scheduler.obstacles(vm, self.id);
         const placement::Obstacle* block = first_block(obstacles, placement::Purpose::automatic);
         if (block == nullptr)
             ++fitting;

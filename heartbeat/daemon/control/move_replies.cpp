@@ -26,7 +26,7 @@ std::string fit_text(const guests::VmOverview& picture, const GuardedVm& vm,
                      const AgreedMember& member) {
     std::vector<std::string> blocking;
     std::string warning;
-    for (const placement::Obstacle& obstacle : picture.fit.obstacles(vm, member.id)) {
+    for (const placement::Obstacle& obstacle : picture.scheduler.obstacles(vm, member.id)) {
         const std::string text = guests::obstacle_text(picture, vm, member, obstacle);
         if (blocks(obstacle, placement::Purpose::requested))
             blocking.push_back(text);
@@ -35,7 +35,7 @@ std::string fit_text(const guests::VmOverview& picture, const GuardedVm& vm,
     }
     return dump({{"obstacle", blocking.empty() ? "" : member.name + " " + join(blocking, "; it ")},
                  {"warning", warning},
-                 {"restart_reason", picture.fit.restart_reason(vm, member.id)}});
+                 {"restart_reason", picture.scheduler.restart_reason(vm, member.id)}});
 }
 
 ordered_json moves(const ClusterState& state, const std::vector<placement::Move>& plan) {
@@ -43,7 +43,7 @@ ordered_json moves(const ClusterState& state, const std::vector<placement::Move>
     for (const placement::Move& move : plan) {
         const GuardedVm& vm = *state.vms.vm(move.vm);
         const bool is_under_way = may_be_migrating(state, vm);
-        const MemberId to = is_under_way ? vm.at : move.to;
+        const MemberId to = is_under_way ? vm.destination : move.to;
         all.push_back({{"uuid", wire::uuid_text(vm.uuid)},
                        {"vm", vm.name},
                        {"from", guests::name_of(state, move.from)},
@@ -58,9 +58,9 @@ ordered_json arriving(const ClusterState& state, MemberId member) {
     ordered_json names = ordered_json::array();
     for (const GuardedVm& vm : state.vms.list) {
         const bool has_migrated = !vm.owner && vm.target_role == TargetRole::running &&
-                                  vm.arrival && vm.arrival->member == member &&
-                                  vm.arrival->epoch == vm.epoch;
-        if (has_migrated || (may_be_migrating(state, vm) && vm.at == member))
+                                  vm.last_migration && vm.last_migration->member == member &&
+                                  vm.last_migration->epoch == vm.epoch;
+        if (has_migrated || (may_be_migrating(state, vm) && vm.destination == member))
             names.push_back(vm.name);
     }
     return names;

@@ -34,7 +34,7 @@ bool in_maintenance(MemberId id, const ReplyContext& k) {
     return member != nullptr && member->maintenance == Maintenance::on;
 }
 
-ordered_json names_of(const Electorate& voters, const ReplyContext& k) {
+ordered_json names_of(const VoterSet& voters, const ReplyContext& k) {
     ordered_json names = ordered_json::array();
     for (const MemberId voter : voters) {
         const auto position = k.node.roster().index_of(voter);

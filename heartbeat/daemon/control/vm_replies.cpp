@@ -119,7 +119,7 @@ std::string vm(const guests::VmOverview& picture, const StorageNames& known, con
         .add("storage", standing.storage)
         .add("wanted", word(vm.target_role))
         .add("home", vm.home == no_member_id ? ordered_json(nullptr) : name_of(state, vm.home))
-        .add("moving_to", may_be_migrating(state, vm) ? ordered_json(name_of(state, vm.at))
+        .add("moving_to", may_be_migrating(state, vm) ? ordered_json(name_of(state, vm.destination))
                                                       : ordered_json(nullptr))
         .add("move_cancelled", may_be_migrating(state, vm) && vm.move.is_cancelled)
         .add("failed_move", failed_move(state, vm))
@@ -171,12 +171,12 @@ ordered_json stranded(const ClusterState& state, const std::vector<placement::Sh
 
 /// What placement knows of the member, after the reservations of moves.
 void add_placement(const guests::VmOverview& picture, MemberId member, ordered_json& room) {
-    const placement::Host* host = picture.fit.host(member);
-    const HostMemory memory = host == nullptr ? HostMemory{} : host->room.memory;
+    const placement::Host* host = picture.scheduler.host(member);
+    const HostMemory memory = host == nullptr ? HostMemory{} : host->resources.memory;
     room["memory_promised_mib"] = memory.committed_mib;
     // Placement hears of small changes late, so its figure can lie above the newest report.
     room["memory_placeable_mib"] = std::clamp<std::int64_t>(
-        picture.fit.uncommitted_mib(member), 0, room["memory_free_mib"].get<std::int64_t>());
+        picture.scheduler.uncommitted_mib(member), 0, room["memory_free_mib"].get<std::int64_t>());
     room["huge_pages"] = ordered_json::array();
     for (const HugePagePool& pool : memory.pools)
         room["huge_pages"].push_back({{"page_kib", pool.page_kib}, {"free_mib", pool.free_mib}});

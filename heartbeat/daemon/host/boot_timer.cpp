@@ -23,7 +23,7 @@ int open_timer() {
 
 BootTimer::BootTimer(boost::asio::io_context& io) : io_(io), timer_(io, open_timer()) {}
 
-void BootTimer::on_ring(std::function<void()> ring) {
+void BootTimer::on_expiry(std::function<void()> ring) {
     ring_ = std::move(ring);
     wait();
 }

@@ -16,7 +16,7 @@ class BootTimer {
     explicit BootTimer(boost::asio::io_context& io);
 
     /// `ring` is called each time, until the loop ends. Once.
-    void on_ring(std::function<void()> ring);
+    void on_expiry(std::function<void()> ring);
     /// Replaces the instant set before.
     void set(Instant when);
 

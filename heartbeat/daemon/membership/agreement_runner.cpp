@@ -61,7 +61,7 @@ void AgreementRunner::begin(const std::string& own_name) {
     disk_.update_own_state();
     // The replay of the log at the start may have met a later release's entry.
     if (const auto& release = agreement_.outdated()) carry(agreement::Outdated{*release});
-    timer_.on_ring([this] { wake(); });
+    timer_.on_expiry([this] { wake(); });
     fence_.plan_probes();
     fence_.storage().step();
     wake();
@@ -250,7 +250,7 @@ void AgreementRunner::carry(const agreement::Outdated& outdated) {
         "the cluster runs Inquest {} or later, and this node an older one: it takes no part until "
         "it is upgraded (its VMs keep running): install the release that the other nodes run, then "
         "`systemctl restart inquestd`",
-        outdated.release));
+        outdated.version));
 }
 
 }  // namespace inquest::daemon

@@ -94,8 +94,8 @@ class AgreementRunner final : private LedgerPort {
         bus_.add_unknown_peer(sender, lane, agreement_);
     }
     void take(const Proposals& proposals) { step(proposals); }
-    void follow(const Contacts& contacts) {
-        if (contacts != agreement_.contacts()) step(contacts);
+    void follow(const Reachability& reachability) {
+        if (reachability != agreement_.reachability()) step(reachability);
     }
     void set_self_fencing(const std::optional<Watchdog>& watchdog, RunningVms guests);
     void set_enforcement(bool enforces_lease, bool may_have_watchdog) {

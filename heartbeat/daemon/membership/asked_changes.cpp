@@ -113,7 +113,7 @@ class Translator {
         if (!member) return tl::unexpected(member.error());
         return AskedChange{HoldLifted{.member = (*member)->id,
                                       .condemnation = (*member)->condemnation->index,
-                                      .because = HoldLifted::Because::person,
+                                      .reason = HoldLifted::Reason::person,
                                       .wall_seconds = std::time(nullptr)},
                            {}};
     }
@@ -187,9 +187,9 @@ class Translator {
 
     Answer operator()(const wire::OvercommitChange& change) const {
         if (state_.level < 3)
-            return refused(
-                fmt::format("overcommit_percent needs release {} on all nodes", release_of(3)),
-                "finish the upgrade first: `inquest status` shows the versions");
+            return refused(fmt::format("overcommit_percent needs release {} on all nodes",
+                                       first_version_of(3)),
+                           "finish the upgrade first: `inquest status` shows the versions");
         return AskedChange{OvercommitSet{change.percent}, {}};
     }
 

@@ -61,7 +61,7 @@ std::vector<ClusterEntry::Body> first_sentences(const config::HostConfig& here,
     bodies.emplace_back(Invited{founder(here)});
     for (const AgreedKey& key : wire::agreed_keys(keys)) bodies.emplace_back(KeyAdded{key});
     // No member with an older release exists yet.
-    bodies.emplace_back(LevelSet{level_read, std::string(release_of(level_read))});
+    bodies.emplace_back(LevelSet{supported_level, std::string(first_version_of(supported_level))});
     if (const auto percent = here.cluster.overcommit_percent)
         bodies.emplace_back(OvercommitSet{*percent});
     return bodies;

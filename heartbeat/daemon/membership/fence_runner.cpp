@@ -52,7 +52,7 @@ void FenceRunner::submit_result() {
     if (auto body = port_.agreement().unrecorded_result())
         port_.ask_tracked(open_request_, std::move(*body), own_request_time);
     else if (port_.agreement().needs_barrier())
-        port_.ask_tracked(open_request_, NoChange{}, confirmation_lasts);
+        port_.ask_tracked(open_request_, NoChange{}, confirmation_lifetime);
 }
 
 void FenceRunner::plan_probes() { probes_.follow(port_.state(), read_clocks().now); }

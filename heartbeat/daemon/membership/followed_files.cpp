@@ -77,7 +77,7 @@ void FollowedFiles::list_guarded(const ClusterState& state, MemberId self) {
 
 void FollowedFiles::note_level(const ClusterState& state) {
     if (std::exchange(level_, state.level) == state.level || state.level == 0) return;
-    boost::asio::post(thread_, [this, text = std::string(release_of(state.level)) + "\n"] {
+    boost::asio::post(thread_, [this, text = std::string(first_version_of(state.level)) + "\n"] {
         if (const auto problem =
                 files::write_own_file(state_ / "oldest-release", text, files::Readers::owner))
             complain_(problem->message);

@@ -26,9 +26,9 @@ void VmExchange::take(GuardReports guard) {
     std::optional<wire::GuardStatus>& status = guard.status;
     guard_heard_at_ = read_clocks().now;
     port_.step(guests::hypervisor_status(port_.state(), port_.identity().self, status,
-                                         guard.preflight, guard.guard_level, guard.is_leased));
-    if (status && guard.guard_level < 2)
-        status->moves = guests::move_ends_of_old_guard(port_.state().vms, *status);
+                                         guard.preflight, guard.guard_protocol, guard.is_leased));
+    if (status && guard.guard_protocol < 2)
+        status->moves = guests::move_ends_for_guard_0_3(port_.state().vms, *status);
     reports_.take(status);
     reports_.submit_pending(port_.state());
     reports_.evacuate(port_.state(), port_.agreement().vm_hosts(), read_clocks().now);

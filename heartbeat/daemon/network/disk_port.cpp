@@ -1,5 +1,5 @@
 // The path kind `disk`: heartbeats and poison pills in the slots of a shared disk.
-#include "heartbeat/core/detector/disk_patience.hpp"
+#include "heartbeat/core/detector/disk_limits.hpp"
 #include "heartbeat/core/settings/phrase.hpp"
 #include "heartbeat/daemon/network/device_port.hpp"
 #include "heartbeat/paths/disk.hpp"

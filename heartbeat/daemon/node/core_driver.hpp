@@ -22,7 +22,7 @@ class CoreDriver {
 
     void step(Instant now, const Event& event) { node_.step(now, event, actions_); }
     /// Calls `wake` at each deadline. Call it once.
-    void on_deadline(std::function<void()> wake) { timer_.on_ring(std::move(wake)); }
+    void on_deadline(std::function<void()> wake) { timer_.on_expiry(std::move(wake)); }
     void arm_timer() { timer_.set(node_.next_deadline()); }
 
     Node& node() { return node_; }

@@ -55,7 +55,7 @@ void GuardLink::report_hypervisor(const std::optional<wire::GuardStatus>& status
     membership_.take(
         {.status = status,
          .preflight = client_.newest_preflight(),
-         .guard_level = client_.guard_level(),
+         .guard_protocol = client_.guard_protocol(),
          .is_leased = !is_shutting_down_ && lease_.vm_lease().left > Duration::zero()});
 }
 

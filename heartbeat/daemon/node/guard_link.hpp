@@ -40,8 +40,9 @@ class GuardLink {
     GuardLink& operator=(const GuardLink&) = delete;
 
     GuardClient& client() { return client_; }
-    /// True for a trusted guard of release 0.3 or older.
-    bool has_old_guard() const { return client_.status() && client_.guard_level() < 2; }
+    /// True for a trusted guard of version 0.3 or older, which enforces the lease even in a
+    /// disarmed cluster.
+    bool ignores_disarm() const { return client_.status() && client_.guard_protocol() < 2; }
     /// The daemon shuts down: from now on it reports this node as unable to take VMs.
     void begin_shutdown() { is_shutting_down_ = true; }
 

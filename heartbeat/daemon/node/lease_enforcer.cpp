@@ -19,16 +19,15 @@ void LeaseEnforcer::accept_watchdog() {
 }
 
 /// `inquest vm guard` of a running VM may have made this node its owner, although its own ledger
-/// does not say so yet. The guard's offer shows whether an earlier daemon may have asked for that.
+/// does not say so yet. `was_enrolling_` shows whether an earlier daemon may have asked for that.
 void LeaseEnforcer::follow_adoptions() {
     const AgreementRunner* runner = membership_.runner();
-    const bool may_own_more =
-        has_earlier_offer_ == true || (runner != nullptr && runner->may_adopt());
+    const bool may_own_more = was_enrolling_ == true || (runner != nullptr && runner->may_adopt());
     if (std::exchange(may_own_more_, may_own_more) != may_own_more) publish_vms();
 }
 
 /// The file changes first, then the watchdog and the guard follow. The members learn of it last.
-bool LeaseEnforcer::follow_arming(bool has_old_guard) {
+bool LeaseEnforcer::follow_arming(bool ignores_disarm) {
     const AgreementRunner* runner = membership_.runner();
     if (runner == nullptr || !runner->agreement().is_caught_up()) return false;
     LeaseFile& file = watchdog_.lease_file();
@@ -36,7 +35,7 @@ bool LeaseEnforcer::follow_arming(bool has_old_guard) {
     const bool shall = agreement::shall_enforce_lease(runner->agreement().state(),
                                                       runner->own_status(), core_.has_lease());
     // A guard of release 0.3 stops its VMs even when the lease is not enforced.
-    if (shall == file.is_enforced() || (!shall && has_old_guard)) return false;
+    if (shall == file.is_enforced() || (!shall && ignores_disarm)) return false;
     file.set_enforced(shall);
     publish_vms();
     return true;
@@ -56,7 +55,7 @@ void LeaseEnforcer::save_lease() {
                                           : core_.node().lease().ending(read_clocks().reading()));
 }
 
-void LeaseEnforcer::release_watchdog(bool is_removed, bool has_guard) {
+void LeaseEnforcer::close_watchdog_if_safe(bool is_removed, bool has_guard) {
     const AgreementRunner* runner = membership_.runner();
     const bool owns = runner != nullptr && !is_removed &&
                       owns_any(runner->agreement().state(), core_.identity().self);
@@ -84,7 +83,7 @@ tl::expected<void, std::string> LeaseEnforcer::take_guard_status(
     const bool outlive = status && runner != nullptr &&
                          guests::all_outlive_lease(runner->agreement().state(), *status,
                                                    {own.self, own.incarnation, own.boot_tag});
-    if (status) has_earlier_offer_ = has_earlier_offer_.value_or(true) && status->has_offer;
+    if (status) was_enrolling_ = was_enrolling_.value_or(true) && status->is_enrolling;
     const bool has_changed = watchdog_.guests() != before || outlive != vms_outlive_lease_;
     vms_outlive_lease_ = outlive;
     if (has_changed) publish_vms();

@@ -32,17 +32,18 @@ class LeaseEnforcer {
 
     /// Passes the watchdog to the core, if the holder has just handed it over.
     void accept_watchdog();
+    /// Updates whether `inquest vm guard` may just have made this node the owner of a running VM.
     void follow_adoptions();
     /// Starts or stops enforcing the lease, as the ledger demands. If it returns true, the caller
     /// must update the guard at once.
-    [[nodiscard]] bool follow_arming(bool has_old_guard);
+    [[nodiscard]] bool follow_arming(bool ignores_disarm);
     void save_lease_if_needed();
     void save_lease();
     /// Opens the watchdog once the cluster is armed and this node holds a lease.
     void tick_watchdog(Instant now) { watchdog_.consider(core_.node(), config_, armed_, now); }
     void feed_watchdog() { watchdog_.feed(); }
     /// Disarms the watchdog unless a VM may run here. `is_removed`: the node owns no VM any more.
-    void release_watchdog(bool is_removed, bool has_guard);
+    void close_watchdog_if_safe(bool is_removed, bool has_guard);
 
     /// Call it before the ledger acknowledges the entry that caused the update.
     void take_ledger_update(const LedgerView& update);
@@ -54,8 +55,8 @@ class LeaseEnforcer {
     void publish_vms();
     void publish_enforcement();
 
-    /// The right to run VMs. It needs a lease, committed self-fencing terms and storage access.
-    /// A condemnation does not shorten it: the node is heard and acquitted, or its lease expires.
+    /// The right to run VMs. It needs a lease, committed self-fencing times and storage access. A
+    /// condemnation does not shorten it: the node is heard and acquitted, or its lease expires.
     wire::LeaseUpdate vm_lease() const;
     /// The lease by the heartbeats alone, whatever the ledger says.
     wire::LeaseUpdate lease_without_ledger() const;
@@ -67,9 +68,9 @@ class LeaseEnforcer {
     Membership& membership_;
     const config::HostConfig& config_;
     Armed armed_ = Armed::no;
-    bool vms_outlive_lease_ = false;         ///< by the guard's last status
-    std::optional<bool> has_earlier_offer_;  ///< nothing: the guard has not reported yet
-    bool may_own_more_ = false;              ///< than the local ledger shows
+    bool vms_outlive_lease_ = false;     ///< by the guard's last status
+    std::optional<bool> was_enrolling_;  ///< nothing: the guard has not reported yet
+    bool may_own_more_ = false;          ///< than the local ledger shows
 };
 
 }  // namespace inquest::daemon

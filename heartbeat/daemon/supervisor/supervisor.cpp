@@ -45,7 +45,7 @@ constexpr const char* holder_name = "inquest-holder";
 constexpr const char* daemon_name = "inquestd";
 
 /// A daemon that dies and is not excused is started again after this: it may die at once.
-constexpr Duration restart_pause = 1s;
+constexpr Duration restart_backoff = 1s;
 
 /// One path of the daemon that was, spoken on from a port of its own: the daemon's own port stays
 /// free for the next one.
@@ -129,7 +129,7 @@ int Supervisor::run() {
 // ---- The daemon ---------------------------------------------------------------------------------
 
 std::optional<int> Supervisor::start() {
-    start_at_ = read_clocks().now + restart_pause;  // should it fail here
+    start_at_ = read_clocks().now + restart_backoff;  // should it fail here
     std::array<int, 2> ends{};
     if (::socketpair(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC | SOCK_NONBLOCK, 0, ends.data()) != 0) {
         log(fmt::format("socketpair: {}: retrying", std::strerror(errno)));
@@ -272,7 +272,7 @@ std::optional<int> Supervisor::has_ended(int status) {
         const bool is_held = ::access((run_ / holder_socket).c_str(), F_OK) == 0;
         if (ending_ || code == 0 || !has_spoken_ || !is_held) return code;
         // The holder feeds only until the lease ends.
-        start_at_ = now + restart_pause;
+        start_at_ = now + restart_backoff;
         log(fmt::format("inquestd exited with {}: restarting it because the watchdog is open",
                         code));
         return std::nullopt;
@@ -289,7 +289,7 @@ std::optional<int> Supervisor::has_ended(int status) {
     }
     // What it left on the line before it died is read by now.
     supervisor_.daemon_died(now);
-    start_at_ = supervisor_.speaks() ? now : now + restart_pause;
+    start_at_ = supervisor_.speaks() ? now : now + restart_backoff;
     speak();
     log(how + (supervisor_.speaks()
                    ? ": restarting it; inquest-keeper sends heartbeats meanwhile"

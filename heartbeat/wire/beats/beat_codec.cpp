@@ -119,7 +119,7 @@ bool sound(const PeerRow& peer_row, const Beat& beat) {
 }
 
 bool sound_electorate(const Beat& beat) {
-    const Electorate& voters = beat.electorate;
+    const VoterSet& voters = beat.electorate;
     if (voters.empty()) return true;
     const bool ascending =
         std::adjacent_find(voters.begin(), voters.end(), std::greater_equal<>{}) == voters.end();
@@ -281,7 +281,7 @@ tl::expected<Envelope, Refusal> authenticated(std::span<const std::byte> datagra
 }
 
 /// False where a place behind the last voter is not empty.
-bool read_electorate(const std::byte* from, Electorate& voters) {
+bool read_electorate(const std::byte* from, VoterSet& voters) {
     voters.clear();
     bool over = false;
     for (std::size_t i = 0; i < voters_max; ++i) {

@@ -1,6 +1,6 @@
 #include "heartbeat/wire/bus/cluster_codec.hpp"
 
-#include "heartbeat/core/cluster/vm_annex.hpp"
+#include "heartbeat/core/cluster/vm_extended_settings.hpp"
 #include "heartbeat/wire/bus/entry_fields.hpp"
 #include "heartbeat/wire/bus/state_fields.hpp"
 #include "heartbeat/wire/bytes/variants.hpp"
@@ -100,7 +100,7 @@ std::optional<ClusterEntry> decode_entry(std::span<const std::byte> bytes) {
     std::uint8_t number = 0;
     reader.number(version);
     reader.number(number);
-    reader.must(version >= entry_version && version <= entry_version + level_read &&
+    reader.must(version >= entry_version && version <= entry_version + supported_level &&
                 number < std::variant_size_v<EntryVariant>);
     const auto level = static_cast<Level>(version - entry_version);
     reader.read_as(level);
@@ -132,7 +132,7 @@ std::optional<ClusterState> decode_state(std::span<const std::byte> bytes) {
     Reader reader(bytes);
     std::uint8_t version = 0;
     reader.number(version);
-    reader.must(version >= state_version && version <= state_version + level_read);
+    reader.must(version >= state_version && version <= state_version + supported_level);
     const auto level = static_cast<Level>(version - state_version);
     reader.read_as(level);
     ClusterState state;

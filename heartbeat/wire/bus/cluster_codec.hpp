@@ -30,7 +30,7 @@ Bytes encode(const ClusterEntry& entry);
 Bytes encode(const ClusterState& state);
 
 /// The level of an encoded entry or state; nothing if the bytes have none. A level above
-/// `level_read` comes from a later release.
+/// `supported_level` comes from a later release.
 std::optional<Level> level_of_entry(std::span<const std::byte> bytes);
 std::optional<Level> level_of_state(std::span<const std::byte> bytes);
 

@@ -128,7 +128,7 @@ template <typename Pack>
 void fields(Pack& pack, typename Pack::template Of<HoldLifted>& lifted) {
     pack.number(lifted.member);
     pack.number(lifted.condemnation);
-    pack.word(lifted.because, truth_values);
+    pack.word(lifted.reason, truth_values);
     pack.number(lifted.wall_seconds);
     if (pack.level() >= 1)
         pack.optional(lifted.last_fence_age, [&](auto& age) { pack.length(age); });
@@ -210,7 +210,7 @@ void fields(Pack& pack, typename Pack::template Of<ConfirmationRevoked>& withdra
 template <typename Pack>
 void fields(Pack& pack, typename Pack::template Of<LevelSet>& set) {
     pack.number(set.level);
-    pack.text(set.release, release_bytes_max);
+    pack.text(set.version, version_name_bytes_max);
 }
 
 template <typename Pack>

@@ -32,7 +32,7 @@ struct LedgerBackup {
 };
 
 /// The longest backup that is read. Most of a large one are the definitions of its VMs, in base64.
-inline constexpr std::size_t backup_text_max = 2 * limits_at(level_read).definition_bytes;
+inline constexpr std::size_t backup_text_max = 2 * limits_at(supported_level).definition_bytes;
 
 enum class BackupRefusal : std::uint8_t {
     no_backup,  ///< it does not begin as one

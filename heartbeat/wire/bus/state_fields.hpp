@@ -41,7 +41,7 @@ void addresses(Pack& pack, typename Pack::template Of<std::vector<PathAddress>>&
 }
 
 template <typename Pack>
-void electorate(Pack& pack, typename Pack::template Of<Electorate>& voters) {
+void electorate(Pack& pack, typename Pack::template Of<VoterSet>& voters) {
     pack.bounded(voters, [&](auto& voter) { pack.number(voter); });
 }
 
@@ -129,7 +129,8 @@ void fields(Pack& pack, typename Pack::template Of<Condemnation>& condemnation) 
     pack.number(condemnation.attempts);
     pack.optional(condemnation.attempt, [&](auto& attempt) { fields(pack, attempt); });
     if (pack.level() < 1) return;
-    pack.list(condemnation.cut, storages_cut_max, [&](auto& storage) { pack.number(storage); });
+    pack.list(condemnation.fenced_storages, fenced_storages_max,
+              [&](auto& storage) { pack.number(storage); });
     pack.word(condemnation.cause, word_count<Cause>());
     if (pack.level() < 3) return;
     pack.optional(condemnation.abandoned, [&](auto& order) { fields(pack, order); });
@@ -169,7 +170,7 @@ void fields(Pack& pack, typename Pack::template Of<AgreedMember>& member) {
         fields(pack, open.order);
         pack.word(open.repeats, truth_values);
     });
-    pack.optional(member.open_off, [&](auto& order) { fields(pack, order); });
+    pack.optional(member.pending_fence, [&](auto& order) { fields(pack, order); });
     pack.number(member.loss_index);
     pack.word(member.enforcement, enforcements);
     pack.word(member.keeps_vms, truth_values);

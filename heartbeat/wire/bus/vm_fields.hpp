@@ -92,10 +92,10 @@ void short_list(Reader& reader, std::vector<T>& values, std::size_t most, Each e
 
 /// In an entry: the disks, or the name of the annex that has them.
 template <typename Pack>
-void disks_or_annex(Pack& pack, typename Pack::template Of<std::vector<AgreedDisk>>& all,
-                    typename Pack::template Of<std::optional<VmDefinition>>& annex) {
-    if (pack.level() >= 3) pack.optional(annex, [&](auto& text) { named(pack, text); });
-    if (!annex) disks(pack, all, inline_disks_max);
+void disks_or_extended(Pack& pack, typename Pack::template Of<std::vector<AgreedDisk>>& all,
+                       typename Pack::template Of<std::optional<VmDefinition>>& extended) {
+    if (pack.level() >= 3) pack.optional(extended, [&](auto& text) { named(pack, text); });
+    if (!extended) disks(pack, all, inline_disks_max);
 }
 
 /// The fields of level 0, without the definition.
@@ -125,7 +125,7 @@ void fields(Pack& pack, typename Pack::template Of<GuardedVm>& vm) {
     }
     whole(pack, vm.settings.definition);
     pack.word(vm.target_role, word_count<TargetRole>());
-    pack.number(vm.at);
+    pack.number(vm.destination);
     pack.number(vm.home);
     pack.optional(vm.owner, [&](auto& owner) {
         pack.number(owner.member);
@@ -162,17 +162,17 @@ void fields(Pack& pack, typename Pack::template Of<GuardedVm>& vm) {
         pack.word(failed.cause, word_count<FailedMove::Cause>());
         pack.text(failed.why, vm_failure_why_bytes_max);
     });
-    pack.optional(vm.arrival, [&](auto& arrival) {
-        pack.number(arrival.member);
-        pack.number(arrival.epoch);
-        pack.word(arrival.is_paused, truth_values);
+    pack.optional(vm.last_migration, [&](auto& migration) {
+        pack.number(migration.member);
+        pack.number(migration.epoch);
+        pack.word(migration.is_paused, truth_values);
     });
 }
 
 template <typename Pack>
 void fields(Pack& pack, typename Pack::template Of<GuardedVms>& vms) {
     pack.list(vms.list, limits_at(pack.level()).vms, [&](auto& vm) { fields(pack, vm); });
-    pack.list(vms.arriving, limits_at(pack.level()).texts_arriving, [&](auto& one) {
+    pack.list(vms.partial, limits_at(pack.level()).partial_definitions, [&](auto& one) {
         named(pack, one.whole);
         definition_text(pack, one.text);
     });
@@ -202,7 +202,7 @@ void fields(Pack& pack, typename Pack::template Of<VmGuarded>& guarded) {
     pack.text(guarded.name, limits_at(pack.level()).vm_name_bytes);
     fields(pack, guarded.settings);
     if (pack.level() >= 1) {
-        disks_or_annex(pack, guarded.settings.disks, guarded.annex);
+        disks_or_extended(pack, guarded.settings.disks, guarded.extended);
         pack.length(guarded.settings.shutdown_timeout);
     }
     named(pack, guarded.settings.definition);
@@ -232,7 +232,7 @@ template <typename Pack>
 void fields(Pack& pack, typename Pack::template Of<VmTargetSet>& request) {
     pack.fixed(request.uuid);
     pack.word(request.target_role, word_count<TargetRole>());
-    pack.number(request.at);
+    pack.number(request.destination);
     if (pack.level() >= 1) pack.word(request.from_agreed, truth_values);
     if (pack.level() < 3) return;
     pack.number(request.from);
@@ -296,7 +296,7 @@ void fields(Pack& pack, typename Pack::template Of<VmRedefined>& followed) {
     pack.number(followed.memory_mib);
     pack.number(followed.vcpus);
     named(pack, followed.definition);
-    disks_or_annex(pack, followed.disks, followed.annex);
+    disks_or_extended(pack, followed.disks, followed.extended);
     if (pack.level() >= 3) pack.text(followed.name, vm_name_bytes_max);
 }
 

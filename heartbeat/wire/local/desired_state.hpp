@@ -45,35 +45,35 @@ inline constexpr std::size_t ways_when_isolated = 3;
 
 /// Whether a sign that the VM runs elsewhere prevents its start.
 enum class Vetoes : std::uint8_t {
-    heeded,
+    enforced,
     overridden,  ///< by an administrator, for this epoch
 };
 
-/// What the source of a move knows of its target.
-enum class MoveTarget : std::uint8_t {
+/// What the source of a move knows of its destination.
+enum class DestinationState : std::uint8_t {
     ready,        ///< it expects the VM, has examined it, and fits
-    unconfirmed,  ///< it has not reported its examination yet
+    unconfirmed,  ///< it has not reported its preflight check yet
     unfit,
     silent,  ///< it has sent no report lately
 };
-inline constexpr std::size_t move_targets = 4;
+inline constexpr std::size_t destination_states = 4;
 
-/// The terms of a VmGoal::leave. The defaults are those of release 0.3.
-struct MoveTerms {
-    VmMove agreed{};
-    MoveTarget target = MoveTarget::ready;
-    std::string obstacle{};  ///< why the target is unfit; cut to vm_failure_why_bytes_max
-    Duration
-        report_age{};  ///< of the target's newest report, when the DesiredState's lease was read
+/// The parameters of a VmGoal::leave. The defaults are those of version 0.3.
+struct MoveParameters {
+    VmMove request{};
+    DestinationState destination = DestinationState::ready;
+    std::string obstacle{};  ///< why the destination is unfit; cut to vm_failure_why_bytes_max
+    /// Of the destination's newest report, when the DesiredState's lease was read.
+    Duration report_age{};
     Duration timeout = std::chrono::hours(24);  ///< of one migration
-    bool can_end = false;  ///< the ledger accepts the owner's report of a failed move
+    bool can_report_failure = false;  ///< the ledger accepts the owner's report of a failed move
 
-    friend bool operator==(const MoveTerms&, const MoveTerms&) = default;
+    friend bool operator==(const MoveParameters&, const MoveParameters&) = default;
 };
 
 /// The ledger records that the previous owner has migrated the VM to this node.
-enum class Arrived : std::uint8_t { no, running, paused };
-inline constexpr std::size_t ways_to_arrive = 3;
+enum class MigratedIn : std::uint8_t { no, running, paused };
+inline constexpr std::size_t migrated_in_states = 3;
 
 struct DesiredVm {
     VmUuid uuid{};
@@ -82,18 +82,18 @@ struct DesiredVm {
     std::uint64_t epoch = 0;  ///< of the ownership; 0 if it never had an owner
     VmGoal goal = VmGoal::foreign;
     WhenIsolated when_isolated = WhenIsolated::stop;
-    Vetoes vetoes = Vetoes::heeded;
-    std::uint64_t domain = 0;  ///< definition_digest() of its agreed definition
+    Vetoes vetoes = Vetoes::enforced;
+    std::uint64_t digest = 0;  ///< definition_digest() of its agreed definition
     std::string to;            ///< with `leave`: an address of that node
     /// Index of the ledger entry that gave it its owner; 0: it has none. Unlike the epoch, which
     /// restarts when the VM is guarded again, this only rises.
-    std::uint64_t since = 0;
+    std::uint64_t ownership_index = 0;
     VmDrift::What drift = VmDrift::What::none;  ///< as agreed, if it has drifted on this node
     std::vector<AgreedDisk> disks{};            ///< as agreed
     Duration shutdown_timeout{};                ///< zero: the guard's default
     std::string to_node{};                      ///< with `leave`: the name of that node
-    MoveTerms move{};                           ///< with `leave`
-    Arrived arrived = Arrived::no;              ///< for this epoch
+    MoveParameters move{};                      ///< with `leave`
+    MigratedIn migrated_in = MigratedIn::no;    ///< for this epoch
     bool is_allowed = true;   ///< false: it may keep running here, but not start here again
     bool stays_off = false;   ///< after a shutdown from inside or a power-off by hand
     bool is_saved = false;    ///< its memory was saved here by hand, with no start request since

@@ -40,7 +40,7 @@ constexpr std::size_t line_disks_max(std::uint8_t level) {
 
 /// Levels 0 and 1 of the line have the limits of the cluster's level 2.
 constexpr ClusterLimits limits_of_line(std::uint8_t level) {
-    return limits_at(level < 2 ? 2 : level_read);
+    return limits_at(level < 2 ? 2 : supported_level);
 }
 
 template <typename Pack>
@@ -79,15 +79,15 @@ void fields(Pack& pack, typename Pack::template Of<LeaseUpdate>& lease) {
 }
 
 template <typename Pack>
-void fields(Pack& pack, typename Pack::template Of<MoveTerms>& move) {
-    pack.number(move.agreed.index);
-    pack.word(move.agreed.is_live_only, truth_values);
-    pack.word(move.agreed.is_cancelled, truth_values);
-    pack.word(move.target, move_targets);
+void fields(Pack& pack, typename Pack::template Of<MoveParameters>& move) {
+    pack.number(move.request.index);
+    pack.word(move.request.is_live_only, truth_values);
+    pack.word(move.request.is_cancelled, truth_values);
+    pack.word(move.destination, destination_states);
     pack.text(move.obstacle, vm_failure_why_bytes_max);
     pack.length(move.report_age);
     pack.length(move.timeout);
-    pack.word(move.can_end, truth_values);
+    pack.word(move.can_report_failure, truth_values);
     for (const Duration length : {move.report_age, move.timeout})
         pack.must(length >= Duration::zero() && length <= migration_timeout_max);
 }
@@ -101,9 +101,9 @@ void fields(Pack& pack, typename Pack::template Of<DesiredVm>& vm) {
     pack.word(vm.goal, vm_goals);
     pack.word(vm.when_isolated, ways_when_isolated);
     pack.word(vm.vetoes, truth_values);
-    pack.number(vm.domain);
+    pack.number(vm.digest);
     pack.text(vm.to, address_bytes_max);
-    pack.number(vm.since);
+    pack.number(vm.ownership_index);
     if (pack.level() < 1) return;
     pack.word(vm.drift, vm_drifts);
     disks(pack, vm.disks, line_disks_max(pack.level()));
@@ -113,7 +113,7 @@ void fields(Pack& pack, typename Pack::template Of<DesiredVm>& vm) {
               vm.shutdown_timeout <= shutdown_timeout_max);
     if (pack.level() < 2) return;
     if (vm.goal == VmGoal::leave) fields(pack, vm.move);
-    pack.word(vm.arrived, ways_to_arrive);
+    pack.word(vm.migrated_in, migrated_in_states);
     pack.word(vm.is_allowed, truth_values);
     pack.word(vm.stays_off, truth_values);
     pack.word(vm.is_saved, truth_values);
@@ -154,7 +154,7 @@ void fields(Pack& pack, typename Pack::template Of<DesiredState>& desired) {
 template <typename Pack>
 void fields(Pack& pack, typename Pack::template Of<DefinitionPiece>& piece) {
     pack.fixed(piece.uuid);
-    pack.number(piece.domain);
+    pack.number(piece.digest);
     pack.list(piece.probes, probe_addresses_max,
               [&](auto& address) { pack.text(address, address_bytes_max); });
     pack.number(piece.definition_bytes);
@@ -176,8 +176,9 @@ void fields(Pack& pack, typename Pack::template Of<VmFailureReport>& failure) {
     pack.number(failure.number);
     pack.fixed(failure.uuid);
     pack.number(failure.epoch);
-    pack.word(failure.what, pack.level() < 1 ? failure_kinds_of_level_0
-                                             : vm_failure_kinds(pack.level() < 2 ? 2 : level_read));
+    pack.word(failure.what, pack.level() < 1
+                                ? failure_kinds_of_level_0
+                                : vm_failure_kinds(pack.level() < 2 ? 2 : supported_level));
     pack.number(failure.wall_seconds);
     pack.text(failure.why, failure_bytes_max(pack.level()));
 }
@@ -198,7 +199,7 @@ void fields(Pack& pack, typename Pack::template Of<GuardStatus>& status) {
     pack.word(status.shuts_down, truth_values);
     if (pack.level() < 2) return;
     pack.list(status.unguards_done, unguardings_max, [&](auto& index) { pack.number(index); });
-    pack.word(status.has_offer, truth_values);
+    pack.word(status.is_enrolling, truth_values);
     memory_details(pack, status.memory);
     pack.list(status.moves, guarded_vms_max, [&](auto& end) {
         pack.fixed(end.uuid);
@@ -214,7 +215,7 @@ void fields(Pack& pack, typename Pack::template Of<GuardStatus>& status) {
 template <typename Pack>
 void fields(Pack& pack, typename Pack::template Of<PieceRequest>& wanted) {
     pack.fixed(wanted.uuid);
-    pack.number(wanted.domain);
+    pack.number(wanted.digest);
     pack.number(wanted.offset);
 }
 
@@ -269,7 +270,7 @@ template <typename Pack>
 void fields(Pack& pack, typename Pack::template Of<DefinitionProposal>& proposal) {
     pack.fixed(proposal.uuid);
     pack.number(proposal.epoch);
-    pack.number(proposal.domain);
+    pack.number(proposal.digest);
     pack.word(proposal.drift, vm_drifts);
     pack.text(proposal.about, drift_bytes_max);
     whole_definition(pack, proposal.definition);

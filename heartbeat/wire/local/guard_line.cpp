@@ -42,7 +42,7 @@ DesiredState fitting(DesiredState desired, std::uint8_t level) {
         if (level >= 2) continue;
         if (vm.name.size() > name_bytes_max) fit(vm.name, name_bytes_max);
         // A guard of 0.3 restarts a VM whose migration fails, so the move waits for its upgrade.
-        const bool must_not_restart = vm.move.agreed.is_live_only || vm.move.agreed.is_cancelled;
+        const bool must_not_restart = vm.move.request.is_live_only || vm.move.request.is_cancelled;
         if (vm.goal == VmGoal::leave && must_not_restart) vm.goal = VmGoal::run;
     }
     return desired;

@@ -15,9 +15,10 @@
 // No message is a command. Each side repeats its whole state, so a message may be lost, late or
 // duplicated.
 //
-// An upgrade restarts the two programs at different times, so the format has levels. The guard
-// opens with guard_hello, inquestd writes at the highest level that both read, and the guard
-// answers at the level that it receives. Release 0.1 sends no hello and ignores one.
+// An upgrade restarts the two programs at different times, so the protocol has versions of its own
+// (the parameter `level`, which is not the cluster level). The guard opens with guard_hello,
+// inquestd writes at the highest version that both read, and the guard answers in the version that
+// it receives. Version 0.1 sends no hello and ignores one.
 #pragma once
 
 #include "heartbeat/wire/bytes/packing.hpp"
@@ -42,8 +43,8 @@ inline constexpr std::size_t guard_message_bytes_max = std::size_t{8} * 1024 * 1
 /// that gives it one.
 inline constexpr const char* guard_idle_file = "guard.idle";
 
-/// Names no VM; `domain` is the newest level that the guard reads.
-inline constexpr PieceRequest guard_hello{.domain = guard_line_level};
+/// Names no VM; `digest` is the newest protocol version that the guard reads.
+inline constexpr PieceRequest guard_hello{.digest = guard_line_level};
 
 using GuardOrder = std::variant<DesiredState, DefinitionPiece, CandidateRequest, LeaseUpdate>;
 using GuardReport =
@@ -56,7 +57,7 @@ Bytes encode(const GuardReport& report, std::uint8_t level = guard_line_level);
 /// The level at which a message was written.
 std::uint8_t guard_level_of(std::span<const std::byte> bytes);
 
-/// Nothing where the bytes are none.
+/// Returns nullopt for a malformed message.
 std::optional<GuardOrder> decode_guard_order(std::span<const std::byte> bytes);
 std::optional<GuardReport> decode_guard_report(std::span<const std::byte> bytes);
 

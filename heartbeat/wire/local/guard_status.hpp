@@ -32,7 +32,7 @@ struct VmFailureReport {
     friend bool operator==(const VmFailureReport&, const VmFailureReport&) = default;
 };
 
-/// Gives the report a kind that release 0.3 knows. False: that release has none for it.
+/// Gives the report a kind that version 0.3 knows. False: that version has none for it.
 bool fit_to_level_2(VmFailureReport& failure);
 
 /// How a move of this node's VM ended. Repeated while the DesiredState names that ownership.
@@ -61,7 +61,7 @@ struct GuardStatus {
     std::vector<std::uint64_t> unguards_done{};  ///< Unguarding::index of those that are done here
     /// `inquest vm guard` has asked for a running VM. The cluster may have made this node its owner
     /// before a DesiredState says so.
-    bool has_offer = false;
+    bool is_enrolling = false;
     std::vector<MoveEnd> moves{};
 
     friend bool operator==(const GuardStatus&, const GuardStatus&) = default;

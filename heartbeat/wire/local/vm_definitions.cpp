@@ -19,7 +19,7 @@ DefinitionPiece piece_of(const GuardedVm& vm, std::uint32_t offset) {
     const auto bytes = static_cast<std::uint32_t>(definition.size());
     const std::uint32_t from = std::min(offset, bytes);
     return {.uuid = vm.uuid,
-            .domain = definition_digest(definition, vm.settings.probes),
+            .digest = definition_digest(definition, vm.settings.probes),
             .probes = vm.settings.probes,
             .definition_bytes = bytes,
             .offset = from,

@@ -20,7 +20,7 @@ inline constexpr std::size_t domain_problem_bytes_max = 250;
 
 struct PieceRequest {
     VmUuid uuid{};
-    std::uint64_t domain = 0;
+    std::uint64_t digest = 0;
     std::uint32_t offset = 0;
 
     friend bool operator==(const PieceRequest&, const PieceRequest&) = default;
@@ -28,7 +28,7 @@ struct PieceRequest {
 
 struct DefinitionPiece {
     VmUuid uuid{};
-    std::uint64_t domain = 0;            ///< definition_digest() of the whole
+    std::uint64_t digest = 0;            ///< definition_digest() of the whole
     std::vector<std::string> probes;     ///< with every piece
     std::uint32_t definition_bytes = 0;  ///< of the whole
     std::uint32_t offset = 0;
@@ -74,7 +74,7 @@ struct CandidateFound {
 struct DefinitionProposal {
     VmUuid uuid{};
     std::uint64_t epoch = 0;
-    std::uint64_t domain = 0;  ///< definition_digest() of the agreed definition it is based on
+    std::uint64_t digest = 0;  ///< definition_digest() of the agreed definition it is based on
     VmDrift::What drift = VmDrift::What::none;
     std::string about;       ///< of the drift
     std::string definition;  ///< to be started from; empty: the agreed definition stays

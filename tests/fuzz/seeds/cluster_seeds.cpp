@@ -30,8 +30,8 @@ AgreedKey key(std::uint8_t number) {
     return result;
 }
 
-Electorate testifiers() {
-    Electorate result;
+VoterSet testifiers() {
+    VoterSet result;
     for (const MemberId voter : {MemberId(1), MemberId(3)}) result.push_back(voter);
     return result;
 }
@@ -49,7 +49,7 @@ FenceDevice device() {
 
 FencePlan plan() {
     FencePlan result{.levels = {}, .delay = 2s, .priority = 3, .fate = "rack-1"};
-    result.levels = {{{FencePart::Kind::device, "pdu"}, {FencePart::Kind::itself, ""}},
+    result.levels = {{{FencePart::Kind::device, "pdu"}, {FencePart::Kind::self_fencing, ""}},
                      {{FencePart::Kind::operator_confirmed, ""}}};
     return result;
 }
@@ -178,7 +178,7 @@ ClusterState state() {
         {.part = {FencePart::Kind::device, "pdu"}, .by = MemberId(1), .why = "no route"}};
     result.fences = {{8, MemberId(3), 1000}};
     result.vms.list = {vm()};
-    result.vms.arriving = {{VmDefinition::named(5, 9), "<dom"}};
+    result.vms.partial = {{VmDefinition::named(5, 9), "<dom"}};
     return result;
 }
 
@@ -196,7 +196,7 @@ bool write_all(const std::filesystem::path& folder) {
         write(folder / "state_blank", wire::encode(ClusterState{})) &&
         write(folder / "report", encode(Request(ProgressReport{9, 8}))) &&
         write(folder / "room",
-              encode(Request(RoomReport{{.as_of = 9, .ready = true, .copies = {web}}}))) &&
+              encode(Request(ResourceReport{{.as_of = 9, .ready = true, .copies = {web}}}))) &&
         write(folder / "reply", encode(Answer(Reply{.request = RequestId(7), .term = 3}))) &&
         write(folder / "clock", encode(Answer(ClockReport{1'700'000'000}))) &&
         write(folder / "request", encode(Request(entry(ArmedSet{Armed::yes}))));

@@ -35,13 +35,13 @@ void FenceOracle::agreed(const World& world, std::size_t host, const agreement::
         condemned_.push_back({.member = said->member,
                               .boot_tag = boot_of(world, host, said->member),
                               .index = told->index,
-                              .is_wished = !said->person.empty()});
+                              .is_manual = !said->person.empty()});
     if (const auto* said = std::get_if<Acquitted>(&body))
         std::erase_if(condemned_,
                       [&](const Standing& each) { return each.index == said->condemnation; });
     if (const auto* said = std::get_if<HoldLifted>(&body)) {
         Standing* known = standing(said->condemnation);
-        if (known != nullptr) known->hold_lifted = said->because == HoldLifted::Because::person;
+        if (known != nullptr) known->hold_lifted = said->reason == HoldLifted::Reason::person;
     }
     if (const auto* said = std::get_if<FenceBegun>(&body)) {
         Standing* known = standing(said->condemnation);
@@ -90,7 +90,7 @@ void FenceOracle::fencing(const World& world, const FenceWork& work) {
         return broken(world, "no-fence-without-condemnation",
                       fmt::format("{} loses its power, and no condemnation of it stands",
                                   host_name(world, work.target)));
-    if (known != condemned_.end() && known->is_wished) return;
+    if (known != condemned_.end() && known->is_manual) return;
     const std::uint64_t condemnation = known == condemned_.end() ? 0 : known->index;
     const bool hold_lifted = known != condemned_.end() && known->hold_lifted;
     cuts_.push_back({condemnation, world.now()});

@@ -30,7 +30,7 @@ class FenceOracle : public Watcher {
         std::uint32_t boot_tag = 0;
         std::uint64_t index = 0;
         bool hold_lifted = false;
-        bool is_wished = false;     ///< by a person: no part of any storm
+        bool is_manual = false;     ///< by a person: no part of any storm
         std::uint8_t level = 0;     ///< of its last attempt
         std::uint64_t attempt = 0;  ///< the last that has begun; 0: none
     };

@@ -23,7 +23,7 @@ constexpr Duration reporting_takes = 3s;
 
 /// Does its move allow a restart, and could the target run it?
 bool may_restart(const World& world, const GuardedVm& vm) {
-    const auto target = vm.at == no_member_id ? std::nullopt : world.place(vm.at);
+    const auto target = vm.destination == no_member_id ? std::nullopt : world.place(vm.destination);
     if (!target || vm.move.is_live_only || vm.move.is_cancelled) return false;
     const Host& machine = world.host(*target);
     if (!machine.runs() || !machine.is_up(world.now()) || machine.guard() == nullptr) return false;
@@ -54,7 +54,7 @@ void HarmJudge::applied(const World& world, std::size_t host) {
     for (const GuardedVm& vm : state.vms.list) {
         if (vm.target_role == TargetRole::stopped)
             guests_[{host, vm.uuid}].stop_wanted = world.now();
-        if (may_restart(world, vm) && truth_.reports_to(world, *world.place(vm.at), host))
+        if (may_restart(world, vm) && truth_.reports_to(world, *world.place(vm.destination), host))
             guests_[{host, vm.uuid}].restart_allowed = world.now();
     }
 }

@@ -65,7 +65,7 @@ void LeaseOracle::heard(const World& world, std::size_t host, const BeatHeard& h
     known->arrived = newest;
 }
 
-bool LeaseOracle::has_grounds(const World& world, std::size_t host, const Electorate& voters,
+bool LeaseOracle::has_grounds(const World& world, std::size_t host, const VoterSet& voters,
                               Moment since) const {
     if (voters.empty()) return false;
     const Host& machine = world.host(host);
@@ -157,7 +157,7 @@ void LeaseOracle::woke(const World& world, std::size_t host) {
     known.boot_tag = machine.boot_tag();
     known.lease_ends = local + machine.lease_remaining(world.now());
     known.run = machine.run();
-    const Electorate voters = machine.scribe().agreement().ledger_view().voters;
+    const VoterSet voters = machine.scribe().agreement().ledger_view().voters;
     if (known.among.empty() || known.among.back().voters != voters) {
         if (!known.among.empty()) known.among.back().until = world.now();
         known.among.push_back({voters, end_of_time});

@@ -40,7 +40,7 @@ class LeaseOracle : public Watcher {
     };
     /// Whose grants a node counted, until when.
     struct Among {
-        Electorate voters;
+        VoterSet voters;
         Moment until;
     };
     struct Known {
@@ -64,7 +64,7 @@ class LeaseOracle : public Watcher {
     void judge_condemned(const World& world, std::size_t host);
     void judge_haste(const World& world, const inquest::Condemned& said, const ClusterState& state);
     const Receipt* receipt(std::size_t host, MemberId speaker) const;
-    bool has_grounds(const World& world, std::size_t host, const Electorate& voters,
+    bool has_grounds(const World& world, std::size_t host, const VoterSet& voters,
                      Moment since) const;
 
     std::vector<Known> hosts_;

@@ -1,5 +1,5 @@
 // What a node says of a path, against what came on that path and what its own link did.
-#include "heartbeat/core/detector/disk_patience.hpp"
+#include "heartbeat/core/detector/disk_limits.hpp"
 #include "tests/sim/judges/oracle_memory.hpp"
 #include "tests/sim/world/world.hpp"
 

@@ -21,7 +21,8 @@ std::uint64_t open_attempt(const AgreedMember* member) {
 }
 
 std::size_t storages_cut(const AgreedMember* member) {
-    return member != nullptr && member->condemnation ? member->condemnation->cut.size() : 0;
+    return member != nullptr && member->condemnation ? member->condemnation->fenced_storages.size()
+                                                     : 0;
 }
 
 }  // namespace

@@ -102,7 +102,7 @@ bool OutageCauses::is_reserved(const GuardedVm& vm, std::size_t host) const {
     const Host& machine = world_.host(host);
     const Hypervisor& hypervisor = machine.guard()->hypervisor();
     const auto arriving = std::ranges::count_if(state_.vms.list, [&](const GuardedVm& other) {
-        return other.uuid != vm.uuid && other.at == machine.self() &&
+        return other.uuid != vm.uuid && other.destination == machine.self() &&
                other.target_role == TargetRole::running && is_owned(state_, other) &&
                other.owner->member != machine.self() && !hypervisor.executes(other.uuid);
     });
@@ -173,12 +173,12 @@ OutageCauses::LevelOutlook OutageCauses::outlook(const GuardedVm& vm, std::size_
     const AgreedMember& member = *state_.member(vm.owner->member);
     LevelOutlook seen;
     std::vector<std::string> cut;
-    if (member.condemnation && !member.condemnation->cut.empty())
+    if (member.condemnation && !member.condemnation->fenced_storages.empty())
         cut = world_.host(owner).guard()->hypervisor().cut();
     bool switches_power = false;
     for (const FencePart& part : level) {
         seen.needs_person = seen.needs_person || part.kind == FencePart::Kind::operator_confirmed;
-        if (part.kind == FencePart::Kind::itself) {
+        if (part.kind == FencePart::Kind::self_fencing) {
             seen.can_prove = seen.can_prove && can_self_fence(member);
             seen.own_reset = state_.timing.lease + state_.timing.watchdog + state_.timing.margin;
         }
@@ -267,7 +267,7 @@ Duration OutageCauses::open_orders_time() const {
         const auto host = world_.place(member.id);
         const bool is_target = member.condemnation && member.condemnation->attempt;
         return host && truth_.is_in_quorum(*host) &&
-               (member.open_off || !member.unfencings.empty() || is_target);
+               (member.pending_fence || !member.unfencings.empty() || is_target);
     });
     return is_any_open ? longest_timeout() + 2 * answering_takes : Duration::zero();
 }

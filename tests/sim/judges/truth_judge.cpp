@@ -21,8 +21,8 @@ bool is_paused(const Host& host, const VmUuid& vm) {
     if (host.guard() == nullptr) return false;
     const auto& domains = host.guard()->hypervisor().domains();
     const auto found = domains.find(vm);
-    return found != domains.end() && is_active(found->second.seen.is) &&
-           found->second.seen.is != vmguard::ListedVm::Is::running;
+    return found != domains.end() && is_active(found->second.seen.run_state) &&
+           found->second.seen.run_state != vmguard::ListedVm::RunState::running;
 }
 
 /// The slowest failover: the longest detection, every level until its timeout, and a minute for the

@@ -32,7 +32,7 @@ struct Scenario {
     Duration length{};  ///< the instant of `end`
     /// The run goes on past `end` while a wanted VM is down, for at most so long.
     Duration overtime{};
-    Level level = level_read;  ///< of the ledger, and of each program until its `upgrade`
+    Level level = supported_level;  ///< of the ledger, and of each program until its `upgrade`
 };
 
 }  // namespace inquest::sim

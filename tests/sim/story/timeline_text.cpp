@@ -189,7 +189,7 @@ std::string text(const Scenario& scenario) {
                          [](const auto& member) { return member.role == Role::witness; });
     text += votes_text(cluster) + outside_text(scenario) + places_text(cluster) +
             furniture_lines(scenario.furniture);
-    if (scenario.level != level_read) text += fmt::format("level {}\n", scenario.level);
+    if (scenario.level != supported_level) text += fmt::format("level {}\n", scenario.level);
     if (scenario.overtime > Duration::zero())
         text += fmt::format("overtime {}\n", length_text(scenario.overtime));
     text += fmt::format("seed {}\n\n", scenario.seed);

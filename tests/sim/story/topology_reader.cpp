@@ -88,7 +88,7 @@ class TopologyReader {
 
     void read_level() {
         const Line* found = lines_.find("level");
-        if (const auto level = found ? count(*found, oldest_level, level_read) : std::nullopt)
+        if (const auto level = found ? count(*found, oldest_level, supported_level) : std::nullopt)
             scenario_.level = static_cast<Level>(*level);
     }
 

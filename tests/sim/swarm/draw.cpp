@@ -80,7 +80,7 @@ Scenario draw(std::uint64_t seed, const Drawing& drawing) {
     }
     draw_part(draw_administrator, administrator_salt, scenario, length);
     draw_part(draw_equipment, equipment_salt, scenario, length);
-    if (drawing.level < level_read)
+    if (drawing.level < supported_level)
         std::erase_if(scenario.events,
                       [](const Event& each) { return each.verb == Verb::upgrade; });
     else if (kind == WorldKind::incidents && kinds.chance(10))

@@ -14,7 +14,7 @@ struct Drawing {
     int nodes_min = 3;
     int nodes_max = 7;
     Duration length = std::chrono::seconds(60);  ///< of faults; then all heals, and must be well
-    Level level = level_read;  ///< below that, no node is upgraded and the ledger stays there
+    Level level = supported_level;  ///< below that, no node is upgraded and the ledger stays there
 };
 
 /// The scenario of a seed. The same seed and drawing give the same scenario, on every machine.

@@ -31,11 +31,12 @@ class Clients {
     bool asks_twice() { return random_.next() % 4 == 0; }
     /// Something that changes the state that the asked member shows; nothing where there is no
     /// member that clients may touch. They put no lost member into maintenance: that ends holds.
-    std::optional<ClusterEntry> request(const ClusterState& state, const Contacts& contacts) {
+    std::optional<ClusterEntry> request(const ClusterState& state,
+                                        const Reachability& reachability) {
         std::vector<const AgreedMember*> touched;
         for (const AgreedMember& member : state.members) {
             const bool is_lost =
-                std::count(contacts.lost.begin(), contacts.lost.end(), member.id) > 0;
+                std::count(reachability.lost.begin(), reachability.lost.end(), member.id) > 0;
             if (is_lost && member.maintenance == Maintenance::off) continue;
             if (std::find(left_alone_.begin(), left_alone_.end(), member.name) == left_alone_.end())
                 touched.push_back(&member);

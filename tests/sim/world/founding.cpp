@@ -82,7 +82,7 @@ ClusterState founding(const ClusterConfig& machines, const Nodes& outside, const
     ClusterState state{.index = 1,
                        .name = machines.name,
                        .generation = 1,
-                       .level = level_read,
+                       .level = supported_level,
                        .armed = Armed::yes,
                        .timing = machines.timing,
                        .keys = {key},

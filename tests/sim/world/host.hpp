@@ -60,7 +60,7 @@ class Host {
         std::uint32_t first_boot_tag = 0;  ///< the founded VMs name it as their owner's
         /// Proposes a report of its guard.
         std::function<RequestId(ClusterEntry::Body)> ask;
-        Level program = level_read;  ///< the newest level that its installed release reads
+        Level program = supported_level;  ///< the newest level that its installed release reads
     };
     explicit Host(Parts parts);
     Host(Host&&) noexcept;  ///< Pre: it was never powered on
@@ -71,7 +71,7 @@ class Host {
     void power_off();
     void hang();
     void shut_down(Shutdown then) { shutdown_ = then; }
-    void upgrade() { installed_ = level_read; }
+    void upgrade() { installed_ = supported_level; }
     void pause(Moment until) { paused_until_ = std::max(paused_until_, until); }
     void start_daemon(Moment now);  ///< a new session. Pre: the power is on
     /// Without a word: sockets gone. In peace its writes are done first.

@@ -11,7 +11,7 @@ namespace {
 using namespace std::chrono_literals;
 using vmguard::VmAction;
 using ErrorKind = vmguard::ActionError::Kind;
-using Is = vmguard::ListedVm::Is;
+using RunState = vmguard::ListedVm::RunState;
 using Operation = vmguard::HookRequest::Operation;
 
 constexpr Duration order_time = 10ms;
@@ -27,12 +27,12 @@ constexpr std::uint16_t vcpus = 1024;
 
 void end_block_job(Hypervisor::Domain& domain) {
     domain.mirror.clear();
-    domain.seen.live = is_active(domain.seen.is) ? domain.seen.defined : "";
+    domain.seen.live = is_active(domain.seen.run_state) ? domain.seen.defined : "";
     domain.pivots_at = end_of_time;
 }
 
-void end(Hypervisor::Domain& domain, Is as = Is::off) {
-    domain.seen.is = as;
+void end(Hypervisor::Domain& domain, RunState as = RunState::off) {
+    domain.seen.run_state = as;
     domain.seen.end = {};
     domain.button_pressed.reset();
     domain.seen.handover.reset();
@@ -74,7 +74,7 @@ wire::Preflight Hypervisor::faults_of(const vmguard::Tasks::Examination& examina
         if (!has_bridge) preflight.faults.push_back({What::no_link, "br0", vm.uuid});
         if (cut_.empty()) continue;
         for (const std::string& path : images_of(vm.definition)) {
-            if (is_covered_by_cut(cut_, path))
+            if (are_disks_fenced(cut_, path))
                 preflight.faults.push_back({What::no_file, path, vm.uuid});
         }
     }
@@ -97,7 +97,7 @@ std::vector<vmguard::ActionResult> Hypervisor::work(Moment now, const Peers& pee
     if (hangs(now)) return outcomes;
     for (auto& [uuid, domain] : domains_) {
         if (now < domain.pivots_at) continue;
-        if (domain.seen.is == Is::running && reaches(domain.mirror))
+        if (domain.seen.run_state == RunState::running && reaches(domain.mirror))
             switch_image(domain, domain.mirror);
         end_block_job(domain);
     }
@@ -140,19 +140,19 @@ std::optional<std::string> Hypervisor::advance(Job& job, Moment now, const Peers
         case VmAction::abort_move:
         case VmAction::start: break;
         case VmAction::destroy:
-            if (now < stalls_until_ && domain.seen.is == Is::running)
+            if (now < stalls_until_ && domain.seen.run_state == RunState::running)
                 late_writers_.insert(order.uuid);
             note_harm(job, domain);
             end(domain);
             domain.seen.end = vmguard::ListedVm::End::destroyed;
             break;
-        case VmAction::secure: domain.seen.marked = true; break;
+        case VmAction::protect: domain.seen.marked = true; break;
         case VmAction::undefine:
         case VmAction::finish_unguard:
         case VmAction::unmark: domain.seen.marked = false; break;
         case VmAction::move: return migrate(job, domain, now, peers(order.to));
         case VmAction::shut_down:
-            if (domain.seen.is != Is::running) return "domain is not running";
+            if (domain.seen.run_state != RunState::running) return "domain is not running";
             // A guest flushes its disks before it switches itself off.
             if (!domain.button_pressed ||
                 job.ordered - *domain.button_pressed > vmguard::shutdown_grace_default)
@@ -163,12 +163,12 @@ std::optional<std::string> Hypervisor::advance(Job& job, Moment now, const Peers
             domain.seen.end = vmguard::ListedVm::End::shut_down;
             break;
         case VmAction::pause:
-            if (!is_active(domain.seen.is)) return "domain is not running";
+            if (!is_active(domain.seen.run_state)) return "domain is not running";
             note_harm(job, domain);
-            domain.seen.is = Is::paused;
+            domain.seen.run_state = RunState::paused;
             break;
         case VmAction::resume:
-            if (!is_active(domain.seen.is)) return "domain is not running";
+            if (!is_active(domain.seen.run_state)) return "domain is not running";
             run(domain);
             break;
     }
@@ -177,7 +177,8 @@ std::optional<std::string> Hypervisor::advance(Job& job, Moment now, const Peers
 
 /// An incomplete copy of a guest that runs elsewhere is no guest.
 void Hypervisor::note_harm(const Job& job, const Domain& domain) {
-    if (domain.seen.is == Is::running || domain.seen.is == Is::stuck || domain.has_migrated)
+    if (domain.seen.run_state == RunState::running || domain.seen.run_state == RunState::io_error ||
+        domain.has_migrated)
         harms_.push_back({job.order.uuid, job.order.action, job.ordered, domain.has_migrated,
                           domain.button_pressed.value_or(job.ordered)});
 }
@@ -186,7 +187,7 @@ void Hypervisor::note_harm(const Job& job, const Domain& domain) {
 std::string Hypervisor::start(Job& job, Moment now) {
     const vmguard::ActionRequest& request = job.order;
     if (const auto known = domains_.find(request.uuid); known != domains_.end()) {
-        if (is_active(known->second.seen.is)) return "";
+        if (is_active(known->second.seen.run_state)) return "";
         if (known->second.seen.defined != request.replaces) {
             job.error_kind = ErrorKind::unanswered;
             return "its definition has changed";
@@ -200,7 +201,7 @@ std::string Hypervisor::start(Job& job, Moment now) {
 
 std::string Hypervisor::start(const VmUuid& uuid, const std::string& xml, Moment now) {
     Domain& domain = domains_[uuid];
-    if (is_active(domain.seen.is)) return "";
+    if (is_active(domain.seen.run_state)) return "";
     domain = {.seen = {.uuid = uuid, .name = vm_name(uuid), .marked = true, .defined = xml},
               .images = images_of(xml)};
     if (const auto refusal = admit(Operation::prepare, domain, now)) return refusal->message;
@@ -219,13 +220,13 @@ std::optional<Error> Hypervisor::admit(Operation operation, const Domain& domain
                   .uuid = domain.seen.uuid,
                   .marked = domain.seen.marked,
                   .migration_epoch = migration_epoch,
-                  .ticket = migration_epoch},
+                  .nonce = migration_epoch},
                  now);
 }
 
 void Hypervisor::run(Domain& domain) const {
     const bool is_stuck = all_lie_on(cut_, domain.images);
-    domain.seen.is = is_stuck ? Is::stuck : Is::running;
+    domain.seen.run_state = is_stuck ? RunState::io_error : RunState::running;
     domain.has_migrated = false;
     domain.seen.storage = is_stuck ? "vda" : "";
 }
@@ -259,11 +260,11 @@ std::optional<std::string> Hypervisor::migrate(Job& job, Domain& domain, Moment 
         end(copy->second);
         return job.is_aborted ? "operation aborted" : "its disks cannot be flushed";
     }
-    if (domain.seen.is != Is::running) {
+    if (domain.seen.run_state != RunState::running) {
         end(copy->second);
         return "domain is not running";
     }
-    end(domain, Is::migrated);
+    end(domain, RunState::migrated);
     copy->second.has_migrated = true;
     copy->second.has_partial_memory = false;
     copy->second.seen.handover->complete = job.has_client;
@@ -282,14 +283,14 @@ std::optional<std::string> Hypervisor::abort_move(Job& job, Moment now) {
 
 std::string Hypervisor::receive(const Domain& source, std::uint64_t epoch, Moment now) {
     const auto known = domains_.find(source.seen.uuid);
-    if (known != domains_.end() && is_active(known->second.seen.is))
+    if (known != domains_.end() && is_active(known->second.seen.run_state))
         return "domain is already active";
     for (const Operation operation : {Operation::migrate, Operation::prepare}) {
         if (const auto refusal = admit(operation, source, now, epoch)) return refusal->message;
     }
     if (std::string error = lack(source.seen.uuid); !error.empty()) return error;
     Domain& copy = domains_[source.seen.uuid] = source;
-    copy.seen.is = Is::paused;
+    copy.seen.run_state = RunState::paused;
     copy.has_partial_memory = true;
     copy.seen.handover = vmguard::Handover{epoch, false};
     return "";
@@ -329,7 +330,7 @@ std::string Hypervisor::copy_disk(const VmUuid& uuid, const std::string& path, M
 }
 
 bool Hypervisor::reaches(const std::string& path) const {
-    if (storage_of(path) != local_storage) return !is_covered_by_cut(cut_, path);
+    if (storage_of(path) != local_storage) return !are_disks_fenced(cut_, path);
     return std::find(local_images_.begin(), local_images_.end(), path) != local_images_.end();
 }
 
@@ -343,7 +344,7 @@ domain::Identity Hypervisor::identify(const std::string& path) const {
 void Hypervisor::cut_off(const std::vector<std::string>& storages) {
     cut_.insert(cut_.end(), storages.begin(), storages.end());
     for (auto& [uuid, domain] : domains_) {
-        if (domain.seen.is == Is::running) run(domain);
+        if (domain.seen.run_state == RunState::running) run(domain);
     }
 }
 
@@ -367,33 +368,36 @@ vmguard::Listing Hypervisor::list(Instant asked, Moment now) const {
                              .memory = {memory_mib_.value_or(ample_mib), memory_free_mib()},
                              .vcpus = vcpus};
     for (const auto& [uuid, domain] : domains_) listing.vms.push_back(domain.seen);
-    if (now >= no_quorum_known_ && now < no_quorum_until_) listing.hold = no_quorum;
+    if (now >= no_quorum_known_ && now < no_quorum_until_) listing.start_blocker = no_quorum;
     return listing;
 }
 
 std::uint32_t Hypervisor::memory_free_mib() const {
     if (!memory_mib_) return ample_mib;
     std::uint32_t used = 0;
-    for (const auto& [uuid, domain] : domains_) used += is_active(domain.seen.is) ? vm_mib : 0;
+    for (const auto& [uuid, domain] : domains_)
+        used += is_active(domain.seen.run_state) ? vm_mib : 0;
     return *memory_mib_ - std::min(used, *memory_mib_);
 }
 
 std::string Hypervisor::lack(const VmUuid& uuid) const {
     const auto known = domains_.find(uuid);
-    if (known != domains_.end() && is_active(known->second.seen.is)) return "";
+    if (known != domains_.end() && is_active(known->second.seen.run_state)) return "";
     if (!has_bridge) return "Cannot get interface MTU on 'br0': No such device";
     return memory_free_mib() < vm_mib ? "cannot set up guest memory: Cannot allocate memory" : "";
 }
 
 bool Hypervisor::executes(const VmUuid& uuid) const {
     const auto found = domains_.find(uuid);
-    return found != domains_.end() && found->second.seen.is == Is::running;
+    return found != domains_.end() && found->second.seen.run_state == RunState::running;
 }
 
 std::vector<VmUuid> Hypervisor::guests() const {
     std::vector<VmUuid> found;
     for (const auto& [uuid, domain] : domains_) {
-        if (domain.seen.is == Is::running || domain.seen.is == Is::stuck) found.push_back(uuid);
+        if (domain.seen.run_state == RunState::running ||
+            domain.seen.run_state == RunState::io_error)
+            found.push_back(uuid);
     }
     return found;
 }

@@ -71,7 +71,7 @@ class Hypervisor {
     void lose_quorum(Moment now, Duration length);
     /// A guest that reaches none of its disks is paused; one that reaches any may run on.
     void cut_off(const std::vector<std::string>& storages);
-    void let_in() { cut_.clear(); }
+    void unfence() { cut_.clear(); }
     const std::vector<std::string>& cut() const { return cut_; }
 
     /// So many MiB for guests. Until then every VM of a world fits.

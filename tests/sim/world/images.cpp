@@ -40,13 +40,13 @@ std::string storage_of(std::string_view path) {
     return local_storage;
 }
 
-bool is_covered_by_cut(const std::vector<std::string>& storages, std::string_view path) {
+bool are_disks_fenced(const std::vector<std::string>& storages, std::string_view path) {
     return std::find(storages.begin(), storages.end(), storage_of(path)) != storages.end();
 }
 
 bool all_lie_on(const std::vector<std::string>& storages, const Images& images) {
     return std::all_of(images.begin(), images.end(),
-                       [&](const std::string& path) { return is_covered_by_cut(storages, path); });
+                       [&](const std::string& path) { return are_disks_fenced(storages, path); });
 }
 
 /// The text is what `inquest vm guard` would commit: marked, and with the drivers settled.

@@ -22,7 +22,7 @@ using Images = std::vector<std::string>;
 std::string image_path(std::string_view storage, std::string_view name);
 std::string storage_of(std::string_view path);
 /// Is the image on one of these storages?
-bool is_covered_by_cut(const std::vector<std::string>& storages, std::string_view path);
+bool are_disks_fenced(const std::vector<std::string>& storages, std::string_view path);
 bool all_lie_on(const std::vector<std::string>& storages, const Images& images);
 
 /// `mirror`: a block job copies the first disk to that path; empty: no job runs.

@@ -246,8 +246,9 @@ void World::wake(std::size_t place) {
         },
         actions_);
     carry_out(place);
-    if (host.is_member() && host.node().contacts() != host.scribe().agreement().contacts()) {
-        step_agreement(place, host.node().contacts());
+    if (host.is_member() &&
+        host.node().reachability() != host.scribe().agreement().reachability()) {
+        step_agreement(place, host.node().reachability());
         arm_agreement(place);
     }
     if (host.is_member()) tell_of_vms(place);

@@ -38,8 +38,8 @@ class World {
         int guests = 0;         ///< guarded VMs (vms.hpp)
         std::uint64_t seed = 1;
         Authentication authentication = Authentication::every;
-        Nodes absent{};            ///< members that are off from the first instant on
-        Level level = level_read;  ///< of the ledger, and of each program until its `upgrade`
+        Nodes absent{};                 ///< members that are off from the first instant on
+        Level level = supported_level;  ///< of the ledger, and of each program until its `upgrade`
     };
 
     struct Counts {

@@ -161,7 +161,7 @@ void World::carry_out(std::size_t from, const agreement::SendMessage& message) {
     const Host& host = hosts_[from];
     const auto to = this->place(message.to);
     if (!to || *to == from || !host.reaches(message.to)) return;
-    if (host.program() < level_read && announces_level(message)) return;
+    if (host.program() < supported_level && announces_level(message)) return;
     const Bus::Parcel parcel =
         bus_.pack({host.self(), message.to, message.channel, host.signing(), message.body});
     bus_.send(parcel);
@@ -260,9 +260,9 @@ void World::ask_for_something() {
         return answers(hosts_[place]);
     };
     if (!next()) return;
-    const Contacts& contacts =
-        hosts_[coordinator().value_or(place)].scribe().agreement().contacts();
-    const auto entry = clients_.request(hosts_[place].scribe().agreement().state(), contacts);
+    const Reachability& reachability =
+        hosts_[coordinator().value_or(place)].scribe().agreement().reachability();
+    const auto entry = clients_.request(hosts_[place].scribe().agreement().state(), reachability);
     clients_ask_ = entry.has_value();
     if (!entry) return;
     ask(place, *entry, client_time);

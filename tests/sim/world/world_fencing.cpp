@@ -120,7 +120,7 @@ void World::tell_fence(std::size_t place) {
     ClusterEntry entry{.request = RequestId(people_.next() >> 1 | 1)};
     entry.body = owed ? ClusterEntry::Body(std::move(*owed)) : NoChange{};
     host.scribe().telling_fence = entry.request;
-    ask(place, std::move(entry), owed ? own_request_time : confirmation_lasts);
+    ask(place, std::move(entry), owed ? own_request_time : confirmation_lifetime);
 }
 
 }  // namespace inquest::sim

@@ -121,7 +121,7 @@ std::optional<ClusterEntry::Body> World::body_of(const Errand& errand, std::size
     }
     if (verb == Verb::vm_move || verb == Verb::vm_move_restart)
         return VmTargetSet{.uuid = vm_uuid(errand.event.vms.front()),
-                           .at = member->id,
+                           .destination = member->id,
                            .is_live_only = verb == Verb::vm_move && state.level >= 3};
     if (verb == Verb::maintenance)
         return MaintenanceSet{member->id,

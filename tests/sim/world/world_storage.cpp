@@ -36,7 +36,7 @@ void World::cut_storage_by_hand(std::size_t place) {
 }
 
 void World::restore_storage(std::size_t place) {
-    if (Guard* guard = hosts_[place].guard()) guard->hypervisor().let_in();
+    if (Guard* guard = hosts_[place].guard()) guard->hypervisor().unfence();
 }
 
 /// What a device has been told it does, unless a daemon that still runs has cancelled it.

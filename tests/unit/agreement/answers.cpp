@@ -13,7 +13,7 @@ using namespace agreement;
 struct Cluster : AgreementWorld {
     explicit Cluster(const Settings& settings = {}) : AgreementWorld(31, settings) {
         grow_to(3);
-        REQUIRE(run_until(10s, [&] { return state(follower().value).level == level_read; }));
+        REQUIRE(run_until(10s, [&] { return state(follower().value).level == supported_level; }));
         run(1s);
     }
     void set(int node, Maintenance to) {

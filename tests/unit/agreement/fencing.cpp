@@ -216,7 +216,7 @@ TEST_CASE("agreement: an old order waits for the report of the boot that restore
     world.run(1min);
     world.start(lost);
     REQUIRE(world.run_until(10s, [&] { return world.coordinator() != no_member_id; }));
-    world.keep_moving({}, own_report_time - 1s);
+    world.keep_moving({}, self_report_grace - 1s);
     CHECK(world.orders().size() == 1);
     SUBCASE("and is void after that report") {
         world.accept(IncarnationBegun{lost, Incarnation(2), 2});
@@ -367,7 +367,7 @@ TEST_CASE("agreement: a node that is heard after a cut gets time to apply its lo
         world.tell(by);
     }
     REQUIRE(world.orders().size() == 2);
-    REQUIRE_FALSE(world.condemnation(lost).cut.empty());
+    REQUIRE_FALSE(world.condemnation(lost).fenced_storages.empty());
     Proposals heard = world.missed({lost});
     heard.condemn.clear();
     heard.acquit = world.heard_again(lost).acquit;

@@ -13,29 +13,29 @@ TEST_CASE("host reports: a lost datagram keeps the last whole set of findings") 
     const placement::Findings two{{Finding::Kind::missing, "no bridge br0", 0, {VmUuid{}}},
                                   {Finding::Kind::examined, "", 0, {VmUuid{}}}};
     const std::uint64_t digest = digest_of_findings(two);
-    const RoomReport room{{.ready = true}, true, digest, 2};
+    const ResourceReport report{{.ready = true}, true, digest, 2};
     HostReports reports;
     const auto findings = [&] { return reports.hosts(Instant()).at(0).findings; };
     reports.take(n2, FindingReport{digest, two[1]});
-    reports.take(n2, room, Instant());
+    reports.take(n2, report, Instant());
     CHECK(findings() == nullptr);
     reports.take(n2, FindingReport{digest, two[0]});
     CHECK(*findings() == two);
-    reports.take(n2, RoomReport{{}, true, 7, 1}, Instant());
+    reports.take(n2, ResourceReport{{}, true, 7, 1}, Instant());
     CHECK(*findings() == two);
-    reports.take(n2, RoomReport{{}, true, digest_of_findings({}), 0}, Instant());
+    reports.take(n2, ResourceReport{{}, true, digest_of_findings({}), 0}, Instant());
     CHECK(findings() == nullptr);
 }
 
 TEST_CASE("host reports: the longest ones fit a datagram, and read back") {
-    RoomReport room{.is_detailed = true};
-    room.room.copies.resize(placement::copies_max);
-    room.room.memory.pools.resize(huge_page_pools_max);
+    ResourceReport report{.is_detailed = true};
+    report.resources.copies.resize(placement::copies_max);
+    report.resources.memory.pools.resize(huge_page_pools_max);
     const FindingReport finding{
         1,
         {Finding::Kind::no_connection, std::string(placement::finding_text_bytes_max, 'x'), 3,
          std::vector<VmUuid>(placement::finding_vms_max)}};
-    for (const Request& request : {Request(room), Request(RoomReport{}), Request(finding)}) {
+    for (const Request& request : {Request(report), Request(ResourceReport{}), Request(finding)}) {
         CHECK(encode(request).size() <= 1100);
         CHECK((decode_request(encode(request)) == request));
     }

@@ -21,7 +21,7 @@ wire::Bytes body_of(const ledger::Message& message) {
 /// As a later release would write it: of the first form that this one does not read.
 wire::Bytes entry_of_later() {
     wire::Bytes bytes = wire::encode(entry(ArmedSet{Armed::yes}));
-    bytes[0] = std::byte{wire::entry_version + level_read + 1};
+    bytes[0] = std::byte{wire::entry_version + supported_level + 1};
     return bytes;
 }
 
@@ -44,9 +44,9 @@ void append_to(AgreementWorld& world, MemberId member, wire::Bytes bytes) {
 TEST_CASE("agreement: the level rises when every member that has joined reads it") {
     AgreementWorld world(60);
     world.grow_to(3);
-    REQUIRE(world.run_until(10s, [&] { return world.state(1).level == level_read; }));
+    REQUIRE(world.run_until(10s, [&] { return world.state(1).level == supported_level; }));
     world.run(1s);
-    for (int number = 1; number <= 3; ++number) CHECK(world.state(number).level == level_read);
+    for (int number = 1; number <= 3; ++number) CHECK(world.state(number).level == supported_level);
     CHECK(world.fault() == "");
 }
 
@@ -73,7 +73,7 @@ TEST_CASE("agreement: the level waits for a member that has not told what it rea
     world.run(10s);
     CHECK(world.state(1).level == 0);
     world.start(id(3));
-    CHECK(world.run_until(10s, [&] { return world.state(1).level == level_read; }));
+    CHECK(world.run_until(10s, [&] { return world.state(1).level == supported_level; }));
 }
 
 TEST_CASE("agreement: a member whose program is too old takes no part, and grants on") {
@@ -110,7 +110,7 @@ TEST_CASE("agreement: a level that is raised above a member's names the release 
     world.grow_to(3);
     world.run(2s);
     const MemberId old = world.follower();
-    ClusterEntry raised = entry(LevelSet{level_read + 1, "9.7"});
+    ClusterEntry raised = entry(LevelSet{supported_level + 1, "9.7"});
     append_to(world, old, wire::encode(raised));
     CHECK(world.heard(old.value).outdated == std::vector<std::string>{"9.7"});
 }

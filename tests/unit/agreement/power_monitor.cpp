@@ -17,19 +17,19 @@ struct Watching {
         cluster.accept(FencePlanSet{id(3), plan({level})});
         cluster.accept(guarded(1));
         cluster.accept(given(1, 3));
-        for (const int member : {1, 2, 3}) contacts.heard.push_back(id(member));
+        for (const int member : {1, 2, 3}) reachability.heard.push_back(id(member));
     }
     void miss() {
-        contacts = {};
-        for (const int member : {1, 2}) contacts.heard.push_back(id(member));
-        contacts.missed.push_back(id(3));
+        reachability = {};
+        for (const int member : {1, 2}) reachability.heard.push_back(id(member));
+        reachability.missed.push_back(id(3));
     }
     std::size_t questions(Duration later = 0s) {
         clock += later;
-        return monitor.due(state(), contacts, at(clock)).size();
+        return monitor.due(state(), reachability, at(clock)).size();
     }
     void answer(Power power, const char* device = "bmc-n3") {
-        if (const auto seen = monitor.take({device, id(3), power}, state(), contacts))
+        if (const auto seen = monitor.take({device, id(3), power}, state(), reachability))
             monitor.take(*seen, state(), at(clock));
     }
     bool is_off(Duration since = 0s) const {
@@ -38,7 +38,7 @@ struct Watching {
     /// Commits what the witness reports, and returns how many entries that took.
     std::size_t record(Duration later = 0s) {
         clock += later;
-        const auto reports = monitor.unrecorded(state(), contacts, at(clock));
+        const auto reports = monitor.unrecorded(state(), reachability, at(clock));
         for (const PowerReported& seen : reports) cluster.accept(seen);
         return reports.size();
     }
@@ -48,7 +48,7 @@ struct Watching {
     const ClusterState& state() const { return cluster.told.state; }
 
     VmsTold cluster;
-    Contacts contacts;
+    Reachability reachability;
     agreement::PowerMonitor monitor;
     Duration clock = 100s;
 };

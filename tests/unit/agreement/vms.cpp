@@ -78,7 +78,7 @@ TEST_CASE("agreement: a VM is guarded, with a long XML, and belongs to somebody 
     world.run(1s);
     for (int number = 1; number <= 3; ++number) {
         CHECK(world.state(number).vms.vm(web)->settings.definition.text() == xml);
-        CHECK(world.state(number).vms.arriving.empty());
+        CHECK(world.state(number).vms.partial.empty());
         CHECK(world.member(number).vm_hosts().size() == 3);
     }
     CHECK(world.fault() == "");
@@ -119,7 +119,8 @@ TEST_CASE("agreement: nobody is given a VM whose guard is silent, or who has no 
     const MemberId owner = world.owner();
     const VmReleased released{web, owner, Incarnation(1), 1};
     world.run(placement::report_age_max + 2s);
-    for (const placement::Host& host : world.member(1).vm_hosts()) CHECK_FALSE(host.room.ready);
+    for (const placement::Host& host : world.member(1).vm_hosts())
+        CHECK_FALSE(host.resources.ready);
     REQUIRE(world.fate(world.ask(owner, released)) == "accepted");
     world.run(5s);
     CHECK(world.owner() == no_member_id);

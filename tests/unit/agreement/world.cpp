@@ -407,7 +407,7 @@ void AgreementWorld::carry_out(MemberId id, const Unreadable& unreadable) {
 }
 
 void AgreementWorld::carry_out(MemberId id, const Outdated& outdated) {
-    members_.at(id).heard.outdated.push_back(outdated.release);
+    members_.at(id).heard.outdated.push_back(outdated.version);
 }
 
 // ---- What there is -----------------------------------------------------------------------------

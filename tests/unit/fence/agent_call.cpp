@@ -71,28 +71,28 @@ TEST_CASE("what a status says") {
     struct Row {
         const char* why;
         ProcessEnd end;
-        StatusWord expect;
+        AgentStatus expect;
     };
     const Row rows[] = {
-        {"on", ended(How::exited, 0, "Status: ON\n"), StatusWord::on},
-        {"the exit code counts, not the text", ended(How::exited, 0, "off"), StatusWord::on},
-        {"off", ended(How::exited, 2, "Status: OFF\n"), StatusWord::off},
-        {"in small letters", ended(How::exited, 2, "power is off"), StatusWord::off},
-        {"an agent that says nothing", ended(How::exited, 2), StatusWord::off_by_code_alone},
-        {"another word", ended(How::exited, 2, "offline office"), StatusWord::off_by_code_alone},
+        {"on", ended(How::exited, 0, "Status: ON\n"), AgentStatus::on},
+        {"the exit code counts, not the text", ended(How::exited, 0, "off"), AgentStatus::on},
+        {"off", ended(How::exited, 2, "Status: OFF\n"), AgentStatus::off},
+        {"in small letters", ended(How::exited, 2, "power is off"), AgentStatus::off},
+        {"an agent that says nothing", ended(How::exited, 2), AgentStatus::off_by_code_alone},
+        {"another word", ended(How::exited, 2, "offline office"), AgentStatus::off_by_code_alone},
         {"a shell that cannot read its script",
-         ended(How::exited, 2, "", "sh: 0: cannot open: off"), StatusWord::off_by_code_alone},
-        {"unreachable", ended(How::exited, 1, "Status: OFF"), StatusWord::unclear},
-        {"an odd code", ended(How::exited, 3, "off"), StatusWord::unclear},
-        {"killed by signal 2", ended(How::signalled, 2, "off"), StatusWord::unclear},
-        {"too late", ended(How::out_of_time, 0, "off"), StatusWord::unclear},
-        {"too late, whatever it said", ended(How::out_of_time, 2, "off"), StatusWord::unclear},
-        {"never run", ended(How::not_started, 2, "off"), StatusWord::unclear},
-        {"nobody waits", ended(How::given_up, 2, "off"), StatusWord::unclear},
+         ended(How::exited, 2, "", "sh: 0: cannot open: off"), AgentStatus::off_by_code_alone},
+        {"unreachable", ended(How::exited, 1, "Status: OFF"), AgentStatus::unclear},
+        {"an odd code", ended(How::exited, 3, "off"), AgentStatus::unclear},
+        {"killed by signal 2", ended(How::signalled, 2, "off"), AgentStatus::unclear},
+        {"too late", ended(How::out_of_time, 0, "off"), AgentStatus::unclear},
+        {"too late, whatever it said", ended(How::out_of_time, 2, "off"), AgentStatus::unclear},
+        {"never run", ended(How::not_started, 2, "off"), AgentStatus::unclear},
+        {"nobody waits", ended(How::given_up, 2, "off"), AgentStatus::unclear},
     };
     for (const Row& row : rows) {
         CAPTURE(row.why);
-        CHECK(status_word(row.end) == row.expect);
+        CHECK(agent_status(row.end) == row.expect);
     }
 }
 

@@ -136,7 +136,7 @@ TEST_CASE("asked guests: what is wanted, and where") {
     REQUIRE(said("vm1", "n2").has_value());
     CHECK(std::get<VmTargetSet>(said("vm1", "n2")->body) ==
           VmTargetSet{uuid(1), TargetRole::running, id(2)});
-    CHECK(std::get<VmTargetSet>(said("vm1", "")->body).at == no_member_id);
+    CHECK(std::get<VmTargetSet>(said("vm1", "")->body).destination == no_member_id);
     CHECK_FALSE(said("vm1", "n9").has_value());
     CHECK_FALSE(said("vm9", "").has_value());
 }

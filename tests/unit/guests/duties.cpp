@@ -123,13 +123,14 @@ TEST_CASE("duties: all VMs are named, with their owner and what they are started
     REQUIRE(duty.vms.size() == 2);
     CHECK((duty.vms[0].name == "vm1" && duty.vms[0].owner == "n2" && duty.vms[0].epoch == 1));
     CHECK((duty.vms[1].owner.empty() && duty.vms[1].epoch == 0));
-    CHECK((duty.vms[0].since == told.vm(1).owner->index && duty.vms[1].since == 0));
+    CHECK((duty.vms[0].ownership_index == told.vm(1).owner->index &&
+           duty.vms[1].ownership_index == 0));
     CHECK(duty.vms[0].when_isolated == wire::WhenIsolated::stop);
     CHECK(duty.vms[1].when_isolated == wire::WhenIsolated::pause);
-    CHECK(duty.vms[0].domain != duty.vms[1].domain);
+    CHECK(duty.vms[0].digest != duty.vms[1].digest);
     paused.probes = {"192.0.2.81"};
     told.accept(guarded(2, paused));
-    CHECK(desired_state_of(told.told.state, n1, digests).vms[1].domain != duty.vms[1].domain);
+    CHECK(desired_state_of(told.told.state, n1, digests).vms[1].digest != duty.vms[1].digest);
 }
 
 TEST_CASE("duties: which guests may go on without a lease") {
@@ -216,13 +217,13 @@ TEST_CASE("duties: the daemon ends a cancelled move that a guard of 0.3 cannot e
     told.accept(VmTargetSet{uuid(1), TargetRole::running, id(2)});
     wire::GuardStatus presence;
     presence.vms = {seen(wire::VmState::running)};
-    CHECK(move_ends_of_old_guard(told.vms(), presence).empty());
+    CHECK(move_ends_for_guard_0_3(told.vms(), presence).empty());
     told.accept(VmTargetSet{uuid(1), TargetRole::running});
-    const auto ends = move_ends_of_old_guard(told.vms(), presence);
+    const auto ends = move_ends_for_guard_0_3(told.vms(), presence);
     REQUIRE(ends.size() == 1);
     CHECK(failed_move_of(told.vms(), ends[0], n1).has_value());
     presence.vms = {seen(wire::VmState::stopping)};
-    CHECK(move_ends_of_old_guard(told.vms(), presence).empty());
+    CHECK(move_ends_for_guard_0_3(told.vms(), presence).empty());
 }
 
 TEST_CASE("duties: a failure is told of the ownership that stands") {

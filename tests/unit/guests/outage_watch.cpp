@@ -60,7 +60,7 @@ TEST_CASE("outage: the bound follows the timings and the slowest node's fencing 
     FencePlan& plan = state.member(id(3))->fence;
     plan.levels = {{device("pdu-a"), device("pdu-b")}};
     CHECK(seconds() == 45 + 65 + 60);
-    plan.levels.push_back({{FencePart::Kind::itself, ""}});
+    plan.levels.push_back({{FencePart::Kind::self_fencing, ""}});
     plan.levels.push_back({{FencePart::Kind::operator_confirmed, ""}});
     plan.delay = 7s;
     CHECK(seconds() == 45 + 7 + 65 + 40 + 60);

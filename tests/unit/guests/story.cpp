@@ -26,10 +26,11 @@ struct Scene {
 
     void tell(int number, std::vector<wire::VmStatus> vms = {}, std::uint32_t free_mib = 4096,
               const char* trouble = "") {
-        const placement::HostRoom room{.as_of = told.told.state.index,
-                                       .ready = std::string_view(trouble).empty(),
-                                       .memory = {.total_mib = 8192, .available_mib = free_mib},
-                                       .vcpus = 4};
+        const placement::HostResources room{
+            .as_of = told.told.state.index,
+            .ready = std::string_view(trouble).empty(),
+            .memory = {.total_mib = 8192, .available_mib = free_mib},
+            .vcpus = 4};
         std::erase_if(hosts,
                       [&](const placement::Host& host) { return host.member == id(number); });
         hosts.push_back({id(number), room, 0s});

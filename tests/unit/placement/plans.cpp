@@ -20,7 +20,8 @@ constexpr std::int64_t some_time = 10'000;
 
 Host host(int number, std::uint32_t free_mib = 4096, std::uint16_t vcpus = 4) {
     Host result{.member = id(number)};
-    result.room = {.as_of = 1'000'000, .ready = true, .memory = {8192, free_mib}, .vcpus = vcpus};
+    result.resources = {
+        .as_of = 1'000'000, .ready = true, .memory = {8192, free_mib}, .vcpus = vcpus};
     return result;
 }
 
@@ -70,7 +71,7 @@ TEST_CASE("placement: where one VM goes") {
          },
          "vm1->n3"},
         {"a hypervisor that does not answer",
-         [](VmsTold&, auto& hosts) { hosts[0].room.ready = false; }, "vm1->n2"},
+         [](VmsTold&, auto& hosts) { hosts[0].resources.ready = false; }, "vm1->n2"},
         {"a room that was told just lately enough",
          [](VmsTold&, auto& hosts) { hosts[0].age = report_age_max; }, "vm1->n1"},
         {"too long ago", [](VmsTold&, auto& hosts) { hosts[0].age = report_age_max + 1ns; },
@@ -78,13 +79,13 @@ TEST_CASE("placement: where one VM goes") {
         {"as many starts as may be at once",
          [](VmsTold&, auto& hosts) {
              hosts = {host(1)};
-             hosts[0].room.starting = starts_at_once_max;
+             hosts[0].resources.starting = starts_at_once_max;
          },
          "vm1 starts-first"},
         {"one fewer",
          [](VmsTold&, auto& hosts) {
              hosts = {host(1)};
-             hosts[0].room.starting = starts_at_once_max - 1;
+             hosts[0].resources.starting = starts_at_once_max - 1;
          },
          "vm1->n1"},
         {"maintenance",
@@ -127,12 +128,12 @@ TEST_CASE("placement: where one VM goes") {
         {"it runs already where nobody gave it",
          [](VmsTold&, auto& hosts) {
              hosts[2] = host(3, 0);
-             hosts[2].room.copies = {uuid(1)};
+             hosts[2].resources.copies = {uuid(1)};
          },
          "vm1->n3"},
         {"there, or nowhere",
          [](VmsTold& guests, auto& hosts) {
-             hosts[2].room.copies = {uuid(1)};
+             hosts[2].resources.copies = {uuid(1)};
              guests.told.accept(MaintenanceSet{id(3), Maintenance::on});
          },
          "vm1 no-node"},
@@ -182,10 +183,10 @@ TEST_CASE("placement: after failures") {
         }
         CHECK(next_of(guests, {host(1), host(2)}, row.now) == row.next);
     }
-    CHECK(restart_pause(1) == 0s);
-    CHECK(restart_pause(2) == 30s);
-    CHECK(restart_pause(3) == 60s);
-    CHECK(restart_pause(100) == 5min);
+    CHECK(restart_backoff(1) == 0s);
+    CHECK(restart_backoff(2) == 30s);
+    CHECK(restart_backoff(3) == 60s);
+    CHECK(restart_backoff(100) == 5min);
 }
 
 TEST_CASE("placement: one after the other, by priority, into what is left") {
@@ -198,16 +199,16 @@ TEST_CASE("placement: one after the other, by priority, into what is left") {
     CHECK(next_of(guests, {host(1, 2048)}) == "vm3->n1");
     const VmPlan plan = plan_vms(guests.told.state, {host(1, 2048)}, some_time);
     const std::vector<WaitingVm> waiting{
-        {uuid(3), VmBlocker::next}, {uuid(2), VmBlocker::next}, {uuid(1), VmBlocker::no_memory}};
+        {uuid(3), VmBlocker::none}, {uuid(2), VmBlocker::none}, {uuid(1), VmBlocker::no_memory}};
     CHECK(plan.waiting == waiting);
     // What was given since the room was told is not in it yet.
     guests.accept(given(3, 1));
     Host before = host(1, 2048);
-    before.room.as_of = guests.vm(3).owner->index - 1;
+    before.resources.as_of = guests.vm(3).owner->index - 1;
     CHECK(next_of(guests, {before}) == "vm2->n1");
     guests.accept(given(2, 1));
     CHECK(next_of(guests, {before}) == "vm1 no-memory");
-    before.room.as_of = guests.vm(3).owner->index;
+    before.resources.as_of = guests.vm(3).owner->index;
     CHECK(next_of(guests, {before}) == "vm1->n1");
 }
 
@@ -252,13 +253,13 @@ TEST_CASE("placement: what a member tells of its room") {
     guests.accept(given(3, 2));
     HypervisorStatus seen{.ready = true, .memory = {8192, 3000}, .vcpus = 4};
     seen.running = {uuid(1), uuid(3), uuid(4)};
-    const HostRoom room = room_of(guests.told.state, id(1), seen);
-    CHECK(room.as_of == guests.told.state.index);
-    CHECK(room.starting == 1);
-    CHECK(room.memory.available_mib == 3000 - 1024);
-    CHECK(room.copies == std::vector<VmUuid>{uuid(3), uuid(4)});
+    const HostResources resources = resources_of(guests.told.state, id(1), seen);
+    CHECK(resources.as_of == guests.told.state.index);
+    CHECK(resources.starting == 1);
+    CHECK(resources.memory.available_mib == 3000 - 1024);
+    CHECK(resources.copies == std::vector<VmUuid>{uuid(3), uuid(4)});
     seen.memory.available_mib = 1000;
-    CHECK(room_of(guests.told.state, id(1), seen).memory.available_mib == 0);
+    CHECK(resources_of(guests.told.state, id(1), seen).memory.available_mib == 0);
 }
 
 TEST_CASE("placement: each holdup has a word of its own") {
@@ -301,7 +302,7 @@ TEST_CASE("placement: only a missing thing is overridden, and only where no node
     for (const Kind kind : {Kind::wrong_disk, Kind::no_answer, Kind::backing_off})
         CHECK(next_of(guests, {finds(1, kind)}) == "vm1 no-node");
     Host busy = host(2);
-    busy.room.starting = starts_at_once_max;
+    busy.resources.starting = starts_at_once_max;
     CHECK(next_of(guests, {finds(1, Kind::missing), busy}) == "vm1 starts-first");
 }
 
@@ -310,7 +311,7 @@ TEST_CASE("placement: promised memory counts by the cluster's limit, unless a pe
     guests.add(1, 1);
     guests.accept(released(1, 1));
     Host full = host(2);
-    full.room.memory.committed_mib = 3500;
+    full.resources.memory.committed_mib = 3500;
     CHECK(next_of(guests, {full}) == "vm1->n2");
     guests.told.accept(OvercommitSet{0});
     CHECK(next_of(guests, {full}) == "vm1 no-memory");
@@ -320,7 +321,7 @@ TEST_CASE("placement: promised memory counts by the cluster's limit, unless a pe
     guests.accept(VmTargetSet{uuid(1), TargetRole::running});
     CHECK(next_of(guests, {full}) == "vm1->n2");
     CHECK(next_of(guests, {full, host(3, 1024)}) == "vm1->n3");
-    full.room.memory.available_mib = 1023;
+    full.resources.memory.available_mib = 1023;
     CHECK(next_of(guests, {full}) == "vm1 no-memory");
 }
 
@@ -329,10 +330,10 @@ TEST_CASE("placement: huge pages count apart") {
     guests.add(1);
     const Findings pages{{Finding::Kind::huge_pages, "", 2048, {uuid(1)}}};
     Host pooled = with(host(2, 0), pages);
-    pooled.room.memory.pools = {{2048, 1024}};
+    pooled.resources.memory.pools = {{2048, 1024}};
     CHECK(next_of(guests, {with(host(1), pages)}) == "vm1 no-memory");
     CHECK(next_of(guests, {with(host(1), pages), pooled}) == "vm1->n2");
-    pooled.room.memory = {8192, 1000, 0, {{2048, 24, true}}};
+    pooled.resources.memory = {8192, 1000, 0, {{2048, 24, true}}};
     CHECK(next_of(guests, {pooled}) == "vm1->n2");
 }
 
@@ -344,9 +345,9 @@ TEST_CASE("placement: a move reserves its place, and an earlier move keeps it") 
     guests.accept(VmTargetSet{uuid(2), TargetRole::running, id(2)});
     guests.accept(VmTargetSet{uuid(1), TargetRole::running, id(2)});
     const Hosts hosts{host(1, 0), host(2, 1024)};
-    const Fit fit(guests.told.state, hosts);
-    CHECK(fit.fits(guests.vm(2), id(2), Purpose::requested));
-    CHECK_FALSE(fit.fits(guests.vm(1), id(2), Purpose::requested));
+    const Scheduler scheduler(guests.told.state, hosts);
+    CHECK(scheduler.fits(guests.vm(2), id(2), Purpose::requested));
+    CHECK_FALSE(scheduler.fits(guests.vm(1), id(2), Purpose::requested));
     CHECK(next_of(guests, hosts) == "vm3 no-memory");
 }
 
@@ -359,13 +360,13 @@ TEST_CASE("placement: a copy that has arrived is never refused") {
     VmReleased release = released(1, 1);
     release.migrated_to = id(2);
     guests.accept(release);
-    Host target = finds(2, Finding::Kind::missing, 0);
-    target.room.starting = starts_at_once_max;
-    CHECK(next_of(guests, {host(1), target}) == "vm1->n2");
-    target.room.ready = false;
-    CHECK(next_of(guests, {host(1), target}) == "vm1 awaits-target");
-    target.since_ready = 10s;
-    CHECK(next_of(guests, {host(1), target}) == "vm1->n1");
+    Host destination = finds(2, Finding::Kind::missing, 0);
+    destination.resources.starting = starts_at_once_max;
+    CHECK(next_of(guests, {host(1), destination}) == "vm1->n2");
+    destination.resources.ready = false;
+    CHECK(next_of(guests, {host(1), destination}) == "vm1 awaits-target");
+    destination.since_ready = 10s;
+    CHECK(next_of(guests, {host(1), destination}) == "vm1->n1");
 }
 
 TEST_CASE("placement: a drain knows groups, findings and restarts") {

@@ -70,9 +70,11 @@ TEST_CASE("consoles: one that other hosts reach without a login is found") {
 
 TEST_CASE("consoles: the agreed definition learns of a password that it lacks") {
     const wire::DesiredVm duty{
-        .uuid = web, .epoch = 4, .goal = wire::VmGoal::run, .domain = 9, .since = 4};
-    ListedVm vm{
-        .uuid = web, .is = ListedVm::Is::running, .defined = unprotected, .live = unprotected};
+        .uuid = web, .epoch = 4, .goal = wire::VmGoal::run, .digest = 9, .ownership_index = 4};
+    ListedVm vm{.uuid = web,
+                .run_state = ListedVm::RunState::running,
+                .defined = unprotected,
+                .live = unprotected};
     const std::string agreed = as_guarded(unprotected);
     Definition definition;
     track(libvirt_xml(), definition, {duty, agreed, vm});

@@ -11,7 +11,7 @@ namespace inquest::vmguard::following_test {
 namespace {
 
 using Drift = VmDrift::What;
-using Is = ListedVm::Is;
+using RunState = ListedVm::RunState;
 using Goal = wire::VmGoal;
 using Remark = wire::VmRemark::What;
 
@@ -51,12 +51,12 @@ struct Host {
     void become(Goal goal) {
         if (goal == Goal::run || goal == Goal::foreign) ++duty.epoch;
         duty.goal = goal;
-        duty.since = goal == Goal::unowned ? 0 : duty.epoch;
+        duty.ownership_index = goal == Goal::unowned ? 0 : duty.epoch;
         pass(1s);
     }
 
     void end() {
-        seen.is = Is::off;
+        seen.run_state = RunState::off;
         seen.live.clear();
     }
 
@@ -68,7 +68,7 @@ struct Host {
     void pass(Duration time) {
         for (const Duration ends = clock + time; clock < ends;) {
             clock += 100ms;
-            duty.domain = wire::definition_digest(agreed, {});
+            duty.digest = wire::definition_digest(agreed, {});
             wire::DesiredState all{.lease = {now().reading(), 5s},
                                    .vms = {duty},
                                    .syncs_definitions = syncs_definitions};
@@ -80,7 +80,7 @@ struct Host {
             }
             guard.receive(all, now());
             const auto bytes = static_cast<std::uint32_t>(agreed.size());
-            guard.receive(wire::DefinitionPiece{web, duty.domain, {}, bytes, 0, agreed}, now());
+            guard.receive(wire::DefinitionPiece{web, duty.digest, {}, bytes, 0, agreed}, now());
             guard.receive_listing({.asked = now().now, .vms = {seen, other}}, now());
             carry_out(guard.step(now()));
         }
@@ -106,7 +106,7 @@ struct Host {
             end();
             if (order.action == VmAction::start) {
                 started = order;
-                seen.is = Is::running;
+                seen.run_state = RunState::running;
                 seen.live = seen.defined = order.definition;
             }
             guard.done({.action = order.action, .uuid = web, .defined = order.definition}, now());
@@ -172,7 +172,7 @@ TEST_CASE("following: a VM is neither released nor started before the ledger has
     host.seen.defined = overlay;
     host.end();
     host.pass(20s);
-    CHECK(host.seen.is == Is::off);
+    CHECK(host.seen.run_state == RunState::off);
     host.become(Goal::stop);
     CHECK(host.state() == wire::VmState::stopping);
     host.commits = true;
@@ -234,7 +234,7 @@ TEST_CASE("following: a block job keeps the mark for as long as it may pivot") {
         host.pass(1s);
         host.end();
         host.pass(1s);
-        CHECK(host.seen.is == Is::off);
+        CHECK(host.seen.run_state == RunState::off);
         CHECK(host.duty.drift == Drift::changing);
     }
 }
@@ -279,7 +279,7 @@ TEST_CASE("following: a node that comes back with an old definition proposes not
     host.become(Goal::run);
     CHECK(host.agreed == as_guarded(overlay));
     CHECK(first_disk(host.seen.live) == "/srv/top");
-    CHECK(host.started.keeps_replaced == was_edited);
+    CHECK(host.started.backs_up_replaced == was_edited);
 }
 
 TEST_CASE("following: an edit of a stopped VM counts unless another node has run it since") {
@@ -314,7 +314,7 @@ TEST_CASE("following: below level 1 a change is reported, and kept for starts on
 
 TEST_CASE("following: a second writer is reported, and keeps the VM from starting") {
     Host host;
-    host.other.is = Is::running;
+    host.other.run_state = RunState::running;
     host.other.live = base;
     host.pass(2s);
     CHECK(host.remarks(Remark::second_writer));

@@ -7,7 +7,7 @@ namespace inquest::vmguard::hook_proof_test {
 
 TEST_CASE("hook: a start waits for the test") {
     GuardWorld node;
-    node.hook = {HookState::Is::untested};
+    node.hook = {HookState::Status::untested};
     node.say(wire::VmGoal::run, 4);
     node.settle();
     CHECK_FALSE(node.was(VmAction::start));
@@ -22,13 +22,13 @@ TEST_CASE("hook: after a failed test a guest runs on, and is released when it ha
     node.say(wire::VmGoal::run, 4);
     node.settle();
     node.done.clear();
-    node.hook = {HookState::Is::failed, "reload it"};
+    node.hook = {HookState::Status::failed, "reload it"};
     node.settle();
     const wire::GuardStatus presence = node.reconciler.status(node.now());
     CHECK(presence.guests == RunningVms::some);
     CHECK(presence.error == "the hook is not proven: reload it");
     CHECK(presence.disk_report.remarks.at(0).what == wire::VmRemark::What::no_hook);
-    node.is = ListedVm::Is::off;
+    node.run_state = ListedVm::RunState::off;
     node.settle();
     CHECK(node.done.empty());
     CHECK(node.seen().state == wire::VmState::gone);

@@ -16,7 +16,7 @@ TEST_CASE("hook socket: a question carries the migration's epoch and ticket") {
     constexpr auto prepare = HookRequest::Operation::prepare;
     CHECK(parse_question(hook_question("prepare", xml, true)) ==
           HookRequest{prepare, web, true, false, 12});
-    CHECK(parse_question(hook_question("prepare", with_ticket(xml, UINT64_MAX), true)) ==
+    CHECK(parse_question(hook_question("prepare", with_nonce(xml, UINT64_MAX), true)) ==
           HookRequest{prepare, web, true, false, 12, UINT64_MAX});
 }
 

@@ -6,7 +6,7 @@
 namespace inquest::vmguard::last_writes_test {
 namespace {
 
-using Is = ListedVm::Is;
+using RunState = ListedVm::RunState;
 using Goal = wire::VmGoal;
 using State = wire::VmState;
 
@@ -55,7 +55,7 @@ TEST_CASE("last writes: a VM that was killed is not released before they have en
 TEST_CASE("last writes: a VM that has crashed is not started again before") {
     GuardWorld node = running();
     node.pending_writes = Error{held};
-    node.is = Is::off;
+    node.run_state = RunState::off;
     node.settle(100);
     check_that_it_counts(node);
     let_writes_end(node);
@@ -65,7 +65,7 @@ TEST_CASE("last writes: a VM that has crashed is not started again before") {
 TEST_CASE("last writes: a VM that another node keeps is not undefined before") {
     GuardWorld node = running();
     node.pending_writes = Error{held};
-    node.is = Is::off;
+    node.run_state = RunState::off;
     node.settle(100);
     node.duty.vms.clear();
     node.duty.unguardings = {{web, 17, "web", "n2", ""}};
@@ -79,7 +79,7 @@ TEST_CASE("last writes: a VM that another node keeps is not undefined before") {
 TEST_CASE("last writes: a check that hangs proves nothing, and is not repeated") {
     GuardWorld node = running();
     node.write_check_hangs = true;
-    node.is = Is::off;
+    node.run_state = RunState::off;
     node.settle(300);
     check_that_it_counts(node);
     CHECK(node.write_checks == 1);
@@ -90,7 +90,7 @@ TEST_CASE("last writes: a check says nothing of a process that began after it") 
     node.write_check_hangs = true;
     node.say(Goal::foreign, 4, 1h);
     for (int copy = 0; copy < 2; ++copy) {
-        node.is = Is::running;
+        node.run_state = RunState::running;
         node.settle();
     }
     node.reconciler.checked_writes(web, std::nullopt, node.now());
@@ -124,7 +124,7 @@ TEST_CASE("last writes: a VM that begins and ends between two listings is checke
     node.settle();
     node.finish(VmAction::start);
     node.done.clear();
-    node.is = Is::off;
+    node.run_state = RunState::off;
     node.pending_writes = Error{held};
     node.settle();
     check_that_it_counts(node);

@@ -10,7 +10,7 @@
 namespace inquest::vmguard::migrations_test {
 namespace {
 
-using Is = ListedVm::Is;
+using RunState = ListedVm::RunState;
 using Goal = wire::VmGoal;
 using State = wire::VmState;
 
@@ -19,7 +19,7 @@ TEST_CASE("a guest that somebody migrated past the guard may run on where nobody
     world.say(Goal::run, 4, 1h);
     world.settle();
     world.done.clear();
-    world.is = Is::migrated;
+    world.run_state = RunState::migrated;
     SUBCASE("the guard sees it") { world.settle(); }
     SUBCASE("the guard was away") {
         world.reconciler = Reconciler(libvirt_xml(), {{web, {4, RecordedState::begun}}});
@@ -58,7 +58,7 @@ TEST_CASE("a guest moves as it runs, and is given back when it is gone here") {
         world.finish(VmAction::abort_move);
     }
     SUBCASE("it is moved, and the answer was lost") {
-        world.is = Is::migrated;
+        world.run_state = RunState::migrated;
         world.finish(VmAction::move, Error{"the connection was closed"});
     }
     world.settle();
@@ -88,7 +88,7 @@ TEST_CASE("a guest that comes in goes on only as its owner's last copy") {
         world.say(Goal::arrive, 4, 1h);
         for (const auto asked : {HookRequest::Operation::migrate, HookRequest::Operation::prepare})
             CHECK_FALSE(world.reconciler.answer({asked, web, true, false, 4, 7}, world.now()));
-        world.is = Is::paused;
+        world.run_state = RunState::paused;
         world.handover = row.handover;
         world.settle();
         world.say(Goal::unowned, 4, 1h);
@@ -103,7 +103,7 @@ TEST_CASE("a guest that comes in goes on only as its owner's last copy") {
 TEST_CASE("a hand-over that has ended since the last look is no copy that was left over") {
     GuardWorld world;
     world.say(Goal::arrive, 4, 1h);
-    world.is = Is::paused;
+    world.run_state = RunState::paused;
     world.handover = Handover{4, false};
     world.settle();
     world.say(Goal::run, 5, 1h);
@@ -117,7 +117,7 @@ TEST_CASE("a hand-over that has ended since the last look is no copy that was le
 TEST_CASE("a guest that has just migrated in moves on live, but only if it was handed over") {
     for (const bool is_complete : {true, false}) {
         GuardWorld world;
-        world.is = ListedVm::Is::paused;
+        world.run_state = ListedVm::RunState::paused;
         world.handover = Handover{3, false, false};
         world.say(wire::VmGoal::leave, 4);
         world.settle();
@@ -133,7 +133,7 @@ TEST_CASE("a guest that migrates in between two listings is resumed, not started
     GuardWorld world;
     world.say(Goal::arrive, 3);
     world.settle();
-    world.is = ListedVm::Is::paused;
+    world.run_state = ListedVm::RunState::paused;
     world.handover = Handover{3, true};
     world.say(Goal::run, 4);
     for (int i = 0; i < 5; ++i) world.step();
@@ -148,7 +148,7 @@ TEST_CASE("a copy that comes in after the start was ordered is ended, unless it 
         world.holds = true;
         world.say(Goal::run, 4);
         world.settle();
-        world.is = ListedVm::Is::paused;
+        world.run_state = ListedVm::RunState::paused;
         world.handover = Handover{.epoch = 3, .has_never_run = has_never_run};
         world.reconciler.done(
             {.uuid = web, .error = ActionError{ActionError::Kind::unanswered, "a QEMU is there"}},

@@ -8,9 +8,9 @@ namespace {
 
 using Actions = std::vector<VmAction>;
 using Cause = FailedMove::Cause;
-using Is = ListedVm::Is;
+using RunState = ListedVm::RunState;
 using Goal = wire::VmGoal;
-using Target = wire::MoveTarget;
+using Target = wire::DestinationState;
 
 struct Source : GuardWorld {
     Source() {
@@ -18,7 +18,7 @@ struct Source : GuardWorld {
         settle();
         done.clear();
         holds = true;
-        move = {.agreed = {.index = 9}, .timeout = 1min, .can_end = true};
+        move = {.request = {.index = 9}, .timeout = 1min, .can_report_failure = true};
     }
     void leave() {
         say(Goal::leave, 4, 1h);
@@ -39,7 +39,7 @@ struct Source : GuardWorld {
 
 TEST_CASE("moves: a live move that fails leaves the guest running, and says why at once") {
     Source node;
-    node.move.agreed.is_live_only = true;
+    node.move.request.is_live_only = true;
     node.leave();
     node.fail_move(Cause::needs_restart);
     CHECK(node.result() == wire::MoveEnd{web, 4, "", false, 9, Cause::needs_restart, "refused"});
@@ -54,7 +54,7 @@ TEST_CASE("moves: the progress says when the guest is paused for the last pages"
     node.migration = MigrationProgress{};
     node.settle();
     CHECK_FALSE(node.seen().why.ends_with("last pages"));
-    node.is = Is::paused;
+    node.run_state = RunState::paused;
     node.settle();
     CHECK(node.seen().why.ends_with("; the guest is paused for the last pages"));
 }
@@ -63,7 +63,7 @@ TEST_CASE("moves: a guest whose hand-over hangs does not read as running") {
     Source node;
     node.leave();
     node.wait(20s);
-    node.is = Is::paused;
+    node.run_state = RunState::paused;
     node.wait(1s);
     CHECK(node.seen().state == wire::VmState::running);
     node.wait(5s);
@@ -80,22 +80,22 @@ TEST_CASE("moves: a restart follows two failures, and only towards a target that
     Actions expected{VmAction::move, VmAction::move};
     SUBCASE("it is fit") { expected.push_back(VmAction::shut_down); }
     SUBCASE("its last report is old") { node.move.report_age = 4500ms; }
-    SUBCASE("it is unfit") { node.move.target = Target::unfit; }
+    SUBCASE("it is unfit") { node.move.destination = Target::unfit; }
     node.wait(8s);
     CHECK(node.done == expected);
-    node.wait(target_report_timeout);
+    node.wait(destination_report_timeout);
     CHECK(node.result().why.empty() == node.was(VmAction::shut_down));
 }
 
 TEST_CASE("moves: nothing happens to the guest before the target has confirmed") {
     for (const Target target : {Target::unconfirmed, Target::unfit, Target::silent}) {
         Source node;
-        node.move.target = target;
+        node.move.destination = target;
         node.move.obstacle = "has no bridge";
         node.leave();
-        node.wait(target_report_timeout + 1s);
+        node.wait(destination_report_timeout + 1s);
         CHECK(node.result().why == "n3 has no bridge");
-        node.move.target = Target::ready;
+        node.move.destination = Target::ready;
         node.wait(1min);
         CHECK_MESSAGE(node.done.empty(), "the ledger may have ended that move already");
     }
@@ -106,13 +106,13 @@ TEST_CASE("moves: an aborted migration ends the move, and restarts nothing") {
     node.leave();
     bool is_by_guard = true;
     SUBCASE("by virsh domjobabort") { is_by_guard = false; }
-    SUBCASE("by a cancel") { node.move.agreed.is_cancelled = true; }
+    SUBCASE("by a cancel") { node.move.request.is_cancelled = true; }
     SUBCASE("for a lost target") {
-        node.move.target = Target::silent;
+        node.move.destination = Target::silent;
         node.move.report_age = 9s;
     }
     SUBCASE("after its timeout") {
-        node.move.agreed.is_live_only = true;
+        node.move.request.is_live_only = true;
         node.wait(1min);
     }
     node.wait(1s);
@@ -120,7 +120,7 @@ TEST_CASE("moves: an aborted migration ends the move, and restarts nothing") {
     CHECK_MESSAGE(node.result().move == 0, "the target keeps its copy while the migration may run");
     node.fail_move(Cause::cancelled);
     if (is_by_guard) node.finish(VmAction::abort_move);
-    node.move.target = Target::ready;
+    node.move.destination = Target::ready;
     node.move.report_age = {};
     node.wait(1min);
     CHECK(node.result().move == 9);
@@ -131,7 +131,7 @@ TEST_CASE("moves: an aborted migration ends the move, and restarts nothing") {
 TEST_CASE("moves: a migration whose answer is lost ends the move, and its pause is undone") {
     Source node;
     node.leave();
-    node.is = Is::paused;
+    node.run_state = RunState::paused;
     node.reconciler.done({.action = VmAction::move,
                           .uuid = web,
                           .error = ActionError{ActionError::Kind::unanswered, "gone"}},
@@ -147,14 +147,14 @@ TEST_CASE("moves: a move that has waited for its turn outlives a late report of 
     node.say(Goal::leave, 4, 1h);
     node.clock += 1min;
     node.say(Goal::leave, 4, 1h);
-    node.move.target = Target::silent;
+    node.move.destination = Target::silent;
     node.wait(3s);
     CHECK(node.result().move == 0);
 }
 
 TEST_CASE("moves: the release names the target, also after a restart of the guard") {
     Source node;
-    node.is = Is::paused;
+    node.run_state = RunState::paused;
     node.leave();
     REQUIRE(node.done == Actions{VmAction::move});
     node.reconciler = Reconciler(
@@ -163,7 +163,7 @@ TEST_CASE("moves: the release names the target, also after a restart of the guar
     node.show();
     node.leave();
     CHECK(node.done.back() == VmAction::abort_move);
-    node.is = Is::migrated;
+    node.run_state = RunState::migrated;
     node.finish(VmAction::abort_move);
     node.settle();
     CHECK(node.seen().state == wire::VmState::gone);
@@ -171,16 +171,16 @@ TEST_CASE("moves: the release names the target, also after a restart of the guar
 }
 
 TEST_CASE("moves: the ledger's word resumes a copy whose mark is missing; a paused one stays so") {
-    for (const wire::Arrived arrived : {wire::Arrived::running, wire::Arrived::paused}) {
+    for (const wire::MigratedIn arrived : {wire::MigratedIn::running, wire::MigratedIn::paused}) {
         GuardWorld node;
-        node.is = Is::paused;
+        node.run_state = RunState::paused;
         node.handover = Handover{4, false};
-        node.adjust = [&](wire::DesiredVm& duty) { duty.arrived = arrived; };
+        node.adjust = [&](wire::DesiredVm& duty) { duty.migrated_in = arrived; };
         node.say(Goal::run, 5, 1h);
         node.settle();
         CHECK(node.done ==
-              (arrived == wire::Arrived::running ? Actions{VmAction::resume} : Actions{}));
-        if (arrived == wire::Arrived::running) continue;
+              (arrived == wire::MigratedIn::running ? Actions{VmAction::resume} : Actions{}));
+        if (arrived == wire::MigratedIn::running) continue;
         node.say(Goal::leave, 5, 1h);
         node.wait(20s);
         CHECK_MESSAGE(node.done.empty(), "QEMU would crash on its second migration");
@@ -190,7 +190,7 @@ TEST_CASE("moves: the ledger's word resumes a copy whose mark is missing; a paus
 TEST_CASE("moves: a complete copy outlives a move that was called off too late") {
     for (const bool is_complete : {true, false}) {
         GuardWorld node;
-        node.is = Is::paused;
+        node.run_state = RunState::paused;
         node.handover = Handover{4, is_complete};
         node.say(Goal::foreign, 4, 1h);
         node.settle();
@@ -201,7 +201,7 @@ TEST_CASE("moves: a complete copy outlives a move that was called off too late")
 TEST_CASE("moves: a paused guest that may restart is resumed for its shutdown") {
     Source node;
     node.holds = false;
-    node.is = Is::paused;
+    node.run_state = RunState::paused;
     node.faults = {{wire::VmFault::What::needs_restart, "it has a host device", web}};
     node.wait(11s);
     node.leave();

@@ -8,7 +8,7 @@ namespace {
 
 using End = ListedVm::End;
 using Fault = wire::VmFault::What;
-using Is = ListedVm::Is;
+using RunState = ListedVm::RunState;
 using Operation = HookRequest::Operation;
 using Goal = wire::VmGoal;
 using What = VmFailure::What;
@@ -20,7 +20,7 @@ struct Owner : GuardWorld {
         done.clear();
     }
     void ends(End how) {
-        is = Is::off;
+        run_state = RunState::off;
         end = how;
         settle();
     }
@@ -49,7 +49,7 @@ TEST_CASE("no crash: each end is reported as what it is, and the VM starts again
 TEST_CASE("no crash: a guest that the guard ends after its panic has crashed") {
     Owner node;
     node.end = End::destroyed;
-    node.is = Is::crashed;
+    node.run_state = RunState::crashed;
     node.settle();
     CHECK(node.reports() == std::vector{What::crashed});
 }
@@ -58,7 +58,7 @@ TEST_CASE("no crash: a running VM keeps no saved memory of an earlier run") {
     Owner node;
     node.end = End::saved;
     node.settle(1);
-    CHECK(node.done == std::vector{VmAction::secure});
+    CHECK(node.done == std::vector{VmAction::protect});
 }
 
 TEST_CASE("no crash: with stay-off a shutdown waits for the ledger") {
@@ -88,7 +88,7 @@ TEST_CASE("no crash: the hook admits the one start of a revert on the owner") {
     CHECK(node.admits(Operation::prepare));
     CHECK_FALSE(node.admits(Operation::prepare));
     CHECK(node.reconciler.status(node.now()).guests == RunningVms::some);
-    node.is = Is::running;
+    node.run_state = RunState::running;
     node.wait(10s);
     CHECK(node.done.empty());
     CHECK(node.reports().empty());

@@ -10,8 +10,8 @@ using Operation = HookRequest::Operation;
 using Goal = wire::VmGoal;
 
 bool admits(GuardWorld& node, Operation operation, std::uint64_t migration_epoch = 0,
-            std::uint64_t ticket = 817) {
-    const HookRequest question{operation, web, true, false, migration_epoch, ticket};
+            std::uint64_t nonce = 817) {
+    const HookRequest question{operation, web, true, false, migration_epoch, nonce};
     return !node.reconciler.answer(question, node.now());
 }
 

@@ -77,7 +77,7 @@ TEST_CASE(
                 CAPTURE(goal);
                 LocalVm vm{.uuid = web,
                            .desired = wire::DesiredVm{.goal = static_cast<wire::VmGoal>(goal),
-                                                      .since = 4}};
+                                                      .ownership_index = 4}};
                 vm.text.complete = true;
                 vm.listed = at(1s);
                 vm.record = VmRecord{4, RecordedState::begun};
@@ -85,7 +85,8 @@ TEST_CASE(
                 const HostContext host{.format = libvirt_xml(), .now = at(2s), .leased = is_leased};
                 const bool may_start = is_leased && vm.desired->goal == wire::VmGoal::run;
                 CHECK((may_start || decide(vm, host).action != VmAction::start));
-                vm.actual = ListedVm{.uuid = web, .is = ListedVm::Is::running, .marked = true};
+                vm.actual =
+                    ListedVm{.uuid = web, .run_state = ListedVm::RunState::running, .marked = true};
                 const auto action = decide(vm, host).action;
                 CHECK(
                     (!may_start || (action != VmAction::destroy && action != VmAction::shut_down)));

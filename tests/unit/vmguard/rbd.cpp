@@ -19,9 +19,9 @@ void put_on_rbd(GuardWorld& world) {
 /// Each resume ends at the next write.
 void stay_stuck(GuardWorld& world) {
     world.clock += storage_retry_interval;
-    world.is = ListedVm::Is::stuck;
+    world.run_state = ListedVm::RunState::io_error;
     world.settle(1);
-    world.is = ListedVm::Is::stuck;
+    world.run_state = ListedVm::RunState::io_error;
     world.settle(1);
 }
 

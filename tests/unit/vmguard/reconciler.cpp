@@ -7,7 +7,7 @@
 namespace inquest::vmguard::reconciler_test {
 namespace {
 
-using Is = ListedVm::Is;
+using RunState = ListedVm::RunState;
 using Goal = wire::VmGoal;
 using State = wire::VmState;
 using wire::WhenIsolated;
@@ -181,7 +181,7 @@ TEST_CASE("what is to stop is asked, then made to, then given back for good") {
     world.settle();
     CHECK(world.done == std::vector{VmAction::shut_down});
     CHECK(world.seen().state == State::stopping);
-    SUBCASE("it listens") { world.is = Is::off; }
+    SUBCASE("it listens") { world.run_state = RunState::off; }
     SUBCASE("it does not") {
         world.clock += shutdown_grace_default;
         world.settle();
@@ -232,7 +232,7 @@ TEST_CASE("a guest found running is taken for what it is") {
     for (const Row& row : rows) {
         CAPTURE(row.why);
         GuardWorld world;
-        world.is = Is::running;
+        world.run_state = RunState::running;
         world.show();
         world.say(row.goal, 4);
         world.settle();
@@ -244,7 +244,7 @@ TEST_CASE("a guest found running is taken for what it is") {
 
 TEST_CASE("an inquestd whose ledger lags does not end our guest") {
     GuardWorld world({{web, {5, RecordedState::begun}}});
-    world.is = Is::running;
+    world.run_state = RunState::running;
     world.show();
     world.say(Goal::foreign, 4);
     world.settle();
@@ -266,7 +266,7 @@ TEST_CASE("a guest that ends by itself is started again, and waits longer each t
     world.say(Goal::run, 4, 1h);
     world.settle();
     world.done.clear();
-    world.is = Is::off;
+    world.run_state = RunState::off;
     world.settle(3);
     CHECK(world.done == std::vector{VmAction::start});
     const auto told = world.reconciler.status(world.now()).failures;
@@ -275,7 +275,7 @@ TEST_CASE("a guest that ends by itself is started again, and waits longer each t
     CHECK(told[0].epoch == 4);
     CHECK(told[0].wall_seconds > 1'790'000'000);
     world.done.clear();
-    world.is = Is::off;
+    world.run_state = RunState::off;
     world.settle(3);
     CHECK(world.done.empty());
     CHECK(world.seen().state == State::failed);
@@ -355,23 +355,23 @@ TEST_CASE("a guest whose storage did not answer is told, and tried again") {
     world.settle();
     world.done.clear();
     world.holds = true;
-    world.is = Is::stuck;
+    world.run_state = RunState::io_error;
     world.settle();
     CHECK(world.seen().state == State::paused);
     CHECK(world.seen().storage == "vda");
     CHECK(world.done == std::vector{VmAction::resume});
     // It runs for a moment, which says nothing of its disk yet.
-    world.is = Is::running;
+    world.run_state = RunState::running;
     world.settle();
     CHECK(world.seen().storage == "vda");
-    world.clock += storage_settles;
+    world.clock += storage_recovery_time;
     world.settle();
     CHECK(world.seen().storage.empty());
 }
 
 TEST_CASE("what a VM of another node is started from is here before it is needed") {
     GuardWorld world;
-    world.is = Is::off;
+    world.run_state = RunState::off;
     world.marked = false;
     world.say(Goal::foreign, 4, 1h);
     CHECK_FALSE(world.reconciler.to_examine().has_value());

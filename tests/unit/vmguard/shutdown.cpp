@@ -12,7 +12,7 @@ struct Stopping : GuardWorld {
     Stopping() {
         say(Goal::run, 4, 2h);
         settle();
-        REQUIRE(is == ListedVm::Is::running);
+        REQUIRE(run_state == ListedVm::RunState::running);
         done.clear();
         reconciler.shut_down(now());
     }

@@ -27,7 +27,7 @@ bool is_reported(const GuardWorld& node) {
 
 TEST_CASE("hand back: another node undefines its copy, and refuses it until then") {
     GuardWorld node;
-    node.is = ListedVm::Is::off;
+    node.run_state = ListedVm::RunState::off;
     SUBCASE("it knew the VM") { node.say(wire::VmGoal::foreign, 4); }
     SUBCASE("it was away, and its copy has no mark") { node.marked = false; }
     node.settle();
@@ -41,14 +41,14 @@ TEST_CASE("hand back: another node undefines its copy, and refuses it until then
     CHECK(node.done == std::vector{VmAction::undefine, VmAction::undefine});
     CHECK(hook(node) == Error{"it was unguarded, and n2 keeps it"});
     CHECK_FALSE(is_reported(node));
-    node.is.reset();
+    node.run_state.reset();
     node.finish(VmAction::undefine);
     CHECK(is_reported(node));
 }
 
 TEST_CASE("hand back: a copy that runs is left as it is") {
     GuardWorld node;
-    node.is = ListedVm::Is::running;
+    node.run_state = ListedVm::RunState::running;
     unguard(node, "n2");
     node.settle();
     CHECK(node.done.empty());
@@ -58,7 +58,7 @@ TEST_CASE("hand back: a copy that runs is left as it is") {
 TEST_CASE("hand back: the keeper defines a stopped VM, and only unmarks a running one") {
     for (const bool runs : {false, true}) {
         GuardWorld node;
-        if (runs) node.is = ListedVm::Is::running;
+        if (runs) node.run_state = ListedVm::RunState::running;
         unguard(node, "n1");
         CHECK(hook(node) == Error{"it is being handed back: try again in a moment"});
         node.settle();

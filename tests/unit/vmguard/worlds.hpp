@@ -46,8 +46,8 @@ class GuardWorld {
         duty.vms[0].to_node = goal == wire::VmGoal::leave ? "n3" : "";
         duty.vms[0].move = move;
         if (adjust) adjust(duty.vms[0]);
-        duty.vms[0].since = goal == wire::VmGoal::unowned ? 0 : epoch;
-        duty.vms[0].domain = wire::definition_digest(xml, probes);
+        duty.vms[0].ownership_index = goal == wire::VmGoal::unowned ? 0 : epoch;
+        duty.vms[0].digest = wire::definition_digest(xml, probes);
         reconciler.receive(duty, now());
     }
 
@@ -55,11 +55,12 @@ class GuardWorld {
     void show() {
         clock += 1ms;
         Listing listing{.asked = now().now, .hook = hook};
-        const std::string silent = is == ListedVm::Is::stuck ? "vda" : "";
-        if (is) listing.vms.push_back({web, "web", *is, marked, false, handover, silent});
-        if (is) listing.vms[0].end = end;
-        if (is) listing.vms[0].migration = migration;
-        if (is) listing.vms[0].has_saved_memory = end == ListedVm::End::saved;
+        const std::string silent = run_state == ListedVm::RunState::io_error ? "vda" : "";
+        if (run_state)
+            listing.vms.push_back({web, "web", *run_state, marked, false, handover, silent});
+        if (run_state) listing.vms[0].end = end;
+        if (run_state) listing.vms[0].migration = migration;
+        if (run_state) listing.vms[0].has_saved_memory = end == ListedVm::End::saved;
         reconciler.receive_listing(listing, now());
     }
 
@@ -71,7 +72,7 @@ class GuardWorld {
             reconciler.records_written(
                 records_fail ? std::optional(Error{"no space left"}) : std::nullopt, now());
         for (const wire::PieceRequest& wanted : tasks.piece_requests) {
-            reconciler.receive(wire::DefinitionPiece{wanted.uuid, wanted.domain, probes,
+            reconciler.receive(wire::DefinitionPiece{wanted.uuid, wanted.digest, probes,
                                                      static_cast<std::uint32_t>(xml.size()),
                                                      wanted.offset, xml.substr(wanted.offset)},
                                now());
@@ -98,12 +99,13 @@ class GuardWorld {
     void finish(VmAction action, const std::optional<Error>& error = std::nullopt) {
         clock += 1ms;
         if (!error) {
-            if (action == VmAction::start || action == VmAction::resume) is = ListedVm::Is::running;
+            if (action == VmAction::start || action == VmAction::resume)
+                run_state = ListedVm::RunState::running;
             if (action == VmAction::start && end == ListedVm::End::saved) end = {};
-            if (action == VmAction::destroy) is = ListedVm::Is::off;
-            if (action == VmAction::pause) is = ListedVm::Is::paused;
-            if (action == VmAction::move) is = ListedVm::Is::migrated;
-            if (action == VmAction::secure || action == VmAction::start) marked = true;
+            if (action == VmAction::destroy) run_state = ListedVm::RunState::off;
+            if (action == VmAction::pause) run_state = ListedVm::RunState::paused;
+            if (action == VmAction::move) run_state = ListedVm::RunState::migrated;
+            if (action == VmAction::protect || action == VmAction::start) marked = true;
             if (action == VmAction::unmark) marked = false;
         }
         reconciler.done(result_of({.action = action, .uuid = web}, error), now());
@@ -139,18 +141,18 @@ class GuardWorld {
     Duration clock = 100s;
     wire::DesiredState duty{.member = MemberId(1), .node = "n1", .incarnation = Incarnation(7)};
     wire::WhenIsolated when_isolated = wire::WhenIsolated::stop;
-    wire::Vetoes vetoes = wire::Vetoes::heeded;
+    wire::Vetoes vetoes = wire::Vetoes::enforced;
     std::string xml = xml_of(web);
     std::optional<MigrationProgress> migration;
     std::vector<std::string> probes;
     std::optional<std::string> life;  ///< what answers at its addresses
     Blocklisted blocklisted = Blocklisted::no;
-    std::optional<ListedVm::Is> is;
+    std::optional<ListedVm::RunState> run_state;
     bool marked = true;
     HookState hook;
     std::optional<Handover> handover;
     ListedVm::End end = ListedVm::End::unknown;
-    wire::MoveTerms move;
+    wire::MoveParameters move;
     std::function<void(wire::DesiredVm&)> adjust;
     /// What an examination finds; nothing: it hangs.
     std::optional<std::vector<wire::VmFault>> faults = std::vector<wire::VmFault>();

@@ -31,8 +31,8 @@ AgreedMember largest_member(int number) {
     return member;
 }
 
-Electorate all_testifiers() {
-    Electorate testifiers;
+VoterSet all_testifiers() {
+    VoterSet testifiers;
     for (int i = 0; i < static_cast<int>(voters_max); ++i) testifiers.push_back(id(60'000 + i));
     return testifiers;
 }
@@ -66,7 +66,7 @@ FencePlan largest_plan() {
     plan.fate = std::string(name_bytes_max, 'f');
     const FencePart part{FencePart::Kind::device, std::string(fence_name_bytes_max, 'd')};
     plan.levels = std::vector<FenceLevel>(fence_levels_max, FenceLevel(fence_parts_max, part));
-    plan.levels.back().back() = {FencePart::Kind::itself, ""};
+    plan.levels.back().back() = {FencePart::Kind::self_fencing, ""};
     return plan;
 }
 
@@ -112,7 +112,7 @@ GuardedVms guarded_vms() {
         vm.name = "vm" + std::to_string(i);
         vm.settings = largest_settings();
         vm.target_role = TargetRole::running;
-        vm.at = id(i);
+        vm.destination = id(i);
         vm.epoch = 7;
         if (i > 1) vm.owner = VmOwner{id(i), Incarnation(4), 5, 6};
         vm.failures.assign(vm_failures_max, {VmFailure::What::crashed, id(i), 7, wall_seconds_max});
@@ -120,7 +120,7 @@ GuardedVms guarded_vms() {
     }
     vms.list[0].settings.definition =
         VmDefinition(std::string(limits_at(0).definition_bytes_of_vm, 'x'));
-    vms.arriving = {{VmDefinition::named(1, 2), "x"}, {VmDefinition::named(3, 4), "yz"}};
+    vms.partial = {{VmDefinition::named(1, 2), "x"}, {VmDefinition::named(3, 4), "yz"}};
     return vms;
 }
 
@@ -192,7 +192,7 @@ std::vector<ClusterEntry> one_of_each() {
     add(VmGuarded{vm, std::string(name_bytes_max, 'v'), with_disks,
                   VmGuarded::Running{id(22), Incarnation(23)}});
     add(VmTargetSet{vm, TargetRole::running, id(25), true});
-    add(LevelSet{level_read, std::string(release_bytes_max, '1')});
+    add(LevelSet{supported_level, std::string(version_name_bytes_max, '1')});
     add(VmRedefined{vm, id(32), Incarnation(33), std::uint64_t{1} << 53, 2048, 2,
                     VmDefinition::named(5, 6), most_disks()});
     add(VmDrifted{vm, id(34), Incarnation(35), std::uint64_t{1} << 54, VmDrift::What::unreachable,
@@ -223,13 +223,13 @@ std::vector<ClusterEntry> one_of_each() {
     add(Acquitted{id(47), 12, Duration(13)});
     add(FencePlanSet{id(48), {.any_outlet_suffices = true}});
     add(VmGuarded{vm, "v", largest_settings(), std::nullopt, VmDefinition::named(7, 8)});
-    add(VmRedefined{.uuid = vm, .annex = VmDefinition::named(7, 8)});
+    add(VmRedefined{.uuid = vm, .extended = VmDefinition::named(7, 8)});
     add(VmTargetSet{.uuid = vm, .from = id(49)});
     add(VmUnguarded{vm, id(50), id(51)});
     add(VmUnguardDone{vm, 14, id(52)});
     add(VmMoveFailed{vm, id(60), Incarnation(61), 16, 17, FailedMove::Cause::needs_restart, "no"});
     add(OvercommitSet{50});
-    add(VmTargetSet{.uuid = vm, .at = id(62), .is_live_only = true});
+    add(VmTargetSet{.uuid = vm, .destination = id(62), .is_live_only = true});
     add(VmReleased{.uuid = vm, .migrated_to = id(63), .is_paused = true});
     return all;
 }
@@ -286,10 +286,10 @@ ClusterState full_state() {
 /// The same with all that a state got at level 1.
 ClusterState newest_state() {
     ClusterState state = full_state();
-    state.level = level_read;
+    state.level = supported_level;
     for (AgreedMember& member : state.members) {
         member.machine = MachineId(std::uint64_t{member.id.value} << 40);
-        member.condemnation->cut = {1, 2, ~std::uint64_t{0}};
+        member.condemnation->fenced_storages = {1, 2, ~std::uint64_t{0}};
     }
     for (FenceDevice& device : state.devices) device.covers = {"rbd:vms"};
     for (GuardedVm& vm : state.vms.list) {
@@ -459,9 +459,9 @@ TEST_CASE("cluster codec: what is longer, or out of its words, has no form") {
     Bytes bytes = wire::encode(entry(ArmedSet{}));
     bytes[0] = std::byte{wire::entry_version + 1};
     CHECK_FALSE(wire::decode_entry(bytes).has_value());
-    bytes[0] = std::byte{wire::entry_version + level_read + 1};
+    bytes[0] = std::byte{wire::entry_version + supported_level + 1};
     CHECK_FALSE(wire::decode_entry(bytes).has_value());
-    CHECK(wire::level_of_entry(bytes) == Level{level_read + 1});
+    CHECK(wire::level_of_entry(bytes) == Level{supported_level + 1});
     bytes[0] = std::byte{wire::entry_version};
     bytes[1] = static_cast<std::byte>(std::variant_size_v<EntryVariant>);
     CHECK_FALSE(wire::decode_entry(bytes).has_value());

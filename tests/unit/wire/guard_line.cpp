@@ -35,9 +35,9 @@ DesiredState duty_of(std::size_t vms) {
                      .goal = VmGoal::run};
         vm.when_isolated = WhenIsolated::keep_running;
         vm.vetoes = Vetoes::overridden;
-        vm.domain = 77;
+        vm.digest = 77;
         vm.to = std::string(address_bytes_max, '2');
-        vm.since = 123;
+        vm.ownership_index = 123;
         vm.drift = VmDrift::What::changing;
         if (i < all_disks_max / written_disks_max) vm.disks.resize(written_disks_max);
         duty.vms.push_back(vm);
@@ -217,7 +217,7 @@ TEST_CASE("a domain comes in pieces that fit together") {
     while (whole.size() < xml.size()) {
         const DefinitionPiece piece = piece_of(vm, static_cast<std::uint32_t>(whole.size()));
         REQUIRE_FALSE(piece.definition.empty());
-        CHECK(piece.domain == definition_digest(xml, vm.settings.probes));
+        CHECK(piece.digest == definition_digest(xml, vm.settings.probes));
         whole += piece.definition;
         ++pieces;
     }

@@ -52,7 +52,7 @@ class LibvirtXml final : public Format {
     bool names_missing_thing(Text message) const override {
         return vmguard::names_missing_thing(message);
     }
-    std::string unasked_hook() const override {
+    std::string skipped_hook_text() const override {
         return "libvirt has not loaded the hook: restart libvirtd or virtqemud; VMs keep running";
     }
     bool reverts_by_start() const override { return true; }

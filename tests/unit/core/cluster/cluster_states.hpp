@@ -105,7 +105,7 @@ struct Told {
 };
 
 /// Every member reads the newest rules, and they count from now on.
-inline void raise_level(Told& told) { told.accept(LevelSet{level_read, "0.2"}); }
+inline void raise_level(Told& told) { told.accept(LevelSet{supported_level, "0.2"}); }
 
 /// Members 1..count have joined and vote, as far as five do.
 inline Told cluster_of(int count) {

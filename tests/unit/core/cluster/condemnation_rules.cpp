@@ -20,8 +20,8 @@ Told armed_cluster(int count) {
     return told;
 }
 
-Electorate testifiers(std::initializer_list<int> numbers) {
-    Electorate all;
+VoterSet testifiers(std::initializer_list<int> numbers) {
+    VoterSet all;
     for (const int number : numbers) all.push_back(id(number));
     return all;
 }

@@ -376,19 +376,19 @@ TEST_CASE("fence rules: a hold keeps every device still, and ends by itself only
     struct Row {
         const char* why;
         Hold hold;
-        HoldLifted::Because because;
+        HoldLifted::Reason reason;
         std::int64_t wall_seconds;
         std::string_view outcome;
     };
-    using Because = HoldLifted::Because;
+    using Reason = HoldLifted::Reason;
     const Row rows[] = {
-        {"a person ends any", Hold::too_many, Because::person, 0, "accepted"},
-        {"... of a storm too", Hold::storm, Because::person, 0, "accepted"},
-        {"time ends none of those that a person must look at", Hold::too_many, Because::storm_over,
+        {"a person ends any", Hold::too_many, Reason::person, 0, "accepted"},
+        {"... of a storm too", Hold::storm, Reason::person, 0, "accepted"},
+        {"time ends none of those that a person must look at", Hold::too_many, Reason::storm_over,
          1 << 20, "storm"},
-        {"nor where a fate is shared", Hold::same_fate, Because::storm_over, 1 << 20, "storm"},
-        {"a storm is not over", Hold::storm, Because::storm_over, 1310, "storm"},
-        {"it is", Hold::storm, Because::storm_over, 1311, "accepted"},
+        {"nor where a fate is shared", Hold::same_fate, Reason::storm_over, 1 << 20, "storm"},
+        {"a storm is not over", Hold::storm, Reason::storm_over, 1310, "storm"},
+        {"it is", Hold::storm, Reason::storm_over, 1311, "accepted"},
     };
     for (const Row& row : rows) {
         CAPTURE(row.why);
@@ -400,7 +400,7 @@ TEST_CASE("fence rules: a hold keeps every device still, and ends by itself only
         told.accept(begin(told, 0, {id(1)}));
         condemn(told, 2, row.hold);
         CHECK(word(told.tell(begin(told, 0, {id(1)}, 2))) == "storm");
-        CHECK(word(told.tell(HoldLifted{id(2), condemnation(told, 2).index, row.because,
+        CHECK(word(told.tell(HoldLifted{id(2), condemnation(told, 2).index, row.reason,
                                         row.wall_seconds})) == row.outcome);
     }
 }

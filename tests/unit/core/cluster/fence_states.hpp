@@ -45,7 +45,7 @@ inline Told fenced_cluster(int count = 3) {
 }
 
 inline void condemn(Told& told, int member = 3, Hold hold = Hold::none) {
-    Electorate testifiers;
+    VoterSet testifiers;
     for (int number = 1; number <= 5 && told.state.member(id(number)) != nullptr; ++number)
         if (number != member) testifiers.push_back(id(number));
     told.accept(Condemned{.member = id(member),

@@ -64,7 +64,7 @@ TEST_CASE("cluster rules: the hash tells histories apart, whatever they made of 
     std::set<std::uint64_t> hashes;
     for (const auto& history : histories) {
         ClusterState state;
-        for (const Step& step : history) pass(state, step.index, step.bytes);
+        for (const Step& step : history) skip_entry(state, step.index, step.bytes);
         CHECK(state.index == (history.empty() ? 0 : history.back().index));
         hashes.insert(state.hash);
     }
@@ -75,7 +75,7 @@ TEST_CASE("cluster rules: a refused entry has its place in the hash too") {
     Told once = cluster_of(2);
     Told again = once;
     apply(once.state, 50, entry(Removed{id(9), key(200)}), std::as_bytes(std::span("x")));
-    pass(again.state, 50, std::as_bytes(std::span("x")));
+    skip_entry(again.state, 50, std::as_bytes(std::span("x")));
     CHECK(once.state == again.state);
     CHECK(once.state.index == 50);
 }

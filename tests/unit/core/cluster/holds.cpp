@@ -22,7 +22,7 @@ struct Owner : VmsTold {
         return next_fence(told.state, *told.state.member(id(3)), means, {.ended = 1h});
     }
     std::string_view tell_silence() {
-        Electorate testifiers;
+        VoterSet testifiers;
         testifiers.push_back(id(1));
         testifiers.push_back(id(2));
         return tell(Condemned{.member = id(3),

@@ -50,7 +50,7 @@ TEST_CASE("levels: what came with a level is refused below it") {
     CHECK(guests.tell(FenceDeviceSet{san_that_covers({"rbd:vms"})}) == "old-level");
     guests.accept(LevelSet{1, "0.2"});
     CHECK(guests.tell(LevelSet{1, "0.2"}) == "old-level");
-    CHECK(guests.tell(LevelSet{level_read + 1, "9"}) == "old-level");
+    CHECK(guests.tell(LevelSet{supported_level + 1, "9"}) == "old-level");
     CHECK(guests.tell(guarded(1, with_disk)) == "accepted");
     CHECK(guests.tell(IncarnationBegun{id(2), Incarnation(5), 50, MachineId(9)}) == "accepted");
     CHECK(guests.tell(FenceDeviceSet{san_that_covers({"rbd:vms"})}) == "accepted");

@@ -33,9 +33,9 @@ TEST_CASE("moves: only the owner ends a move, since the target may hold the only
     CHECK(cluster.tell(VmTargetSet{uuid(1), TargetRole::running, id(3)}) == "moving");
     cluster.accept(VmTargetSet{uuid(1), TargetRole::running});
     CHECK(cluster.vm(1).move.is_cancelled);
-    CHECK(cluster.vm(1).at == id(2));
+    CHECK(cluster.vm(1).destination == id(2));
     CHECK(cluster.tell_as_owner(first) == "accepted");
-    CHECK(cluster.vm(1).at == no_member_id);
+    CHECK(cluster.vm(1).destination == no_member_id);
     CHECK(cluster.vm(1).failed_move == FailedMove{id(2), FailedMove::Cause::error, "no"});
     cluster.accept(VmTargetSet{uuid(1), TargetRole::running, id(3)});
     CHECK_FALSE(cluster.vm(1).failed_move);
@@ -57,7 +57,7 @@ TEST_CASE("moves: below level 3 a wish replaces a move at once") {
     cluster.accept(VmTargetSet{uuid(1), TargetRole::running, id(2)});
     cluster.accept(VmTargetSet{uuid(1), TargetRole::running, id(3)});
     CHECK(cluster.vm(1).move == VmMove{});
-    CHECK(cluster.tell(VmTargetSet{.uuid = uuid(1), .at = id(2), .is_live_only = true}) ==
+    CHECK(cluster.tell(VmTargetSet{.uuid = uuid(1), .destination = id(2), .is_live_only = true}) ==
           "old-level");
 }
 
@@ -70,14 +70,14 @@ TEST_CASE("restarts: a missing thing and a person's action use none, and push no
                                 What::rebooted, What::saved, What::undefined})
             cluster.accept(failed(1, 1, second, what));
     }
-    CHECK(failures_lately(cluster.vm(1)) == 3);
+    CHECK(recent_failures(cluster.vm(1)) == 3);
     CHECK(cluster.vm(1).target_role == TargetRole::running);
     cluster.accept(failed(1, 1, 20, What::crashed));
     CHECK(has_given_up(cluster.vm(1)));
 
     Owned old(2);
     old.accept(failed(1, 1, 1, What::shut_down));
-    CHECK(failures_lately(old.vm(1)) == 1);
+    CHECK(recent_failures(old.vm(1)) == 1);
 }
 
 TEST_CASE(

@@ -1,6 +1,6 @@
 // What level 3 adds to guarded VMs: options, many disks, conditional moves, a keeper.
 #include "heartbeat/core/cluster/unguard_rules.hpp"
-#include "heartbeat/core/cluster/vm_annex.hpp"
+#include "heartbeat/core/cluster/vm_extended_settings.hpp"
 #include "tests/unit/core/cluster/vm_states.hpp"
 
 #include <doctest/doctest.h>
@@ -26,7 +26,7 @@ TEST_CASE("vm settings: 256 disks are agreed on, and more are refused") {
     VmsTold cluster = newest();
     cluster.accept(guarded(1, with_disks(256)));
     CHECK(cluster.vm(1).settings == with_disks(256));
-    CHECK(cluster.vms().arriving.empty());
+    CHECK(cluster.vms().partial.empty());
     CHECK(cluster.tell(guarded(2, with_disks(21, 256))) == "disk-taken");
     CHECK(cluster.tell(guarded(2, with_disks(257, 1000))) == "too-many-disks");
 }
@@ -60,15 +60,15 @@ TEST_CASE("vm settings: options of any name are kept, also when the disks change
         settings.options = bad;
         CHECK(cluster.tell(guarded(2, settings)) == "malformed");
     }
-    CHECK_FALSE(parse_annex("disk 1 2 0\n").has_value());
-    CHECK_FALSE(parse_annex("option a=1").has_value());
+    CHECK_FALSE(parse_extended_settings("disk 1 2 0\n").has_value());
+    CHECK_FALSE(parse_extended_settings("option a=1").has_value());
 }
 
 TEST_CASE("vm moves: a hand-over undoes neither a stop nor a move") {
     VmsTold cluster = newest();
     cluster.accept(guarded(1));
     cluster.accept(given(1, 3));
-    const VmTargetSet hand_over{.uuid = uuid(1), .at = id(2), .from = id(3)};
+    const VmTargetSet hand_over{.uuid = uuid(1), .destination = id(2), .from = id(3)};
     SUBCASE("nothing came between") { CHECK(cluster.tell(hand_over) == "accepted"); }
     SUBCASE("a stop") {
         cluster.accept(VmTargetSet{uuid(1), TargetRole::stopped});

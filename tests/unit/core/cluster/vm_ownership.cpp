@@ -175,7 +175,7 @@ TEST_CASE("guest rules: what ends an ownership, and what does not") {
         {"and a receipt for the new number is none for the old one",
          [](VmsTold& guests) {
              guests.told.accept(IncarnationBegun{id(3), Incarnation(5), 40U});
-             Electorate testifiers;
+             VoterSet testifiers;
              for (const int number : {1, 2}) testifiers.push_back(id(number));
              guests.told.accept(Condemned{.member = id(3),
                                           .incarnation = Incarnation(5),

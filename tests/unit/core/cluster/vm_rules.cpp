@@ -151,7 +151,7 @@ TEST_CASE("guest rules: a domain's XML comes in parts, in their order") {
         CHECK(guests.tell(row.last) == row.outcome);
         if (!std::holds_alternative<VmGuarded>(row.last) || row.outcome != "accepted") continue;
         CHECK(guests.vm(1).settings.definition.text() == text);
-        CHECK(guests.vms().arriving.empty());
+        CHECK(guests.vms().partial.empty());
     }
 }
 
@@ -209,7 +209,7 @@ TEST_CASE("guest rules: to where a person moves a VM") {
     guests.accept(VmTargetSet{uuid(1), TargetRole::running, id(2)});
     guests.accept(released(1, 3));
     guests.accept(given(1, 2, 2));
-    CHECK(guests.vm(1).at == no_member_id);
+    CHECK(guests.vm(1).destination == no_member_id);
     CHECK(shall_run_at(guests.vm(1), id(2)));
 }
 

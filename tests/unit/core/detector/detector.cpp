@@ -116,7 +116,7 @@ TEST_SUITE("core.detector") {
     }
 
     TEST_CASE("arrivals teach when the next is due") {
-        Arrivals arrivals(50ms);
+        ArrivalEstimator arrivals(50ms);
         arrivals.heard(Sequence(10), at(1000ms));
         CHECK(arrivals.expected(Sequence(11)) == at(1050ms));
         CHECK(arrivals.expected(Sequence(12)) == at(1100ms));
@@ -129,7 +129,7 @@ TEST_SUITE("core.detector") {
     }
 
     TEST_CASE("arrivals with jitter: the mean is met, and the margin covers it") {
-        Arrivals arrivals(50ms);
+        ArrivalEstimator arrivals(50ms);
         Random random(3);
         for (std::uint64_t i = 0; i < 400; ++i) {
             arrivals.heard(Sequence(i), at(50ms * static_cast<int>(i)) + random.below(20ms));
@@ -142,7 +142,7 @@ TEST_SUITE("core.detector") {
     }
 
     TEST_CASE("a peer whose clock runs 200 ppm fast is followed") {
-        Arrivals arrivals(50ms);
+        ArrivalEstimator arrivals(50ms);
         const auto sent = [](std::uint64_t i) {
             return at(Duration(static_cast<Duration::rep>(i) * 49'990'000));
         };
@@ -152,7 +152,7 @@ TEST_SUITE("core.detector") {
     }
 
     TEST_CASE("numbers that leap or run backwards teach anew instead of overflowing") {
-        Arrivals arrivals(50ms);
+        ArrivalEstimator arrivals(50ms);
         arrivals.heard(Sequence(1000), at(1s));
         arrivals.heard(Sequence(5), at(2s));
         CHECK(arrivals.expected(Sequence(6)) == at(2050ms));

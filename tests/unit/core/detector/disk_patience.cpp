@@ -1,6 +1,5 @@
 // How much silence a path over a disk is granted, and that it judges no network.
-#include "heartbeat/core/detector/disk_patience.hpp"
-
+#include "heartbeat/core/detector/disk_limits.hpp"
 #include "heartbeat/core/detector/peer_evidence.hpp"
 
 #include <doctest/doctest.h>

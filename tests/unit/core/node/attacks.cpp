@@ -247,7 +247,7 @@ TEST_SUITE("core.attacks") {
     }
 
     TEST_CASE("wild numbers overflow no arithmetic (run with -fsanitize=undefined)") {
-        Arrivals arrivals(10s);
+        ArrivalEstimator arrivals(10s);
         arrivals.heard(Sequence(0), at(100s));
         arrivals.heard(Sequence((std::uint64_t{1} << 32) - 1), at(101s));
         const Instant expected = arrivals.expected(Sequence((std::uint64_t{1} << 32)));

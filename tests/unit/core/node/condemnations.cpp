@@ -11,8 +11,8 @@ using Stage = KnownCondemnation::Stage;
 
 constexpr std::uint64_t entry = 17;
 
-Electorate among(std::initializer_list<int> numbers) {
-    Electorate voters;
+VoterSet among(std::initializer_list<int> numbers) {
+    VoterSet voters;
     for (const int number : numbers) voters.push_back(MemberId(static_cast<std::uint16_t>(number)));
     return voters;
 }

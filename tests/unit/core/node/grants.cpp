@@ -17,8 +17,8 @@ constexpr MemberId n1{1}, n2{2}, n3{3};
 constexpr Incarnation boot{5};
 constexpr Session run{4};
 
-Electorate three() {
-    Electorate voters;
+VoterSet three() {
+    VoterSet voters;
     for (const MemberId voter : {n1, n2, n3}) voters.push_back(voter);
     return voters;
 }

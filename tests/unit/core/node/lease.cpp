@@ -13,8 +13,8 @@ using namespace std::chrono_literals;
 constexpr Duration length = 30s;
 constexpr Session session{7};
 
-Electorate voters(int count) {
-    Electorate voters;
+VoterSet voters(int count) {
+    VoterSet voters;
     for (int id = 1; id <= count; ++id) voters.push_back(MemberId(static_cast<std::uint16_t>(id)));
     return voters;
 }
@@ -38,7 +38,7 @@ struct Holder {
     Duration remaining(Duration at) const { return lease.remaining(reading(at)); }
 
     Lease lease;
-    Electorate electorate;
+    VoterSet electorate;
 };
 
 TEST_SUITE("core: lease") {
@@ -135,7 +135,7 @@ TEST_SUITE("core: lease") {
     TEST_CASE("without a ledger there is none") {
         Lease lease(member(1), session, length);
         lease.sent(Sequence(1), reading(1s));
-        lease.granted(member(2), Electorate{}, {session, Sequence(1)});
+        lease.granted(member(2), VoterSet{}, {session, Sequence(1)});
         CHECK_FALSE(lease.expected());
         CHECK(lease.remaining(reading(1s)) == 0s);
     }
@@ -193,16 +193,16 @@ TEST_SUITE("core: lease") {
     TEST_CASE("another length holds at once") {
         Holder holder(3);
         holder.granted(2, 40);
-        holder.lease.last(5s);
+        holder.lease.set_length(5s);
         CHECK(holder.remaining(44s) == 1s);
         CHECK(holder.remaining(45s) == 0s);
-        holder.lease.last(30s);
+        holder.lease.set_length(30s);
         CHECK(holder.remaining(45s) == 25s);
     }
 
     TEST_CASE(
         "however many beats leave, each is known for longer than a lease, and never as later") {
-        Departures departures(length);
+        SendTimes departures(length);
         static constexpr Duration step = 3333333ns;
         const auto when = [](std::uint64_t number) {
             return reading(step * static_cast<Duration::rep>(number));

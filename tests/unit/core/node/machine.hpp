@@ -33,8 +33,8 @@ inline Timing timing(Duration length = lease) {
     return result;
 }
 
-inline Electorate three() {
-    Electorate voters;
+inline VoterSet three() {
+    VoterSet voters;
     for (const MemberId voter : {n1, n2, n3}) voters.push_back(voter);
     return voters;
 }

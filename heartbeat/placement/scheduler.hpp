@@ -36,7 +36,7 @@ struct Obstacle {
     };
     Kind kind = Kind::rules;
     EntryRefusal refusal = EntryRefusal::none;
-    std::string_view text{};  ///< of the finding; valid as long as the Fit
+    std::string_view text{};  ///< of the finding; valid as long as the Scheduler
     std::int64_t free_mib = 0;
     std::uint32_t page_kib = 0;
 };
@@ -56,10 +56,10 @@ const Obstacle* first_block(const Obstacles& obstacles, Purpose purpose);
 /// The rest of a sentence that begins with the node's name: "is in maintenance".
 std::string describe(const Obstacle& obstacle, const GuardedVm& vm, const AgreedMember& member);
 
-class Fit {
+class Scheduler {
  public:
     /// `state` must outlive it. Each move that is under way has reserved its resources.
-    Fit(const ClusterState& state, const Hosts& hosts);
+    Scheduler(const ClusterState& state, const Hosts& hosts);
 
     /// All obstacles, the most permanent first.
     Obstacles obstacles(const GuardedVm& vm, MemberId member) const;
@@ -70,13 +70,13 @@ class Fit {
     /// Returns `no_member_id` if there are no candidates.
     MemberId best(const GuardedVm& vm, const std::vector<MemberId>& candidates) const;
     /// The best node other than its owner's that fits; no_member_id: none does.
-    MemberId best_target(const GuardedVm& vm) const;
+    MemberId best_destination(const GuardedVm& vm) const;
     void reserve(const GuardedVm& vm, MemberId member);
 
     /// The ready member that has a copy of the VM without owning it, or `no_member_id`.
     MemberId holder_of_copy(const GuardedVm& vm) const;
     /// True if that member has checked the VM's prerequisites since it learned of the move.
-    bool has_examined(const GuardedVm& vm, MemberId member) const;
+    bool has_run_preflight(const GuardedVm& vm, MemberId member) const;
     /// Why the VM cannot migrate live to that member; empty if no reason is known.
     std::string restart_reason(const GuardedVm& vm, MemberId to) const;
 
@@ -90,18 +90,18 @@ class Fit {
     /// A host, with what is left of it after the reservations.
     struct HostLoad {
         Host host;
-        std::int64_t vcpus = 0;   ///< negative: overcommitted
-        std::set<VmUuid> held{};  ///< VMs that it owns, or has room reserved for
+        std::int64_t vcpus = 0;        ///< negative: overcommitted
+        std::set<VmUuid> allocated{};  ///< VMs that it owns, or has a reservation for
         std::multimap<std::string_view, const GuardedVm*> groups{};
         std::multimap<VmUuid, const Finding*> findings{};
     };
 
-    void hold(HostLoad& load, const GuardedVm& vm, bool takes_memory);
+    void allocate(HostLoad& load, const GuardedVm& vm, bool takes_memory);
     void reserve_moves();
     const Finding* finding(MemberId member, const GuardedVm& vm, Finding::Kind kind) const;
     std::uint32_t page_kib(const HostLoad& load, const GuardedVm& vm) const;
     bool has_copy(const GuardedVm& vm, MemberId member) const;
-    void add_room_obstacles(const HostLoad& load, const GuardedVm& vm, Obstacles& all) const;
+    void add_resource_obstacles(const HostLoad& load, const GuardedVm& vm, Obstacles& all) const;
 
     const ClusterState* state_;
     std::map<MemberId, HostLoad> loads_;

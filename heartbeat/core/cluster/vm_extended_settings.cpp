@@ -1,4 +1,4 @@
-#include "heartbeat/core/cluster/vm_annex.hpp"
+#include "heartbeat/core/cluster/vm_extended_settings.hpp"
 
 #include <fmt/format.h>
 
@@ -37,31 +37,31 @@ bool is_well_formed(const VmOption& option) {
 
 }  // namespace
 
-std::string annex_text(const VmAnnex& annex) {
+std::string extended_settings_text(const ExtendedSettings& extended) {
     std::string text;
-    for (const AgreedDisk& disk : annex.disks)
+    for (const AgreedDisk& disk : extended.disks)
         text += fmt::format("{}{:016x} {:016x} {}\n", disk_line, disk.disk, disk.storage,
                             disk.shareable ? 1 : 0);
-    for (const VmOption& option : annex.options)
+    for (const VmOption& option : extended.options)
         text += fmt::format("{}{}={}\n", option_line, option.name, option.value);
     return text;
 }
 
-std::optional<VmAnnex> parse_annex(std::string_view text) {
-    VmAnnex annex;
+std::optional<ExtendedSettings> parse_extended_settings(std::string_view text) {
+    ExtendedSettings extended;
     for (std::string_view rest = text; !rest.empty();) {
         std::string_view line = take_until(rest, '\n');
         if (line.starts_with(disk_line)) {
             line.remove_prefix(disk_line.size());
-            annex.disks.push_back({take_hex(line), take_hex(line), take_hex(line) != 0});
+            extended.disks.push_back({take_hex(line), take_hex(line), take_hex(line) != 0});
         } else if (line.starts_with(option_line)) {
             line.remove_prefix(option_line.size());
             const std::string_view name = take_until(line, '=');
-            annex.options.push_back({std::string(name), std::string(line)});
+            extended.options.push_back({std::string(name), std::string(line)});
         }
     }
-    if (annex_text(annex) != text) return std::nullopt;
-    return annex;
+    if (extended_settings_text(extended) != text) return std::nullopt;
+    return extended;
 }
 
 bool are_well_formed(const std::vector<VmOption>& options) {

@@ -25,9 +25,7 @@ constexpr Detector::Limits disk_limits(const Timing& timing) {
 
 /// How long a poison pill must stay on the disk before its reader obeys it: long enough for the
 /// reader to be heard there and acquitted, and for the pill to be removed.
-constexpr Duration poison_pill_patience(const Timing& timing) {
-    return 3 * disk_limits(timing).limit;
-}
+constexpr Duration poison_pill_delay(const Timing& timing) { return 3 * disk_limits(timing).limit; }
 
 static_assert(disk_limits(Timing{}).limit == Timing{}.path_limit);
 static_assert(Timing::fast().condemn_after > disk_limits(Timing::fast()).limit);

@@ -1,4 +1,4 @@
-#include "heartbeat/placement/fit.hpp"
+#include "heartbeat/placement/scheduler.hpp"
 
 #include "heartbeat/core/cluster/vm_rules.hpp"
 
@@ -47,12 +47,12 @@ const Obstacle* first_block(const Obstacles& obstacles, Purpose purpose) {
     return found == obstacles.end() ? nullptr : &*found;
 }
 
-// ---- What the hosts hold ------------------------------------------------------------------------
+// ---- Allocated resources ------------------------------------------------------------------------
 
-Fit::Fit(const ClusterState& state, const Hosts& hosts) : state_(&state) {
+Scheduler::Scheduler(const ClusterState& state, const Hosts& hosts) : state_(&state) {
     for (const Host& host : hosts) {
         if (!host.is_heard()) continue;
-        HostLoad& load = loads_[host.member] = {host, host.room.vcpus};
+        HostLoad& load = loads_[host.member] = {host, host.resources.vcpus};
         if (!host.findings) continue;
         for (const Finding& finding : *host.findings) {
             for (const VmUuid& vm : finding.vms) load.findings.emplace(vm, &finding);
@@ -61,49 +61,49 @@ Fit::Fit(const ClusterState& state, const Hosts& hosts) : state_(&state) {
     for (const GuardedVm& vm : state.vms.list) {
         const auto load = is_owned(state, vm) ? loads_.find(vm.owner->member) : loads_.end();
         if (load == loads_.end()) continue;
-        HostRoom& room = load->second.host.room;
+        HostResources& resources = load->second.host.resources;
         const bool is_unreported =
-            vm.owner->index > room.as_of && std::ranges::count(room.copies, vm.uuid) == 0;
-        hold(load->second, vm, is_unreported);
-        if (is_unreported) ++room.starting;
+            vm.owner->index > resources.as_of && std::ranges::count(resources.copies, vm.uuid) == 0;
+        allocate(load->second, vm, is_unreported);
+        if (is_unreported) ++resources.starting;
     }
     reserve_moves();
 }
 
 /// Reserves in the order of the requests, so that a later move never displaces an earlier one.
-void Fit::reserve_moves() {
+void Scheduler::reserve_moves() {
     std::multimap<std::uint64_t, const GuardedVm*> moves;
     for (const GuardedVm& vm : state_->vms.list) {
-        if (vm.at != no_member_id && vm.target_role == TargetRole::running)
+        if (vm.destination != no_member_id && vm.target_role == TargetRole::running)
             moves.emplace(vm.move.index, &vm);
     }
     for (const auto& [index, vm] : moves) {
-        if (fits(*vm, vm->at, Purpose::requested))
-            hold(loads_.at(vm->at), *vm, !has_copy(*vm, vm->at));
+        if (fits(*vm, vm->destination, Purpose::requested))
+            allocate(loads_.at(vm->destination), *vm, !has_copy(*vm, vm->destination));
     }
 }
 
-void Fit::hold(HostLoad& load, const GuardedVm& vm, bool takes_memory) {
-    if (!load.held.insert(vm.uuid).second) return;
+void Scheduler::allocate(HostLoad& load, const GuardedVm& vm, bool takes_memory) {
+    if (!load.allocated.insert(vm.uuid).second) return;
     load.vcpus -= vm.settings.vcpus;
     if (!vm.settings.group.empty()) load.groups.emplace(vm.settings.group, &vm);
     if (takes_memory)
-        take_memory(load.host.room.memory, page_kib(load, vm), vm.settings.memory_mib);
+        take_memory(load.host.resources.memory, page_kib(load, vm), vm.settings.memory_mib);
 }
 
-void Fit::reserve(const GuardedVm& vm, MemberId member) {
+void Scheduler::reserve(const GuardedVm& vm, MemberId member) {
     HostLoad& load = loads_.at(member);
     const bool is_there = has_copy(vm, member);
-    hold(load, vm, !is_there);
-    if (!is_there) ++load.host.room.starting;
+    allocate(load, vm, !is_there);
+    if (!is_there) ++load.host.resources.starting;
 }
 
-const Host* Fit::host(MemberId member) const {
+const Host* Scheduler::host(MemberId member) const {
     const auto load = loads_.find(member);
     return load == loads_.end() ? nullptr : &load->second.host;
 }
 
-const Finding* Fit::finding(MemberId member, const GuardedVm& vm, Finding::Kind kind) const {
+const Finding* Scheduler::finding(MemberId member, const GuardedVm& vm, Finding::Kind kind) const {
     const auto load = loads_.find(member);
     if (load == loads_.end()) return nullptr;
     for (auto [one, end] = load->second.findings.equal_range(vm.uuid); one != end; ++one) {
@@ -112,36 +112,40 @@ const Finding* Fit::finding(MemberId member, const GuardedVm& vm, Finding::Kind 
     return nullptr;
 }
 
-std::uint32_t Fit::page_kib(const HostLoad& load, const GuardedVm& vm) const {
+std::uint32_t Scheduler::page_kib(const HostLoad& load, const GuardedVm& vm) const {
     const Finding* pages = finding(load.host.member, vm, Finding::Kind::huge_pages);
     return pages == nullptr ? 0 : pages->number;
 }
 
-/// The release of a migration counts too, since the target's report may be older than the copy.
-bool Fit::has_copy(const GuardedVm& vm, MemberId member) const {
-    const bool has_arrived = vm.arrival && vm.arrival->member == member && !vm.owner &&
-                             vm.arrival->epoch == vm.epoch && !vm.is_started_by_hand;
+/// A migration that the ledger has recorded counts too, since the destination's report may be older
+/// than the copy.
+bool Scheduler::has_copy(const GuardedVm& vm, MemberId member) const {
+    const bool has_migrated_in = vm.last_migration && vm.last_migration->member == member &&
+                                 !vm.owner && vm.last_migration->epoch == vm.epoch &&
+                                 !vm.is_started_by_hand;
     const Host* there = host(member);
-    return there != nullptr && (has_arrived || std::ranges::count(there->room.copies, vm.uuid) > 0);
+    return there != nullptr &&
+           (has_migrated_in || std::ranges::count(there->resources.copies, vm.uuid) > 0);
 }
 
-MemberId Fit::holder_of_copy(const GuardedVm& vm) const {
+MemberId Scheduler::holder_of_copy(const GuardedVm& vm) const {
     MemberId holder = no_member_id;
     for (const auto& [member, load] : loads_) {
-        if (!load.host.room.ready || !has_copy(vm, member)) continue;
-        if (holder == no_member_id || (vm.arrival && vm.arrival->member == member)) holder = member;
+        if (!load.host.resources.ready || !has_copy(vm, member)) continue;
+        if (holder == no_member_id || (vm.last_migration && vm.last_migration->member == member))
+            holder = member;
     }
     return holder;
 }
 
-bool Fit::has_examined(const GuardedVm& vm, MemberId member) const {
+bool Scheduler::has_run_preflight(const GuardedVm& vm, MemberId member) const {
     const Host* there = host(member);
-    if (there == nullptr || there->room.as_of < vm.move.index) return false;
-    return !there->room.examines_arrivals ||
+    if (there == nullptr || there->resources.as_of < vm.move.index) return false;
+    return !there->resources.reports_preflight ||
            finding(member, vm, Finding::Kind::examined) != nullptr;
 }
 
-std::string Fit::restart_reason(const GuardedVm& vm, MemberId to) const {
+std::string Scheduler::restart_reason(const GuardedVm& vm, MemberId to) const {
     const Host* source = is_owned(*state_, vm) ? host(vm.owner->member) : nullptr;
     if (source == nullptr || !source->findings || source->member == to) return "";
     if (const Finding* own = finding(source->member, vm, Finding::Kind::needs_restart))
@@ -152,11 +156,11 @@ std::string Fit::restart_reason(const GuardedVm& vm, MemberId to) const {
     return "";
 }
 
-std::int64_t Fit::uncommitted_mib(MemberId member) const {
+std::int64_t Scheduler::uncommitted_mib(MemberId member) const {
     constexpr std::int64_t hundred = 100;
     const Host* there = host(member);
     if (there == nullptr) return 0;
-    const HostMemory& memory = there->room.memory;
+    const HostMemory& memory = there->resources.memory;
     const std::int64_t available = memory.available_mib;
     if (!state_->overcommit_percent) return available;
     const std::int64_t extra =
@@ -166,12 +170,13 @@ std::int64_t Fit::uncommitted_mib(MemberId member) const {
 
 // ---- Filtering ----------------------------------------------------------------------------------
 
-void Fit::add_room_obstacles(const HostLoad& load, const GuardedVm& vm, Obstacles& all) const {
+void Scheduler::add_resource_obstacles(const HostLoad& load, const GuardedVm& vm,
+                                       Obstacles& all) const {
     const auto other = load.groups.find(vm.settings.group);
     if (other != load.groups.end())
         all.push_back({.kind = Kind::group, .text = other->second->name});
     const std::uint32_t pages = page_kib(load, vm);
-    const std::uint32_t free = free_mib(load.host.room.memory, pages);
+    const std::uint32_t free = free_mib(load.host.resources.memory, pages);
     const std::int64_t uncommitted = uncommitted_mib(load.host.member);
     if (free < vm.settings.memory_mib)
         all.push_back({.kind = Kind::memory, .free_mib = free, .page_kib = pages});
@@ -180,35 +185,35 @@ void Fit::add_room_obstacles(const HostLoad& load, const GuardedVm& vm, Obstacle
             {.kind = Kind::overcommit, .free_mib = std::max<std::int64_t>(uncommitted, 0)});
 }
 
-Obstacles Fit::obstacles(const GuardedVm& vm, MemberId member) const {
+Obstacles Scheduler::obstacles(const GuardedVm& vm, MemberId member) const {
     Obstacles all;
     const bool is_there = has_copy(vm, member);
     const EntryRefusal refusal = check_owner(
         *state_, vm, member, is_there && state_->level >= 3 ? HasCopy::yes : HasCopy::no);
     if (refusal != EntryRefusal::none) all.push_back({.kind = Kind::rules, .refusal = refusal});
     const auto found = loads_.find(member);
-    if (found == loads_.end() || !found->second.host.room.ready) {
+    if (found == loads_.end() || !found->second.host.resources.ready) {
         all.push_back({.kind = found == loads_.end() ? Kind::silent : Kind::not_ready});
         return all;
     }
     // A VM whose copy is already there needs no further resources.
     if (is_there) return all;
     const HostLoad& load = found->second;
-    if (!load.held.contains(vm.uuid)) add_room_obstacles(load, vm, all);
+    if (!load.allocated.contains(vm.uuid)) add_resource_obstacles(load, vm, all);
     for (auto [one, end] = load.findings.equal_range(vm.uuid); one != end; ++one) {
         if (const auto kind = obstacle_of(one->second->kind))
             all.push_back({.kind = *kind, .text = one->second->text});
     }
-    if (load.host.room.starting >= starts_at_once_max) all.push_back({.kind = Kind::busy});
+    if (load.host.resources.starting >= starts_at_once_max) all.push_back({.kind = Kind::busy});
     std::ranges::sort(all, {}, [](const Obstacle& one) { return std::tie(one.kind, one.text); });
     return all;
 }
 
 // ---- Ranking ------------------------------------------------------------------------------------
 
-MemberId Fit::best(const GuardedVm& vm, const std::vector<MemberId>& candidates) const {
+MemberId Scheduler::best(const GuardedVm& vm, const std::vector<MemberId>& candidates) const {
     const auto rank = [&](MemberId member) {
-        return std::make_tuple(member == vm.at, !has_failed_to_start(vm, member),
+        return std::make_tuple(member == vm.destination, !has_failed_to_start(vm, member),
                                restart_reason(vm, member).empty(),
                                loads_.at(member).vcpus >= vm.settings.vcpus,
                                uncommitted_mib(member), -int{member.value});
@@ -216,7 +221,7 @@ MemberId Fit::best(const GuardedVm& vm, const std::vector<MemberId>& candidates)
     return candidates.empty() ? no_member_id : std::ranges::max(candidates, {}, rank);
 }
 
-MemberId Fit::best_target(const GuardedVm& vm) const {
+MemberId Scheduler::best_destination(const GuardedVm& vm) const {
     std::vector<MemberId> candidates;
     for (const auto& [member, load] : loads_) {
         if (!is_owner(*state_, vm, member) && fits(vm, member, Purpose::automatic))

@@ -1,5 +1,5 @@
 // "You are condemned", read from a disk: when a node believes it.
-#include "heartbeat/core/node/warning.hpp"
+#include "heartbeat/core/node/poison_pill_timer.hpp"
 
 #include "tests/unit/core/node/machine.hpp"
 
@@ -13,7 +13,7 @@ namespace {
 
 using namespace std::chrono_literals;
 
-constexpr Duration patience = 1200ms;
+constexpr Duration delay = 1200ms;
 
 TEST_CASE("warning: a word is believed once it has stood for long enough, and once") {
     struct Read {
@@ -41,10 +41,10 @@ TEST_CASE("warning: a word is believed once it has stood for long enough, and on
     };
     for (const Row& row : rows) {
         CAPTURE(row.why);
-        Warning warning;
+        PoisonPillTimer warning;
         std::vector<Duration> believed;
         for (const Read& read : row.reads) {
-            if (warning.on_seen(read.condemnation, at(1000s + read.when), patience))
+            if (warning.on_seen(read.condemnation, at(1000s + read.when), delay))
                 believed.push_back(read.when);
         }
         CHECK(believed == row.believed);

@@ -12,21 +12,21 @@
 
 namespace inquest {
 
-class Warning {
+class PoisonPillTimer {
  public:
     /// The pill was read at `now`. True if it must be obeyed from now on, once for each
-    /// condemnation. `patience`: how long it must have stayed.
-    bool on_seen(std::uint64_t condemnation, Instant now, Duration patience) {
+    /// condemnation. `delay`: how long it must have stayed.
+    bool on_seen(std::uint64_t condemnation, Instant now, Duration delay) {
         if (condemnation != condemnation_) since_ = now;
         condemnation_ = condemnation;
-        if (condemnation == believed_ || now - since_ < patience) return false;
-        believed_ = condemnation;
+        if (condemnation == obeyed_ || now - since_ < delay) return false;
+        obeyed_ = condemnation;
         return true;
     }
 
  private:
     std::uint64_t condemnation_ = 0;
-    std::uint64_t believed_ = 0;
+    std::uint64_t obeyed_ = 0;
     Instant since_{};
 };
 

@@ -1,5 +1,5 @@
-// The part of a VM's settings for which an entry has no room: its options, and a long list of
-// disks. It travels as a text, in parts, as a definition does (vm_entry.hpp):
+// The part of a VM's settings that does not fit one entry: its options, and a long list of disks.
+// It travels as a text, in parts, as a definition does (vm_entry.hpp):
 //
 //     disk 00000000c0ffee01 000000000000beef 0      the disk, its storage, whether it is shareable
 //     option start_delay=30s
@@ -14,19 +14,19 @@
 
 namespace inquest {
 
-struct VmAnnex {
+struct ExtendedSettings {
     std::vector<AgreedDisk> disks;
     std::vector<VmOption> options;
 
     /// False where an entry holds all of it by itself.
     bool is_needed() const { return disks.size() > inline_disks_max || !options.empty(); }
 
-    friend bool operator==(const VmAnnex&, const VmAnnex&) = default;
+    friend bool operator==(const ExtendedSettings&, const ExtendedSettings&) = default;
 };
 
-std::string annex_text(const VmAnnex& annex);
-/// Nothing unless annex_text() writes exactly this text.
-std::optional<VmAnnex> parse_annex(std::string_view text);
+std::string extended_settings_text(const ExtendedSettings& extended);
+/// Nothing unless extended_settings_text() writes exactly this text.
+std::optional<ExtendedSettings> parse_extended_settings(std::string_view text);
 
 /// Within the limits, ascending by name, each name once.
 bool are_well_formed(const std::vector<VmOption>& options);
