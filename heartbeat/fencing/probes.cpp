@@ -35,7 +35,7 @@ bool takes_turns(const Fenceability& one) { return one.askers.size() > 2 && one.
 std::vector<MemberId> askers_of(const ClusterState& state, const Fenceability& one) {
     std::vector<MemberId> askers;
     for (const AgreedMember& member : state.members) {
-        if (member.id != one.target && may_ask(one.device, member.id)) askers.push_back(member.id);
+        if (member.id != one.target && may_run_device(one.device, member.id)) askers.push_back(member.id);
     }
     return askers;
 }
@@ -51,7 +51,7 @@ std::vector<Fenceability> wanted_of(const ClusterState& state, MemberId self) {
                 const bool there = std::any_of(wanted.begin(), wanted.end(), [&](const auto& each) {
                     return each.target == member.id && each.device.name == part.device;
                 });
-                if (device == nullptr || there || !may_ask(*device, self)) continue;
+                if (device == nullptr || there || !may_run_device(*device, self)) continue;
                 wanted.push_back({.device = *device, .target = member.id, .node = member.name});
             }
         }
@@ -72,7 +72,7 @@ void Probes::follow(const ClusterState& state, Instant now) {
         else
             one.due = now + random_.below(first_within);
         one.askers = askers_of(state, one);
-        if (state.level >= 1) one.gap = gap_in_cut(state, one.device, one.target);
+        if (state.level >= 1) one.gap = storage_fence_gap(state, one.device, one.target);
     }
     all_ = std::move(wanted);
 }
