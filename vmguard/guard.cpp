@@ -151,6 +151,7 @@ void Guard::act() {
 
 void Guard::carry_out(const Tasks& tasks) {
     for (const std::string& line : tasks.lines) log_(line);
+    if (tasks.needs_listing) hypervisor_->look();
     if (const auto error = tasks.claims ? store_.write(*tasks.claims) : std::nullopt)
         log_(fmt::format("claims=unwritten why=\"{}\"", error->message));
     for (const ActionRequest& request : tasks.requests) {

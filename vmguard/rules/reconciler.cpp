@@ -6,6 +6,7 @@
 
 #include <algorithm>
 #include <chrono>
+#include <utility>
 
 namespace inquest::vmguard {
 namespace {
@@ -148,6 +149,7 @@ void Reconciler::assign(const wire::DesiredVm& desired, const Clocks& now) {
         vm.desired_since = now.now;
         vm.apply(event::DesiredChanged{desired.goal == wire::VmGoal::run && !shutdown_began_});
         if (desired.goal == wire::VmGoal::arrive) entry.permit = {};
+        if (desired.goal == wire::VmGoal::leave) needs_listing_ = true;
     }
     if (desired.move.destination == wire::DestinationState::ready)
         vm.destination_was_ready = now.now;
@@ -219,6 +221,7 @@ Decision Reconciler::decide_on(const Entry& entry, const HostContext& host) cons
 
 Tasks Reconciler::step(const Clocks& now) {
     Tasks tasks;
+    tasks.needs_listing = std::exchange(needs_listing_, false);
     HostContext host = host_context(now);
     next_ = after(now.now, step_at_least_each);
     if (const Duration left = wire::remaining(lease_, now.reading()); left > Duration::zero())

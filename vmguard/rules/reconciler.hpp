@@ -151,6 +151,7 @@ class Reconciler {
     std::optional<wire::DesiredState> desired_;
     wire::LeaseUpdate lease_;  ///< the newest, of a DesiredState or alone
     Listing listing_;
+    bool needs_listing_ = false;
     bool has_daemon_ = true;
     bool admits_vms_ =
         false;  ///< the newest DesiredState does, and its lease has not been seen to end

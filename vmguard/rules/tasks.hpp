@@ -25,6 +25,7 @@ struct Tasks {
         std::uint64_t number = 0;
         std::vector<Examined> vms;
     };
+    bool needs_listing = false;  ///< at once; answered by `receive_listing`
     std::optional<Examination> examination;  ///< for the hypervisor; answered by `examined`
     /// For inquestd, before the next GuardStatus. It comes on each change, and every few seconds.
     std::optional<wire::Preflight> preflight;
@@ -40,7 +41,7 @@ struct Tasks {
     /// The disks of VMs whose process has ended; answered by `checked_writes`.
     std::map<VmUuid, std::vector<domain::Disk>> write_checks;
     std::vector<VmUuid> flushed;       ///< the VMs whose writes have ended without a check
-    std::optional<VmRecords> records;  ///< to be on the disk; answered by `noted`
+    std::optional<VmRecords> records;  ///< to be on the disk; answered by `records_written`
     /// To be on the disk soon; nothing: to be removed.
     std::map<VmUuid, std::optional<Definition>> definitions;
     std::optional<domain::Claims> claims;  ///< for libvirt's hook

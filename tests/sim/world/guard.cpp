@@ -122,12 +122,14 @@ void Guard::turn(Moment now, const Hypervisor::Peers& peers) {
 void Guard::act(Moment now) {
     const Clocks here = clocks(now);
     if (now >= connects_at_ && !reported_) reconciler_->repeat_preflight();
+    const auto list_vms = [&] {
+        if (hypervisor_.hangs(now)) return;
+        reconciler_->receive_listing(hypervisor_.list(here.now, now), here);
+        for (const VmUuid& uuid : hypervisor_.guests()) writers_.insert(uuid);
+    };
     if (now >= looks_at_) {
         looks_at_ = now + interval;
-        if (!hypervisor_.hangs(now)) {
-            reconciler_->receive_listing(hypervisor_.list(here.now, now), here);
-            for (const VmUuid& uuid : hypervisor_.guests()) writers_.insert(uuid);
-        }
+        list_vms();
     }
     vmguard::Tasks tasks = reconciler_->step(here);
     for (vmguard::ActionRequest& order : tasks.requests) hypervisor_.take(std::move(order), now);
@@ -136,6 +138,7 @@ void Guard::act(Moment now) {
     if (tasks.examination) hypervisor_.examine(std::move(*tasks.examination), now);
     store(tasks, here);
     check_writes(tasks, here);
+    if (tasks.needs_listing) list_vms();
     if (now < connects_at_) return;
     if (tasks.preflight) reports_.emplace_back(std::move(*tasks.preflight));
     reports_.insert(reports_.end(), tasks.piece_requests.begin(), tasks.piece_requests.end());

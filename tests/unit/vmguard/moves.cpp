@@ -61,9 +61,9 @@ TEST_CASE("moves: the progress says when the guest is paused for the last pages"
 
 TEST_CASE("moves: a guest that was paused since the last listing stays paused") {
     Source node;
-    node.move.agreed.is_live_only = true;
+    node.move.request.is_live_only = true;
     node.clock += 10ms;
-    node.is = Is::paused;
+    node.run_state = RunState::paused;
     node.say(Goal::leave, 4, 1h);
     for (int i = 0; i < 5; ++i) node.step();
     CHECK(node.done.empty());
