@@ -2,6 +2,7 @@
 
 #include "heartbeat/core/cluster/fence_planning.hpp"
 #include "heartbeat/core/cluster/fence_rules.hpp"
+#include "heartbeat/core/cluster/vm_rules.hpp"
 #include "heartbeat/ledger/membership.hpp"
 
 #include <algorithm>
@@ -26,6 +27,17 @@ std::vector<const AgreedMember*> condemned_by_priority(const ClusterState& state
 bool is_known(const ClusterState& state, const DeviceProbe& probe) {
     return state.member(probe.by) != nullptr && state.member(probe.target) != nullptr &&
            state.device(probe.device) != nullptr;
+}
+
+/// A fence level that reports the node off, and can free its VMs. If the node does not enforce its
+/// lease, only a power-off does that.
+std::optional<std::size_t> usable_level_off(const FenceAttempts::Context& context,
+                                            const AgreedMember& member) {
+    const Replica& replica = context.step.replica();
+    const auto off = context.power.fence_level_off(replica, member);
+    if (!off || member.enforcement == Enforcement::on) return off;
+    const FencePlan alone{.levels = {member.fence.levels[*off]}};
+    return is_confirmed_by_power(replica.state, alone) ? off : std::nullopt;
 }
 
 Holds::Context hold_context(const FenceAttempts::Context& context) {
@@ -89,7 +101,7 @@ FenceWaits FenceAttempts::waits_of(const AgreedMember& target, Instant now) {
 }
 
 Hold FenceAttempts::first_hold(const Context& context, const AgreedMember& member) const {
-    if (context.power.fence_level_off(context.step.replica(), member)) return Hold::none;
+    if (usable_level_off(context, member)) return Hold::none;
     return holds_.hold_for(hold_context(context), member);
 }
 
@@ -110,7 +122,7 @@ std::optional<ClusterEntry> FenceAttempts::next_entry(const Context& context,
     }
     std::vector<DeviceProbe> probes = probes_;
     for (DeviceProbe& probe : probes) probe.ready = probe.ready && is_responsive(probe.by);
-    const FenceContext planning{executors, probes, context.power.fence_level_off(replica, target)};
+    const FenceContext planning{executors, probes, usable_level_off(context, target)};
     auto begun = context.orders.is_in_boot_grace(replica, condemnation)
                      ? std::nullopt
                      : next_fence(replica.state, target, planning, waits);
