@@ -78,6 +78,10 @@ void Scheduler::reserve_moves() {
             moves.emplace(vm.move.index, &vm);
     }
     for (const auto& [index, vm] : moves) {
+        // Fencing may be held or fail for hours, and other VMs can use the memory meanwhile.
+        const bool awaits_fencing =
+            is_owned(*state_, *vm) && state_->member(vm->owner->member)->condemnation;
+        if (awaits_fencing && !has_copy(*vm, vm->destination)) continue;
         if (fits(*vm, vm->destination, Purpose::requested))
             allocate(loads_.at(vm->destination), *vm, !has_copy(*vm, vm->destination));
     }

@@ -25,7 +25,7 @@ struct Tasks {
         std::uint64_t number = 0;
         std::vector<Examined> vms;
     };
-    bool needs_listing = false;  ///< at once; answered by `receive_listing`
+    bool needs_listing = false;              ///< at once; answered by `receive_listing`
     std::optional<Examination> examination;  ///< for the hypervisor; answered by `examined`
     /// For inquestd, before the next GuardStatus. It comes on each change, and every few seconds.
     std::optional<wire::Preflight> preflight;

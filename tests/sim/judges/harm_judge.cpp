@@ -88,7 +88,8 @@ HarmReason HarmJudge::reason_for(const World& world, std::size_t host, const Har
     const bool is_its_own = is_owned(state, vm) && vm.owner->member == machine.self() &&
                             vm.owner->incarnation == machine.life().incarnation;
     // A target that cannot work with the coordinator loses the VM to a node that can.
-    const bool is_taken = is_owned(state, vm) && !is_its_own && !truth_.is_in_quorum(host);
+    const bool is_taken = is_owned(state, vm) && !is_its_own && vm.epoch > harm.migration_epoch &&
+                          !truth_.is_in_quorum(host);
     const bool is_superseded = is_taken || !world.executing(harm.vm).empty();
     if (harm.had_migrated ? is_superseded : !is_its_own) return HarmReason::misplaced;
     return HarmReason::no_reason;

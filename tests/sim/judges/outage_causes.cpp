@@ -97,14 +97,18 @@ bool OutageCauses::fits(const GuardedVm& vm, std::size_t host) const {
            (vm.drift.what == VmDrift::What::none || vm.drift.member == member->id);
 }
 
-/// A requested move reserves its memory on the target, also while the source is being fenced.
+/// A requested move reserves its memory on the destination, until the source is condemned.
 bool OutageCauses::is_reserved(const GuardedVm& vm, std::size_t host) const {
     const Host& machine = world_.host(host);
     const Hypervisor& hypervisor = machine.guard()->hypervisor();
     const auto arriving = std::ranges::count_if(state_.vms.list, [&](const GuardedVm& other) {
+        const auto copy = hypervisor.domains().find(other.uuid);
+        const bool has_memory =
+            copy != hypervisor.domains().end() && is_active(copy->second.seen.run_state);
         return other.uuid != vm.uuid && other.destination == machine.self() &&
                other.target_role == TargetRole::running && is_owned(state_, other) &&
-               other.owner->member != machine.self() && !hypervisor.executes(other.uuid);
+               other.owner->member != machine.self() && !has_memory &&
+               !state_.member(other.owner->member)->condemnation;
     });
     return arriving > 0 && hypervisor.memory_free_mib() < (arriving + 1) * vm_mib;
 }

@@ -180,7 +180,8 @@ void Hypervisor::note_harm(const Job& job, const Domain& domain) {
     if (domain.seen.run_state == RunState::running || domain.seen.run_state == RunState::io_error ||
         domain.has_migrated)
         harms_.push_back({job.order.uuid, job.order.action, job.ordered, domain.has_migrated,
-                          domain.button_pressed.value_or(job.ordered)});
+                          domain.button_pressed.value_or(job.ordered),
+                          domain.seen.handover ? domain.seen.handover->epoch : 0});
 }
 
 /// As vmguard/libvirt/start.cpp: it overwrites no definition that the guard has not seen.

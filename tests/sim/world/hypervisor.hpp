@@ -25,6 +25,7 @@ struct Harm {
     Moment ordered{};
     bool had_migrated = false;  ///< the guest had migrated in, and was not resumed yet
     Moment first_ordered{};     ///< of a power button that the guest could not obey; else `ordered`
+    std::uint64_t migration_epoch = 0;  ///< with had_migrated: the epoch of its source
 };
 
 class Hypervisor {
