@@ -233,8 +233,8 @@ void Orders::run_agent(const Handle& order, const RunAgent& run) {
         if (is_secret(option.name)) launch.secrets.push_back(option.value);
     }
     if (run.action == AgentAction::metadata) launch.output_bytes_max = metadata_bytes_max / 2;
-    order->process = processes_.start(std::move(launch),
-                                      [this, order](const ProcessEnd& end) { heard(order, end); });
+    order->process = processes_.start(
+        std::move(launch), [this, order](const ProcessEnd& end) { on_agent_exit(order, end); });
     if (std::exchange(order->has_begun, true)) return;
     answer(order, AgentOutcome::begun, "");
 }
@@ -256,13 +256,13 @@ void Orders::begin_notice(const Handle& order, const wire::FenceNotify& notice) 
         }
         launch.environment.push_back(variable.name + "=" + variable.value);
     }
-    order->process = processes_.start(std::move(launch),
-                                      [this, order](const ProcessEnd& end) { heard(order, end); });
+    order->process = processes_.start(
+        std::move(launch), [this, order](const ProcessEnd& end) { on_agent_exit(order, end); });
     order->has_begun = true;
     answer(order, AgentOutcome::begun, "");
 }
 
-void Orders::heard(const Handle& order, const ProcessEnd& end) {
+void Orders::on_agent_exit(const Handle& order, const ProcessEnd& end) {
     order->process.reset();
     if (order->is_answered) return;
     if (!order->stopped_because.empty())
@@ -273,7 +273,7 @@ void Orders::heard(const Handle& order, const ProcessEnd& end) {
                 return Conclude{end.was_good() ? AgentOutcome::done : AgentOutcome::failed,
                                 described("the program", end)};
             } else {
-                return plan.heard(end, order->left());
+                return plan.on_agent_exit(end, order->left());
             }
         },
         order->plan);

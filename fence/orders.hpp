@@ -56,7 +56,7 @@ class Orders {
     void watch(const Handle& order);
     void follow(const Handle& order, const Step& step);
     void run_agent(const Handle& order, const RunAgent& run);
-    void heard(const Handle& order, const ProcessEnd& end);
+    void on_agent_exit(const Handle& order, const ProcessEnd& end);
     void stop(const Handle& order, const std::string& why, ProcessEnd::How how);
     void conclude(const Handle& order, wire::AgentOutcome answer, const std::string& why);
     void answer(const Handle& order, wire::AgentOutcome answer, const std::string& why);

@@ -43,7 +43,7 @@ Step OffPlan::become(State state, Duration left) {
     return Conclude{};
 }
 
-Step OffPlan::heard(const ProcessEnd& end, Duration left) {
+Step OffPlan::on_agent_exit(const ProcessEnd& end, Duration left) {
     switch (state_) {
         case State::precheck:
         case State::verifying: return on_status(end, left);
@@ -97,7 +97,7 @@ Step OffPlan::paused(Duration left) { return become(State::verifying, left); }
 
 Step OnPlan::begin(Duration left) { return RunAgent{AgentAction::on, left}; }
 
-Step OnPlan::heard(const ProcessEnd& end, Duration left) {
+Step OnPlan::on_agent_exit(const ProcessEnd& end, Duration left) {
     if (!has_succeeded_) {
         if (!end.was_good()) return Conclude{AgentOutcome::failed, described("on", end)};
         has_succeeded_ = true;
@@ -125,7 +125,7 @@ Step OnPlan::paused(Duration left) { return RunAgent{AgentAction::status, status
 
 Step ProbePlan::begin(Duration left) { return RunAgent{AgentAction::status, left}; }
 
-Step ProbePlan::heard(const ProcessEnd& end, Duration left) {
+Step ProbePlan::on_agent_exit(const ProcessEnd& end, Duration left) {
     if (is_confirming_) {
         if (end.was_good()) return Conclude{AgentOutcome::ready, wire::status_off};
         return Conclude{AgentOutcome::failed,

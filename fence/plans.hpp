@@ -46,7 +46,7 @@ class OffPlan {
 
     // `left` is the remaining time of the order.
     Step begin(Duration left);
-    Step heard(const ProcessEnd& end, Duration left);
+    Step on_agent_exit(const ProcessEnd& end, Duration left);
     Step paused(Duration left);
 
  private:
@@ -73,7 +73,7 @@ class OffPlan {
 class OnPlan {
  public:
     static Step begin(Duration left);
-    Step heard(const ProcessEnd& end, Duration left);
+    Step on_agent_exit(const ProcessEnd& end, Duration left);
     static Step paused(Duration left);
 
  private:
@@ -85,7 +85,7 @@ class OnPlan {
 class ProbePlan {
  public:
     Step begin(Duration left);
-    Step heard(const ProcessEnd& end, Duration left);
+    Step on_agent_exit(const ProcessEnd& end, Duration left);
 
  private:
     bool is_confirming_ = false;

@@ -33,7 +33,7 @@ Step Rehearsal::begin(Duration left) {
     return RunAgent{AgentAction::metadata, status_timeout(left)};
 }
 
-Step Rehearsal::heard(const ProcessEnd& end, Duration left) {
+Step Rehearsal::on_agent_exit(const ProcessEnd& end, Duration left) {
     switch (state_) {
         case State::metadata: return read_metadata(end, left);
         case State::monitor:
@@ -42,7 +42,7 @@ Step Rehearsal::heard(const ProcessEnd& end, Duration left) {
             return ask_status(left);
         case State::status: break;
     }
-    Step step = probe_.heard(end, left);
+    Step step = probe_.on_agent_exit(end, left);
     const auto* const answer = std::get_if<Conclude>(&step);
     if (answer == nullptr) return step;
     note("status", answer->answer == AgentOutcome::ready ? Outcome::good : Outcome::bad, end.took,

@@ -17,7 +17,7 @@ class Rehearsal {
         : call_(std::move(call)), secrets_(std::move(secrets)) {}
 
     Step begin(Duration left);
-    Step heard(const ProcessEnd& end, Duration left);
+    Step on_agent_exit(const ProcessEnd& end, Duration left);
 
     // What was done before: the agent's file and the secrets were looked at.
     void note(std::string step, wire::FenceStep::Outcome outcome, Duration took, std::string why);

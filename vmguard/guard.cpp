@@ -80,7 +80,7 @@ void Guard::shut_down() {
     act_soon();
 }
 
-bool Guard::has_handed_over() const { return reconciler_.has_handed_over(read_clocks()); }
+bool Guard::is_shutdown_done() const { return reconciler_.is_shutdown_done(read_clocks()); }
 
 void Guard::leave() {
     reconciler_.lose_daemon();
@@ -158,7 +158,7 @@ void Guard::carry_out(const Tasks& tasks) {
         log_(fmt::format("vm={} action={}", uuid_text(request.uuid), word(request.action)));
         hypervisor_->carry_out(request);
     }
-    for (const wire::PieceRequest& wanted : tasks.piece_requests) daemon_.send(wanted);
+    for (const wire::DefinitionChunkRequest& wanted : tasks.piece_requests) daemon_.send(wanted);
     for (const Tasks::Probe& wanted : tasks.probes) probe(wanted);
     for (const auto& [uuid, definition] : tasks.image_checks) check_images(uuid, definition);
     for (const wire::DefinitionProposal& proposal : tasks.proposals) daemon_.send(proposal);

@@ -38,7 +38,7 @@ class Guard {
 
     /// systemd stops the machine: every VM moves or stops.
     void shut_down();
-    bool has_handed_over() const;
+    bool is_shutdown_done() const;
     /// Call before the process exits. Without VMs it leaves the file that lets inquestd disarm.
     void leave();
 

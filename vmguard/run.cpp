@@ -50,7 +50,7 @@ void hand_over(boost::asio::io_context& io, Guard& guard) {
     do {
         ::sd_notify(0, "EXTEND_TIMEOUT_USEC=60000000\nSTATUS=handing the guarded VMs over");
         io.run_for(std::chrono::milliseconds(500));
-    } while (!guard.has_handed_over());
+    } while (!guard.is_shutdown_done());
 }
 
 /// Tells systemd that the event loop turns. Without that systemd restarts the guard.

@@ -63,7 +63,7 @@ bool may_be_booting(const FenceAttempts::Context& context, const AgreedMember& t
     if (is_own && condemnation.cause == Cause::silence) return false;
     if (replica.now >= after(replica.coordinator_since, self_report_grace)) return false;
     return replica.raft.heard(target.id) > replica.coordinator_since ||
-           ledger::contains(context.proposals.executors, target.id);
+           ledger::contains(context.proposals.fence_executors, target.id);
 }
 
 }  // namespace
@@ -116,7 +116,7 @@ std::optional<ClusterEntry> FenceAttempts::next_entry(const Context& context,
     const auto is_responsive = [&](MemberId member) { return replica.is_responsive(member); };
     FenceExecutors executors;
     for (const bool is_first : {true, false}) {
-        for (const MemberId member : context.proposals.executors) {
+        for (const MemberId member : context.proposals.fence_executors) {
             if (is_responsive(member) == is_first) executors.push_back(member);
         }
     }

@@ -122,7 +122,7 @@ std::optional<HoldSet> Holds::review(const Context& context, const AgreedMember&
     const bool is_one_back =
         std::any_of(review.missing.begin(), review.missing.end(), [&](MemberId other) {
             return std::count(missing.begin(), missing.end(), other) == 0 &&
-                   ledger::contains(context.proposals.executors, other);
+                   ledger::contains(context.proposals.fence_executors, other);
         });
     if (is_first || is_one_back) review.held_until = after(context.now, state.timing.condemn_after);
     review.at = context.now;

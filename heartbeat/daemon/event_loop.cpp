@@ -35,7 +35,7 @@ void EventLoop::wake() {
 
     // 1. Give the core its inputs. A VM that has just started must count before the next feed.
     lease_.accept_watchdog();
-    lease_.follow_adoptions();
+    lease_.track_newly_guarded_vms();
     if (lease_.follow_arming(guard_.ignores_disarm())) guard_.client().send_desired_state();
     const Clocks clocks = read_clocks();
     receive_heartbeats(clocks);
@@ -48,8 +48,8 @@ void EventLoop::wake() {
     // 3. Act, and set the next deadline.
     carry_out(clocks);
     membership_.follow(core_.node().reachability());
-    publish_pulse(clocks.now);
-    events_.report_final_log(clocks);
+    publish_rdma_liveness(clocks.now);
+    events_.report_hung_peer_events(clocks);
     lease_.tick_watchdog(clocks.now);
     core_.arm_timer();
 
@@ -99,7 +99,7 @@ void EventLoop::carry_out(const Clocks& clocks) {
 
 /// Advances the pulse, the counter that peers read over RDMA to see that this loop runs. It also
 /// shows how long the loop has waited for the disk and the guard.
-void EventLoop::publish_pulse(Instant now) {
+void EventLoop::publish_rdma_liveness(Instant now) {
     const Identity& own = core_.identity();
     const AgreementRunner* const runner = membership_.runner();
     const Duration disk = runner == nullptr ? Duration::zero() : runner->disk_pending_for(now);

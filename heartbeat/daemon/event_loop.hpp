@@ -69,7 +69,7 @@ class EventLoop {
  private:
     void receive_heartbeats(const Clocks& clocks);
     void carry_out(const Clocks& clocks);
-    void publish_pulse(Instant now);
+    void publish_rdma_liveness(Instant now);
 
     boost::asio::io_context& io_;
     const config::HostConfig& config_;

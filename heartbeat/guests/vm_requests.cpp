@@ -19,7 +19,7 @@ namespace {
 
 tl::unexpected<wire::Complaint> refused(std::string why, std::string remedy) {
     return tl::unexpected(
-        wire::Complaint{"this cannot be agreed on", std::move(why), std::move(remedy)});
+        wire::Complaint{"the request is refused", std::move(why), std::move(remedy)});
 }
 
 tl::unexpected<wire::Complaint> no_vm(const std::string& name) {

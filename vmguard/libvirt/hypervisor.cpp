@@ -102,7 +102,7 @@ std::optional<Error> carried_out(const Connection& connection, const ActionReque
         case VmAction::shut_down: return error_unless(virDomainShutdown(domain.get()) == 0);
         case VmAction::pause: return error_unless(virDomainSuspend(domain.get()) == 0);
         case VmAction::resume: return resume(domain);
-        case VmAction::protect: return secure(domain);
+        case VmAction::mark: return secure(domain);
         case VmAction::unmark:
         case VmAction::finish_unguard: return set_mark(domain, nullptr);
         case VmAction::undefine:
@@ -299,7 +299,7 @@ void LibvirtHypervisor::carry_out(const ActionRequest& request) {
         case VmAction::shut_down:
         case VmAction::pause:
         case VmAction::resume:
-        case VmAction::protect:
+        case VmAction::mark:
         case VmAction::undefine:
         case VmAction::unmark: return ticking_.take(job);
     }

@@ -76,7 +76,7 @@ vmguard::ActionResult perform(Context& context, const vmguard::ActionRequest& re
         case VmAction::resume: return done(resume(id));
         case VmAction::move: return move_live(context, request, *move);
         case VmAction::abort_move: return abort_move(request, move);
-        case VmAction::protect: return done(slowly(secure(context, id)));
+        case VmAction::mark: return done(slowly(secure(context, id)));
         // All nodes share one definition, so none is removed.
         case VmAction::undefine:
         case VmAction::finish_unguard:

@@ -65,11 +65,11 @@ bool is_incoming_copy(const LocalVm& vm) {
 Decision foreign(const LocalVm& vm, const HostContext& host) {
     const std::string& owner = vm.desired->owner;
     if (!vm.is_active()) return no_action(vm, "");
-    if (owner.empty()) return power_off("a storage cut has taken it from this node");
+    if (owner.empty()) return power_off("a storage fence has taken it from this node");
     // The move was called off too late: this is the only copy, and its release will name this node.
     if (is_incoming_copy(vm) && vm.actual->handover->complete && !host.is_isolated())
         return no_action(vm, "it has migrated in");
-    return power_off(fmt::format("it runs here without a right: {} owns it", owner));
+    return power_off(fmt::format("it runs here without ownership: {} owns it", owner));
 }
 
 /// A VM that migrates in carries a Handover mark. Any other was started here by hand.
@@ -121,12 +121,13 @@ Decision released(const LocalVm& vm, const HostContext& host) {
 
 Decision by_goal(const LocalVm& vm, const HostContext& host, const VmContext& context) {
     const wire::DesiredVm& desired = *vm.desired;
-    if (vm.is_draining()) return {.state = State::stopping, .why = vm.writes.reason()};
+    if (vm.may_have_writes_in_flight())
+        return {.state = State::stopping, .why = vm.writes.reason()};
     // Ignore the owner in a stale ledger. The end of the lease still stops a running VM.
     if (vm.is_desired_stale())
         return host.is_isolated() && vm.may_run()
                    ? isolated(vm)
-                   : no_action(vm, "this node's ledger lags behind what is noted here");
+                   : no_action(vm, "this node's ledger lags behind what is recorded here");
     if (is_ours(desired) && vm.is_ending(desired.ownership_index)) return released(vm, host);
     if (is_ours(desired) && vm.in<phase::Migrating>() && !host.is_isolated())
         return watch_migration(vm, host);
@@ -146,7 +147,8 @@ Decision by_goal(const LocalVm& vm, const HostContext& host, const VmContext& co
 /// An overdue call may still succeed, and a stale listing proves nothing.
 void mark_unknown_if_stale(Decision& decision, const LocalVm& vm, const HostContext& host) {
     const std::optional<VmAction> overdue = vm.pending.overdue(host.now);
-    const bool is_stale = host.is_silent && wire::may_run(decision.state) && !vm.is_draining();
+    const bool is_stale =
+        host.is_silent && wire::may_run(decision.state) && !vm.may_have_writes_in_flight();
     if (!is_stale && !(overdue && changes_state(*overdue) && decision.state != State::gone)) return;
     decision.state = State::unknown;
     decision.progress.clear();
@@ -179,8 +181,7 @@ Decision decide(const LocalVm& vm, const HostContext& host, const VmContext& con
         vm.is_active() && vm.actual->has_saved_memory && vm.in<phase::Running>();
     const bool needs_protection =
         vm.actual && (!vm.actual->marked || vm.actual->autostart || has_old_memory);
-    if (needs_protection && !decision.action && !decision.event)
-        decision.action = VmAction::protect;
+    if (needs_protection && !decision.action && !decision.event) decision.action = VmAction::mark;
     rule::mark_unknown_if_stale(decision, vm, host);
     return decision;
 }

@@ -64,7 +64,7 @@ void show_switchover(Decision& decision, const LocalVm& vm, const phase::Migrati
         return;
     if (vm.listed >= after(std::max(vm.seen_running, migrating.began), switchover_time_max)) {
         decision.state = State::paused;
-        decision.progress = decision.why + ": " + wire::paused_for_handover +
+        decision.progress = decision.why + ": " + wire::paused_for_switchover +
                             "; if that lasts, check both hypervisors";
     } else if (!decision.progress.empty()) {
         decision.progress += "; the guest is paused for the last pages";

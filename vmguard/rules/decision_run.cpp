@@ -29,7 +29,7 @@ std::optional<Decision> accept_incoming_copy(const LocalVm& vm) {
     if (!handover || vm.actual->run_state == RunState::running) return std::nullopt;
     const bool is_new = !vm.record || vm.record->ownership_index < desired.ownership_index;
     // The copy of a source that died may appear after this node has recorded its own start.
-    const bool came_late = handover->has_never_run && vm.is_recorded(RecordedState::begun);
+    const bool came_late = handover->has_never_run && vm.is_recorded(RecordedState::started);
     if (!is_new && !came_late) return std::nullopt;
     const bool is_released = desired.migrated_in != wire::MigratedIn::no;
     if (!vm.is_known() || (!handover->is_known && !is_released))
@@ -78,9 +78,10 @@ void retry_storage(Decision& decision, const LocalVm& vm, const HostContext& hos
 std::optional<Decision> probe_first(const LocalVm& vm, const HostContext& host) {
     const auto* stopped = vm.in<phase::Stopped>();
     const bool needs_probe = stopped != nullptr && vm.desired->vetoes == wire::Vetoes::enforced &&
-                             vm.has_text() && (!vm.text.probes.empty() || may_use_ceph(vm, host));
+                             vm.has_definition() &&
+                             (!vm.text.probes.empty() || may_use_ceph(vm, host));
     if (!needs_probe) return std::nullopt;
-    const LifeProbe& probe = stopped->probe;
+    const LivenessProbe& probe = stopped->probe;
     const bool is_alive = probe.answered && probe.life;
     const Instant counts_until =
         probe.answered
@@ -110,9 +111,9 @@ Decision start(const LocalVm& vm, const HostContext& host) {
     if (!vm.blockers.start.empty()) return {.state = State::absent, .why = vm.blockers.start};
     if (auto probing = probe_first(vm, host)) return *probing;
     Decision decision{
-        .state = State::absent, .why = "it is about to start", .fetch = !vm.has_text()};
-    if (!vm.is_recorded(RecordedState::begun))
-        decision.record = VmRecord{vm.desired->ownership_index, RecordedState::begun};
+        .state = State::absent, .why = "it is about to start", .fetch = !vm.has_definition()};
+    if (!vm.is_recorded(RecordedState::started))
+        decision.record = VmRecord{vm.desired->ownership_index, RecordedState::started};
     if (decision.fetch || decision.record) return decision;
     decision.action = VmAction::start;
     decision.event = event::StartRequested{};
@@ -142,7 +143,7 @@ Decision keep_running(const LocalVm& vm, const HostContext& host) {
     if (run_state == RunState::crashed)
         return {.state = State::stopping, .why = "it has crashed", .action = VmAction::destroy};
     if (run_state == RunState::io_error && vm.storage.blocklisted >= blocklist_checks)
-        return power_off("Ceph has shut it out for good, and its images answer again");
+        return power_off("Ceph has blocklisted its client, and its images answer again");
     Decision decision = no_action(vm, "");
     const auto* running = vm.in<phase::Running>();
     const bool resumes = is_paused_by_guard(vm);
@@ -157,8 +158,8 @@ Decision keep_running(const LocalVm& vm, const HostContext& host) {
     // The records `paused` and `arrived` stay until the VM runs.
     const bool keeps_record =
         resumes || (run_state == RunState::paused && vm.is_recorded(RecordedState::arrived));
-    if (!keeps_record && !vm.is_recorded(RecordedState::begun))
-        decision.record = VmRecord{vm.desired->ownership_index, RecordedState::begun};
+    if (!keeps_record && !vm.is_recorded(RecordedState::started))
+        decision.record = VmRecord{vm.desired->ownership_index, RecordedState::started};
     return decision;
 }
 

@@ -39,7 +39,7 @@ bool may_be_resumed(const LocalVm& vm, const HostContext& host) {
     const bool is_own_vm = is_ours(*vm.desired) && vm.record &&
                            vm.record->ownership_index == vm.desired->ownership_index &&
                            !(vm.actual->handover && vm.actual->handover->has_never_run &&
-                             vm.is_recorded(RecordedState::begun));
+                             vm.is_recorded(RecordedState::started));
     return host.leased && !host.condemned && is_own_vm &&
            (vm.actual->run_state == RunState::paused ||
             vm.actual->run_state == RunState::suspended);
@@ -78,7 +78,8 @@ Decision shut_down(const LocalVm& vm, const HostContext& host, const std::string
 std::optional<Decision> outside_migration_veto(const LocalVm& vm) {
     if (!vm.in<phase::MigratedOutside>() || vm.desired->vetoes != wire::Vetoes::enforced)
         return std::nullopt;
-    return Decision{.state = State::vetoed, .why = "it was migrated away by hand, past the guard"};
+    return Decision{.state = State::vetoed,
+                    .why = "it was migrated away by hand, bypassing the guard"};
 }
 
 /// Only the written record makes the state `gone`.
@@ -89,7 +90,7 @@ Decision release(const LocalVm& vm) {
         return {.state = State::stopping, .why = "a call to the hypervisor has not returned yet"};
     VmRecord ended = has_migrated(vm) ? *vm.record : VmRecord{vm.desired->ownership_index};
     ended.what = RecordedState::ended;
-    return {.state = State::stopping, .why = "it is off, which is being noted", .record = ended};
+    return {.state = State::stopping, .why = "it is off, which is being recorded", .record = ended};
 }
 
 Decision stop(const LocalVm& vm, const HostContext& host, const std::string& move_error) {

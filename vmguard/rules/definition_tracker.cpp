@@ -19,7 +19,7 @@ constexpr const char* being_agreed = "the cluster is agreeing on its new definit
 
 /// A start changes libvirt's definition itself.
 bool can_be_tracked(const LocalVm& vm) {
-    return vm.has_text() && vm.is_known() && !vm.is_desired_stale() &&
+    return vm.has_definition() && vm.is_known() && !vm.is_desired_stale() &&
            !vm.pending.has(VmAction::start);
 }
 
@@ -40,7 +40,8 @@ void DefinitionTracker::step(LocalVm& vm, const Step& step) {
     vm.blockers = {};
     if (!step.desired.syncs_definitions) changed_ = step.now;
     if (!can_be_tracked(vm)) {
-        if (step.desired.syncs_definitions && !vm.has_text()) vm.blockers.release = being_agreed;
+        if (step.desired.syncs_definitions && !vm.has_definition())
+            vm.blockers.release = being_agreed;
     } else {
         look_at(vm, step);
         if (is_ours(*vm.desired)) {

@@ -41,7 +41,7 @@ std::set<std::uint64_t> storages_of(const LocalVm& vm) {
     return storages;
 }
 
-bool can_be_examined(const LocalVm* vm) { return vm->has_text() && vm->was_listed(); }
+bool can_be_examined(const LocalVm* vm) { return vm->has_definition() && vm->was_listed(); }
 
 }  // namespace
 

@@ -119,7 +119,7 @@ enum class VmAction : std::uint8_t {
     pause,
     resume,
     move,            ///< a live migration; the VM stays paused on the destination
-    protect,         ///< marks it as guarded and disables its autostart
+    mark,            ///< marks it as guarded and disables its autostart
     unmark,          ///< removes the mark of a guarded VM
     finish_unguard,  ///< this node keeps it: defines it as given, if it is off, and removes its
                      ///< mark

@@ -17,7 +17,7 @@ std::string_view word(VmAction action) {
         case VmAction::pause: return "pause";
         case VmAction::resume: return "resume";
         case VmAction::move: return "move";
-        case VmAction::protect: return "secure";
+        case VmAction::mark: return "secure";
         case VmAction::unmark: return "unmark";
         case VmAction::finish_unguard: return "hand-back";
         case VmAction::undefine: return "undefine";

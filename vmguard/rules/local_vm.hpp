@@ -65,7 +65,7 @@ class PendingActions {
 
 /// False for the actions that change only a definition.
 constexpr bool changes_state(VmAction action) {
-    return action != VmAction::protect && action != VmAction::unmark;
+    return action != VmAction::mark && action != VmAction::unmark;
 }
 
 struct LocalVm {
@@ -101,7 +101,9 @@ struct LocalVm {
     }
 
     /// Its agreed definition has arrived in full.
-    bool has_text() const { return desired && text.complete && text.digest == desired->digest; }
+    bool has_definition() const {
+        return desired && text.complete && text.digest == desired->digest;
+    }
     /// The desired state comes from a ledger that lags: the record names a newer ownership.
     bool is_desired_stale() const {
         return desired && record && desired->ownership_index > 0 &&
@@ -117,8 +119,8 @@ struct LocalVm {
         return pending.has(VmAction::start) || !is_known() || is_active();
     }
     /// Its process is gone, and its writes may not have ended.
-    bool is_draining() const { return !may_have_process() && writes.may_land(); }
-    bool may_run() const { return may_have_process() || is_draining(); }
+    bool may_have_writes_in_flight() const { return !may_have_process() && writes.may_land(); }
+    bool may_run() const { return may_have_process() || may_have_writes_in_flight(); }
     /// True if that is recorded for the current ownership. Pre: it has a desired state.
     bool is_recorded(RecordedState what) const {
         return record && record->ownership_index == desired->ownership_index &&

@@ -28,7 +28,7 @@ Phase phase_of(const VmRecord& record) {
     if (record.what == RecordedState::leaving)
         return phase::Migrating{.is_abandoned = true, .is_of_old_move = true};
     const bool was_running =
-        record.what == RecordedState::begun || record.what == RecordedState::arrived;
+        record.what == RecordedState::started || record.what == RecordedState::arrived;
     return was_running ? Phase(phase::Running{.is_confirmed = false}) : phase::Stopped{};
 }
 
@@ -106,10 +106,10 @@ void Reconciler::receive(const wire::DesiredState& desired, const Clocks& now) {
     admits_vms_ = admits_vms(desired);
     expire_enrollments(now.now);
     for (auto& [uuid, entry] : entries_) {
-        const bool is_named = std::binary_search(
+        const bool is_desired = std::binary_search(
             desired.vms.begin(), desired.vms.end(), wire::DesiredVm{.uuid = uuid},
             [](const auto& a, const auto& b) { return a.uuid < b.uuid; });
-        if (is_named || !entry.vm.desired) continue;
+        if (is_desired || !entry.vm.desired) continue;
         entry.vm.desired.reset();
         entry.forgotten = now.now;
     }
@@ -228,7 +228,7 @@ Tasks Reconciler::step(const Clocks& now) {
         next_ = std::min(next_, after(now.now, left));
     if (desired_ && wire::remaining(desired_->lease, now.reading()) == Duration::zero())
         admits_vms_ = false;
-    if (handing_over_ && is_handing_over(host)) handing_over_ = now.now;
+    if (shutdown_busy_at_ && has_shutdown_work(host)) shutdown_busy_at_ = now.now;
     finish_unguard(now, tasks);
     follow_disks(now.now, tasks);
     std::vector<const LocalVm*> named;
@@ -278,7 +278,7 @@ void Reconciler::fetch_ahead(const Clocks& now, Tasks& tasks) {
     std::size_t room = fetched_ahead_at_once;
     for (auto& [uuid, entry] : entries_) {
         if (room == 0) return;
-        if (!entry.vm.desired || entry.vm.has_text()) continue;
+        if (!entry.vm.desired || entry.vm.has_definition()) continue;
         fetch(entry, now, tasks);
         --room;
     }
@@ -289,7 +289,7 @@ std::optional<std::vector<Examined>> Reconciler::to_examine() const {
     for (const auto& [uuid, entry] : entries_) {
         const LocalVm& vm = entry.vm;
         if (!vm.desired) continue;
-        if (!vm.has_text() || !vm.was_listed()) return std::nullopt;
+        if (!vm.has_definition() || !vm.was_listed()) return std::nullopt;
         vms.push_back(examined_form(vm));
     }
     return vms;

@@ -77,7 +77,7 @@ class Reconciler {
     /// systemd stops the machine: every VM moves or stops, and is released.
     void shut_down(const Clocks& now);
     /// The machine shuts down, and the guard has nothing left to wait for.
-    bool has_handed_over(const Clocks& now) const;
+    bool is_shutdown_done(const Clocks& now) const;
 
     Tasks step(const Clocks& now);
     /// The cluster's VMs, for an examination of this node; nothing while a definition is missing.
@@ -137,7 +137,7 @@ class Reconciler {
     // reconciler_hook.cpp
     std::optional<Error> admit(Entry& entry, const HookRequest& question, const Clocks& now);
     // reconciler_shutdown.cpp
-    bool is_handing_over(const HostContext& host) const;
+    bool has_shutdown_work(const HostContext& host) const;
     void expire_enrollments(Instant now);
     // reconciler_disks.cpp
     void follow_disks(Instant now, Tasks& tasks);
@@ -158,10 +158,11 @@ class Reconciler {
     std::optional<Instant> shutdown_began_;
     std::map<std::string, Instant> enrolling_;  ///< running VMs that no DesiredState lists yet
     Instant votes_until_;
-    std::optional<Instant> handing_over_;  ///< the machine shuts down: the last instant with work
-    std::optional<Instant> last_listed_;   ///< when the newest good listing was asked
-    VmRecords records_;                    ///< on the disk
-    VmRecords records_due_;                ///< to be written
+    std::optional<Instant>
+        shutdown_busy_at_;                ///< the machine shuts down: the last instant with work
+    std::optional<Instant> last_listed_;  ///< when the newest good listing was asked
+    VmRecords records_;                   ///< on the disk
+    VmRecords records_due_;               ///< to be written
     std::optional<VmRecords> writing_;
     Instant write_at_;  ///< not before
     std::optional<Error> write_error_;

@@ -41,14 +41,14 @@ void Reconciler::checked_writes(const VmUuid& uuid, const std::optional<Error>& 
 
 void Reconciler::check_writes(Entry& entry, Instant now, Tasks& tasks) {
     LocalVm& vm = entry.vm;
-    if (!vm.is_draining()) return;
+    if (!vm.may_have_writes_in_flight()) return;
     if (has_flushed(vm) && vm.writes.begin_check(now)) {
         vm.writes.checked(std::nullopt, now);
         return tasks.flushed.push_back(vm.uuid);
     }
     const std::string defined = vm.actual ? vm.actual->defined : "";
     // A transient domain leaves no definition behind, so a new guard waits for the ledger's.
-    if (defined.empty() && (!desired_ || (vm.desired && !vm.has_text()))) return;
+    if (defined.empty() && (!desired_ || (vm.desired && !vm.has_definition()))) return;
     if (vm.writes.next_check() > now) next_ = std::min(next_, vm.writes.next_check());
     if (!vm.writes.begin_check(now)) return;
     const std::vector<domain::Disk>& followed = entry.tracker.disks();
@@ -133,7 +133,7 @@ std::optional<Enrollment> Reconciler::enrollment(Candidate candidate, Instant as
     for (const auto& [uuid, entry] : entries_) {
         const LocalVm& vm = entry.vm;
         if (!vm.desired || !vm.actual || vm.actual->name != candidate.name) continue;
-        if (!vm.has_text()) return std::nullopt;
+        if (!vm.has_definition()) return std::nullopt;
         candidate.definition = definition_to_enroll(*format_, entry.tracker.definition(),
                                                     vm.text.definition, candidate.definition);
         const Size size = format_->size_of(candidate.definition);

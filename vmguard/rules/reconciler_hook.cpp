@@ -19,7 +19,8 @@ std::optional<Error> refusal_to_start(const LocalVm& vm, const HostContext& host
     if (!vm.desired) return Error{"this node's ledger does not know it"};
     const wire::DesiredVm& desired = *vm.desired;
     if (vm.is_desired_stale()) return Error{"this node's ledger lags: try again in a moment"};
-    if (vm.is_draining() && desired.goal == wire::VmGoal::arrive) return Error{vm.writes.reason()};
+    if (vm.may_have_writes_in_flight() && desired.goal == wire::VmGoal::arrive)
+        return Error{vm.writes.reason()};
     switch (desired.goal) {
         case wire::VmGoal::foreign:
             return Error{desired.owner.empty() ? "this node has lost it"
@@ -32,7 +33,7 @@ std::optional<Error> refusal_to_start(const LocalVm& vm, const HostContext& host
             return Error{"this node has no lease"};
         case wire::VmGoal::run: break;
     }
-    if (vm.is_ending(desired.ownership_index)) return Error{"this node has given it back"};
+    if (vm.is_ending(desired.ownership_index)) return Error{"this node has released it"};
     if (host.condemned) return Error{"this node is condemned"};
     if (!host.leased) return Error{"this node has no lease"};
     if (host.shutdown_began && !vm.pending.has(VmAction::start))
@@ -65,29 +66,30 @@ bool may_restore(const LocalVm& vm, const HostContext& host, bool has_permit) {
 std::optional<Error> Reconciler::answer(const HookRequest& question, const Clocks& now) {
     const auto found = entries_.find(question.uuid);
     if (auto refusal = unguard_refusal(question.uuid)) return refusal;
-    const bool is_named = found != entries_.end() && found->second.vm.desired;
+    const bool is_desired = found != entries_.end() && found->second.vm.desired;
     // The list of guarded VMs counts until the first DesiredState.
-    const bool is_guarded = question.marked || is_named || (question.listed && !desired_);
+    const bool is_guarded = question.marked || is_desired || (question.listed && !desired_);
     if (!is_guarded) return std::nullopt;
     switch (question.operation) {
         case HookRequest::Operation::migrate:
-            if (handing_over_) return Error{"this node is shutting down"};
+            if (shutdown_busy_at_) return Error{"this node is shutting down"};
             if (!has_daemon_) return Error{"inquestd does not run here"};
-            if (!is_named || !is_awaited_migration(question, *found->second.vm.desired))
+            if (!is_desired || !is_awaited_migration(question, *found->second.vm.desired))
                 return Error{"only inquest vm move migrates it"};
             found->second.permit =
                 Permit(Permit::Operation::incoming_migration,
                        found->second.vm.desired->ownership_index, now.now, question.nonce);
             return std::nullopt;
         case HookRequest::Operation::restore:
-            if (is_named &&
+            if (is_desired &&
                 may_restore(found->second.vm, host_context(now),
                             found->second.permit.is_unused() && !question.precedes_own_start))
                 return std::nullopt;
             // The VM may have written to its disks since the save.
-            return Error{"its disks have gone on since its memory was saved"};
+            return Error{"its disks may have changed since its memory was saved"};
         case HookRequest::Operation::backup:
-            if (has_daemon_ && is_named && found->second.vm.desired->goal == wire::VmGoal::unowned)
+            if (has_daemon_ && is_desired &&
+                found->second.vm.desired->goal == wire::VmGoal::unowned)
                 return std::nullopt;
             return Error{
                 "it is not stopped: back it up in snapshot mode, or after inquest vm stop"};

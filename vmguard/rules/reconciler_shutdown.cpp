@@ -47,7 +47,7 @@ bool Reconciler::is_busy() const {
     return !enrolling_.empty() ||
            std::any_of(entries_.begin(), entries_.end(), [](const auto& one) {
                const LocalVm& vm = one.second.vm;
-               return vm.is_guarded() && (vm.is_active() || vm.is_draining());
+               return vm.is_guarded() && (vm.is_active() || vm.may_have_writes_in_flight());
            });
 }
 
@@ -62,8 +62,8 @@ void Reconciler::expire_enrollments(Instant now) {
 }
 
 void Reconciler::shut_down(const Clocks& now) {
-    if (handing_over_) return;
-    handing_over_ = shutdown_began_ = now.now;
+    if (shutdown_busy_at_) return;
+    shutdown_busy_at_ = shutdown_began_ = now.now;
     const auto is_foreign = [](const wire::DesiredVm& vm) {
         return vm.goal == wire::VmGoal::foreign;
     };
@@ -72,16 +72,16 @@ void Reconciler::shut_down(const Clocks& now) {
     next_ = now.now;
 }
 
-bool Reconciler::is_handing_over(const HostContext& host) const {
+bool Reconciler::has_shutdown_work(const HostContext& host) const {
     if (has_daemon_ && host.leased && (desired_->vote_needed || host.now < votes_until_))
         return true;
     return std::any_of(entries_.begin(), entries_.end(),
                        [&](const auto& one) { return is_on_its_way(one.second.vm, host); });
 }
 
-bool Reconciler::has_handed_over(const Clocks& now) const {
-    if (!handing_over_ || is_handing_over(host_context(now))) return false;
-    if (!desired_ || now.now >= after(*handing_over_, shutdown_lingers)) return true;
+bool Reconciler::is_shutdown_done(const Clocks& now) const {
+    if (!shutdown_busy_at_ || has_shutdown_work(host_context(now))) return false;
+    if (!desired_ || now.now >= after(*shutdown_busy_at_, shutdown_lingers)) return true;
     const bool awaits_release =
         has_daemon_ && std::any_of(desired_->vms.begin(), desired_->vms.end(), is_ours);
     return !awaits_release && status(now).guests == RunningVms::none;

@@ -8,7 +8,7 @@ namespace {
 
 /// The VMs that this node owns, and guarded VMs that run here without ownership.
 bool is_reportable(const LocalVm& vm) {
-    const bool runs = vm.is_active() || vm.is_draining();
+    const bool runs = vm.is_active() || vm.may_have_writes_in_flight();
     return (vm.desired && is_ours(*vm.desired)) || (vm.is_guarded() && runs);
 }
 
@@ -72,7 +72,7 @@ wire::GuardStatus Reconciler::status(const Clocks& now) const {
             wire::hook_unproven + (listing_.hook.why.empty() ? "" : ": " + listing_.hook.why);
     status.failures = failures_;
     status.disk_report = disk_report_;
-    status.shuts_down = handing_over_.has_value();
+    status.shuts_down = shutdown_busy_at_.has_value();
     status.unguards_done = unguards_done();
     return status;
 }

@@ -23,7 +23,7 @@ void Reconciler::finish_unguard(const Clocks& now, Tasks& tasks) {
         LocalVm& vm = entry.vm;
         const bool is_kept = unguarded.keep_node == desired_->node;
         const VmAction action = is_kept ? VmAction::finish_unguard : VmAction::undefine;
-        const bool is_busy = vm.pending.has(VmAction::start) || vm.pending.has(VmAction::protect) ||
+        const bool is_busy = vm.pending.has(VmAction::start) || vm.pending.has(VmAction::mark) ||
                              vm.pending.has(VmAction::finish_unguard) ||
                              vm.pending.has(VmAction::undefine);
         if (is_busy || !vm.is_known() || now.now < after(entry.refused, unguard_retry)) continue;

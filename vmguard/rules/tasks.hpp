@@ -29,11 +29,11 @@ struct Tasks {
     std::optional<Examination> examination;  ///< for the hypervisor; answered by `examined`
     /// For inquestd, before the next GuardStatus. It comes on each change, and every few seconds.
     std::optional<wire::Preflight> preflight;
-    std::vector<ActionRequest> requests;              ///< for the hypervisor
-    std::vector<wire::PieceRequest> piece_requests;   ///< for inquestd
-    std::vector<wire::DefinitionProposal> proposals;  ///< for inquestd
-    std::vector<Probe> probes;                        ///< answered by `probed`
-    std::vector<domain::Source> sources;              ///< answered by `identified`
+    std::vector<ActionRequest> requests;                       ///< for the hypervisor
+    std::vector<wire::DefinitionChunkRequest> piece_requests;  ///< for inquestd
+    std::vector<wire::DefinitionProposal> proposals;           ///< for inquestd
+    std::vector<Probe> probes;                                 ///< answered by `probed`
+    std::vector<domain::Source> sources;                       ///< answered by `identified`
     /// The definition of VMs whose firmware state is to be saved; answered by `saved`.
     std::map<VmUuid, std::string> saves;
     /// The definition of VMs that Ceph may have shut out; answered by `checked_images`.

@@ -16,7 +16,7 @@
 namespace inquest::vmguard {
 
 /// The probe before a start, which checks whether the guest answers elsewhere.
-struct LifeProbe {
+struct LivenessProbe {
     bool is_pending = false;
     std::optional<Instant> answered{};
     std::optional<std::string> life{};  ///< the sign of life that the probe has found
@@ -33,7 +33,7 @@ namespace phase {
 /// It has no process. The guard starts it as soon as it may.
 struct Stopped {
     std::string how{};  ///< for the ledger: the guard powered it off, or could not migrate it
-    LifeProbe probe{};
+    LivenessProbe probe{};
 };
 
 /// It has no process, and the next start waits.

@@ -23,7 +23,7 @@
 namespace inquest::vmguard {
 
 enum class RecordedState : std::uint8_t {
-    begun,    ///< it may run here
+    started,  ///< it may run here
     paused,   ///< by the guard, because the lease had ended
     ended,    ///< its process is gone and its last write done
     leaving,  ///< the guard migrates it, so a listing of `migrated` is expected
@@ -32,7 +32,7 @@ enum class RecordedState : std::uint8_t {
 
 constexpr std::string_view word(RecordedState state) {
     switch (state) {
-        case RecordedState::begun: return "begun";
+        case RecordedState::started: return "begun";
         case RecordedState::paused: return "paused";
         case RecordedState::ended: return "ended";
         case RecordedState::leaving: return "leaving";
@@ -43,7 +43,7 @@ constexpr std::string_view word(RecordedState state) {
 
 struct VmRecord {
     std::uint64_t ownership_index = 0;  ///< as in DesiredVm
-    RecordedState what = RecordedState::begun;
+    RecordedState what = RecordedState::started;
     std::string to_node{};   ///< with `leaving`, and with the `ended` that follows a migration
     bool is_paused = false;  ///< with `to_node`: an administrator had paused the VM
 

@@ -23,7 +23,7 @@ constexpr std::chrono::seconds progress_interval{5};
 constexpr std::chrono::seconds resume_time{10};
 
 bool is_paused_by_hand(const Json& vm) {
-    return text_of(vm, "state") == "paused" && !wire::says_handing_over(text_of(vm, "why"));
+    return text_of(vm, "state") == "paused" && !wire::says_switchover(text_of(vm, "why"));
 }
 
 }  // namespace

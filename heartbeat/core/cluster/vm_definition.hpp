@@ -28,7 +28,7 @@ class VmDefinition {
 
     std::uint64_t digest() const { return digest_; }
     std::uint32_t bytes() const { return bytes_; }  ///< 0: there is none
-    bool has_text() const { return text_ != nullptr; }
+    bool has_definition() const { return text_ != nullptr; }
     /// Empty where it is only named.
     std::string_view text() const { return text_ ? std::string_view(*text_) : std::string_view(); }
 

@@ -11,7 +11,7 @@ namespace {
 /// The part of that text which comes next; nothing where all of it has come.
 std::optional<DefinitionPart> next_part(const GuardedVms& vms, const VmDefinition& definition) {
     const std::string_view text = definition.text();
-    if (known_text(vms, definition).has_text()) return std::nullopt;
+    if (known_text(vms, definition).has_definition()) return std::nullopt;
     const VmDefinition whole = VmDefinition::named(definition.digest(), definition.bytes());
     const auto begun =
         std::find_if(vms.partial.begin(), vms.partial.end(),

@@ -88,7 +88,7 @@ void consume(GuardedVms& vms, const VmDefinition& text) {
 /// Copies the disks and options from an ExtendedSettings text into the settings.
 Refusal unpack(GuardedVms& vms, const VmDefinition& named, VmSettings& settings) {
     const VmDefinition text = known_text(vms, named);
-    if (!text.has_text()) return Refusal::no_definition;
+    if (!text.has_definition()) return Refusal::no_definition;
     auto extended = parse_extended_settings(text.text());
     if (!extended) return Refusal::malformed;
     settings.disks = std::move(extended->disks);
@@ -312,7 +312,7 @@ EntryRefusal guard(ClusterState& state, const VmGuarded& entry) {
     const GuardedVm* namesake = vms.vm(entry.name);
     if (namesake != nullptr && namesake->uuid != entry.uuid) return Refusal::vm_name_taken;
     settings.definition = known_text(vms, entry.settings.definition);
-    if (!settings.definition.has_text()) return Refusal::no_definition;
+    if (!settings.definition.has_definition()) return Refusal::no_definition;
     if (is_written_by_another(state, entry.uuid, settings.disks)) return Refusal::disk_taken;
     GuardedVm* vm = vms.vm(entry.uuid);
     if (vm == nullptr) {
@@ -448,7 +448,7 @@ EntryRefusal redefine(ClusterState& state, const VmRedefined& entry) {
     }
     if (!well_formed(settings)) return Refusal::malformed;
     settings.definition = known_text(state.vms, entry.definition);
-    if (!settings.definition.has_text()) return Refusal::no_definition;
+    if (!settings.definition.has_definition()) return Refusal::no_definition;
     if (is_written_by_another(state, entry.uuid, settings.disks)) return Refusal::disk_taken;
     if (vm->settings == settings && vm->drift == VmDrift{} && entry.name.empty())
         return Refusal::already;

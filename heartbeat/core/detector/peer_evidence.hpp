@@ -83,7 +83,7 @@ class PeerEvidence {
     };
 
     /// The periods in which this node could not observe.
-    struct Gate {
+    struct BlindPeriods {
         bool closed = false;
         Instant rejoin_grace_until{};  ///< it heard no peer, so the fault may be its own
     };
@@ -119,7 +119,7 @@ class PeerEvidence {
     void excuse(PathId path, Instant now);
 
     /// New states of all paths.
-    void judge(Instant now, const std::vector<LocalSide>& sides, Gate gate);
+    void judge(Instant now, const std::vector<LocalSide>& sides, BlindPeriods blind_periods);
     /// The next instant at which judge() could find something else.
     Instant next_deadline(Instant now, const std::vector<LocalSide>& sides) const;
 
@@ -173,13 +173,14 @@ class PeerEvidence {
     void begin_incarnation(const Beat& beat, Instant now);
     void forget(Instant now);
     void note_newest(const Beat& beat);
-    Cell judge_path(const PathRecord& record, Instant now, const LocalSide& side, Gate gate) const;
+    Cell judge_path(const PathRecord& record, Instant now, const LocalSide& side,
+                    BlindPeriods blind_periods) const;
     bool depends_on_postponement(const Detector& detector, PathState state, Instant now) const;
     BlindReason postponement_reason(const Detector& detector, const LocalSide& side) const;
     Cell never_heard(const PathRecord& record, Instant now, const LocalSide& side) const;
     Instant boot_grace_end(const PathRecord& record) const;
     bool overdue_together(Instant now) const;
-    Instant together_late_after(Instant now) const;
+    Instant all_paths_late_after(Instant now) const;
     std::size_t active_paths(Instant now) const;
 
     Timing timing_;

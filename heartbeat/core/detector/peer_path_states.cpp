@@ -25,12 +25,13 @@ std::string describe_waits(const PulseWaits& waits) {
 
 }  // namespace
 
-void PeerEvidence::judge(Instant now, const std::vector<LocalSide>& sides, Gate gate) {
+void PeerEvidence::judge(Instant now, const std::vector<LocalSide>& sides,
+                         BlindPeriods blind_periods) {
     INQUEST_ASSERT(sides.size() == paths_.size());
     const bool overdue = overdue_together(now);
     for (std::size_t i = 0; i < paths_.size(); ++i) {
         PathRecord& record = paths_[i];
-        Cell cell = judge_path(record, now, sides[i], gate);
+        Cell cell = judge_path(record, now, sides[i], blind_periods);
         if (overdue && cell.state == PathState::fresh) cell.state = PathState::late;
         if (cell.state != PathState::fresh && cell.state != PathState::blind &&
             omits_this_node(now))
@@ -43,7 +44,7 @@ void PeerEvidence::judge(Instant now, const std::vector<LocalSide>& sides, Gate 
 }
 
 Cell PeerEvidence::judge_path(const PathRecord& record, Instant now, const LocalSide& side,
-                              Gate gate) const {
+                              BlindPeriods blind_periods) const {
     if (!record.connects) return off_cell;
     const bool heard_since_break =
         record.detector && record.detector->last_arrival() > side.broken_since;
@@ -55,8 +56,8 @@ Cell PeerEvidence::judge_path(const PathRecord& record, Instant now, const Local
     // Only a received beat makes a path fresh. A postponed deadline is no evidence.
     const bool arrived_lately = record.detector && now - record.detector->last_arrival() <=
                                                        2 * record.detector->limits().interval;
-    if ((gate.closed || now < side.overrun_until) && !arrived_lately) {
-        return {PathState::blind, gate.closed ? BlindReason::stall : BlindReason::overrun};
+    if ((blind_periods.closed || now < side.overrun_until) && !arrived_lately) {
+        return {PathState::blind, blind_periods.closed ? BlindReason::stall : BlindReason::overrun};
     }
     if (!record.detector) return never_heard(record, now, side);
     if (depends_on_postponement(*record.detector, state, now)) {
@@ -64,9 +65,11 @@ Cell PeerEvidence::judge_path(const PathRecord& record, Instant now, const Local
     }
     // After this node's isolation the silence may be its own fault, so each peer gets time to be
     // heard again. The grace ends with the peer's first beat.
-    const bool heard_after_restart = record.detector->last_arrival() >=
-                                     gate.rejoin_grace_until - record.detector->limits().limit;
-    if (state != PathState::fresh && now < gate.rejoin_grace_until && !heard_after_restart) {
+    const bool heard_after_restart =
+        record.detector->last_arrival() >=
+        blind_periods.rejoin_grace_until - record.detector->limits().limit;
+    if (state != PathState::fresh && now < blind_periods.rejoin_grace_until &&
+        !heard_after_restart) {
         return {PathState::blind, BlindReason::not_heard_yet};
     }
     if (state != PathState::silent) return {state, BlindReason::none};
@@ -120,7 +123,7 @@ std::size_t PeerEvidence::active_paths(Instant now) const {
         }));
 }
 
-Instant PeerEvidence::together_late_after(Instant now) const {
+Instant PeerEvidence::all_paths_late_after(Instant now) const {
     // With n paths at interval T, one beat is due every T/n. T + 2T/n is two beats more than T:
     // with three paths, five consecutive beats are missing on independent paths.
     const auto active = static_cast<Duration::rep>(active_paths(now));
@@ -134,7 +137,7 @@ Instant PeerEvidence::together_late_after(Instant now) const {
     return counted_from_ + std::min(timeout + arrivals_.margin(), 2 * interval);
 }
 
-bool PeerEvidence::overdue_together(Instant now) const { return now > together_late_after(now); }
+bool PeerEvidence::overdue_together(Instant now) const { return now > all_paths_late_after(now); }
 
 Instant PeerEvidence::next_deadline(Instant now, const std::vector<LocalSide>& sides) const {
     Instant next = never;
@@ -158,7 +161,7 @@ Instant PeerEvidence::next_deadline(Instant now, const std::vector<LocalSide>& s
         consider(pulse_deadline);
         consider(after(record.detector->silent_at(), timing_.lease));
     }
-    const Instant together = together_late_after(now);
+    const Instant together = all_paths_late_after(now);
     if (together != never) consider(together + Duration(1));
     if (omitted_us_at_) consider(after(*omitted_us_at_, timing_.boot_grace));
     if (last_relayed_) consider(relay_counted_from_ + evidence_lifetime_);

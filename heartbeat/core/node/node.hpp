@@ -187,7 +187,7 @@ class Node {
                                              Instant now) const;
     void judge_reach(Instant now);
     bool is_reached(std::size_t index, Instant now) const;
-    Instant unreached_due(const Peer& peer) const;
+    Instant unreachable_deadline(const Peer& peer) const;
     std::optional<Explanation> explain_reach(std::size_t index, Instant now) const;
 
     // Leases.

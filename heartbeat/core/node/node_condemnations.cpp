@@ -131,7 +131,7 @@ void Node::emit_proposals(Instant now, Actions& out) const {
         if (index == roster_.self()) continue;
         const Peer& peer = peers_[index];
         const bool may_condemn = known == nullptr && ledger_.armed;
-        if (may_condemn && now > unreached_due(peer))
+        if (may_condemn && now > unreachable_deadline(peer))
             proposals.condemn_if_owner.push_back(
                 {roster_.id(index), now - peer.reach.last(), peer.reach.missing()});
         if (peer.assessment.verdict == Verdict::left) proposals.left.push_back(roster_.id(index));
@@ -139,11 +139,12 @@ void Node::emit_proposals(Instant now, Actions& out) const {
         proposals.lost.push_back(roster_.id(index));
         if (may_condemn) propose_condemnation(index, now, proposals);
     }
-    proposals.executors.push_back(identity_.self);
+    proposals.fence_executors.push_back(identity_.self);
     for (std::size_t index = 0; index < peers_.size(); ++index) {
         const bool is_up =
             peers_[index].verdict == Verdict::alive || peers_[index].verdict == Verdict::degraded;
-        if (index != roster_.self() && is_up) proposals.executors.push_back(roster_.id(index));
+        if (index != roster_.self() && is_up)
+            proposals.fence_executors.push_back(roster_.id(index));
     }
     for (const KnownCondemnation& known : ledger_.condemned) {
         proposals.awaits_receipt = proposals.awaits_receipt || awaits_receipt(known.stage);

@@ -240,12 +240,12 @@ void Node::report_ability_to_testify(Instant now, Actions& out) {
 }
 
 void Node::judge_paths(Instant now, Actions& out) {
-    const PeerEvidence::Gate gate{gate_.closed(now), rejoin_grace_until_};
+    const PeerEvidence::BlindPeriods blind_periods{gate_.closed(now), rejoin_grace_until_};
     for (std::size_t index = 0; index < peers_.size(); ++index) {
         if (index == roster_.self()) continue;
         PeerEvidence& evidence = peers_[index].evidence;
         const FixedVector<Cell, paths_max> before = evidence.cells();
-        evidence.judge(now, sides_, gate);
+        evidence.judge(now, sides_, blind_periods);
         for (std::size_t path = 0; path < before.size(); ++path) {
             const Cell& cell = evidence.path(path).cell;
             if (cell.state == before[path].state) continue;

@@ -65,7 +65,7 @@ bool Node::is_reached(std::size_t index, Instant now) const {
 }
 
 /// The instant at which the peer is condemned if it owns a VM, and stays out of reach.
-Instant Node::unreached_due(const Peer& peer) const {
+Instant Node::unreachable_deadline(const Peer& peer) const {
     if (peer.reach.voters().empty()) return never;
     const Duration wait = std::max(timing_.lease + timing_.watchdog, limits_.condemn);
     const Instant booted = peer.evidence.ever_heard() ? peer.evidence.first_heard() : peer.met;

@@ -49,7 +49,7 @@ struct Proposals {
     /// that fail together may have a common cause.
     FixedVector<MemberId, members_max> lost;
     /// Members that can run a fence agent: this node first, then those that it hears.
-    FixedVector<MemberId, members_max> executors;
+    FixedVector<MemberId, members_max> fence_executors;
     /// A condemned member has no receipt yet.
     bool awaits_receipt = false;
     /// Lost, but condemn_after has not passed: condemned only if fence devices report them off.

@@ -88,7 +88,7 @@ void GuardClient::take(const wire::GuardStatus& status) {
     if (is_first && status_) send_desired_state();
 }
 
-void GuardClient::take(const wire::PieceRequest& request) {
+void GuardClient::take(const wire::DefinitionChunkRequest& request) {
     const ClusterState* state = callbacks_.state();
     const GuardedVm* vm = state == nullptr ? nullptr : state->vms.vm(request.uuid);
     if (vm != nullptr) socket_.send(wire::piece_of(*vm, request.offset));

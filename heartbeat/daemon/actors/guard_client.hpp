@@ -90,7 +90,7 @@ class GuardClient {
     void on_report(const wire::GuardReport& report);
     void on_disconnect(const std::string& why);
     void take(const wire::GuardStatus& status);
-    void take(const wire::PieceRequest& request);
+    void take(const wire::DefinitionChunkRequest& request);
     void take(const wire::CandidateFound& found);
     void take(const wire::Preflight& preflight);
     void take(const wire::DefinitionProposal& proposal) { callbacks_.on_proposal(proposal); }

@@ -66,7 +66,7 @@ void GuardSocket::receive() {
             return disconnect(
                 "it sent an invalid message: install the same version of inquestd and "
                 "inquest-guardd");
-        const auto* hello = std::get_if<wire::PieceRequest>(&*report);
+        const auto* hello = std::get_if<wire::DefinitionChunkRequest>(&*report);
         if (hello != nullptr && hello->uuid == wire::guard_hello.uuid)
             protocol_ =
                 static_cast<std::uint8_t>(std::min(hello->digest, wire::guard_hello.digest));

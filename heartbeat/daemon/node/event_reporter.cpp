@@ -77,7 +77,7 @@ void EventReporter::report_local_side(std::size_t path, bool good, const std::st
         report(*flaps, clocks);
 }
 
-void EventReporter::report_final_log(const Clocks& clocks) {
+void EventReporter::report_hung_peer_events(const Clocks& clocks) {
     for (const auto& [member, lines] : traffic_.take_final_log()) {
         const auto peer = core_.node().roster().index_of(member);
         if (!peer) continue;

@@ -40,7 +40,7 @@ class EventReporter {
     /// This node's end of a path has failed or recovered.
     void report_local_side(std::size_t path, bool good, const std::string& reason);
     /// Reports the events that have been read from hung peers since the last call.
-    void report_final_log(const Clocks& clocks);
+    void report_hung_peer_events(const Clocks& clocks);
     void tick(const Clocks& clocks);
 
     const PathHistory& history() const { return history_; }

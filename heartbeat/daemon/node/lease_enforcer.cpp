@@ -20,7 +20,7 @@ void LeaseEnforcer::accept_watchdog() {
 
 /// `inquest vm guard` of a running VM may have made this node its owner, although its own ledger
 /// does not say so yet. `was_enrolling_` shows whether an earlier daemon may have asked for that.
-void LeaseEnforcer::follow_adoptions() {
+void LeaseEnforcer::track_newly_guarded_vms() {
     const AgreementRunner* runner = membership_.runner();
     const bool may_own_more = was_enrolling_ == true || (runner != nullptr && runner->may_adopt());
     if (std::exchange(may_own_more_, may_own_more) != may_own_more) publish_vms();

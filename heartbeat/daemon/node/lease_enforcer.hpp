@@ -5,7 +5,8 @@
 // end to the lease file, for inquest-holder and for the next daemon.
 //
 // The caller must, in each wake:
-//   1. call accept_watchdog(), follow_adoptions() and follow_arming() before it wakes the core;
+//   1. call accept_watchdog(), track_newly_guarded_vms() and follow_arming() before it wakes the
+//   core;
 //   2. call save_lease_if_needed() after that, and before it sends a heartbeat.
 // The file then never holds a longer lease than any member counts on.
 #pragma once
@@ -33,7 +34,7 @@ class LeaseEnforcer {
     /// Passes the watchdog to the core, if the holder has just handed it over.
     void accept_watchdog();
     /// Updates whether `inquest vm guard` may just have made this node the owner of a running VM.
-    void follow_adoptions();
+    void track_newly_guarded_vms();
     /// Starts or stops enforcing the lease, as the ledger demands. If it returns true, the caller
     /// must update the guard at once.
     [[nodiscard]] bool follow_arming(bool ignores_disarm);

@@ -59,7 +59,7 @@ bool devices_in_order(const ClusterState& state) {
 
 bool vms_in_order(const GuardedVms& vms) {
     const bool sound = std::all_of(vms.list.begin(), vms.list.end(), [](const GuardedVm& vm) {
-        return vm.settings.definition.has_text() && are_well_formed(vm.settings.options) &&
+        return vm.settings.definition.has_definition() && are_well_formed(vm.settings.options) &&
                vm.settings.restarts.window > Duration::zero() &&
                std::all_of(vm.failures.begin(), vm.failures.end(), [](const VmFailure& failure) {
                    return failure.wall_seconds >= 0 && failure.wall_seconds <= wall_seconds_max;

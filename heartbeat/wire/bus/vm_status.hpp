@@ -66,11 +66,11 @@ struct VmStatus {
 /// VmStatus::why of a VM that migrates begins with the first, and has the second while the guest
 /// stands still. VmState has no value for either, so these texts never change.
 inline constexpr const char* migrating_to = "migrating to ";
-inline constexpr const char* paused_for_handover = "paused for the hand-over";
+inline constexpr const char* paused_for_switchover = "paused for the hand-over";
 
 constexpr bool says_migrating(std::string_view why) { return why.starts_with(migrating_to); }
-constexpr bool says_handing_over(std::string_view why) {
-    return why.find(paused_for_handover) != std::string_view::npos;
+constexpr bool says_switchover(std::string_view why) {
+    return why.find(paused_for_switchover) != std::string_view::npos;
 }
 
 template <typename Pack>

@@ -22,7 +22,7 @@ constexpr std::uint8_t tag_of(const DesiredState*) { return first_guard_tag; }
 constexpr std::uint8_t tag_of(const DefinitionPiece*) { return first_guard_tag + 1; }
 constexpr std::uint8_t tag_of(const CandidateRequest*) { return first_guard_tag + 2; }
 constexpr std::uint8_t tag_of(const GuardStatus*) { return first_guard_tag + 3; }
-constexpr std::uint8_t tag_of(const PieceRequest*) { return first_guard_tag + 4; }
+constexpr std::uint8_t tag_of(const DefinitionChunkRequest*) { return first_guard_tag + 4; }
 constexpr std::uint8_t tag_of(const CandidateFound*) { return first_guard_tag + 5; }
 constexpr std::uint8_t tag_of(const Preflight*) { return first_guard_tag + 6; }
 constexpr std::uint8_t tag_of(const DefinitionProposal*) { return first_guard_tag + 7; }
@@ -213,7 +213,7 @@ void fields(Pack& pack, typename Pack::template Of<GuardStatus>& status) {
 }
 
 template <typename Pack>
-void fields(Pack& pack, typename Pack::template Of<PieceRequest>& wanted) {
+void fields(Pack& pack, typename Pack::template Of<DefinitionChunkRequest>& wanted) {
     pack.fixed(wanted.uuid);
     pack.number(wanted.digest);
     pack.number(wanted.offset);

@@ -7,7 +7,7 @@
 //                       DefinitionPiece     a piece of a VM's agreed definition
 //                       CandidateRequest    does this VM exist, and can it be guarded?
 //   guard -> inquestd   GuardStatus         on every change, and at least each second
-//                       PieceRequest        the guard lacks a definition
+//                       DefinitionChunkRequest        the guard lacks a definition
 //                       CandidateFound      the answer, each with a piece of the definition
 //                       Preflight           what would block or harm guarded VMs here; periodic
 //                       DefinitionProposal  a VM of this node differs from its agreed definition
@@ -44,11 +44,11 @@ inline constexpr std::size_t guard_message_bytes_max = std::size_t{8} * 1024 * 1
 inline constexpr const char* guard_idle_file = "guard.idle";
 
 /// Names no VM; `digest` is the newest protocol version that the guard reads.
-inline constexpr PieceRequest guard_hello{.digest = guard_line_level};
+inline constexpr DefinitionChunkRequest guard_hello{.digest = guard_line_level};
 
 using GuardOrder = std::variant<DesiredState, DefinitionPiece, CandidateRequest, LeaseUpdate>;
-using GuardReport =
-    std::variant<GuardStatus, PieceRequest, CandidateFound, Preflight, DefinitionProposal>;
+using GuardReport = std::variant<GuardStatus, DefinitionChunkRequest, CandidateFound, Preflight,
+                                 DefinitionProposal>;
 
 /// Texts for people become one line and are cut to their limits; the caller keeps all other fields
 /// within theirs. A lower level omits the fields that it lacks; level 0 has no DefinitionProposal.

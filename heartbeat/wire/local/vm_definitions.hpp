@@ -18,12 +18,12 @@ inline constexpr std::size_t definition_piece_bytes_max = std::size_t{32} * 1024
 inline constexpr std::size_t domain_problems_max = 16;
 inline constexpr std::size_t domain_problem_bytes_max = 250;
 
-struct PieceRequest {
+struct DefinitionChunkRequest {
     VmUuid uuid{};
     std::uint64_t digest = 0;
     std::uint32_t offset = 0;
 
-    friend bool operator==(const PieceRequest&, const PieceRequest&) = default;
+    friend bool operator==(const DefinitionChunkRequest&, const DefinitionChunkRequest&) = default;
 };
 
 struct DefinitionPiece {

@@ -38,7 +38,7 @@ bool write_all(const std::filesystem::path& folder) {
                  encode(GuardOrder(DefinitionPiece{web, 9, {"192.0.2.7"}, 9, 0, "<domain/>"}))) &&
            write(folder / "wanted", encode(GuardOrder(CandidateRequest{"web", 0}))) &&
            write(folder / "presence", encode(GuardReport(presence))) &&
-           write(folder / "piece_wanted", encode(GuardReport(PieceRequest{web, 9, 0}))) &&
+           write(folder / "piece_wanted", encode(GuardReport(DefinitionChunkRequest{web, 9, 0}))) &&
            write(folder / "found", encode(GuardReport(found)));
 }
 

@@ -109,7 +109,7 @@ void Guard::turn(Moment now, const Hypervisor::Peers& peers) {
         looks_at_ = now;
     }
     act(now);
-    const bool ends = reconciler_->has_handed_over(clocks(now));
+    const bool ends = reconciler_->is_shutdown_done(clocks(now));
     if (ends) reconciler_->lose_daemon();
     idle_ = (idle_ && !reconciler_->is_busy()) || reconciler_->is_idle();
     if (ends) return crash(now);

@@ -30,7 +30,7 @@ void GuardLine::exchange(Moment now, Guard& guard, const agreement::Agreement& a
         } else if (const auto* proposal = std::get_if<wire::DefinitionProposal>(&report)) {
             reports_.propose(*proposal);
             pressed_index_ = 0;
-        } else if (const auto* wanted = std::get_if<wire::PieceRequest>(&report)) {
+        } else if (const auto* wanted = std::get_if<wire::DefinitionChunkRequest>(&report)) {
             const GuardedVm* vm = agreement.is_caught_up() ? state.vms.vm(wanted->uuid) : nullptr;
             if (vm != nullptr) guard.hear(wire::piece_of(*vm, wanted->offset), now);
         }

@@ -146,7 +146,7 @@ std::optional<std::string> Hypervisor::advance(Job& job, Moment now, const Peers
             end(domain);
             domain.seen.end = vmguard::ListedVm::End::destroyed;
             break;
-        case VmAction::protect: domain.seen.marked = true; break;
+        case VmAction::mark: domain.seen.marked = true; break;
         case VmAction::undefine:
         case VmAction::finish_unguard:
         case VmAction::unmark: domain.seen.marked = false; break;

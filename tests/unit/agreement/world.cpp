@@ -112,9 +112,9 @@ Proposals AgreementWorld::missed(const std::vector<MemberId>& members) const {
     for (const MemberId member : members) proposals.lost.push_back(member);
     const MemberId leader = coordinator();
     if (leader == no_member_id) return proposals;
-    proposals.executors.push_back(leader);
+    proposals.fence_executors.push_back(leader);
     for (const MemberId member : running()) {
-        if (member != leader && !has(members, member)) proposals.executors.push_back(member);
+        if (member != leader && !has(members, member)) proposals.fence_executors.push_back(member);
     }
     for (const MemberId member : members) {
         CondemnProposal proposal{member, 3s, {}};

@@ -41,7 +41,7 @@ TEST_CASE("compat 0995000: a member's ledger opens, with all that was agreed") {
     CHECK(state.tombstones.size() == 1);
     REQUIRE(state.vms.list.size() == 2);
     for (const GuardedVm& vm : state.vms.list) {
-        CHECK((vm.settings.definition.has_text() && vm.settings.disks.empty()));
+        CHECK((vm.settings.definition.has_definition() && vm.settings.disks.empty()));
         CHECK(vm.owner.has_value() == (vm.target_role == TargetRole::running));
         CHECK(vm.drift == VmDrift{});
     }

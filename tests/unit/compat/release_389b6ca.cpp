@@ -40,7 +40,7 @@ TEST_CASE("compat 389b6ca: a member's ledger opens, with all that was agreed") {
     CHECK(state.tombstones.size() == 1);
     REQUIRE(state.vms.list.size() == 2);
     for (const GuardedVm& vm : state.vms.list) {
-        CHECK((vm.settings.definition.has_text() && vm.settings.disks.size() == 1));
+        CHECK((vm.settings.definition.has_definition() && vm.settings.disks.size() == 1));
         CHECK((vm.owner.has_value() && vm.target_role == TargetRole::running));
         CHECK(vm.drift == VmDrift{});
     }

@@ -36,7 +36,7 @@ std::string course(CheckFirst look, const std::vector<std::optional<ProcessEnd>>
     OffPlan plan(look);
     std::string steps = told(plan.begin(60s));
     for (const auto& end : ends)
-        steps += " " + told(end ? plan.heard(*end, 50s) : plan.paused(50s));
+        steps += " " + told(end ? plan.on_agent_exit(*end, 50s) : plan.paused(50s));
     return steps;
 }
 
@@ -113,54 +113,56 @@ TEST_CASE("a node is let back to its storage, step by step") {
         OnPlan plan;
         std::string steps = told(OnPlan::begin(60s));
         for (const auto& end : row.ends)
-            steps += " " + told(end ? plan.heard(*end, 50s) : OnPlan::paused(50s));
+            steps += " " + told(end ? plan.on_agent_exit(*end, 50s) : OnPlan::paused(50s));
         CHECK(steps == row.expect);
     }
     OnPlan plan;
-    plan.heard(code(0), 1s);
-    CHECK(why(plan.heard(off(), pause_min)) == "timed out: on succeeded, but status says off");
+    plan.on_agent_exit(code(0), 1s);
+    CHECK(why(plan.on_agent_exit(off(), pause_min)) ==
+          "timed out: on succeeded, but status says off");
 }
 
 TEST_CASE("the pauses grow, and a status has a third of what is left") {
     OffPlan plan(CheckFirst::no);
     CHECK(std::get<RunAgent>(plan.begin(60s)).limit == 60s);
-    CHECK(std::get<RunAgent>(plan.heard(code(0), 30s)).limit == 10s);
-    CHECK(std::get<Pause>(plan.heard(on(), 29s)).length == pause_min);
+    CHECK(std::get<RunAgent>(plan.on_agent_exit(code(0), 30s)).limit == 10s);
+    CHECK(std::get<Pause>(plan.on_agent_exit(on(), 29s)).length == pause_min);
     CHECK(std::get<RunAgent>(plan.paused(6s)).limit == status_timeout_min);
-    CHECK(std::get<Pause>(plan.heard(on(), 6s)).length == 2 * pause_min);
+    CHECK(std::get<Pause>(plan.on_agent_exit(on(), 6s)).length == 2 * pause_min);
     CHECK(std::get<RunAgent>(plan.paused(2s)).limit == 2s);
     for (int i = 0; i < 5; ++i) {
-        CHECK(std::get<Pause>(plan.heard(on(), 50s)).length <= pause_max);
+        CHECK(std::get<Pause>(plan.on_agent_exit(on(), 50s)).length <= pause_max);
         plan.paused(50s);
     }
-    CHECK(std::get<Pause>(plan.heard(on(), 50s)).length == pause_max);
+    CHECK(std::get<Pause>(plan.on_agent_exit(on(), 50s)).length == pause_max);
 }
 
 TEST_CASE("when the time is up, the reason is what was seen last") {
     OffPlan plan(CheckFirst::no);
     plan.begin(10s);
     SUBCASE("before any status") {
-        CHECK(why(plan.heard(code(0), 0s)) ==
+        CHECK(why(plan.on_agent_exit(code(0), 0s)) ==
               "timed out: off succeeded, but no time was left to check the status");
     }
     SUBCASE("no room for another pause") {
-        plan.heard(code(0), 5s);
-        CHECK(why(plan.heard(on(), pause_min)) == "timed out: off succeeded, but status says on");
+        plan.on_agent_exit(code(0), 5s);
+        CHECK(why(plan.on_agent_exit(on(), pause_min)) ==
+              "timed out: off succeeded, but status says on");
     }
     SUBCASE("a question that was cut short says less than the one before") {
-        plan.heard(code(0), 5s);
-        plan.heard(on(), 4s);
+        plan.on_agent_exit(code(0), 5s);
+        plan.on_agent_exit(on(), 4s);
         plan.paused(1s);
-        CHECK(why(plan.heard(cut(), 0s)) == "timed out: off succeeded, but status says on");
+        CHECK(why(plan.on_agent_exit(cut(), 0s)) == "timed out: off succeeded, but status says on");
     }
     SUBCASE("unless it was the only one") {
-        plan.heard(code(0), 5s);
-        CHECK(why(plan.heard(cut(), 0s)) ==
+        plan.on_agent_exit(code(0), 5s);
+        CHECK(why(plan.on_agent_exit(cut(), 0s)) ==
               "timed out: off succeeded, but status timed out and was killed");
     }
     SUBCASE("an answer that came in time counts, however little is left") {
-        plan.heard(code(0), 5s);
-        CHECK(told(plan.heard(off(), 0s)) == "off");
+        plan.on_agent_exit(code(0), 5s);
+        CHECK(told(plan.on_agent_exit(off(), 0s)) == "off");
     }
 }
 
@@ -182,7 +184,7 @@ TEST_CASE("a probe") {
         CAPTURE(row.why);
         ProbePlan plan;
         std::string steps = told(plan.begin(20s));
-        for (const ProcessEnd& end : row.ends) steps += " " + told(plan.heard(end, 10s));
+        for (const ProcessEnd& end : row.ends) steps += " " + told(plan.on_agent_exit(end, 10s));
         CHECK(steps == row.expect);
     }
 }
@@ -231,7 +233,8 @@ TEST_CASE("a rehearsal tells of every step, the first bad one is its reason") {
         CAPTURE(row.why);
         Rehearsal rehearsal({.device = {"x", "fence_x", row.options, ""}, .node = "n3"}, {});
         std::string steps = told(rehearsal.begin(20s));
-        for (const ProcessEnd& end : row.ends) steps += " " + told(rehearsal.heard(end, 10s));
+        for (const ProcessEnd& end : row.ends)
+            steps += " " + told(rehearsal.on_agent_exit(end, 10s));
         CHECK(steps == row.steps);
         std::string outcomes;
         for (const wire::FenceStep& step : rehearsal.steps())

@@ -50,7 +50,7 @@ TEST_CASE("the hook lets in what is ours, and nothing else that is guarded") {
         {"redefined without its mark", {Operation::prepare, web, false}, Error{"n2 owns it"}},
         {"an old memory with new disks",
          {Operation::restore, web, true},
-         Error{"its disks have gone on since its memory was saved"}},
+         Error{"its disks may have changed since its memory was saved"}},
         {"past the guard",
          {Operation::migrate, web, true},
          Error{"only inquest vm move migrates it"}},

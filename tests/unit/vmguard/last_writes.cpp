@@ -102,7 +102,7 @@ TEST_CASE("last writes: a check says nothing of a process that began after it") 
 TEST_CASE("last writes: a VM that has vanished while no guard ran is checked") {
     GuardWorld node;
     SUBCASE("by the note of any release") {
-        node.reconciler = Reconciler(libvirt_xml(), {{web, {4, RecordedState::begun}}});
+        node.reconciler = Reconciler(libvirt_xml(), {{web, {4, RecordedState::started}}});
         node.say(Goal::stop, 4, 1h);
     }
     SUBCASE("by the record of its open disks") {

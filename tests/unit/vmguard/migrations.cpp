@@ -22,7 +22,7 @@ TEST_CASE("a guest that somebody migrated past the guard may run on where nobody
     world.run_state = RunState::migrated;
     SUBCASE("the guard sees it") { world.settle(); }
     SUBCASE("the guard was away") {
-        world.reconciler = Reconciler(libvirt_xml(), {{web, {4, RecordedState::begun}}});
+        world.reconciler = Reconciler(libvirt_xml(), {{web, {4, RecordedState::started}}});
         world.show();
         world.say(Goal::run, 4, 1h);
         world.settle();

@@ -58,7 +58,7 @@ TEST_CASE("no crash: a running VM keeps no saved memory of an earlier run") {
     Owner node;
     node.end = End::saved;
     node.settle(1);
-    CHECK(node.done == std::vector{VmAction::protect});
+    CHECK(node.done == std::vector{VmAction::mark});
 }
 
 TEST_CASE("no crash: with stay-off a shutdown waits for the ledger") {

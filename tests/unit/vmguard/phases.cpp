@@ -80,7 +80,7 @@ TEST_CASE(
                                                       .ownership_index = 4}};
                 vm.text.complete = true;
                 vm.listed = at(1s);
-                vm.record = VmRecord{4, RecordedState::begun};
+                vm.record = VmRecord{4, RecordedState::started};
                 vm.phase = from;
                 const HostContext host{.format = libvirt_xml(), .now = at(2s), .leased = is_leased};
                 const bool may_start = is_leased && vm.desired->goal == wire::VmGoal::run;

@@ -243,7 +243,7 @@ TEST_CASE("a guest found running is taken for what it is") {
 }
 
 TEST_CASE("an inquestd whose ledger lags does not end our guest") {
-    GuardWorld world({{web, {5, RecordedState::begun}}});
+    GuardWorld world({{web, {5, RecordedState::started}}});
     world.run_state = RunState::running;
     world.show();
     world.say(Goal::foreign, 4);

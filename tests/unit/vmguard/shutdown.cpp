@@ -30,10 +30,10 @@ TEST_CASE("shutdown: a guest moves live to its destination, and the guard awaits
     node.settle();
     CHECK(node.was(VmAction::move));
     CHECK(node.seen().state == wire::VmState::gone);
-    CHECK_FALSE(node.reconciler.has_handed_over(node.now()));
+    CHECK_FALSE(node.reconciler.is_shutdown_done(node.now()));
     node.say(Goal::foreign, 5, 2h);
     node.settle();
-    CHECK(node.reconciler.has_handed_over(node.now()));
+    CHECK(node.reconciler.is_shutdown_done(node.now()));
 }
 
 TEST_CASE("shutdown: a guest without a destination gets its own time after the power button") {
@@ -44,12 +44,12 @@ TEST_CASE("shutdown: a guest without a destination gets its own time after the p
     node.pass(29min + 20s);
     CHECK(node.seen().why == "it has not obeyed the power button yet: its power is cut in 40s");
     CHECK_FALSE(node.was(VmAction::destroy));
-    CHECK_FALSE(node.reconciler.has_handed_over(node.now()));
+    CHECK_FALSE(node.reconciler.is_shutdown_done(node.now()));
     node.pass(40s);
     CHECK(node.seen().why == "its power was cut after 30m: it ignored the power button");
     CHECK_FALSE(node.was(VmAction::start));
     node.pass(15s);
-    CHECK_MESSAGE(node.reconciler.has_handed_over(node.now()), "also if no release is committed");
+    CHECK_MESSAGE(node.reconciler.is_shutdown_done(node.now()), "also if no release is committed");
 }
 
 TEST_CASE("shutdown: a VM that is given to the node meanwhile does not start") {
@@ -94,13 +94,13 @@ TEST_CASE("shutdown: a node without guests waits to learn whether the owners sto
     node.say(Goal::foreign, 4, 1h);
     node.reconciler.shut_down(node.now());
     node.settle();
-    CHECK_FALSE(node.reconciler.has_handed_over(node.now()));
+    CHECK_FALSE(node.reconciler.is_shutdown_done(node.now()));
     node.clock += 6s;
     for (const bool needed : {true, false}) {
         node.duty.vote_needed = needed;
         node.say(Goal::foreign, 4, 1h);
         node.settle();
-        CHECK(node.reconciler.has_handed_over(node.now()) == !needed);
+        CHECK(node.reconciler.is_shutdown_done(node.now()) == !needed);
     }
 }
 

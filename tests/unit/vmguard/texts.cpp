@@ -27,7 +27,7 @@ std::string domain(const std::string& disk, const std::string& uuid = web) {
 TEST_CASE("notes are read as they were written, and no other way") {
     const VmRecords notes{
         {*parse_uuid(web), {4, RecordedState::ended}},
-        {*parse_uuid("ffffffff-2222-3333-4444-000000000001"), {1, RecordedState::begun}}};
+        {*parse_uuid("ffffffff-2222-3333-4444-000000000001"), {1, RecordedState::started}}};
     const std::string text = to_text(notes);
     CHECK(text.substr(0, web.size() + 9) == web + " 4 ended\n");
     CHECK(parse_records(text) == notes);

@@ -71,7 +71,7 @@ class GuardWorld {
         if (tasks.records)
             reconciler.records_written(
                 records_fail ? std::optional(Error{"no space left"}) : std::nullopt, now());
-        for (const wire::PieceRequest& wanted : tasks.piece_requests) {
+        for (const wire::DefinitionChunkRequest& wanted : tasks.piece_requests) {
             reconciler.receive(wire::DefinitionPiece{wanted.uuid, wanted.digest, probes,
                                                      static_cast<std::uint32_t>(xml.size()),
                                                      wanted.offset, xml.substr(wanted.offset)},
@@ -105,7 +105,7 @@ class GuardWorld {
             if (action == VmAction::destroy) run_state = ListedVm::RunState::off;
             if (action == VmAction::pause) run_state = ListedVm::RunState::paused;
             if (action == VmAction::move) run_state = ListedVm::RunState::migrated;
-            if (action == VmAction::protect || action == VmAction::start) marked = true;
+            if (action == VmAction::mark || action == VmAction::start) marked = true;
             if (action == VmAction::unmark) marked = false;
         }
         reconciler.done(result_of({.action = action, .uuid = web}, error), now());

@@ -97,7 +97,7 @@ TEST_CASE("what the guard tells inquestd is the same on both sides") {
     const Row rows[] = {
         {"nothing runs", presence_of(0, 0)},
         {"all that can be said", presence_of(guarded_vms_max, reported_failures_max)},
-        {"it lacks a domain", PieceRequest{uuid(3), 77, 32'768}},
+        {"it lacks a domain", DefinitionChunkRequest{uuid(3), 77, 32'768}},
         {"there is one",
          CandidateFound{
              "web", {"disk vda is a local file"}, uuid(3), true, 2048, 4, 77, 12, 9, "</>"}},

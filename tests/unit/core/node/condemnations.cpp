@@ -215,7 +215,7 @@ TEST_SUITE("core: condemnations") {
             REQUIRE(cluster.proposals("n1").has_value() == row.waits);
             if (!row.waits) continue;
             CHECK(cluster.proposals("n1")->awaits_receipt);
-            const auto& fit = cluster.proposals("n1")->executors;
+            const auto& fit = cluster.proposals("n1")->fence_executors;
             REQUIRE(fit.size() == 2);
             CHECK_MESSAGE(fit[0] == MemberId(1), "itself first");
             CHECK_MESSAGE(fit[1] == MemberId(2), "then who is heard; never who is lost");
