@@ -3,6 +3,7 @@
 #include "heartbeat/agreement/holds.hpp"
 #include "heartbeat/placement/plans.hpp"
 
+#include <algorithm>
 #include <utility>
 #include <vector>
 
@@ -68,7 +69,14 @@ void VmOwnership::on_applied(const ClusterState& state, const ClusterEntry& entr
 
 placement::Hosts VmOwnership::hosts(const Replica& replica) const {
     placement::Hosts all = reports_.hosts(replica.now);
-    for (placement::Host& host : all) host.is_responsive = replica.is_responsive(host.member);
+    for (placement::Host& host : all) {
+        host.is_responsive = replica.is_responsive(host.member);
+        if (host.is_responsive) continue;
+        // A node that cannot hear the coordinator may still report itself as ready.
+        const Instant answered =
+            std::max(replica.raft.heard(host.member), replica.coordinator_since);
+        host.since_ready = std::max(host.since_ready, replica.now - answered);
+    }
     return all;
 }
 
