@@ -45,6 +45,9 @@ void HarmJudge::sampled(const World& world) {
         if (!machine.runs()) continue;
         applied(world, host);
     }
+    for (auto& [key, guest] : guests_) {
+        if (guest.is_to_stop) guest.stop_wanted = world.now();
+    }
 }
 
 /// By the host's own ledger: a committed wish remains a reason until the host hears of the next.
@@ -54,6 +57,8 @@ void HarmJudge::applied(const World& world, std::size_t host) {
     for (const GuardedVm& vm : state.vms.list) {
         if (vm.target_role == TargetRole::stopped)
             guests_[{host, vm.uuid}].stop_wanted = world.now();
+        if (machine.scribe().agreement().is_caught_up())
+            guests_[{host, vm.uuid}].is_to_stop = vm.target_role == TargetRole::stopped;
         if (may_restart(world, vm) && truth_.reports_to(world, *world.place(vm.destination), host))
             guests_[{host, vm.uuid}].restart_allowed = world.now();
     }

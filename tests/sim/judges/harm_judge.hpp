@@ -36,6 +36,7 @@ class HarmJudge : public Watcher {
     struct OfGuest {
         Moment stop_wanted{};
         Moment restart_allowed{};  ///< by its move, towards a living and fit target
+        bool is_to_stop = false;   ///< by the last current ledger that its guard can know
     };
     struct Order {
         HarmReason reason = HarmReason::no_reason;

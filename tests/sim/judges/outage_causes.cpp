@@ -126,16 +126,20 @@ bool OutageCauses::needs_unfencing(std::size_t host) const {
 bool OutageCauses::stays_cut_off(std::size_t host) const {
     if (!needs_unfencing(host)) return false;
     const FenceYard& yard = world_.fences();
-    for (const FenceLevel& level : world_.cluster().members[host].fence.levels) {
+    const Host& machine = world_.host(host);
+    bool can_unfence = false;
+    for (const FenceLevel& level : state_.member(machine.self())->fence.levels) {
         for (const FencePart& part : level) {
             const FenceDevice* device = state_.device(part.device);
             if (device == nullptr || device->proves != FenceProof::storage) continue;
+            can_unfence = true;
             if (yard.fails(host, host, device->name) || yard.refuses(host, host, device->name) ||
                 yard.takes(host) >= device->timeout)
                 return true;
         }
     }
-    return false;
+    // A node that has joined later has no fence plan yet.
+    return !can_unfence && !machine.guard()->hypervisor().cut().empty();
 }
 
 // ---- Holds --------------------------------------------------------------------------------------
