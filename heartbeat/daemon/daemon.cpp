@@ -140,7 +140,7 @@ void Daemon::open_event_log(const Parts& parts) {
 /// These parts open nothing.
 void Daemon::connect_parts() {
     events_ = std::make_unique<EventReporter>(EventReporter::Parts{
-        config_, core_, journal_, *control_, *membership_, *event_log_, traffic_});
+        config_, core_, journal_, *control_, *membership_, *event_log_, traffic_, *links_});
     health_ =
         std::make_unique<HealthMonitor>(core_, *membership_, watchdog_, *event_log_, *events_);
     systemd_ = std::make_unique<SystemdStatus>(journal_, core_, *membership_);
@@ -195,6 +195,7 @@ ReplyContext Daemon::reply_context() const {
             .watchdog = watchdog_,
             .links = *links_,
             .history = events_->history(),
+            .path_health = events_->path_health(),
             .final_log = events_->final_log(),
             .outages = health_->outages(),
             .kept = supervisor_.is_there(),

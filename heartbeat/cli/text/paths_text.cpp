@@ -169,6 +169,16 @@ std::string peers(const Screen& screen, const Json& path) {
                           buses, reasons});
 }
 
+std::string path_warnings_text(const Screen& screen, const Json& reply) {
+    std::string text;
+    for (const Json& warning : list_of(reply, "warnings")) {
+        text += paragraph(paint(screen, Tone::warning, "Warning:") + " ",
+                          text_of(warning, "what") + "; " + text_of(warning, "remedy") + ".",
+                          screen.width);
+    }
+    return text;
+}
+
 }  // namespace
 
 std::string paths_text(const Screen& screen, const Json& reply) {
@@ -178,7 +188,8 @@ std::string paths_text(const Screen& screen, const Json& reply) {
                 hca(screen, path) + peers(screen, path);
     }
     if (text.empty()) return "There is no path.\n";
-    const std::string history = flapping_text(screen, reply) + lost_together_text(screen, reply);
+    const std::string history = path_warnings_text(screen, reply) + flapping_text(screen, reply) +
+                                lost_together_text(screen, reply);
     return text + (history.empty() ? "" : "\n" + history);
 }
 

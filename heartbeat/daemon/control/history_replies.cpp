@@ -1,5 +1,7 @@
 #include "heartbeat/daemon/control/history_replies.hpp"
 
+#include "heartbeat/daemon/host/wall_time.hpp"
+
 #include <fmt/format.h>
 #include <nlohmann/json.hpp>
 
@@ -64,6 +66,20 @@ std::vector<netmon::Finding> joint_loss_findings(const ReplyContext& k) {
              "failure domain (`fate`) in cluster.toml"});
     }
     return found;
+}
+
+ordered_json path_warnings(const ReplyContext& k) {
+    ordered_json all = ordered_json::array();
+    for (const PathWarning& warning : k.path_health.warnings()) {
+        all.push_back({{"cause", word(warning.cause)},
+                       {"paths", warning.paths},
+                       {"peers", warning.peers},
+                       {"port", warning.cause == PathWarning::Cause::loss ? "" : warning.subject},
+                       {"since", wall_time(warning.since, k.clocks)},
+                       {"what", warning.what},
+                       {"remedy", warning.remedy}});
+    }
+    return all;
 }
 
 }  // namespace inquest::daemon

@@ -87,6 +87,9 @@ std::string paths_reply(const ReplyContext& k) {
                 entry["address"] = there == nullptr ? "" : there->address.text;
                 entry["since"] = wall_time(path.since, k.clocks);
                 entry["flaps"] = path.flaps;
+                const BeatCounts beats = k.traffic.loss().counts(path_id, id);
+                entry["beats_received"] = beats.received;
+                entry["beats_lost"] = config.kind == PathKind::disk ? 0 : beats.lost;
                 entry["quality"] = quality(path);
                 entry["bus"] = bus_of_peer(links, id, path_id);
                 entry["way"] = way_to(k, path_id, peer.name);
@@ -115,6 +118,7 @@ std::string paths_reply(const ReplyContext& k) {
     }
     return dump({{"node", report.name},
                  {"paths", std::move(paths)},
+                 {"warnings", path_warnings(k)},
                  {"flapping", flapping(k)},
                  {"lost_together", lost_together(k)}});
 }

@@ -12,6 +12,7 @@
 #include "heartbeat/daemon/host/reply.hpp"
 #include "heartbeat/daemon/membership/membership.hpp"
 #include "heartbeat/daemon/network/links.hpp"
+#include "heartbeat/daemon/network/path_health.hpp"
 #include "heartbeat/daemon/network/path_history.hpp"
 #include "heartbeat/daemon/network/traffic.hpp"
 #include "heartbeat/daemon/supervisor/watchdog_control.hpp"
@@ -43,6 +44,7 @@ struct ReplyContext {
     const WatchdogControl& watchdog;
     const Links& links;
     const PathHistory& history;
+    const PathHealth& path_health;
     const std::map<std::string, FinalLog>& final_log;  ///< by name of the peer
     const guests::OutageWatch& outages;
     bool kept = false;                           ///< inquest-keeper supervises this daemon

@@ -47,14 +47,19 @@ bool is_alert(const Transition& transition) {
 }
 
 std::vector<FenceOption> alert_environment(const Transition& transition, const std::string& wall) {
+    return alert_environment(transition, wall, word(transition.kind), log_line(transition));
+}
+
+std::vector<FenceOption> alert_environment(const Transition& transition, const std::string& wall,
+                                           std::string_view name, const std::string& line) {
     const auto fit = [](std::string_view text) { return wire::presentable(text, value_bytes_max); };
-    return {{"INQUEST_EVENT", std::string(word(transition.kind))},
+    return {{"INQUEST_EVENT", std::string(name)},
             {"INQUEST_FROM", fit(transition.from)},
             {"INQUEST_OBSERVER", fit(transition.observer)},
             {"INQUEST_PATH", fit(transition.path)},
             {"INQUEST_PEER", fit(transition.peer)},
             {"INQUEST_REASON", fit(transition.reason)},
-            {"INQUEST_TEXT", fit(log_line(transition))},
+            {"INQUEST_TEXT", fit(line)},
             {"INQUEST_TIME", wall},
             {"INQUEST_TO", fit(transition.to)}};
 }

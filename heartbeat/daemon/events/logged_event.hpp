@@ -5,12 +5,15 @@
 #include "heartbeat/reboot_reason/wall.hpp"
 
 #include <string>
+#include <string_view>
 
 namespace inquest::daemon {
 
 struct LoggedEvent {
     Transition transition;
     reboot_reason::Wall wall{};  ///< as the clock stood then
+    /// Names an event that only the daemon raises. Empty: the transition's kind names it.
+    std::string_view name{};
 };
 
 /// One line of `inquest events --json`.

@@ -12,7 +12,8 @@ Result<Surroundings> look_around(const std::vector<netmon::Destination>& destina
     if (!links) return tl::unexpected(links.error());
     auto ways = netmon::find_ways(destinations);
     if (!ways) return tl::unexpected(ways.error());
-    return Surroundings{std::move(*links), std::move(*ways), netmon::hca_ports()};
+    auto ports = netmon::ethernet_readings(*links);
+    return Surroundings{std::move(*links), std::move(*ways), netmon::hca_ports(), std::move(ports)};
 }
 
 }  // namespace

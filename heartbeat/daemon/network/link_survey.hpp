@@ -4,6 +4,7 @@
 #pragma once
 
 #include "netmon/hca.hpp"
+#include "netmon/port_readings.hpp"
 #include "netmon/rtnetlink.hpp"
 #include "netmon/ways.hpp"
 
@@ -21,6 +22,7 @@ struct Surroundings {
     netmon::Table links;
     std::vector<netmon::Way> ways;  ///< empty too where the kernel does not say
     std::vector<netmon::HcaPort> hca_ports;
+    std::vector<netmon::PortReading> ethernet_ports;
 };
 
 class LinkSurvey {

@@ -94,6 +94,7 @@ void Links::surveyed(Result<Surroundings> found) {
         watch_.learn(std::move(found->links));
         ways_ = std::move(found->ways);
         hca_ports_ = std::move(found->hca_ports);
+        ethernet_ports_ = std::move(found->ethernet_ports);
         return callbacks_.ready();
     }
     journal_.log(Level::warning, fmt::format("rtnetlink: {}: rescanning links in a second",

@@ -50,6 +50,7 @@ class Links {
     /// As of the last survey.
     const std::vector<netmon::Way>& ways() const { return ways_; }
     const std::vector<netmon::HcaPort>& hca_ports() const { return hca_ports_; }
+    const std::vector<netmon::PortReading>& ethernet_ports() const { return ethernet_ports_; }
 
  private:
     void wait();
@@ -59,6 +60,7 @@ class Links {
     Interest interest_;
     std::vector<netmon::Way> ways_;
     std::vector<netmon::HcaPort> hca_ports_;
+    std::vector<netmon::PortReading> ethernet_ports_;
     Callbacks callbacks_;
     netmon::Watch watch_;
     netmon::Legs legs_;

@@ -2,6 +2,8 @@
 
 #include "heartbeat/base/words.hpp"
 
+#include <variant>
+
 namespace inquest::daemon {
 
 using namespace std::chrono_literals;
@@ -19,7 +21,10 @@ class Traffic::Intake final : public Port::Sink {
     void datagram(Port::Datagram bytes, const paths::Endpoint& from, Instant arrived) override {
         traffic_.take(bytes, {path_, from, arrived, now_}, node_, out_);
     }
-    void event(const Event& event) override { node_.step(now_, event, out_); }
+    void event(const Event& event) override {
+        if (std::holds_alternative<Overrun>(event)) traffic_.loss_.excuse(path_);
+        node_.step(now_, event, out_);
+    }
     void poison_pill(const wire::PoisonPill& pill) override { traffic_.poison_pill_ = pill; }
 
  private:
@@ -106,7 +111,9 @@ void Traffic::take(std::span<const std::byte> datagram, const Origin& origin, No
         if (!node.roster().index_of(beat_.sender) && beat_.via == no_member_id)
             on_non_member(origin, decoded->id);
         const bool retired = decoded->key == wire::Signature::Key::retired;
+        const std::uint64_t accepted = node.beats_heard();
         node.step(origin.now, BeatHeard{beat_, origin.path, origin.arrived, retired}, out);
+        if (node.beats_heard() != accepted) loss_.count(beat_);
         return;
     }
     if (decoded.error() == wire::Refusal::magic) {

@@ -6,6 +6,7 @@
 
 #include "heartbeat/config/host_config.hpp"
 #include "heartbeat/core/node/node.hpp"
+#include "heartbeat/daemon/network/beat_loss.hpp"
 #include "heartbeat/daemon/network/port.hpp"
 #include "heartbeat/wire/beats/beat_codec.hpp"
 #include "heartbeat/wire/beats/poison_pill.hpp"
@@ -91,6 +92,7 @@ class Traffic {
 
     /// Datagrams refused before the core saw them, by reason.
     Port::Counts refused() const;
+    const BeatLoss& loss() const { return loss_; }
 
  private:
     struct Origin {
@@ -119,6 +121,7 @@ class Traffic {
     Beat beat_;  ///< the reused decoding buffer
     std::array<std::byte, wire::beat_bytes_max> bytes_{};
     std::array<std::uint64_t, wire::refusals> refused_{};
+    BeatLoss loss_;
 };
 
 }  // namespace inquest::daemon

@@ -1,16 +1,23 @@
 #include "heartbeat/daemon/node/event_reporter.hpp"
 
+#include "heartbeat/core/settings/phrase.hpp"
 #include "heartbeat/daemon/events/alert.hpp"
 #include "heartbeat/daemon/events/logged_event.hpp"
 #include "heartbeat/daemon/host/wall_time.hpp"
+#include "heartbeat/daemon/network/health_sample.hpp"
 
 #include <fmt/format.h>
 
+#include <chrono>
 #include <cstdint>
+#include <string_view>
 #include <utility>
 
 namespace inquest::daemon {
 namespace {
+
+/// The first sample of the paths' health waits for the first survey of the links.
+constexpr Duration first_survey_time = std::chrono::seconds(1);
 
 Level level_of(const Transition& transition) {
     if (transition.kind == Transition::Kind::would_have_failed_over ||
@@ -36,6 +43,15 @@ Level level_of(const Transition& transition) {
     return transition.kind == Transition::Kind::path ? Level::info : Level::notice;
 }
 
+/// Lets an incident name the switch, even after the configuration has changed.
+void add_failure_domain(Transition& event, const ClusterConfig& cluster) {
+    if (event.kind != Transition::Kind::path) return;
+    for (const PathConfig& path : cluster.paths) {
+        if (path.name == event.path && !path.fate.empty())
+            event.facts += (event.facts.empty() ? "fate=" : " fate=") + path.fate;
+    }
+}
+
 }  // namespace
 
 EventReporter::EventReporter(const Parts& parts)
@@ -46,12 +62,15 @@ EventReporter::EventReporter(const Parts& parts)
       membership_(parts.membership),
       event_log_(parts.event_log),
       traffic_(parts.traffic),
-      history_(config_.cluster, core_.name()) {}
+      links_(parts.links),
+      history_(config_.cluster, core_.name()),
+      sample_due_(read_clocks().now + first_survey_time) {}
 
 void EventReporter::report(const Transition& transition, const Clocks& clocks) {
     const auto flaps = history_.heed(transition, clocks);
     journal_.log(level_of(transition), transition);
     LoggedEvent event{transition, wall_of(transition.when, clocks)};
+    add_failure_domain(event.transition, config_.cluster);
     if (control_.has_followers()) control_.report(event_message(event));
     if (!config_.notify.empty() && is_alert(transition) && !history_.holds_back(transition))
         membership_.notify(config_.notify,
@@ -94,6 +113,34 @@ void EventReporter::report_final_log(const Clocks& clocks) {
 
 void EventReporter::tick(const Clocks& clocks) {
     for (const Transition& calm : history_.tick(clocks)) report(calm, clocks);
+    if (clocks.now < sample_due_) return;
+    sample_due_ = clocks.now + PathHealth::interval;
+    const HealthSample sample = health_sample(config_, traffic_, links_);
+    for (const PathHealth::Change& change : path_health_.update(sample, clocks.now))
+        report_path_health(change, clocks);
+}
+
+void EventReporter::report_path_health(const PathHealth::Change& change, const Clocks& clocks) {
+    constexpr std::string_view name = "path-health";
+    const PathWarning& warning = change.warning;
+    const Transition fields{.kind = Transition::Kind::path,
+                            .when = clocks.now,
+                            .observer = core_.name(),
+                            .peer = core_.name(),
+                            .path = join(warning.paths, ","),
+                            .from = change.raised ? "none" : "warning",
+                            .to = change.raised ? "warning" : "none",
+                            .facts = fmt::format("cause={}", word(warning.cause)),
+                            .reason = change.reason};
+    const std::string line = fmt::format("path={} {}={}->{} {} reason=\"{}\"", fields.path, name,
+                                         fields.from, fields.to, fields.facts, fields.reason);
+    journal_.log(change.raised ? Level::warning : Level::notice, line);
+    LoggedEvent event{fields, wall_of(clocks.now, clocks), name};
+    if (control_.has_followers()) control_.report(event_message(event));
+    if (!config_.notify.empty())
+        membership_.notify(config_.notify,
+                           alert_environment(fields, wall_time(clocks.now, clocks), name, line));
+    event_log_.note(std::move(event));
 }
 
 }  // namespace inquest::daemon

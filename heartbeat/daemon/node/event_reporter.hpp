@@ -1,7 +1,7 @@
 // Delivers each event to the journal, to `inquest events --follow`, to the alert program, to the
 // event log, and to the memory that peers read over RDMA if this node hangs.
 //
-// No call blocks. The caller must call tick() once in each wake, so that flapping paths calm down.
+// No call blocks. The caller must call tick() once in each wake, for flapping and path warnings.
 #pragma once
 
 #include "heartbeat/config/host_config.hpp"
@@ -11,6 +11,8 @@
 #include "heartbeat/daemon/events/event_log_thread.hpp"
 #include "heartbeat/daemon/host/journal.hpp"
 #include "heartbeat/daemon/membership/membership.hpp"
+#include "heartbeat/daemon/network/links.hpp"
+#include "heartbeat/daemon/network/path_health.hpp"
 #include "heartbeat/daemon/network/path_history.hpp"
 #include "heartbeat/daemon/network/traffic.hpp"
 #include "heartbeat/daemon/node/core_driver.hpp"
@@ -32,6 +34,7 @@ class EventReporter {
         Membership& membership;
         EventLogThread& event_log;
         Traffic& traffic;
+        const Links& links;
     };
 
     explicit EventReporter(const Parts& parts);
@@ -44,9 +47,12 @@ class EventReporter {
     void tick(const Clocks& clocks);
 
     const PathHistory& history() const { return history_; }
+    const PathHealth& path_health() const { return path_health_; }
     const std::map<std::string, FinalLog>& final_log() const { return final_log_; }
 
  private:
+    void report_path_health(const PathHealth::Change& change, const Clocks& clocks);
+
     const config::HostConfig& config_;
     const CoreDriver& core_;
     Journal& journal_;
@@ -54,7 +60,10 @@ class EventReporter {
     Membership& membership_;
     EventLogThread& event_log_;
     Traffic& traffic_;
+    const Links& links_;
     PathHistory history_;
+    PathHealth path_health_;
+    Instant sample_due_;
     std::map<std::string, FinalLog> final_log_;  ///< the newest, by the peer's name
 };
 
