@@ -375,6 +375,19 @@ groups:
             cable or a transceiver.
           runbook_url: docs/reference/alerts.md#inquestpathloss
 
+      - alert: InquestPathDegrading
+        expr: |
+          count by (cluster, path, cause) (
+            inquest_path_warning * on (instance) group_left (cluster) inquest_node_info == 1)
+        for: 3m
+        labels: {severity: ticket}
+        annotations:
+          summary: "{{ $labels.path }} is getting worse ({{ $labels.cause }}), seen by {{ $value }} node(s)"
+          description: >-
+            The path loses heartbeats, or a port below it counts errors or has slowed down. Run
+            `inquest paths` on a node whose inquest_path_warning is 1; it names the port or the peer.
+          runbook_url: docs/reference/alerts.md#inquestpathdegrading
+
       - alert: InquestPathsShareFate
         expr: |
           max by (cluster, paths) ((

@@ -309,6 +309,20 @@ void local_halves(Page& page, const json& paths) {
     }
 }
 
+void path_warnings(Page& page, const json& paths) {
+    std::set<std::pair<std::string, std::string>> raised;
+    for (const json& warning : paths.value("warnings", json::array())) {
+        for (const json& path : warning.at("paths"))
+            raised.emplace(path.get<std::string>(), text(warning, "cause"));
+    }
+    Family family = page.gauge("path_warning", "Whether the path is getting worse, by cause");
+    for (const json& path : paths.at("paths")) {
+        const std::string name = text(path, "name");
+        for (const char* cause : {"loss", "errors", "speed"})
+            family.add(raised.contains({name, cause}), {{"path", name}, {"cause", cause}});
+    }
+}
+
 /// Things below paths, each once, though several paths may go over it.
 std::vector<json> below(const json& paths, const char* what, const char* name) {
     std::set<std::string> known;
@@ -428,6 +442,7 @@ std::vector<MetricFamily> metrics_of(const Picture& picture) {
     path_quality(page, all, status);
     bus_links(page, all);
     local_halves(page, paths);
+    path_warnings(page, paths);
     bonds(page, paths);
     links(page, paths);
     hca_ports(page, paths);

@@ -5,6 +5,7 @@
 #include "heartbeat/service/log_line.hpp"
 #include "heartbeat/web/live.hpp"
 #include "heartbeat/web/news.hpp"
+#include "heartbeat/web/path_sampler.hpp"
 #include "heartbeat/web/server.hpp"
 #include "heartbeat/web/site.hpp"
 
@@ -43,7 +44,8 @@ int run(const Folders& folders) {
     Pictures pictures(io, folders.run);
     Live live(io, pictures);
     Tallies tallies;
-    Site site(io, folders.run, folders.page, pictures, tallies);
+    PathSampler sampler(io, folders.run);
+    Site site(io, folders.run, folders.page, pictures, tallies, sampler);
     const News news(io, folders.run, [&](const std::string& text, const incidents::Event& event) {
         tallies.happened(event);
         live.happened(text);

@@ -70,12 +70,14 @@ Response draw_incidents(const std::vector<std::string>& texts) {
 }  // namespace
 
 Site::Site(boost::asio::io_context& io, std::filesystem::path run,
-           const std::filesystem::path& page, Pictures& pictures, const Tallies& tallies)
+           const std::filesystem::path& page, Pictures& pictures, const Tallies& tallies,
+           const PathSampler& sampler)
     : io_(io),
       run_(std::move(run)),
       page_(read_page(page)),
       pictures_(pictures),
-      tallies_(tallies) {}
+      tallies_(tallies),
+      sampler_(sampler) {}
 
 void Site::answer(std::string_view target, const Reply& reply) {
     const auto [path, query] = split_target(target);
@@ -90,6 +92,7 @@ void Site::answer_api(std::string_view path, std::string_view query, const Reply
     constexpr std::string_view explaining = "explain/";
     if (path == "status") return document(&Picture::status, reply);
     if (path == "paths") return document(&Picture::paths, reply);
+    if (path == "path-history") return reply({.body = sampler_.document()});
     if (path == "vms") return document(&Picture::vms, reply);
     if (path == "events") return past(query, draw_events, reply);
     if (path == "incidents") return past(query, draw_incidents, reply);

@@ -466,3 +466,30 @@ tests:
       - expr: count without (alertstate, severity, leg, device, port, link, reason, verdict) (ALERTS{alertstate="firing"})
         eval_time: 30m
         exp_samples: []
+
+  - name: "InquestPathDegrading fires: a port stays slow"
+    interval: 15s
+    input_series:
+      - {series: 'up{job="inquest",instance="n1"}', values: '1x20'}
+      - {series: 'inquest_node_info{cluster="c",node="n1",instance="n1"}', values: '1x20'}
+      - {series: 'inquest_quorate{instance="n1"}', values: '1x20'}
+      - {series: 'inquest_path_warning{instance="n1",path="lan-a",cause="loss"}', values: '0x20'}
+      - {series: 'inquest_path_warning{instance="n1",path="lan-a",cause="speed"}', values: '1x20'}
+    promql_expr_test:
+      - expr: count without (alertstate, severity) (ALERTS{alertstate="firing"})
+        eval_time: 4m
+        exp_samples:
+          - {labels: '{alertname="InquestPathDegrading",cluster="c",path="lan-a",cause="speed"}', value: 1}
+
+  - name: "InquestPathDegrading is silent: the warning is two minutes old"
+    interval: 15s
+    input_series:
+      - {series: 'up{job="inquest",instance="n1"}', values: '1x20'}
+      - {series: 'inquest_node_info{cluster="c",node="n1",instance="n1"}', values: '1x20'}
+      - {series: 'inquest_quorate{instance="n1"}', values: '1x20'}
+      - {series: 'inquest_path_warning{instance="n1",path="lan-a",cause="loss"}', values: '0x20'}
+      - {series: 'inquest_path_warning{instance="n1",path="lan-a",cause="speed"}', values: '0x8 1x12'}
+    promql_expr_test:
+      - expr: count without (alertstate, severity) (ALERTS{alertstate="firing"})
+        eval_time: 4m
+        exp_samples: []
