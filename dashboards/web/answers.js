@@ -106,6 +106,15 @@ export function reachable(status) {
     return { ...answer, text: answer.text + without };
 }
 
+/// Adds the paths that are getting worse to the answer of `reachable`.
+export function with_warnings(answer, warnings) {
+    if (warnings.length === 0) return answer;
+    const more = [...(answer.more ?? []), ...warnings.map((warning) => sentence(warning.what))];
+    if (answer.word !== 'yes') return { ...answer, more };
+    const head = `Yes, with ${plural(warnings.length, 'warning')}.`;
+    return { ...answer, word: 'partly', head, more };
+}
+
 /// What would keep every failover from happening.
 function obstacles(status) {
     if (!status.ledger) return ['There is no ledger: `inquest init` makes one'];

@@ -1,5 +1,8 @@
 // Puts the page together: news comes in, and each part of the page shows what concerns it.
-import { could_fail_over, happened, reachable } from './answers.js';
+import { could_fail_over, happened, reachable, with_warnings } from './answers.js';
+import { cabling } from './cabling.js';
+import { follow_charts } from './charts.js';
+import { show_diagram } from './diagram.js';
 import { attribute, element, prose, rebuild, say } from './elements.js';
 import { Panel } from './explanation.js';
 import { show_facts } from './facts.js';
@@ -48,7 +51,8 @@ const outdated = (answer) => ({
 function show_answers(is_silent) {
     const guests = whole_guests(known.vms, known.status);
     const as_of_now = (answer) => (is_silent ? outdated(answer) : answer);
-    show_answer('answer-reach', as_of_now(reachable(known.status)));
+    const reach = with_warnings(reachable(known.status), known.paths?.warnings ?? []);
+    show_answer('answer-reach', as_of_now(reach));
     show_answer('answer-failover', as_of_now(could_fail_over(known.status, guests)));
     const past = happened(week.incidents, now());
     show_answer('answer-past', is_silent ? { ...past, word: 'unknown' } : past);
@@ -65,6 +69,11 @@ function show_status() {
     show_facts(by_id('facts'), status);
     matrix.show(status);
     nodes.show(status, whole_guests(known.vms, status), now());
+}
+
+function show_cabling() {
+    by_id('cabling').hidden = false;
+    show_diagram(by_id('diagram'), by_id('link-faults'), cabling(known.status, known.paths));
 }
 
 function show_past() {
@@ -120,10 +129,12 @@ function take(kind, told) {
     if (known.status === null || kind === 'happening') return;
     document.documentElement.classList.remove('waiting');
     show_status();
+    if (kind === 'paths') show_cabling();
     show_silence();
 }
 
 offer_themes(by_id('themes'));
+follow_charts(by_id('charts'));
 const week = new History(show_past);
 const news = new News(take);
 setInterval(show_silence, 1000);

@@ -31,6 +31,7 @@ const of_kind = {
     leg: (e) =>
         `${e.leg ?? 'A leg'} of ${e.bond ?? 'a bond'} on ${e.observer} is ${e.to.replaceAll('-', ' ')}`,
     flapping: (e) => `${e.peers} on ${e.paths}: ${e.to}`,
+    'path-health': (e) => (e.to === 'warning' ? 'Path warning' : 'Path warning ended'),
     'last-words': (e) => `Last report from ${e.peers}`,
     vm: (e) => (e.to === 'none' ? `A finding on ${e.peers} has ended` : `A VM on ${e.peers} is at risk`),
 };
@@ -40,6 +41,7 @@ const words_for_marks = {
     watchdog: (e) => (e.to === 'starved' ? 'lost' : 'alive'),
     leg: (e) => ({ broken: 'lost', good: 'alive' })[e.to] ?? 'note',
     path: (e) => e.to,
+    'path-health': (e) => (e.to === 'warning' ? 'partly' : 'note'),
     verdict: (e) => e.to,
     fencing: (e) => e.to,
 };

@@ -5,7 +5,7 @@ import { parseArgs } from 'node:util';
 import { enter } from './browser.mjs';
 import { mock_daemon } from './daemon.mjs';
 import { overflow, overlaps } from './layout.mjs';
-import { scenes } from './expected.mjs';
+import { charted, marked, scenes } from './expected.mjs';
 import { behaviour } from './behaviour.mjs';
 
 const usage = `tests/web/run [--url URL] [--scene NAME] [--quick]
@@ -100,9 +100,21 @@ async function open(browser, url) {
     return { page, complaints };
 }
 
+async function check_links(page, name) {
+    await page.waitForSelector('#diagram svg');
+    await page.waitForSelector('#charts svg');
+    const parts = await page
+        .locator('#diagram :is([data-tone="warn"], [data-tone="bad"])')
+        .evaluateAll((all) => all.map((part) => part.dataset.part));
+    judge(`${name}: the fault's place`, `${parts}` !== `${marked[name] ?? []}` && `[${parts}]`);
+    if (name in charted)
+        judge(`${name}: charts`, (await page.locator(charted[name]).count()) !== 1 && 'not drawn');
+}
+
 async function visit(browser, daemon, name, scene) {
     await daemon.play(scene.after ?? name);
     const { page, complaints } = await open(browser, daemon.url);
+    if (!scene.lacks_documents) await check_links(page, name);
     if (scene.after) await daemon.play(name);
     if (scene.wait) await page.waitForSelector(scene.wait, { timeout: 15000 });
     await page

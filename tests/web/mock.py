@@ -67,7 +67,8 @@ class Mock(BaseHTTPRequestHandler):
         world, now = self.stage.world(), datetime.now(timezone.utc)
         documents = {"status": lambda: told.status(world, now), "paths": lambda: told.paths(world),
                      "vms": lambda: told.vms(world), "events": lambda: world.events,
-                     "incidents": lambda: world.incidents}
+                     "incidents": lambda: world.incidents,
+                     "path-history": lambda: told.path_history(world, now)}
         if world.is_old:
             documents = {"status": documents["status"]}
         if name in documents:

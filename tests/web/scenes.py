@@ -96,6 +96,33 @@ def switch_off(now: datetime) -> World:
     return world
 
 
+def own_leg(now: datetime) -> World:
+    """The cable of n1's standby leg is pulled."""
+    world = rack(now)
+    for other in ("n2", "n3"):
+        world.states["n1", other, "leg-b"] = "blind"
+        world.states[other, "n1", "leg-b"] = "silent"
+    world.since = now - timedelta(minutes=7)
+    world.faults.append("n1 is disconnected on leg-b")
+    return world
+
+
+def worsening(now: datetime) -> World:
+    """Every path works, but n3 has a bad cable, and a port of n1 has slowed down."""
+    world = rack(now)
+    world.warnings = [
+        {"cause": "loss", "paths": ["leg-a"], "peers": ["n3"], "port": "",
+         "what": "leg-a loses 12.0 % of the heartbeats from n3",
+         "remedy": "check the cable and switch port of n3"},
+        {"cause": "speed", "paths": ["lan", "leg-b"], "peers": [], "port": "eth1",
+         "what": "eth1 runs at 100 Mb/s, down from 1 Gb/s",
+         "remedy": "check its cable and switch port; if the speed is intended, restart inquestd"}]
+    world.events += [event(now - timedelta(minutes=14), "path-health", "n1", "warning", was="none",
+                           reason=one["what"], path=",".join(one["paths"]))
+                     for one in world.warnings]
+    return world
+
+
 def death(now: datetime, begin: datetime) -> World:
     """n3 loses its power at `begin`, is switched off, and boots 70 s later."""
     world = rack(now)
@@ -153,7 +180,8 @@ def eight(now: datetime) -> World:
     world.vms = [Vm(f"vm{number}", members[number % 8]) for number in range(1, 20)]
     world.fenceable["rack2-kvm5"] = "unfenceable"
     for other in members[:-1]:
-        world.states[other, "rack2-kvm8", "ib"] = world.states["rack2-kvm8", other, "ib"] = "blind"
+        world.states[other, "rack2-kvm8", "ib"] = "silent"
+        world.states["rack2-kvm8", other, "ib"] = "blind"
     fault = "rack2-kvm8's ib: its port is down"
     world.verdicts["rack2-kvm8"] = ("degraded", fault)
     world.faults.append(fault)
@@ -230,5 +258,5 @@ SCENES: dict[str, Callable[[datetime], World]] = {
     "healthy": healthy, "night": night, "leg-dead": leg_dead, "switch-off": switch_off,
     "lost": after(5), "fenced": after(20), "back": after(300), "eight": eight, "many": many,
     "observing": observing, "no-quorum": no_quorum, "silent": healthy,
-    "older": older, "markup": markup,
+    "older": older, "markup": markup, "own-leg": own_leg, "worsening": worsening,
 }

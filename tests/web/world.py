@@ -8,6 +8,7 @@ from __future__ import annotations
 
 import copy
 import json
+import random
 from dataclasses import dataclass, field
 from datetime import datetime, timedelta, timezone
 from pathlib import Path
@@ -18,6 +19,8 @@ SAMPLES = {
 }
 FIRST_FIELDS = ("cluster", "node", "incarnation", "quorate", "coordinator", "armed", "isolated",
                 "lease_remaining_ms", "peers", "vms", "fence")
+FATES = {"lan": "switches", "leg-a": "sw-a", "leg-b": "sw-b", "lan-a": "sw-a", "lan-b": "sw-b",
+         "ib": "sw-ib"}
 GONE = ("lost", "hung", "held", "fenced", "suspect")
 
 
@@ -46,6 +49,7 @@ class World:
     stranded: dict[str, list[str]] = field(default_factory=dict)
     incidents: list[dict] = field(default_factory=list)
     events: list[dict] = field(default_factory=list)
+    warnings: list[dict] = field(default_factory=list)
     armed: bool = True
     isolated: bool = False
     is_old: bool = False  # an older daemon: it tells FIRST_FIELDS of its status, and nothing else
@@ -129,16 +133,53 @@ def status(world: World, now: datetime) -> dict:
     return {name: told[name] for name in FIRST_FIELDS} if world.is_old else told
 
 
+def local_side(world: World, name: str) -> dict:
+    """`lan` runs over the sample's bond, `ib` over an RDMA card, the others over one port."""
+    local = copy.deepcopy(SAMPLES["paths"]["paths"][0]["local"])
+    for link, leg, path in zip(local["links"][1:], local["bond"]["legs"], ("leg-a", "leg-b")):
+        if world.state(world.members[0], world.members[1], path) == "blind":
+            link["carrier"] = False
+            leg.update(good=False, reason="no carrier")
+    if name == "ib":
+        local.update(bond=None, links=[], hca={"device": "mlx4_0", "port": 1, "up": True})
+    elif name != "lan":
+        link = local["links"][1 if name.endswith("-a") else 2]
+        local.update(bond=None, links=[link], interface=link["name"], good=link["carrier"])
+    return local
+
+
+def path_history(world: World, now: datetime) -> dict:
+    """As heartbeat/web/path_series.cpp writes it. A warned loss rises for 20 minutes."""
+    me, *others = world.members
+    noise = random.Random(1)
+
+    def sample(name: str, age: int) -> dict:
+        is_current = now - timedelta(seconds=age) >= world.since
+        down = is_current * sum(world.state(me, one, name) in ("silent", "blind") for one in others)
+        lossy = [node for one in world.warnings if name in one["paths"] for node in one["peers"]]
+        loss = max(0, 1200 - age + noise.randrange(200)) // 100 / 100 if lossy else 0
+        is_heard = down < len(others)
+        return {"age_ms": age * 1000, "peers": len(others), "down": down,
+                "rtt_us": 180 + noise.randrange(40) if is_heard else None,
+                "rtt_peer": others[0] if is_heard else "",
+                "loss": loss if is_heard else None, "loss_peer": lossy[0] if loss else ""}
+
+    return {"interval_ms": 10_000, "length_ms": 3_600_000,
+            "paths": [{"name": name, "samples": [sample(name, age) for age in range(3590, -1, -10)]}
+                      for name in sorted(world.paths)]}
+
+
 def paths(world: World) -> dict:
     template = SAMPLES["paths"]["paths"][0]
     all_paths = []
     for place, name in enumerate(world.paths):
-        told = {**copy.deepcopy(template), "name": name}
+        told = {**template, "name": name, "fate": FATES[name], "local": local_side(world, name)}
         told["peers"] = [{**template["peers"][0], "name": other, "rtt_us": 180 + 37 * place,
                           "state": world.state(world.members[0], other, name)}
                          for other in world.members[1:]]
         all_paths.append(told)
-    return {"node": world.members[0], "paths": all_paths, "flapping": [], "lost_together": []}
+    return {"node": world.members[0], "paths": all_paths, "flapping": [], "lost_together": [],
+            "warnings": world.warnings}
 
 
 def vms(world: World) -> dict:
