@@ -1,17 +1,13 @@
 #include "heartbeat/incidents/incident.hpp"
 
 #include "heartbeat/core/detector/verdict.hpp"
-#include "heartbeat/core/node/transition.hpp"
-#include "heartbeat/core/settings/phrase.hpp"
 
-#include <fmt/format.h>
 #include <nlohmann/json.hpp>
 
 #include <algorithm>
-#include <array>
 #include <chrono>
-#include <map>
-#include <string_view>
+#include <set>
+#include <utility>
 
 namespace inquest::incidents {
 namespace {
@@ -21,78 +17,55 @@ using namespace std::chrono_literals;
 constexpr Duration same_within = 1min;
 /// What happened so shortly before and after belongs to it: paths go before verdicts.
 constexpr Duration margin = 3s;
-constexpr Duration blip_max = 2s;
-
-/// As the ledger tells that a member has gone: nobody waits for it any more.
-constexpr std::string_view removed = "removed ";
-
-/// From bad to worse.
-constexpr std::array badness{Verdict::degraded, Verdict::partitioned, Verdict::suspect,
-                             Verdict::isolated, Verdict::hung,        Verdict::held,
-                             Verdict::fenced,   Verdict::lost};
-
-/// 0: nothing is wrong.
-std::ptrdiff_t rank(std::string_view verdict) {
-    const auto found = std::find_if(badness.begin(), badness.end(),
-                                    [&](Verdict known) { return word(known) == verdict; });
-    return found == badness.end() ? 0 : found - badness.begin() + 1;
-}
 
 void add_once(std::vector<std::string>& names, const std::string& name) {
     if (std::find(names.begin(), names.end(), name) == names.end()) names.push_back(name);
 }
 
-class Grouping {
- public:
-    void take(const Event& event) {
-        if (event.kind == word(Transition::Kind::verdict)) {
-            if (rank(event.to) > 0)
-                fall_ill(event);
-            else if (event.to != word(Verdict::unknown))
-                recover(event.peer, event.time);
-        } else if (event.kind == word(Transition::Kind::agreed) &&
-                   event.reason.starts_with(removed)) {
-            recover(event.reason.substr(removed.size()), event.time);
-        }
-    }
+/// Pre: no earlier fault is added after a later one.
+void add_fault(Incident& incident, const NodeFault& fault) {
+    add_once(incident.nodes, fault.node);
+    if (severity(fault.verdict) > severity(incident.worst)) incident.worst = fault.verdict;
+    if (incident.end) incident.end = fault.end ? std::max(incident.end, fault.end) : std::nullopt;
+    incident.faults.push_back(fault);
+}
 
-    std::vector<Incident> all() && {
-        std::erase_if(found_, [](const Incident& one) {
-            return one.worst == word(Verdict::degraded) && one.end &&
-                   *one.end - one.begin < blip_max;
-        });
-        return std::move(found_);
+/// Faults that overlap belong together.
+std::vector<Incident> episodes_of(const std::vector<NodeFault>& faults) {
+    std::vector<Incident> all;
+    for (const NodeFault& fault : faults) {
+        if (all.empty() || (all.back().end && *all.back().end < fault.begin))
+            all.push_back({.begin = fault.begin, .end = fault.begin});
+        add_fault(all.back(), fault);
     }
+    return all;
+}
 
- private:
-    void fall_ill(const Event& event) {
-        if (ill_.empty()) begin(event.time);
-        ill_[event.peer] = event.to;
-        Incident& now = found_.back();
-        add_once(now.nodes, event.peer);
-        if (rank(event.to) > rank(now.worst)) {
-            now.worst = event.to;
-            now.reason = event.reason;
-            now.who.clear();
-        }
-        if (event.to == now.worst) add_once(now.who, event.peer);
-        if (!now.who.empty() && event.peer == now.who.back()) now.now = event.to;
+std::set<std::string> worst_hit(const Incident& incident) {
+    std::set<std::string> nodes;
+    for (const NodeFault& fault : incident.faults) {
+        if (fault.verdict == incident.worst) nodes.insert(fault.node);
     }
+    return nodes;
+}
 
-    void begin(reboot_reason::Wall time) {
-        const bool goes_on =
-            !found_.empty() && found_.back().end && time - *found_.back().end < same_within;
-        if (!goes_on) found_.push_back({.begin = time});
-        found_.back().end.reset();
-    }
+bool is_negligible(const Incident& incident) {
+    return incident.worst == word(Verdict::degraded) && incident.end &&
+           *incident.end - incident.begin < blip_max;
+}
 
-    void recover(const std::string& name, reboot_reason::Wall time) {
-        if (ill_.erase(name) > 0 && ill_.empty()) found_.back().end = time;
-    }
-
-    std::map<std::string, std::string> ill_;
-    std::vector<Incident> found_;
-};
+/// The later one is no worse, and hits no other node.
+bool is_relapse(const Incident& earlier, const Incident& later) {
+    if (!earlier.end || later.begin - *earlier.end >= same_within) return false;
+    // A lossy switch delays the heartbeats of one node after the other.
+    if (earlier.worst == later.worst && is_negligible(later)) return true;
+    const std::set<std::string> nodes = worst_hit(later);
+    return severity(later.worst) <= severity(earlier.worst) &&
+           std::all_of(nodes.begin(), nodes.end(), [&](const std::string& node) {
+               return std::find(earlier.nodes.begin(), earlier.nodes.end(), node) !=
+                      earlier.nodes.end();
+           });
+}
 
 void count_events(const std::vector<Event>& events, Incident& incident) {
     const auto first = std::find_if(events.begin(), events.end(), [&](const Event& event) {
@@ -105,19 +78,18 @@ void count_events(const std::vector<Event>& events, Incident& incident) {
     incident.events = static_cast<std::size_t>(last - first);
 }
 
-std::string listed(const std::vector<std::string>& names) {
-    std::string all;
-    for (std::size_t i = 0; i < names.size(); ++i)
-        all += (i == 0 ? "" : i + 1 == names.size() ? " and " : ", ") + names[i];
-    return all;
-}
-
 }  // namespace
 
 std::vector<Incident> incidents_of(const std::vector<Event>& events) {
-    Grouping grouping;
-    for (const Event& event : events) grouping.take(event);
-    std::vector<Incident> all = std::move(grouping).all();
+    std::vector<Incident> all;
+    for (Incident& episode : episodes_of(faults_of(events))) {
+        if (!all.empty() && is_relapse(all.back(), episode)) {
+            for (const NodeFault& fault : episode.faults) add_fault(all.back(), fault);
+        } else {
+            all.push_back(std::move(episode));
+        }
+    }
+    std::erase_if(all, is_negligible);
     for (Incident& incident : all) count_events(events, incident);
     return all;
 }
@@ -129,22 +101,6 @@ std::string id_of(const Incident& incident) {
         if (c == 'T') id += '-';
     }
     return id;
-}
-
-std::string headline(const Incident& incident) {
-    const std::string who = listed(incident.who);
-    const bool one = incident.who.size() == 1;
-    const bool has_reason = rank(incident.worst) <= rank(word(Verdict::partitioned));
-    const std::string reason = has_reason && !incident.reason.empty() ? ": " + incident.reason : "";
-    if (!incident.end && incident.now == word(Verdict::fenced))
-        return fmt::format("{} {} lost, and {} fenced", who, one ? "was" : "were",
-                           one ? "is" : "are");
-    if (!incident.end)
-        return fmt::format("{} {} {}{}", who, one ? "is" : "are", incident.worst, reason);
-    return fmt::format(
-        "{} {} {} for {}{}", who, one ? "was" : "were", incident.worst,
-        phrase(*incident.end - incident.begin),
-        reason.empty() ? fmt::format(", and {} recovered", one ? "has" : "have") : reason);
 }
 
 std::string to_json(const Incident& incident) {

@@ -24,8 +24,22 @@ Event verdict(Duration after, const std::string& peer, const std::string& to,
             .reason = reason};
 }
 
-Event agreed(Duration after, const std::string& sentence) {
-    return {.time = midnight + after, .observer = "n1", .kind = "agreed", .reason = sentence};
+Event agreed(Duration after, const std::string& sentence, const std::string& facts = "") {
+    return {.time = midnight + after,
+            .observer = "n1",
+            .kind = "agreed",
+            .to = "accepted",
+            .reason = sentence,
+            .facts = facts};
+}
+
+Event lan_a(Duration after, const std::string& peer, const std::string& to) {
+    return {.time = midnight + after,
+            .peer = peer,
+            .kind = "path",
+            .path = "lan-a",
+            .to = to,
+            .facts = "fate=sw-a"};
 }
 
 std::vector<std::string> headlines(const std::vector<Event>& events) {
@@ -48,14 +62,14 @@ TEST_SUITE("incidents") {
             {"a node is lost and comes back",
              {verdict(0s, "n3", "suspect"), verdict(1s, "n3", "lost", "nobody hears it"),
               verdict(3s, "n3", "fenced"), verdict(42s, "n3", "alive")},
-             {"n3 was lost for 42s, and has recovered"}},
+             {"n3 was lost for 42s and fenced, and has recovered"}},
             {"it is still lost", {verdict(0s, "n3", "lost")}, {"n3 is lost"}},
             {"it is off, and known to be",
              {verdict(0s, "n3", "lost"), verdict(3s, "n3", "fenced")},
              {"n3 was lost, and is fenced"}},
             {"it is removed instead",
              {verdict(0s, "n3", "lost"), agreed(60s, "removed n3")},
-             {"n3 was lost for 1m00s, and has recovered"}},
+             {"n3 was lost for 1m00s, and was removed"}},
             {"a switch makes two nodes degraded",
              {verdict(0s, "n2", "degraded", "lan-a is down (sw-a)"),
               verdict(1s, "n3", "degraded", "sw-a"), verdict(180s, "n2", "alive"),
@@ -67,10 +81,43 @@ TEST_SUITE("incidents") {
             {"what breaks out again within a minute is the same",
              {verdict(0s, "n2", "lost"), verdict(10s, "n2", "alive"), verdict(50s, "n2", "lost"),
               verdict(60s, "n2", "alive")},
-             {"n2 was lost for 1m00s, and has recovered"}},
+             {"n2 was lost 2 times, for 20s in all, and has recovered"}},
             {"later it is another one",
              {verdict(0s, "n2", "lost"), verdict(10s, "n2", "alive"), verdict(90s, "n2", "lost")},
              {"n2 was lost for 10s, and has recovered", "n2 is lost"}},
+            {"a dead switch and then a dead node are two incidents",
+             {verdict(0s, "n2", "degraded", "beats are late on lan-a at n1"),
+              verdict(0s, "n3", "degraded"), lan_a(1s, "n2", "silent"), lan_a(1s, "n3", "silent"),
+              lan_a(19s, "n2", "fresh"), lan_a(19s, "n3", "fresh"), verdict(20s, "n2", "alive"),
+              verdict(20s, "n3", "alive"), verdict(39s, "n3", "degraded"),
+              verdict(40s, "n3", "lost"),
+              agreed(44s, "bmc has switched n3 off, confirmed by n1",
+                     "index=9 fenced=n3 device=bmc result=done"),
+              verdict(44s, "n3", "fenced"), agreed(45s, "web belongs to n1, epoch 2"),
+              agreed(45s, "db belongs to n2, epoch 2"), verdict(70s, "n3", "alive")},
+             {"n2 and n3 were degraded for 20s: no heartbeats on lan-a (sw-a)",
+              "n3 was lost for 30s and fenced by bmc, and has recovered; db and web were "
+              "reassigned to n1 and n2"}},
+            {"faults that overlap keep their own durations",
+             {verdict(0s, "n2", "degraded"), lan_a(1s, "n2", "silent"), verdict(20s, "n3", "lost"),
+              verdict(30s, "n3", "alive"), lan_a(49s, "n2", "fresh"), verdict(50s, "n2", "alive")},
+             {"n3 was lost for 10s; n2 was degraded for 50s: no heartbeats on lan-a (sw-a)"}},
+            {"a node that is back is not called lost while another fault goes on",
+             {verdict(0s, "n2", "degraded"), verdict(20s, "n3", "lost"),
+              verdict(30s, "n3", "alive")},
+             {"n2 is degraded; n3 was lost for 10s"}},
+            {"VMs that are started or moved meanwhile are no failovers",
+             {agreed(0s, "web is now guarded, running on n3"), verdict(1s, "n3", "lost"),
+              agreed(40s, "n3 has self-fenced: condemned for 36s"), verdict(40s, "n3", "fenced"),
+              agreed(41s, "web belongs to n1, epoch 2"), agreed(50s, "db is requested to run"),
+              agreed(50s, "db belongs to n2, epoch 1"),
+              agreed(60s, "n1 has released mail: it no longer runs there"),
+              agreed(60s, "mail belongs to n2, epoch 4")},
+             {"n3 was lost, and is fenced by its watchdog; web was reassigned to n1"}},
+            {"late heartbeats of several nodes in turn are one incident",
+             {verdict(0s, "n2", "degraded"), verdict(1s, "n2", "alive"),
+              verdict(5s, "n3", "degraded"), verdict(6s, "n3", "alive")},
+             {"n2 was degraded for 1s; n3 was degraded for 1s"}},
             {"a node that leaves in good order is no incident",
              {verdict(0s, "n2", "left"), verdict(60s, "n2", "alive")},
              {}},

@@ -1,0 +1,154 @@
+// An incident in one line: a clause for each fault, the worst first.
+#include "heartbeat/core/detector/verdict.hpp"
+#include "heartbeat/core/settings/phrase.hpp"
+#include "heartbeat/incidents/faults.hpp"
+#include "heartbeat/incidents/incident.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <chrono>
+#include <cstddef>
+#include <set>
+#include <string>
+#include <vector>
+
+namespace inquest::incidents {
+namespace {
+
+constexpr std::size_t clauses_max = 3;
+constexpr std::size_t names_max = 4;
+/// The ports of a switch that boots come up one after the other.
+constexpr Duration end_spread = std::chrono::seconds(10);
+
+/// One fault that hit one or more nodes, once or repeatedly.
+struct Clause {
+    NodeFault fault;
+    std::set<std::string> nodes;
+    Duration length{};
+    std::size_t times = 1;
+};
+
+bool is_degraded(const NodeFault& fault) { return fault.verdict == word(Verdict::degraded); }
+
+bool is_blip(const NodeFault& fault) {
+    return is_degraded(fault) && fault.end && *fault.end - fault.begin < blip_max;
+}
+
+bool is_alike(const NodeFault& one, const NodeFault& other) {
+    return one.verdict == other.verdict && one.end.has_value() == other.end.has_value() &&
+           !one.is_fenced && !other.is_fenced && one.new_owners == other.new_owners &&
+           (is_degraded(one) ? one.dead_paths == other.dead_paths : one.latest == other.latest);
+}
+
+std::vector<Clause> by_time(const std::vector<NodeFault>& faults) {
+    const bool has_only_blips = std::all_of(faults.begin(), faults.end(), is_blip);
+    std::vector<Clause> all;
+    for (const NodeFault& fault : faults) {
+        if (is_blip(fault) && !has_only_blips) continue;
+        const auto same = std::find_if(all.begin(), all.end(), [&](const Clause& clause) {
+            const NodeFault& first = clause.fault;
+            if (fault.end && fault.begin - first.begin >= blip_max) return false;
+            return is_alike(first, fault) && !clause.nodes.contains(fault.node) &&
+                   (!fault.end || std::chrono::abs(*fault.end - *first.end) < end_spread);
+        });
+        Clause& clause = same != all.end() ? *same : all.emplace_back(Clause{.fault = fault});
+        clause.nodes.insert(fault.node);
+        if (fault.end) clause.length = std::max(clause.length, *fault.end - clause.fault.begin);
+    }
+    return all;
+}
+
+std::vector<Clause> without_repeats(const std::vector<Clause>& clauses) {
+    std::vector<Clause> all;
+    for (const Clause& clause : clauses) {
+        const auto same = std::find_if(all.begin(), all.end(), [&](const Clause& earlier) {
+            return earlier.nodes == clause.nodes && is_alike(earlier.fault, clause.fault);
+        });
+        if (same == all.end()) {
+            all.push_back(clause);
+        } else {
+            ++same->times;
+            same->length += clause.length;
+        }
+    }
+    return all;
+}
+
+std::string names_or_count(const std::set<std::string>& names, const char* plural) {
+    if (names.size() > names_max) return fmt::format("{} {}", names.size(), plural);
+    return listing(std::vector(names.begin(), names.end()));
+}
+
+std::string cause_text(const NodeFault& fault) {
+    if (is_degraded(fault) && !fault.dead_paths.empty())
+        return ": no heartbeats on " + names_or_count(fault.dead_paths, "paths");
+    const bool has_cause = severity(fault.verdict) <= severity(word(Verdict::partitioned));
+    return has_cause && !fault.reason.empty() ? ": " + fault.reason : "";
+}
+
+std::string failover_text(const NodeFault& fault) {
+    std::set<std::string> vms;
+    std::set<std::string> nodes;
+    for (const auto& [vm, node] : fault.new_owners) {
+        vms.insert(vm);
+        nodes.insert(node);
+    }
+    if (vms.empty()) return "";
+    return fmt::format("; {} {} reassigned to {}", names_or_count(vms, "VMs"),
+                       vms.size() == 1 ? "was" : "were", names_or_count(nodes, "nodes"));
+}
+
+std::string fencing_text(const NodeFault& fault) {
+    return fault.fenced_by.empty() ? "fenced"
+                                   : "fenced by " + names_or_count(fault.fenced_by, "devices");
+}
+
+std::string open_text(const Clause& clause) {
+    const NodeFault& fault = clause.fault;
+    if (fault.latest == word(Verdict::fenced))
+        return (fault.verdict == fault.latest ? "is " : "was lost, and is ") + fencing_text(fault);
+    return (clause.nodes.size() == 1 ? "is " : "are ") + fault.latest + cause_text(fault);
+}
+
+std::string ended_text(const Clause& clause, std::size_t clause_count) {
+    const NodeFault& fault = clause.fault;
+    const bool is_one = clause.nodes.size() == 1;
+    const std::string was = is_one ? "was " : "were ";
+    const bool only_fenced = fault.verdict == word(Verdict::fenced);
+    std::string text = was + (only_fenced ? fencing_text(fault) : fault.verdict);
+    text += clause.times == 1
+                ? " for " + phrase(clause.length)
+                : fmt::format(" {} times, for {} in all", clause.times, phrase(clause.length));
+    if (fault.is_fenced && !only_fenced) text += " and " + fencing_text(fault);
+    const std::string cause = cause_text(fault);
+    if (fault.latest == "removed") return text + ", and " + was + "removed" + cause;
+    if (!cause.empty() || clause_count > 1 || fault.latest == word(Verdict::left))
+        return text + cause;
+    return text + (is_one ? ", and has recovered" : ", and have recovered");
+}
+
+}  // namespace
+
+std::string headline(const Incident& incident) {
+    std::vector<Clause> clauses = without_repeats(by_time(incident.faults));
+    // What goes on comes first.
+    std::stable_sort(clauses.begin(), clauses.end(), [](const Clause& a, const Clause& b) {
+        if (a.fault.end.has_value() != b.fault.end.has_value()) return !a.fault.end;
+        return severity(a.fault.verdict) > severity(b.fault.verdict);
+    });
+    std::vector<std::string> parts;
+    for (const Clause& clause : clauses) {
+        if (parts.size() == clauses_max) {
+            parts.push_back(fmt::format("and {} more", clauses.size() - clauses_max));
+            break;
+        }
+        parts.push_back(
+            names_or_count(clause.nodes, "nodes") + " " +
+            (clause.fault.end ? ended_text(clause, clauses.size()) : open_text(clause)) +
+            failover_text(clause.fault));
+    }
+    return join(parts, "; ");
+}
+
+}  // namespace inquest::incidents
