@@ -9,6 +9,7 @@ import { sentence } from './phrases.js';
 
 // In units of the picture; its text is 12 high.
 const letter = 6.8;
+const bold = 1.15;
 const box_height = 24;
 const switch_height = 42;
 const cable_length = 48;
@@ -167,12 +168,13 @@ function peer(frame, rails, row, y) {
 function picture(cabling) {
     const { node, ports, rails, rows } = cabling;
     const fates = [...new Set(rails.map((rail) => rail.fate))];
+    const fate_width = bold * room_for(fates) - 22;
     const port_y = ports.some((port) => port.bond) ? box_height + 11 : 7;
     const frame = {
-        left: room_for([node, ...rows.map((row) => row.name)]) + 4,
+        left: bold * room_for([node, ...rows.map((row) => row.name)]),
         span: Math.max(
             280,
-            rails.length * Math.max(room_for(fates) - 10, room_for(rails.map((one) => one.name))),
+            rails.length * Math.max(fate_width, room_for(rails.map((one) => one.name))),
             ports.length * room_for(['', ...ports.flatMap((port) => [port.label, port.bond])]),
         ),
         port_y,

@@ -128,8 +128,8 @@ function take(kind, told) {
     takers[kind](told);
     if (known.status === null || kind === 'happening') return;
     document.documentElement.classList.remove('waiting');
-    show_status();
     if (kind === 'paths') show_cabling();
+    else show_status();
     show_silence();
 }
 
