@@ -115,6 +115,7 @@ def boot_script(record: Record, node: str) -> str:
         "echo libvirt-qemu:x:64055: >>/etc/group",
         f"[ ! -e /var/log/meminfo ] || mount --bind /var/log/meminfo /proc/meminfo",
         f"mkdir $stage{DISKS_INSIDE}",
+        f"mount -t tmpfs empty {SHARED_INSIDE}",  # FUSE 2 refuses a folder with content
         f"bindfs -o attr_timeout=0,entry_timeout=0 {ticker.shared_folder(record.name)} "
         + SHARED_INSIDE,
     ]
