@@ -26,6 +26,7 @@ NODE_VERBS = {
     "panic": "a node's kernel panics, and boots again",
     "freeze": "a node stands still; its cables keep their carrier",
     "thaw": "it goes on",
+    "swap": "swap the cables of a node's two legs",
     "bmc-dead": "a node's BMC loses its power, and the node runs on",
 }
 EPILOG = """\

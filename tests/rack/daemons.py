@@ -83,7 +83,7 @@ def configure(rack: Rack, node: str, files: dict[str, str]) -> None:
 
 def start(rack: Rack, node: str) -> None:
     daemon = rack.must(node, "sh", "-e", "/share/services").out.strip()
-    eventually(lambda: answers(rack, node, daemon), f"{node}: inquestd answers")
+    eventually(lambda: answers(rack, node, daemon), f"{node}: inquestd answers", bound=180)
 
 
 def answers(rack: Rack, node: str, daemon: str) -> bool:

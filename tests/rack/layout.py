@@ -56,6 +56,11 @@ def check_switch(switch: str) -> str:
     return switch
 
 
+def crossed(leg: str) -> str:
+    """The leg whose place this one takes when a node's two legs are swapped."""
+    return {"leg-a": "leg-b", "leg-b": "leg-a"}.get(leg, leg)
+
+
 def address(node: str) -> str:
     return f"192.0.2.{number(node)}"
 

@@ -157,6 +157,12 @@ class Rack:
         with cabling() as state:
             state.unplugged.discard(port_of(state, node, leg))
 
+    def swap(self, node: str) -> None:
+        """The cables of the node's legs change places, so each leads to the other's switch."""
+        with cabling() as state:
+            check_node(state, node)
+            state.swapped ^= {node}
+
     def deafen(self, node: str, leg: str) -> None:
         """The switch's port drops everything, and nobody sees it: the carrier stays."""
         with cabling() as state:
@@ -198,6 +204,7 @@ class Rack:
         with cabling() as state:
             state.dead.clear()
             state.unplugged.clear()
+            state.swapped.clear()
             state.deaf.clear()
             state.rough.clear()
             power_bmcs(state)
@@ -279,7 +286,7 @@ def power_bmcs(state: State) -> None:
 
 def port_of(state: State, node: str, leg: str) -> Port:
     check_node(state, node)
-    return CABLES[check_leg(leg)], node
+    return state.switch_of(node, check_leg(leg)), node
 
 
 @contextlib.contextmanager
@@ -290,7 +297,8 @@ def cabling() -> Iterator[State]:
         yield state
         state.save()
         # The switches first: a frame must not pass where the carrier is already gone.
-        tell_switches({"close": sorted(state.closed_ports()), "rough": state.rough_ways()})
+        closed, swapped = sorted(state.closed_ports()), sorted(state.swapped)
+        tell_switches({"close": closed, "rough": state.rough_ways(), "swapped": swapped})
         for node in state.node_names():
             if state.is_on(node) and not state.is_frozen(node):
                 set_carriers(state, node)

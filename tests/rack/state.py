@@ -16,7 +16,7 @@ from collections.abc import Iterator
 from dataclasses import dataclass, field
 from pathlib import Path as FilePath
 
-from layout import CABLES, SWITCHES, TRUNK, Port, node_names
+from layout import CABLES, SWITCHES, TRUNK, Port, crossed, node_names
 from record import Process, as_json, from_json
 from shell import LabError
 
@@ -43,6 +43,7 @@ class State:
     dead: set[str] = field(default_factory=set)  # switches without power
     bmcs: dict[str, Bmc] = field(default_factory=dict)
     unplugged: set[Port] = field(default_factory=set)
+    swapped: set[str] = field(default_factory=set)  # nodes with leg-a at sw-b, and leg-b at sw-a
     deaf: set[Port] = field(default_factory=set)  # these drop everything, and keep the carrier
     # (switch, node, "in" or "out"): percent that is lost there, and milliseconds of delay
     rough: dict[tuple[str, str, str], tuple[float, float]] = field(default_factory=dict)
@@ -60,8 +61,11 @@ class State:
 
     # -- what follows for the cables
 
+    def switch_of(self, node: str, leg: str) -> str:
+        return CABLES[crossed(leg) if node in self.swapped else leg]
+
     def has_carrier(self, node: str, leg: str) -> bool:
-        switch = CABLES[leg]
+        switch = self.switch_of(node, leg)
         return switch not in self.dead and (switch, node) not in self.unplugged
 
     def closed_ports(self) -> set[Port]:
@@ -89,6 +93,7 @@ class State:
                     "bmcs": {n: [it.port, as_json(it.process)] for n, it in self.bmcs.items()},
                     "dead": sorted(self.dead),
                     "unplugged": sorted(self.unplugged),
+                    "swapped": sorted(self.swapped),
                     "deaf": sorted(self.deaf),
                     "rough": self.rough_ways(),
                 }
@@ -109,6 +114,7 @@ class State:
             bmcs={n: Bmc(port, from_json(it)) for n, (port, it) in raw["bmcs"].items()},
             dead=set(raw["dead"]),
             unplugged={(switch, node) for switch, node in raw["unplugged"]},
+            swapped=set(raw["swapped"]),
             deaf={(switch, node) for switch, node in raw["deaf"]},
             rough={tuple(where): (loss, delay) for *where, loss, delay in raw["rough"]},
         )

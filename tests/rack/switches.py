@@ -6,6 +6,7 @@ They learn like real ones: a frame goes to the port where its receiver was heard
 ports when that is not known. Orders come over the socket `control`, a line of JSON each:
 
     {"close": [["sw-a", "n1"], ...],   these ports are closed, all others open
+     "swapped": ["n2", ...],           the legs of these nodes lead to each other's switch
      "rough": [["sw-a", "n1", "in", 20, 50], ...]}
                                        of what goes into n1 there a fifth is lost, and the rest
                                        comes 50 ms late; "out" is what comes from n1
@@ -29,7 +30,8 @@ from pathlib import Path as FilePath
 
 sys.path.append(str(FilePath(__file__).resolve().parents[1] / "netns"))
 
-from layout import CABLES, SWITCHES, TRUNK, Port, socket_of_card, socket_of_port  # noqa: E402
+from layout import CABLES, SWITCHES, TRUNK, Port, crossed  # noqa: E402
+from layout import socket_of_card, socket_of_port  # noqa: E402
 
 CONTROL = "control"
 FRAME_MAX = 1 << 16
@@ -101,6 +103,14 @@ class Pair:
             name: Switch([*nodes, TRUNK] if name in joined else nodes) for name in CABLES.values()
         }
         self.send = send
+        self.swapped: set[str] = set()
+
+    def swap(self, nodes: set[str]) -> None:
+        """Moved cables make the switches forget where they have heard whom."""
+        if nodes != self.swapped:
+            for switch in self.switches.values():
+                switch.heard_at.clear()
+        self.swapped = nodes
 
     def close(self, ports: Iterable[Port]) -> None:
         chosen = list(ports)
@@ -138,7 +148,13 @@ def main(folder: FilePath, nodes: list[str]) -> None:
         (at, node): open_port(folder, (at, node)) for at in CABLES.values() for node in nodes
     }
 
+    def patched(port: Port) -> Port:
+        """The port that a socket's cable leads to, and the reverse."""
+        at, node = port
+        return (CABLES[crossed(legs[at])], node) if node in pair.swapped else port
+
     def send(port: Port, frame: bytes) -> None:
+        port = patched(port)
         # A machine that is off, or does not keep up, misses the frame, as with any switch.
         with contextlib.suppress(OSError):
             sockets[port].sendto(frame, str(folder / socket_of_card(port[1], legs[port[0]])))
@@ -160,8 +176,9 @@ def main(folder: FilePath, nodes: list[str]) -> None:
                 obey(control, pair, weather)
                 continue
             with contextlib.suppress(OSError):
-                take = partial(pair.take, *ready.data, ready.fileobj.recv(FRAME_MAX))
-                weather.pass_on(*ready.data, "out", take)
+                port = patched(ready.data)
+                take = partial(pair.take, *port, ready.fileobj.recv(FRAME_MAX))
+                weather.pass_on(*port, "out", take)
 
 
 def obey(control: socket.socket, pair: Pair, weather: Weather) -> None:
@@ -171,6 +188,7 @@ def obey(control: socket.socket, pair: Pair, weather: Weather) -> None:
         order = json.loads(line.readline())
         if "close" in order:
             pair.close((switch, port) for switch, port in order["close"])
+            pair.swap(set(order["swapped"]))
             weather.change(order["rough"])
         line.write(json.dumps(pair.learnt() if "learnt" in order else {}) + "\n")
 
