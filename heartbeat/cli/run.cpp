@@ -15,6 +15,7 @@
 #include "heartbeat/cli/commands/watchdog_checks.hpp"
 #include "heartbeat/cli/commands/watching.hpp"
 #include "heartbeat/cli/commands/why_rebooted.hpp"
+#include "heartbeat/cli/drill/drill.hpp"
 #include "heartbeat/cli/setup/wizard.hpp"
 #include "heartbeat/cli/text/doctor_text.hpp"
 #include "heartbeat/cli/text/event_text.hpp"
@@ -194,6 +195,7 @@ wire::Exit dispatch(const Command& command) {
         case Verb::config_check: return run_config_check(command);
         case Verb::doctor: return run_doctor(command);
         case Verb::setup: return setup::run_wizard(command, run);
+        case Verb::drill: return drill::run_drill(command);
         case Verb::upgrade: return run_upgrade(command);
         case Verb::bundle: return run_bundle(command);
         case Verb::init: return run_init(command);

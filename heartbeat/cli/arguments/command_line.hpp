@@ -69,6 +69,7 @@ enum class Verb : std::uint8_t {
     setup,
     upgrade,
     bundle,
+    drill,
 };
 
 struct Command {
@@ -87,6 +88,7 @@ struct Command {
     bool follow = false;
     std::vector<std::string> packages;  ///< upgrade: files to install; none: from apt's sources
     bool no_install = false;            ///< upgrade
+    std::vector<std::string> parts;     ///< drill: the kinds of tests to run; none: all
     LifeOptions life;
     VmOptions vm;
 };

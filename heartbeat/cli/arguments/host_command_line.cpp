@@ -13,6 +13,22 @@ void add_step_timeout(CLI::App* verb, Command& command, const char* usual) {
         ->default_str(usual);
 }
 
+void describe_drill(CLI::App& app, Command& command) {
+    CLI::App* verb = add_verb(
+        app, command, "drill", Verb::drill, "test cables, switches and fencing, step by step",
+        "Says which cable to pull or switch to turn off, and checks what the cluster\n"
+        "notices. Then leads through the RDMA, fence and watchdog tests, and writes a\n"
+        "report. It changes nothing without asking. Run it on each node in turn.\n"
+        "Exit codes: 0 all proven, 1 failed or stopped, 3 not all proven.");
+    verb->add_option("file", command.life.file,
+                     "report to create; default: inquest-drill-NODE-TIME.txt");
+    verb->add_option("--only", command.parts, "run only these parts, separated by commas")
+        ->delimiter(',')
+        ->allow_extra_args(false)
+        ->check(CLI::IsMember({"cables", "switches", "rdma", "fence", "watchdog"}));
+    add_step_timeout(verb, command, "15m");
+}
+
 }  // namespace
 
 void describe_setup(CLI::App& app, Command& command) {
@@ -25,6 +41,8 @@ void describe_setup(CLI::App& app, Command& command) {
 }
 
 void describe_upkeep(CLI::App& app, Command& command) {
+    describe_drill(app, command);
+
     CLI::App* upgrade = add_verb(
         app, command, "upgrade", Verb::upgrade, "upgrade this node while the cluster runs",
         "Moves the guarded VMs away, installs the packages, restarts the daemons, waits until the "

@@ -6,7 +6,7 @@
 namespace inquest::cli {
 
 void describe_setup(CLI::App& app, Command& command);
-/// `upgrade` and `bundle`.
+/// `drill`, `upgrade` and `bundle`.
 void describe_upkeep(CLI::App& app, Command& command);
 
 }  // namespace inquest::cli
