@@ -25,7 +25,8 @@ paths::Endpoint own_endpoint(const CardOptions& options, std::uint16_t port) {
 void Card::step(Instant now) {
     line_.alive_at = now.time_since_epoch().count();
     callers_.begin_round(now);
-    if (!opened_ && now < not_before_) return;
+    if (now < not_before_) return;
+    if (std::exchange(is_closing_, false)) opened_.reset();
     std::optional<CardFault> fault = opened_ ? std::nullopt : open(now);
     if (!fault) fault = serve(now);
     if (fault) close(*fault, now);
@@ -33,7 +34,7 @@ void Card::step(Instant now) {
 
 void Card::wait() {
     Callers::Descriptors all{line_.bell.fd(), -1, -1, -1, -1};
-    if (opened_)
+    if (opened_ && !is_closing_)
         all = {line_.bell.fd(), opened_->events->fd, opened_->beats->fd(), opened_->pulses->fd(),
                opened_->port->fd()};
     callers_.wait(all, std::clamp(Duration(line_.pulse_every.load()), wait_min, wait_max));
@@ -100,7 +101,7 @@ End Card::bind(rdma_port_space space) const {
 /// After a change of address the next step opens a new queue pair. Its new number makes the peers
 /// resolve this node again, for their address handles hold its old MAC or LID.
 void Card::close(const CardFault& fault, Instant now) {
-    opened_.reset();
+    if (!is_closing_) opened_.reset();
     if (fault.trouble == CardTrouble::none) return;
     report(fault);
     not_before_ = now + pause_after_fault;
@@ -136,7 +137,12 @@ std::optional<CardFault> Card::serve(Instant now) {
 
     Result<void> done = card.beats->receive(now, callers_.has_called(Caller::datagrams));
     if (done) done = card.pulses->finish_reads(now, callers_.has_called(Caller::reads));
-    if (!done) return CardFault{CardTrouble::card_lost, done.error().value()};
+    if (!done) {
+        // Sends fail once the address is deleted, but its GID goes a moment later. A disconnect in
+        // between fails too, and on soft-RoCE that stops the device's connection manager for good.
+        is_closing_ = true;
+        return CardFault{CardTrouble::card_lost, done.error().value()};
+    }
     card.beats->send(now);
     card.beats->resolve(now);
     card.pulses->begin_reads(now);

@@ -48,6 +48,7 @@ class Card {
     CardLine& line_;
     CardPeers wanted_;
     Instant not_before_{};
+    bool is_closing_ = false;  ///< `opened_` has failed, and rests until `not_before_`
     Callers callers_;
     std::unique_ptr<Opened> opened_;
 };

@@ -25,6 +25,9 @@ std::optional<CardFault> PortMonitor::open(Instant now) {
     if (!own_context_) return CardFault{CardTrouble::refused, errno};
     never_block(own_context_->async_fd);
     never_block(bound_.verbs->async_fd);
+    for (int index = 0; index < gids_; ++index) {
+        if (is_its_gid(index)) gid_indexes_.push_back(index);
+    }
     return std::nullopt;
 }
 
@@ -68,16 +71,18 @@ std::optional<CardFault> PortMonitor::query(Instant now) {
                                                  : CardTrouble::port_down};
 }
 
-/// Is the GID to which the path is bound still in the port's table?
-bool PortMonitor::has_its_gid() const {
+bool PortMonitor::is_its_gid(int index) const {
     const ibv_gid& wanted = bound_.route.addr.addr.ibaddr.sgid;
-    for (int index = 0; index < gids_; ++index) {
-        ibv_gid gid{};
-        if (ibv_query_gid(bound_.verbs, bound_.port_num, index, &gid) == 0 &&
-            std::equal(std::begin(gid.raw), std::end(gid.raw), std::begin(wanted.raw)))
-            return true;
-    }
-    return false;
+    ibv_gid gid{};
+    return ibv_query_gid(bound_.verbs, bound_.port_num, index, &gid) == 0 &&
+           std::equal(std::begin(gid.raw), std::end(gid.raw), std::begin(wanted.raw));
+}
+
+/// A change of the MAC deletes the port's GIDs and adds them again, often before this thread looks.
+/// The bound one then has another index, since the kernel keeps a deleted entry while it is in use.
+bool PortMonitor::has_its_gid() const {
+    return !gid_indexes_.empty() && std::all_of(gid_indexes_.begin(), gid_indexes_.end(),
+                                                [this](int index) { return is_its_gid(index); });
 }
 
 }  // namespace inquest::rdma

@@ -6,6 +6,7 @@
 #include "rdma/verbs.hpp"
 
 #include <optional>
+#include <vector>
 
 namespace inquest::rdma {
 
@@ -38,6 +39,7 @@ class PortMonitor {
 
  private:
     std::optional<CardFault> query(Instant now);
+    bool is_its_gid(int index) const;
     bool has_its_gid() const;
 
     rdma_cm_id& bound_;
@@ -45,7 +47,8 @@ class PortMonitor {
     /// from it. The kernel delivers the events of a port to every context.
     Context own_context_;
     Instant queried_{};
-    int gids_ = 0;  ///< places in the GID table of the port
+    int gids_ = 0;                  ///< places in the GID table of the port
+    std::vector<int> gid_indexes_;  ///< of the bound GID at open(); one for each RoCE version
 };
 
 }  // namespace inquest::rdma

@@ -112,7 +112,11 @@ Result<void> PulseExchange::finish_reads(Instant now, bool is_readable) {
         if (ibv_req_notify_cq(completed_.get(), 0) != 0) return failed(EIO);
     }
     int count = 0;
-    for (ibv_wc done{}; (count = ibv_poll_cq(completed_.get(), 1, &done)) > 0;) finish(done, now);
+    for (ibv_wc done{}; (count = ibv_poll_cq(completed_.get(), 1, &done)) > 0;) {
+        // This node could not send, so it must not disconnect now either (Card::serve).
+        if (done.status == IBV_WC_LOC_QP_OP_ERR) return failed(EIO);
+        finish(done, now);
+    }
     return count == 0 ? Result<void>{} : failed(EIO);
 }
 

@@ -108,6 +108,16 @@ struct TwoNodes {
     Instant now = at(100s);
 };
 
+struct TwoRoceNodes : TwoNodes {
+    TwoRoceNodes() {
+        for (PathEnd& end : ends) {
+            end.port.mac = 0x0200'0000'0000U + end.port.lid;
+            end.port.lid = 0;
+        }
+        pass(3s);
+    }
+};
+
 }  // namespace
 
 TEST_SUITE("rdma.card") {
@@ -157,6 +167,51 @@ TEST_SUITE("rdma.card") {
             nodes.a2.start(nodes.a1);
             nodes.b2.start(nodes.b1);
             nodes.pass(4s);
+            nodes.expect_all_paths_work();
+        }
+    }
+
+    TEST_CASE_FIXTURE(TwoRoceNodes, "a peer with another MAC is reached") {
+        a2.port.mac += 100;
+        SUBCASE("after a reboot, with the same queue pair number") {
+            a2.card.reset();
+            b2.card.reset();
+            pass(5s);
+            card2.next_pair = subnet::Adapter::first_pair;
+            a2.start(a1);
+            b2.start(b1);
+        }
+        SUBCASE("while it runs, and is heard all the time") {
+            // netdevice_event deletes and adds the GID; del_gid keeps an entry that is in use.
+            ++a2.port.gid_index;
+            Subnet::raise(a2.port, IBV_EVENT_GID_CHANGE);
+        }
+        pass(4s);
+        expect_all_paths_work();
+    }
+
+    TEST_CASE_FIXTURE(TwoRoceNodes, "the GID of another address does not disturb the path") {
+        const std::uint32_t pair = card2.next_pair;
+        Subnet::raise(a2.port, IBV_EVENT_GID_CHANGE);
+        expect_all_paths_work();
+        CHECK(card2.next_pair == pair);
+    }
+
+    TEST_CASE("the path returns with its address, although the GID was deleted late") {
+        // A read or a heartbeat fails first, depending on the moment.
+        for (const Duration offset : {0ms, 100ms}) {
+            TwoRoceNodes nodes;
+            nodes.pass(offset);
+            subnet::Port& port = nodes.a2.port;
+            port.has_address = false;
+            nodes.pass(500ms);
+            CHECK(nodes.a2.line->trouble != CardTrouble::none);
+            port.gid_index = -1;
+            Subnet::raise(port, IBV_EVENT_GID_CHANGE);
+            nodes.pass(3s);
+            port.has_address = true;
+            port.gid_index = 2;
+            nodes.pass(5s);
             nodes.expect_all_paths_work();
         }
     }

@@ -29,6 +29,7 @@ struct CompletionQueue : ibv_cq {
 };
 struct AddressHandle : ibv_ah {
     std::uint16_t lid = 0;
+    std::uint64_t mac = 0;
 };
 struct QueuePair : ibv_qp {
     std::deque<std::pair<std::uint64_t, ibv_sge>> receives;
@@ -73,11 +74,21 @@ Port* port_at(const sockaddr* address) {
     return &current->ports.at(text.data());
 }
 
+/// The IPv4 address, mapped into IPv6 (rdma_ip2gid).
+ibv_gid gid_of(const Port& port) {
+    ibv_gid gid{};
+    for (const auto& [address, each] : current->ports) {
+        if (&each == &port) ::inet_pton(AF_INET6, ("::ffff:" + address).c_str(), gid.raw);
+    }
+    return gid;
+}
+
 /// All identifiers on one card share a context, which stays open (ucma_init_device).
 void attach(Id& id, Port* port) {
     ibv_context*& shared = shared_contexts[port->adapter];
     if (shared == nullptr) shared = ibv_open_device(&port->adapter->device);
     id.port = port;
+    id.route.addr.addr.ibaddr.sgid = gid_of(*port);
     id.verbs = shared;
     id.port_num = port->number;
 }
@@ -107,12 +118,14 @@ int poll_queue(ibv_cq* queue, int most, ibv_wc* to) {
     return count;
 }
 
-/// A datagram goes to the LID of its address handle, and is lost silently if no port has that.
+/// A datagram goes to the LID or MAC of its address handle, and is lost silently if no port has
+/// that.
 void deliver_datagram(const ibv_send_wr& send) {
     constexpr std::uint32_t route_header = 40;
     for (const Id& id : ids) {
         if (id.qp == nullptr || id.qp->qp_num != send.wr.ud.remote_qpn || !is_active(id.port) ||
-            id.port->lid != static_cast<AddressHandle*>(send.wr.ud.ah)->lid)
+            id.port->lid != static_cast<AddressHandle*>(send.wr.ud.ah)->lid ||
+            id.port->mac != static_cast<AddressHandle*>(send.wr.ud.ah)->mac)
             continue;
         auto& receives = static_cast<QueuePair*>(id.qp)->receives;
         if (receives.empty()) return;
@@ -129,7 +142,9 @@ int post_send(ibv_qp* pair, ibv_send_wr* send, ibv_send_wr**) {
     const Id& id = *static_cast<Id*>(pair->qp_context);
     const ibv_sge& local = *send->sg_list;
     ibv_wc_status status = IBV_WC_SUCCESS;
-    if (send->opcode == IBV_WR_SEND) {
+    if (!id.port->has_address) {
+        status = IBV_WC_LOC_QP_OP_ERR;
+    } else if (send->opcode == IBV_WR_SEND) {
         if (is_active(id.port)) deliver_datagram(*send);
     } else if (is_connected(id)) {
         std::memcpy(memory_at(local.addr), memory_at(send->wr.rdma.remote_addr), local.length);
@@ -218,8 +233,12 @@ int rdma_create_id(rdma_event_channel* channel, rdma_cm_id** id, void*, rdma_por
 /// The kernel drops the identifier's unread events, and the requests that wait for a listener.
 int rdma_destroy_id(rdma_cm_id* id) {
     Id& ending = id_of(id);
-    if (ending.ps == RDMA_PS_TCP && is_connected(ending))
-        post(*ending.other, RDMA_CM_EVENT_DISCONNECTED);
+    if (ending.ps == RDMA_PS_TCP && is_connected(ending)) {
+        if (ending.port->has_address)
+            post(*ending.other, RDMA_CM_EVENT_DISCONNECTED);
+        else if (ending.port->gid_index >= 0)
+            ending.port->is_manager_deaf = true;
+    }
     if (ending.other != nullptr) ending.other->other = nullptr;
     auto& events = static_cast<EventChannel*>(id->channel)->events;
     std::vector<rdma_cm_id*> requests;
@@ -233,6 +252,7 @@ int rdma_destroy_id(rdma_cm_id* id) {
 }
 
 int rdma_bind_addr(rdma_cm_id* id, sockaddr* addr) {
+    if (!port_at(addr)->has_address) return fail_with(EADDRNOTAVAIL);
     attach(id_of(id), port_at(addr));
     return 0;
 }
@@ -268,7 +288,7 @@ int rdma_connect(rdma_cm_id* id, rdma_conn_param* conn_param) {
     const auto listener = std::find_if(ids.begin(), ids.end(), [&](const Id& each) {
         return each.listens && each.port == own.destination && each.ps == id->ps;
     });
-    if (listener == ids.end()) {
+    if (listener == ids.end() || own.port->is_manager_deaf || own.destination->is_manager_deaf) {
         post(own, id->ps == RDMA_PS_UDP ? RDMA_CM_EVENT_UNREACHABLE : RDMA_CM_EVENT_REJECTED);
         return 0;
     }
@@ -288,6 +308,7 @@ int rdma_accept(rdma_cm_id* id, rdma_conn_param* conn_param) {
     CmEvent& event = post(*own.other, RDMA_CM_EVENT_ESTABLISHED, conn_param);
     if (id->ps != RDMA_PS_UDP) return 0;
     event.param.ud.ah_attr.dlid = own.port->lid;
+    event.param.ud.ah_attr.grh.dgid = gid_of(*own.port);
     event.param.ud.qp_num = conn_param->qp_num;
     return 0;
 }
@@ -350,10 +371,22 @@ int(ibv_query_port)(ibv_context* context, std::uint8_t port_num, _compat_ibv_por
         if (&port.adapter->device != context->device || port.number != port_num) continue;
         answer.state = port.state;
         answer.active_mtu = IBV_MTU_2048;
-        answer.link_layer = IBV_LINK_LAYER_INFINIBAND;
+        answer.link_layer = port.mac == 0 ? IBV_LINK_LAYER_INFINIBAND : IBV_LINK_LAYER_ETHERNET;
+        answer.gid_tbl_len = 8;
         return 0;
     }
     return EINVAL;
+}
+
+/// An unused entry reads as zeros.
+int ibv_query_gid(ibv_context* context, std::uint8_t port_num, int index, ibv_gid* gid) {
+    *gid = {};
+    for (const auto& [address, port] : current->ports) {
+        if (&port.adapter->device == context->device && port.number == port_num &&
+            port.gid_index == index)
+            *gid = gid_of(port);
+    }
+    return 0;
 }
 
 ibv_pd* ibv_alloc_pd(ibv_context*) { return new ibv_pd{}; }
@@ -364,7 +397,15 @@ ibv_mr* ibv_reg_mr_iova2(ibv_pd*, void*, std::size_t, std::uint64_t, unsigned) {
 }
 int ibv_dereg_mr(ibv_mr* mr) { return release<ibv_mr>(mr); }
 
-ibv_ah* ibv_create_ah(ibv_pd*, ibv_ah_attr* attr) { return new AddressHandle{{}, attr->dlid}; }
+/// The MAC is resolved once, here (ib_resolve_eth_dmac).
+ibv_ah* ibv_create_ah(ibv_pd*, ibv_ah_attr* attr) {
+    auto* const handle = new AddressHandle{{}, attr->dlid};
+    for (const auto& [address, port] : current->ports) {
+        if (gid_of(port).global.interface_id == attr->grh.dgid.global.interface_id)
+            handle->mac = port.mac;
+    }
+    return handle;
+}
 int ibv_destroy_ah(ibv_ah* ah) { return release<AddressHandle>(ah); }
 
 ibv_comp_channel* ibv_create_comp_channel(ibv_context*) {

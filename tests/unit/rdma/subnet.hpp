@@ -1,5 +1,5 @@
-// A simulated InfiniBand subnet behind the functions of librdmacm and libibverbs, which subnet.cpp
-// defines in place of the libraries. It has no threads and no delays.
+// A simulated InfiniBand or RoCE subnet behind the functions of librdmacm and libibverbs, which
+// subnet.cpp defines in place of the libraries. It has no threads and no delays.
 #pragma once
 
 #include <cstdint>
@@ -23,6 +23,13 @@ struct Port {
     std::uint8_t number = 1;
     std::uint16_t lid = 0;
     ibv_port_state state = IBV_PORT_ACTIVE;
+    std::uint64_t mac = 0;  ///< RoCE only, which has no LIDs
+    int gid_index = 2;      ///< of the GID of its IP address; -1: that GID is deleted
+    /// Without it soft-RoCE finds no route, and fails each send (rxe_requester).
+    bool has_address = true;
+    /// Such a failure on queue pair 1 flushes its receives, which nobody posts again
+    /// (ib_mad_recv_done). The connection manager then hears nothing.
+    bool is_manager_deaf = false;
 };
 
 /// Only one exists at a time, and it outlives its users.
