@@ -79,6 +79,15 @@ int join(int socket, int index, const MacAddress& group) {
     return ::setsockopt(socket, SOL_PACKET, PACKET_ADD_MEMBERSHIP, &membership, sizeof membership);
 }
 
+/// Cards drop the frames of a VLAN that has no interface on this host, unless they are promiscuous
+/// (igb_set_rx_mode, e1000e_set_rx_mode). The kernel undoes this when the socket is closed.
+int pass_all_vlans(int socket, int index) {
+    packet_mreq membership{};
+    membership.mr_ifindex = index;
+    membership.mr_type = PACKET_MR_PROMISC;
+    return ::setsockopt(socket, SOL_PACKET, PACKET_ADD_MEMBERSHIP, &membership, sizeof membership);
+}
+
 /// The kernel hands each frame of the link to a socket of all protocols, and only to such a one
 /// before a bond or a bridge above the link has taken it. So everything else is refused here, by a
 /// few instructions on each packet (BPF).
@@ -169,6 +178,7 @@ Result<FrameSocket> open_frames(const FramePlace& place) {
     const bool is_ready =
         hear_only(socket.get(), address_of(place.group)) == 0 &&
         join(socket.get(), local.sll_ifindex, address_of(place.group)) == 0 &&
+        (place.vlan == untagged || pass_all_vlans(socket.get(), local.sll_ifindex) == 0) &&
         set(socket.get(), SOL_PACKET, PACKET_IGNORE_OUTGOING, 1) == 0 &&
         set(socket.get(), SOL_SOCKET, SO_TIMESTAMPNS, 1) == 0 &&
         ::bind(socket.get(), reinterpret_cast<const sockaddr*>(&local), sizeof local) == 0;
