@@ -24,6 +24,7 @@
 #include "heartbeat/cli/text/paths_text.hpp"
 #include "heartbeat/cli/text/reply.hpp"
 #include "heartbeat/cli/text/status_text.hpp"
+#include "heartbeat/cli/text/subnet_managers.hpp"
 #include "heartbeat/cli/text/vm_text.hpp"
 #include "heartbeat/cli/text/why_rebooted_text.hpp"
 #include "heartbeat/service/program_output.hpp"
@@ -34,6 +35,7 @@
 #include <cstdlib>
 #include <string_view>
 #include <unistd.h>
+#include <vector>
 
 namespace inquest::cli {
 namespace {
@@ -154,6 +156,17 @@ void add_switches(const Command& command, Json& checks) {
         checks.push_back(check);
 }
 
+void add_subnet_managers(const Command& command, Json& checks) {
+    const auto saquery = [](const std::vector<std::string>& arguments) {
+        std::vector<const char*> words{"saquery"};
+        for (const std::string& argument : arguments) words.push_back(argument.c_str());
+        return service::output_of(words, std::chrono::seconds(10), service::Errors::kept).text;
+    };
+    const Or<Json> paths = ask(command, {.verb = wire::Verb::paths});
+    if (!paths) return;
+    for (const Json& check : subnet_manager_checks(*paths, saquery)) checks.push_back(check);
+}
+
 /// The local checks, then the daemon's; where it cannot be asked, that is a check that failed.
 wire::Exit run_doctor(const Command& command) {
     if (const auto why = no_node_here(command)) return refused(*why);
@@ -167,6 +180,7 @@ wire::Exit run_doctor(const Command& command) {
         for (const Json& check : list_of(*reply, "checks")) report["checks"].push_back(check);
         for (const char* counts : {"refused", "bus"}) report[counts] = object_of(*reply, counts);
         add_switches(command, report["checks"]);
+        add_subnet_managers(command, report["checks"]);
         add_ceph_checks(command, report["checks"]);
     } else {
         const wire::Complaint& error = reply.error().error;

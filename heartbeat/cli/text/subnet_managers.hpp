@@ -1,0 +1,21 @@
+// For `doctor`: whether an InfiniBand subnet keeps a subnet manager when one node is fenced. Pure.
+//
+// A port knows only the master. The subnet administrator lists the standbys too, and saquery(8)
+// asks it.
+#pragma once
+
+#include "heartbeat/cli/text/reply.hpp"
+
+#include <functional>
+#include <string>
+#include <vector>
+
+namespace inquest::cli {
+
+/// Runs saquery with these arguments. Returns its output and its errors; empty if it is missing.
+using Saquery = std::function<std::string(const std::vector<std::string>& arguments)>;
+
+/// One check for each active InfiniBand port in `paths`, which is the reply to that request.
+Json subnet_manager_checks(const Json& paths, const Saquery& saquery);
+
+}  // namespace inquest::cli
