@@ -1,5 +1,7 @@
 #include "netmon/changes.hpp"
 
+#include "netmon/routed.hpp"
+
 #include <algorithm>
 #include <utility>
 
@@ -24,9 +26,9 @@ void Changes::follow(std::vector<Wanted> wanted) {
 
 // A socket is bound to the number of an interface, so it outlives a lost carrier, but not an
 // interface that is made anew, nor (safer than to reason about each kernel) a lost address.
-void Changes::judge(const Table& table, std::vector<Change>& changes) {
+void Changes::judge(const Table& table, std::vector<Change>& changes, std::span<const Way> ways) {
     for (Told& told : told_) {
-        Judgement judgement = netmon::judge(table, told.wanted);
+        Judgement judgement = judge_with_routes(table, told.wanted, ways);
         if (told.opened_on != judgement.usable_on) told.opened_on = no_link;
 
         const bool good = judgement.fault == Fault::none;

@@ -4,6 +4,7 @@
 
 #include "heartbeat/core/node/event.hpp"
 #include "netmon/local_side.hpp"
+#include "netmon/ways.hpp"
 
 #include <span>
 #include <string>
@@ -34,7 +35,7 @@ class Changes {
     void follow(std::vector<Wanted> wanted);
 
     /// Judges all paths, and appends what is new to `changes`.
-    void judge(const Table& table, std::vector<Change>& changes);
+    void judge(const Table& table, std::vector<Change>& changes, std::span<const Way> ways = {});
 
  private:
     struct Told {

@@ -177,15 +177,17 @@ bool watches_a_leg(const Table& table, const Link& link, const Link& other) {
 }
 
 void check_shared(const Table& table, std::span<const PathOnLink> paths, Findings& found) {
+    std::set<std::string> reported;
     for (std::size_t i = 0; i < paths.size(); ++i) {
         for (std::size_t j = i + 1; j < paths.size(); ++j) {
+            if (paths[i].path == paths[j].path) continue;
             const Link& one = *paths[i].link;
             const Link& other = *paths[j].link;
             if (watches_a_leg(table, one, other) || watches_a_leg(table, other, one)) continue;
             const std::string common = shared(table, one, other);
-            if (common.empty()) continue;
-            found.push_back({fmt::format("{} and {}", paths[i].path, paths[j].path),
-                             common + ": they fail together",
+            const std::string both = fmt::format("{} and {}", paths[i].path, paths[j].path);
+            if (common.empty() || !reported.insert(both).second) continue;
+            found.push_back({both, common + ": they fail together",
                              "use a separate NIC and switch for each path", true});
         }
     }

@@ -21,10 +21,11 @@ struct Finding {
     bool joins_paths = false;  ///< one fault would take two paths
 };
 
-/// A path and the link that bears it.
+/// A path and the link that bears it. A routed path has one of these for each of its links.
 struct PathOnLink {
     std::string path;
     const Link* link = nullptr;  ///< never null
+    bool is_routed = false;
 };
 
 /// Of one bond: its mode, its watch, its legs, its partner.

@@ -18,7 +18,9 @@ PathsOfBonds bonds_of(const Table& table, std::span<const Wanted> paths) {
     for (const Wanted& path : paths) {
         const Link* link = link_of(table, path);
         const Link* bond = link == nullptr ? nullptr : bond_under(table, *link);
-        if (bond != nullptr) found[bond->index].push_back(path.path);
+        if (bond == nullptr) continue;
+        std::vector<PathId>& over = found[bond->index];
+        if (over.empty() || over.back() != path.path) over.push_back(path.path);
     }
     return found;
 }

@@ -125,6 +125,7 @@ std::string reason_of(Fault fault, const Link& link, std::string_view text) {
         case Fault::switched_off:
         case Fault::no_carrier:
         case Fault::dormant:
+        case Fault::no_route:
         case Fault::not_changed_over: break;
         case Fault::no_address: return fmt::format("{} is not on {}", text, link.name);
         case Fault::address_tentative:

@@ -32,6 +32,7 @@ enum class Fault : std::uint8_t {
     no_address,
     address_tentative,
     address_duplicate,
+    no_route,  ///< of a routed path: none to any peer works
 };
 
 struct Judgement {

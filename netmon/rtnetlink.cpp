@@ -119,11 +119,16 @@ struct Watch::State {
 
     Table table;
     Changes changes;
-    bool lost = false;         ///< notices, since a survey was expected
+    bool lost = false;  ///< notices, since a survey was expected
+    bool watches_routes = false;
+    bool has_changed = false;  ///< a notice came, or other paths, since a survey was expected
     bool expecting = false;    ///< a survey is being made
     std::vector<Notice> kept;  ///< what has come since, for a survey may be older than that
     Sink sink = [this](Notice notice) { take(std::move(notice)); };
-    Take taken = [this](nl_msg& message) { netmon::take(message, sink); };  ///< the socket's
+    Take taken = [this](nl_msg& message) {
+        has_changed = true;
+        netmon::take(message, sink);
+    };
     Socket socket;
 
     void take(Notice notice);
@@ -146,7 +151,21 @@ Result<Watch> Watch::open(std::vector<Wanted> wanted, int buffer_bytes) {
     return Watch(std::move(state));
 }
 
-void Watch::follow(std::vector<Wanted> wanted) { state_->changes.follow(std::move(wanted)); }
+void Watch::follow(std::vector<Wanted> wanted) {
+    state_->changes.follow(std::move(wanted));
+    state_->has_changed = true;
+}
+
+void Watch::watch_routes() {
+    if (state_->watches_routes) return;
+    state_->watches_routes = nl_socket_add_memberships(state_->socket.get(), RTNLGRP_IPV4_ROUTE,
+                                                       RTNLGRP_IPV6_ROUTE, RTNLGRP_NONE) >= 0;
+    state_->has_changed = true;
+}
+
+bool Watch::routes_may_have_changed() const {
+    return state_->watches_routes && state_->has_changed;
+}
 
 int Watch::fd() const { return nl_socket_get_fd(state_->socket.get()); }
 
@@ -175,12 +194,12 @@ Result<void> Watch::State::take_notices(News& news) {
     return {};
 }
 
-Result<News> Watch::read() {
+Result<News> Watch::read(std::span<const Way> ways) {
     News news;
     if (const auto taken = state_->take_notices(news); !taken) {
         return tl::unexpected(taken.error());
     }
-    state_->changes.judge(state_->table, news.changes);
+    state_->changes.judge(state_->table, news.changes, ways);
     return news;
 }
 
@@ -188,6 +207,7 @@ bool Watch::needs_survey() const { return state_->lost; }
 
 void Watch::expect_survey() {
     state_->lost = false;
+    state_->has_changed = false;
     state_->expecting = true;
     state_->kept.clear();
 }

@@ -13,6 +13,7 @@
 
 #include <cstddef>
 #include <memory>
+#include <span>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -50,8 +51,14 @@ class Watch {
     int fd() const;
 
     /// Takes the notices that wait, at most `notices_per_read`, and says what they change.
-    /// Never waits.
-    [[nodiscard]] Result<News> read();
+    /// Never waits. Routed paths are judged by `ways`.
+    [[nodiscard]] Result<News> read(std::span<const Way> ways = {});
+
+    /// Subscribes to changes of routes too. Only routed paths need them, and a router has many.
+    void watch_routes();
+    /// Routes are watched, and anything has changed since the last survey began. The kernel deletes
+    /// the IPv4 routes of a link or an address without a notice of their own.
+    bool routes_may_have_changed() const;
 
     /// Notices were lost: what they said is not known before a survey. The others are believed.
     bool needs_survey() const;

@@ -1,6 +1,7 @@
 #include "netmon/ways.hpp"
 
 #include "netmon/bonds.hpp"
+#include "netmon/local_side.hpp"
 #include "netmon/netlink.hpp"
 
 #include <fmt/format.h>
@@ -40,26 +41,46 @@ void take_route(nl_msg& message, Way& way) {
     if (found[RTA_GATEWAY] != nullptr) way.router = text_of(route.rtm_family, *found[RTA_GATEWAY]);
 }
 
+/// Null if the message is about something else.
+const rtmsg* route_in(nl_msg& message) {
+    const nlmsghdr* const header = nlmsg_hdr(&message);
+    if (header->nlmsg_type != RTM_NEWROUTE || nlmsg_valid_hdr(header, sizeof(rtmsg)) == 0)
+        return nullptr;
+    return static_cast<const rtmsg*>(nlmsg_data(header));
+}
+
+void take_host_route(nl_msg& message, std::vector<Destination>& hosts) {
+    const rtmsg* const route = route_in(message);
+    if (route == nullptr || route->rtm_type != RTN_UNICAST) return;
+    const bool is_to_host = (route->rtm_family == AF_INET && route->rtm_dst_len == 32) ||
+                            (route->rtm_family == AF_INET6 && route->rtm_dst_len == 128);
+    const nlattr* const to = nlmsg_find_attr(nlmsg_hdr(&message), sizeof(rtmsg), RTA_DST);
+    if (is_to_host && to != nullptr) hosts.emplace_back().to = text_of(route->rtm_family, *to);
+}
+
 struct MessageCloser {
     void operator()(nl_msg* message) const { nlmsg_free(message); }
 };
 
 /// As the kernel would choose it for a datagram with this sender that is bound to no interface.
-int ask_route(nl_sock* socket, const Destination& destination) {
-    const NetAddress from = parsed(destination.from);
+/// With RTM_F_FIB_MATCH the answer is the matching entry of the table, and not its next hop.
+int ask_route(nl_sock* socket, const Destination& destination, unsigned flags = 0) {
+    const NetAddress from = destination.from.empty() ? NetAddress() : parsed(destination.from);
     const NetAddress to = parsed(destination.to);
-    if (!from || !to) return -NLE_INVAL;
+    if (!to) return -NLE_INVAL;
     const std::unique_ptr<nl_msg, MessageCloser> message(
         nlmsg_alloc_simple(RTM_GETROUTE, NLM_F_REQUEST));
     if (!message) return -NLE_NOMEM;
     rtmsg route{};
     route.rtm_family = static_cast<unsigned char>(nl_addr_get_family(to.get()));
     route.rtm_dst_len = static_cast<unsigned char>(8 * nl_addr_get_len(to.get()));
-    route.rtm_src_len = static_cast<unsigned char>(8 * nl_addr_get_len(from.get()));
+    route.rtm_flags = flags;
+    if (from) route.rtm_src_len = static_cast<unsigned char>(8 * nl_addr_get_len(from.get()));
     if (const int code = nlmsg_append(message.get(), &route, sizeof route, NLMSG_ALIGNTO); code < 0)
         return code;
     if (const int code = nla_put_addr(message.get(), RTA_DST, to.get()); code < 0) return code;
-    if (const int code = nla_put_addr(message.get(), RTA_SRC, from.get()); code < 0) return code;
+    if (const int code = from ? nla_put_addr(message.get(), RTA_SRC, from.get()) : 0; code < 0)
+        return code;
     const int sent = nl_send_auto(socket, message.get());
     return sent < 0 ? sent : nl_recvmsgs_default(socket);
 }
@@ -89,10 +110,10 @@ void take_neighbour(nl_msg& message, Answers& answers) {
 
 // ---- Findings -----------------------------------------------------------------------------------
 
-const Link* link_of_path(std::span<const PathOnLink> paths, const std::string& name) {
+const PathOnLink* path_named(std::span<const PathOnLink> paths, const std::string& name) {
     const auto found = std::find_if(paths.begin(), paths.end(),
                                     [&](const PathOnLink& path) { return path.path == name; });
-    return found == paths.end() ? nullptr : found->link;
+    return found == paths.end() ? nullptr : &*found;
 }
 
 struct Complaint {
@@ -102,6 +123,15 @@ struct Complaint {
 
     auto operator<=>(const Complaint&) const = default;
 };
+
+Complaint about_routed(const Table& table, const Way& way) {
+    const Link* const by = table.link(way.by);
+    if (by == nullptr)
+        return {"there is no route to", "check that node, `ip route` and the routing daemon"};
+    const std::string fault = route_fault(table, way);
+    if (fault.empty()) return {fmt::format("routed by {} to", by->name), ""};
+    return {fault + ", on the way to", "check that link, and the node at its other end"};
+}
 
 Complaint complaint_about(const Table& table, const Link& own, const Way& way) {
     if (way.by == no_link)
@@ -125,14 +155,22 @@ Complaint complaint_about(const Table& table, const Link& own, const Way& way) {
 Result<std::vector<Way>> find_ways(std::span<const Destination> destinations) {
     std::vector<Way> ways;
     Way current;
-    Take taken = [&current](nl_msg& message) { take_route(message, current); };
+    const Take next_hop = [&current](nl_msg& message) { take_route(message, current); };
+    const Take entry = [&current](nl_msg& message) {
+        const rtmsg* const route = route_in(message);
+        current.is_default = route != nullptr && route->rtm_dst_len == 0;
+    };
+    Take taken;
     const Result<Socket> routes = connect(taken);
     if (!routes) return tl::unexpected(routes.error());
     nl_socket_disable_auto_ack(routes->get());  // the answer is enough
     for (const Destination& destination : destinations) {
         current = {.destination = destination, .by = no_link, .router = {}};
         // An error is the kernel's word that there is no way.
+        taken = next_hop;
         static_cast<void>(ask_route(routes->get(), destination));
+        taken = entry;
+        static_cast<void>(ask_route(routes->get(), destination, RTM_F_FIB_MATCH));
         ways.push_back(current);
     }
 
@@ -149,14 +187,30 @@ Result<std::vector<Way>> find_ways(std::span<const Destination> destinations) {
     return ways;
 }
 
+Result<std::vector<Way>> find_host_routes() {
+    std::vector<Destination> hosts;
+    Take taken = [&hosts](nl_msg& message) { take_host_route(message, hosts); };
+    const Result<Socket> routes = connect(taken);
+    if (!routes) return tl::unexpected(routes.error());
+    if (const int code = request(routes->get(), RTM_GETROUTE); code < 0)
+        return netlink_failed(code);
+    return find_ways(hosts);
+}
+
+std::string route_fault(const Table& table, const Way& way) {
+    const Link* const by = table.link(way.by);
+    return by == nullptr ? "no route" : judge(table, {way.destination.path, by->name, ""}).reason;
+}
+
 std::vector<Finding> findings_of_ways(const Table& table, std::span<const PathOnLink> paths,
                                       std::span<const Way> ways) {
     // One for each path, whoever it leads to: it is one fault.
     std::map<std::pair<std::string, Complaint>, std::vector<std::string>> peers;
     for (const Way& way : ways) {
-        const Link* const own = link_of_path(paths, way.destination.path_name);
+        const PathOnLink* const own = path_named(paths, way.destination.path_name);
         if (own == nullptr) continue;
-        const Complaint complaint = complaint_about(table, *own, way);
+        const Complaint complaint =
+            own->is_routed ? about_routed(table, way) : complaint_about(table, *own->link, way);
         if (!complaint.what.empty())
             peers[{way.destination.path_name, complaint}].push_back(way.destination.peer);
     }

@@ -9,7 +9,6 @@
 #include <cerrno>
 #include <cstring>
 #include <ctime>
-#include <ifaddrs.h>
 #include <linux/sock_diag.h>
 #include <net/if.h>
 #include <netinet/in.h>
@@ -91,36 +90,12 @@ std::size_t grow_receive_buffer(const Descriptor& socket) {
     return static_cast<std::size_t>(granted);
 }
 
-Endpoint endpoint_of(const sockaddr* address) {
-    Endpoint endpoint;
-    if (address == nullptr) return endpoint;
-    if (address->sa_family == AF_INET) std::memcpy(endpoint.data(), address, sizeof(sockaddr_in));
-    if (address->sa_family == AF_INET6) std::memcpy(endpoint.data(), address, sizeof(sockaddr_in6));
-    return endpoint;
-}
-
-/// The interface that carries `local` now; `expected` if that one does, or none does.
-Result<std::string> interface_of(const Endpoint& local, const std::string& expected) {
-    ifaddrs* list = nullptr;
-    if (::getifaddrs(&list) != 0) return failed(errno);
-    const std::unique_ptr<ifaddrs, decltype(&::freeifaddrs)> owner(list, ::freeifaddrs);
-    std::string found;
-    for (const ifaddrs* entry = list; entry != nullptr; entry = entry->ifa_next) {
-        if (endpoint_of(entry->ifa_addr).address() != local.address()) continue;
-        const std::string_view label = entry->ifa_name;  // "eth0:1" for an alias
-        const std::string_view name = label.substr(0, label.find(':'));
-        if (found.empty() || name == expected) found = name;
-    }
-    if (found.empty() && expected.empty()) return failed(EADDRNOTAVAIL);
-    return found.empty() ? expected : found;
-}
-
 /// All options before the address: from then on the socket hears, and its stamps must be right.
-Result<Descriptor> make_socket(const Endpoint& local, const std::string& interface) {
+Result<Descriptor> make_socket(const Endpoint& local, const LocalInterface& interface) {
     Descriptor socket(::socket(local.family(), SOCK_DGRAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0));
     if (!socket.is_open()) return failed(errno);
     const bool v6 = local.family() == AF_INET6;
-    return bind_to_interface(socket, interface)
+    return (interface.is_routed ? Result<void>{} : bind_to_interface(socket, interface.name))
         .and_then([&] { return v6 ? set_all(socket, options_v6) : set_all(socket, options_v4); })
         .and_then([&] { return done(::bind(socket.get(), local.data(), local.size())); })
         .map([&] { return std::move(socket); });
@@ -211,7 +186,7 @@ Result<void> SocketPath::opened(Instant now) {
     if (!link) return tl::unexpected(link.error());
     static_cast<void>(set(link->socket, {SOL_SOCKET, SO_PRIORITY, queue_priority}));
     frames_ = link->header;
-    interface_ = options_.interface;
+    interface_ = {options_.interface};
     begin(std::move(link->socket), now);
     return {};
 }
@@ -236,7 +211,7 @@ void SocketPath::close() {
 Result<Descriptor> SocketPath::open_udp() {
     const Result<Endpoint> local = Endpoint::parse(options_.address, options_.port);
     if (!local) return tl::unexpected(local.error());
-    Result<std::string> interface = interface_of(*local, options_.interface);
+    Result<LocalInterface> interface = interface_of(*local, options_.interface);
     if (!interface) return tl::unexpected(interface.error());
     Result<Descriptor> socket = make_socket(*local, *interface);
     if (socket) interface_ = std::move(*interface);
@@ -246,7 +221,7 @@ Result<Descriptor> SocketPath::open_udp() {
 void SocketPath::move(SocketOptions options) {
     close();
     options_ = std::move(options);
-    interface_.clear();
+    interface_ = {};
     frames_.reset();
 }
 

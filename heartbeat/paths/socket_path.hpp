@@ -1,6 +1,6 @@
 // A path of this node over a network: one socket that sends a beat to all peers in one system call
-// and hands over what arrived, with the instant at which it did. It speaks UDP from one address of
-// one interface, or bare frames on one link (frames.hpp).
+// and hands over what arrived, with the instant at which it did. It speaks UDP from one address,
+// or bare frames on one link (frames.hpp).
 //
 // It decides nothing about datagrams. Whoever may speak is known by the MAC alone (heartbeat/wire);
 // the source of a datagram proves nothing, is not checked here, and is good for counting only.
@@ -16,6 +16,7 @@
 #include "heartbeat/paths/endpoint.hpp"
 #include "heartbeat/paths/error_counts.hpp"
 #include "heartbeat/paths/frames.hpp"
+#include "heartbeat/paths/local_interface.hpp"
 
 #include <algorithm>
 #include <cstddef>
@@ -105,7 +106,8 @@ class SocketPath {
 
     const SocketCounters& counters() const { return counters_; }
     const SocketOptions& options() const { return options_; }
-    const std::string& interface() const { return interface_; }  ///< bound to; empty before open
+    const std::string& interface() const { return interface_.name; }  ///< empty before open
+    bool is_routed() const { return interface_.is_routed; }
     std::size_t receive_buffer_bytes() const { return receive_buffer_bytes_; }  ///< as read back
 
  private:
@@ -129,7 +131,7 @@ class SocketPath {
     std::uint64_t new_kernel_drops();
 
     SocketOptions options_;
-    std::string interface_;
+    LocalInterface interface_;
     std::optional<FrameHeader> frames_;  ///< nothing: it speaks UDP
     std::future<Result<FrameSocket>> opening_;
     Descriptor socket_;

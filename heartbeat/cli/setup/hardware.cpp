@@ -50,7 +50,7 @@ Hardware find_hardware() {
     return {
         *table, netmon::hca_ports(),
         switch_ports(service::output_of({"lldpcli", "-f", "json0", "show", "neighbors"}, 2s).text),
-        shared_disks()};
+        shared_disks(), netmon::find_host_routes().value_or(std::vector<netmon::Way>{})};
 }
 
 std::string find_bmc() {

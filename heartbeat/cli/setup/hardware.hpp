@@ -4,6 +4,7 @@
 #include "heartbeat/cli/text/lldp.hpp"
 #include "netmon/hca.hpp"
 #include "netmon/table.hpp"
+#include "netmon/ways.hpp"
 
 #include <string>
 #include <vector>
@@ -15,6 +16,7 @@ struct Hardware {
     std::vector<netmon::HcaPort> rdma{};
     std::vector<SwitchPort> switches{};
     std::vector<std::string> disks{};  ///< of a storage network, and without partitions or holders
+    std::vector<netmon::Way> host_routes{};
 };
 
 Hardware find_hardware();

@@ -5,6 +5,7 @@
 #include "netmon/bonds.hpp"
 #include "netmon/hca.hpp"
 #include "netmon/network.hpp"
+#include "netmon/routed.hpp"
 
 #include <algorithm>
 #include <map>
@@ -42,9 +43,37 @@ std::string lettered(const std::string& stem, std::size_t count) {
                             : std::to_string(count + 1));
 }
 
+/// The links of each routed address. The peers are not known yet, so they are taken to be the hosts
+/// with a route of their own whose addresses differ from this node's only in the last part.
+std::map<std::string, Ports> find_meshes(const Hardware& hardware) {
+    std::map<std::string, Ports> meshes;
+    for (const netmon::Address& own : hardware.network.addresses()) {
+        if (!config::parse_address(own.text) || !netmon::is_routed(hardware.network, own.text))
+            continue;
+        std::vector<netmon::Way> ways;
+        for (const netmon::Way& way : hardware.host_routes) {
+            if (guess_address(own.text, way.destination.to) == way.destination.to)
+                ways.emplace_back(way).destination.from = own.text;
+        }
+        meshes[own.text] = netmon::routed_links(hardware.network, own.text, ways);
+    }
+    return meshes;
+}
+
+bool is_point_to_point(const netmon::Address& address) {
+    return address.prefix_bits >= (address.text.find(':') == std::string::npos ? 30 : 126);
+}
+
+std::string port_names(const Ports& ports) {
+    std::vector<std::string> names;
+    for (const Link* port : ports) names.push_back(port->name);
+    return listing(names);
+}
+
 class Proposer {
  public:
-    explicit Proposer(const Hardware& hardware) : hardware_(hardware) {}
+    explicit Proposer(const Hardware& hardware)
+        : hardware_(hardware), meshes_(find_meshes(hardware)) {}
 
     void add_network(const netmon::Address& address) {
         const Link* link = hardware_.network.link(address.link);
@@ -58,6 +87,8 @@ class Proposer {
                           .fate = fate_of(ports),
                           .device = link->name,
                           .remark = drawback(address, *link, ports)};
+        // Its letter stays used, because answer files name the later networks by theirs.
+        if (meshes_.contains(address.text)) return;
         path.is_recommended = path.remark.empty();
         if (path.is_recommended) path.remark = description(*link, ports, card);
         all.push_back(path);
@@ -70,6 +101,10 @@ class Proposer {
         }
     }
 
+    void add_meshes() {
+        for (const auto& [address, links] : meshes_) add_mesh(address, links);
+    }
+
     void add_disk(const std::string& device) {
         const std::string name = next_name("san");
         all.push_back({name, "slot-1", name, device, "is overwritten if you choose it", false});
@@ -80,9 +115,32 @@ class Proposer {
  private:
     std::string next_name(const std::string& stem) { return lettered(stem, counts_[stem]++); }
 
+    void add_mesh(const std::string& address, const Ports& links) {
+        const Link* const home = netmon::link_of(hardware_.network, {PathId(), "", address});
+        if (home == nullptr) return;
+        Ports ports;
+        for (const Link* link : links) {
+            for (const Link* port : ports_below(hardware_.network, *link)) ports.push_back(port);
+        }
+        const bool has_carrier = std::any_of(ports.begin(), ports.end(), [](const Link* port) {
+            return port->carrier == netmon::Carrier::good;
+        });
+        const std::string flaw = ports.empty()  ? "has no route to another node"
+                                 : !has_carrier ? "has no carrier"
+                                                : shared_port(ports);
+        all.push_back({.name = next_name("mesh"),
+                       .address = address,
+                       .fate = fate_of(ports, "fabric"),
+                       .device = home->name,
+                       .remark = flaw.empty() ? "routed over " + port_names(links) : flaw,
+                       .is_recommended = flaw.empty()});
+        if (!flaw.empty()) return;
+        for (const Link* port : ports) users_[port] = all.back().name;
+    }
+
     /// One name for each switch that LLDP reports, for each other cable, and for all of Open
     /// vSwitch.
-    std::string fate_of(const Ports& ports) {
+    std::string fate_of(const Ports& ports, const char* stem_of_several = "bond") {
         if (ends_at_open_vswitch(ports)) return "ovs";
         std::set<std::string> ends;
         for (const Link* port : ports) {
@@ -93,15 +151,24 @@ class Proposer {
             ends.insert(found == heard.end() ? port->name : found->chassis);
         }
         std::string& fate = fates_[ends];
-        if (fate.empty()) fate = next_name(ends.size() == 1 ? "sw" : "bond");
+        if (fate.empty()) fate = next_name(ends.size() == 1 ? "sw" : stem_of_several);
         return fate;
+    }
+
+    std::string shared_port(const Ports& ports) const {
+        for (const Link* port : ports) {
+            if (users_.contains(port)) return "shares " + port->name + " with " + users_.at(port);
+        }
+        return "";
     }
 
     std::string drawback(const netmon::Address& address, const Link& link,
                          const Ports& ports) const {
         if (link.carrier != netmon::Carrier::good) return "has no carrier";
-        for (const Link* port : ports) {
-            if (users_.contains(port)) return "shares " + port->name + " with " + users_.at(port);
+        if (std::string shared = shared_port(ports); !shared.empty()) return shared;
+        for (const auto& [routed, links] : meshes_) {
+            if (is_point_to_point(address) && std::count(links.begin(), links.end(), &link) > 0)
+                return "is one link of a mesh";
         }
         const Link* other = netmon::link_to(taken_, address.text);
         return other == nullptr ? "" : "is in the subnet of " + other->name;
@@ -112,9 +179,7 @@ class Proposer {
         if (ends_at_open_vswitch(ports)) return "cannot see below Open vSwitch";
         if (card != nullptr)
             return (card->layer == "InfiniBand" ? "InfiniBand card " : "RoCE card ") + card->device;
-        std::vector<std::string> names;
-        for (const Link* port : ports) names.push_back(port->name);
-        return ports.front() == &link ? "" : "over " + listing(names);
+        return ports.front() == &link ? "" : "over " + port_names(ports);
     }
 
     /// In the other modes the switch chooses the member on which a frame arrives. IPoIB carries no
@@ -128,6 +193,7 @@ class Proposer {
     }
 
     const Hardware& hardware_;
+    std::map<std::string, Ports> meshes_;
     netmon::Table taken_;  ///< the recommended addresses
     std::map<const Link*, std::string> users_;
     std::map<std::set<std::string>, std::string> fates_;
@@ -144,6 +210,7 @@ std::vector<PathProposal> propose_paths(const Hardware& hardware) {
     Proposer proposer(hardware);
     for (const netmon::Address& address : hardware.network.addresses())
         proposer.add_network(address);
+    proposer.add_meshes();
     for (const std::string& disk : hardware.disks) proposer.add_disk(disk);
     return proposer.all;
 }

@@ -76,7 +76,9 @@ std::string title(const Screen& screen, const Json& path) {
     const bool is_disk = text_of(path, "kind") == "disk";
     text += ", here " + text_of(local, "address") +
             (is_disk ? "" : " port " + text_of(local, "port")) +
-            (interface.empty() ? "" : " on " + interface);
+            (flag_of(local, "routed") ? ", routed"
+             : interface.empty()      ? ""
+                                      : " on " + interface);
     if (flag_of(local, "good")) return text + "\n";
     const std::string reason = text_of(local, "reason");
     const std::string fault =
@@ -129,6 +131,7 @@ std::string reason(const Json& peer) {
     const std::string state = text_of(peer, "state");
     if (state != "silent" && state != "late") return told;
     const Json& way = object_of(peer, "way");
+    if (std::string fault = text_of(way, "fault"); !fault.empty()) return fault;
     const std::string answered = text_of(way, "answered");
     const std::string hint = answered == "none"    ? "no host answers for its address there"
                              : answered == "given" ? "its kernel answers for its address there"

@@ -15,6 +15,10 @@ inline nlohmann::ordered_json check(const std::string& name, const char* state,
     return {{"name", name}, {"state", state}, {"what", what}, {"remedy", remedy}};
 }
 
+/// Adds the lines on each path: this node's end of it, and the peers that are silent on it.
+void check_paths(const ReplyContext& context, const NodeReport& report,
+                 nlohmann::ordered_json& checks);
+
 /// Adds the lines on the guarded VMs, and on this node as a place for them.
 void check_guard(const ReplyContext& context, nlohmann::ordered_json& checks);
 

@@ -18,16 +18,6 @@ namespace {
 
 using nlohmann::ordered_json;
 
-void check_paths(const ReplyContext& k, ordered_json& checks) {
-    for (std::size_t i = 0; i < k.traffic.size(); ++i) {
-        if (!k.traffic.port(i).is_here()) continue;
-        for (const Port::Check& found : k.traffic.port(i).checks())
-            checks.push_back(check(found.subject + " " + k.config.cluster.paths[i].name,
-                                   found.remedy.empty() ? "ok" : "warning", found.what,
-                                   found.remedy));
-    }
-}
-
 std::string listed(const std::vector<std::string>& names) {
     return fmt::format("{}", fmt::join(names, ", "));
 }
@@ -306,7 +296,7 @@ std::string doctor_reply(const ReplyContext& k) {
         return dump({{"checks", std::move(checks)}, {"refused", ordered_json::object()}});
     }
     checks.push_back(check_supervisor(k));
-    check_paths(k, checks);
+    check_paths(k, report, checks);
     for (const netmon::Finding& finding : link_findings(k))
         checks.push_back(check(finding.name, finding.remedy.empty() ? "ok" : "warning",
                                finding.what, finding.remedy));

@@ -29,6 +29,25 @@ netmon::Bearer bearer_of(const ReplyContext& k, PathId path) {
                              k.traffic.port(path.value).interface());
 }
 
+/// The uppermost links of a path. Only a routed path has several.
+std::vector<const netmon::Link*> top_links(const ReplyContext& k, PathId path) {
+    std::vector<const netmon::Link*> links = k.links.routed_links(path);
+    const netmon::Link* const with_address = bearer_of(k, path).link;
+    if (links.empty() && with_address != nullptr) links.push_back(with_address);
+    return links;
+}
+
+/// Those and all below them, each once.
+std::vector<const netmon::Link*> all_links(const ReplyContext& k, PathId path) {
+    std::vector<const netmon::Link*> links;
+    for (const netmon::Link* top : top_links(k, path)) {
+        for (const netmon::Link* link : netmon::foundation(k.links.table(), *top)) {
+            if (std::find(links.begin(), links.end(), link) == links.end()) links.push_back(link);
+        }
+    }
+    return links;
+}
+
 /// Each active RDMA port below a path, once. The path's own check reports a port that is down.
 void describe_hca_ports(const ReplyContext& k, std::vector<Finding>& found) {
     std::set<const netmon::HcaPort*> described;
@@ -42,8 +61,9 @@ void describe_hca_ports(const ReplyContext& k, std::vector<Finding>& found) {
 std::vector<netmon::PathOnLink> paths_on_links(const ReplyContext& k) {
     std::vector<netmon::PathOnLink> found;
     for (std::size_t i = 0; i < k.traffic.size(); ++i) {
-        const netmon::Link* link = bearer_of(k, PathId(static_cast<std::uint8_t>(i))).link;
-        if (link != nullptr) found.push_back({k.config.cluster.paths[i].name, link});
+        const PathId path(static_cast<std::uint8_t>(i));
+        for (const netmon::Link* link : top_links(k, path))
+            found.push_back({k.config.cluster.paths[i].name, link, k.links.is_routed(path)});
     }
     return found;
 }
@@ -76,9 +96,7 @@ void check_history(const ReplyContext& k, std::vector<Finding>& found) {
 
 ordered_json links_of_path(const ReplyContext& k, PathId path) {
     ordered_json links = ordered_json::array();
-    const netmon::Link* top = bearer_of(k, path).link;
-    if (top == nullptr) return links;
-    for (const netmon::Link* link : netmon::foundation(k.links.table(), *top)) {
+    for (const netmon::Link* link : all_links(k, path)) {
         links.push_back({{"name", link->name},
                          {"kind", link->kind.empty() ? "card" : link->kind},
                          {"carrier", link->carrier != netmon::Carrier::lost},
@@ -93,8 +111,10 @@ ordered_json links_of_path(const ReplyContext& k, PathId path) {
 }
 
 ordered_json bond_of_path(const ReplyContext& k, PathId path) {
-    const netmon::Link* top = k.links.link_of(path);
-    const netmon::Link* bond = top == nullptr ? nullptr : netmon::bond_under(k.links.table(), *top);
+    const netmon::Link* bond = nullptr;
+    for (const netmon::Link* top : top_links(k, path)) {
+        if (bond == nullptr) bond = netmon::bond_under(k.links.table(), *top);
+    }
     if (bond == nullptr) return nullptr;
     ordered_json legs = ordered_json::array();
     for (const netmon::KnownLeg& leg : k.links.legs().known()) {
@@ -142,7 +162,8 @@ ordered_json way_to(const ReplyContext& k, PathId path, const std::string& peer)
     const netmon::Link* const by = k.links.table().link(way->by);
     return {{"by", by == nullptr ? "" : by->name},
             {"router", way->router},
-            {"answered", netmon::word(way->answer)}};
+            {"answered", netmon::word(way->answer)},
+            {"fault", netmon::route_fault(k.links.table(), *way)}};
 }
 
 std::vector<Finding> link_findings(const ReplyContext& k) {

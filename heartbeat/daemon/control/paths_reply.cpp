@@ -105,6 +105,7 @@ std::string paths_reply(const ReplyContext& k) {
              {"local",
               {{"address", own == nullptr ? "" : own->address.text},
                {"interface", port.interface()},
+               {"routed", k.links.is_routed(path_id)},
                {"port", has_port(k.config.cluster.paths[i].kind) ? k.config.ports[i] : 0},
                {"good", good},
                {"reason", good ? "" : reason},

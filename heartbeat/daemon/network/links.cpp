@@ -2,6 +2,7 @@
 
 #include "heartbeat/service/clocks.hpp"
 #include "heartbeat/service/failure.hpp"
+#include "netmon/routed.hpp"
 
 #include <fmt/format.h>
 
@@ -17,6 +18,8 @@ using namespace std::chrono_literals;
 /// What the kernel does not tell by itself (frame counters, the words of a switch in LACP) is no
 /// older than this.
 constexpr Duration survey_interval = 10s;
+/// Between surveys while routes keep changing.
+constexpr Duration survey_interval_min = 1s;
 constexpr Duration retry_time = 1s;
 
 netmon::Watch open_watch(std::vector<netmon::Wanted> wanted) {
@@ -66,21 +69,25 @@ void Links::follow(Interest interest) {
 }
 
 std::vector<netmon::Change> Links::read(Instant now) {
-    auto news = watch_.read();
+    auto news = watch_.read(ways_);
     retry_at_ = news ? never : now + retry_time;
     if (!news) {
         journal_.log(Level::warning,
                      fmt::format("rtnetlink: {}: retrying in a second", news.error().message()));
         return {};
     }
+    for (const netmon::Wanted& half : interest_.halves) {
+        if (is_routed(half.path)) watch_.watch_routes();
+    }
     std::vector<netmon::LegChange> of_legs;
-    legs_.judge(watch_.table(), interest_.on_links, now, of_legs);
+    legs_.judge(watch_.table(), paths_by_link(), now, of_legs);
     for (const netmon::LegChange& change : of_legs) callbacks_.leg_changed(change);
     return std::move(news->changes);
 }
 
 void Links::tick(Instant now) {
     if (now >= retry_at_) callbacks_.ready();
+    if (watch_.routes_may_have_changed()) survey_due_ = surveyed_at_ + survey_interval_min;
     if (surveying_ || (now < survey_due_ && !watch_.needs_survey())) return;
     surveying_ = true;
     watch_.expect_survey();
@@ -89,10 +96,12 @@ void Links::tick(Instant now) {
 
 void Links::surveyed(Result<Surroundings> found) {
     surveying_ = false;
-    survey_due_ = read_clocks().now + (found ? survey_interval : retry_time);
+    surveyed_at_ = read_clocks().now;
+    survey_due_ = surveyed_at_ + (found ? survey_interval : retry_time);
     if (found) {
         watch_.learn(std::move(found->links));
         ways_ = std::move(found->ways);
+        netmon::drop_fallback_routes(table(), interest_.on_links, ways_);
         hca_ports_ = std::move(found->hca_ports);
         return callbacks_.ready();
     }
@@ -105,6 +114,30 @@ const netmon::Link* Links::link_of(PathId path) const {
     const auto wanted =
         std::find_if(all.begin(), all.end(), [&](const auto& each) { return each.path == path; });
     return wanted == all.end() ? nullptr : netmon::link_of(watch_.table(), *wanted);
+}
+
+const netmon::Wanted* Links::routed_half(PathId path) const {
+    for (const netmon::Wanted& half : interest_.halves) {
+        if (half.path == path && netmon::is_routed(table(), half.address)) return &half;
+    }
+    return nullptr;
+}
+
+std::vector<const netmon::Link*> Links::routed_links(PathId path) const {
+    const netmon::Wanted* const half = routed_half(path);
+    if (half == nullptr) return {};
+    return netmon::routed_links(table(), half->address, ways_);
+}
+
+/// A routed path once for each of its links, so that the bonds below all of them are watched.
+std::vector<netmon::Wanted> Links::paths_by_link() const {
+    std::vector<netmon::Wanted> all;
+    for (const netmon::Wanted& path : interest_.on_links) {
+        if (!is_routed(path.path)) all.push_back(path);
+        for (const netmon::Link* link : routed_links(path.path))
+            all.push_back({path.path, link->name, ""});
+    }
+    return all;
 }
 
 Links::Interest interest_of(const config::HostConfig& config, std::vector<netmon::Wanted> halves) {

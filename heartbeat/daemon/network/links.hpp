@@ -47,12 +47,18 @@ class Links {
     const netmon::Legs& legs() const { return legs_; }
     /// The link that bears the path; null: none, or it is a disk.
     const netmon::Link* link_of(PathId path) const;
+    /// The path follows the route to each peer (netmon/routed.hpp).
+    bool is_routed(PathId path) const { return routed_half(path) != nullptr; }
+    /// The links that a routed path sends on; empty for any other path.
+    std::vector<const netmon::Link*> routed_links(PathId path) const;
     /// As of the last survey.
     const std::vector<netmon::Way>& ways() const { return ways_; }
     const std::vector<netmon::HcaPort>& hca_ports() const { return hca_ports_; }
 
  private:
     void wait();
+    const netmon::Wanted* routed_half(PathId path) const;
+    std::vector<netmon::Wanted> paths_by_link() const;
     void surveyed(Result<Surroundings> found);
 
     Journal& journal_;
@@ -64,6 +70,7 @@ class Links {
     netmon::Legs legs_;
     boost::asio::posix::stream_descriptor readable_;
     bool surveying_ = false;
+    Instant surveyed_at_{};
     Instant survey_due_{};
     Instant retry_at_ = never;  ///< the kernel did not answer; read again then
     LinkSurvey survey_;         ///< last: it posts to the others

@@ -89,7 +89,10 @@ class SocketPort final : public Port {
                 {"path", reason(), "fix the link or the address; the path recovers automatically"}};
         const std::string& address = socket_.options().address;
         std::vector<Check> found{
-            {"path", fmt::format("{} on {}", address.empty() ? "frames" : address, interface())}};
+            {"path",
+             socket_.is_routed()
+                 ? address + ", routed"
+                 : fmt::format("{} on {}", address.empty() ? "frames" : address, interface())}};
         if (socket_.receive_buffer_bytes() < paths::receive_buffer_wanted_bytes)
             found.push_back({"receive buffer of",
                              fmt::format("{} bytes", socket_.receive_buffer_bytes()),

@@ -132,6 +132,31 @@ TEST_CASE("setup: everything on Open vSwitch is one failure domain") {
     CHECK(paths.back().remark.empty());
 }
 
+TEST_CASE("setup: one address on two ports is one routed path") {
+    Server server;
+    server.add(2, {.name = "ens18"}, "203.0.113.1");
+    server.add(3, {.name = "ens19"}, "203.0.113.1");
+    server.add(4, {.name = "ens20"}, "192.0.2.1");
+    CHECK(server.proposed() == "lan-c=192.0.2.1@sw-c mesh-a=203.0.113.1@fabric-a ");
+    CHECK(propose_paths(server).back().remark == "routed over ens18 and ens19");
+}
+
+TEST_CASE("setup: an address on a dummy is a path if its neighbours have routes") {
+    Server server;
+    server.add(2, {.name = "eno1"}, "192.0.2.1");
+    server.add(3, {.name = "ens18"});
+    server.add(4, {.name = "dummy_ceph", .kind = "dummy"}, "203.0.113.1");
+    server.host_routes = {{.destination = {.to = "198.51.100.9"}, .by = LinkIndex(2)}};
+    CHECK(server.proposed() == "lan-a=192.0.2.1@sw-a (has no route to another node) ");
+    server.host_routes.push_back({.destination = {.to = "203.0.113.2"}, .by = LinkIndex(3)});
+    server.network.put(
+        netmon::Address{.link = LinkIndex(3), .text = "198.51.100.2", .prefix_bits = 31});
+    CHECK(server.proposed() ==
+          "lan-a=192.0.2.1@sw-a (is one link of a mesh) mesh-a=203.0.113.1@sw-b ");
+    server.host_routes.push_back({.destination = {.to = "203.0.113.3"}, .by = LinkIndex(2)});
+    CHECK(propose_paths(server).back().remark == "shares eno1 with lan-a");
+}
+
 TEST_CASE("setup: one switch is one failure domain, and one subnet is one path") {
     Server server;
     server.add(2, {.name = "eno1"}, "192.0.2.1");
