@@ -3,15 +3,11 @@ by iSCSI, from memory."""
 
 from __future__ import annotations
 
-import shutil
-
-import boot_image
 from check import eventually
+from kernel_modules import load_modules
 from laboratory import each
 from layout import address
-from machine import Machine
 from rack import Rack
-from state import FOLDER
 
 MODULES = ("configfs", "crct10dif_generic", "crc64_rocksoft_generic", "sd_mod", "iscsi_tcp",
            "iscsi_target_mod")
@@ -36,21 +32,13 @@ echo 1 >$group/enable
 def attach(rack: Rack) -> str:
     """Returns the name that udev would give it."""
     nodes = rack.state().node_names()
-    files = boot_image.load_order(boot_image.kernel(), MODULES)
-
-    def load(node: str) -> None:
-        for file in files:
-            shutil.copy(file, Machine(FOLDER, node).share)
-        names = " ".join(file.name for file in files)
-        # Some are loaded already.
-        rack.run(node, "sh", "-c", f"cd /share; for one in {names}; do /busybox insmod $one; done")
 
     def log_in(node: str) -> None:
         login = f"iscsistart -i {IQN}:{node} -t {IQN}:san -g 1 -a {address('n1')}"
         rack.must(node, "sh", "-ec", f"[ -e /dev/sda ] || {login}")
         eventually(lambda: rack.run(node, "test", "-b", "/dev/sda").code == 0, "it has the LUN")
 
-    each(nodes, load)
+    load_modules(rack, nodes, MODULES)
     rack.must("n1", "sh", "-ec", SERVE)
     each(nodes, log_in)
     wwid = rack.must("n1", "cat", "/sys/block/sda/device/wwid").out.strip()
