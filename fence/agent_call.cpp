@@ -65,8 +65,31 @@ std::string_view without_log_prefix(std::string_view line) {
     return line.starts_with(failed) ? line.substr(failed.size()) : line;
 }
 
+/// The library's fail_usage() adds a line about `-h` after the cause.
+std::string_view without_usage_hint(std::string_view text) {
+    const std::string_view line = last_line(text);
+    if (!line.ends_with("Please use '-h' for usage")) return text;
+    return text.substr(0, text.rfind(line));
+}
+
+/// Python's HTTP client names the cause last, beyond what is shown.
+std::string_view https_cause(std::string_view line) {
+    const auto has = [&](std::string_view part) {
+        return line.find(part) != std::string_view::npos;
+    };
+    if (!has("HTTPSConnectionPool")) return line;
+    if (has("CERTIFICATE_VERIFY_FAILED") || has("CertificateError"))
+        return "the device's certificate is not trusted";
+    if (!has("[Errno ")) return line;
+    line = line.substr(line.find("[Errno "));
+    return line.substr(0, line.find_first_of("'\""));
+}
+
 /// fence_ipmilan blames the plug for every failure of ipmitool, including a refused login.
+/// fence_redfish ignores the HTTP status, and then misses a field in the error reply.
 std::string_view likely_cause(std::string_view message) {
+    if (message == "KeyError: 'Members'" || message.starts_with("Unable to get PowerState"))
+        return " (usually a wrong user or password)";
     return message.starts_with("Unable to obtain correct plug status")
                ? " (usually a wrong password, address or plug)"
                : "";
@@ -149,9 +172,9 @@ AgentStatus agent_status(const ProcessEnd& end) {
 
 std::string described(std::string_view what, const ProcessEnd& end) {
     std::string text = fmt::format("{} {}", what, how_it_ended(end));
-    std::string_view said = last_line(end.error);
+    std::string_view said = last_line(without_usage_hint(end.error));
     if (said.empty()) said = last_line(end.output);
-    said = without_log_prefix(said).substr(0, shown_bytes_max);
+    said = https_cause(without_log_prefix(said)).substr(0, shown_bytes_max);
     if (!said.empty()) text += fmt::format(": {}{}", said, likely_cause(said));
     return text;
 }

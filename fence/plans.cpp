@@ -33,11 +33,13 @@ Step OffPlan::begin(Duration left) {
 
 Step OffPlan::become(State state, Duration left) {
     state_ = state;
+    // `off` takes three logins and a status one, so half its time is enough for a slow device.
+    const Duration limit = std::max(status_timeout(left), std::min(left, off_took_ / 2));
     switch (state_) {
         case State::precheck:
-        case State::verifying: return RunAgent{AgentAction::status, status_timeout(left)};
+        case State::verifying: return RunAgent{AgentAction::status, limit};
         case State::precheck_monitor:
-        case State::verifying_monitor: return RunAgent{AgentAction::monitor, status_timeout(left)};
+        case State::verifying_monitor: return RunAgent{AgentAction::monitor, limit};
         case State::switching: return RunAgent{AgentAction::off, left};
     }
     return Conclude{};
@@ -59,6 +61,7 @@ Step OffPlan::on_agent_exit(const ProcessEnd& end, Duration left) {
         case State::switching:
             // The node may be off anyway. The next order can check the status first.
             if (!end.was_good()) return Conclude{AgentOutcome::failed, described("off", end)};
+            off_took_ = end.took;
             last_ = "off succeeded, but no time was left to check the status";
             return left > Duration::zero() ? become(State::verifying, left) : not_off(left);
     }

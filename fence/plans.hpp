@@ -65,6 +65,7 @@ class OffPlan {
     wire::CheckFirst check_first_;
     State state_ = State::precheck;
     Duration pause_ = pause_min;
+    Duration off_took_{};      ///< the agent's `off`
     bool was_polled_ = false;  ///< a status call has followed `off`
     std::string last_;         ///< the last status, for the error message
 };

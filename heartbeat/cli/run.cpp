@@ -5,6 +5,7 @@
 #include "heartbeat/cli/client/conversation.hpp"
 #include "heartbeat/cli/client/event_reading.hpp"
 #include "heartbeat/cli/client/terminal.hpp"
+#include "heartbeat/cli/commands/bmc_port.hpp"
 #include "heartbeat/cli/commands/ceph_host.hpp"
 #include "heartbeat/cli/commands/host_checks.hpp"
 #include "heartbeat/cli/commands/life.hpp"
@@ -183,6 +184,8 @@ wire::Exit run_doctor(const Command& command) {
         add_switches(command, report["checks"]);
         add_subnet_managers(command, report["checks"]);
         add_ceph_checks(command, report["checks"]);
+        if (const std::string shared = bmc_port_here(command); !shared.empty())
+            report["checks"].push_back(doctor_check("BMC port", "ok", shared));
     } else {
         const wire::Complaint& error = reply.error().error;
         report["checks"].push_back(

@@ -72,6 +72,20 @@ class Failures {
     std::vector<Entry> all_;
 };
 
+/// A node reports its watchdog only in an armed cluster, and only if it has one. That gap must not
+/// hide a failing device.
+FenceReadiness readiness_in(const ClusterState& state, const AgreedMember& member,
+                            const std::vector<DeviceSight>& sights) {
+    const FenceReadiness found = readiness_of(member, sights);
+    if (found != FenceReadiness::unknown || member.self_fencing) return found;
+    AgreedMember assumed = member;
+    assumed.self_fencing = SelfFencing{};
+    assumed.self_fencing->watchdog.trusted = Trusted::yes;
+    if (readiness_of(assumed, sights) != FenceReadiness::later) return found;
+    if (state.armed == Armed::yes) assumed.self_fencing->watchdog.trusted = Trusted::no;
+    return readiness_of(assumed, sights);
+}
+
 }  // namespace
 
 void FenceView::take(MemberId by, const wire::FenceDeviceReport& report, const ClusterState& state,
@@ -133,7 +147,7 @@ std::vector<FenceView::Change> FenceView::judge(const ClusterState& state,
             if (one.target == member.id)
                 add(one.device, one.ready, one.seen, name_of(state, one.by), one.why);
         }
-        const FenceReadiness found = readiness_of(member, sights);
+        const FenceReadiness found = readiness_in(state, member, sights);
         readiness_[member.id] = found;
         if (found == FenceReadiness::unknown) continue;
         auto [before, is_first] = reported_.try_emplace(member.id, FenceReadiness::unknown);

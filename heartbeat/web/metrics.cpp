@@ -170,10 +170,15 @@ void fences(Page& page, const json& status) {
     {
         Family ready = page.gauge("fence_ready",
                                   "Whether the device would switch the node off, asked from here");
+        Family age =
+            page.gauge("fence_probe_age_seconds", "Time since this node probed the device");
+        Family slow = page.gauge("fence_slow", "Whether a power-off would come near the timeout");
         for (const json& device : status.at("fence")) {
             if (device.at("from") != status.at("node")) continue;
-            ready.add(device.at("ready"),
-                      {{"node", text(device, "node")}, {"device", text(device, "device")}});
+            const Labels labels{{"node", text(device, "node")}, {"device", text(device, "device")}};
+            ready.add(device.at("ready"), labels);
+            age.add(device.value("age_ms", json()), labels, ms);
+            slow.add(device.value("slow", json()), labels);
         }
     }
     Family fenceable = page.gauge("node_fenceable", "1 for how the node could be switched off");

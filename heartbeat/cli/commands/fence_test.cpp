@@ -14,6 +14,7 @@
 #include "heartbeat/cli/commands/life.hpp"
 #include "heartbeat/cli/text/table.hpp"
 #include "heartbeat/config/files.hpp"
+#include "heartbeat/config/power_off_time.hpp"
 #include "heartbeat/core/settings/fence_text.hpp"
 #include "heartbeat/core/settings/phrase.hpp"
 
@@ -207,6 +208,13 @@ wire::Exit fence_test_exit(const Json& test) {
     return any_bad ? wire::Exit::degraded : wire::Exit::healthy;
 }
 
+void warn_if_slow(const FenceDevice& device, const std::string& node,
+                  const wire::AgentReport& test) {
+    if (test.answer != wire::AgentOutcome::ready || test.steps.empty()) return;
+    if (const auto slow = config::slow_power_off(device, node, test.steps.back().took))
+        say(paragraph("warning: ", slow->what + "; " + slow->remedy, screen_here().width));
+}
+
 wire::Exit run_fence_test(const Command& command) {
     const std::string& name = command.life.name;
     const std::string what = name + " is not tested";
@@ -230,7 +238,10 @@ wire::Exit run_fence_test(const Command& command) {
             say(fmt::format("Testing {} for {}...\n", device.name, name));
             Or<wire::AgentReport> answer =
                 fenced->rehearse(wire::call_of(device, target->id, name));
-            if (answer) return std::move(*answer);
+            if (answer) {
+                warn_if_slow(device, name, *answer);
+                return std::move(*answer);
+            }
             trouble = answer.error();
             return wire::AgentReport{};
         });

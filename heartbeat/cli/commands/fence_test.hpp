@@ -25,4 +25,8 @@ std::string fence_test_text(const Screen& screen, const Json& test);
 /// Healthy: all that could be rehearsed is ready; degraded: some of it; failed: nothing of it.
 wire::Exit fence_test_exit(const Json& test);
 
+/// Prints a warning if the test's status query shows that a power-off might time out.
+void warn_if_slow(const FenceDevice& device, const std::string& node,
+                  const wire::AgentReport& test);
+
 }  // namespace inquest::cli

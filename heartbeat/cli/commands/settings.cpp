@@ -6,6 +6,7 @@
 #include "heartbeat/cli/client/catching_up.hpp"
 #include "heartbeat/cli/client/confirming.hpp"
 #include "heartbeat/cli/client/terminal.hpp"
+#include "heartbeat/cli/commands/fence_retry.hpp"
 #include "heartbeat/cli/commands/life.hpp"
 #include "heartbeat/cli/commands/vm_drain.hpp"
 #include "heartbeat/cli/text/move_text.hpp"
@@ -45,8 +46,7 @@ bool is_skipped(const ClusterState& state, const Json& readiness) {
 
 /// The first device that is known to fail; nothing if there is none. A skipped device only causes a
 /// warning, because release 0.1 armed with it.
-std::optional<std::string> unfenceable(const Command& command, const Json& status) {
-    const Or<ClusterState> state = agreed_state(command);
+std::optional<std::string> unfenceable(const Or<ClusterState>& state, const Json& status) {
     for (const Json& one : list_of(status, "fence")) {
         const auto ready = one.find("ready");
         if (ready == one.end() || !ready->is_boolean() || ready->get<bool>()) continue;
@@ -113,12 +113,19 @@ wire::Exit run_armed(const Command& command) {
     Waiting waiting(command.life.timeout);
     if (command.verb == Verb::arm) {
         if (const auto behind = catch_up(command, what, waiting)) return refused(*behind);
-        const Or<Json> status = ask(command, {.verb = wire::Verb::status});
+        const Or<ClusterState> cluster = agreed_state(command);
+        const Or<Json> status = status_after_retry(command, [&](const Json& probe) {
+            return !command.life.anyway && !(cluster && is_skipped(*cluster, probe));
+        });
+        waiting.renew();
         if (!status) return refused(status.error());
-        if (const auto why = unfenceable(command, *status); why && !command.life.anyway)
+        if (const auto why = unfenceable(cluster, *status); why && !command.life.anyway)
             return refused("the cluster is not armed", *why,
                            "fix that, see `inquest fence status`, or run `inquest arm --force`");
         say(warnings_text(screen_here(), *status));
+        for (const Json& warning : list_of(*status, "fence_warnings"))
+            say(paragraph("warning: ", text_of(warning, "what") + "; " + text_of(warning, "remedy"),
+                          screen_here().width));
         if (list_of(*status, "fence").empty())
             say("Note: there is no fence device, so only a trusted watchdog or a person proves a "
                 "lost node off.\n");

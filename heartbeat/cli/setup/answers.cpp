@@ -40,11 +40,14 @@ constexpr Form a_file{
 constexpr Form ip_or_none{[](Text text) { return text == "none" || is_ip_address(text); },
                           "give an IP address, or none"};
 
+bool is_port_number(Text text) {
+    return matches(text, "[1-9][0-9]{0,4}") && std::stoi(text) <= 65535;
+}
+
 bool is_bmc_address(Text text) {
     const auto [host, port] = host_and_port(text);
     const bool is_host = is_ip_address(host) || matches(host, "[a-z][a-z0-9.-]{0,120}");
-    return is_host &&
-           (port.empty() || (matches(port, "[1-9][0-9]{0,4}") && std::stoi(port) <= 65535));
+    return is_host && (port.empty() || is_port_number(port));
 }
 
 bool are_names(Text text) {
@@ -74,6 +77,10 @@ constexpr Key keys[] = {
     {"bmc.password", any_text},
     {"bmc.same_password", yes_or_no},
     {"bmc.keep_untested", yes_or_no},
+    {"bmc.redfish_port",
+     {[](Text text) { return text == "none" || is_port_number(text); },
+      "give a port such as 443, or none"}},
+    {"bmc.ssl_insecure", yes_or_no},
     {"password.*", any_text},
     {"ceph", yes_or_no},
     {"invite", {are_names, name_rule}},

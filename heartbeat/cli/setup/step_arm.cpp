@@ -1,5 +1,6 @@
 // Lists what the cluster lacks for a failover, arms it, and guards the first VMs.
 #include "heartbeat/cli/client/waiting.hpp"
+#include "heartbeat/cli/commands/fence_retry.hpp"
 #include "heartbeat/cli/setup/proxmox_hints.hpp"
 #include "heartbeat/cli/setup/steps.hpp"
 #include "heartbeat/core/settings/phrase.hpp"
@@ -55,8 +56,8 @@ Gaps health_gaps(const Session& session) {
                            " on every path: see `inquest paths`");
     }
     for (const Json& probe : list_of(status, "fence")) {
-        if (!flag_of(probe, "ready") ||
-            wire::power_reply_of(text_of(probe, "why")) == wire::PowerReply::off)
+        const bool is_off = wire::power_reply_of(text_of(probe, "why")) == wire::PowerReply::off;
+        if (!flag_of(probe, "ready") || (is_off && !flag_of(probe, "outdated")))
             gaps.push_back("the answer \"on\" of " + text_of(probe, "device") + " about " +
                            text_of(probe, "node") + " to " + text_of(probe, "from") +
                            ": see `inquest fence status`");
@@ -117,6 +118,8 @@ bool offer_arming(const Session& session) {
         state.members.begin(), state.members.end(),
         [](const AgreedMember& one) { return one.standing == AgreedMember::Standing::joined; });
     Gaps gaps = design_gaps(state, session.host());
+    // The wizard may have just corrected a password.
+    if (is_whole) must(status_after_retry(session.command, [](const Json&) { return true; }));
     Gaps passing = is_whole ? health_gaps(session) : Gaps();
     Waiting waiting(gaps.empty() ? session.command.life.timeout : "5s");
     while (!passing.empty() && waiting.goes_on(passing.front())) passing = health_gaps(session);

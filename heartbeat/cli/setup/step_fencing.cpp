@@ -1,5 +1,6 @@
 // Makes this node's BMC a fence device, and tests the BMCs. It only asks for the power state.
-#include "heartbeat/cli/client/fence_line.hpp"
+#include "heartbeat/cli/commands/bmc_port.hpp"
+#include "heartbeat/cli/setup/bmc_login.hpp"
 #include "heartbeat/cli/setup/hardware.hpp"
 #include "heartbeat/cli/setup/steps.hpp"
 #include "heartbeat/config/ceph_device.hpp"
@@ -12,6 +13,7 @@
 
 #include <algorithm>
 #include <filesystem>
+#include <map>
 #include <optional>
 #include <string>
 #include <vector>
@@ -19,7 +21,6 @@
 namespace inquest::cli::setup {
 namespace {
 
-constexpr const char* ipmi_agent = "fence_ipmilan";
 constexpr const char* common_secrets = "bmc";
 
 /// fence_ceph comes with Inquest, and needs ceph-common.
@@ -52,71 +53,63 @@ bool ask_password(const Session& session, const FenceDevice& device, const std::
     return true;
 }
 
-enum class Reported : std::uint8_t { on, off, nothing };
-
-wire::AgentReport test_bmc(const Session& session, const FenceDevice& device,
-                           const AgreedMember& node) {
-    tell("Asking " + device.name + " for the power state of " + node.name + "...");
-    return must(must(FenceLine::connect(session.command.run))
-                    .rehearse(wire::call_of(device, node.id, node.name)));
-}
-
-bool reports_off(const wire::AgentReport& answer) {
-    return std::any_of(answer.steps.begin(), answer.steps.end(), [](const wire::FenceStep& step) {
-        return wire::power_reply_of(step.why) == wire::PowerReply::off;
-    });
-}
-
-/// The node runs, so a BMC that reports "off" belongs to another machine.
-Reported show_power_state(const wire::AgentReport& answer) {
-    const bool is_off = reports_off(answer);
-    if (answer.answer != wire::AgentOutcome::ready)
-        tell("FAILED: " + answer.why);
-    else
-        tell(is_off ? "FAILED: it reports off. Is it the BMC of another machine?"
-                    : "OK: it reports on. Nothing was switched.");
-    if (is_off) return Reported::off;
-    return answer.answer == wire::AgentOutcome::ready ? Reported::on : Reported::nothing;
-}
-
-Reported power_state(const Session& session, const FenceDevice& device, const AgreedMember& node) {
-    return show_power_state(test_bmc(session, device, node));
+bool is_bmc(const FenceDevice& device) {
+    return device.agent == ipmi_agent || device.agent == redfish_agent;
 }
 
 std::string usual_user(const ClusterState& state) {
     for (const FenceDevice& device : state.devices) {
         for (const FenceOption& option : device.options) {
-            if (device.agent == ipmi_agent && option.name == "username") return option.value;
+            if (is_bmc(device) && option.name == "username") return option.value;
         }
     }
     return "";
 }
 
-/// Older BMCs know only cipher suite 3, newer ones only 17. Without one ipmitool negotiates, which
-/// takes some BMCs ten seconds.
-Reported find_cipher(const Session& session, FenceDevice& device, const AgreedMember& self) {
-    wire::AgentReport answer;
-    for (const std::string suite : {"3", "17"}) {
-        FenceDevice tried = device;
-        tried.options.insert(tried.options.begin(), {"cipher", suite});
-        if (suite != "3") tell("Cipher suite 3 does not work. Trying cipher suite " + suite + ".");
-        answer = test_bmc(session, tried, self);
-        if (answer.answer != wire::AgentOutcome::ready && !reports_off(answer)) continue;
-        device = tried;
-        break;
-    }
-    return show_power_state(answer);
-}
-
-std::optional<Error> taken_address(const ClusterState& state, const std::string& address) {
-    const auto [host, port] = host_and_port(address);
+/// An empty `port` is the usual one of either protocol.
+std::optional<Error> taken_address(const ClusterState& state, const std::string& host,
+                                   const std::string& port) {
     for (const FenceDevice& device : state.devices) {
-        std::map<std::string, std::string> options{{"ipport", "623"}};
+        const std::string usual = device.agent == redfish_agent ? "443" : "623";
+        std::map<std::string, std::string> options{{"ipport", usual}};
         for (const FenceOption& option : device.options) options[option.name] = option.value;
-        if (options["ip"] == host && options["ipport"] == (port.empty() ? "623" : port))
+        if (host_and_port(options["ip"]).first == host &&
+            options["ipport"] == (port.empty() ? usual : port))
             return Error{"that is the address of " + device.name};
     }
     return std::nullopt;
+}
+
+/// Tries IPMI, and then offers Redfish. An answer file that has a Redfish port skips IPMI.
+Reported find_protocol(const Session& session, const AgreedMember& self, const std::string& host,
+                       const std::string& user, FenceDevice& device) {
+    const Question question{"bmc.redfish_port", "HTTPS port for Redfish, or none",
+                            session.is_scripted() ? "none" : "443", [&](const std::string& typed) {
+                                return taken_address(session.state(), host, typed);
+                            }};
+    std::string port = session.has_answer(question.key) ? session.ask(question) : "none";
+    if (port == "none") {
+        if (!has_agent(ipmi_agent))
+            stop("fence_ipmilan is not installed", "run `apt install fence-agents ipmitool`");
+        const Reported power = test_login(session, device, self);
+        if (power != Reported::nothing || session.is_scripted()) return power;
+        tell("IPMI over LAN may be off. Most newer BMCs also speak Redfish.");
+        port = session.ask(question);
+        if (port == "none") return power;
+    }
+    FenceDevice redfish = device;
+    redfish.agent = redfish_agent;
+    // The agent puts the address into a URL unchanged.
+    redfish.options = {{"ip", host.find(':') == std::string::npos ? host : "[" + host + "]"},
+                       {"ipport", port},
+                       {"username", user}};
+    const Reported power = test_redfish_login(session, redfish, self);
+    if (power != Reported::nothing || session.is_scripted()) device = redfish;
+    if (power == Reported::on)
+        tell(
+            "If this BMC manages several machines, set `systems_uri` before you arm the cluster "
+            "(docs/guides/fencing.md).");
+    return power;
 }
 
 /// `is_other`: this host names another address for its BMC.
@@ -125,27 +118,27 @@ bool is_accepted(const Session& session, Reported power, bool is_other) {
     if (power == Reported::on && !is_other) return true;
     tell(is_other ? "This host reports another address for its BMC. A wrong BMC would power off "
                     "the wrong machine."
-                  : "Check the address, the login, and that IPMI over LAN is enabled. A BMC that "
-                    "shares a port with its host often answers only other hosts.");
+                  : "Check the address, the login, and that IPMI over LAN or Redfish is on. A BMC "
+                    "that shares a port with its host often answers only other hosts.");
     return session.confirms({"bmc.keep_untested", "Keep this address?", "no"});
 }
 
 std::optional<FenceDevice> ask_own_bmc(const Session& session, const ClusterState& state,
                                        const AgreedMember& self) {
-    FenceDevice device{
-        .name = bmc_name(self), .agent = ipmi_agent, .run_by = all_but_witnesses(state)};
     const std::string found = find_bmc();
     std::string address = session.is_scripted() && !session.has_answer("bmc.password") ? "" : found;
     std::string user = usual_user(state);
     for (;;) {
-        address = session.ask(
-            {"bmc.address", "Address of this node's BMC", address.empty() ? "none" : address,
-             [&](const std::string& typed) { return taken_address(state, typed); }});
+        address = session.ask({"bmc.address", "Address of this node's BMC",
+                               address.empty() ? "none" : address, [&](const std::string& typed) {
+                                   const auto [host, port] = host_and_port(typed);
+                                   return taken_address(state, host, port);
+                               }});
         if (address == "none") return std::nullopt;
-        if (!has_agent(ipmi_agent))
-            stop("fence_ipmilan is not installed", "run `apt install fence-agents ipmitool`");
         user = session.ask({"bmc.user", "IPMI user", user});
         const auto [host, port] = host_and_port(address);
+        FenceDevice device{
+            .name = bmc_name(self), .agent = ipmi_agent, .run_by = all_but_witnesses(state)};
         device.options = {{"ip", host},
                           {"ipport", port.empty() ? "623" : port},
                           {"lanplus", "1"},
@@ -161,38 +154,59 @@ std::optional<FenceDevice> ask_own_bmc(const Session& session, const ClusterStat
                         [&](const FenceDevice& other) { return other.secrets == device.secrets; });
         if (!is_in_use || !std::filesystem::exists(secrets_file(session, device)))
             ask_password(session, device, "bmc.password", "");
-        if (is_accepted(session, find_cipher(session, device, self),
-                        !found.empty() && found != host))
+        const Reported power = find_protocol(session, self, host, user, device);
+        if (is_accepted(session, power, !found.empty() && found != host)) {
+            if (power == Reported::nothing)
+                tell("Keeping it, with " + device.agent +
+                     ". Run `inquest setup` on another node "
+                     "afterwards, which tests it and completes its settings.");
             return device;
+        }
         if (session.is_scripted())
             stop("the BMC fails its test", "correct bmc.address, bmc.user or bmc.password");
     }
 }
 
 /// Other devices may rely on the stored password, so only one that works replaces it.
-void try_other_passwords(const Session& session, const FenceDevice& device,
-                         const AgreedMember& node) {
+Reported try_other_passwords(const Session& session, FenceDevice& device,
+                             const AgreedMember& node) {
     FenceDevice trial = device;
     trial.secrets = "setup-trial";
     while (ask_password(session, trial, password_key(device), "keep")) {
-        if (power_state(session, trial, node) != Reported::nothing)
-            return std::filesystem::rename(secrets_file(session, trial),
-                                           secrets_file(session, device));
+        if (const Reported power = test_login(session, trial, node); power != Reported::nothing) {
+            std::filesystem::rename(secrets_file(session, trial), secrets_file(session, device));
+            device.options = trial.options;
+            return power;
+        }
         std::filesystem::remove(secrets_file(session, trial));
-        if (session.is_scripted()) return;
+        if (session.is_scripted()) break;
     }
+    return Reported::nothing;
+}
+
+void test_other_bmc(const Session& session, const FenceDevice& stored, const AgreedMember& node) {
+    FenceDevice device = stored;
+    Reported power = test_login(session, device, node);
+    if (power == Reported::nothing && !device.secrets.empty())
+        power = try_other_passwords(session, device, node);
+    // With plugs the device stands for several BMCs, whose suites may differ.
+    if (power != Reported::on || device == stored || !device.plugs.empty()) return;
+    // The test can take minutes, and another node's wizard may have changed the device.
+    const ClusterState state = session.state();
+    if (std::ranges::count(state.devices, stored) == 0) return;
+    session.change(FenceDeviceSet{device});
+    tell("Stored the cipher suite of " + device.name + ".");
 }
 
 void test_other_bmcs(const Session& session, const ClusterState& state, MemberId self) {
     for (const AgreedMember& member : state.members) {
-        const auto& levels = member.fence.levels;
-        const FenceDevice* device =
-            levels.empty() ? nullptr : state.device(levels.front().front().device);
-        if (member.id == self || device == nullptr || device->agent != ipmi_agent ||
-            !may_run_device(*device, self))
-            continue;
-        if (power_state(session, *device, member) == Reported::nothing && !device->secrets.empty())
-            try_other_passwords(session, *device, member);
+        for (const FenceDevice& device : state.devices) {
+            const bool is_its_own = member.fence.levels.empty()
+                                        ? device.name == bmc_name(member)
+                                        : config::names_device(member.fence, device.name);
+            if (member.id != self && is_its_own && is_bmc(device) && may_run_device(device, self))
+                test_other_bmc(session, device, member);
+        }
     }
 }
 
@@ -273,7 +287,7 @@ void write_secrets(const Session& session, const FenceDevice& device, const std:
 void ask_fence_passwords(const Session& session) {
     const config::HostConfig host = session.host();
     for (const FenceDevice& device : host.cluster.devices) {
-        const bool is_needed = device.agent == ipmi_agent && has_agent(ipmi_agent) &&
+        const bool is_needed = is_bmc(device) && has_agent(device.agent) &&
                                !device.secrets.empty() &&
                                (may_run_device(device, host.self) || is_left_out(device, host));
         if (is_needed && !std::filesystem::exists(secrets_file(session, device)))
@@ -288,6 +302,9 @@ void set_up_fencing(const Session& session) {
     if (self.role == Role::witness) return excuse_witness(session);
     heading("Fencing");
     test_other_bmcs(session, state, self.id);
+    if (const std::string shared = bmc_port_here(session.command); !shared.empty())
+        tell("On this node " + shared +
+             ". If that cable fails, fencing needs a later level, such as the watchdog.");
     if (!self.fence.levels.empty() || state.device(bmc_name(self)) != nullptr)
         return tell("Fencing of this node is configured.");
     tell("The other nodes power this node off through its BMC before they start its VMs.");

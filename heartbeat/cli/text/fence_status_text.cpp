@@ -16,6 +16,7 @@ bool is_asked(const Json& one) {
 
 std::string state(const Screen& screen, const Json& one) {
     if (!is_asked(one)) return "not checked";
+    if (flag_of(one, "slow")) return paint(screen, Tone::warning, "slow");
     return flag_of(one, "ready") ? paint(screen, Tone::good, "ready")
                                  : paint(screen, Tone::bad, "NOT READY");
 }
@@ -72,7 +73,8 @@ std::string fence_status_text(const Screen& screen, const Json& status) {
         states.cells.push_back(state(screen, one));
         const auto age = age_of(one, "age_ms");
         ages.cells.push_back(age ? phrase(*age) + " ago" : "-");
-        details.cells.push_back(text_of(one, "why"));
+        details.cells.push_back(flag_of(one, "outdated") ? "power state outdated"
+                                                         : text_of(one, "why"));
     }
     if (nodes.cells.empty())
         return "No fence device is known to this node. See docs/guides/fencing.md.\n";

@@ -153,7 +153,7 @@ void Fencing::notify(const std::string& program, std::vector<FenceOption> enviro
            .device = program,
            .node = "",
            .on_done =
-               [this, program](bool succeeded, const std::string& why) {
+               [this, program](bool succeeded, const std::string& why, Duration) {
                    if (!succeeded)
                        journal_.log(Level::warning,
                                     fmt::format("alerts: delivery to {} failed: {}", program, why));
@@ -225,20 +225,23 @@ void Fencing::on_disconnect(const std::string& why) {
 }
 
 void Fencing::take(const wire::AgentReport& answer) {
-    if (answer.answer == wire::AgentOutcome::begun) return;
     const auto entry = jobs_.find(answer.id.value);
     if (entry == jobs_.end()) return;
-    finish(answer.id.value, answer.answer == entry->second.expected, answer.why);
+    Job& job = entry->second;
+    if (answer.answer == wire::AgentOutcome::begun)
+        job.queued = answer.took;
+    else
+        finish(answer.id.value, answer.answer == job.expected, answer.why, answer.took - job.queued);
 }
 
-void Fencing::finish(std::uint64_t number, bool succeeded, const std::string& why) {
+void Fencing::finish(std::uint64_t number, bool succeeded, const std::string& why, Duration took) {
     const auto entry = jobs_.find(number);
     if (entry == jobs_.end()) return;
     const Job finished = std::move(entry->second);
     jobs_.erase(entry);
     set_timer();
     const std::string shown = wire::presentable(why, inquest::fence_why_bytes_max);
-    if (finished.on_done) return finished.on_done(succeeded, shown);
+    if (finished.on_done) return finished.on_done(succeeded, shown, took);
     journal_.log(succeeded ? Level::notice : Level::error,
                  fmt::format("fence: {} {} {}: {}", finished.device,
                              succeeded ? "has fenced" : "has not fenced", finished.node, shown));

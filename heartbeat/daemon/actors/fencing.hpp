@@ -27,8 +27,8 @@ namespace inquest::daemon {
 class Fencing {
  public:
     using Answered = std::function<void(const agreement::FenceResult&)>;
-    /// Whether the job succeeded, and the device's output.
-    using JobDone = std::function<void(bool, const std::string&)>;
+    /// Whether the job succeeded, the device's output, and how long the agent ran.
+    using JobDone = std::function<void(bool, const std::string&, Duration)>;
 
     Fencing(boost::asio::io_context& io, std::filesystem::path socket, Journal& journal,
             const ClusterState& state, Answered answered);
@@ -61,6 +61,7 @@ class Fencing {
         std::string node;                        ///< empty: an alert
         JobDone on_done{};                       ///< empty for the order of a fence attempt
         std::optional<std::string> objection{};  ///< the job fails with this, and is never sent
+        Duration queued{};                       ///< behind other jobs, in inquest-fenced
     };
     using Connection = std::shared_ptr<boost::asio::posix::stream_descriptor>;
 
@@ -71,7 +72,7 @@ class Fencing {
     void read_replies();
     void on_disconnect(const std::string& why);
     void take(const wire::AgentReport& answer);
-    void finish(std::uint64_t number, bool succeeded, const std::string& why);
+    void finish(std::uint64_t number, bool succeeded, const std::string& why, Duration took = {});
     void expire_jobs();
     void set_timer();
 

@@ -60,7 +60,7 @@ void StorageDevices::step() {
 
 void StorageDevices::run(const fencing::DeviceCommand& order) {
     using Action = fencing::DeviceCommand::Action;
-    const auto done = [this, order](bool is_good, const std::string& why) {
+    const auto done = [this, order](bool is_good, const std::string& why, Duration) {
         finish(order, is_good, why);
     };
     const auto ask = order.action == Action::status ? &Fencing::probe

@@ -35,6 +35,7 @@ Reply ControlRequests::reply(const wire::Request& request) {
         case wire::Verb::token:
         case wire::Verb::state_text:
         case wire::Verb::backup:
+        case wire::Verb::probe:
         case wire::Verb::recover: return membership_.reply(request, node_);
         case wire::Verb::events: break;
     }

@@ -5,6 +5,7 @@
 #include "heartbeat/core/settings/phrase.hpp"
 #include "heartbeat/daemon/control/bus_findings.hpp"
 #include "heartbeat/daemon/control/doctor_checks.hpp"
+#include "heartbeat/daemon/control/fence_replies.hpp"
 #include "heartbeat/daemon/control/health_reply.hpp"
 #include "heartbeat/daemon/control/link_replies.hpp"
 #include "heartbeat/daemon/host/json_text.hpp"
@@ -267,6 +268,10 @@ void check_fences(const ReplyContext& k, ordered_json& checks) {
     if (runner == nullptr || runner->fenceability().empty()) return;
     std::size_t ready = 0;
     for (const fencing::Fenceability& one : runner->fenceability()) {
+        if (const auto slow = slowness_of(one)) {
+            checks.push_back(check("fencing", "warning", slow->what, slow->remedy));
+            continue;
+        }
         ready += one.ready.value_or(false) ? 1 : 0;
         if (!one.ready || *one.ready) continue;
         checks.push_back(

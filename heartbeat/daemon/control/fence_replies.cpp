@@ -21,6 +21,10 @@ ordered_json fence_seen_here(const ReplyContext& k) {
         entry["why"] = one.why;
         entry["age_ms"] = one.ready ? ms(k.clocks.now - one.seen) : ordered_json();
         entry["since"] = one.ready ? ordered_json(wall_time(one.since, k.clocks)) : ordered_json();
+        entry["outdated"] =
+            runner->power_history().is_outdated(one.target, one.device.name, one.why, one.seen);
+        entry["slow"] =
+            one.ready == true ? ordered_json(slowness_of(one).has_value()) : ordered_json();
         all.push_back(std::move(entry));
     }
     return all;
@@ -28,7 +32,8 @@ ordered_json fence_seen_here(const ReplyContext& k) {
 
 void add_fence_of_others(ordered_json& all,
                          const std::vector<fencing::FenceView::RemoteProbe>& told,
-                         const ClusterState& state, const Clocks& clocks) {
+                         const fencing::PowerHistory& power, const ClusterState& state,
+                         const Clocks& clocks) {
     for (const fencing::FenceView::RemoteProbe& one : told) {
         const AgreedMember* target = state.member(one.target);
         const AgreedMember* by = state.member(one.by);
@@ -39,7 +44,9 @@ void add_fence_of_others(ordered_json& all,
                        {"ready", one.ready},
                        {"why", one.why},
                        {"age_ms", ms(clocks.now - one.seen)},
-                       {"since", wall_time(one.since, clocks)}});
+                       {"since", wall_time(one.since, clocks)},
+                       {"outdated", power.is_outdated(one.target, one.device, one.why, one.seen)},
+                       {"slow", nullptr}});
     }
 }
 
@@ -53,11 +60,22 @@ ordered_json fenceable(const ReplyContext& k) {
     return all;
 }
 
-ordered_json fence_warnings(const ClusterConfig& cluster) {
+ordered_json fence_warnings(const ReplyContext& k) {
     ordered_json all = ordered_json::array();
-    for (const Problem& problem : config::split_outlets(cluster))
+    for (const Problem& problem : config::split_outlets(k.config.cluster))
         all.push_back({{"what", problem.what}, {"remedy", problem.remedy}});
+    if (const AgreementRunner* runner = k.membership.runner()) {
+        for (const fencing::Fenceability& one : runner->fenceability()) {
+            if (const auto slow = slowness_of(one))
+                all.push_back({{"what", slow->what}, {"remedy", slow->remedy}});
+        }
+    }
     return all;
+}
+
+std::optional<config::SlowPowerOff> slowness_of(const fencing::Fenceability& one) {
+    if (one.ready != true) return std::nullopt;
+    return config::slow_power_off(one.device, one.node, one.took);
 }
 
 }  // namespace inquest::daemon

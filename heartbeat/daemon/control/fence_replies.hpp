@@ -1,10 +1,12 @@
 // `fence` and `fenceable` of `inquest status --json`: whether the fence devices are ready.
 #pragma once
 
+#include "heartbeat/config/power_off_time.hpp"
 #include "heartbeat/daemon/control/reply_context.hpp"
 
 #include <nlohmann/json_fwd.hpp>
 
+#include <optional>
 #include <vector>
 
 namespace inquest::daemon {
@@ -15,12 +17,16 @@ nlohmann::ordered_json fence_seen_here(const ReplyContext& k);
 /// Adds the same as the other members have reported it.
 void add_fence_of_others(nlohmann::ordered_json& all,
                          const std::vector<fencing::FenceView::RemoteProbe>& told,
-                         const ClusterState& state, const Clocks& clocks);
+                         const fencing::PowerHistory& power, const ClusterState& state,
+                         const Clocks& clocks);
 
 /// For each node: whether its fencing levels would work, by all members' recent probes.
 nlohmann::ordered_json fenceable(const ReplyContext& k);
 
-/// Levels that could report a node off while it runs.
-nlohmann::ordered_json fence_warnings(const ClusterConfig& cluster);
+/// Levels that could report a node off while it runs, and devices that are too slow.
+nlohmann::ordered_json fence_warnings(const ReplyContext& k);
+
+/// Judges a device by this node's last probe, if that has succeeded.
+std::optional<config::SlowPowerOff> slowness_of(const fencing::Fenceability& one);
 
 }  // namespace inquest::daemon

@@ -227,7 +227,7 @@ ordered_json brief_status(const NodeReport& report, const ReplyContext& k) {
             {"shared_paths", shared_paths(k)},
             {"fence", fence_seen_here(k)},
             {"fenceable", fenceable(k)},
-            {"fence_warnings", fence_warnings(k.config.cluster)}};
+            {"fence_warnings", fence_warnings(k)}};
 }
 
 }  // namespace
@@ -238,9 +238,10 @@ LongReply status_reply(const ReplyContext& k) {
     const AgreementRunner* runner = k.membership.runner();
     return [status = std::move(brief), seen = std::move(report), cluster = k.config.cluster,
             known = vm_snapshot(k),
+            power = runner == nullptr ? fencing::PowerHistory() : runner->power_history(),
             reported = runner == nullptr ? std::vector<fencing::FenceView::RemoteProbe>()
                                          : runner->fence_view().remote_probes()]() mutable {
-        add_fence_of_others(status["fence"], reported, known.state, known.clocks);
+        add_fence_of_others(status["fence"], reported, power, known.state, known.clocks);
         JsonText all = JsonText::object();
         for (const auto& field : status.items()) all.add(field.key(), field.value());
         return all.add_text("matrix", matrix_of_status(seen, cluster))

@@ -103,6 +103,7 @@ class AgreementRunner final : private LedgerPort {
     }
     void take(GuardReports guard);
     void propose(const wire::DefinitionProposal& proposal) { vms_.propose(proposal); }
+    void retry_probes() { fence_.retry_probes(); }
     void notify(const std::string& program, std::vector<FenceOption> environment) {
         fence_.notify(program, std::move(environment));
     }
@@ -123,6 +124,7 @@ class AgreementRunner final : private LedgerPort {
     const std::vector<fencing::Fenceability>& fenceability() const { return fence_.probes().all(); }
     /// The results that the other members have reported.
     const fencing::FenceView& fence_view() const { return fence_.view(); }
+    const fencing::PowerHistory& power_history() const { return fence_.power_history(); }
     /// True while no guarded VM may start here, because this node's storage may still be cut off.
     bool awaits_storage() const { return fence_.storage().own_access().holds_starts(); }
     const guests::VmView& vm_view() const { return vms_.view(); }

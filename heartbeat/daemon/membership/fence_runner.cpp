@@ -1,10 +1,28 @@
 #include "heartbeat/daemon/membership/fence_runner.hpp"
 
 #include "heartbeat/service/clocks.hpp"
+#include "heartbeat/wire/bus/probe_request.hpp"
 
 #include <fmt/format.h>
 
+#include <chrono>
+
 namespace inquest::daemon {
+namespace {
+
+/// An older report was resent, and is not its sender's turn.
+constexpr Duration new_probe_age_max = std::chrono::seconds(1);
+
+wire::Bytes encode_probe_result(const fencing::Fenceability& seen, Instant now) {
+    return wire::encode(wire::FenceDeviceReport{.device = seen.device.name,
+                                                .target = seen.target,
+                                                .ready = seen.ready.value_or(false),
+                                                .age = now - seen.seen,
+                                                .held = now - seen.since,
+                                                .why = seen.why});
+}
+
+}  // namespace
 
 FenceRunner::FenceRunner(boost::asio::io_context& io, LedgerPort& port, Journal& journal,
                          const std::filesystem::path& socket,
@@ -34,8 +52,8 @@ void FenceRunner::run(const agreement::FenceRequest& request) {
 void FenceRunner::run(const agreement::PowerQuery& query) {
     fencing_.probe(
         query.device, query.target, query.node,
-        [this, device = query.device.name, target = query.target](bool answers,
-                                                                  const std::string& output) {
+        [this, device = query.device.name, target = query.target](
+            bool answers, const std::string& output, Duration) {
             port_.step(agreement::PowerResult{device, target, fencing::power_of(answers, output)});
         });
 }
@@ -55,7 +73,11 @@ void FenceRunner::submit_result() {
         port_.ask_tracked(open_request_, NoChange{}, confirmation_lifetime);
 }
 
-void FenceRunner::plan_probes() { probes_.follow(port_.state(), read_clocks().now); }
+void FenceRunner::plan_probes() {
+    const Instant now = read_clocks().now;
+    probes_.follow(port_.state(), now);
+    power_history_.follow(port_.state(), now);
+}
 
 void FenceRunner::follow_devices() {
     plan_probes();
@@ -64,13 +86,36 @@ void FenceRunner::follow_devices() {
 
 void FenceRunner::run_probes() {
     for (const agreement::PowerQuery& query : probes_.due(read_clocks().now)) {
-        fencing_.probe(query.device, query.target, query.node,
-                       [this, device = query.device.name, target = query.target](
-                           bool answers, const std::string& output) {
-                           if (const auto seen =
-                                   probes_.take(device, target, answers, output, read_clocks().now))
-                               publish(*seen);
-                       });
+        const auto done = [this, query](bool answers, const std::string& output, Duration took) {
+            // A device that was changed meanwhile gets a probe of its own.
+            const FenceDevice* device = port_.state().device(query.device.name);
+            if (device == nullptr || *device != query.device) return;
+            if (const auto seen = probes_.take(device->name, query.target, answers, output,
+                                               read_clocks().now, took))
+                publish(*seen);
+        };
+        fencing_.probe(query.device, query.target, query.node, done);
+    }
+}
+
+void FenceRunner::retry_probes() {
+    probes_.retry_failed(read_clocks().now);
+    port_.broadcast(bus::Kind::sight, wire::encode_probe_request(wire::ProbeRequest::retry_failed));
+}
+
+/// Once for each peer: in a large cluster its next turn may be half an hour away.
+void FenceRunner::request_results(MemberId peer) {
+    if (probes_.all().empty() && view_.remote_probes().empty()) return;
+    if (results_requested_.insert(peer).second)
+        port_.send(peer, bus::Kind::sight,
+                   wire::encode_probe_request(wire::ProbeRequest::resend_results));
+}
+
+/// Up to two askers take no turns, and report every minute anyway.
+void FenceRunner::resend_results(MemberId peer) {
+    for (const fencing::Fenceability& one : probes_.all()) {
+        if (one.ready.has_value() && one.askers.size() > 2)
+            port_.send(peer, bus::Kind::sight, encode_probe_result(one, read_clocks().now));
     }
 }
 
@@ -84,14 +129,8 @@ void FenceRunner::publish(const fencing::Fenceability& seen) {
     if (has_changed && !ready)
         journal_.log(Level::warning, fmt::format("fence: {} is not ready to fence {}: {}",
                                                  seen.device.name, seen.node, seen.why));
-    const Instant now = read_clocks().now;
-    const wire::Bytes body = wire::encode(wire::FenceDeviceReport{.device = seen.device.name,
-                                                                  .target = seen.target,
-                                                                  .ready = ready,
-                                                                  .age = now - seen.seen,
-                                                                  .held = now - seen.since,
-                                                                  .why = seen.why});
-    port_.broadcast(bus::Kind::sight, body);
+    port_.broadcast(bus::Kind::sight, encode_probe_result(seen, read_clocks().now));
+    power_history_.take(seen.target, seen.device.name, seen.why, seen.seen);
     report_readiness();
     port_.step(DeviceProbe{port_.identity().self, seen.target, seen.device.name, ready});
     port_.step(
@@ -99,12 +138,18 @@ void FenceRunner::publish(const fencing::Fenceability& seen) {
 }
 
 void FenceRunner::take_report(const bus::Message& message) {
+    const Instant now = read_clocks().now;
+    request_results(message.sender);
+    const auto request = wire::decode_probe_request(message.body);
+    if (request == wire::ProbeRequest::retry_failed) return probes_.retry_failed(now);
+    if (request == wire::ProbeRequest::resend_results) return resend_results(message.sender);
     const auto report = wire::decode_fence_device_report(message.body);
     if (!report) return;
-    view_.take(message.sender, *report, port_.state(), read_clocks().now);
-    if (report->ready)
-        probes_.take_peer_success(message.sender, report->device, report->target,
-                                  read_clocks().now);
+    view_.take(message.sender, *report, port_.state(), now);
+    if (port_.state().device(report->device) != nullptr)
+        power_history_.take(report->target, report->device, report->why, now - report->age);
+    if (report->ready && report->age < new_probe_age_max)
+        probes_.take_peer_success(message.sender, report->device, report->target, now);
     report_readiness(report->target);
     port_.step(DeviceProbe{message.sender, report->target, report->device, report->ready});
 }

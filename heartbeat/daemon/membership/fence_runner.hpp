@@ -12,6 +12,7 @@
 #include "heartbeat/daemon/host/journal.hpp"
 #include "heartbeat/daemon/membership/ledger_port.hpp"
 #include "heartbeat/fencing/fence_view.hpp"
+#include "heartbeat/fencing/power_history.hpp"
 #include "heartbeat/fencing/probes.hpp"
 
 #include <boost/asio/io_context.hpp>
@@ -19,6 +20,7 @@
 #include <filesystem>
 #include <functional>
 #include <optional>
+#include <set>
 #include <string>
 #include <utility>
 #include <vector>
@@ -46,7 +48,9 @@ class FenceRunner {
     void follow_devices();
     void run_probes();
     Instant next_deadline() const { return probes_.next_deadline(); }
-    /// Takes a peer's probe result, if the message holds one.
+    /// Has every member probe its failing devices again.
+    void retry_probes();
+    /// Takes a peer's probe result or request, if the message holds one.
     void take_report(const bus::Message& message);
     /// Has inquest-fenced run the alert program.
     void notify(const std::string& program, std::vector<FenceOption> environment) {
@@ -57,9 +61,12 @@ class FenceRunner {
     const StorageDevices& storage() const { return storage_; }
     const fencing::Probes& probes() const { return probes_; }
     const fencing::FenceView& view() const { return view_; }
+    const fencing::PowerHistory& power_history() const { return power_history_; }
 
  private:
     void take_result(const agreement::FenceResult& result);
+    void request_results(MemberId peer);
+    void resend_results(MemberId peer);
     void publish(const fencing::Fenceability& seen);
     void report_readiness(MemberId only = no_member_id);
     void report_cut(const fencing::CutAlert& alert);
@@ -69,6 +76,8 @@ class FenceRunner {
     Fencing fencing_;
     fencing::Probes probes_;
     fencing::FenceView view_;
+    fencing::PowerHistory power_history_;
+    std::set<MemberId> results_requested_;
     std::optional<RequestId> open_request_;
     StorageDevices storage_;
 };

@@ -48,6 +48,10 @@ Reply LedgerRequests::reply(const wire::Request& request, const LedgerContext& k
                            wall_seconds() + token_life.count());
     if (request.verb == wire::Verb::state_text) return state_text_reply(known);
     if (request.verb == wire::Verb::recover) return recover(*request.recovery, known);
+    if (request.verb == wire::Verb::probe) {
+        runner->retry_probes();
+        return std::string("{}");
+    }
     return backup_reply(known, reboot_reason::wall_phrase(read_wall()));
 }
 

@@ -54,6 +54,7 @@ enum class Verb : std::uint8_t {
     health,         ///< the counters for monitoring
     fit,            ///< whether `vm` can move to `node`, and whether that takes a restart
     drain,          ///< where the VMs of `node` would go, and which ones would return to it
+    probe,          ///< have all members probe their failing fence devices again
 };
 
 constexpr std::string_view word(Verb verb) {
@@ -76,6 +77,7 @@ constexpr std::string_view word(Verb verb) {
         case Verb::health: return "health";
         case Verb::fit: return "fit";
         case Verb::drain: return "drain";
+        case Verb::probe: return "probe";
     }
     return "?";
 }
@@ -101,6 +103,7 @@ constexpr bool is_read_only(Verb verb) {
         case Verb::backup:
         case Verb::recover:
         case Verb::domain:
+        case Verb::probe:
         case Verb::override_veto: return false;
     }
     return false;

@@ -122,6 +122,14 @@ TEST_CASE("a node is let back to its storage, step by step") {
           "timed out: on succeeded, but status says off");
 }
 
+TEST_CASE("after a slow off, the confirming status gets the time for a login") {
+    OffPlan plan(CheckFirst::no);
+    plan.begin(60s);
+    ProcessEnd slow = code(0);
+    slow.took = 44s;
+    CHECK(std::get<RunAgent>(plan.heard(slow, 16s)).limit == 16s);
+}
+
 TEST_CASE("the pauses grow, and a status has a third of what is left") {
     OffPlan plan(CheckFirst::no);
     CHECK(std::get<RunAgent>(plan.begin(60s)).limit == 60s);

@@ -119,6 +119,21 @@ TEST_CASE("fence view: a change is news once, and names what would not do") {
     CHECK(word(changes[0].to) == "ready");
 }
 
+TEST_CASE("fence view: a watchdog that is not reported does not hide a failing device") {
+    Told told = fenced_cluster();
+    told.accept(FencePlanSet{id(3), plan({"bmc-n3", "self"})});
+    for (const Armed armed : {Armed::no, Armed::yes}) {
+        told.state.armed = armed;
+        FenceView view;
+        CHECK(view.judge(told.state, {}, start).empty());
+        view.take(id(2), sight("bmc-n3", false), told.state, start);
+        const auto changes = view.judge(told.state, {}, start);
+        REQUIRE(changes.size() == 1);
+        CHECK(changes[0].to ==
+              (armed == Armed::no ? FenceReadiness::later : FenceReadiness::unfenceable));
+    }
+}
+
 TEST_CASE("fence view: a failure that several nodes report is named once") {
     const Told told = planned();
     FenceView view;

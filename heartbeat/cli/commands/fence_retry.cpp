@@ -1,0 +1,48 @@
+#include "heartbeat/cli/commands/fence_retry.hpp"
+
+#include "heartbeat/cli/client/waiting.hpp"
+
+#include <algorithm>
+#include <chrono>
+#include <optional>
+#include <thread>
+#include <unistd.h>
+
+namespace inquest::cli {
+namespace {
+
+/// A probe begins within 3 s, and ends within 20 s.
+constexpr Duration probe_retry_time = std::chrono::seconds(25);
+
+std::optional<Duration> newest_probe_failure(const Json& status,
+                                             const std::function<bool(const Json&)>& matters) {
+    std::optional<Duration> newest;
+    for (const Json& probe : list_of(status, "fence")) {
+        const auto age = age_of(probe, "age_ms");
+        if (age && !flag_of(probe, "ready") && matters(probe))
+            newest = std::min(*age, newest.value_or(*age));
+    }
+    return newest;
+}
+
+}  // namespace
+
+Or<Json> status_after_retry(const Command& command,
+                            const std::function<bool(const Json&)>& matters) {
+    Or<Json> status = ask(command, {.verb = wire::Verb::status});
+    if (!status || !newest_probe_failure(*status, matters)) return status;
+    if (!ask(command, {.verb = wire::Verb::probe})) return status;
+    if (::isatty(STDERR_FILENO) == 1) say("Probing the failed fence devices again...\n");
+    const Duration limit = std::min(probe_retry_time, Waiting(command.life.timeout).left());
+    const auto began = std::chrono::steady_clock::now();
+    for (;;) {
+        std::this_thread::sleep_for(std::chrono::milliseconds(200));
+        const auto waited = std::chrono::steady_clock::now() - began;
+        status = ask(command, {.verb = wire::Verb::status});
+        if (!status || waited >= limit) return status;
+        const auto age = newest_probe_failure(*status, matters);
+        if (!age || *age < waited) return status;
+    }
+}
+
+}  // namespace inquest::cli

@@ -1,0 +1,15 @@
+// Probes failing fence devices again, so that `inquest arm` does not refuse a repaired one.
+#pragma once
+
+#include "heartbeat/cli/client/asking.hpp"
+
+#include <functional>
+
+namespace inquest::cli {
+
+/// Returns the status once each failed probe that `matters` has succeeded, one has failed again, or
+/// the time is up. A daemon of an older release cannot retry; its status is returned at once.
+Or<Json> status_after_retry(const Command& command,
+                            const std::function<bool(const Json&)>& matters);
+
+}  // namespace inquest::cli

@@ -1,0 +1,54 @@
+#include "heartbeat/config/power_off_time.hpp"
+
+#include "heartbeat/config/fence_agents.hpp"
+#include "heartbeat/core/settings/phrase.hpp"
+
+#include <algorithm>
+#include <charconv>
+#include <chrono>
+#include <cstdint>
+#include <string_view>
+
+namespace inquest::config {
+namespace {
+
+constexpr int queries_in_power_off = 4;
+
+std::string_view agent_option(const FenceDevice& device, std::string_view name) {
+    const auto found = std::ranges::find(device.options, name, &FenceOption::name);
+    return found == device.options.end() ? std::string_view() : found->value;
+}
+
+Duration agent_pause(const FenceDevice& device, std::string_view name, std::uint16_t fallback) {
+    const std::string_view value = agent_option(device, name);
+    std::uint16_t count = fallback;
+    std::from_chars(value.data(), value.data() + value.size(), count);
+    return std::chrono::seconds(count);
+}
+
+}  // namespace
+
+std::optional<SlowPowerOff> slow_power_off(const FenceDevice& device, const std::string& node,
+                                           Duration query) {
+    const AgentKind kind = kind_of_agent(device.agent);
+    if (kind != AgentKind::controller && kind != AgentKind::outlets) return std::nullopt;
+    const Duration whole =
+        queries_in_power_off * query + agent_pause(device, "delay", 0) +
+        agent_pause(device, "power_wait", device.agent == "fence_ipmilan" ? 2 : 0);
+    if (whole <= device.timeout * 3 / 4) return std::nullopt;
+    return SlowPowerOff{
+        device.name + " needs about " + phrase(whole) + " to power off " + node +
+            ", and its timeout is " + phrase(device.timeout) + " (one query took " + phrase(query) +
+            ")",
+        lacks_cipher_suite(device)
+            ? "run `inquest setup` here to store its cipher suite, or raise its `timeout`"
+            : "raise its `timeout` (docs/guides/fencing.md)"};
+}
+
+bool lacks_cipher_suite(const FenceDevice& device) {
+    const std::string_view lanplus = agent_option(device, "lanplus");
+    return device.agent == "fence_ipmilan" && agent_option(device, "cipher").empty() &&
+           (lanplus == "1" || lanplus == "true" || lanplus == "yes" || lanplus == "on");
+}
+
+}  // namespace inquest::config

@@ -1,0 +1,37 @@
+// Tells whether the power state in a probe's result still holds. Only for display: a result can be
+// many minutes old, and its node may have been fenced or booted since.
+#pragma once
+
+#include "heartbeat/core/cluster/cluster_state.hpp"
+
+#include <map>
+#include <string>
+
+namespace inquest::fencing {
+
+class PowerHistory {
+ public:
+    /// Call it at each change of the state.
+    void follow(const ClusterState& state, Instant now);
+    /// Takes a probe's result, from any member.
+    void take(MemberId target, const std::string& device, const std::string& reply, Instant seen);
+    bool is_outdated(MemberId target, const std::string& device, const std::string& reply,
+                     Instant seen) const;
+
+ private:
+    /// The latest evidence of each state.
+    struct Evidence {
+        Instant on{};
+        Instant off{};
+    };
+    struct Target {
+        Incarnation incarnation;
+        bool is_powered_off = false;
+        Evidence agreed{};
+        std::map<std::string, Evidence> devices{};
+    };
+
+    std::map<MemberId, Target> targets_;
+};
+
+}  // namespace inquest::fencing

@@ -1,0 +1,128 @@
+"""BMCs that need Redfish or a cipher suite, that are slow, or whose password was wrong."""
+
+from __future__ import annotations
+
+import re
+import time
+from typing import Any
+
+from check import eventually, events, expect, expect_one_error, needs, status
+from console import tokens_on
+from fencing import push, start_fenced
+from laboratory import Lab
+from redfish import PASSWORD, USER, Redfish, redfish
+from test_setup import address, at_terminal, bmcs, scripted
+
+NODES = ["n1", "n2", "n3", "n4"]
+
+
+def settings(lab: Lab) -> str:
+    return lab.must("n1", "inquest", "config", "show").out
+
+
+@needs(nodes=2, members="nobody")
+def test_the_wizard_offers_redfish_and_stores_a_missing_cipher_suite(lab: Lab) -> None:
+    with bmcs(lab) as ipmi, redfish(lab, "n1") as bmc:
+        answers = (
+            f"cluster = 'lab'\nwatchdog = 'none'\n[bmc]\naddress = '{bmc.address}'\n"
+            f"user = '{USER}'\npassword = '{PASSWORD}'\nredfish_port = 443\nkeep_untested = true\n"
+        )
+        said = scripted(lab, "n1", answers)
+        expect(said.code == 1 and "bmc.ssl_insecure" in said.err, f"never unasked: {said}")
+        bmc.power = "Off"
+        said = scripted(lab, "n1", answers + "ssl_insecure = true\n")
+        expect(said.code == 1 and "it reports off" in said.out, f"another machine's BMC: {said}")
+        expect("bmc-n1" not in settings(lab), "it is not stored")
+        bmc.power = "On"
+        # This user has no IPMI login.
+        screen = at_terminal(lab, "n1", {
+            "Watchdog": "none", "this node's BMC": ipmi["n1"], "IPMI user": USER,
+            "Password": PASSWORD, "Redfish": "", "certificate": "yes", "nodes to invite": "n2",
+            "n2 on lan-a": address(lab, "n2"),
+        })
+        expect("fence_redfish" in settings(lab), "the device uses Redfish")
+        said = scripted(lab, "n2", (
+            f"token = '{tokens_on(screen)[0]}'\nwatchdog = 'none'\n[bmc]\n"
+            f"address = '{ipmi['n2']}'\nuser = 'inquest'\npassword = '{PASSWORD}'\n"
+        ))
+        expect(said.out.count("OK: it reports on") == 2, f"n2 tests both BMCs: {said}")
+        eventually(lambda: settings(lab).count("levels") == 2, "n1 has the levels of n2")
+        push(lab, re.sub(r"(?m)^ *cipher = .*\n", "", settings(lab)))
+        said = scripted(lab, "n1", "watchdog = 'none'\n")
+        expect("Stored the cipher suite of bmc-n2" in said.out, f"n1 finds it: {said}")
+        expect('cipher = "3"' in settings(lab) and not bmc.resets, "and switches nothing")
+
+
+def set_password(lab: Lab, password: str) -> None:
+    for node in NODES:
+        lab.must(node, "sh", "-c", "cat >/etc/inquest/fence/bmc", text=f"password={password}\n")
+
+
+def give_n4_a_bmc(lab: Lab, bmc: Redfish, password: str) -> None:
+    for node in NODES:
+        start_fenced(lab, node)
+    set_password(lab, password)
+    push(lab, settings(lab) + f"""
+        [node.fence]
+        levels = ["bmc-n4", "self"]
+        [[fence.device]]
+        name = "bmc-n4"
+        agent = "fence_redfish"
+        secrets = "bmc"
+        timeout = "20s"
+        options = {{ip = "{bmc.address}", username = "{USER}", ssl_insecure = true}}
+        """)
+
+
+def probes(lab: Lab, ready: bool = True) -> list[dict[str, Any]]:
+    return [one for one in (status(lab, "n1") or {}).get("fence", []) if one["ready"] is ready]
+
+
+@needs(nodes=4, members="ledger")
+def test_a_repaired_slow_bmc_arms_with_a_warning_and_fences(lab: Lab) -> None:
+    with redfish(lab, "n1") as bmc:
+        give_n4_a_bmc(lab, bmc, "outdated-secret")
+        eventually(lambda: len(probes(lab, ready=False)) == 3, "every member fails to log in")
+        eventually(
+            lambda: any(one["to"] == "later-level" for one in events(lab, "n1")),
+            "the disarmed cluster reports it",
+        )
+        expect_one_error(lab.run("n1", "inquest", "arm").err, "wrong user or password")
+        # A login that is still under way would fail after the repair.
+        refused = time.monotonic()
+        eventually(lambda: time.monotonic() > refused + 3 and not any(
+            lab.run(node, "pidof", "-x", "fence_redfish").out for node in NODES
+        ), "the retries have ended")
+
+        set_password(lab, PASSWORD)
+        bmc.delay = 3.8
+        armed = lab.must("n1", "inquest", "arm")
+        expect("bmc-n4 needs about" in armed.err, f"it warns: {armed}")
+        table = lab.must("n1", "inquest", "fence", "status").out
+        print(table)
+        expect(" slow " in table, "and so does the table")
+        expect("bmc-n4 needs about" in lab.run("n1", "inquest", "doctor", "--json").out, "doctor")
+
+        bmc.delay = 0
+        lab.must("n1", "inquest", "fence", "off", "n4", "--yes")
+        expect(bmc.resets == ["ForceOff"], f"one power-off: {bmc.resets}")
+        table = lab.run("n1", "inquest", "fence", "status").out
+        expect("says on" not in table, f"no stale power state: {table}")
+
+
+@needs(nodes=4, members="ledger", slow=True, bound=600.0)
+def test_members_take_turns_and_a_restarted_one_gets_all_rows(lab: Lab) -> None:
+    with redfish(lab, "n1") as bmc:
+        give_n4_a_bmc(lab, bmc, PASSWORD)
+        eventually(lambda: len(probes(lab)) == 3, "every member has probed")
+        eventually(
+            lambda: max(one["age_ms"] for one in probes(lab)) > 80_000
+            and min(one["age_ms"] for one in probes(lab)) < 30_000,
+            "one member waits for its turn while the others probe", bound=300.0,
+        )
+        stopped = time.monotonic()
+        lab.stop_daemon("n1")
+        lab.start("n1")
+        eventually(lambda: len(probes(lab)) == 3, "n1 has all rows again")
+        down_ms = (time.monotonic() - stopped) * 1000
+        expect(any(one["age_ms"] > down_ms for one in probes(lab)), "with their true ages")

@@ -1,0 +1,30 @@
+// Which power states of older probes still hold.
+#include "heartbeat/fencing/power_history.hpp"
+
+#include "heartbeat/wire/local/fence_line.hpp"
+#include "tests/unit/core/cluster/fence_states.hpp"
+
+#include <doctest/doctest.h>
+
+namespace inquest::fencing::power_history_test {
+
+using namespace inquest::test;
+
+TEST_CASE("power history: a newer answer or a boot outdates the opposite state") {
+    const Instant start = Instant{} + 1h;
+    Told told = fenced_cluster();
+    PowerHistory history;
+    history.follow(told.state, start);
+    history.take(id(3), "pdu-a", wire::status_off, start + 2s);
+    CHECK(history.is_outdated(id(3), "pdu-a", wire::status_on, start));
+    CHECK_FALSE(history.is_outdated(id(3), "pdu-b", wire::status_on, start));
+    CHECK_FALSE(history.is_outdated(id(3), "pdu-a", "timed out", start));
+    CHECK_FALSE(history.is_outdated(id(3), "pdu-a", wire::status_off, start));
+
+    told.accept(IncarnationBegun{id(3), Incarnation(5), 50U});
+    history.follow(told.state, start + 3s);
+    CHECK(history.is_outdated(id(3), "pdu-a", wire::status_off, start + 2s));
+    CHECK_FALSE(history.is_outdated(id(3), "pdu-a", wire::status_off, start + 4s));
+}
+
+}  // namespace inquest::fencing::power_history_test
