@@ -231,7 +231,8 @@ void Fencing::take(const wire::AgentReport& answer) {
     if (answer.answer == wire::AgentOutcome::begun)
         job.queued = answer.took;
     else
-        finish(answer.id.value, answer.answer == job.expected, answer.why, answer.took - job.queued);
+        finish(answer.id.value, answer.answer == job.expected, answer.why,
+               answer.took - job.queued);
 }
 
 void Fencing::finish(std::uint64_t number, bool succeeded, const std::string& why, Duration took) {
