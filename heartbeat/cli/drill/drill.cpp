@@ -87,6 +87,11 @@ std::optional<Error> save_report(const std::string& file, const DrillReport& rep
     return Error{clean(file) + " cannot be written (" + written.error().message() + ")"};
 }
 
+void note_modes(DrillReport& report, const Sample& sample) {
+    report.is_disarmed = !sample.armed;
+    report.is_in_maintenance = sample.maintenance;
+}
+
 void work_through(StepContext step, DrillReport& report, const std::string& file) {
     step.monitor.require_health();
     const Agenda agenda = agenda_for(step.command, step.monitor.latest(), step.host.cluster);
@@ -96,6 +101,7 @@ void work_through(StepContext step, DrillReport& report, const std::string& file
         step.checkpoint = [&, i](const Assessment& so_far, const std::string& to_restore) {
             report.tests[i].assessment = so_far;
             report.to_restore = to_restore;
+            note_modes(report, step.monitor.latest());
             if (const auto error = save_report(file, report)) throw DrillStopped{error->message};
         };
         step.monitor.require_health();
@@ -138,6 +144,7 @@ wire::Exit run_drill(const Command& command) {
         report.stopped = stopped.why;
         console.write("\n");
     }
+    note_modes(report, monitor.latest());
     const auto error = save_report(file, report);
     console.write("\n" + conclusion_text(report));
     if (command.json) print(line(drill_json(report)) + "\n");

@@ -18,7 +18,8 @@ Instructions instructions_for(const PlannedFault& fault) {
         return {"Pull " + it + ".", "Plug " + it + " back in.",
                 "Do not pull " + it + ". If it is out, plug it back in now.",
                 "Still out: " + it + ". Plug it back in now."};
-    return {"Turn off " + it + ".", "Turn " + it + " on again.",
+    return {"Turn off " + it + ".",
+            "Turn " + it + " on again. Press Enter once it has finished booting.",
             "Do not turn off " + it + ". If it is off, turn it on now.",
             "Still off: " + it + ". Turn it on now."};
 }
@@ -87,7 +88,11 @@ Assessment fault_step(const StepContext& step, const PlannedFault& fault) {
     step.console.write_paragraph(words.restore);
     step.console.choose("Enter: done", {""}, watch);
     step.checkpoint(unfinished, "Check that " + fault.subject + " works again.");
-    monitor.await_health(watch);
+    // A switch that boots may forward for a moment, and then reset its ports.
+    if (fault.equipment == Equipment::network_switch)
+        monitor.await_lasting_health(3 * monitor.settling(), watch);
+    else
+        monitor.await_health(watch);
     return result;
 }
 

@@ -59,9 +59,20 @@ NameSet nodes_with_carrier(const PlannedFault& fault, const OutageLog& log) {
     return nodes;
 }
 
+/// The plan does not rely on an opaque path, but its `fate` still promises that it survives.
+std::set<Flow> excused_flows(const PlannedFault& fault, const Sample& healthy) {
+    std::set<Flow> flows = fault.may_fail;
+    if (fault.equipment == Equipment::cable) return flows;
+    for (const PathWiring& path : healthy.paths) {
+        if ((path.is_opaque || path.is_routed) && path.fate != fault.fate)
+            std::erase_if(flows, [&](const Flow& flow) { return flow.path == path.name; });
+    }
+    return flows;
+}
+
 std::vector<std::string> deviations(const PlannedFault& fault, const OutageLog& log) {
     const Damage down = log.damage();
-    const std::set<Flow> extra = damage_beyond(down, fault.may_fail, {}).flows;
+    const std::set<Flow> extra = damage_beyond(down, excused_flows(fault, log.healthy()), {}).flows;
     const std::set<Flow> spared = damage_beyond({fault.must_fail}, down.flows, {}).flows;
     std::vector<std::string> found;
     if (!extra.empty()) found.push_back(flow_list(extra) + " failed, and should not depend on it");

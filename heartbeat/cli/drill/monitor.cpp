@@ -84,6 +84,23 @@ void ClusterMonitor::await_health(const std::function<void()>& watch) {
     log_ = OutageLog(latest_);
 }
 
+void ClusterMonitor::await_lasting_health(Duration length, const std::function<void()>& watch) {
+    const Waiting waiting(command_.life.timeout);
+    await_health(watch);
+    Instant due = steady_now() + length;
+    while (steady_now() < due || !flaw().empty()) {
+        if (!flaw().empty() && waiting.left() == Duration::zero())
+            throw DrillStopped{"paths keep going up and down; see `inquest events`"};
+        if (log_.has_outage(settling_)) {
+            await_health(watch);
+            due = steady_now() + length;
+        }
+        await_next_sample();
+        watch();
+    }
+    log_ = OutageLog(latest_);
+}
+
 void ClusterMonitor::require_health() {
     await_health([this] { expect_no_damage(); });
 }

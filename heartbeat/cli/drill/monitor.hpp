@@ -35,6 +35,9 @@ class ClusterMonitor {
     void await_steady(Duration length, const std::function<void()>& watch);
     /// Waits until the cluster is healthy and all ports are back.
     void await_health(const std::function<void()>& watch);
+    /// The same, and until `length` has passed without an outage. A busy node's short silence is
+    /// none.
+    void await_lasting_health(Duration length, const std::function<void()>& watch);
 
     /// Lets a late heartbeat pass. Stops the drill if the cluster stays unhealthy.
     void require_health();

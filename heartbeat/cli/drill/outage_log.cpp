@@ -57,6 +57,10 @@ Damage OutageLog::damage(Duration length) const {
     return {begun_by(flows_, latest), begun_by(ports_, latest), begun_by(emergencies_, latest)};
 }
 
+bool OutageLog::has_outage(Duration settling) const {
+    return !ports_.empty() || !without_link_.empty() || !damage(settling).empty();
+}
+
 NameSet OutageLog::paths_without_link(const std::string& node) const {
     NameSet names;
     for (const Flow& flow : without_link_) {

@@ -34,6 +34,8 @@ class OutageLog {
     const Sample& healthy() const { return healthy_; }
     /// What is down in the last sample, and has been for `length`.
     Damage damage(Duration length = {}) const;
+    /// A link is down on some node, or other damage has lasted for `settling`.
+    bool has_outage(Duration settling) const;
     Duration unchanged_for() const { return now_ - changed_; }
     /// The paths on which the node reports that its own link is down.
     NameSet paths_without_link(const std::string& node) const;

@@ -12,7 +12,8 @@ enum class Impact : std::uint8_t { none, fails_over, unknown, fails };
 std::vector<PathWiring> paths_only_on(const Sample& sample, const std::string& port) {
     std::vector<PathWiring> found;
     for (const PathWiring& path : sample.paths) {
-        if (!path.is_opaque && path.ports == NameSet{port}) found.push_back(path);
+        if (!path.is_opaque && !path.is_routed && path.ports == NameSet{port})
+            found.push_back(path);
     }
     return found;
 }
@@ -34,7 +35,8 @@ Impact local_impact(const PathWiring& path, const NameSet& ports) {
     if (path.is_opaque) return Impact::unknown;
     if (std::ranges::none_of(ports, [&](const auto& port) { return path.ports.contains(port); }))
         return Impact::none;
-    if (std::ranges::includes(ports, path.ports)) return Impact::fails;
+    if (std::ranges::includes(ports, path.ports))
+        return path.is_routed ? Impact::unknown : Impact::fails;
     return path.is_bonded ? Impact::fails_over : Impact::unknown;
 }
 
@@ -121,14 +123,20 @@ PlannedFault plan_cable(const Sample& healthy, const std::string& port) {
 
 PlannedFault plan_switch(const Sample& healthy, const std::string& fate) {
     PlannedFault fault{Equipment::network_switch, "switch " + fate};
+    fault.fate = fate;
+    std::string on_bond;
     for (const PathWiring& path : healthy.paths) {
-        const bool is_switched = !path.is_opaque && (path.ports.size() == 1 || path.is_bonded);
-        if (path.fate == fate && is_switched && !has_leg_paths(healthy, path))
+        if (path.fate != fate) continue;
+        if (path.is_bonded && !has_leg_paths(healthy, path)) on_bond = path.name;
+        if (!path.is_opaque && !path.is_routed && path.ports.size() == 1)
             fault.ports.insert(path.ports.begin(), path.ports.end());
     }
     predict(healthy, {fate}, fault);
     if (fault.ports.empty())
         fault.objection = "no port of " + healthy.self + " is known to lead to such a switch";
+    if (!on_bond.empty())
+        fault.objection = "the bond of " + on_bond +
+                          " has no leg paths, so it may span switches that other paths need";
     return fault;
 }
 

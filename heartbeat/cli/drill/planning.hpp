@@ -19,6 +19,7 @@ struct PlannedFault {
     std::set<Flow> must_fail;
     std::set<Flow> may_fail;  ///< includes `must_fail`
     std::string objection;    ///< why it must not be asked for; empty if it may
+    std::string fate;         ///< of a switch
 };
 
 /// The failure domains of the network paths. That of a bond is left out if its legs have their own.

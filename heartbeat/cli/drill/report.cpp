@@ -72,6 +72,13 @@ std::string conclusion_text(const DrillReport& report) {
     std::vector<std::string> notes = swapped_cables(report);
     if (!report.stopped.empty()) notes.push_back("The drill stopped: " + report.stopped + ".");
     if (!report.to_restore.empty()) notes.push_back(report.to_restore);
+    if (report.is_in_maintenance)
+        notes.push_back(
+            fmt::format("{0} is in maintenance mode. When done, run `inquest maintenance off {0}`.",
+                        report.node));
+    if (report.is_disarmed)
+        notes.emplace_back(
+            "The cluster is disarmed. After the last test, `inquest arm` enables failover.");
     for (const std::string& note : notes) shown += paragraph("", note, report_columns);
     return shown;
 }

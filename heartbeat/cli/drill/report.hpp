@@ -43,6 +43,8 @@ struct DrillReport {
     std::vector<TestRecord> tests{};
     std::string stopped{};     ///< why the drill ended early
     std::string to_restore{};  ///< a sentence about what may still be unplugged or off
+    bool is_disarmed = false;  ///< in the last sample
+    bool is_in_maintenance = false;
 };
 
 /// A sentence for every two cables of a node of which each was found in the other's place.

@@ -58,6 +58,7 @@ void add_path(Sample& sample, const Json& path) {
     wiring.is_bonded = wiring.ports.size() > 1 && std::ranges::includes(legs, wiring.ports) &&
                        text_of(bond, "mode") != "broadcast";
     wiring.fails_over = number_of(bond, "miimon_ms").value_or(0) > 0;
+    wiring.is_routed = flag_of(local, "routed");
     wiring.is_opaque = wiring.kind != "disk" && (wiring.ports.empty() || is_routed_elsewhere(path));
     sample.ports.insert(wiring.ports.begin(), wiring.ports.end());
     sample.paths.push_back(wiring);

@@ -41,6 +41,7 @@ struct PathWiring {
     bool is_bonded = false;   ///< each of `ports` can replace the others
     bool fails_over = false;  ///< its bond monitors the legs' carriers
     bool is_opaque = false;   ///< it may use cables beyond `ports`
+    bool is_routed = false;   ///< `ports` are those of the current routes, which may move
 
     bool carries_ledger() const { return kind == "udp" || kind == "rdma"; }
 };

@@ -6,6 +6,7 @@
 #include <doctest/doctest.h>
 
 #include <chrono>
+#include <string>
 
 namespace inquest::cli::drill::judging_test {
 namespace {
@@ -39,6 +40,39 @@ TEST_CASE("a bond that does not fail over fails the test") {
     sample.flows.at({"lan", "n2", "n1"}) = FlowState::silent;
     CHECK(assess_fault(pulling("eth0"), lasting(sample)).detail ==
           "lan between n1 and n2 failed, and should not depend on it");
+}
+
+TEST_CASE("an opaque path may fail only with the switch of its fate") {
+    for (const bool shares_fate : {true, false}) {
+        const Flow flow{"ovs", "n1", "n2"};
+        Sample before = recorded_sample("healthy");
+        before.paths.push_back({.name = "ovs",
+                                .kind = "udp",
+                                .fate = shares_fate ? "sw-a" : "sw-c",
+                                .is_opaque = true});
+        before.flows[flow] = FlowState::up;
+        Sample after = recorded_sample("sw-a-off");
+        after.flows[flow] = FlowState::silent;
+        OutageLog log(before);
+        log.add(after, at(100s));
+        const Grade expected = shares_fate ? Grade::proven : Grade::failed;
+        CHECK(assess_fault(plan_switch(before, "sw-a"), log).grade == expected);
+    }
+}
+
+TEST_CASE("a lost link is an outage at once, and a silence only if it lasts") {
+    Sample sample = recorded_sample("healthy");
+    sample.flows.at({"lan", "n2", "n1"}) = FlowState::silent;
+    CHECK(lasting(sample).has_outage(5s));
+    CHECK_FALSE(lasting(sample).has_outage(6s));
+    sample.flows.at({"lan", "n2", "n1"}) = FlowState::no_link;
+    CHECK(lasting(sample).has_outage(6s));
+}
+
+TEST_CASE("the conclusion says how to get failover back") {
+    CHECK(conclusion_text({.is_disarmed = true}).find("`inquest arm`") != std::string::npos);
+    CHECK(conclusion_text({.node = "n1", .is_in_maintenance = true}).find("`inquest maintenance") !=
+          std::string::npos);
 }
 
 TEST_CASE("a node that keeps its carrier may be at another switch") {

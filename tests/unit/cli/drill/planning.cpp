@@ -92,6 +92,22 @@ TEST_CASE("a mesh has cables, and no switch") {
     CHECK(plan_switch(sample, "mesh").objection != "");
 }
 
+TEST_CASE("a bond without leg paths may span several switches") {
+    const NameSet both{"eth0", "eth1"};
+    const Sample sample =
+        wired({{"a", "udp", "bond-a", both, both, true, true}, {"b", "udp", "sw-b", {"eth2"}}});
+    CHECK(plan_switch(sample, "bond-a").objection.starts_with("the bond of a has no leg paths"));
+    CHECK(plan_cable(sample, "eth0").objection == "");
+}
+
+TEST_CASE("a routed path that uses one port may find another") {
+    Sample sample = wired({{"a", "udp", "sw-a", {"eth0"}}, {"ceph", "udp", "mesh", {"eth1"}}});
+    sample.paths.back().is_routed = true;
+    CHECK(plan_cable(sample, "eth1").subject == "the cable in eth1 of n1");
+    CHECK(plan_cable(sample, "eth1").must_fail.empty());
+    CHECK(plan_switch(sample, "mesh").objection != "");
+}
+
 TEST_CASE("a route over an unlisted interface is not relied on") {
     RecordedReplies replies("healthy");
     replies.wiring.at("paths").at(0).at("peers").at(0).at("way").at("by") = "eth9";
