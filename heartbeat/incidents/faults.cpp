@@ -31,7 +31,7 @@ class FaultReader {
         take_ownership(event.reason);
         constexpr std::string_view removed = "removed ";
         if (event.reason.starts_with(removed))
-            close(event.reason.substr(removed.size()), "removed", event.time);
+            close_and_forget(event.reason.substr(removed.size()), "removed", event.time);
     }
 
     std::vector<NodeFault> all() && {
@@ -64,6 +64,13 @@ class FaultReader {
         open_.erase(node);
     }
 
+    /// A path that is removed or switched off never becomes fresh, so its outage ends here.
+    void close_and_forget(const std::string& node, const std::string& verdict,
+                          reboot_reason::Wall time) {
+        close(node, verdict, time);
+        outages_.erase(node);
+    }
+
     /// A node that dies loses its other paths a moment before the verdict. Those do not count.
     static void note_outage(NodeFault& fault, const Outage& outage, reboot_reason::Wall end) {
         if (end - std::max(outage.begin, fault.begin) >= blip_max / 2)
@@ -72,6 +79,8 @@ class FaultReader {
 
     void take_verdict(const Event& event) {
         if (event.to == word(Verdict::unknown)) return;
+        if (event.to == word(Verdict::alive))
+            return close_and_forget(event.peer, event.to, event.time);
         if (severity(event.to) == 0) return close(event.peer, event.to, event.time);
         const std::string_view degraded = word(Verdict::degraded);
         if (const NodeFault* known = open_fault(event.peer);

@@ -67,6 +67,19 @@ bool is_relapse(const Incident& earlier, const Incident& later) {
            });
 }
 
+/// The id of the episode `first`, and of all that follow with gaps of less than a minute.
+std::set<std::string> chained_ids(const std::vector<Event>& events, const std::string& first) {
+    std::set<std::string> ids;
+    reboot_reason::Wall end{};
+    for (const Incident& episode : episodes_of(faults_of(events))) {
+        if (ids.empty() && id_of(episode) != first) continue;
+        if (!ids.empty() && episode.begin - end >= same_within) break;
+        ids.insert(id_of(episode));
+        end = episode.end.value_or(episode.begin);
+    }
+    return ids;
+}
+
 void count_events(const std::vector<Event>& events, Incident& incident) {
     const auto first = std::find_if(events.begin(), events.end(), [&](const Event& event) {
         return event.time >= incident.begin - margin;
@@ -83,7 +96,8 @@ void count_events(const std::vector<Event>& events, Incident& incident) {
 std::vector<Incident> incidents_of(const std::vector<Event>& events) {
     std::vector<Incident> all;
     for (Incident& episode : episodes_of(faults_of(events))) {
-        if (!all.empty() && is_relapse(all.back(), episode)) {
+        if (!all.empty() &&
+            (is_relapse(all.back(), episode) || id_of(all.back()) == id_of(episode))) {
             for (const NodeFault& fault : episode.faults) add_fault(all.back(), fault);
         } else {
             all.push_back(std::move(episode));
@@ -92,6 +106,21 @@ std::vector<Incident> incidents_of(const std::vector<Event>& events) {
     std::erase_if(all, is_negligible);
     for (Incident& incident : all) count_events(events, incident);
     return all;
+}
+
+std::optional<Incident> find_incident(const std::vector<Event>& events, const std::string& id) {
+    const std::vector<Incident> all = incidents_of(events);
+    if (id.empty() && !all.empty()) return all.back();
+    const std::set<std::string> chain = chained_ids(events, id);
+    const Incident* worst = nullptr;
+    for (const Incident& incident : all) {
+        if (id_of(incident) == id) return incident;
+        if (!chain.contains(id_of(incident))) continue;
+        if (worst == nullptr || severity(incident.worst) > severity(worst->worst))
+            worst = &incident;
+    }
+    if (worst == nullptr) return std::nullopt;
+    return *worst;
 }
 
 std::string id_of(const Incident& incident) {

@@ -23,7 +23,12 @@ struct Incident {
 
 /// Of one node's events, oldest first. A fault within a minute of an incident continues it, unless
 /// it is worse or hits another node. Heartbeats that were late for a moment are no incident.
+/// Two that begin in the same second are merged, so that ids are unique.
 std::vector<Incident> incidents_of(const std::vector<Event>& events);
+
+/// The newest if `id` is empty. Release 0.3 named an incident after late heartbeats up to a minute
+/// before it; such an id finds the worst incident that followed them.
+std::optional<Incident> find_incident(const std::vector<Event>& events, const std::string& id);
 
 /// "20261219-215718": by when it began.
 std::string id_of(const Incident& incident);

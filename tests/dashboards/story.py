@@ -117,10 +117,11 @@ def it_is_kept(lab: Lab, _: Watchers) -> None:
     """The same story from the command line, and from the simulator with other timings."""
     lines = lab.must("n1", "inquest", "incident", "list", "--json").out.splitlines()
     incidents = [json.loads(line) for line in lines]
-    expect(any("n3 was lost for" in one["headline"] for one in incidents), f"it is told: {lines}")
+    losses = [one["id"] for one in incidents if "n3 was lost for" in one["headline"]]
+    expect(bool(losses), f"it is told: {lines}")
     report = ask(lab, "n1", "report")
     expect(report["closest"][0]["node"] == "n3", f"the longest silence was n3's: {report}")
-    exported = lab.must("n1", "inquest", "incident", "export").out
+    exported = lab.must("n1", "inquest", "incident", "export", losses[-1]).out
     file = ROOM / "incident.json"
     file.write_text(exported)
     simulator = str(TREE / "build/bin/inquest-sim")

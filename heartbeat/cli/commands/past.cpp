@@ -51,11 +51,8 @@ struct Found {
 Or<Found> find(const Command& command) {
     Or<Kept> all = kept(command);
     if (!all) return tl::unexpected(all.error());
-    const std::vector<Incident> incidents = incidents::incidents_of(all->events);
-    const auto found = std::find_if(incidents.rbegin(), incidents.rend(), [&](const Incident& one) {
-        return command.incident.empty() || id_of(one) == command.incident;
-    });
-    if (found == incidents.rend())
+    const std::optional<Incident> found = incidents::find_incident(all->events, command.incident);
+    if (!found)
         return tl::unexpected(wire::ErrorReply{
             {"no such incident",
              command.incident.empty() ? "no incidents are recorded"

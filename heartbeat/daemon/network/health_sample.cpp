@@ -22,6 +22,12 @@ const netmon::Link* routed_link(const Links& links, PathId path, const std::stri
     return nullptr;
 }
 
+bool is_on_broadcast_bond(const Links& links, const netmon::Link* link) {
+    const netmon::Link* const bond =
+        link == nullptr ? nullptr : netmon::bond_under(links.table(), *link);
+    return bond != nullptr && bond->bond && bond->bond->mode == netmon::BondMode::broadcast;
+}
+
 std::vector<std::string> port_names(const Links& links, const netmon::Bearer& bearer) {
     std::vector<std::string> names;
     if (bearer.port != nullptr) names.push_back(bearer.port->name());
@@ -40,6 +46,7 @@ std::vector<HealthSample::Peer> peer_samples(const config::HostConfig& config,
     const netmon::Bearer bearer =
         netmon::bearer_of(links.table(), links.hca_ports(), links.link_of(path),
                           traffic.port(path.value).interface());
+    const bool is_mesh = links.is_routed(path) || is_on_broadcast_bond(links, bearer.link);
     // Walking a bridge with many VMs is costly, so it is done once for all peers.
     std::map<const netmon::Link*, std::vector<std::string>> ports;
     std::vector<HealthSample::Peer> peers;
@@ -49,7 +56,7 @@ std::vector<HealthSample::Peer> peer_samples(const config::HostConfig& config,
         const netmon::Link* link = routed_link(links, path, name);
         if (link == nullptr) link = bearer.link;
         if (!ports.contains(link)) ports[link] = port_names(links, {link, bearer.port});
-        peers.push_back({name, traffic.loss().counts(path, there.member), ports[link]});
+        peers.push_back({name, traffic.loss().counts(path, there.member), ports[link], is_mesh});
     }
     return peers;
 }

@@ -77,16 +77,22 @@ std::map<std::string, PathHealth::PortUse> PathHealth::update_paths(const Health
     std::map<std::string, PortUse> uses;
     auto before = std::exchange(paths_, {});
     for (const auto& [path, peers] : sample.paths) {
+        bool is_mesh_peer_silent = false;
         for (const HealthSample::Peer& peer : peers) {
             PeerTrends& trends = paths_[path];
             trends.insert(before[path].extract(peer.name));
             PeerTrend& trend = trends[peer.name];
             trend.add(peer.totals);
+            if (peer.is_in_mesh && !trend.is_heard()) is_mesh_peer_silent = true;
             for (const std::string& port : peer.ports) {
                 PortUse& use = uses[port];
                 if (use.paths.empty() || use.paths.back() != path) use.paths.push_back(path);
                 use.is_peer_heard = use.is_peer_heard || trend.is_heard();
             }
+        }
+        if (!is_mesh_peer_silent) continue;
+        for (const HealthSample::Peer& peer : peers) {
+            for (const std::string& port : peer.ports) uses[port].is_mesh_peer_silent = true;
         }
     }
     return uses;
@@ -150,7 +156,7 @@ void PathHealth::PortTrend::add_speed(const netmon::PortReading& reading) {
     // A directly cabled peer that is switched off keeps a slow link for Wake-on-LAN.
     if (speed == speed_max)
         slow_samples = 0;
-    else if (use.is_peer_heard)
+    else if (use.is_peer_heard && !use.is_mesh_peer_silent)
         ++slow_samples;
 }
 

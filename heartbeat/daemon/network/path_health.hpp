@@ -26,6 +26,7 @@ struct HealthSample {
         std::string name;
         BeatCounts totals;
         std::vector<std::string> ports;  ///< this host's, on the way to the peer
+        bool is_in_mesh = false;         ///< any port of the path may be cabled directly to it
     };
     std::map<std::string, std::vector<Peer>> paths;  ///< by name
     std::vector<netmon::PortReading> ports;
@@ -73,6 +74,7 @@ class PathHealth {
     struct PortUse {
         std::vector<std::string> paths;
         bool is_peer_heard = false;
+        bool is_mesh_peer_silent = false;
     };
     struct PortTrend {
         netmon::PortReading last;

@@ -29,6 +29,7 @@ struct Host {
     BeatCounts totals;
     std::uint64_t errors = 5000;
     Instant now{};
+    std::vector<HealthSample::Peer> silent_peers;
 
     Host() { CHECK(run(20, {}).empty()); }
 
@@ -40,6 +41,7 @@ struct Host {
             errors += each.errors;
             now += PathHealth::interval;
             HealthSample sample;
+            sample.paths["lan"] = silent_peers;
             sample.paths["lan"].push_back({"n2", totals, {"bond0", "eth0"}});
             sample.ports.push_back({.name = "eth0",
                                     .up = each.up,
@@ -133,6 +135,14 @@ TEST_CASE("path health: a port's best speed outlasts an outage") {
     CHECK(host.run(1, {.speed = 0, .up = false}) == Lines{"- eth0 is down"});
     CHECK(host.run(3, {.speed = 100}) == slow);
     CHECK(host.run(1, {}) == Lines{"- eth0 runs at 1 Gb/s again"});
+}
+
+TEST_CASE("path health: in a mesh, a slow port may lead to the peer that is off") {
+    Host host;
+    host.silent_peers.push_back({.name = "n3", .is_in_mesh = true});
+    CHECK(host.run(30, {.speed = 10}).empty());
+    host.silent_peers.back().is_in_mesh = false;
+    CHECK(host.run(3, {.speed = 10}) == Lines{"+ eth0 runs at 10 Mb/s, down from 1 Gb/s"});
 }
 
 TEST_CASE("path health: an InfiniBand port counts damaged symbols and packets, not congestion") {

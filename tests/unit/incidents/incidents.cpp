@@ -142,6 +142,32 @@ TEST_SUITE("incidents") {
               R"("headline":"n3 was lost for 30s, and has recovered","events":4})");
     }
 
+    TEST_CASE("faults that begin in one second are one incident") {
+        const auto all = incidents_of({verdict(0ms, "n2", "suspect"), verdict(200ms, "n2", "alive"),
+                                       verdict(700ms, "n3", "lost")});
+        REQUIRE(all.size() == 1);
+        CHECK(all[0].worst == "lost");
+    }
+
+    TEST_CASE("an incident is found by the id that 0.3 gave it") {
+        const std::vector<Event> events{verdict(0s, "n2", "degraded"), verdict(1s, "n2", "alive"),
+                                        verdict(120s, "n2", "degraded"),
+                                        verdict(121s, "n2", "alive"), verdict(170s, "n3", "lost")};
+        for (const char* id : {"20261220-000200", "20261220-000250", ""})
+            CHECK(id_of(find_incident(events, id).value()) == "20261220-000250");
+        for (const char* id : {"20261220-000000", "20261220-000230"})
+            CHECK_FALSE(find_incident(events, id).has_value());
+    }
+
+    TEST_CASE("a path that never came back is not blamed for later faults") {
+        for (const Event& end : {verdict(9s, "n2", "alive"), agreed(9s, "removed n2")}) {
+            const auto all = headlines({verdict(0s, "n2", "degraded"), lan_a(1s, "n2", "silent"),
+                                        end, verdict(200s, "n2", "degraded")});
+            REQUIRE(all.size() == 2);
+            CHECK(all[1] == "n2 is degraded");
+        }
+    }
+
     TEST_CASE("what happened to wires and machines, for the simulator") {
         const auto path = [](Duration after, const std::string& peer, const std::string& name,
                              const std::string& from, const std::string& to,
