@@ -176,11 +176,17 @@ bool watches_a_leg(const Table& table, const Link& link, const Link& other) {
     return std::find(under.begin(), under.end(), &link) != under.end();
 }
 
+/// A routed path that has no route is left on the link with its address.
+bool only_holds_address(const PathOnLink& path) {
+    return path.is_routed && (path.link->name == "lo" || path.link->kind == "dummy");
+}
+
 void check_shared(const Table& table, std::span<const PathOnLink> paths, Findings& found) {
     std::set<std::string> reported;
     for (std::size_t i = 0; i < paths.size(); ++i) {
         for (std::size_t j = i + 1; j < paths.size(); ++j) {
             if (paths[i].path == paths[j].path) continue;
+            if (only_holds_address(paths[i]) || only_holds_address(paths[j])) continue;
             const Link& one = *paths[i].link;
             const Link& other = *paths[j].link;
             if (watches_a_leg(table, one, other) || watches_a_leg(table, other, one)) continue;

@@ -90,7 +90,8 @@ int ask_route(nl_sock* socket, const Destination& destination, unsigned flags = 
 using Answers = std::map<std::pair<LinkIndex, std::string>, Answer>;
 
 Answer answer_of(std::uint16_t state) {
-    if ((state & NUD_FAILED) != 0) return Answer::none;
+    // Each heartbeat turns a failed entry into an incomplete one again.
+    if ((state & (NUD_FAILED | NUD_INCOMPLETE)) != 0) return Answer::none;
     constexpr int heard = NUD_REACHABLE | NUD_STALE | NUD_DELAY;
     return (state & heard) != 0 ? Answer::given : Answer::unknown;
 }
@@ -129,6 +130,10 @@ Complaint about_routed(const Table& table, const Way& way) {
     if (by == nullptr)
         return {"there is no route to", "check that node, `ip route` and the routing daemon"};
     const std::string fault = route_fault(table, way);
+    // With a link of a mesh down, the subnet's route over another link matches.
+    if (fault.empty() && way.answer == Answer::none)
+        return {fmt::format("no neighbour answers on {}, on the way to", by->name),
+                "check that node, the link to it, and `ip route`"};
     if (fault.empty()) return {fmt::format("routed by {} to", by->name), ""};
     return {fault + ", on the way to", "check that link, and the node at its other end"};
 }

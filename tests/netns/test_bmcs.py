@@ -10,7 +10,7 @@ from check import eventually, events, expect, expect_one_error, needs, status
 from console import tokens_on
 from fencing import push, start_fenced
 from laboratory import Lab
-from redfish import PASSWORD, USER, Redfish, redfish
+from redfish import PASSWORD, SYSTEM, USER, Redfish, redfish
 from test_setup import address, at_terminal, bmcs, scripted
 
 NODES = ["n1", "n2", "n3", "n4"]
@@ -28,6 +28,9 @@ def test_the_wizard_offers_redfish_and_stores_a_missing_cipher_suite(lab: Lab) -
             f"user = '{USER}'\npassword = '{PASSWORD}'\nredfish_port = 443\nkeep_untested = true\n"
         )
         said = scripted(lab, "n1", answers)
+        expect(said.code == 1 and "bmc.systems_uri" in said.err, f"which machine? {said}")
+        answers += f"systems_uri = '{SYSTEM}'\n"
+        said = scripted(lab, "n1", answers)
         expect(said.code == 1 and "bmc.ssl_insecure" in said.err, f"never unasked: {said}")
         bmc.power = "Off"
         said = scripted(lab, "n1", answers + "ssl_insecure = true\n")
@@ -37,8 +40,8 @@ def test_the_wizard_offers_redfish_and_stores_a_missing_cipher_suite(lab: Lab) -
         # This user has no IPMI login.
         screen = at_terminal(lab, "n1", {
             "Watchdog": "none", "this node's BMC": ipmi["n1"], "IPMI user": USER,
-            "Password": PASSWORD, "Redfish": "", "certificate": "yes", "nodes to invite": "n2",
-            "n2 on lan-a": address(lab, "n2"),
+            "Password": PASSWORD, "Redfish": "443", "certificate": "yes", "nodes to invite": "n2",
+            "only one machine": "yes", "n2 on lan-a": address(lab, "n2"),
         })
         expect("fence_redfish" in settings(lab), "the device uses Redfish")
         said = scripted(lab, "n2", (
@@ -88,11 +91,6 @@ def test_a_repaired_slow_bmc_arms_with_a_warning_and_fences(lab: Lab) -> None:
             "the disarmed cluster reports it",
         )
         expect_one_error(lab.run("n1", "inquest", "arm").err, "wrong user or password")
-        # A login that is still under way would fail after the repair.
-        refused = time.monotonic()
-        eventually(lambda: time.monotonic() > refused + 3 and not any(
-            lab.run(node, "pidof", "-x", "fence_redfish").out for node in NODES
-        ), "the retries have ended")
 
         set_password(lab, PASSWORD)
         bmc.delay = 3.8

@@ -11,8 +11,8 @@
 namespace inquest::cli {
 namespace {
 
-/// A probe begins within 3 s, and ends within 20 s.
-constexpr Duration probe_retry_time = std::chrono::seconds(25);
+/// A probe ends within 20 s, and the retry may have to wait for one that is running.
+constexpr Duration probe_retry_time = std::chrono::seconds(45);
 
 std::optional<Duration> newest_probe_failure(const Json& status,
                                              const std::function<bool(const Json&)>& matters) {

@@ -81,6 +81,8 @@ constexpr Key keys[] = {
      {[](Text text) { return text == "none" || is_port_number(text); },
       "give a port such as 443, or none"}},
     {"bmc.ssl_insecure", yes_or_no},
+    {"bmc.one_machine", yes_or_no},
+    {"bmc.systems_uri", {a_file.fits, "give a path such as /redfish/v1/Systems/1"}},
     {"password.*", any_text},
     {"ceph", yes_or_no},
     {"invite", {are_names, name_rule}},

@@ -5,6 +5,7 @@
 #include "heartbeat/config/power_off_time.hpp"
 
 #include <algorithm>
+#include <array>
 #include <string>
 #include <utility>
 
@@ -44,17 +45,18 @@ FenceDevice with_option(FenceDevice device, FenceOption option) {
     return device;
 }
 
-}  // namespace
-
 /// Older BMCs know only cipher suite 3, newer ones only 17. Without one ipmitool negotiates, which
-/// takes some BMCs ten seconds.
-Reported test_login(const Session& session, FenceDevice& device, const AgreedMember& node) {
-    if (!config::lacks_cipher_suite(device))
-        return show_power_state(device, node, test_bmc(session, device, node));
+/// takes some BMCs ten seconds. It prefers 17, so a stored device must not be weakened to 3.
+Reported find_cipher_suite(const Session& session, FenceDevice& device, const AgreedMember& node,
+                           DeviceOrigin origin) {
+    std::array<std::string, 2> suites{"3", "17"};
+    if (origin == DeviceOrigin::stored) std::swap(suites[0], suites[1]);
     wire::AgentReport answer;
-    for (const std::string suite : {"3", "17"}) {
+    for (const std::string& suite : suites) {
         const FenceDevice tried = with_option(device, {"cipher", suite});
-        if (suite != "3") tell("Cipher suite 3 does not work. Trying cipher suite " + suite + ".");
+        if (suite != suites[0])
+            tell("Cipher suite " + suites[0] + " does not work. Trying cipher suite " + suite +
+                 ".");
         answer = test_bmc(session, tried, node);
         if (answer.answer != wire::AgentOutcome::ready && !reports_off(answer)) continue;
         device = tried;
@@ -63,21 +65,39 @@ Reported test_login(const Session& session, FenceDevice& device, const AgreedMem
     return show_power_state(device, node, answer);
 }
 
-Reported test_redfish_login(const Session& session, FenceDevice& device, const AgreedMember& node) {
+Reported test_redfish_login(const Session& session, FenceDevice& device, const AgreedMember& node,
+                            DeviceOrigin origin) {
+    const Question skip{"bmc.ssl_insecure", "Skip the check of the certificate?", "no"};
+    // A BMC on a shared port may never show its certificate to its own host.
+    if (origin == DeviceOrigin::typed && session.has_answer(skip.key) && session.confirms(skip))
+        device = with_option(device, {"ssl_insecure", "1"});
+    const bool is_decided = std::ranges::any_of(device.options, [](const FenceOption& option) {
+        return option.name == "ssl_insecure" || option.name == "ssl_secure";
+    });
     const wire::AgentReport answer = test_bmc(session, device, node);
     if (answer.why.find("certificate") == std::string::npos)
         return show_power_state(device, node, answer);
     tell(
         "This host does not trust the BMC's certificate; most BMCs sign their own. Without the "
         "check, another machine on that network could pose as the BMC and learn its password.");
-    if (!session.confirms({"bmc.ssl_insecure", "Skip the check of the certificate?", "no"})) {
-        if (session.is_scripted())
+    if (is_decided || !session.confirms(skip)) {
+        if (session.is_scripted() && origin == DeviceOrigin::typed)
             stop("the BMC's certificate is not trusted",
                  "install its CA on each node, or set bmc.ssl_insecure");
-        return Reported::nothing;
+        tell("FAILED: the certificate is not trusted. Install its CA on each node.");
+        return Reported::untrusted;
     }
     device = with_option(device, {"ssl_insecure", "1"});
-    return test_login(session, device, node);
+    return show_power_state(device, node, test_bmc(session, device, node));
+}
+
+}  // namespace
+
+Reported test_login(const Session& session, FenceDevice& device, const AgreedMember& node,
+                    DeviceOrigin origin) {
+    if (device.agent == redfish_agent) return test_redfish_login(session, device, node, origin);
+    if (config::lacks_cipher_suite(device)) return find_cipher_suite(session, device, node, origin);
+    return show_power_state(device, node, test_bmc(session, device, node));
 }
 
 }  // namespace inquest::cli::setup

@@ -10,12 +10,13 @@ namespace inquest::cli::setup {
 inline constexpr const char* ipmi_agent = "fence_ipmilan";
 inline constexpr const char* redfish_agent = "fence_redfish";
 
-enum class Reported : std::uint8_t { on, off, nothing };
+/// `untrusted`: the BMC's certificate was refused, so the login was not tried.
+enum class Reported : std::uint8_t { on, off, nothing, untrusted };
+enum class DeviceOrigin : std::uint8_t { typed, stored };
 
-/// Tests the device and prints the result. Adds a missing cipher suite if one works.
-Reported test_login(const Session& session, FenceDevice& device, const AgreedMember& node);
-
-/// The same for a new Redfish device. It asks before it turns the check of the certificate off.
-Reported test_redfish_login(const Session& session, FenceDevice& device, const AgreedMember& node);
+/// Tests the device and prints the result. Adds a missing cipher suite if one works. For Redfish it
+/// asks before it turns the check of the certificate off.
+Reported test_login(const Session& session, FenceDevice& device, const AgreedMember& node,
+                    DeviceOrigin origin);
 
 }  // namespace inquest::cli::setup

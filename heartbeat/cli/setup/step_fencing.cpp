@@ -80,36 +80,46 @@ std::optional<Error> taken_address(const ClusterState& state, const std::string&
     return std::nullopt;
 }
 
+/// Empty if the BMC manages one machine. Of several, fence_redfish would take the last.
+std::string ask_systems_uri(const Session& session) {
+    const Question uri{"bmc.systems_uri", "URI of this machine, such as /redfish/v1/Systems/1"};
+    if (session.has_answer(uri.key)) return session.ask(uri);
+    tell(
+        "A BMC that manages several machines needs the URI of this one. Otherwise it may power off "
+        "the wrong machine.");
+    if (session.confirms({"bmc.one_machine", "Does this BMC manage only one machine?", "no"}))
+        return "";
+    if (session.is_scripted())
+        stop("the BMC may manage several machines", "set bmc.systems_uri or bmc.one_machine");
+    return session.ask(uri);
+}
+
 /// Tries IPMI, and then offers Redfish. An answer file that has a Redfish port skips IPMI.
 Reported find_protocol(const Session& session, const AgreedMember& self, const std::string& host,
                        const std::string& user, FenceDevice& device) {
-    const Question question{"bmc.redfish_port", "HTTPS port for Redfish, or none",
-                            session.is_scripted() ? "none" : "443", [&](const std::string& typed) {
-                                return taken_address(session.state(), host, typed);
-                            }};
+    const Question question{
+        "bmc.redfish_port", "HTTPS port for Redfish, or none", "none",
+        [&](const std::string& typed) { return taken_address(session.state(), host, typed); }};
     std::string port = session.has_answer(question.key) ? session.ask(question) : "none";
     if (port == "none") {
         if (!has_agent(ipmi_agent))
             stop("fence_ipmilan is not installed", "run `apt install fence-agents ipmitool`");
-        const Reported power = test_login(session, device, self);
+        const Reported power = test_login(session, device, self, DeviceOrigin::typed);
         if (power != Reported::nothing || session.is_scripted()) return power;
-        tell("IPMI over LAN may be off. Most newer BMCs also speak Redfish.");
+        tell(
+            "IPMI over LAN may be off. Most newer BMCs also speak Redfish, on port 443. Answer "
+            "none to stay with IPMI.");
         port = session.ask(question);
         if (port == "none") return power;
     }
-    FenceDevice redfish = device;
-    redfish.agent = redfish_agent;
+    device.agent = redfish_agent;
     // The agent puts the address into a URL unchanged.
-    redfish.options = {{"ip", host.find(':') == std::string::npos ? host : "[" + host + "]"},
-                       {"ipport", port},
-                       {"username", user}};
-    const Reported power = test_redfish_login(session, redfish, self);
-    if (power != Reported::nothing || session.is_scripted()) device = redfish;
-    if (power == Reported::on)
-        tell(
-            "If this BMC manages several machines, set `systems_uri` before you arm the cluster "
-            "(docs/guides/fencing.md).");
-    return power;
+    device.options = {{"ip", host.find(':') == std::string::npos ? host : "[" + host + "]"},
+                      {"ipport", port}};
+    if (const std::string uri = ask_systems_uri(session); !uri.empty())
+        device.options.push_back({"systems_uri", uri});
+    device.options.push_back({"username", user});
+    return test_login(session, device, self, DeviceOrigin::typed);
 }
 
 /// `is_other`: this host names another address for its BMC.
@@ -156,7 +166,7 @@ std::optional<FenceDevice> ask_own_bmc(const Session& session, const ClusterStat
             ask_password(session, device, "bmc.password", "");
         const Reported power = find_protocol(session, self, host, user, device);
         if (is_accepted(session, power, !found.empty() && found != host)) {
-            if (power == Reported::nothing)
+            if (power != Reported::on)
                 tell("Keeping it, with " + device.agent +
                      ". Run `inquest setup` on another node "
                      "afterwards, which tests it and completes its settings.");
@@ -173,7 +183,8 @@ Reported try_other_passwords(const Session& session, FenceDevice& device,
     FenceDevice trial = device;
     trial.secrets = "setup-trial";
     while (ask_password(session, trial, password_key(device), "keep")) {
-        if (const Reported power = test_login(session, trial, node); power != Reported::nothing) {
+        const Reported power = test_login(session, trial, node, DeviceOrigin::stored);
+        if (power == Reported::on || power == Reported::off) {
             std::filesystem::rename(secrets_file(session, trial), secrets_file(session, device));
             device.options = trial.options;
             return power;
@@ -186,7 +197,7 @@ Reported try_other_passwords(const Session& session, FenceDevice& device,
 
 void test_other_bmc(const Session& session, const FenceDevice& stored, const AgreedMember& node) {
     FenceDevice device = stored;
-    Reported power = test_login(session, device, node);
+    Reported power = test_login(session, device, node, DeviceOrigin::stored);
     if (power == Reported::nothing && !device.secrets.empty())
         power = try_other_passwords(session, device, node);
     // With plugs the device stands for several BMCs, whose suites may differ.
@@ -195,7 +206,9 @@ void test_other_bmc(const Session& session, const FenceDevice& stored, const Agr
     const ClusterState state = session.state();
     if (std::ranges::count(state.devices, stored) == 0) return;
     session.change(FenceDeviceSet{device});
-    tell("Stored the cipher suite of " + device.name + ".");
+    tell((device.agent == redfish_agent ? "Stored ssl_insecure for "
+                                        : "Stored the cipher suite of ") +
+         device.name + ".");
 }
 
 void test_other_bmcs(const Session& session, const ClusterState& state, MemberId self) {

@@ -33,6 +33,9 @@ std::string summary(const Screen& screen, const Json& status) {
         if (state == "unfenceable")
             add("", paint(screen, Tone::bad,
                           node + " CANNOT BE FENCED: none of its levels would work"));
+        else if (state == "later-level" && !flag_of(status, "armed"))
+            add("", "the first fence level of " + node +
+                        " would fail; a later `self` level is not checked while disarmed");
         else if (state == "later-level")
             add("", node + " can be fenced only by a later level: the first would fail");
         else if (state == "unknown")

@@ -45,6 +45,8 @@ struct SubnetManagers {
 Json check_subnet(const std::string& name, const std::string& device, const std::string& port,
                   const Saquery& saquery) {
     const std::string answer = saquery({"-C", device, "-P", port, "-s"});
+    if (answer.empty())
+        return doctor_check(name, "ok", "not checked: that needs `saquery` from infiniband-diags");
     std::vector<std::string> lids =
         record_values(answer.substr(0, answer.find("IsSMdisabled")), "EndPortLid");
     const bool is_unanswered = answer.find("Connection timed out") != std::string::npos ||
@@ -55,7 +57,7 @@ Json check_subnet(const std::string& name, const std::string& device, const std:
                             "run opensm on two nodes");
     if (lids.empty())
         return doctor_check(name, "warning", "not checked, because `saquery -s` has failed",
-                            "install infiniband-diags, load ib_umad, and run this as root");
+                            "load ib_umad, and run this as root");
     lids.resize(std::min(lids.size(), subnet_managers_max));
     SubnetManagers found;
     for (const std::string& lid : lids)

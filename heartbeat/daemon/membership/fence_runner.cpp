@@ -5,13 +5,18 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <chrono>
+#include <iterator>
 
 namespace inquest::daemon {
 namespace {
 
 /// An older report was resent, and is not its sender's turn.
 constexpr Duration new_probe_age_max = std::chrono::seconds(1);
+constexpr Duration results_request_pause = std::chrono::seconds(30);
+/// A node that has a watchdog reports it within this time after `arm` or its admission.
+constexpr Duration watchdog_report_time = std::chrono::seconds(30);
 
 wire::Bytes encode_probe_result(const fencing::Fenceability& seen, Instant now) {
     return wire::encode(wire::FenceDeviceReport{.device = seen.device.name,
@@ -77,6 +82,13 @@ void FenceRunner::plan_probes() {
     const Instant now = read_clocks().now;
     probes_.follow(port_.state(), now);
     power_history_.follow(port_.state(), now);
+    for (const AgreedMember& member : port_.state().members) {
+        if (port_.state().armed == Armed::yes && !member.self_fencing &&
+            std::ranges::any_of(member.fence.levels, has_self_fencing))
+            watchdog_missing_since_.try_emplace(member.id, now);
+        else
+            watchdog_missing_since_.erase(member.id);
+    }
 }
 
 void FenceRunner::follow_devices() {
@@ -85,41 +97,74 @@ void FenceRunner::follow_devices() {
 }
 
 void FenceRunner::run_probes() {
-    for (const agreement::PowerQuery& query : probes_.due(read_clocks().now)) {
-        const auto done = [this, query](bool answers, const std::string& output, Duration took) {
-            // A device that was changed meanwhile gets a probe of its own.
-            const FenceDevice* device = port_.state().device(query.device.name);
-            if (device == nullptr || *device != query.device) return;
-            if (const auto seen = probes_.take(device->name, query.target, answers, output,
-                                               read_clocks().now, took))
-                publish(*seen);
-        };
-        fencing_.probe(query.device, query.target, query.node, done);
-    }
+    const Instant now = read_clocks().now;
+    for (const agreement::PowerQuery& query : probes_.due(now)) start_probe(query, 1);
+    repeat_requests(now);
+}
+
+void FenceRunner::start_probe(const agreement::PowerQuery& query, int repeats_left) {
+    const Instant began = read_clocks().now;
+    const auto done = [this, query, began, repeats_left](bool answers, const std::string& output,
+                                                         Duration took) {
+        // A device that was changed meanwhile gets a probe of its own.
+        const FenceDevice* device = port_.state().device(query.device.name);
+        if (device == nullptr || *device != query.device) return;
+        // It may have begun before the repair, and `arm` would take its failure for the retry's.
+        if (!answers && began < retry_requested_ && repeats_left > 0) {
+            start_probe(query, repeats_left - 1);
+            return;
+        }
+        if (const auto seen =
+                probes_.take(device->name, query.target, answers, output, read_clocks().now, took))
+            publish(*seen);
+    };
+    fencing_.probe(query.device, query.target, query.node, done);
+}
+
+void FenceRunner::retry_own_probes(Instant now) {
+    retry_requested_ = now;
+    probes_.retry_failed(now);
 }
 
 void FenceRunner::retry_probes() {
-    probes_.retry_failed(read_clocks().now);
+    retry_own_probes(read_clocks().now);
     port_.broadcast(bus::Kind::sight, wire::encode_probe_request(wire::ProbeRequest::retry_failed));
 }
 
 /// Once for each peer: in a large cluster its next turn may be half an hour away.
 void FenceRunner::request_results(MemberId peer) {
     if (probes_.all().empty() && view_.remote_probes().empty()) return;
-    if (results_requested_.insert(peer).second)
+    if (results_requested_.try_emplace(peer, read_clocks().now).second)
         port_.send(peer, bus::Kind::sight,
                    wire::encode_probe_request(wire::ProbeRequest::resend_results));
 }
 
-/// Up to two askers take no turns, and report every minute anyway.
+/// A request or its answers may have been lost.
+void FenceRunner::repeat_requests(Instant now) {
+    for (auto& [peer, requested] : results_requested_) {
+        if (now - requested < results_request_pause) continue;
+        requested = now;
+        if (port_.state().member(peer) != nullptr && lacks_results_of(peer))
+            port_.send(peer, bus::Kind::sight,
+                       wire::encode_probe_request(wire::ProbeRequest::resend_results));
+    }
+}
+
+bool FenceRunner::lacks_results_of(MemberId peer) const {
+    fencing::Probes planned(peer, 1);
+    planned.follow(port_.state(), Instant{});
+    return std::ranges::count(view_.remote_probes(), peer, &fencing::FenceView::RemoteProbe::by) <
+           std::ssize(planned.all());
+}
+
 void FenceRunner::resend_results(MemberId peer) {
     for (const fencing::Fenceability& one : probes_.all()) {
-        if (one.ready.has_value() && one.askers.size() > 2)
+        if (one.ready.has_value())
             port_.send(peer, bus::Kind::sight, encode_probe_result(one, read_clocks().now));
     }
 }
 
-/// A lost report is not sent again: the next probe replaces it.
+/// A lost report is sent again only on request.
 void FenceRunner::publish(const fencing::Fenceability& seen) {
     const bool ready = seen.ready.value_or(false);
     const bool has_changed = seen.since == seen.seen;
@@ -131,7 +176,7 @@ void FenceRunner::publish(const fencing::Fenceability& seen) {
                                                  seen.device.name, seen.node, seen.why));
     port_.broadcast(bus::Kind::sight, encode_probe_result(seen, read_clocks().now));
     power_history_.take(seen.target, seen.device.name, seen.why, seen.seen);
-    report_readiness();
+    for (const AgreedMember& member : port_.state().members) report_readiness(member.id);
     port_.step(DeviceProbe{port_.identity().self, seen.target, seen.device.name, ready});
     port_.step(
         agreement::PowerResult{seen.device.name, seen.target, fencing::power_of(ready, seen.why)});
@@ -141,8 +186,11 @@ void FenceRunner::take_report(const bus::Message& message) {
     const Instant now = read_clocks().now;
     request_results(message.sender);
     const auto request = wire::decode_probe_request(message.body);
-    if (request == wire::ProbeRequest::retry_failed) return probes_.retry_failed(now);
-    if (request == wire::ProbeRequest::resend_results) return resend_results(message.sender);
+    if (request == wire::ProbeRequest::retry_failed) retry_own_probes(now);
+    // The sender of a retry may have missed the report that a device works again.
+    if (request == wire::ProbeRequest::retry_failed ||
+        request == wire::ProbeRequest::resend_results)
+        return resend_results(message.sender);
     const auto report = wire::decode_fence_device_report(message.body);
     if (!report) return;
     view_.take(message.sender, *report, port_.state(), now);
@@ -154,8 +202,20 @@ void FenceRunner::take_report(const bus::Message& message) {
     port_.step(DeviceProbe{message.sender, report->target, report->device, report->ready});
 }
 
-void FenceRunner::report_readiness(MemberId only) {
-    const auto changes = view_.judge(port_.state(), probes_.all(), read_clocks().now, only);
+/// True if a device fails and the member's watchdog may yet be reported. The next probe judges it.
+bool FenceRunner::awaits_watchdog(MemberId member, Instant now) const {
+    const auto missing = watchdog_missing_since_.find(member);
+    if (missing == watchdog_missing_since_.end() || now - missing->second >= watchdog_report_time)
+        return false;
+    const auto fails = [&](const auto& one) { return one.target == member && one.ready == false; };
+    return std::ranges::any_of(probes_.all(), fails) ||
+           std::ranges::any_of(view_.remote_probes(), fails);
+}
+
+void FenceRunner::report_readiness(MemberId member) {
+    const Instant now = read_clocks().now;
+    if (awaits_watchdog(member, now)) return;
+    const auto changes = view_.judge(port_.state(), probes_.all(), now, member);
     for (const fencing::FenceView::Change& change : changes) {
         Transition event = port_.transition(Transition::Kind::fencing);
         event.peer = change.node;

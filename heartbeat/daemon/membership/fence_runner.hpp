@@ -19,8 +19,8 @@
 
 #include <filesystem>
 #include <functional>
+#include <map>
 #include <optional>
-#include <set>
 #include <string>
 #include <utility>
 #include <vector>
@@ -66,9 +66,14 @@ class FenceRunner {
  private:
     void take_result(const agreement::FenceResult& result);
     void request_results(MemberId peer);
+    void repeat_requests(Instant now);
+    bool lacks_results_of(MemberId peer) const;
     void resend_results(MemberId peer);
+    void start_probe(const agreement::PowerQuery& query, int repeats_left);
+    void retry_own_probes(Instant now);
+    bool awaits_watchdog(MemberId member, Instant now) const;
     void publish(const fencing::Fenceability& seen);
-    void report_readiness(MemberId only = no_member_id);
+    void report_readiness(MemberId member);
     void report_cut(const fencing::CutAlert& alert);
 
     LedgerPort& port_;
@@ -77,7 +82,9 @@ class FenceRunner {
     fencing::Probes probes_;
     fencing::FenceView view_;
     fencing::PowerHistory power_history_;
-    std::set<MemberId> results_requested_;
+    std::map<MemberId, Instant> results_requested_;
+    std::map<MemberId, Instant> watchdog_missing_since_;
+    Instant retry_requested_{};
     std::optional<RequestId> open_request_;
     StorageDevices storage_;
 };

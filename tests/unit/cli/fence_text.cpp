@@ -39,6 +39,9 @@ TEST_SUITE("cli fence text") {
             R"([{"node":"n1","state":"unplanned"},{"node":"n2","state":"ready"},
                 {"node":"n3","state":"unfenceable"},{"node":"n4","state":"later-level"},
                 {"node":"n5","state":"unknown"}])");
+        all["armed"] = false;
+        CHECK(fence_status_text(screen, all).find("level of n4 would fail;") != std::string::npos);
+        all["armed"] = true;
         CHECK(fence_status_text(screen, all) ==
               "node  device  from  state  checked   detail\n"
               "n2    bmc-n2  n1    ready  1.5s ago  on\n"

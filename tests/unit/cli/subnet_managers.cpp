@@ -60,7 +60,7 @@ TEST_CASE("doctor: a dead subnet manager is told from a missing saquery") {
     CHECK(checked("Query SA failed: Connection timed out\n").starts_with("warning: none answers"));
     CHECK(checked("ibwarn: [9] sa_get_handle: No SM/SA found on port :1\n")
               .starts_with("warning: none answers"));
-    CHECK(checked("").starts_with("warning: not checked"));
+    CHECK(checked("").starts_with("ok: not checked"));
 }
 
 }  // namespace inquest::cli::subnet_managers_test

@@ -54,6 +54,26 @@ TEST_SUITE("netmon.ways") {
               "lan-a: router 192.0.2.254 is on the way to n3\n");
     }
 
+    TEST_CASE("a route on which the neighbour does not answer is a warning") {
+        Host host;
+        Link cabled = *host.table.link(eth0);
+        cabled.carrier = Carrier::good;
+        host.table.put(cabled);
+        host.paths = {{"mesh", host.table.link(eth0), true}};
+        Way unanswered = way("mesh", "n2", eth0);
+        unanswered.answer = Answer::none;
+        CHECK(host.said_of({unanswered}) ==
+              "mesh: no neighbour answers on eth0, on the way to n2\n");
+    }
+
+    TEST_CASE("routed paths with their addresses on lo share no cable") {
+        Host host;
+        host.table.put(Link{.index = LinkIndex{1}, .name = "lo"});
+        const Link* const lo = host.table.link(LinkIndex{1});
+        host.paths = {{"a", lo, true}, {"b", lo, true}};
+        CHECK(findings(host.table, host.paths).empty());
+    }
+
     TEST_CASE("where no way leads") {
         CHECK(Host().said_of({way("lan-a", "n3", no_link)}) == "lan-a: there is no route to n3\n");
     }
