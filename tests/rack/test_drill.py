@@ -21,8 +21,6 @@ from state import FOLDER
 def begin_with_everything(rack: Rack) -> None:
     """Only n3 has a BMC, because each probe takes an emulated processor many seconds."""
     rack.must("n1", "fence_ipmilan", "-o", "metadata", timeout=180)
-    for node in rack.state().node_names():
-        rack.must(node, "ibv_devinfo", timeout=180)  # the first use of RDMA loads many libraries
     founding.found(rack, {"n3": rack.state().bmcs["n3"].port}, with_ib=True)
     rack.must("n1", "inquest", "disarm")
 
