@@ -35,7 +35,8 @@ bool takes_turns(const Fenceability& one) { return one.askers.size() > 2 && one.
 std::vector<MemberId> askers_of(const ClusterState& state, const Fenceability& one) {
     std::vector<MemberId> askers;
     for (const AgreedMember& member : state.members) {
-        if (member.id != one.target && may_run_device(one.device, member.id)) askers.push_back(member.id);
+        if (member.id != one.target && may_run_device(one.device, member.id))
+            askers.push_back(member.id);
     }
     return askers;
 }
