@@ -1,11 +1,15 @@
 // The paths that `inquest setup` proposes for the hardware that it finds.
 #include "heartbeat/cli/setup/path_proposals.hpp"
 
+#include "heartbeat/cli/commands/bmc_port.hpp"
+#include "netmon/bonds.hpp"
+#include "tests/unit/cli/board.hpp"
 #include "tests/unit/netmon/drivers.hpp"
 #include "tests/unit/netmon/rdma_sysfs.hpp"
 
 #include <doctest/doctest.h>
 
+#include <stdexcept>
 #include <string>
 #include <utility>
 #include <vector>
@@ -43,6 +47,20 @@ struct Server : Hardware {
                                         : "(" + path.remark + ") ";
         return text;
     }
+
+    /// The proposals with their links, as the daemon lists them (links_of_path).
+    Json paths_reply() const {
+        Json reply;
+        for (const PathProposal& path : propose_paths(*this)) {
+            Json entry{{"name", path.name}, {"fate", path.fate}};
+            const netmon::Link* const top = network.link(path.device);
+            if (top == nullptr) throw std::logic_error("no link " + path.device);
+            for (const netmon::Link* lower : netmon::foundation(network, *top))
+                entry["local"]["links"].push_back(Json::object({{"name", lower->name}}));
+            reply["paths"].push_back(std::move(entry));
+        }
+        return reply;
+    }
 };
 
 }  // namespace
@@ -68,7 +86,7 @@ TEST_CASE("setup: a bridge over a bond, a VLAN on it, InfiniBand, libvirt's brid
           "ib-a=rdma:203.0.113.1@sw-c (is overwritten if you choose it) ");
 }
 
-TEST_CASE("setup: two igb ports in a bond below a VLAN-aware bridge, and a ConnectX-3") {
+TEST_CASE("setup: two igb ports in a bond below a VLAN-aware bridge, a ConnectX-3 and a BMC") {
     using namespace netmon;
     Server server;
     server.add(on_pci(leg_message(2, "eno1", up_and_running, {.bond = 6}), "0000:02:00.0"));
@@ -94,6 +112,15 @@ TEST_CASE("setup: two igb ports in a bond below a VLAN-aware bridge, and a Conne
     CHECK(propose_paths(server).back().remark == "InfiniBand card mlx4_0");
     CHECK(propose_paths(server).back().plain_address() == "203.0.113.1");
     CHECK(propose_paths(server).front().plain_address() == "192.0.2.1");
+
+    const Board board("eno1", "eno2");
+    // The ConnectX-3 comes first on the bus, but is no LAN port.
+    board.put("0000:01:00.0/class", "0x028000");
+    board.put("net/ibp1s0/type", std::to_string(ARPHRD_INFINIBAND));
+    std::filesystem::create_symlink(board.root + "/0000:01:00.0",
+                                    board.root + "/net/ibp1s0/device");
+    CHECK(bmc_port_text(board.supermicro(" 01\n"), server.paths_reply()) ==
+          "the BMC uses eno1, and so shares the failure domain of lan-a (bond-a) and leg-a (sw-a)");
 }
 
 TEST_CASE("setup: an IPoIB child gives an rdma path, and shares its parent's cable") {

@@ -93,6 +93,15 @@ void attach(Id& id, Port* port) {
     id.port_num = port->number;
 }
 
+/// The receiver gets the message's whole field, however little was sent (ib_cm_data_size). A
+/// request loses the connection manager's own header (cma_ib_req_handler).
+std::size_t private_data_bytes(const Id& id, rdma_cm_event_type what) {
+    constexpr std::size_t header = 36;
+    const bool is_datagram = id.ps == RDMA_PS_UDP;
+    if (what == RDMA_CM_EVENT_CONNECT_REQUEST) return (is_datagram ? 216U : 92U) - header;
+    return is_datagram ? 136U : 196U;
+}
+
 CmEvent& post(Id& about, rdma_cm_event_type what, const rdma_conn_param* said = nullptr) {
     CmEvent& event = static_cast<EventChannel*>(about.channel)->events.emplace_back();
     event.id = &about;
@@ -100,6 +109,8 @@ CmEvent& post(Id& about, rdma_cm_event_type what, const rdma_conn_param* said = 
     if (said != nullptr) {
         const char* const data = static_cast<const char*>(said->private_data);
         event.data.assign(data, data + said->private_data_len);
+        INQUEST_ASSERT(event.data.size() <= private_data_bytes(about, what));
+        event.data.resize(private_data_bytes(about, what));
     }
     return event;
 }

@@ -18,23 +18,38 @@ namespace fs = std::filesystem;
 TEST_CASE("identities: a block device is known by its worldwide name") {
     const Tree sys;
     const std::string volume = "LVM-" + std::string(32, 'g') + std::string(32, 'v');
-    sys.put("sdb/device/wwid", "naa.600a");
-    sys.put("sdb/sdb1/partition", "1");
-    sys.put("dm-0/dm/uuid", "mpath-3600a");
-    sys.put("dm-1/dm/uuid", "part1-mpath-3600a");
+    const std::string naa = "600a098038303053453f463045727a47", wwn = "wwn:0x" + naa;
+    const std::string uuid = "uuid.6f1c2a9e-3b5d-4c70-8a11-0d2e4f6a8b9c";
+    sys.put("sdb/device/wwid", "naa." + naa);  // scsi_vpd_lun_id
+    sys.put("sdb/sdb1/partition", "1");        // part_partition_show
+    // Without VPD page 0x83 the file opens, and scsi_vpd_lun_id fails the read. So does a folder.
+    fs::create_directories(sys.root / "sdc/device/wwid");
+    sys.put("sdc/dev", "8:32");
+    // NVMe's wwid_show prefers a namespace's UUID to its EUI.
+    sys.put("nvme0n1/wwid", uuid);
+    sys.put("nvme1n1/wwid", "eui.0025385b71b07e2f");
+    // dm_attr_uuid_show repeats what the device's creator has set, which may be nothing.
+    sys.put("dm-3/dm/uuid", "");
+    sys.put("dm-3/dev", "253:3");
+    sys.put("dm-0/dm/uuid", "mpath-3" + naa);
+    sys.put("dm-1/dm/uuid", "part1-mpath-3" + naa);
     sys.link("dm-1/slaves/dm-0", "dm-0");
     sys.put("dm-2/dm/uuid", volume);
     sys.link("dm-2/slaves/dm-1", "dm-1");
     sys.put("rbd3/dev", "251:48");
-    sys.put("bus/rbd/devices/3/pool", "vms");
-    sys.put("bus/rbd/devices/3/name", "web");
+    sys.put("bus/rbd/devices/3/pool", "vms");  // rbd_pool_show
+    sys.put("bus/rbd/devices/3/name", "web");  // rbd_name_show
     sys.put("zd0/dev", "230:0");
     const std::string rows[][3] = {
-        {"sdb", "wwn:0x600a", "wwn:0x600a"},
-        {"dm-0", "wwn:0x600a", "wwn:0x600a"},
-        {"sdb/sdb1", "wwn:0x600a-part1", "wwn:0x600a"},
-        {"dm-1", "wwn:0x600a-part1", "wwn:0x600a"},
-        {"dm-2", "wwn:0x600a#" + volume, "wwn:0x600a"},
+        {"sdb", wwn, wwn},
+        {"dm-0", wwn, wwn},
+        {"sdb/sdb1", wwn + "-part1", wwn},
+        {"dm-1", wwn + "-part1", wwn},
+        {"dm-2", wwn + "#" + volume, wwn},
+        {"dm-3", local_name("253:3"), local_name("253:3")},
+        {"sdc", local_name("8:32"), local_name("8:32")},
+        {"nvme0n1", "wwid:" + uuid, "wwid:" + uuid},
+        {"nvme1n1", "wwn:0x0025385b71b07e2f", "wwn:0x0025385b71b07e2f"},
         {"rbd3", "rbd:vms/web", "rbd:vms"},
         {"zd0", local_name("230:0"), local_name("230:0")},
     };
@@ -49,12 +64,14 @@ TEST_CASE("identities: a block device is known by its worldwide name") {
 }
 
 TEST_CASE("identities: a shared file system has one name, however a node mounts it") {
+    // show_mountinfo writes the line, and show_type the subtype of FUSE. nfs_show_options always
+    // ends with `addr`; most options before it are left out here.
     const char* const rows[][2] = {
         {"0:51 / /srv rw shared:1 - nfs4 nas:/vms rw,clientaddr=192.0.2.1,addr=192.0.2.9",
          "nfs:192.0.2.9:/vms"},
         {"0:51 / /mnt rw - nfs 192.0.2.9:/vms rw,addr=192.0.2.9", "nfs:192.0.2.9:/vms"},
         {"0:51 / /srv rw - fuse.glusterfs localhost:/vms rw", "gluster:vms"},
-        {"0:52 / /srv rw - nfs nas:/vms rw", ""},
+        {"0:52 / /srv rw - nfs nas:/vms rw,addr=192.0.2.9", ""},
     };
     for (const auto& row : rows) {
         std::istringstream mounts(std::string("20 1 8:1 / / rw - ext4 /dev/sda1 rw\n40 20 ") +
