@@ -148,6 +148,8 @@ def add_ways(sub: argparse.ArgumentParser) -> None:
 
 
 def do_up(lab: Lab, args: argparse.Namespace) -> None:
+    if args.vms and args.timing:
+        raise UsageError("--timing: guests need a ledger: set timings with `inquest config push`")
     plan = Plan(
         nodes=args.nodes,
         paths=args.paths,

@@ -70,6 +70,7 @@ wire::Exit Drain::run(Way way, Waiting& waiting) {
     const std::string what = node_ + (way == Way::away ? " has not handed over all its VMs"
                                                        : " has not got back all its VMs");
     Stayers stayers;
+    bool has_moved = false;
     Waiting patience(room_awaited);
     for (;;) {
         const Or<Json> reply = plan();
@@ -87,6 +88,7 @@ wire::Exit Drain::run(Way way, Waiting& waiting) {
         if (!moves.empty()) {
             if (const auto refusal = carry_out(std::move(moves), what, stayers, waiting))
                 return refused(*refusal);
+            has_moved = true;
             if (waiting.goes_on("the next moves")) continue;
             return refused(waiting.ended(what, "see `inquest vm list`", wire::Exit::failed));
         }
@@ -101,6 +103,8 @@ wire::Exit Drain::run(Way way, Waiting& waiting) {
             waiting.goes_on("a node that can take " + unplaced.front()))
             continue;
         staying.insert(staying.begin(), unplaced.begin(), unplaced.end());
+        if (staying.empty() && has_moved)
+            say(node_ + (way == Way::away ? " has handed over its VMs\n" : " has its VMs back\n"));
         if (staying.empty()) return wire::Exit::healthy;
         return refused(
             what, join(staying, ", ") + " could not move now",

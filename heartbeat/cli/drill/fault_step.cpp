@@ -17,7 +17,7 @@ Instructions instructions_for(const PlannedFault& fault) {
     if (fault.equipment == Equipment::cable)
         return {"Pull " + it + ".", "Plug " + it + " back in.",
                 "Do not pull " + it + ". If it is out, plug it back in now.",
-                "Still out: " + it + ". Plug it back in now."};
+                "Still out: " + it + ", or whichever you pulled. Plug it back in now."};
     return {"Turn off " + it + ".",
             "Turn " + it + " on again. Press Enter once it has finished booting.",
             "Do not turn off " + it + ". If it is off, turn it on now.",
@@ -74,6 +74,7 @@ Assessment fault_step(const StepContext& step, const PlannedFault& fault) {
         return {Grade::untested, "skipped"};
     }
     step.checkpoint(unfinished, words.if_confirmed);
+    step.console.write_paragraph("Checking what the cluster has noticed. Change nothing yet.");
     Assessment result = observe_fault(monitor, fault);
 
     // The result counts only if the repair ends all damage. Otherwise something else has caused it.

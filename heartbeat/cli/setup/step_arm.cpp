@@ -31,6 +31,8 @@ Gaps design_gaps(const ClusterState& state, const config::HostConfig& host) {
         const auto& levels = member.fence.levels;
         if (member.standing == AgreedMember::Standing::invited)
             gaps.push_back(member.name + " has not joined: run `inquest setup` there");
+        else if (state.members.size() == 1 && !state.devices.empty())
+            gaps.push_back("a second node, to run the fence device of " + member.name);
         else if (member.role != Role::witness &&
                  std::none_of(levels.begin(), levels.end(), has_device))
             gaps.push_back("a fence device for " + member.name +

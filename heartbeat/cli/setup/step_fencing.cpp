@@ -96,9 +96,9 @@ std::string ask_systems_uri(const Session& session) {
 
 /// Tries IPMI, and then offers Redfish. An answer file that has a Redfish port skips IPMI.
 Reported find_protocol(const Session& session, const AgreedMember& self, const std::string& host,
-                       const std::string& user, FenceDevice& device) {
+                       const std::string& user, std::string& last_port, FenceDevice& device) {
     const Question question{
-        "bmc.redfish_port", "HTTPS port for Redfish, or none", "none",
+        "bmc.redfish_port", "HTTPS port for Redfish, or none", last_port,
         [&](const std::string& typed) { return taken_address(session.state(), host, typed); }};
     std::string port = session.has_answer(question.key) ? session.ask(question) : "none";
     if (port == "none") {
@@ -109,7 +109,7 @@ Reported find_protocol(const Session& session, const AgreedMember& self, const s
         tell(
             "IPMI over LAN may be off. Most newer BMCs also speak Redfish, on port 443. Answer "
             "none to stay with IPMI.");
-        port = session.ask(question);
+        port = last_port = session.ask(question);
         if (port == "none") return power;
     }
     device.agent = redfish_agent;
@@ -138,6 +138,7 @@ std::optional<FenceDevice> ask_own_bmc(const Session& session, const ClusterStat
     const std::string found = find_bmc();
     std::string address = session.is_scripted() && !session.has_answer("bmc.password") ? "" : found;
     std::string user = usual_user(state);
+    std::string redfish_port = "none";
     for (;;) {
         address = session.ask({"bmc.address", "Address of this node's BMC",
                                address.empty() ? "none" : address, [&](const std::string& typed) {
@@ -164,7 +165,7 @@ std::optional<FenceDevice> ask_own_bmc(const Session& session, const ClusterStat
                         [&](const FenceDevice& other) { return other.secrets == device.secrets; });
         if (!is_in_use || !std::filesystem::exists(secrets_file(session, device)))
             ask_password(session, device, "bmc.password", "");
-        const Reported power = find_protocol(session, self, host, user, device);
+        const Reported power = find_protocol(session, self, host, user, redfish_port, device);
         if (is_accepted(session, power, !found.empty() && found != host)) {
             if (power != Reported::on)
                 tell("Keeping it, with " + device.agent +

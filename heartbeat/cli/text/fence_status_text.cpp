@@ -58,6 +58,17 @@ Json sorted_devices(const Json& status) {
     return all;
 }
 
+std::string probe_detail(const Json& status, const Json& probe) {
+    for (const Json& peer : list_of(status, "peers")) {
+        const std::string verdict = text_of(peer, "verdict");
+        const bool is_down =
+            verdict == "lost" || verdict == "held" || verdict == "fenced" || verdict == "left";
+        if (is_down && text_of(peer, "name") == text_of(probe, "from"))
+            return text_of(peer, "name") + " is down now";
+    }
+    return flag_of(probe, "outdated") ? "power state outdated" : text_of(probe, "why");
+}
+
 bool is_unfenceable(const Json& status) {
     const Json& all = list_of(status, "fenceable");
     return std::any_of(all.begin(), all.end(),
@@ -76,8 +87,7 @@ std::string fence_status_text(const Screen& screen, const Json& status) {
         states.cells.push_back(state(screen, one));
         const auto age = age_of(one, "age_ms");
         ages.cells.push_back(age ? phrase(*age) + " ago" : "-");
-        details.cells.push_back(flag_of(one, "outdated") ? "power state outdated"
-                                                         : text_of(one, "why"));
+        details.cells.push_back(probe_detail(status, one));
     }
     if (nodes.cells.empty())
         return "No fence device is known to this node. See docs/guides/fencing.md.\n";
