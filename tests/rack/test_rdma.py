@@ -46,7 +46,7 @@ def await_state(rack: Rack, node: str, peer: str, state: str) -> None:
 
 @on(founding.begin_with_ib)
 def test_who_hangs_is_told_from_who_is_off(rack: Rack) -> None:
-    """Its card answers for a machine whose daemon stands still, until the watchdog resets it."""
+    """Its card answers for a machine whose daemon stands still. Without VMs, it is not reset."""
     for node, peer in (("n1", "n3"), ("n3", "n1"), ("n2", "n3")):
         await_state(rack, node, peer, "fresh")
     rack.must("n3", "pkill", "-STOP", "-x", "inquestd")
@@ -54,6 +54,7 @@ def test_who_hangs_is_told_from_who_is_off(rack: Rack) -> None:
     said = explained(rack, "n1", "n3")
     expect("answers, but its software has made no progress for" in said, f"n1 says why: {said}")
     eventually(lambda: "peer=n3 last-words: " in rack.log("n1"), "its last lines are read")
+    rack.must("n3", "pkill", "-CONT", "-x", "inquestd")
     await_all(rack, "alive", rack.state().node_names(), bound=180)
 
     rack.power_off("n3")
