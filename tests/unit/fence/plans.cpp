@@ -127,7 +127,7 @@ TEST_CASE("after a slow off, the confirming status gets the time for a login") {
     plan.begin(60s);
     ProcessEnd slow = code(0);
     slow.took = 44s;
-    CHECK(std::get<RunAgent>(plan.heard(slow, 16s)).limit == 16s);
+    CHECK(std::get<RunAgent>(plan.on_agent_exit(slow, 16s)).limit == 16s);
 }
 
 TEST_CASE("the pauses grow, and a status has a third of what is left") {
