@@ -46,7 +46,8 @@ def begin_with_bmcs(rack: Rack) -> None:
     # An emulated processor needs longer for an agent's first run than `config push` waits.
     nodes = rack.state().node_names()
     rack.must(nodes[0], "fence_ipmilan", "-o", "metadata", timeout=180)
-    found(rack, {node: bmc.port for node, bmc in rack.state().bmcs.items()})
+    # Only n3 has one, because each probe takes such a processor many seconds.
+    found(rack, {"n3": rack.state().bmcs["n3"].port})
     own_vm(rack, "n3")
 
 

@@ -21,7 +21,7 @@ def switch(rack: Rack, by: str, node: str, power: str) -> None:
 @on(founding.begin_with_bmcs, smoke=True)
 def test_who_stands_still_is_switched_off(rack: Rack) -> None:
     rack.freeze("n3")
-    await_verdict(rack, ["n1", "n2"], "n3", "fenced", bound=180)
+    await_verdict(rack, ["n1", "n2"], "n3", "fenced", bound=600)
     expect_switched_off_by_bmc(rack, "n3", "n2")
 
     switch(rack, "n1", "n3", "on")

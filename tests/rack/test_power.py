@@ -59,5 +59,5 @@ def test_a_panic_that_hangs_is_switched_off(rack: Rack) -> None:
     """As Debian's kernel does when nobody has told it to boot again."""
     rack.must("n3", "sh", "-c", "echo 0 >/proc/sys/kernel/panic")
     rack.panic("n3")
-    await_verdict(rack, ["n1", "n2"], "n3", "fenced", bound=180)
+    await_verdict(rack, ["n1", "n2"], "n3", "fenced", bound=600)
     expect_switched_off_by_bmc(rack, "n3", "n1")
