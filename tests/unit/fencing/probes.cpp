@@ -1,4 +1,4 @@
-// Who probes a fence device, and how often.
+// Tests which member probes a fence device, and how often.
 #include "heartbeat/fencing/probes.hpp"
 
 #include "tests/unit/core/cluster/fence_states.hpp"
