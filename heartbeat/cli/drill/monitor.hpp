@@ -19,7 +19,7 @@ class ClusterMonitor {
     ClusterMonitor(const Command& command, const Sample& first, Duration path_limit);
 
     const Sample& latest() const { return latest_; }
-    /// It begins anew whenever a wait for health ends.
+    /// The monitor starts a new log after each wait for a healthy cluster.
     const OutageLog& log() const { return log_; }
     /// The time in which all nodes notice a fault and report it to this one.
     Duration settling() const { return settling_; }
