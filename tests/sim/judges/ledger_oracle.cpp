@@ -197,6 +197,17 @@ void LedgerOracle::judge_haste(const World& world, std::size_t host, const Ledge
         broken(world, "ledger-time", "a ledger wakes without end");
 }
 
+/// A deadline that a wake leaves in the past makes the daemon spin.
+void LedgerOracle::agreement_woke(const World& world, std::size_t host) {
+    const Host& machine = world.host(host);
+    const Instant now = machine.clock().since_boot(world.now());
+    int& wakes = wakes_without_sleep_[host];
+    wakes = machine.scribe().agreement().next_deadline() <= now ? wakes + 1 : 0;
+    if (wakes > wakes_at_once_max)
+        broken(world, "ledger-time",
+               fmt::format("the daemon of {} spins", world.cluster().members[host].name));
+}
+
 /// Two ledgers that only answer each other take all that a machine has.
 void LedgerOracle::judge_storm(const World& world, std::size_t host, const LedgerStep& step) {
     Sending& of = sending_[host];

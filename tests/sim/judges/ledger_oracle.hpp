@@ -24,6 +24,7 @@ class LedgerOracle : public Watcher {
 
     void happened(const World& world, const Event& event) override;
     void stepped(const World& world, std::size_t host, const LedgerStep& step) override;
+    void agreement_woke(const World& world, std::size_t host) override;
     void applied(const World& world, std::size_t host) override;
     void asked(const World& world, std::size_t host, const ClusterEntry& entry) override;
     void agreed(const World& world, std::size_t host, const agreement::Action& action) override;
@@ -59,6 +60,7 @@ class LedgerOracle : public Watcher {
     std::deque<std::pair<Moment, std::uint64_t>> progress_;
     Moment wake_at_{};
     int wakes_at_once_ = 0;
+    std::map<std::size_t, int> wakes_without_sleep_;  ///< by host
     struct Sending {
         Moment since{};
         int messages = 0;

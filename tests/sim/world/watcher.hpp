@@ -45,6 +45,8 @@ class Watcher {
     virtual void left_out(const World&, const Event&) {}
     /// The ledger of `host` has made a step, and nothing of it has been carried out yet.
     virtual void stepped(const World&, std::size_t /*host*/, const LedgerStep&) {}
+    /// The agreement of `host` has done all that was due.
+    virtual void agreement_woke(const World&, std::size_t /*host*/) {}
     /// The agreed state on `host` has changed.
     virtual void applied(const World&, std::size_t /*host*/) {}
     /// A request was handed to `host`.

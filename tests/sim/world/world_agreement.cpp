@@ -98,6 +98,7 @@ void World::wake_agreement(std::size_t place) {
     if (local >= host.scribe().agreement().next_deadline()) {
         step_agreement(place, agreement::Wake{seconds_of(host.clock().realtime(now_))});
         if (host.run() != run) return;
+        for (Watcher* watcher : watchers_) watcher->agreement_woke(*this, place);
         host.let_go(now_);
         introduce(place);
         tell_fence(place);
