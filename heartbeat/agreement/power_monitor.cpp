@@ -174,10 +174,10 @@ std::optional<std::size_t> PowerMonitor::fence_level_off(const ClusterState& sta
         const FenceLevel& parts = member.fence.levels[level];
         const PowerDevices devices = power_devices(state, parts);
         if (devices.empty() || !std::all_of(devices.begin(), devices.end(), says_off)) continue;
-        // The coordinator skips the other levels of a node that does not enforce its lease.
-        if (member.enforcement == Enforcement::on ||
-            is_confirmed_by_power(state, {.levels = {parts}}))
-            return level;
+        // The other levels cannot finish without an enforced lease, or without a trusted watchdog.
+        const bool can_finish = has_self_fencing(parts) ? can_self_fence(member)
+                                                        : member.enforcement == Enforcement::on;
+        if (can_finish || is_confirmed_by_power(state, {.levels = {parts}})) return level;
         if (!first) first = level;
     }
     return first;

@@ -53,6 +53,16 @@ struct Watching {
     Duration clock = 100s;
 };
 
+TEST_CASE("power witness: a level that waits for no watchdog goes before one that lacks it") {
+    Watching n1;
+    n1.cluster.accept(FencePlanSet{id(3), plan({"bmc-n3+self", "bmc-n3"})});
+    REQUIRE_FALSE(can_self_fence(*n1.state().member(id(3))));
+    n1.answer(Power::on);
+    n1.miss();
+    n1.answer(Power::off);
+    CHECK(n1.monitor.fence_level_off(n1.state(), *n1.state().member(id(3)), at(0s)) == 1);
+}
+
 TEST_CASE("power witness: a missed node's device is asked once a second, until it says off") {
     Watching n1;
     CHECK(n1.questions() == 1);
