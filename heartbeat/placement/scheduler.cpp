@@ -34,6 +34,16 @@ bool is_owner(const ClusterState& state, const GuardedVm& vm, MemberId member) {
     return is_owned(state, vm) && vm.owner->member == member;
 }
 
+/// True if the VM's owner cannot begin its move: it waits to be fenced, or is not ready for longer
+/// than a restart of its daemons takes.
+bool is_source_stuck(const ClusterState& state, const Hosts& hosts, const GuardedVm& vm) {
+    constexpr Duration source_timeout = std::chrono::seconds(20);
+    if (!is_owned(state, vm)) return false;
+    if (state.member(vm.owner->member)->condemnation) return true;
+    const auto source = std::ranges::find(hosts, vm.owner->member, &Host::member);
+    return source == hosts.end() || source->since_ready >= source_timeout;
+}
+
 }  // namespace
 
 bool blocks(const Obstacle& obstacle, Purpose purpose) {
@@ -67,21 +77,19 @@ Scheduler::Scheduler(const ClusterState& state, const Hosts& hosts) : state_(&st
         allocate(load->second, vm, is_unreported);
         if (is_unreported) ++resources.starting;
     }
-    reserve_moves();
+    reserve_moves(hosts);
 }
 
 /// Reserves in the order of the requests, so that a later move never displaces an earlier one.
-void Scheduler::reserve_moves() {
+void Scheduler::reserve_moves(const Hosts& hosts) {
     std::multimap<std::uint64_t, const GuardedVm*> moves;
     for (const GuardedVm& vm : state_->vms.list) {
         if (vm.destination != no_member_id && vm.target_role == TargetRole::running)
             moves.emplace(vm.move.index, &vm);
     }
     for (const auto& [index, vm] : moves) {
-        // Fencing may be held or fail for hours, and other VMs can use the memory meanwhile.
-        const bool awaits_fencing =
-            is_owned(*state_, *vm) && state_->member(vm->owner->member)->condemnation;
-        if (awaits_fencing && !has_copy(*vm, vm->destination)) continue;
+        // Such a source may stay so for hours, and other VMs can use the memory meanwhile.
+        if (is_source_stuck(*state_, hosts, *vm) && !has_copy(*vm, vm->destination)) continue;
         if (fits(*vm, vm->destination, Purpose::requested))
             allocate(loads_.at(vm->destination), *vm, !has_copy(*vm, vm->destination));
     }

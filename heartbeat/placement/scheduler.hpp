@@ -97,7 +97,7 @@ class Scheduler {
     };
 
     void allocate(HostLoad& load, const GuardedVm& vm, bool takes_memory);
-    void reserve_moves();
+    void reserve_moves(const Hosts& hosts);
     const Finding* finding(MemberId member, const GuardedVm& vm, Finding::Kind kind) const;
     std::uint32_t page_kib(const HostLoad& load, const GuardedVm& vm) const;
     bool has_copy(const GuardedVm& vm, MemberId member) const;

@@ -1,6 +1,7 @@
 #include "tests/sim/judges/circumstances.hpp"
 
 #include "heartbeat/core/cluster/vm_rules.hpp"
+#include "tests/sim/world/guard.hpp"
 
 #include <algorithm>
 #include <bit>
@@ -84,6 +85,7 @@ std::optional<std::size_t> owner_of(const World& world, const ClusterState& stat
 void Circumstances::begin(const World& world) {
     if (!hosts_.empty()) return;
     hosts_.resize(world.size());
+    last_ready_.resize(world.size());
     state_ = world.founded();
     survey_links(world);
 }
@@ -177,6 +179,10 @@ void Circumstances::sampled(const World& world) {
             unheard_since_goodbye_.erase(host);
         follow_lease(world, host);
         follow_power(world, host);
+        const Guard* guard = world.host(host).guard();
+        if (is_in_quorum(host) && guard != nullptr && guard->runs() &&
+            !guard->hypervisor().hangs(world.now()))
+            last_ready_[host] = world.now();
     }
 }
 

@@ -54,6 +54,8 @@ class Circumstances : public Watcher {
     Moment daemon_started(std::size_t host) const { return at(host).daemon_started; }
     /// A device has told a member that the host is off, since it lost its power.
     bool has_answered_off(std::size_t host) const { return at(host).has_answered_off; }
+    /// When it was last in the quorum, with a guard and a hypervisor that answer.
+    Moment last_ready(std::size_t host) const { return last_ready_[host]; }
     Moment last_powered(std::size_t host) const { return at(host).last_powered; }
     /// Has it booted after that entry was committed, and less than boot_grace ago?
     bool is_in_boot_grace(const World& world, std::size_t host, std::uint64_t index) const {
@@ -115,6 +117,7 @@ class Circumstances : public Watcher {
 
     ClusterState state_;
     std::vector<OfHost> hosts_;
+    std::vector<Moment> last_ready_;
     std::vector<Link> links_;  ///< [a][b]
     Nodes voters_;             ///< those whose machines are still these members
     bool has_quorum_ = false;

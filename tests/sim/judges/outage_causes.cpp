@@ -15,6 +15,8 @@ using namespace std::chrono_literals;
 constexpr Duration starting_takes = 15s;
 /// The manual grants this beyond a device's timeout, and to a node that reports on itself.
 constexpr Duration answering_takes = 5s;
+/// The manual's 20 s, after the time that a node needs to notice a hanging hypervisor.
+constexpr Duration reservation_lasts = 20s + answering_takes;
 
 /// The pause after so many rounds through all levels, as the manual states it.
 Duration pause_after(int rounds) {
@@ -97,7 +99,8 @@ bool OutageCauses::fits(const GuardedVm& vm, std::size_t host) const {
            (vm.drift.what == VmDrift::What::none || vm.drift.member == member->id);
 }
 
-/// A requested move reserves its memory on the destination, until the source is condemned.
+/// A requested move reserves its memory on the destination, until the source is condemned or has
+/// long been unable to begin.
 bool OutageCauses::is_reserved(const GuardedVm& vm, std::size_t host) const {
     const Host& machine = world_.host(host);
     const Hypervisor& hypervisor = machine.guard()->hypervisor();
@@ -108,7 +111,9 @@ bool OutageCauses::is_reserved(const GuardedVm& vm, std::size_t host) const {
         return other.uuid != vm.uuid && other.destination == machine.self() &&
                other.target_role == TargetRole::running && is_owned(state_, other) &&
                other.owner->member != machine.self() && !has_memory &&
-               !state_.member(other.owner->member)->condemnation;
+               !state_.member(other.owner->member)->condemnation &&
+               world_.now() - truth_.last_ready(world_.place(other.owner->member).value()) <
+                   reservation_lasts;
     });
     return arriving > 0 && hypervisor.memory_free_mib() < (arriving + 1) * vm_mib;
 }
