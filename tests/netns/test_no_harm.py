@@ -9,7 +9,7 @@ from typing import Any
 import hypervisor
 import ticker
 from check import eventually, events, expect, needs, stays
-from chores import must, on_source, shown
+from chores import await_findings, must, on_source, shown
 from guests import await_boot, expect_no_twins, hosts, ticks, virsh
 from laboratory import Lab
 from test_moving import begin, half_way
@@ -65,7 +65,9 @@ def test_what_a_person_does_is_no_crash(lab: Lab) -> None:
     must(lab, "n1", "snapshot-revert", "vm1", "before")
     await_event(lab, "reverted")
     expect("from snapshot" in must(lab, "n1", "domstate", "vm1", "--reason"), "no boot followed")
+    await_findings(lab, "n2", "vm1", "snapshots")
     must(lab, "n1", "snapshot-delete", "vm1", "before")
+    await_findings(lab, "n2", "vm1")
 
     for start in (("virsh", "start", "vm1"), ("inquest", "vm", "start", "vm1")):
         must(lab, "n1", "managedsave", "vm1")

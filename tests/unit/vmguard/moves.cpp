@@ -65,6 +65,7 @@ TEST_CASE("moves: a guest that was paused since the last listing stays paused") 
     node.clock += 10ms;
     node.run_state = RunState::paused;
     node.say(Goal::leave, 4, 1h);
+    CHECK(node.step().needs_listing);
     for (int i = 0; i < 5; ++i) node.step();
     CHECK(node.done.empty());
     node.settle();
