@@ -34,6 +34,7 @@ void HostReports::take(MemberId from, const ResourceReport& report, Instant now)
     known.report = report;
     known.heard = now;
     if (report.resources.ready) known.ready = now;
+    if (report.has_coordinator) known.had_coordinator = now;
     complete(known);
 }
 
@@ -60,6 +61,13 @@ placement::Hosts HostReports::hosts(Instant now) const {
                        .since_ready = known.ready ? now - *known.ready : Duration::max()});
     }
     return all;
+}
+
+std::optional<Instant> HostReports::coordinator_lost(MemberId member) const {
+    const auto known = known_.find(member);
+    if (known == known_.end() || !known->second.report || known->second.report->has_coordinator)
+        return std::nullopt;
+    return known->second.had_coordinator;
 }
 
 }  // namespace inquest::agreement

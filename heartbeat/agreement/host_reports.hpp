@@ -16,6 +16,7 @@ struct ResourceReport {
     bool is_detailed = false;  ///< false: the form below level 3, without findings
     std::uint64_t findings_digest = 0;
     std::uint16_t findings = 0;
+    bool has_coordinator = true;  ///< the coordinator has answered the sender lately
 
     friend bool operator==(const ResourceReport&, const ResourceReport&) = default;
 };
@@ -38,12 +39,15 @@ class HostReports {
 
     /// Of any age, ascending by member.
     placement::Hosts hosts(Instant now) const;
+    /// If the member's newest report says that it has no coordinator: when it last had one.
+    std::optional<Instant> coordinator_lost(MemberId member) const;
 
  private:
     struct Known {
         std::optional<ResourceReport> report;
         Instant heard;
         std::optional<Instant> ready;  ///< the last report that said so
+        Instant had_coordinator;       ///< the same
         std::shared_ptr<const placement::Findings> findings;
         std::uint64_t findings_digest = 0;
         std::set<placement::Finding> arriving;

@@ -38,6 +38,7 @@ void fields(Pack& pack, typename Pack::template Of<ResourceReport>& report) {
     pack.word(resources.reports_preflight, 2);
     pack.number(report.findings_digest);
     pack.number(report.findings);
+    pack.word(report.has_coordinator, 2);
 }
 
 template <typename Pack>

@@ -35,8 +35,9 @@ void ProgressReporter::report_if_due(Step& step) {
 }
 
 void ProgressReporter::take(const Replica& replica, MemberId from, const ClockReport& clock) {
-    const bool is_a_date = clock.wall_seconds >= 0 && clock.wall_seconds <= last_day_seconds;
-    if (!is_a_date || from != replica.coordinator()) return;
+    if (from != replica.coordinator()) return;
+    answered_ = replica.now;
+    if (clock.wall_seconds < 0 || clock.wall_seconds > last_day_seconds) return;
     compared_with_ = from;
     seconds_ahead_ = replica.wall_seconds() - clock.wall_seconds;
 }
@@ -46,6 +47,11 @@ std::optional<std::int64_t> ProgressReporter::seconds_ahead(const Replica& repli
     const MemberId coordinator = replica.coordinator();
     if (coordinator == no_member_id || compared_with_ != coordinator) return std::nullopt;
     return seconds_ahead_;
+}
+
+bool ProgressReporter::has_coordinator(const Replica& replica) const {
+    const Duration interval = replica.settings.report_interval;
+    return replica.coordinates() || replica.now - answered_ < interval * 7 / 2;
 }
 
 }  // namespace inquest::agreement

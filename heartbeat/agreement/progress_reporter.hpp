@@ -15,7 +15,9 @@ namespace inquest::agreement {
 class ProgressReporter {
  public:
     explicit ProgressReporter(const Replica& replica)
-        : durable_{replica.state.index, replica.state.hash}, due_(replica.now) {}
+        : durable_{replica.state.index, replica.state.hash},
+          due_(replica.now),
+          answered_(replica.now) {}
 
     void report_if_due(Step& step);
     /// Makes the next report due at once, because the coordinator may wait for it.
@@ -25,10 +27,13 @@ class ProgressReporter {
     void take(const Replica& replica, MemberId from, const ClockReport& clock);
     /// How far this node's time of day is ahead of the coordinator's, to about a second.
     std::optional<std::int64_t> seconds_ahead(const Replica& replica) const;
+    /// True if this node coordinates, or a coordinator has answered one of its last three reports.
+    bool has_coordinator(const Replica& replica) const;
 
  private:
     ProgressReport durable_;
     Instant due_;
+    Instant answered_;  ///< or the start
     MemberId compared_with_ = no_member_id;
     std::int64_t seconds_ahead_ = 0;
 };

@@ -20,6 +20,9 @@ bool may_take_vms_away(const ClusterEntry& entry) {
            std::holds_alternative<SelfFenceElapsed>(entry.body);
 }
 
+/// By then every member that can has exchanged a report with a new coordinator.
+constexpr Duration new_coordinator_grace = std::chrono::seconds(2);
+
 void send_to_all(Step& step, const Request& report) {
     const wire::Bytes bytes = encode(report);
     for (const AgreedMember& member : step.state().members) {
@@ -39,20 +42,22 @@ void VmOwnership::take(const placement::HypervisorStatus& seen, Instant now) {
     if (has_changed) report_due_ = now;
 }
 
-void VmOwnership::report_if_due(Step& step) {
+void VmOwnership::report_if_due(Step& step, bool has_coordinator) {
     const Replica& replica = step.replica();
     const Instant now = step.now();
-    if (!hypervisor_ || now < report_due_ || replica.status != Replica::Status::member) return;
+    if (!std::exchange(had_coordinator_, has_coordinator) && has_coordinator) report_due_ = now;
+    if (!hypervisor_ || now < report_due_) return;
     report_due_ = now + replica.settings.report_interval;
+    if (replica.status != Replica::Status::member) return;
     if (now - hypervisor_updated_ > placement::report_age_max) hypervisor_->ready = false;
     const MemberId self = replica.self();
     const bool is_member = replica.state.member(self) != nullptr;
     const placement::Findings none;
     const bool is_detailed = replica.state.level >= 3;
     const placement::Findings& findings = is_detailed ? hypervisor_->findings : none;
-    ResourceReport summary{resources_of(replica.state, self, *hypervisor_), is_detailed,
-                           digest_of_findings(findings),
-                           static_cast<std::uint16_t>(findings.size())};
+    ResourceReport summary{
+        resources_of(replica.state, self, *hypervisor_), is_detailed, digest_of_findings(findings),
+        static_cast<std::uint16_t>(findings.size()), has_coordinator || !is_detailed};
     summary.resources.reports_preflight = summary.resources.reports_preflight && is_detailed;
     for (const placement::Finding& finding : findings) {
         const FindingReport report{summary.findings_digest, finding};
@@ -67,15 +72,26 @@ void VmOwnership::on_applied(const ClusterState& state, const ClusterEntry& entr
     if (may_take_vms_away(entry)) changed_at_ = state.index;
 }
 
+/// The coordinator goes by the member's answers, and a follower by the member's own reports.
+std::optional<Instant> VmOwnership::silent_since(const Replica& replica, MemberId member) const {
+    if (!replica.is_responsive(member))
+        return std::max(replica.raft.heard(member), replica.coordinator_since);
+    const bool follows = replica.coordinator() != no_member_id && !replica.coordinates() &&
+                         replica.now >= after(replica.coordinator_since, new_coordinator_grace);
+    if (!follows || member == replica.self()) return std::nullopt;
+    const std::optional<Instant> lost = reports_.coordinator_lost(member);
+    return lost ? std::optional(std::max(*lost, replica.coordinator_since)) : std::nullopt;
+}
+
 placement::Hosts VmOwnership::hosts(const Replica& replica) const {
     placement::Hosts all = reports_.hosts(replica.now);
     for (placement::Host& host : all) {
-        host.is_responsive = replica.is_responsive(host.member);
+        const std::optional<Instant> since = silent_since(replica, host.member);
+        host.is_responsive = !since;
         if (host.is_responsive) continue;
         // A node that cannot hear the coordinator may still report itself as ready.
-        const Instant answered =
-            std::max(replica.raft.heard(host.member), replica.coordinator_since);
-        host.since_ready = std::max(host.since_ready, replica.now - answered);
+        host.age = std::max(host.age, replica.now - *since);
+        host.since_ready = std::max(host.since_ready, replica.now - *since);
     }
     return all;
 }

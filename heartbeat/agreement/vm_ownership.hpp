@@ -22,14 +22,15 @@ class VmOwnership {
         reports_.take(from, report, now);
     }
     void take(MemberId from, const FindingReport& report) { reports_.take(from, report); }
-    void report_if_due(Step& step);
+    void report_if_due(Step& step, bool has_coordinator);
     Instant next_deadline() const { return hypervisor_ ? report_due_ : never; }
 
     void on_applied(const ClusterState& state, const ClusterEntry& entry);
     void on_snapshot(const ClusterState& state) { changed_at_ = state.index; }
     void forget_removed(const ClusterState& state) { reports_.follow(state); }
 
-    /// The newest report of each host, this one included.
+    /// The newest report of each host, this one included. A host that cannot work with the
+    /// coordinator counts as silent: it could not take over a VM that migrates to it.
     placement::Hosts hosts(const Replica& replica) const;
     std::optional<VmAssigned> next_assignment(const Replica& replica) const;
     /// False while a member that has lost VMs by a receipt or a storage fence has not applied that
@@ -38,9 +39,12 @@ class VmOwnership {
                                MemberId member) const;
 
  private:
+    std::optional<Instant> silent_since(const Replica& replica, MemberId member) const;
+
     std::optional<placement::HypervisorStatus> hypervisor_;
     Instant hypervisor_updated_{};
     Instant report_due_{};
+    bool had_coordinator_ = true;
     HostReports reports_;
     std::uint64_t changed_at_;  ///< the last entry that may have taken a VM away, or a later one
 };

@@ -21,6 +21,9 @@ constexpr Duration introduction_takes = 5s;
 /// A target may fail this shortly before a restart without the source knowing.
 constexpr Duration reporting_takes = 3s;
 
+/// A source knows by then that its target has lost touch with the coordinator.
+constexpr Duration noticing_takes = 11s;
+
 /// Does its move allow a restart, and could the target run it?
 bool may_restart(const World& world, const GuardedVm& vm) {
     const auto target = vm.destination == no_member_id ? std::nullopt : world.place(vm.destination);
@@ -42,11 +45,32 @@ void HarmJudge::sampled(const World& world) {
             known.had_vm = world.now();
         if (truth_.lease_lapsed(host) == world.now() && !truth_.is_disarmed(host))
             known.lease_enforced = world.now();
+        watch_arrivals(world, host);
         if (!machine.runs()) continue;
         applied(world, host);
     }
+    coordinator_ = world.coordinator();
     for (auto& [key, guest] : guests_) {
         if (guest.is_to_stop) guest.stop_wanted = world.now();
+    }
+}
+
+void HarmJudge::watch_arrivals(const World& world, std::size_t host) {
+    const auto leader = world.coordinator();
+    const bool seems_in_touch =
+        truth_.state().level < 3 || !leader || leader != coordinator_ || leader == host ||
+        world.now() - truth_.daemon_started(host) <= sample_interval ||
+        (truth_.reports_to(world, host, *leader) && truth_.reports_to(world, *leader, host));
+    Moment& in_touch = hosts_[host].seemed_in_touch;
+    if (seems_in_touch) in_touch = world.now();
+    const Guard* guard = world.host(host).guard();
+    if (guard == nullptr) return;
+    for (const auto& [uuid, copy] : guard->hypervisor().domains()) {
+        if (!copy.has_partial_memory || !is_active(copy.seen.run_state)) continue;
+        const auto source = owner_of(world, truth_.state(), *truth_.state().vms.vm(uuid));
+        const auto informed = source ? truth_.in_quorum_since(*source) : std::nullopt;
+        guests_[{host, uuid}].is_sent_astray =
+            informed && world.now() - std::max(in_touch, *informed) > noticing_takes;
     }
 }
 
@@ -92,7 +116,8 @@ HarmReason HarmJudge::reason_for(const World& world, std::size_t host, const Har
     const GuardedVm& vm = *state.vms.vm(harm.vm);
     const bool is_its_own = is_owned(state, vm) && vm.owner->member == machine.self() &&
                             vm.owner->incarnation == machine.life().incarnation;
-    // A target that cannot work with the coordinator loses the VM to a node that can.
+    // A target that has just lost touch with the coordinator loses the VM to another node.
+    if (harm.had_migrated && guests_[{host, harm.vm}].is_sent_astray) return HarmReason::no_reason;
     const bool is_taken = is_owned(state, vm) && !is_its_own && vm.epoch > harm.migration_epoch &&
                           !truth_.is_in_quorum(host);
     const bool is_superseded = is_taken || !world.executing(harm.vm).empty();

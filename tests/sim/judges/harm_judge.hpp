@@ -9,6 +9,7 @@
 #include "tests/sim/judges/findings.hpp"
 
 #include <map>
+#include <optional>
 #include <string>
 #include <utility>
 
@@ -30,19 +31,22 @@ class HarmJudge : public Watcher {
  private:
     /// The last moments at which these were true.
     struct OfHost {
-        Moment had_vm{};          ///< it owned one, or ran one
-        Moment lease_enforced{};  ///< its lease may have been over, and was in force
+        Moment had_vm{};           ///< it owned one, or ran one
+        Moment lease_enforced{};   ///< its lease may have been over, and was in force
+        Moment seemed_in_touch{};  ///< it reached the coordinator, or the others could not tell
     };
     struct OfGuest {
         Moment stop_wanted{};
-        Moment restart_allowed{};  ///< by its move, towards a living and fit target
-        bool is_to_stop = false;   ///< by the last current ledger that its guard can know
+        Moment restart_allowed{};     ///< by its move, towards a living and fit target
+        bool is_to_stop = false;      ///< by the last current ledger that its guard can know
+        bool is_sent_astray = false;  ///< it migrated in while the host had long been out of touch
     };
     struct Order {
         HarmReason reason = HarmReason::no_reason;
         std::string fault;
     };
 
+    void watch_arrivals(const World& world, std::size_t host);
     HarmReason reason_for(const World& world, std::size_t host, const Harm& harm);
     Order judge_order(const World& world, std::size_t by,
                       const agreement::FenceRequest& order) const;
@@ -50,6 +54,7 @@ class HarmJudge : public Watcher {
 
     const Circumstances& truth_;
     Findings& findings_;
+    std::optional<std::size_t> coordinator_;  ///< at the last sample
     std::map<std::size_t, OfHost> hosts_;
     std::map<std::pair<std::size_t, VmUuid>, OfGuest> guests_;
     std::map<agreement::FenceRequestId, Order> orders_;
