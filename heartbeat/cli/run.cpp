@@ -29,6 +29,7 @@
 #include "heartbeat/cli/text/subnet_managers.hpp"
 #include "heartbeat/cli/text/vm_text.hpp"
 #include "heartbeat/cli/text/why_rebooted_text.hpp"
+#include "heartbeat/config/files.hpp"
 #include "heartbeat/service/program_output.hpp"
 
 #include <algorithm>
@@ -169,6 +170,15 @@ void add_subnet_managers(const Command& command, Json& checks) {
     for (const Json& check : subnet_manager_checks(*paths, saquery)) checks.push_back(check);
 }
 
+void add_false_power_offs(const Command& command, Json& checks) {
+    const auto host = config::read_folder(command.etc);
+    if (!host || host->cluster.devices.empty()) return;
+    const Or<Json> status = ask(command, {.verb = wire::Verb::status});
+    if (!status) return;
+    for (const FalsePowerOff& one : false_power_offs(*status, host->cluster.devices))
+        checks.push_back(doctor_check("fencing of " + one.node, "failed", one.what, one.remedy));
+}
+
 /// The local checks, then the daemon's; where it cannot be asked, that is a check that failed.
 wire::Exit run_doctor(const Command& command) {
     if (const auto why = no_node_here(command)) return refused(*why);
@@ -181,6 +191,7 @@ wire::Exit run_doctor(const Command& command) {
     if (reply) {
         for (const Json& check : list_of(*reply, "checks")) report["checks"].push_back(check);
         for (const char* counts : {"refused", "bus"}) report[counts] = object_of(*reply, counts);
+        add_false_power_offs(command, report["checks"]);
         add_switches(command, report["checks"]);
         add_subnet_managers(command, report["checks"]);
         add_ceph_checks(command, report["checks"]);

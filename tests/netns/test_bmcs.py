@@ -8,9 +8,11 @@ from typing import Any
 
 from check import eventually, events, expect, expect_one_error, needs, status
 from console import tokens_on
+from drilling import results
 from fencing import push, start_fenced
 from laboratory import Lab
 from redfish import PASSWORD, SYSTEM, USER, Redfish, redfish
+from test_drill import drill_on_n1
 from test_setup import address, at_terminal, bmcs, scripted
 
 NODES = ["n1", "n2", "n3", "n4"]
@@ -124,3 +126,19 @@ def test_members_take_turns_and_a_restarted_one_gets_all_rows(lab: Lab) -> None:
         eventually(lambda: len(probes(lab)) == 3, "n1 has all rows again")
         down_ms = (time.monotonic() - stopped) * 1000
         expect(any(one["age_ms"] > down_ms for one in probes(lab)), "with their true ages")
+
+
+@needs(nodes=4, members="ledger")
+def test_a_bmc_that_reports_a_running_node_off_is_named(lab: Lab) -> None:
+    with redfish(lab, "n1") as bmc:
+        bmc.power = "Off"
+        give_n4_a_bmc(lab, bmc, PASSWORD)
+        eventually(lambda: len(probes(lab)) == 3, "every member has probed")
+        words = "bmc-n4 reports n4 off while it runs"
+        doctor = lab.run("n1", "inquest", "doctor", "--json")
+        expect(doctor.code == 1 and words in doctor.out, f"doctor fails: {doctor}")
+        drill = drill_on_n1(lab, "fence")
+        expect(results(drill.end(1))[-1] == "failed", f"so does the drill: {drill.screen()}")
+        expect(words in drill.report(), f"with the reason: {drill.screen()}")
+        armed = lab.must("n1", "inquest", "arm")
+        expect(words in " ".join(armed.err.split()), f"arm warns: {armed}")

@@ -9,6 +9,7 @@
 #include "heartbeat/cli/commands/fence_retry.hpp"
 #include "heartbeat/cli/commands/life.hpp"
 #include "heartbeat/cli/commands/vm_drain.hpp"
+#include "heartbeat/cli/text/fence_status_text.hpp"
 #include "heartbeat/cli/text/move_text.hpp"
 #include "heartbeat/cli/text/status_text.hpp"
 #include "heartbeat/config/fence_objections.hpp"
@@ -126,6 +127,10 @@ wire::Exit run_armed(const Command& command) {
         for (const Json& warning : list_of(*status, "fence_warnings"))
             say(paragraph("warning: ", text_of(warning, "what") + "; " + text_of(warning, "remedy"),
                           screen_here().width));
+        if (cluster) {
+            for (const FalsePowerOff& one : false_power_offs(*status, cluster->devices))
+                say(paragraph("warning: ", one.what + "; " + one.remedy, screen_here().width));
+        }
         if (list_of(*status, "fence").empty())
             say("Note: there is no fence device, so only a trusted watchdog or a person proves a "
                 "lost node off.\n");

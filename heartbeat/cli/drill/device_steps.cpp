@@ -3,6 +3,7 @@
 #include "heartbeat/cli/commands/watchdog_checks.hpp"
 #include "heartbeat/cli/drill/judging.hpp"
 #include "heartbeat/cli/drill/steps.hpp"
+#include "heartbeat/cli/text/fence_status_text.hpp"
 #include "heartbeat/watchdog/measurement.hpp"
 
 #include <fmt/format.h>
@@ -118,6 +119,11 @@ Assessment fence_step(const StepContext& step, const MemberConfig& peer) {
     if (devices.empty()) return {Grade::untested, "it has no fence device that this node may run"};
     if (step.console.run_inquest({"fence", "test", node}) != wire::Exit::healthy)
         return {Grade::failed, "`inquest fence test " + node + "` has failed"};
+    const Or<Json> status = ask(step.command.run, {.verb = wire::Verb::status});
+    if (!status) throw DrillStopped{clean(status.error().error.what)};
+    for (const FalsePowerOff& one : false_power_offs(*status, step.host.cluster.devices)) {
+        if (one.node == node) return {Grade::failed, one.what + "; " + one.remedy};
+    }
     Assessment reachable{
         Grade::partial,
         name_list(devices) + " answered, which does not show which machine would lose power"};

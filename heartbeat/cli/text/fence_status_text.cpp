@@ -2,9 +2,12 @@
 
 #include "heartbeat/cli/text/table.hpp"
 #include "heartbeat/core/settings/phrase.hpp"
+#include "heartbeat/wire/local/fence_line.hpp"
 
 #include <algorithm>
+#include <set>
 #include <tuple>
+#include <utility>
 
 namespace inquest::cli {
 namespace {
@@ -75,6 +78,20 @@ bool is_unfenceable(const Json& status) {
                        [](const Json& one) { return text_of(one, "state") == "unfenceable"; });
 }
 
+bool is_node_running(const Json& status, const std::string& node) {
+    for (const Json& peer : list_of(status, "peers")) {
+        const std::string verdict = text_of(peer, "verdict");
+        if (text_of(peer, "name") == node) return verdict == "alive" || verdict == "degraded";
+    }
+    return node == text_of(status, "node");
+}
+
+/// The reason why a slow device is not ready precedes its answer.
+bool probe_says_off(const Json& probe) {
+    return (flag_of(probe, "ready") || flag_of(probe, "slow")) && !flag_of(probe, "outdated") &&
+           text_of(probe, "why").ends_with(wire::status_off);
+}
+
 }  // namespace
 
 std::string fence_status_text(const Screen& screen, const Json& status) {
@@ -100,6 +117,24 @@ wire::Exit fence_status_exit(const Json& status) {
         return is_asked(one) && !flag_of(one, "ready");
     });
     return bad || is_unfenceable(status) ? wire::Exit::degraded : wire::Exit::healthy;
+}
+
+std::vector<FalsePowerOff> false_power_offs(const Json& status,
+                                            const std::vector<FenceDevice>& devices) {
+    std::vector<FalsePowerOff> found;
+    std::set<std::pair<std::string, std::string>> named;
+    for (const Json& probe : list_of(status, "fence")) {
+        const std::string node = text_of(probe, "node"), name = text_of(probe, "device");
+        const auto device = std::ranges::find(devices, name, &FenceDevice::name);
+        if (device == devices.end() || device->proves != FenceProof::power) continue;
+        if (!probe_says_off(probe) || !is_node_running(status, node)) continue;
+        if (!named.emplace(node, name).second) continue;
+        found.push_back({node,
+                         name + " reports " + node +
+                             " off while it runs, so it would confirm a fence without stopping it",
+                         "check its address and plug, which may belong to another machine"});
+    }
+    return found;
 }
 
 }  // namespace inquest::cli

@@ -60,6 +60,33 @@ TEST_SUITE("cli fence text") {
         CHECK(fence_status_exit(status(R"([{"ready":"no"}])")) == wire::Exit::healthy);
     }
 
+    TEST_CASE("a power device that reports a running node off is named once") {
+        Json all = status(R"([
+            {"node":"n2","device":"bmc","from":"n1","ready":true,"why":"status says off"},
+            {"node":"n2","device":"bmc","from":"n3","ready":true,"why":"status says off"}])");
+        all["node"] = "n1";
+        all["peers"] = Json::parse(R"([{"name":"n2","verdict":"alive"}])");
+        FenceDevice device{.name = "bmc", .proves = FenceProof::power};
+        const auto set = [&](const char* field, const Json& value) {
+            for (Json& probe : all["fence"]) probe[field] = value;
+        };
+        std::size_t expected = 0;
+        SUBCASE("alive") { expected = 1; }
+        SUBCASE("degraded") {
+            all["peers"][0]["verdict"] = "degraded";
+            expected = 1;
+        }
+        SUBCASE("this node") {
+            set("node", "n1");
+            expected = 1;
+        }
+        SUBCASE("lost") { all["peers"][0]["verdict"] = "lost"; }
+        SUBCASE("it has booted since") { set("outdated", true); }
+        SUBCASE("it says on") { set("why", "status says on"); }
+        SUBCASE("a storage device") { device.proves = FenceProof::storage; }
+        CHECK(false_power_offs(all, {device}).size() == expected);
+    }
+
     TEST_CASE("how it is typed") {
         const auto typed = parse_command({"fence", "status", "--json"});
         REQUIRE(typed.has_value());
