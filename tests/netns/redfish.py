@@ -36,6 +36,7 @@ class Redfish(ThreadingHTTPServer):
         super().__init__((address, 443), Request)
         self.address = address
         self.power = "On"
+        self.password = PASSWORD
         self.delay = 0.0  # seconds for each reading of the system
         self.resets: list[str] = []
 
@@ -90,7 +91,7 @@ class Request(BaseHTTPRequestHandler):
             self.end_headers()
 
     def is_logged_in(self) -> bool:
-        login = base64.b64encode(f"{USER}:{PASSWORD}".encode()).decode()
+        login = base64.b64encode(f"{USER}:{self.server.password}".encode()).decode()
         return self.headers.get("Authorization") == f"Basic {login}"
 
     def refuse(self, code: int, message: str) -> None:

@@ -142,3 +142,23 @@ def test_a_bmc_that_reports_a_running_node_off_is_named(lab: Lab) -> None:
         expect(words in drill.report(), f"with the reason: {drill.screen()}")
         armed = lab.must("n1", "inquest", "arm")
         expect(words in " ".join(armed.err.split()), f"arm warns: {armed}")
+
+
+@needs(nodes=4, members="ledger")
+def test_the_wizard_keeps_a_shared_password_that_works_for_another_bmc(lab: Lab) -> None:
+    with redfish(lab, "n1") as odd, redfish(lab, "n2") as usual:
+        odd.password = "only-for-n3"
+        give_n4_a_bmc(lab, usual, PASSWORD)
+        push(lab, settings(lab) + f"""
+            [[fence.device]]
+            name = "bmc-n3"
+            agent = "fence_redfish"
+            secrets = "bmc"
+            options = {{ip = "{odd.address}", username = "{USER}", ssl_insecure = true}}
+            """)
+        said = scripted(lab, "n1", (
+            f"watchdog = 'none'\n[bmc]\naddress = 'none'\npassword = '{odd.password}'\n"
+        ))
+        expect("works for bmc-n4, so it stays" in " ".join(said.out.split()), f"why: {said}")
+        stored = lab.must("n1", "cat", "/etc/inquest/fence/bmc").out
+        expect(PASSWORD in stored, "the shared file is unchanged")

@@ -15,7 +15,9 @@
 #include <filesystem>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
+#include <utility>
 #include <vector>
 
 namespace inquest::cli::setup {
@@ -178,14 +180,27 @@ std::optional<FenceDevice> ask_own_bmc(const Session& session, const ClusterStat
     }
 }
 
-/// Other devices may rely on the stored password, so only one that works replaces it.
-Reported try_other_passwords(const Session& session, FenceDevice& device,
-                             const AgreedMember& node) {
+bool has_logged_in(Reported power) { return power == Reported::on || power == Reported::off; }
+
+/// Secrets files are not replicated, so any other node that runs the device would lack a new one.
+bool may_get_own_secrets(const ClusterState& state, const FenceDevice& device, MemberId self,
+                         MemberId target) {
+    const auto runs_it_too = [&](const AgreedMember& member) {
+        return member.id != self && member.id != target && may_run_device(device, member.id);
+    };
+    return device.plugs.empty() && std::ranges::none_of(state.members, runs_it_too) &&
+           std::ranges::count(state.devices, device.name, &FenceDevice::secrets) == 0;
+}
+
+/// Only a password that works is stored, in the secrets file `file`.
+Reported try_other_passwords(const Session& session, FenceDevice& device, const AgreedMember& node,
+                             const std::string& file) {
     FenceDevice trial = device;
     trial.secrets = "setup-trial";
     while (ask_password(session, trial, password_key(device), "keep")) {
         const Reported power = test_login(session, trial, node, DeviceOrigin::stored);
-        if (power == Reported::on || power == Reported::off) {
+        if (has_logged_in(power)) {
+            device.secrets = file;
             std::filesystem::rename(secrets_file(session, trial), secrets_file(session, device));
             device.options = trial.options;
             return power;
@@ -196,32 +211,84 @@ Reported try_other_passwords(const Session& session, FenceDevice& device,
     return Reported::nothing;
 }
 
-void test_other_bmc(const Session& session, const FenceDevice& stored, const AgreedMember& node) {
-    FenceDevice device = stored;
-    Reported power = test_login(session, device, node, DeviceOrigin::stored);
-    if (power == Reported::nothing && !device.secrets.empty())
-        power = try_other_passwords(session, device, node);
+/// Stores what a successful test has changed in the device.
+void store_tested_bmc(const Session& session, const FenceDevice& stored,
+                      const FenceDevice& device) {
     // With plugs the device stands for several BMCs, whose suites may differ.
-    if (power != Reported::on || device == stored || !device.plugs.empty()) return;
+    if (device == stored || !device.plugs.empty()) return;
     // The test can take minutes, and another node's wizard may have changed the device.
     const ClusterState state = session.state();
     if (std::ranges::count(state.devices, stored) == 0) return;
     session.change(FenceDeviceSet{device});
-    tell((device.agent == redfish_agent ? "Stored ssl_insecure for "
-                                        : "Stored the cipher suite of ") +
-         device.name + ".");
+    if (device.secrets != stored.secrets)
+        tell("Stored the password of " + device.name + " in " +
+             secrets_file(session, device).string() + ".");
+    if (device.options != stored.options)
+        tell((device.agent == redfish_agent ? "Stored ssl_insecure for "
+                                            : "Stored the cipher suite of ") +
+             device.name + ".");
 }
 
+/// Tests the BMCs of other nodes. A secrets file that works for one of them is never replaced.
+class OtherBmcs {
+ public:
+    OtherBmcs(const Session& session, MemberId self) : session_(session), self_(self) {}
+
+    /// False: another password may help.
+    bool test(const FenceDevice& stored, const AgreedMember& node) {
+        FenceDevice device = stored;
+        const Reported power = test_login(session_, device, node, DeviceOrigin::stored);
+        take(power, stored, device);
+        return power != Reported::nothing || stored.secrets.empty();
+    }
+
+    /// Pre: all BMCs are tested.
+    void repair(const FenceDevice& stored, const AgreedMember& node) {
+        if (replaced_.contains(stored.secrets) && test(stored, node)) return;
+        std::string file = stored.secrets;
+        if (const auto user = passed_.find(file); user != passed_.end()) {
+            tell("The password in " + secrets_file(session_, stored).string() + " works for " +
+                 user->second + ", so it stays.");
+            if (!may_get_own_secrets(session_.state(), stored, self_, node.id))
+                return tell("If the BMC of " + node.name +
+                            " has another one, give its device a `secrets` file of its own on "
+                            "every node that runs it (docs/guides/fencing.md).");
+            file = stored.name;
+        }
+        tell("Another password may work for " + stored.name + ".");
+        FenceDevice device = stored;
+        const Reported power = try_other_passwords(session_, device, node, file);
+        if (has_logged_in(power)) replaced_.insert(file);
+        take(power, stored, device);
+    }
+
+ private:
+    void take(Reported power, const FenceDevice& stored, const FenceDevice& device) {
+        if (has_logged_in(power)) passed_.try_emplace(device.secrets, device.name);
+        if (power == Reported::on) store_tested_bmc(session_, stored, device);
+    }
+
+    const Session& session_;
+    MemberId self_;
+    std::map<std::string, std::string> passed_;  ///< by secrets file: a device that accepts it
+    std::set<std::string> replaced_;             ///< secrets files
+};
+
 void test_other_bmcs(const Session& session, const ClusterState& state, MemberId self) {
+    OtherBmcs bmcs(session, self);
+    std::vector<std::pair<const FenceDevice*, const AgreedMember*>> failed;
     for (const AgreedMember& member : state.members) {
         for (const FenceDevice& device : state.devices) {
             const bool is_its_own = member.fence.levels.empty()
                                         ? device.name == bmc_name(member)
                                         : config::names_device(member.fence, device.name);
-            if (member.id != self && is_its_own && is_bmc(device) && may_run_device(device, self))
-                test_other_bmc(session, device, member);
+            if (member.id == self || !is_its_own || !is_bmc(device) ||
+                !may_run_device(device, self))
+                continue;
+            if (!bmcs.test(device, member)) failed.emplace_back(&device, &member);
         }
     }
+    for (const auto& [device, member] : failed) bmcs.repair(*device, *member);
 }
 
 /// Beside a witness the wizard lists the nodes that run its devices; a new node adds itself.
