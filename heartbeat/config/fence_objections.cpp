@@ -21,6 +21,13 @@ struct Switch {
     std::string plug;     ///< empty: the whole machine at that address
 };
 
+std::string ascii_lower_case(std::string text) {
+    for (char& letter : text) {
+        if (letter >= 'A' && letter <= 'Z') letter = static_cast<char>(letter - 'A' + 'a');
+    }
+    return text;
+}
+
 Switch switch_of(const FenceDevice& device, MemberId target) {
     Switch found;
     for (const FenceOption& option : device.options) {
@@ -32,11 +39,10 @@ Switch switch_of(const FenceDevice& device, MemberId target) {
     }
     const bool plug_is_address = !objection_to_plugs(device.agent, device.options);
     if (plug_is_address && !found.plug.empty()) found.address = std::exchange(found.plug, "");
+    if (std::string uri = redfish_system(device); !uri.empty()) found.plug = std::move(uri);
     if (std::count(standard_ports.begin(), standard_ports.end(), found.port) != 0)
         found.port.clear();
-    for (char& letter : found.address) {
-        if (letter >= 'A' && letter <= 'Z') letter = static_cast<char>(letter - 'A' + 'a');
-    }
+    found.address = ascii_lower_case(found.address);
     return found;
 }
 
@@ -89,6 +95,13 @@ std::optional<Objection> objection_to(const FenceDevice& device, MemberId target
 std::optional<Objection> objection_to(const FenceDevice& device, MemberId target,
                                       const ClusterState& cluster) {
     return objection_in(cluster, device, target);
+}
+
+std::string redfish_system(const FenceDevice& device) {
+    const auto option = std::ranges::find(device.options, "systems_uri", &FenceOption::name);
+    if (device.agent != "fence_redfish" || option == device.options.end()) return "";
+    // Many BMCs ignore the case of a URI, and a slash at its end.
+    return ascii_lower_case(option->value.substr(0, option->value.find_last_not_of('/') + 1));
 }
 
 bool names_device(const FencePlan& plan, const std::string& device) {

@@ -9,6 +9,7 @@
 #include "heartbeat/core/settings/config.hpp"
 
 #include <optional>
+#include <string>
 
 namespace inquest::config {
 
@@ -16,6 +17,9 @@ std::optional<Objection> objection_to(const FenceDevice& device, MemberId target
                                       const ClusterConfig& cluster);
 std::optional<Objection> objection_to(const FenceDevice& device, MemberId target,
                                       const ClusterState& cluster);
+
+/// The machine that a Redfish device selects at its BMC, in a form to compare; empty: none.
+std::string redfish_system(const FenceDevice& device);
 
 /// Does a level of the plan name this device?
 bool names_device(const FencePlan& plan, const std::string& device);

@@ -11,6 +11,8 @@
 #include "heartbeat/core/settings/fence_text.hpp"
 #include "heartbeat/files/own_file.hpp"
 
+#include <tl/expected.hpp>
+
 #include <algorithm>
 #include <filesystem>
 #include <map>
@@ -68,10 +70,14 @@ std::string usual_user(const ClusterState& state) {
     return "";
 }
 
-/// An empty `port` is the usual one of either protocol.
+/// An empty `port` is the usual one of either protocol. `system` is the machine at a Redfish BMC;
+/// empty: the whole BMC; nothing: it is not asked yet, and may differ from those in use.
 std::optional<Error> taken_address(const ClusterState& state, const std::string& host,
-                                   const std::string& port) {
+                                   const std::string& port,
+                                   const std::optional<std::string>& system = std::nullopt) {
     for (const FenceDevice& device : state.devices) {
+        const std::string theirs = config::redfish_system(device);
+        if (!theirs.empty() && system != "" && system != theirs) continue;
         const std::string usual = device.agent == redfish_agent ? "443" : "623";
         std::map<std::string, std::string> options{{"ipport", usual}};
         for (const FenceOption& option : device.options) options[option.name] = option.value;
@@ -96,14 +102,20 @@ std::string ask_systems_uri(const Session& session) {
     return session.ask(uri);
 }
 
-/// Tries IPMI, and then offers Redfish. An answer file that has a Redfish port skips IPMI.
-Reported find_protocol(const Session& session, const AgreedMember& self, const std::string& host,
-                       const std::string& user, std::string& last_port, FenceDevice& device) {
+/// Tries IPMI, and then offers Redfish. An answer file that has a Redfish port skips IPMI, and so
+/// does a BMC that `is_shared` with another node. Fails if another device controls that machine.
+tl::expected<Reported, Error> find_protocol(const Session& session, const AgreedMember& self,
+                                            const std::string& host, const std::string& user,
+                                            bool is_shared, std::string& last_port,
+                                            FenceDevice& device) {
     const Question question{
         "bmc.redfish_port", "HTTPS port for Redfish, or none", last_port,
         [&](const std::string& typed) { return taken_address(session.state(), host, typed); }};
-    std::string port = session.has_answer(question.key) ? session.ask(question) : "none";
+    std::string port =
+        is_shared || session.has_answer(question.key) ? session.ask(question) : "none";
     if (port == "none") {
+        if (is_shared)
+            return tl::unexpected(Error{"only Redfish can select one of this BMC's machines"});
         if (!has_agent(ipmi_agent))
             stop("fence_ipmilan is not installed", "run `apt install fence-agents ipmitool`");
         const Reported power = test_login(session, device, self, DeviceOrigin::typed);
@@ -121,6 +133,9 @@ Reported find_protocol(const Session& session, const AgreedMember& self, const s
     if (const std::string uri = ask_systems_uri(session); !uri.empty())
         device.options.push_back({"systems_uri", uri});
     device.options.push_back({"username", user});
+    if (const auto taken =
+            taken_address(session.state(), host, port, config::redfish_system(device)))
+        return tl::unexpected(*taken);
     return test_login(session, device, self, DeviceOrigin::typed);
 }
 
@@ -167,7 +182,17 @@ std::optional<FenceDevice> ask_own_bmc(const Session& session, const ClusterStat
                         [&](const FenceDevice& other) { return other.secrets == device.secrets; });
         if (!is_in_use || !std::filesystem::exists(secrets_file(session, device)))
             ask_password(session, device, "bmc.password", "");
-        const Reported power = find_protocol(session, self, host, user, redfish_port, device);
+        const bool is_shared = taken_address(state, host, port, "").has_value();
+        if (is_shared) redfish_port = port.empty() ? "443" : port;
+        const auto tested =
+            find_protocol(session, self, host, user, is_shared, redfish_port, device);
+        if (!tested) {
+            if (session.is_scripted())
+                stop(tested.error().message, "correct bmc.address or bmc.systems_uri");
+            tell("FAILED: " + tested.error().message + ".");
+            continue;
+        }
+        const Reported power = *tested;
         if (is_accepted(session, power, !found.empty() && found != host)) {
             if (power != Reported::on)
                 tell("Keeping it, with " + device.agent +

@@ -64,6 +64,20 @@ TEST_CASE("fence objections: fence_ceph needs addresses of the node's own, and p
     }
 }
 
+TEST_CASE("fence objections: the machines of one Redfish BMC differ by their URIs") {
+    const auto at = [](const char* uri, const char* agent = "fence_redfish") {
+        FenceDevice device = device_at(agent, "192.0.2.9");
+        device.options.push_back({"systems_uri", uri});
+        return device;
+    };
+    const char* const first = "/redfish/v1/Systems/1";
+    CHECK(objection(at(first), at("/redfish/v1/Systems/2")) == "");
+    CHECK(objection(at(first), at(first)) != "");
+    CHECK(objection(at(first), at("/redfish/v1/systems/1/")) != "");
+    CHECK(objection(at(first), device_at("fence_redfish", "192.0.2.9")) != "");
+    CHECK(objection(at(first), at("/redfish/v1/Systems/2", "fence_ipmilan")) != "");
+}
+
 TEST_CASE("fence objections: each of the 84 agents of fence-agents has its kind") {
     const std::pair<AgentKind, const char*> rows[] = {
         {AgentKind::controller,
