@@ -522,6 +522,19 @@ groups:
             doctor` on each of them, `systemctl status inquest-fenced`.
           runbook_url: docs/reference/alerts.md#inquestfenceabilityunknown
 
+      - alert: InquestFenceDeviceSlow
+        expr: |
+          max by (cluster, node, device) (
+            inquest_fence_slow * on (instance) group_left (cluster) inquest_node_info) == 1
+        for: 45m
+        labels: {severity: ticket}
+        annotations:
+          summary: "{{ $labels.device }} may be too slow to power {{ $labels.node }} off in time"
+          description: >-
+            A power-off would take over three quarters of its timeout. `inquest fence status` has the
+            estimate. Store the BMC's cipher suite with `inquest setup`, or raise the device's timeout.
+          runbook_url: docs/reference/alerts.md#inquestfencedeviceslow
+
       - alert: InquestFenceDeviceFailed
         expr: |
           max by (cluster, node, device) ((

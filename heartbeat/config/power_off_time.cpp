@@ -42,7 +42,8 @@ std::optional<SlowPowerOff> slow_power_off(const FenceDevice& device, const std:
             ")",
         lacks_cipher_suite(device)
             ? "run `inquest setup` here to store its cipher suite, or raise its `timeout`"
-            : "raise its `timeout` (docs/guides/fencing.md)"};
+            : "raise its `timeout` (docs/guides/fencing.md)",
+        whole > device.timeout};
 }
 
 bool lacks_cipher_suite(const FenceDevice& device) {

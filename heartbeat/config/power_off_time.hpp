@@ -15,6 +15,7 @@ namespace inquest::config {
 struct SlowPowerOff {
     std::string what;
     std::string remedy;
+    bool exceeds_timeout = false;
 };
 
 /// A warning if the estimate exceeds three quarters of the device's timeout. It judges only the

@@ -74,7 +74,7 @@ def give_n4_a_bmc(lab: Lab, bmc: Redfish, password: str) -> None:
         name = "bmc-n4"
         agent = "fence_redfish"
         secrets = "bmc"
-        timeout = "20s"
+        timeout = "40s"
         options = {{ip = "{bmc.address}", username = "{USER}", ssl_insecure = true}}
         """)
 
@@ -95,7 +95,7 @@ def test_a_repaired_slow_bmc_arms_with_a_warning_and_fences(lab: Lab) -> None:
         expect_one_error(lab.run("n1", "inquest", "arm").err, "wrong user or password")
 
         set_password(lab, PASSWORD)
-        bmc.delay = 3.8
+        bmc.delay = 7.6
         armed = lab.must("n1", "inquest", "arm")
         expect("bmc-n4 needs about" in armed.err, f"it warns: {armed}")
         table = lab.must("n1", "inquest", "fence", "status").out
@@ -162,3 +162,18 @@ def test_the_wizard_keeps_a_shared_password_that_works_for_another_bmc(lab: Lab)
         expect("works for bmc-n4, so it stays" in " ".join(said.out.split()), f"why: {said}")
         stored = lab.must("n1", "cat", "/etc/inquest/fence/bmc").out
         expect(PASSWORD in stored, "the shared file is unchanged")
+
+
+@needs(nodes=4, members="ledger")
+def test_a_bmc_too_slow_for_its_timeout_is_not_ready_but_is_tried(lab: Lab) -> None:
+    with redfish(lab, "n1") as bmc:
+        bmc.delay = 10.1
+        give_n4_a_bmc(lab, bmc, PASSWORD)
+        eventually(lambda: len(probes(lab)) == 2 and probes(lab, ready=False), "all have probed")
+        (own,) = probes(lab, ready=False)
+        expect(own["slow"] and "bmc-n4 needs about" in own["why"], f"with the reason: {own}")
+        armed = lab.must("n1", "inquest", "arm")
+        expect("bmc-n4 needs about" in armed.err, f"arm only warns: {armed}")
+        bmc.delay = 0
+        lab.must("n1", "inquest", "fence", "off", "n4", "--yes")
+        expect(bmc.resets == ["ForceOff"], f"the device is still used: {bmc.resets}")

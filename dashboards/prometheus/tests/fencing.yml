@@ -98,6 +98,31 @@ tests:
         eval_time: 35m
         exp_samples: []
 
+  - name: "InquestFenceDeviceSlow fires: every login is slow"
+    interval: 1m
+    input_series:
+      - {series: 'up{job="inquest",instance="n1"}', values: '1x52'}
+      - {series: 'inquest_node_info{cluster="c",node="n1",instance="n1"}', values: '1x52'}
+      - {series: 'inquest_quorate{instance="n1"}', values: '1x52'}
+      - {series: 'inquest_fence_slow{instance="n1",node="n3",device="bmc-n3"}', values: '1x52'}
+    promql_expr_test:
+      - expr: count without (alertstate, severity, leg, device, port, link, reason, verdict) (ALERTS{alertstate="firing"})
+        eval_time: 50m
+        exp_samples:
+          - {labels: '{alertname="InquestFenceDeviceSlow",cluster="c",node="n3"}', value: 1}
+
+  - name: "InquestFenceDeviceSlow is silent: one slow probe, 32 minutes before the next"
+    interval: 1m
+    input_series:
+      - {series: 'up{job="inquest",instance="n1"}', values: '1x52'}
+      - {series: 'inquest_node_info{cluster="c",node="n1",instance="n1"}', values: '1x52'}
+      - {series: 'inquest_quorate{instance="n1"}', values: '1x52'}
+      - {series: 'inquest_fence_slow{instance="n1",node="n3",device="bmc-n3"}', values: '0x18 1x31 0x1'}
+    promql_expr_test:
+      - expr: count without (alertstate, severity, leg, device, port, link, reason, verdict) (ALERTS{alertstate="firing"})
+        eval_time: 50m
+        exp_samples: []
+
   - name: "InquestFenceDeviceFailed fires: the BMC did not answer"
     interval: 15s
     input_series:

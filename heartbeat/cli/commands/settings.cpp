@@ -46,11 +46,12 @@ bool is_skipped(const ClusterState& state, const Json& readiness) {
 }
 
 /// The first device that is known to fail; nothing if there is none. A skipped device only causes a
-/// warning, because release 0.1 armed with it.
+/// warning, because release 0.1 armed with it. So does a slow one, in `fence_warnings`.
 std::optional<std::string> unfenceable(const Or<ClusterState>& state, const Json& status) {
     for (const Json& one : list_of(status, "fence")) {
         const auto ready = one.find("ready");
         if (ready == one.end() || !ready->is_boolean() || ready->get<bool>()) continue;
+        if (flag_of(one, "slow")) continue;
         std::string why = text_of(one, "device") + " could not switch " + text_of(one, "node") +
                           " off, asked from " + text_of(one, "from") + ": " + text_of(one, "why");
         if (!state || !is_skipped(*state, one)) return why;
@@ -116,7 +117,8 @@ wire::Exit run_armed(const Command& command) {
         if (const auto behind = catch_up(command, what, waiting)) return refused(*behind);
         const Or<ClusterState> cluster = agreed_state(command);
         const Or<Json> status = status_after_retry(command, [&](const Json& probe) {
-            return !command.life.anyway && !(cluster && is_skipped(*cluster, probe));
+            return !command.life.anyway && !flag_of(probe, "slow") &&
+                   !(cluster && is_skipped(*cluster, probe));
         });
         waiting.renew();
         if (!status) return refused(status.error());

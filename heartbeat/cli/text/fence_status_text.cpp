@@ -19,7 +19,7 @@ bool is_asked(const Json& one) {
 
 std::string state(const Screen& screen, const Json& one) {
     if (!is_asked(one)) return "not checked";
-    if (flag_of(one, "slow")) return paint(screen, Tone::warning, "slow");
+    if (flag_of(one, "slow") && flag_of(one, "ready")) return paint(screen, Tone::warning, "slow");
     return flag_of(one, "ready") ? paint(screen, Tone::good, "ready")
                                  : paint(screen, Tone::bad, "NOT READY");
 }

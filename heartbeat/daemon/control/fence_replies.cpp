@@ -17,14 +17,16 @@ ordered_json fence_seen_here(const ReplyContext& k) {
     const std::string& here = k.node.roster().name(k.node.roster().self());
     for (const fencing::Fenceability& one : runner->fenceability()) {
         ordered_json entry{{"node", one.node}, {"device", one.device.name}, {"from", here}};
-        entry["ready"] = one.ready ? ordered_json(*one.ready) : ordered_json();
-        entry["why"] = one.why;
+        const auto slow = slowness_of(one);
+        // Only the report changes: the estimate may be wrong, so fencing still tries the device.
+        const bool is_too_slow = slow && slow->exceeds_timeout;
+        entry["ready"] = one.ready ? ordered_json(*one.ready && !is_too_slow) : ordered_json();
+        entry["why"] = is_too_slow ? slow->what + "; " + one.why : one.why;
         entry["age_ms"] = one.ready ? ms(k.clocks.now - one.seen) : ordered_json();
         entry["since"] = one.ready ? ordered_json(wall_time(one.since, k.clocks)) : ordered_json();
         entry["outdated"] =
             runner->power_history().is_outdated(one.target, one.device.name, one.why, one.seen);
-        entry["slow"] =
-            one.ready == true ? ordered_json(slowness_of(one).has_value()) : ordered_json();
+        entry["slow"] = one.ready == true ? ordered_json(slow.has_value()) : ordered_json();
         all.push_back(std::move(entry));
     }
     return all;

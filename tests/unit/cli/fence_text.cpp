@@ -87,6 +87,14 @@ TEST_SUITE("cli fence text") {
         CHECK(false_power_offs(all, {device}).size() == expected);
     }
 
+    TEST_CASE("a device that is too slow for its timeout is not ready") {
+        const auto shown = [](const char* fence) {
+            return fence_status_text(Screen{}, status(fence));
+        };
+        CHECK(shown(R"([{"ready":true,"slow":true}])").find("slow") != std::string::npos);
+        CHECK(shown(R"([{"ready":false,"slow":true}])").find("NOT READY") != std::string::npos);
+    }
+
     TEST_CASE("how it is typed") {
         const auto typed = parse_command({"fence", "status", "--json"});
         REQUIRE(typed.has_value());

@@ -18,6 +18,8 @@ TEST_CASE("a power-off is four queries and the agent's pauses") {
     device.options = {{"cipher", "3"}, {"delay", "10"}, {"lanplus", "1"}, {"power_wait", "0"}};
     CHECK_FALSE(slow_power_off(device, "n3", 5s).has_value());
     CHECK(slow_power_off(device, "n3", 5001ms).value().remedy.starts_with("raise"));
+    CHECK_FALSE(slow_power_off(device, "n3", 7500ms).value().exceeds_timeout);
+    CHECK(slow_power_off(device, "n3", 7501ms).value().exceeds_timeout);
     device.agent = "fence_scsi";
     CHECK_FALSE(slow_power_off(device, "n3", 19s).has_value());
 }
