@@ -39,13 +39,16 @@ std::vector<PortReading> ethernet_readings(const Table& table, const std::filesy
 
 PortReading infiniband_reading(const HcaPort& port) {
     constexpr std::uint64_t bytes_per_megabit = 125'000;
+    // Both counters have 16 bits, and stop instead of wrapping.
+    constexpr std::uint64_t counter_max = 65'535;
     PortReading reading{.name = port.name(),
                         .layer = PortReading::Layer::infiniband,
                         .up = port.is_up(),
                         .megabits_per_second = port.bytes_per_second() / bytes_per_megabit};
     for (const HcaPort::Count& count : port.faults) {
-        if (count.what == "symbol_error" || count.what == "port_rcv_errors")
-            reading.errors = reading.errors.value_or(0) + count.times;
+        if (count.what != "symbol_error" && count.what != "port_rcv_errors") continue;
+        reading.errors = reading.errors.value_or(0) + count.times;
+        if (count.times == counter_max) reading.is_counter_full = true;
     }
     return reading;
 }

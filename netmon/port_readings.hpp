@@ -23,6 +23,7 @@ struct PortReading {
     std::optional<std::uint64_t> megabits_per_second;
     /// CRC errors, or symbol and receive errors on InfiniBand. A reset sets the count back.
     std::optional<std::uint64_t> errors;
+    bool is_counter_full = false;  ///< so `errors` misses new ones until a reset
 };
 
 /// Reads the interfaces that may end in a cable. Waits for the kernel's network lock.

@@ -145,6 +145,7 @@ void PathHealth::PortTrend::add_errors(const netmon::PortReading& reading) {
         std::count_if(errors.begin(), errors.end(), [](std::uint64_t one) { return one > 0; }));
     has_errors = has_errors ? bad_samples > 0
                             : bad_samples >= bad_samples_min && total_of(errors) >= errors_min;
+    if (reading.is_counter_full) has_errors = true;
 }
 
 void PathHealth::PortTrend::add_speed(const netmon::PortReading& reading) {
@@ -196,6 +197,12 @@ std::optional<PathWarning> PathHealth::loss_warning(const std::string& path,
 }
 
 PathWarning PathHealth::error_warning(const PortTrend& port) {
+    if (port.last.is_counter_full)
+        return {.cause = PathWarning::Cause::errors,
+                .subject = port.last.name,
+                .paths = port.use.paths,
+                .what = port.last.name + " has a full error counter, which hides new errors",
+                .remedy = "check its cable, then reset the counters with `perfquery -R`"};
     const bool is_ethernet = port.last.layer == netmon::PortReading::Layer::ethernet;
     const std::uint64_t total = total_of(port.errors);
     return {.cause = PathWarning::Cause::errors,

@@ -20,6 +20,7 @@ struct Interval {
     std::uint64_t errors = 0;
     std::uint64_t speed = 1000;
     bool up = true;
+    bool is_counter_full = false;
 };
 constexpr BeatCounts silence{};
 
@@ -46,7 +47,8 @@ struct Host {
             sample.ports.push_back({.name = "eth0",
                                     .up = each.up,
                                     .megabits_per_second = each.speed,
-                                    .errors = errors});
+                                    .errors = errors,
+                                    .is_counter_full = each.is_counter_full});
             for (const PathHealth::Change& change : health.update(sample, now))
                 lines.push_back((change.raised ? "+ " : "- ") + change.reason);
         }
@@ -154,6 +156,22 @@ TEST_CASE("path health: an InfiniBand port counts damaged symbols and packets, n
          .faults = {{"symbol_error", 7}, {"port_rcv_errors", 2}, {"port_xmit_discards", 90}}});
     CHECK(reading.megabits_per_second.value_or(0) == 2500);
     CHECK(reading.errors.value_or(0) == 9);
+}
+
+TEST_CASE("path health: a full error counter warns until it is reset") {
+    for (const char* counter : {"symbol_error", "port_rcv_errors"}) {
+        CHECK(netmon::infiniband_reading({.faults = {{counter, 65535}}}).is_counter_full);
+        CHECK_FALSE(netmon::infiniband_reading({.faults = {{counter, 65534}}}).is_counter_full);
+    }
+    Host host;
+    SUBCASE("it keeps the warning") { CHECK(host.run(3, {.errors = 9000}).size() == 1); }
+    SUBCASE("it raises the warning") { CHECK(host.run(1, {.is_counter_full = true}).size() == 1); }
+    CHECK(host.run(60, {.is_counter_full = true}).empty());
+    REQUIRE(host.health.warnings().size() == 1);
+    CHECK(host.health.warnings().front().remedy.ends_with("`perfquery -R`"));
+    host.errors = 0;
+    CHECK(host.run(1, {}).size() == 1);
+    CHECK(host.health.warnings().empty());
 }
 
 }  // namespace inquest::daemon::path_health_test
