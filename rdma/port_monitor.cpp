@@ -32,7 +32,7 @@ std::optional<CardFault> PortMonitor::open(Instant now) {
 }
 
 /// The shared context is drained too: the events of queues go only there, and the kernel keeps
-/// every event until it is read.
+/// every event until it is read. Its events may be older than this bind, so they close nothing.
 PortMonitor::Events PortMonitor::take_events() const {
     Events events;
     for (ibv_context* const context : {own_context_.get(), bound_.verbs}) {
@@ -40,10 +40,12 @@ PortMonitor::Events PortMonitor::take_events() const {
             const ibv_event_type what = event.event_type;
             ibv_ack_async_event(&event);
             events.any = true;
-            if (what == IBV_EVENT_DEVICE_FATAL) events.is_fatal = true;
+            const bool is_own = context == own_context_.get();
+            if (is_own && what == IBV_EVENT_DEVICE_FATAL) events.is_fatal = true;
             const bool has_moved = what == IBV_EVENT_LID_CHANGE || what == IBV_EVENT_PKEY_CHANGE ||
                                    (what == IBV_EVENT_GID_CHANGE && !has_its_gid());
-            if (has_moved && event.element.port_num == bound_.port_num) events.has_moved = true;
+            if (is_own && has_moved && event.element.port_num == bound_.port_num)
+                events.has_moved = true;
             if (what == IBV_EVENT_SM_CHANGE || what == IBV_EVENT_CLIENT_REREGISTER ||
                 what == IBV_EVENT_GID_CHANGE)
                 events.peers_may_have_moved = true;

@@ -3,10 +3,12 @@
 #include "rdma/card.hpp"
 
 #include "rdma/card_path.hpp"
+#include "rdma/port_monitor.hpp"
 #include "tests/unit/rdma/subnet.hpp"
 
 #include <doctest/doctest.h>
 
+#include <arpa/inet.h>
 #include <list>
 #include <memory>
 #include <string>
@@ -232,6 +234,28 @@ TEST_SUITE("rdma.card") {
         pass(100ms);
         CHECK(a1.line->trouble == CardTrouble::card_lost);
         CHECK(b1.line->trouble == CardTrouble::card_lost);
+    }
+
+    TEST_CASE_FIXTURE(TwoNodes, "an event from before the bind closes no path") {
+        rdma_event_channel* const channel = rdma_create_event_channel();
+        rdma_cm_id* id = nullptr;
+        REQUIRE(rdma_create_id(channel, &id, nullptr, RDMA_PS_UDP) == 0);
+        sockaddr_in address{.sin_family = AF_INET};
+        REQUIRE(::inet_pton(AF_INET, a1.line->options.address.c_str(), &address.sin_addr) == 1);
+        REQUIRE(rdma_bind_addr(id, reinterpret_cast<sockaddr*>(&address)) == 0);
+        Subnet::raise(a1.port, IBV_EVENT_LID_CHANGE);
+        Subnet::raise(a1.port, IBV_EVENT_DEVICE_FATAL);
+        {
+            PortMonitor monitor(*id);
+            REQUIRE_FALSE(monitor.open(Instant{}).has_value());
+            const PortMonitor::Events old = monitor.take_events();
+            CHECK(old.any);
+            CHECK_FALSE(monitor.check(old, Instant{}).has_value());
+            Subnet::raise(a1.port, IBV_EVENT_LID_CHANGE);
+            CHECK(monitor.take_events().has_moved);
+        }
+        rdma_destroy_id(id);
+        rdma_destroy_event_channel(channel);
     }
 
     TEST_CASE_FIXTURE(TwoNodes, "a port without a subnet manager is not called down") {
