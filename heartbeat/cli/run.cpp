@@ -163,7 +163,9 @@ void add_subnet_managers(const Command& command, Json& checks) {
     const auto saquery = [](const std::vector<std::string>& arguments) {
         std::vector<const char*> words{"saquery"};
         for (const std::string& argument : arguments) words.push_back(argument.c_str());
-        return service::output_of(words, std::chrono::seconds(10), service::Errors::kept).text;
+        const service::ProgramOutput answer =
+            service::output_of(words, std::chrono::seconds(10), service::Errors::kept);
+        return answer.is_late ? std::nullopt : std::optional(answer.text);
     };
     const Or<Json> paths = ask(command, {.verb = wire::Verb::paths});
     if (!paths) return;

@@ -44,7 +44,14 @@ struct SubnetManagers {
 
 Json check_subnet(const std::string& name, const std::string& device, const std::string& port,
                   const Saquery& saquery) {
-    const std::string answer = saquery({"-C", device, "-P", port, "-s"});
+    const auto hung = [&] {
+        return doctor_check(name, "warning",
+                            "`saquery` does not finish, so the subnet manager may hang",
+                            "see `sminfo`, and restart opensm");
+    };
+    const auto managers = saquery({"-C", device, "-P", port, "-s"});
+    if (!managers) return hung();
+    const std::string& answer = *managers;
     if (answer.empty())
         return doctor_check(name, "ok", "not checked: that needs `saquery` from infiniband-diags");
     std::vector<std::string> lids =
@@ -60,8 +67,11 @@ Json check_subnet(const std::string& name, const std::string& device, const std:
                             "load ib_umad, and run this as root");
     lids.resize(std::min(lids.size(), subnet_managers_max));
     SubnetManagers found;
-    for (const std::string& lid : lids)
-        found.add(lid, saquery({"-C", device, "-P", port, "NR", lid}));
+    for (const std::string& lid : lids) {
+        const auto record = saquery({"-C", device, "-P", port, "NR", lid});
+        if (!record) return hung();
+        found.add(lid, *record);
+    }
     if (found.is_in_switch || found.names.size() > 1)
         return doctor_check(name, "ok", "runs on " + listing(found.names));
     return doctor_check(name, "warning",

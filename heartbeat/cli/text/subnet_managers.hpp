@@ -7,13 +7,16 @@
 #include "heartbeat/cli/text/reply.hpp"
 
 #include <functional>
+#include <optional>
 #include <string>
 #include <vector>
 
 namespace inquest::cli {
 
-/// Runs saquery with these arguments. Returns its output and its errors; empty if it is missing.
-using Saquery = std::function<std::string(const std::vector<std::string>& arguments)>;
+/// Runs saquery with these arguments. Returns its output and its errors; empty if it is missing,
+/// and nothing if it hangs.
+using Saquery =
+    std::function<std::optional<std::string>(const std::vector<std::string>& arguments)>;
 
 /// One check for each active InfiniBand port in `paths`, which is the reply to that request.
 Json subnet_manager_checks(const Json& paths, const Saquery& saquery);

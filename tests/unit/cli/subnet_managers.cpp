@@ -5,6 +5,7 @@
 #include <doctest/doctest.h>
 
 #include <map>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -26,15 +27,16 @@ std::string node_record(const std::string& type, const std::string& guid, const 
 }
 
 /// Only the first of these paths needs a check.
-std::string checked(const std::string& managers) {
+std::string checked(const std::optional<std::string>& managers) {
     const Json paths = Json::parse(R"({"paths":[
         {"name":"a","local":{"hca":{"device":"mlx4_0","port":1,"layer":"InfiniBand","up":true}}},
         {"name":"b","local":{"hca":{"device":"mlx4_0","port":1,"layer":"InfiniBand","up":true}}},
         {"name":"c","local":{"hca":{"device":"mlx4_0","port":2,"layer":"InfiniBand","up":false}}},
         {"name":"d","local":{"hca":{"device":"mlx5_0","port":1,"layer":"Ethernet","up":true}}},
         {"name":"e","local":{"hca":null}}]})");
-    const std::map<std::string, std::string> answers{
+    const std::map<std::string, std::optional<std::string>> answers{
         {"-s", managers},
+        {"5", std::nullopt},
         {"1", node_record("Channel Adapter", "100000", "n1")},
         {"2", node_record("Switch", "200000", "sw")},
         {"3", node_record("Channel Adapter", "100002", "n2")},
@@ -61,6 +63,11 @@ TEST_CASE("doctor: a dead subnet manager is told from a missing saquery") {
     CHECK(checked("ibwarn: [9] sa_get_handle: No SM/SA found on port :1\n")
               .starts_with("warning: none answers"));
     CHECK(checked("").starts_with("ok: not checked"));
+}
+
+TEST_CASE("doctor: a saquery that hangs is a warning") {
+    CHECK(checked(std::nullopt).starts_with("warning: `saquery` does not finish"));
+    CHECK(checked(managers_at({1, 5})).starts_with("warning: `saquery` does not finish"));
 }
 
 }  // namespace inquest::cli::subnet_managers_test
