@@ -1,4 +1,6 @@
 // inquest watchdog test: lets the watchdog reset this machine once, and records how long it took.
+#include "heartbeat/cli/commands/watchdog_test.hpp"
+
 #include "heartbeat/cli/client/confirming.hpp"
 #include "heartbeat/cli/client/conversation.hpp"
 #include "heartbeat/cli/client/daemon_process.hpp"
@@ -145,6 +147,11 @@ bool is_test_meant(const Command& command, const std::string& node) {
 }
 
 }  // namespace
+
+std::optional<wire::Complaint> watchdog_test_obstacle(const Command& command,
+                                                      const std::string& node) {
+    return obstacle(Folders{command.etc, command.state, command.run}, node);
+}
 
 wire::Exit run_watchdog_test(const Command& command) {
     const Folders where{command.etc, command.state, command.run};

@@ -1,6 +1,7 @@
 // Leads through `rdma selftest`, `fence test` and `watchdog test`.
 #include "heartbeat/cli/commands/fence_test.hpp"
 #include "heartbeat/cli/commands/watchdog_checks.hpp"
+#include "heartbeat/cli/commands/watchdog_test.hpp"
 #include "heartbeat/cli/drill/judging.hpp"
 #include "heartbeat/cli/drill/steps.hpp"
 #include "heartbeat/cli/text/fence_status_text.hpp"
@@ -153,7 +154,9 @@ Assessment watchdog_step(const StepContext& step) {
         step, self,
         "The watchdog will reset this machine without a shutdown. The report is saved; " + next +
             ".",
-        objection_to_reset);
+        [&](const Sample& sample) {
+            return objection_to_reset(sample, watchdog_test_obstacle(step.command, self));
+        });
     if (!why_not.empty()) {
         recorded.detail += "; " + why_not;
         return recorded;

@@ -157,9 +157,11 @@ std::string objection_to_power_off(const Sample& sample, const std::string& node
     return objection_to_absence(sample, node);
 }
 
-std::string objection_to_reset(const Sample& sample) {
+std::string objection_to_reset(const Sample& sample,
+                               const std::optional<wire::Complaint>& obstacle) {
     if (sample.armed && !sample.maintenance)
         return "the cluster is armed; run `inquest maintenance on " + sample.self + "` first";
+    if (obstacle) return obstacle->why + "; " + obstacle->remedy;
     return sample.peers.empty() ? "" : objection_to_absence(sample, sample.self);
 }
 

@@ -2,8 +2,10 @@
 #pragma once
 
 #include "heartbeat/cli/drill/sample.hpp"
+#include "heartbeat/wire/local/control.hpp"
 
 #include <cstdint>
+#include <optional>
 #include <set>
 #include <string>
 #include <vector>
@@ -37,6 +39,8 @@ std::string port_label(const Sample& healthy, const std::string& port);
 std::string objection_to_faults(const Sample& sample);
 /// A wrong fence device can hit any node, so no guarded VM may run anywhere.
 std::string objection_to_power_off(const Sample& sample, const std::string& node);
-std::string objection_to_reset(const Sample& sample);
+/// `obstacle`: why `watchdog test` would refuse.
+std::string objection_to_reset(const Sample& sample,
+                               const std::optional<wire::Complaint>& obstacle = std::nullopt);
 
 }  // namespace inquest::cli::drill

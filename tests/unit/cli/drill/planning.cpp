@@ -114,6 +114,11 @@ TEST_CASE("a route over an unlisted interface is not relied on") {
     CHECK(plan_cable(replies.sample(), "eth0").objection != "");
 }
 
+TEST_CASE("no reset is offered that the watchdog test would refuse") {
+    const wire::Complaint obstacle{"not tested", "a VM runs here", "stop it"};
+    CHECK(objection_to_reset(recorded_sample("healthy"), obstacle) == "a VM runs here; stop it");
+}
+
 TEST_CASE("VMs and the quorum are not put at risk") {
     Sample sample = recorded_sample("healthy");
     CHECK(name_list(sample.voters) == "n1, n2 and n3");
