@@ -78,11 +78,12 @@ std::string onboard_port(const std::vector<EthernetPort>& ports, std::size_t num
 std::optional<SharedBmcPort> shared_bmc_port(const Ipmitool& ipmitool,
                                              const std::filesystem::path& net) {
     constexpr const char* supermicro = "10876";
+    constexpr const char* supermicro_second = "47488";
     constexpr const char* dell = "674";
     const std::vector<EthernetPort> ports = ethernet_ports(net);
     const std::string vendor = ipmitool_field(ipmitool({"mc", "info"}), "Manufacturer ID");
     if (vendor.empty()) return std::nullopt;
-    if (vendor == supermicro) {
+    if (vendor == supermicro || vendor == supermicro_second) {
         // Reads the LAN mode: 0 dedicated, 1 shared, 2 failover.
         const std::string mode =
             leading_word(std::istringstream(ipmitool({"raw", "0x30", "0x70", "0x0c", "0"})));

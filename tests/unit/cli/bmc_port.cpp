@@ -14,6 +14,7 @@ TEST_CASE("bmc port: each vendor is asked in its own way") {
     CHECK(board.supermicro(" 01\n").name == "eth0");
     CHECK_FALSE(board.supermicro(" 01\n").is_fallback);
     CHECK(board.supermicro(" 02\n").is_fallback);
+    CHECK(board.port(47488, {{"raw 0x30 0x70 0x0c 0", " 01\n"}}).name == "eth0");
     CHECK(board.port(674, {{"delloem lan get active", "\nLOM2\n"}}).name == "eth1");
     CHECK(board.port(674, {{"delloem lan get active", "\ndedicated\n"}}).name == "none");
     CHECK(board.port(343, {}).name == "none");
