@@ -374,6 +374,8 @@ std::string warnings_text(const Screen& screen, const Json& status) {
     for (const Json& shared : list_of(status, "shared_paths"))
         warn(text_of(shared, "name") + ": " + text_of(shared, "what") + ": " +
              text_of(shared, "remedy"));
+    for (const Json& path : list_of(status, "path_warnings"))
+        warn(text_of(path, "what") + ": see `inquest paths`");
     for (const Json& node : list_of(status, "fenceable")) {
         const std::string state = text_of(node, "state"), name = text_of(node, "node");
         if (state == "unfenceable")

@@ -225,6 +225,7 @@ ordered_json brief_status(const NodeReport& report, const ReplyContext& k) {
             {"peers", std::move(peers)},
             {"flapping", flapping(k)},
             {"shared_paths", shared_paths(k)},
+            {"path_warnings", path_warnings(k)},
             {"fence", fence_seen_here(k)},
             {"fenceable", fenceable(k)},
             {"fence_warnings", fence_warnings(k)}};

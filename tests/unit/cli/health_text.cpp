@@ -147,4 +147,10 @@ TEST_SUITE("cli health text") {
 }
 
 }  // namespace
+TEST_CASE("status warns of a path that is getting worse") {
+    const Json reply = Json::parse(R"({"path_warnings":[{"what":"eth0 runs at 100 Mb/s"}]})");
+    CHECK(warnings_text(Screen{}, reply) ==
+          "Warning: eth0 runs at 100 Mb/s: see `inquest paths`.\n");
+}
+
 }  // namespace inquest::cli::health_text_test
