@@ -37,6 +37,7 @@ class Redfish(ThreadingHTTPServer):
         self.address = address
         self.power = "On"
         self.password = PASSWORD
+        self.system = SYSTEM  # the URI at which the machine answers
         self.delay = 0.0  # seconds for each reading of the system
         self.resets: list[str] = []
 
@@ -55,9 +56,10 @@ class Redfish(ThreadingHTTPServer):
             },
             SYSTEMS: {
                 "@odata.type": "#ComputerSystemCollection.ComputerSystemCollection",
-                "Name": "Systems", "Members@odata.count": 1, "Members": [{"@odata.id": SYSTEM}],
+                "Name": "Systems", "Members@odata.count": 1,
+                "Members": [{"@odata.id": self.system}],
             },
-            SYSTEM: {
+            self.system: {
                 "@odata.type": "#ComputerSystem.v1_22_0.ComputerSystem",
                 "Id": "1", "Name": "System", "SystemType": "Physical", "PowerState": self.power,
                 "Actions": {"#ComputerSystem.Reset": reset},

@@ -11,7 +11,7 @@ from console import tokens_on
 from drilling import results
 from fencing import push, start_fenced
 from laboratory import Lab
-from redfish import PASSWORD, SYSTEM, USER, Redfish, redfish
+from redfish import PASSWORD, SYSTEM, SYSTEMS, USER, Redfish, redfish
 from test_drill import drill_on_n1
 from test_setup import address, at_terminal, bmcs, scripted
 
@@ -177,3 +177,22 @@ def test_a_bmc_too_slow_for_its_timeout_is_not_ready_but_is_tried(lab: Lab) -> N
         bmc.delay = 0
         lab.must("n1", "inquest", "fence", "off", "n4", "--yes")
         expect(bmc.resets == ["ForceOff"], f"the device is still used: {bmc.resets}")
+
+
+@needs(nodes=4, members="ledger")
+def test_the_wizard_adds_a_second_machine_of_one_redfish_bmc(lab: Lab) -> None:
+    with redfish(lab, "n2") as bmc:
+        give_n4_a_bmc(lab, bmc, PASSWORD)
+        push(lab, re.sub(r"(?m)^( *)(username = .*)$", rf'\1systems_uri = "{SYSTEM}"\n\1\2',
+                         settings(lab)))
+        expect(SYSTEM in settings(lab), "bmc-n4 names its machine")
+        answers = (
+            f"watchdog = 'none'\n[bmc]\naddress = '{bmc.address}'\nuser = '{USER}'\n"
+            f"password = '{PASSWORD}'\nssl_insecure = true\n"
+        )
+        said = scripted(lab, "n1", answers + f"systems_uri = '{SYSTEM}'\n")
+        expect(said.code == 1 and "address of bmc-n4" in said.err, f"that is n4: {said}")
+        bmc.system = f"{SYSTEMS}/2"
+        answers = answers.replace("ssl_insecure", f"systems_uri = '{bmc.system}'\nssl_insecure")
+        said = scripted(lab, "n1", answers)
+        expect(bmc.system in settings(lab), f"another URI is another machine: {said}")
