@@ -58,8 +58,10 @@ Gaps health_gaps(const Session& session) {
                            " on every path: see `inquest paths`");
     }
     for (const Json& probe : list_of(status, "fence")) {
-        const bool is_off = wire::power_reply_of(text_of(probe, "why")) == wire::PowerReply::off;
-        if (!flag_of(probe, "ready") || (is_off && !flag_of(probe, "outdated")))
+        const bool is_off = text_of(probe, "why").ends_with(wire::status_off);
+        // A device that is too slow has answered, and only causes a warning.
+        const bool has_answered = flag_of(probe, "ready") || flag_of(probe, "slow");
+        if (!has_answered || (is_off && !flag_of(probe, "outdated")))
             gaps.push_back("the answer \"on\" of " + text_of(probe, "device") + " about " +
                            text_of(probe, "node") + " to " + text_of(probe, "from") +
                            ": see `inquest fence status`");
@@ -121,7 +123,9 @@ bool offer_arming(const Session& session) {
         [](const AgreedMember& one) { return one.standing == AgreedMember::Standing::joined; });
     Gaps gaps = design_gaps(state, session.host());
     // The wizard may have just corrected a password.
-    if (is_whole) must(status_after_retry(session.command, [](const Json&) { return true; }));
+    if (is_whole)
+        must(status_after_retry(session.command,
+                                [](const Json& probe) { return !flag_of(probe, "slow"); }));
     Gaps passing = is_whole ? health_gaps(session) : Gaps();
     Waiting waiting(gaps.empty() ? session.command.life.timeout : "5s");
     while (!passing.empty() && waiting.goes_on(passing.front())) passing = health_gaps(session);
