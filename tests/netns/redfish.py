@@ -36,6 +36,8 @@ class Redfish(ThreadingHTTPServer):
         super().__init__((address, 443), Request)
         self.address = address
         self.power = "On"
+        self.password = PASSWORD
+        self.system = SYSTEM  # the URI at which the machine answers
         self.delay = 0.0  # seconds for each reading of the system
         self.resets: list[str] = []
 
@@ -54,9 +56,10 @@ class Redfish(ThreadingHTTPServer):
             },
             SYSTEMS: {
                 "@odata.type": "#ComputerSystemCollection.ComputerSystemCollection",
-                "Name": "Systems", "Members@odata.count": 1, "Members": [{"@odata.id": SYSTEM}],
+                "Name": "Systems", "Members@odata.count": 1,
+                "Members": [{"@odata.id": self.system}],
             },
-            SYSTEM: {
+            self.system: {
                 "@odata.type": "#ComputerSystem.v1_22_0.ComputerSystem",
                 "Id": "1", "Name": "System", "SystemType": "Physical", "PowerState": self.power,
                 "Actions": {"#ComputerSystem.Reset": reset},
@@ -90,7 +93,7 @@ class Request(BaseHTTPRequestHandler):
             self.end_headers()
 
     def is_logged_in(self) -> bool:
-        login = base64.b64encode(f"{USER}:{PASSWORD}".encode()).decode()
+        login = base64.b64encode(f"{USER}:{self.server.password}".encode()).decode()
         return self.headers.get("Authorization") == f"Basic {login}"
 
     def refuse(self, code: int, message: str) -> None:

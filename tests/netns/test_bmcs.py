@@ -8,9 +8,11 @@ from typing import Any
 
 from check import eventually, events, expect, expect_one_error, needs, status
 from console import tokens_on
+from drilling import results
 from fencing import push, start_fenced
 from laboratory import Lab
-from redfish import PASSWORD, SYSTEM, USER, Redfish, redfish
+from redfish import PASSWORD, SYSTEM, SYSTEMS, USER, Redfish, redfish
+from test_drill import drill_on_n1
 from test_setup import address, at_terminal, bmcs, scripted
 
 NODES = ["n1", "n2", "n3", "n4"]
@@ -72,7 +74,7 @@ def give_n4_a_bmc(lab: Lab, bmc: Redfish, password: str) -> None:
         name = "bmc-n4"
         agent = "fence_redfish"
         secrets = "bmc"
-        timeout = "20s"
+        timeout = "40s"
         options = {{ip = "{bmc.address}", username = "{USER}", ssl_insecure = true}}
         """)
 
@@ -93,7 +95,7 @@ def test_a_repaired_slow_bmc_arms_with_a_warning_and_fences(lab: Lab) -> None:
         expect_one_error(lab.run("n1", "inquest", "arm").err, "wrong user or password")
 
         set_password(lab, PASSWORD)
-        bmc.delay = 3.8
+        bmc.delay = 7.6
         armed = lab.must("n1", "inquest", "arm")
         expect("bmc-n4 needs about" in armed.err, f"it warns: {armed}")
         table = lab.must("n1", "inquest", "fence", "status").out
@@ -124,3 +126,73 @@ def test_members_take_turns_and_a_restarted_one_gets_all_rows(lab: Lab) -> None:
         eventually(lambda: len(probes(lab)) == 3, "n1 has all rows again")
         down_ms = (time.monotonic() - stopped) * 1000
         expect(any(one["age_ms"] > down_ms for one in probes(lab)), "with their true ages")
+
+
+@needs(nodes=4, members="ledger")
+def test_a_bmc_that_reports_a_running_node_off_is_named(lab: Lab) -> None:
+    with redfish(lab, "n1") as bmc:
+        bmc.power = "Off"
+        give_n4_a_bmc(lab, bmc, PASSWORD)
+        eventually(lambda: len(probes(lab)) == 3, "every member has probed")
+        words = "bmc-n4 reports n4 off while it runs"
+        doctor = lab.run("n1", "inquest", "doctor", "--json")
+        expect(doctor.code == 1 and words in doctor.out, f"doctor fails: {doctor}")
+        drill = drill_on_n1(lab, "fence")
+        expect(results(drill.end(1))[-1] == "failed", f"so does the drill: {drill.screen()}")
+        expect(words in drill.report(), f"with the reason: {drill.screen()}")
+        armed = lab.must("n1", "inquest", "arm")
+        expect(words in " ".join(armed.err.split()), f"arm warns: {armed}")
+
+
+@needs(nodes=4, members="ledger")
+def test_the_wizard_keeps_a_shared_password_that_works_for_another_bmc(lab: Lab) -> None:
+    with redfish(lab, "n1") as odd, redfish(lab, "n2") as usual:
+        odd.password = "only-for-n3"
+        give_n4_a_bmc(lab, usual, PASSWORD)
+        push(lab, settings(lab) + f"""
+            [[fence.device]]
+            name = "bmc-n3"
+            agent = "fence_redfish"
+            secrets = "bmc"
+            options = {{ip = "{odd.address}", username = "{USER}", ssl_insecure = true}}
+            """)
+        said = scripted(lab, "n1", (
+            f"watchdog = 'none'\n[bmc]\naddress = 'none'\npassword = '{odd.password}'\n"
+        ))
+        expect("works for bmc-n4, so it stays" in " ".join(said.out.split()), f"why: {said}")
+        stored = lab.must("n1", "cat", "/etc/inquest/fence/bmc").out
+        expect(PASSWORD in stored, "the shared file is unchanged")
+
+
+@needs(nodes=4, members="ledger")
+def test_a_bmc_too_slow_for_its_timeout_is_not_ready_but_is_tried(lab: Lab) -> None:
+    with redfish(lab, "n1") as bmc:
+        bmc.delay = 10.1
+        give_n4_a_bmc(lab, bmc, PASSWORD)
+        eventually(lambda: len(probes(lab)) == 2 and probes(lab, ready=False), "all have probed")
+        (own,) = probes(lab, ready=False)
+        expect(own["slow"] and "bmc-n4 needs about" in own["why"], f"with the reason: {own}")
+        armed = lab.must("n1", "inquest", "arm")
+        expect("bmc-n4 needs about" in armed.err, f"arm only warns: {armed}")
+        bmc.delay = 0
+        lab.must("n1", "inquest", "fence", "off", "n4", "--yes")
+        expect(bmc.resets == ["ForceOff"], f"the device is still used: {bmc.resets}")
+
+
+@needs(nodes=4, members="ledger")
+def test_the_wizard_adds_a_second_machine_of_one_redfish_bmc(lab: Lab) -> None:
+    with redfish(lab, "n2") as bmc:
+        give_n4_a_bmc(lab, bmc, PASSWORD)
+        push(lab, re.sub(r"(?m)^( *)(username = .*)$", rf'\1systems_uri = "{SYSTEM}"\n\1\2',
+                         settings(lab)))
+        expect(SYSTEM in settings(lab), "bmc-n4 names its machine")
+        answers = (
+            f"watchdog = 'none'\n[bmc]\naddress = '{bmc.address}'\nuser = '{USER}'\n"
+            f"password = '{PASSWORD}'\nssl_insecure = true\n"
+        )
+        said = scripted(lab, "n1", answers + f"systems_uri = '{SYSTEM}'\n")
+        expect(said.code == 1 and "address of bmc-n4" in said.err, f"that is n4: {said}")
+        bmc.system = f"{SYSTEMS}/2"
+        answers = answers.replace("ssl_insecure", f"systems_uri = '{bmc.system}'\nssl_insecure")
+        said = scripted(lab, "n1", answers)
+        expect(bmc.system in settings(lab), f"another URI is another machine: {said}")

@@ -11,11 +11,15 @@
 #include "heartbeat/core/settings/fence_text.hpp"
 #include "heartbeat/files/own_file.hpp"
 
+#include <tl/expected.hpp>
+
 #include <algorithm>
 #include <filesystem>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
+#include <utility>
 #include <vector>
 
 namespace inquest::cli::setup {
@@ -66,10 +70,14 @@ std::string usual_user(const ClusterState& state) {
     return "";
 }
 
-/// An empty `port` is the usual one of either protocol.
+/// An empty `port` is the usual one of either protocol. `system` is the machine at a Redfish BMC;
+/// empty: the whole BMC; nothing: it is not asked yet, and may differ from those in use.
 std::optional<Error> taken_address(const ClusterState& state, const std::string& host,
-                                   const std::string& port) {
+                                   const std::string& port,
+                                   const std::optional<std::string>& system = std::nullopt) {
     for (const FenceDevice& device : state.devices) {
+        const std::string theirs = config::redfish_system(device);
+        if (!theirs.empty() && system != "" && system != theirs) continue;
         const std::string usual = device.agent == redfish_agent ? "443" : "623";
         std::map<std::string, std::string> options{{"ipport", usual}};
         for (const FenceOption& option : device.options) options[option.name] = option.value;
@@ -94,14 +102,20 @@ std::string ask_systems_uri(const Session& session) {
     return session.ask(uri);
 }
 
-/// Tries IPMI, and then offers Redfish. An answer file that has a Redfish port skips IPMI.
-Reported find_protocol(const Session& session, const AgreedMember& self, const std::string& host,
-                       const std::string& user, std::string& last_port, FenceDevice& device) {
+/// Tries IPMI, and then offers Redfish. An answer file that has a Redfish port skips IPMI, and so
+/// does a BMC that `is_shared` with another node. Fails if another device controls that machine.
+tl::expected<Reported, Error> find_protocol(const Session& session, const AgreedMember& self,
+                                            const std::string& host, const std::string& user,
+                                            bool is_shared, std::string& last_port,
+                                            FenceDevice& device) {
     const Question question{
         "bmc.redfish_port", "HTTPS port for Redfish, or none", last_port,
         [&](const std::string& typed) { return taken_address(session.state(), host, typed); }};
-    std::string port = session.has_answer(question.key) ? session.ask(question) : "none";
+    std::string port =
+        is_shared || session.has_answer(question.key) ? session.ask(question) : "none";
     if (port == "none") {
+        if (is_shared)
+            return tl::unexpected(Error{"only Redfish can select one of this BMC's machines"});
         if (!has_agent(ipmi_agent))
             stop("fence_ipmilan is not installed", "run `apt install fence-agents ipmitool`");
         const Reported power = test_login(session, device, self, DeviceOrigin::typed);
@@ -119,6 +133,9 @@ Reported find_protocol(const Session& session, const AgreedMember& self, const s
     if (const std::string uri = ask_systems_uri(session); !uri.empty())
         device.options.push_back({"systems_uri", uri});
     device.options.push_back({"username", user});
+    if (const auto taken =
+            taken_address(session.state(), host, port, config::redfish_system(device)))
+        return tl::unexpected(*taken);
     return test_login(session, device, self, DeviceOrigin::typed);
 }
 
@@ -165,7 +182,17 @@ std::optional<FenceDevice> ask_own_bmc(const Session& session, const ClusterStat
                         [&](const FenceDevice& other) { return other.secrets == device.secrets; });
         if (!is_in_use || !std::filesystem::exists(secrets_file(session, device)))
             ask_password(session, device, "bmc.password", "");
-        const Reported power = find_protocol(session, self, host, user, redfish_port, device);
+        const bool is_shared = taken_address(state, host, port, "").has_value();
+        if (is_shared) redfish_port = port.empty() ? "443" : port;
+        const auto tested =
+            find_protocol(session, self, host, user, is_shared, redfish_port, device);
+        if (!tested) {
+            if (session.is_scripted())
+                stop(tested.error().message, "correct bmc.address or bmc.systems_uri");
+            tell("FAILED: " + tested.error().message + ".");
+            continue;
+        }
+        const Reported power = *tested;
         if (is_accepted(session, power, !found.empty() && found != host)) {
             if (power != Reported::on)
                 tell("Keeping it, with " + device.agent +
@@ -178,14 +205,27 @@ std::optional<FenceDevice> ask_own_bmc(const Session& session, const ClusterStat
     }
 }
 
-/// Other devices may rely on the stored password, so only one that works replaces it.
-Reported try_other_passwords(const Session& session, FenceDevice& device,
-                             const AgreedMember& node) {
+bool has_logged_in(Reported power) { return power == Reported::on || power == Reported::off; }
+
+/// Secrets files are not replicated, so any other node that runs the device would lack a new one.
+bool may_get_own_secrets(const ClusterState& state, const FenceDevice& device, MemberId self,
+                         MemberId target) {
+    const auto runs_it_too = [&](const AgreedMember& member) {
+        return member.id != self && member.id != target && may_run_device(device, member.id);
+    };
+    return device.plugs.empty() && std::ranges::none_of(state.members, runs_it_too) &&
+           std::ranges::count(state.devices, device.name, &FenceDevice::secrets) == 0;
+}
+
+/// Only a password that works is stored, in the secrets file `file`.
+Reported try_other_passwords(const Session& session, FenceDevice& device, const AgreedMember& node,
+                             const std::string& file) {
     FenceDevice trial = device;
     trial.secrets = "setup-trial";
     while (ask_password(session, trial, password_key(device), "keep")) {
         const Reported power = test_login(session, trial, node, DeviceOrigin::stored);
-        if (power == Reported::on || power == Reported::off) {
+        if (has_logged_in(power)) {
+            device.secrets = file;
             std::filesystem::rename(secrets_file(session, trial), secrets_file(session, device));
             device.options = trial.options;
             return power;
@@ -196,32 +236,84 @@ Reported try_other_passwords(const Session& session, FenceDevice& device,
     return Reported::nothing;
 }
 
-void test_other_bmc(const Session& session, const FenceDevice& stored, const AgreedMember& node) {
-    FenceDevice device = stored;
-    Reported power = test_login(session, device, node, DeviceOrigin::stored);
-    if (power == Reported::nothing && !device.secrets.empty())
-        power = try_other_passwords(session, device, node);
+/// Stores what a successful test has changed in the device.
+void store_tested_bmc(const Session& session, const FenceDevice& stored,
+                      const FenceDevice& device) {
     // With plugs the device stands for several BMCs, whose suites may differ.
-    if (power != Reported::on || device == stored || !device.plugs.empty()) return;
+    if (device == stored || !device.plugs.empty()) return;
     // The test can take minutes, and another node's wizard may have changed the device.
     const ClusterState state = session.state();
     if (std::ranges::count(state.devices, stored) == 0) return;
     session.change(FenceDeviceSet{device});
-    tell((device.agent == redfish_agent ? "Stored ssl_insecure for "
-                                        : "Stored the cipher suite of ") +
-         device.name + ".");
+    if (device.secrets != stored.secrets)
+        tell("Stored the password of " + device.name + " in " +
+             secrets_file(session, device).string() + ".");
+    if (device.options != stored.options)
+        tell((device.agent == redfish_agent ? "Stored ssl_insecure for "
+                                            : "Stored the cipher suite of ") +
+             device.name + ".");
 }
 
+/// Tests the BMCs of other nodes. A secrets file that works for one of them is never replaced.
+class OtherBmcs {
+ public:
+    OtherBmcs(const Session& session, MemberId self) : session_(session), self_(self) {}
+
+    /// False: another password may help.
+    bool test(const FenceDevice& stored, const AgreedMember& node) {
+        FenceDevice device = stored;
+        const Reported power = test_login(session_, device, node, DeviceOrigin::stored);
+        take(power, stored, device);
+        return power != Reported::nothing || stored.secrets.empty();
+    }
+
+    /// Pre: all BMCs are tested.
+    void repair(const FenceDevice& stored, const AgreedMember& node) {
+        if (replaced_.contains(stored.secrets) && test(stored, node)) return;
+        std::string file = stored.secrets;
+        if (const auto user = passed_.find(file); user != passed_.end()) {
+            tell("The password in " + secrets_file(session_, stored).string() + " works for " +
+                 user->second + ", so it stays.");
+            if (!may_get_own_secrets(session_.state(), stored, self_, node.id))
+                return tell("If the BMC of " + node.name +
+                            " has another one, give its device a `secrets` file of its own on "
+                            "every node that runs it (docs/guides/fencing.md).");
+            file = stored.name;
+        }
+        tell("Another password may work for " + stored.name + ".");
+        FenceDevice device = stored;
+        const Reported power = try_other_passwords(session_, device, node, file);
+        if (has_logged_in(power)) replaced_.insert(file);
+        take(power, stored, device);
+    }
+
+ private:
+    void take(Reported power, const FenceDevice& stored, const FenceDevice& device) {
+        if (has_logged_in(power)) passed_.try_emplace(device.secrets, device.name);
+        if (power == Reported::on) store_tested_bmc(session_, stored, device);
+    }
+
+    const Session& session_;
+    MemberId self_;
+    std::map<std::string, std::string> passed_;  ///< by secrets file: a device that accepts it
+    std::set<std::string> replaced_;             ///< secrets files
+};
+
 void test_other_bmcs(const Session& session, const ClusterState& state, MemberId self) {
+    OtherBmcs bmcs(session, self);
+    std::vector<std::pair<const FenceDevice*, const AgreedMember*>> failed;
     for (const AgreedMember& member : state.members) {
         for (const FenceDevice& device : state.devices) {
             const bool is_its_own = member.fence.levels.empty()
                                         ? device.name == bmc_name(member)
                                         : config::names_device(member.fence, device.name);
-            if (member.id != self && is_its_own && is_bmc(device) && may_run_device(device, self))
-                test_other_bmc(session, device, member);
+            if (member.id == self || !is_its_own || !is_bmc(device) ||
+                !may_run_device(device, self))
+                continue;
+            if (!bmcs.test(device, member)) failed.emplace_back(&device, &member);
         }
     }
+    for (const auto& [device, member] : failed) bmcs.repair(*device, *member);
 }
 
 /// Beside a witness the wizard lists the nodes that run its devices; a new node adds itself.
