@@ -42,7 +42,7 @@ void acquit_heard_members(const Condemnations::Context& context) {
     }
 }
 
-/// A member that is heard is acquitted instead, unless it cannot learn which VMs it has lost. An
+/// A member that is heard is acquitted instead, unless it cannot learn which VMs were revoked. An
 /// uncommitted entry may be that acquittal.
 void record_expired_watchdogs(const Condemnations::Context& context) {
     Step& step = context.fencing.step;

@@ -32,8 +32,8 @@ class VmOwnership {
     /// The newest report of each host, this one included.
     placement::Hosts hosts(const Replica& replica) const;
     std::optional<VmAssigned> next_assignment(const Replica& replica) const;
-    /// False while a member that has lost VMs by a receipt or a storage fence has not applied that
-    /// loss. An acquittal would give it leases while its own state still names it as their owner.
+    /// False while a member has not applied the receipt or storage fence that revoked its VMs. An
+    /// acquittal would give it leases while its own state still names it as their owner.
     bool has_applied_vm_losses(const Replica& replica, const Followers& followers,
                                MemberId member) const;
 

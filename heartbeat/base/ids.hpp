@@ -24,7 +24,8 @@ inline constexpr MemberId no_member_id{};
 /// A path's index in the cluster's list of paths, 0..paths_max-1.
 using PathId = Strong<std::uint8_t, struct PathIdTag>;
 
-/// One boot of a member, a durable counter from 1; 0 is "never heard".
+/// A member's durable counter, from 1; 0 is "never heard". It rises at each boot, and may rise
+/// within one.
 using Incarnation = Strong<std::uint32_t, struct IncarnationTag>;
 
 /// One run of the daemon within an incarnation, from 1.

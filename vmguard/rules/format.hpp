@@ -1,5 +1,5 @@
-// The format in which a hypervisor defines its VMs. The rules treat a definition as a text, and ask
-// this interface for all that they need to know of it. Implementations are pure.
+// What differs between hypervisors, above all the format of a VM's definition. The rules treat a
+// definition as a text, and ask this interface about it. Implementations are pure.
 #pragma once
 
 #include "vmguard/domain/disks.hpp"

@@ -148,7 +148,7 @@ struct AgreedMember {
     /// A fence order against an earlier boot that may still take effect. Until it expires, this
     /// boot gets no VM and does not unfence itself.
     std::optional<OpenOrder> pending_fence{};
-    /// The newest entry that acquitted it after a storage fence, which may have cost it VMs.
+    /// The newest entry that acquitted it after a storage fence, which may have revoked its VMs.
     std::uint64_t loss_index = 0;
     Enforcement enforcement = Enforcement::on;  ///< of `incarnation`
     bool keeps_vms = false;  ///< in maintenance: its VMs were left there by `--keep-vms`

@@ -24,7 +24,7 @@ std::string describe_poison_pill(std::uint64_t condemnation) {
 }  // namespace
 
 /// CLOCK_MONOTONIC_RAW is read only at each wake. A beat that is sent between two wakes gets the
-/// earlier reading, which can only shorten a lease.
+/// earlier sample, which can only shorten a lease.
 Reading Node::reading(Instant now) const { return {now, raw_}; }
 
 void Node::on(const LedgerView& update, Instant now, Actions&) {
