@@ -178,7 +178,7 @@ void add_false_power_offs(const Command& command, Json& checks) {
     const Or<Json> status = ask(command, {.verb = wire::Verb::status});
     if (!status) return;
     for (const FalsePowerOff& one : false_power_offs(*status, host->cluster.devices))
-        checks.push_back(doctor_check("fencing of " + one.node, "failed", one.what, one.remedy));
+        checks.push_back(doctor_check("fencing of " + one.node, "warning", one.what, one.remedy));
 }
 
 /// The local checks, then the daemon's; where it cannot be asked, that is a check that failed.

@@ -136,7 +136,7 @@ def test_a_bmc_that_reports_a_running_node_off_is_named(lab: Lab) -> None:
         eventually(lambda: len(probes(lab)) == 3, "every member has probed")
         words = "bmc-n4 reports n4 off while it runs"
         doctor = lab.run("n1", "inquest", "doctor", "--json")
-        expect(doctor.code == 1 and words in doctor.out, f"doctor fails: {doctor}")
+        expect(doctor.code == 3 and words in doctor.out, f"doctor warns: {doctor}")
         drill = drill_on_n1(lab, "fence")
         expect(results(drill.end(1))[-1] == "failed", f"so does the drill: {drill.screen()}")
         expect(words in drill.report(), f"with the reason: {drill.screen()}")
