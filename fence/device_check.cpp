@@ -80,7 +80,7 @@ class Check {
     void error(std::string_view option, std::string what, std::string why, std::string remedy) {
         complain(Severity::error, option, std::move(what), std::move(why), std::move(remedy));
     }
-    void error(const config::Objection& objection) {
+    void error(const config::FenceConfigError& objection) {
         error("", objection.what, objection.why, objection.remedy);
     }
 

@@ -70,7 +70,7 @@ struct Orders::Order {
     Clock::time_point received = Clock::now();
     asio::steady_timer deadline;
     asio::steady_timer pause;
-    std::variant<std::monostate, OffPlan, OnPlan, ProbePlan, Rehearsal> plan;
+    std::variant<std::monostate, OffOperation, OnOperation, ProbeOperation, Rehearsal> plan;
     std::string program;
     Secrets secrets;
     std::optional<Processes::Id> process;
@@ -162,11 +162,11 @@ void Orders::begin(const Handle& order) {
 
 void Orders::begin_asking(const Handle& order, const wire::AgentCall& call) {
     if (const auto* const off = std::get_if<wire::FenceOff>(&order->order))
-        order->plan = OffPlan(off->check_first);
+        order->plan = OffOperation(off->check_first);
     else if (std::holds_alternative<wire::FenceOn>(order->order))
-        order->plan = OnPlan();
+        order->plan = OnOperation();
     else if (std::holds_alternative<wire::FenceProbe>(order->order))
-        order->plan = ProbePlan();
+        order->plan = ProbeOperation();
     if (!prepare(order, call)) return;
     std::visit(
         [&](auto& plan) {
@@ -213,9 +213,9 @@ void Orders::follow(const Handle& order, const Step& step) {
     order->pause.expires_after(std::get<Pause>(step).length);
     order->pause.async_wait([this, order](boost::system::error_code error) {
         if (error || order->is_answered) return;
-        if (auto* const off = std::get_if<OffPlan>(&order->plan))
+        if (auto* const off = std::get_if<OffOperation>(&order->plan))
             return follow(order, off->paused(order->left()));
-        follow(order, OnPlan::paused(order->left()));
+        follow(order, OnOperation::paused(order->left()));
     });
 }
 
@@ -323,7 +323,7 @@ void Orders::log(const Order& order, const wire::AgentReport& said) const {
     if (std::holds_alternative<wire::FenceProbe>(order.order) &&
         wire::power_reply_of(said.why) == wire::PowerReply::on)
         return;
-    std::string why = wire::presentable(said.why, wire::agent_why_bytes_max);
+    std::string why = wire::sanitize(said.why, wire::agent_why_bytes_max);
     std::replace(why.begin(), why.end(), '"', '\'');
     surroundings_.log(
         fmt::format("order={} asks={} {} answer={} took_ms={} why=\"{}\"", order.id().value,

@@ -27,11 +27,11 @@ Duration status_timeout(Duration left) {
 
 // ---- Off ----------------------------------------------------------------------------------------
 
-Step OffPlan::begin(Duration left) {
+Step OffOperation::begin(Duration left) {
     return become(check_first_ == wire::CheckFirst::yes ? State::precheck : State::switching, left);
 }
 
-Step OffPlan::become(State state, Duration left) {
+Step OffOperation::become(State state, Duration left) {
     state_ = state;
     // `off` takes three logins and a status one, so half its time is enough for a slow device.
     const Duration limit = std::max(status_timeout(left), std::min(left, off_took_ / 2));
@@ -45,7 +45,7 @@ Step OffPlan::become(State state, Duration left) {
     return Conclude{};
 }
 
-Step OffPlan::on_agent_exit(const ProcessEnd& end, Duration left) {
+Step OffOperation::on_agent_exit(const ProcessEnd& end, Duration left) {
     switch (state_) {
         case State::precheck:
         case State::verifying: return on_status(end, left);
@@ -68,7 +68,7 @@ Step OffPlan::on_agent_exit(const ProcessEnd& end, Duration left) {
     return Conclude{};
 }
 
-Step OffPlan::on_status(const ProcessEnd& end, Duration left) {
+Step OffOperation::on_status(const ProcessEnd& end, Duration left) {
     const bool precheck = state_ == State::precheck;
     const bool was_polled = std::exchange(was_polled_, !precheck);
     switch (agent_status(end)) {
@@ -87,20 +87,20 @@ Step OffPlan::on_status(const ProcessEnd& end, Duration left) {
     return precheck ? become(State::switching, left) : not_off(left);
 }
 
-Step OffPlan::not_off(Duration left) {
+Step OffOperation::not_off(Duration left) {
     if (left <= pause_) return Conclude{AgentOutcome::failed, fmt::format("timed out: {}", last_)};
     const Pause pause{pause_};
     pause_ = std::min(pause_ * 2, pause_max);
     return pause;
 }
 
-Step OffPlan::paused(Duration left) { return become(State::verifying, left); }
+Step OffOperation::paused(Duration left) { return become(State::verifying, left); }
 
 // ---- On -----------------------------------------------------------------------------------------
 
-Step OnPlan::begin(Duration left) { return RunAgent{AgentAction::on, left}; }
+Step OnOperation::begin(Duration left) { return RunAgent{AgentAction::on, left}; }
 
-Step OnPlan::on_agent_exit(const ProcessEnd& end, Duration left) {
+Step OnOperation::on_agent_exit(const ProcessEnd& end, Duration left) {
     if (!has_succeeded_) {
         if (!end.was_good()) return Conclude{AgentOutcome::failed, described("on", end)};
         has_succeeded_ = true;
@@ -122,13 +122,15 @@ Step OnPlan::on_agent_exit(const ProcessEnd& end, Duration left) {
     return pause;
 }
 
-Step OnPlan::paused(Duration left) { return RunAgent{AgentAction::status, status_timeout(left)}; }
+Step OnOperation::paused(Duration left) {
+    return RunAgent{AgentAction::status, status_timeout(left)};
+}
 
 // ---- Probe --------------------------------------------------------------------------------------
 
-Step ProbePlan::begin(Duration left) { return RunAgent{AgentAction::status, left}; }
+Step ProbeOperation::begin(Duration left) { return RunAgent{AgentAction::status, left}; }
 
-Step ProbePlan::on_agent_exit(const ProcessEnd& end, Duration left) {
+Step ProbeOperation::on_agent_exit(const ProcessEnd& end, Duration left) {
     if (is_confirming_) {
         if (end.was_good()) return Conclude{AgentOutcome::ready, wire::status_off};
         return Conclude{AgentOutcome::failed,

@@ -40,9 +40,9 @@ inline constexpr Duration pause_max = std::chrono::seconds(2);
 /// The least timeout of one status call. A call that hangs must leave time for others.
 inline constexpr Duration status_timeout_min = std::chrono::seconds(3);
 
-class OffPlan {
+class OffOperation {
  public:
-    explicit OffPlan(wire::CheckFirst check_first) : check_first_(check_first) {}
+    explicit OffOperation(wire::CheckFirst check_first) : check_first_(check_first) {}
 
     // `left` is the remaining time of the order.
     Step begin(Duration left);
@@ -71,7 +71,7 @@ class OffPlan {
 };
 
 /// Unfencing: restores a node's access to its storage.
-class OnPlan {
+class OnOperation {
  public:
     static Step begin(Duration left);
     Step on_agent_exit(const ProcessEnd& end, Duration left);
@@ -83,7 +83,7 @@ class OnPlan {
 };
 
 /// Checks that the device works: its status must be on or off.
-class ProbePlan {
+class ProbeOperation {
  public:
     Step begin(Duration left);
     Step on_agent_exit(const ProcessEnd& end, Duration left);

@@ -33,7 +33,7 @@ class Rehearsal {
     wire::AgentCall call_;
     std::vector<std::string> secrets_;
     State state_ = State::metadata;
-    ProbePlan probe_;
+    ProbeOperation probe_;
     std::vector<wire::FenceStep> steps_;
 };
 

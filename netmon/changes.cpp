@@ -7,9 +7,9 @@
 
 namespace inquest::netmon {
 
-Changes::Changes(std::vector<Wanted> wanted) { follow(std::move(wanted)); }
+Changes::Changes(std::vector<Wanted> wanted) { update_from(std::move(wanted)); }
 
-void Changes::follow(std::vector<Wanted> wanted) {
+void Changes::update_from(std::vector<Wanted> wanted) {
     std::vector<Told> told;
     told.reserve(wanted.size());
     for (Wanted& path : wanted) {

@@ -32,7 +32,7 @@ class Changes {
     explicit Changes(std::vector<Wanted> wanted);
 
     /// Other paths. What was said of one that is wanted as before stays said.
-    void follow(std::vector<Wanted> wanted);
+    void update_from(std::vector<Wanted> wanted);
 
     /// Judges all paths, and appends what is new to `changes`.
     void judge(const Table& table, std::vector<Change>& changes, std::span<const Way> ways = {});

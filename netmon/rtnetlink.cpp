@@ -151,8 +151,8 @@ Result<Watch> Watch::open(std::vector<Wanted> wanted, int buffer_bytes) {
     return Watch(std::move(state));
 }
 
-void Watch::follow(std::vector<Wanted> wanted) {
-    state_->changes.follow(std::move(wanted));
+void Watch::update_from(std::vector<Wanted> wanted) {
+    state_->changes.update_from(std::move(wanted));
     state_->has_changed = true;
 }
 

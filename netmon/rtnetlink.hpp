@@ -45,7 +45,7 @@ class Watch {
     ~Watch();
 
     /// Watches for these paths from now on; the next read tells of those that are new or elsewhere.
-    void follow(std::vector<Wanted> wanted);
+    void update_from(std::vector<Wanted> wanted);
 
     /// Readable when there are notices. Non-blocking.
     int fd() const;

@@ -27,7 +27,7 @@ class BeatExchange {
     /// Readable when a datagram has come.
     int fd() const { return datagrams_->fd(); }
     Hello hello() const;
-    void follow(const CardPeers& wanted) { peers_.follow(wanted); }
+    void update_from(const CardPeers& wanted) { peers_.update_from(wanted); }
     bool knows(MemberId peer) { return peers_.find(peer) != nullptr; }
 
     /// Tells a peer where this node's datagrams go. Pre: knows(said.from).

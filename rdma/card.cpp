@@ -150,8 +150,8 @@ std::optional<CardFault> Card::serve(Instant now) {
 }
 
 void Card::follow_peers() {
-    opened_->beats->follow(wanted_);
-    opened_->pulses->follow(wanted_);
+    opened_->beats->update_from(wanted_);
+    opened_->pulses->update_from(wanted_);
 }
 
 /// A peer asks where this node's datagrams go, or wants to read its pulse.

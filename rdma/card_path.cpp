@@ -44,7 +44,7 @@ Result<void> CardPath::open() {
     line_ = line;
     full_ = 0;
     dropped_seen_ = 0;
-    follow(pace_);
+    update_from(pace_);
     set_peers(CardPeers(peers_));
     const auto started = start_card_thread(std::move(line));
     if (!started) line_.reset();
@@ -58,7 +58,7 @@ void CardPath::close() {
     line_.reset();
 }
 
-void CardPath::follow(CardPace pace) {
+void CardPath::update_from(CardPace pace) {
     pace_ = pace;
     if (line_ == nullptr) return;
     line_->patience = pace.patience.count();

@@ -60,7 +60,7 @@ class CardPath {
     void close();
     bool is_open() const { return line_ != nullptr; }
     const CardOptions& options() const { return options_; }
-    void follow(CardPace pace);
+    void update_from(CardPace pace);
     void set_peers(const CardPeers& peers);
 
     /// To all peers, or to one. What cannot be sent now is lost, and counted.

@@ -13,7 +13,7 @@ template <typename State>
 class PeerList {
  public:
     /// A peer whose address has changed starts with a new state.
-    void follow(const CardPeers& wanted) {
+    void update_from(const CardPeers& wanted) {
         all_.remove_if([&](const State& state) {
             return std::find(wanted.begin(), wanted.end(), state.peer) == wanted.end();
         });

@@ -26,8 +26,8 @@ Result<void> PulseExchange::open(ibv_context* card) {
     return error == 0 ? Result<void>{} : failed(error);
 }
 
-void PulseExchange::follow(const CardPeers& wanted) {
-    peers_.follow(wanted);
+void PulseExchange::update_from(const CardPeers& wanted) {
+    peers_.update_from(wanted);
     std::erase_if(exhibits_,
                   [&](const Exhibited& each) { return peers_.find(each.to) == nullptr; });
 }

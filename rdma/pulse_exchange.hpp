@@ -31,7 +31,7 @@ class PulseExchange {
     [[nodiscard]] Result<void> open(ibv_context* card);
     /// Readable when a read has completed.
     int fd() const { return bell_->fd; }
-    void follow(const CardPeers& wanted);
+    void update_from(const CardPeers& wanted);
 
     /// Lets a peer read this node's memory.
     void accept(MemberId reader, End request);

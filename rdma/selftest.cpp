@@ -96,7 +96,7 @@ class Asking {
     /// All reads that come within `length`.
     std::vector<Duration> reads(Duration length) {
         std::vector<Duration> all;
-        path_.follow({.patience = answer_max, .pulse_every = read_every});
+        path_.update_from({.patience = answer_max, .pulse_every = read_every});
         path_.drain_pulses([](const PulseRead&) {});
         const Instant begin = boot_now();
         while (boot_now() < begin + length) {

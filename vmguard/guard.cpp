@@ -21,10 +21,10 @@ constexpr Duration report_interval = 1s;
 
 }  // namespace
 
-Guard::Guard(boost::asio::io_context& io, const Settings& settings, const Format& format,
+Guard::Guard(boost::asio::io_context& io, const Settings& settings, const DriverTraits& format,
              const MakeHypervisor& make_hypervisor, Log log)
     : io_(io),
-      format_(format),
+      driver_(format),
       log_(std::move(log)),
       state_(settings.state),
       store_(settings.run),
@@ -98,14 +98,14 @@ void Guard::receive(const wire::GuardOrder& message) {
     if (const auto* desired = std::get_if<wire::DesiredState>(&message)) {
         if (admits_vms(*desired) && !store_.mark_idle(false))
             return log_("duty=ignored why=\"guard.idle cannot be removed\"");
-        hypervisor_->follow(*desired);
-        peers_.follow(*desired);
+        hypervisor_->update_from(*desired);
+        peers_.update_from(*desired);
         reconciler_.receive(*desired, read_clocks());
     } else if (const auto* lease = std::get_if<wire::LeaseUpdate>(&message)) {
         reconciler_.receive(*lease, read_clocks());
     } else if (const auto* piece = std::get_if<wire::DefinitionPiece>(&message)) {
         reconciler_.receive(*piece, read_clocks());
-    } else if (const auto* wanted = std::get_if<wire::CandidateRequest>(&message)) {
+    } else if (const auto* wanted = std::get_if<wire::VmLookupRequest>(&message)) {
         ask_for(*wanted);
     }
     act_soon();
@@ -118,7 +118,7 @@ void Guard::receive_listing(const Listing& listing) {
     if (std::exchange(silence_, listing.error) != listing.error) reconciler_.repeat_preflight();
     reconciler_.receive_listing(listing, read_clocks());
     for (const ListedVm& vm : listing.vms) {
-        if (reconciler_.is_guarded(vm.uuid)) writes_.follow(vm, listing.asked);
+        if (reconciler_.is_guarded(vm.uuid)) writes_.update_from(vm, listing.asked);
     }
     act_soon();
 }

@@ -33,7 +33,7 @@ class Guard {
     using Log = std::function<void(const std::string&)>;
 
     /// Throws Failure where a part of it cannot begin.
-    Guard(boost::asio::io_context& io, const Settings& settings, const Format& format,
+    Guard(boost::asio::io_context& io, const Settings& settings, const DriverTraits& format,
           const MakeHypervisor& make_hypervisor, Log log);
 
     /// systemd stops the machine: every VM moves or stops.
@@ -52,7 +52,7 @@ class Guard {
 
     void receive(const wire::GuardOrder& message);
     void receive_listing(const Listing& listing);
-    void ask_for(const wire::CandidateRequest& wanted);
+    void ask_for(const wire::VmLookupRequest& wanted);
     void take(const Candidate& candidate);
     void answer_inquiries();
     /// Schedules one step for all that has happened by then.
@@ -70,7 +70,7 @@ class Guard {
     void report();
 
     boost::asio::io_context& io_;
-    const Format& format_;
+    const DriverTraits& driver_;
     Log log_;
     std::filesystem::path state_;
     RecordStore store_;

@@ -15,9 +15,9 @@ namespace {
 constexpr std::size_t inquiries_max = 16;
 
 /// A stopped VM may have its next start on any node, so its firmware state is saved now.
-wire::CandidateFound answer_to(const Format& format, const Enrollment& enrollment,
+wire::VmLookupResult answer_to(const DriverTraits& format, const Enrollment& enrollment,
                                std::uint32_t offset, const Hypervisor::Adoption& adopt_firmware) {
-    wire::CandidateFound answer = assess_enrollment(format, enrollment, offset, storage::identify);
+    wire::VmLookupResult answer = assess_enrollment(format, enrollment, offset, storage::identify);
     if (!answer.problems.empty()) return answer;
     for (const std::string& note : adopt_firmware()) {
         if (!note.empty()) answer.notes.push_back(note);
@@ -66,7 +66,7 @@ void Guard::ask_storage(const Tasks& tasks) {
 }
 
 /// inquestd repeats its question until it has the answer.
-void Guard::ask_for(const wire::CandidateRequest& wanted) {
+void Guard::ask_for(const wire::VmLookupRequest& wanted) {
     if (inquiries_.size() >= inquiries_max) inquiries_.clear();
     const auto [inquiry, is_new] = inquiries_.emplace(wanted.name, Inquiry{0, read_clocks().now});
     inquiry->second.offset = wanted.offset;
@@ -94,7 +94,7 @@ void Guard::answer_inquiries() {
             hypervisor_->firmware_adopter(enrollment->candidate.definition,
                                           enrollment->agreed ? Guarded::already : Guarded::not_yet);
         lanes_.take("domain " + name,
-                    [this, enrollment, offset = inquiry.offset, job, format = &format_] {
+                    [this, enrollment, offset = inquiry.offset, job, format = &driver_] {
                         return [this, answer = answer_to(*format, *enrollment, offset, job)] {
                             inquiries_.erase(answer.name);
                             daemon_.send(answer);

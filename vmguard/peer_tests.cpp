@@ -11,7 +11,7 @@ constexpr Duration bad_peer_tested_each = std::chrono::minutes(1);
 
 }  // namespace
 
-void PeerTests::follow(const wire::DesiredState& desired) {
+void PeerTests::update_from(const wire::DesiredState& desired) {
     const bool owns =
         std::any_of(desired.vms.begin(), desired.vms.end(), [](const wire::DesiredVm& vm) {
             return vm.goal == wire::VmGoal::run || vm.goal == wire::VmGoal::leave;

@@ -16,7 +16,7 @@ namespace inquest::vmguard {
 class PeerTests {
  public:
     /// Only a node that owns a VM tests. A peer that returns is tested again.
-    void follow(const wire::DesiredState& desired);
+    void update_from(const wire::DesiredState& desired);
     /// The peers to test now; `finish` is to follow for each.
     std::vector<wire::MigrationPeer> begin_due(Instant now);
     /// `error`: nothing if the hypervisors have connected.

@@ -30,7 +30,7 @@ std::vector<VmUuid> WriteWatch::recorded_vms() const {
     return vms;
 }
 
-void WriteWatch::follow(const ListedVm& vm, Instant now) {
+void WriteWatch::update_from(const ListedVm& vm, Instant now) {
     if (!is_active(vm.run_state) || vm.pid == 0) return;
     Recording& last = recordings_[vm.uuid];
     const bool has_changed = last.vm != vm;

@@ -27,7 +27,7 @@ class WriteWatch {
 
     /// The VMs whose writes an earlier guard has not seen end.
     std::vector<VmUuid> recorded_vms() const;
-    void follow(const ListedVm& vm, Instant now);
+    void update_from(const ListedVm& vm, Instant now);
     /// Pre: the VM's QEMU has ended.
     void check(const VmUuid& uuid, const std::vector<domain::Disk>& disks, const Checked& done);
     /// Its writes have ended without a check.

@@ -105,7 +105,7 @@ Instant Agreement::next_deadline() const {
     if (orders_.has_new_orders()) return replica_.now;
     Instant next = std::min(
         {raft_deadline(replica_), orders_.next_deadline(replica_), requests_.next_deadline()});
-    if (!frozen()) next = std::min({next, power_.next_deadline(), vms_.next_deadline()});
+    if (!is_suspended()) next = std::min({next, power_.next_deadline(), vms_.next_deadline()});
     if (coordinator() != no_member_id)
         next = std::min(next, coordinates() ? coordinate_due_ : reporter_.next_deadline());
     return next;
@@ -119,10 +119,10 @@ void Agreement::on(Step& step, const Wake& wake) {
     if (const auto ahead = seconds_ahead())
         attempts_.holds().date_fences(state(), step.now(), wake.wall_seconds - *ahead);
     const bool waits = campaigns_late(replica_) && step.now() < raft_deadline(replica_);
-    if (!frozen() && !waits) step_raft(step, ledger::Wake{});
+    if (!is_suspended() && !waits) step_raft(step, ledger::Wake{});
     requests_.send_due({step, keys_, followers_}, reporter_);
     orders_.issue(step);
-    if (frozen()) return;
+    if (is_suspended()) return;
     follow_heartbeats(step);
     vms_.report_if_due(step, reporter_.has_coordinator(replica_));
     coordinate(step);
@@ -153,14 +153,14 @@ void Agreement::on(Step& step, const ledger::Persisted& persisted) {
     if (!replica_.outdated) step_raft(step, persisted);
 }
 
-/// A write that ends late can still make a frozen candidate the leader. It then checks its quorum
-/// first.
+/// A write that ends late can still make a suspended candidate the leader. It then checks its
+/// quorum first.
 void Agreement::on(Step& step, const DiskStatus& disk) {
-    const bool was_frozen = frozen();
+    const bool was_suspended = is_suspended();
     if (disk.space != DiskStatus::Space::enough && coordinates())
         step_raft(step, ledger::StepDown{});
     replica_.space = disk.space;
-    if (was_frozen && coordinates()) step_raft(step, ledger::Wake{});
+    if (was_suspended && coordinates()) step_raft(step, ledger::Wake{});
 }
 
 void Agreement::on(Step& step, const Ask& ask) {
@@ -176,7 +176,7 @@ void Agreement::on(Step& step, const Proposals& proposals) {
 void Agreement::on(Step& step, const Reachability& reachability) {
     if (reachability.heard != replica_.reachability.heard) leadership_.on_heard_members_changed();
     replica_.reachability = reachability;
-    if (!frozen()) follow_heartbeats(step);
+    if (!is_suspended()) follow_heartbeats(step);
 }
 
 void Agreement::follow_heartbeats(Step& step) {
@@ -186,7 +186,7 @@ void Agreement::follow_heartbeats(Step& step) {
 
 void Agreement::on(Step& step, const PowerResult& result) {
     const std::optional<PowerOffReport> seen = power_.take(replica_, result);
-    if (frozen()) return;
+    if (is_suspended()) return;
     follow_heartbeats(step);
     if (seen) power_.broadcast(step, *seen);
 }
@@ -202,7 +202,7 @@ void Agreement::on(Step& step, const placement::HypervisorStatus& seen) {
 // ---- Other members ------------------------------------------------------------------------------
 
 void Agreement::on(Step& step, const Heard& heard) {
-    if (frozen()) return;
+    if (is_suspended()) return;
     switch (heard.channel) {
         case Channel::ledger:
         case Channel::snapshot: {

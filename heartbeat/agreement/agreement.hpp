@@ -56,7 +56,7 @@ class Agreement {
 
     MemberId coordinator() const { return replica_.coordinator(); }
     bool coordinates() const { return replica_.coordinates(); }
-    bool frozen() const { return replica_.frozen(); }
+    bool is_suspended() const { return replica_.is_suspended(); }
     const std::optional<std::string>& outdated() const { return replica_.outdated; }
     bool is_durable() const { return replica_.is_durable(); }
     /// Until then the state may name this node as the owner of a VM that it has lost, so the
@@ -77,7 +77,9 @@ class Agreement {
 
     /// True if the state was confirmed within confirmation_lifetime. Only then may this node switch
     /// a fence device. Any request of its own that is applied in time confirms it.
-    bool is_current(Instant now) const { return orders_.is_current(replica_, now); }
+    bool has_recent_read_barrier(Instant now) const {
+        return orders_.has_recent_read_barrier(replica_, now);
+    }
     bool needs_barrier() const { return orders_.needs_barrier(replica_); }
     bool is_in_boot_grace(const Condemnation& condemnation) const {
         return orders_.is_in_boot_grace(replica_, condemnation);

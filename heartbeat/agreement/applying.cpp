@@ -96,7 +96,7 @@ void Agreement::notify_parts(const ledger::Entry& entry, const Applied& applied)
     if (boot != nullptr && applied.outcome == EntryRefusal::none)
         condemnations_.on_boot_applied(boot->member, replica_.now);
     if (std::holds_alternative<FenceBegun>(read.body))
-        attempts_.holds().follow(state(), replica_.now);
+        attempts_.holds().update_from(state(), replica_.now);
     vms_.on_applied(state(), read);
     forget_removed();
     if (state().vms.list.empty()) return;
@@ -117,7 +117,7 @@ void Agreement::install(Step& step, const ledger::Snapshot& snapshot) {
     keys_.keys_changed(state().index);
     vms_.on_snapshot(state());
     condemnations_.on_snapshot(step.now());
-    attempts_.holds().follow(state(), step.now());
+    attempts_.holds().update_from(state(), step.now());
     orders_.find_own_boot(replica_);
     forget_removed();
     followers_.on_applied(state());

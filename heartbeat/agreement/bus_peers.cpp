@@ -19,7 +19,7 @@ constexpr std::size_t passing_max = members_max;
 
 }  // namespace
 
-void BusPeers::follow(std::vector<MemberId> members, Instant now) {
+void BusPeers::update_from(std::vector<MemberId> members, Instant now) {
     for (const MemberId member : members_) {
         if (!contains(members, member)) passing_.push_back({member, now + linger});
     }

@@ -20,7 +20,7 @@ namespace inquest::agreement {
 class BusPeers {
  public:
     /// Sets the members. Those that are gone stay as peers until expire() drops them.
-    void follow(std::vector<MemberId> members, Instant now);
+    void update_from(std::vector<MemberId> members, Instant now);
     /// Call it for each authentic, direct beat of a sender that is no known member. True: the bus
     /// must reach it.
     bool meet(MemberId stranger, const Agreement& agreement, Instant now);

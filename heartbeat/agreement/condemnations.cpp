@@ -9,9 +9,9 @@
 namespace inquest::agreement {
 namespace {
 
-bool has_applied_vm_losses(const Condemnations::Context& context, MemberId member) {
-    return context.vms.has_applied_vm_losses(context.fencing.step.replica(), context.followers,
-                                             member);
+bool has_applied_revocations(const Condemnations::Context& context, MemberId member) {
+    return context.vms.has_applied_revocations(context.fencing.step.replica(), context.followers,
+                                               member);
 }
 
 /// Null unless the core hears the condemned member again.
@@ -36,7 +36,7 @@ void acquit_heard_members(const Condemnations::Context& context) {
     Step& step = context.fencing.step;
     if (!step.replica().is_all_committed()) return;
     for (const AcquitProposal& proposal : context.fencing.proposals.acquit) {
-        if (!has_applied_vm_losses(context, proposal.member)) continue;
+        if (!has_applied_revocations(context, proposal.member)) continue;
         if (context.attempts.has_manual_fence_due(context.fencing, proposal.member)) continue;
         step.propose_if_valid(acquittal(context, proposal));
     }
@@ -48,7 +48,7 @@ void record_expired_watchdogs(const Condemnations::Context& context) {
     Step& step = context.fencing.step;
     for (const ElapsedProposal& proposal : context.fencing.proposals.elapsed) {
         const bool is_heard = heard_again(context, proposal.member) != nullptr;
-        if (is_heard && has_applied_vm_losses(context, proposal.member)) continue;
+        if (is_heard && has_applied_revocations(context, proposal.member)) continue;
         if (!step.replica().is_all_committed()) continue;
         step.propose_if_valid(step.replica().own_entry(
             SelfFenceElapsed{proposal.member, proposal.condemnation, proposal.waited}));
@@ -63,7 +63,7 @@ bool awaits_acquittal(const Condemnations::Context& context, MemberId member,
     if (heard == nullptr) return false;
     const Replica& replica = context.fencing.step.replica();
     const EntryRefusal refusal = check(replica.state, acquittal(context, *heard));
-    if (has_applied_vm_losses(context, member)) return refusal == EntryRefusal::too_soon;
+    if (has_applied_revocations(context, member)) return refusal == EntryRefusal::too_soon;
     return (refusal == EntryRefusal::none || refusal == EntryRefusal::too_soon) &&
            waits.ended < reports_missed_max * replica.settings.report_interval;
 }

@@ -36,7 +36,7 @@ std::optional<std::size_t> usable_level_off(const FenceAttempts::Context& contex
     const Replica& replica = context.step.replica();
     const auto off = context.power.fence_level_off(replica, member);
     if (!off || member.enforcement == Enforcement::on) return off;
-    const FencePlan alone{.levels = {member.fence.levels[*off]}};
+    const FenceTopology alone{.levels = {member.fence.levels[*off]}};
     return is_confirmed_by_power(replica.state, alone) ? off : std::nullopt;
 }
 

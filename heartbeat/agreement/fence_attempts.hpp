@@ -30,7 +30,9 @@ class FenceAttempts {
     /// True if the member will be acquitted soon, so that an attempt would hit a healthy node.
     using AwaitsAcquittal = std::function<bool(MemberId, const FenceWaits&)>;
 
-    explicit FenceAttempts(const Replica& replica) { holds_.follow(replica.state, replica.now); }
+    explicit FenceAttempts(const Replica& replica) {
+        holds_.update_from(replica.state, replica.now);
+    }
 
     /// Proposes the next hold or attempt, for the condemned nodes in the order of their priority.
     void advance(const Context& context, const AwaitsAcquittal& awaits_acquittal);

@@ -76,14 +76,14 @@ void FenceOrders::on_up_to_date(const Replica& replica) {
     if (replica.state.level < 3 && replica.has_applied_own_term()) confirmed_at_ = replica.now;
 }
 
-bool FenceOrders::is_current(const Replica& replica, Instant now) const {
+bool FenceOrders::has_recent_read_barrier(const Replica& replica, Instant now) const {
     return replica.status == Replica::Status::member && confirmed_at_ &&
            now - *confirmed_at_ <= confirmation_lifetime;
 }
 
 bool FenceOrders::needs_barrier(const Replica& replica) const {
     return replica.state.level >= 3 && replica.status == Replica::Status::member &&
-           !is_current(replica, replica.now) && has_unissued(replica);
+           !has_recent_read_barrier(replica, replica.now) && has_unissued(replica);
 }
 
 // ---- Orders -------------------------------------------------------------------------------------
@@ -134,7 +134,8 @@ void FenceOrders::issue(Step& step) {
         return is_gone;
     });
     if (replica.status != Replica::Status::member || replica.coordinator() == no_member_id) return;
-    if (lacks_read_barrier ? !follows_leader : !is_current(replica, replica.now)) return;
+    if (lacks_read_barrier ? !follows_leader : !has_recent_read_barrier(replica, replica.now))
+        return;
     for (auto& [id, order] : orders) {
         if (waits_for_boot_report(replica, order)) continue;
         if (!issued_.try_emplace(id).second) continue;

@@ -37,7 +37,7 @@ class FenceOrders {
     void on_up_to_date(const Replica& replica);
     void find_own_boot(const Replica& replica);
 
-    bool is_current(const Replica& replica, Instant now) const;
+    bool has_recent_read_barrier(const Replica& replica, Instant now) const;
     bool needs_barrier(const Replica& replica) const;
     /// After a power cut of the whole site the condemned node may be booting too. So a node that
     /// has just booted leaves older condemnations alone for boot_grace.

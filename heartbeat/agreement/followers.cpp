@@ -46,7 +46,8 @@ bool Followers::has_applied(const Replica& replica, MemberId member, std::uint64
 
 bool Followers::have_all_applied(const Replica& replica, std::uint64_t index) const {
     return std::ranges::all_of(replica.state.members, [&](const AgreedMember& member) {
-        return member.id == replica.self() || member.standing == AgreedMember::Standing::invited ||
+        return member.id == replica.self() ||
+               member.join_state == AgreedMember::JoinState::invited ||
                has_applied(replica, member.id, index);
     });
 }
@@ -66,7 +67,7 @@ Level Followers::level_of(const Replica& replica, MemberId member) const {
 std::optional<LevelSet> Followers::next_level(const Replica& replica) const {
     Level level = supported_level;
     for (const AgreedMember& member : replica.state.members) {
-        if (member.standing == AgreedMember::Standing::joined)
+        if (member.join_state == AgreedMember::JoinState::joined)
             level = std::min(level, level_of(replica, member.id));
     }
     if (level <= replica.state.level) return std::nullopt;
@@ -77,7 +78,7 @@ std::vector<MemberId> Followers::level_blockers(const Replica& replica) const {
     std::vector<MemberId> all;
     if (!replica.coordinates() || replica.state.level >= supported_level) return all;
     for (const AgreedMember& member : replica.state.members) {
-        if (member.standing == AgreedMember::Standing::joined &&
+        if (member.join_state == AgreedMember::JoinState::joined &&
             level_of(replica, member.id) < supported_level)
             all.push_back(member.id);
     }

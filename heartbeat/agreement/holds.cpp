@@ -24,7 +24,7 @@ bool is_unexplained(const ClusterState& state, const AgreedMember& condemned) {
     const bool went_alone = stands.hold == Hold::none || stands.hold == Hold::storm;
     const bool is_exempt_from_fencing =
         went_alone && !state.devices.empty() && !is_receipt_needed(state, condemned);
-    return !is_accounted_for(stands) && !is_exempt_from_fencing;
+    return !is_fenced_or_manual(stands) && !is_exempt_from_fencing;
 }
 
 /// Does that member's absence suggest a common cause?
@@ -57,11 +57,11 @@ bool needs_other_levels(const ClusterState& state, const Condemnation& stands) {
 
 }  // namespace
 
-bool is_accounted_for(const Condemnation& condemnation) {
+bool is_fenced_or_manual(const Condemnation& condemnation) {
     return condemnation.receipt != Receipt::none || !condemnation.requested_by.empty();
 }
 
-void Holds::follow(const ClusterState& state, Instant now) {
+void Holds::update_from(const ClusterState& state, Instant now) {
     std::map<std::uint64_t, Stopwatch> timed;
     for (const RecentFence& recent : state.fences)
         timed[recent.condemnation] =
@@ -111,7 +111,7 @@ std::optional<HoldSet> Holds::review(const Context& context, const AgreedMember&
     const Condemnation& stands = *member.condemnation;
     std::erase_if(reviews_,
                   [&](const auto& one) { return context.now - one.second.at > review_lasts; });
-    if (state.level < 3 || is_accounted_for(stands) || stands.hold_lifted) return std::nullopt;
+    if (state.level < 3 || is_fenced_or_manual(stands) || stands.hold_lifted) return std::nullopt;
     if (stands.hold == Hold::none && !needs_other_levels(state, stands)) return std::nullopt;
 
     // The network that has let another node through may be about to let this one through too. A new

@@ -14,7 +14,7 @@
 namespace inquest::agreement {
 
 /// True if the condemnation has a receipt, or an administrator has requested it.
-bool is_accounted_for(const Condemnation& condemnation);
+bool is_fenced_or_manual(const Condemnation& condemnation);
 
 class Holds {
  public:
@@ -28,7 +28,7 @@ class Holds {
     };
 
     /// Starts a stopwatch for each fence of the state that has none.
-    void follow(const ClusterState& state, Instant now);
+    void update_from(const ClusterState& state, Instant now);
     /// Credits each new stopwatch with the time that had passed before it started, so that a
     /// restart does not make an old fence young. `wall_seconds` is the coordinator's time of day.
     void date_fences(const ClusterState& state, Instant now, std::int64_t wall_seconds);

@@ -46,7 +46,7 @@ void HostReports::take(MemberId from, const FindingReport& report) {
     complete(known);
 }
 
-void HostReports::follow(const ClusterState& state) {
+void HostReports::update_from(const ClusterState& state) {
     std::erase_if(known_, [&](const auto& one) { return state.member(one.first) == nullptr; });
 }
 

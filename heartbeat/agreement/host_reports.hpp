@@ -35,7 +35,7 @@ class HostReports {
     void take(MemberId from, const ResourceReport& report, Instant now);
     void take(MemberId from, const FindingReport& report);
     /// Forgets the hosts that are no members any more.
-    void follow(const ClusterState& state);
+    void update_from(const ClusterState& state);
 
     /// Of any age, ascending by member.
     placement::Hosts hosts(Instant now) const;

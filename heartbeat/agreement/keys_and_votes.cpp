@@ -16,7 +16,7 @@ bool has_key(const std::vector<AgreedKey>& keys, const AgreedKey& key) {
 bool uses_token_keys(const Replica& replica) {
     const std::vector<AgreedKey>& token = replica.settings.keys_of_file;
     const AgreedMember* self = replica.state.member(replica.self());
-    const bool joined = self != nullptr && self->standing == AgreedMember::Standing::joined;
+    const bool joined = self != nullptr && self->join_state == AgreedMember::JoinState::joined;
     return !joined && !token.empty() && !has_key(replica.state.keys, token.front());
 }
 
@@ -99,7 +99,7 @@ bool KeysAndVotes::outruns_keys(const Replica& replica, const Followers& followe
         return !followers.has_applied(replica, joined->member, changed_at_);
     return std::holds_alternative<Removed>(entry.body) &&
            std::ranges::any_of(replica.state.members, [&](const AgreedMember& member) {
-               return member.standing == AgreedMember::Standing::joined &&
+               return member.join_state == AgreedMember::JoinState::joined &&
                       followers.has_applied(replica, member.id, 0) &&
                       !followers.has_applied(replica, member.id, changed_at_);
            });

@@ -29,7 +29,7 @@ bool campaigns_late(const Replica& replica) {
 }
 
 Instant raft_deadline(const Replica& replica) {
-    const Instant due = replica.frozen() ? never : replica.raft.next_deadline();
+    const Instant due = replica.is_suspended() ? never : replica.raft.next_deadline();
     return campaigns_late(replica) ? after(due, 2 * replica.settings.ledger.election_max) : due;
 }
 

@@ -75,8 +75,8 @@ LedgerView LogTail::view(const Replica& replica) const {
                     .armed = state.armed == Armed::yes,
                     .condemned = {}};
     std::sort(view.voters.begin(), view.voters.end());
-    // A frozen voter grants too: it acknowledges no new condemnation, so it is part of no majority
-    // that condemns.
+    // A suspended voter grants too: it acknowledges no new condemnation, so it is part of no
+    // majority that condemns.
     view.grants =
         replica.status == Replica::Status::member && ledger::contains(view.voters, replica.self());
     view.may_send_beats = !replica.is_on_another_machine();

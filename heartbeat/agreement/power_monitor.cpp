@@ -14,7 +14,7 @@ using PowerDevices = FixedVector<const FenceDevice*, fence_parts_max>;
 
 PowerDevices power_devices(const ClusterState& state, const FenceLevel& level) {
     PowerDevices all;
-    for (const FencePart& part : level) {
+    for (const FenceMethod& part : level) {
         const FenceDevice* device = state.device(part.device);
         if (device != nullptr && device->proves == FenceProof::power) all.push_back(device);
     }

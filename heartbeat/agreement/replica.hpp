@@ -26,8 +26,8 @@ struct Replica {
     MemberId self() const { return settings.ledger.self; }
     /// True if this member takes no part in Raft: its disk accepts no writes, or its version is too
     /// old.
-    bool frozen() const { return space != DiskStatus::Space::enough || outdated.has_value(); }
-    MemberId coordinator() const { return frozen() ? no_member_id : raft.leader(); }
+    bool is_suspended() const { return space != DiskStatus::Space::enough || outdated.has_value(); }
+    MemberId coordinator() const { return is_suspended() ? no_member_id : raft.leader(); }
     bool coordinates() const { return coordinator() == self(); }
 
     /// The log has no uncommitted entry, so the state shows every earlier proposal.

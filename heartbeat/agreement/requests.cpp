@@ -75,7 +75,7 @@ void Requests::send(Open& request, const Admission& admission, ProgressReporter&
     RequestStatus& status = request.status;
     request.next_try = step.now() + replica.settings.ledger.append_interval;
     request.entry.asked_after = replica.state.level >= 3 ? replica.state.index : 0;
-    if (replica.frozen()) {
+    if (replica.is_suspended()) {
         status.blocker = replica.outdated ? Blocker::outdated : Blocker::no_space;
     } else if (replica.coordinator() == no_member_id) {
         status.blocker = Blocker::no_coordinator;

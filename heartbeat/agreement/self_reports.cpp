@@ -43,7 +43,7 @@ std::optional<ClusterEntry::Body> next_self_report(const ClusterState& state,
     // This node has no state yet. It asks at once, so that the coordinator can refuse a used token.
     if (!state.founded() && own.invitation) return Joined{own.self, *own.invitation};
     if (self == nullptr) return std::nullopt;
-    if (self->standing == AgreedMember::Standing::invited) {
+    if (self->join_state == AgreedMember::JoinState::invited) {
         if (!own.invitation) return std::nullopt;
         return Joined{own.self, *own.invitation};
     }

@@ -26,7 +26,8 @@ constexpr Duration new_coordinator_grace = std::chrono::seconds(2);
 void send_to_all(Step& step, const Request& report) {
     const wire::Bytes bytes = encode(report);
     for (const AgreedMember& member : step.state().members) {
-        if (member.id != step.replica().self() && member.standing == AgreedMember::Standing::joined)
+        if (member.id != step.replica().self() &&
+            member.join_state == AgreedMember::JoinState::joined)
             step.emit(SendMessage{member.id, Channel::request, bytes});
     }
 }
@@ -103,13 +104,13 @@ std::optional<VmAssigned> VmOwnership::next_assignment(const Replica& replica) c
     return placement::plan_vms(replica.state, hosts(replica), replica.wall_seconds()).next;
 }
 
-bool VmOwnership::has_applied_vm_losses(const Replica& replica, const Followers& followers,
-                                        MemberId member) const {
+bool VmOwnership::has_applied_revocations(const Replica& replica, const Followers& followers,
+                                          MemberId member) const {
     const AgreedMember* known = replica.state.member(member);
     // A manual fence may have replaced a condemnation that had its receipt.
-    const bool is_fenced =
-        known != nullptr && known->condemnation &&
-        (is_accounted_for(*known->condemnation) || !known->condemnation->fenced_storages.empty());
+    const bool is_fenced = known != nullptr && known->condemnation &&
+                           (is_fenced_or_manual(*known->condemnation) ||
+                            !known->condemnation->fenced_storages.empty());
     return !is_fenced || replica.state.vms.list.empty() || member == replica.self() ||
            followers.has_applied(replica, member, changed_at_);
 }

@@ -27,7 +27,7 @@ class VmOwnership {
 
     void on_applied(const ClusterState& state, const ClusterEntry& entry);
     void on_snapshot(const ClusterState& state) { changed_at_ = state.index; }
-    void forget_removed(const ClusterState& state) { reports_.follow(state); }
+    void forget_removed(const ClusterState& state) { reports_.update_from(state); }
 
     /// The newest report of each host, this one included. A host that cannot work with the
     /// coordinator counts as silent: it could not take over a VM that migrates to it.
@@ -35,8 +35,8 @@ class VmOwnership {
     std::optional<VmAssigned> next_assignment(const Replica& replica) const;
     /// False while a member has not applied the receipt or storage fence that revoked its VMs. An
     /// acquittal would give it leases while its own state still names it as their owner.
-    bool has_applied_vm_losses(const Replica& replica, const Followers& followers,
-                               MemberId member) const;
+    bool has_applied_revocations(const Replica& replica, const Followers& followers,
+                                 MemberId member) const;
 
  private:
     std::optional<Instant> silent_since(const Replica& replica, MemberId member) const;

@@ -25,18 +25,18 @@ using Instant = BootClock::time_point;
 /// One instant on both clocks that no step can move. CLOCK_BOOTTIME alone is no measure of a lease:
 /// a time daemon may slew it by a tenth. `raw` is CLOCK_MONOTONIC_RAW, the bare oscillator, which
 /// stands still in suspend where the other goes on.
-struct Reading {
+struct ClockSample {
     Instant now;
     Duration raw{};
 };
 
 /// The time between two readings by the faster clock: for a lease that must end.
-constexpr Duration at_most_between(const Reading& from, const Reading& to) {
+constexpr Duration at_most_between(const ClockSample& from, const ClockSample& to) {
     return std::max(to.now - from.now, to.raw - from.raw);
 }
 
 /// The same by the slower clock: for a wait that must have passed. Never below zero.
-constexpr Duration at_least_between(const Reading& from, const Reading& to) {
+constexpr Duration at_least_between(const ClockSample& from, const ClockSample& to) {
     return std::max(Duration::zero(), std::min(to.now - from.now, to.raw - from.raw));
 }
 
@@ -57,7 +57,7 @@ struct Clocks {
     Duration realtime;  ///< CLOCK_REALTIME since 1970
     Duration raw{};     ///< CLOCK_MONOTONIC_RAW since boot, without suspend
 
-    constexpr Reading reading() const { return {now, raw}; }
+    constexpr ClockSample reading() const { return {now, raw}; }
 };
 
 }  // namespace inquest

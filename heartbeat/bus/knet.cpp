@@ -102,7 +102,7 @@ Problem KnetBus::Parts::open_handle(const wire::Keyring& keyring) {
     const auto made = make_handle(options.self, log.write_fd(), options.log_level);
     if (!made) return made.error();
     handle = *made;
-    if (Problem problem = keys.follow(keyring, handle)) return problem;
+    if (Problem problem = keys.update_from(keyring, handle)) return problem;
     const bool done =
         ::knet_handle_crypto_rx_clear_traffic(handle, KNET_CRYPTO_RX_DISALLOW_CLEAR_TRAFFIC) == 0 &&
         ::knet_handle_enable_access_lists(handle, 1) == 0 &&
@@ -124,7 +124,7 @@ Problem KnetBus::Parts::open_door() {
 }
 
 Problem KnetBus::Parts::begin(std::span<const Peer> peers) {
-    const std::vector<std::string> complaints = links.follow(peers, handle);
+    const std::vector<std::string> complaints = links.update_from(peers, handle);
     if (!complaints.empty()) return complaints.front();
     if (::knet_handle_setfwd(handle, 1) != 0) return internal("knet's forwarding", errno);
     return std::nullopt;
@@ -153,12 +153,12 @@ tl::expected<std::unique_ptr<KnetBus>, std::string> KnetBus::start(const KnetOpt
 }
 
 std::vector<std::string> KnetBus::set_peers(std::span<const Peer> peers) {
-    return parts_->links.follow(peers, parts_->handle);
+    return parts_->links.update_from(peers, parts_->handle);
 }
 
 std::optional<std::string> KnetBus::set_keys(const wire::Keyring& keyring) {
     INQUEST_ASSERT(keyring.cluster() == parts_->threshold.cluster);
-    return parts_->keys.follow(keyring, parts_->handle);
+    return parts_->keys.update_from(keyring, parts_->handle);
 }
 
 int KnetBus::fd() const { return parts_->epoll_fd; }

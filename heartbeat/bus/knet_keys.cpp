@@ -64,7 +64,8 @@ BusKey derive_bus_key(const wire::Keyring& keyring, std::size_t place) {
     return key;
 }
 
-std::optional<std::string> KnetKeys::follow(const wire::Keyring& keyring, knet_handle_t handle) {
+std::optional<std::string> KnetKeys::update_from(const wire::Keyring& keyring,
+                                                 knet_handle_t handle) {
     INQUEST_ASSERT(keyring.size() > 0);
     const std::size_t free_place = spoken_ == 0 ? 1 : 0;
     std::size_t first = find(mark_of(keyring, 0));

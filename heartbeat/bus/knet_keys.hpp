@@ -28,8 +28,8 @@ class KnetKeys {
     /// forgotten. Every step leaves the key understood that was spoken before, so no message is
     /// lost. Result: nothing, or what is wrong (then knet speaks what it spoke).
     /// Pre: the keyring has a key.
-    [[nodiscard]] std::optional<std::string> follow(const wire::Keyring& keyring,
-                                                    knet_handle_t handle);
+    [[nodiscard]] std::optional<std::string> update_from(const wire::Keyring& keyring,
+                                                         knet_handle_t handle);
 
  private:
     static constexpr std::size_t places = 2;

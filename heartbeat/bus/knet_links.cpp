@@ -35,7 +35,7 @@ std::string host_complaint(MemberId id, int error) {
 
 }  // namespace
 
-std::vector<std::string> KnetLinks::follow(std::span<const Peer> peers, knet_handle_t handle) {
+std::vector<std::string> KnetLinks::update_from(std::span<const Peer> peers, knet_handle_t handle) {
     complaints_.clear();
     remove_absent(peers, handle);
     for (const Peer& peer : peers) {

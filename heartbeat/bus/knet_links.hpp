@@ -20,7 +20,7 @@ class KnetLinks {
 
     /// Removes, changes and adds what differs; what stays the same is not touched. Result: a
     /// sentence for everything that did not work; the rest did, and the next call tries again.
-    std::vector<std::string> follow(std::span<const Peer> peers, knet_handle_t handle);
+    std::vector<std::string> update_from(std::span<const Peer> peers, knet_handle_t handle);
 
     void remove_all(knet_handle_t handle);
 

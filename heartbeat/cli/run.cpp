@@ -200,7 +200,7 @@ wire::Exit run_doctor(const Command& command) {
         if (const std::string shared = bmc_port_here(command); !shared.empty())
             report["checks"].push_back(doctor_check("BMC port", "ok", shared));
     } else {
-        const wire::Complaint& error = reply.error().error;
+        const wire::ErrorMessage& error = reply.error().error;
         report["checks"].push_back(
             doctor_check("inquestd", "failed", error.what + ": " + error.why, error.remedy));
     }

@@ -135,7 +135,7 @@ tl::expected<Address, AddressProblem> parse_address(std::string_view written) {
     return Address{canonical.data(), family};
 }
 
-std::optional<AddressProblem> misfit(const Address& address, PathKind kind) {
+std::optional<AddressProblem> address_mismatch(const Address& address, PathKind kind) {
     const Family wanted = family_for(kind);
     if (address.family == wanted || (wanted == Family::ipv4 && is_ip(address))) return std::nullopt;
     AddressProblem problem = address_needed(kind);

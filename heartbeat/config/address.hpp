@@ -38,7 +38,7 @@ struct AddressProblem {
 tl::expected<Address, AddressProblem> parse_address(std::string_view written);
 
 /// Why it is no address on a path of this kind; nothing where it is one.
-std::optional<AddressProblem> misfit(const Address& address, PathKind kind);
+std::optional<AddressProblem> address_mismatch(const Address& address, PathKind kind);
 
 /// Can others reach it by IP?
 bool is_ip(const Address& address);

@@ -37,7 +37,7 @@ void add_endpoints(const ClusterState& state, std::size_t place, HostConfig& con
         if (!address)
             problem = address.error();
         else
-            problem = misfit(*address, state.paths[at.path.value].kind);
+            problem = address_mismatch(*address, state.paths[at.path.value].kind);
         if (!problem) {
             config.endpoints.push_back({member.id, at.path, std::move(*address), 0, key});
             continue;

@@ -19,32 +19,33 @@ std::set<std::string> plug_addresses(const FenceDevice& device, MemberId member)
     return addresses;
 }
 
-std::optional<Objection> objection_to_ceph(const FenceDevice& device, MemberId member) {
+std::optional<FenceConfigError> objection_to_ceph(const FenceDevice& device, MemberId member) {
     for (const FenceOption& option : device.options) {
         if (option.name == "key")
-            return Objection{"`key` is exposed", "the configuration is not secret",
-                             "write it into the device's secrets file"};
+            return FenceConfigError{"`key` is exposed", "the configuration is not secret",
+                                    "write it into the device's secrets file"};
     }
     for (const std::string& storage : device.covers) {
         // Proxmox VE names a CephFS like any other of its storages.
         const bool may_be_ceph = storage.starts_with("rbd:") || storage.starts_with("cephfs:") ||
                                  storage.starts_with("pve:");
         if (!may_be_ceph || storage.find('/') != std::string::npos)
-            return Objection{"it cannot cover " + storage, "that is no pool or file system of Ceph",
-                             "write \"rbd:POOL\""};
+            return FenceConfigError{"it cannot cover " + storage,
+                                    "that is no pool or file system of Ceph", "write \"rbd:POOL\""};
     }
     const std::set<std::string> addresses = plug_addresses(device, member);
     const char* const remedy = "list the node's own IP addresses, with commas";
     if (addresses.empty())
-        return Objection{"a plug is missing", "fence_ceph blocks addresses", remedy};
+        return FenceConfigError{"a plug is missing", "fence_ceph blocks addresses", remedy};
     for (const std::string& word : addresses) {
         const auto address = parse_address(word);
         if (!address || !is_ip(*address))
-            return Objection{"a plug has `" + word + "`", "that is no IP address of a host",
-                             remedy};
+            return FenceConfigError{"a plug has `" + word + "`", "that is no IP address of a host",
+                                    remedy};
         for (const FencePlug& other : device.plugs) {
             if (other.member != member && plug_addresses(device, other.member).contains(word))
-                return Objection{"it may cut off the wrong node", "two plugs have " + word, remedy};
+                return FenceConfigError{"it may cut off the wrong node", "two plugs have " + word,
+                                        remedy};
         }
     }
     return std::nullopt;

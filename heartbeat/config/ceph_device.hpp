@@ -15,6 +15,6 @@ inline constexpr const char* ceph_agent = "fence_ceph";
 std::set<std::string> plug_addresses(const FenceDevice& device, MemberId member);
 
 /// Why it could not cut that member off, or would cut another one off too.
-std::optional<Objection> objection_to_ceph(const FenceDevice& device, MemberId member);
+std::optional<FenceConfigError> objection_to_ceph(const FenceDevice& device, MemberId member);
 
 }  // namespace inquest::config

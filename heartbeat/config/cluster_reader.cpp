@@ -164,7 +164,7 @@ class ClusterReader {
                 continue;
             }
             const auto& settings = config_.cluster.paths[path->value];
-            if (const auto problem = misfit(*address, settings.kind)) {
+            if (const auto problem = address_mismatch(*address, settings.kind)) {
                 section.complain(field.value, field.name, problem->what, problem->remedy);
                 continue;
             }

@@ -69,22 +69,22 @@ bool may_switch_outlets(std::string_view agent) {
     return is_listed(agent, power_strips) || kind_of_agent(agent) == AgentKind::unknown;
 }
 
-std::optional<Objection> objection_to_agent(std::string_view agent) {
+std::optional<FenceConfigError> objection_to_agent(std::string_view agent) {
     for (const auto& [name, why] : without_proof) {
         if (name == agent)
-            return Objection{std::string(agent) + " proves nothing", std::string(why),
-                             "choose an agent that switches the power, or the level `self`"};
+            return FenceConfigError{std::string(agent) + " proves nothing", std::string(why),
+                                    "choose an agent that switches the power, or the level `self`"};
     }
     return std::nullopt;
 }
 
-std::optional<Objection> objection_to_plugs(std::string_view agent,
-                                            std::span<const FenceOption> options) {
+std::optional<FenceConfigError> objection_to_plugs(std::string_view agent,
+                                                   std::span<const FenceOption> options) {
     if (std::any_of(options.begin(), options.end(), makes_plug_the_address)) return std::nullopt;
-    return Objection{std::string(agent) + " ignores its plugs",
-                     "it switches the machine at `ip` for every node",
-                     "describe a device without plugs for each node, or set port_as_ip = true and "
-                     "write addresses as plugs"};
+    return FenceConfigError{
+        std::string(agent) + " ignores its plugs", "it switches the machine at `ip` for every node",
+        "describe a device without plugs for each node, or set port_as_ip = true and "
+        "write addresses as plugs"};
 }
 
 }  // namespace inquest::config

@@ -27,7 +27,7 @@ AgentKind kind_of_agent(std::string_view agent);
 bool may_switch_outlets(std::string_view agent);
 
 /// The reason why a device must not be asked for a proof.
-struct Objection {
+struct FenceConfigError {
     std::string what;
     std::string why;
     std::string remedy;
@@ -36,10 +36,10 @@ struct Objection {
 };
 
 /// Objects to the agents of kind `no_proof`.
-std::optional<Objection> objection_to_agent(std::string_view agent);
+std::optional<FenceConfigError> objection_to_agent(std::string_view agent);
 
 /// Objects to the plugs of a controller, unless `options` make them its address.
-std::optional<Objection> objection_to_plugs(std::string_view agent,
-                                            std::span<const FenceOption> options);
+std::optional<FenceConfigError> objection_to_plugs(std::string_view agent,
+                                                   std::span<const FenceOption> options);
 
 }  // namespace inquest::config

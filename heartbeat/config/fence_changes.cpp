@@ -35,7 +35,7 @@ std::vector<std::string> told(const ClusterState& state, const FencePlanSet& set
     const AgreedMember* member = state.member(set.member);
     if (member == nullptr) return {};
     std::vector<std::string> all;
-    const FencePlan& before = member->fence;
+    const FenceTopology& before = member->fence;
     if (before.levels != set.plan.levels)
         all.push_back(fmt::format("{} is switched off by {} instead of {}", member->name,
                                   describe(set.plan), describe(before)));

@@ -58,13 +58,13 @@ bool lacks_plug(const FenceDevice& device, const Switch& reached) {
 }
 
 template <typename Cluster>
-std::optional<Objection> objection_in(const Cluster& cluster, const FenceDevice& device,
-                                      MemberId target) {
+std::optional<FenceConfigError> objection_in(const Cluster& cluster, const FenceDevice& device,
+                                             MemberId target) {
     if (auto objection = objection_to_agent(device.agent)) return objection;
     if (device.proves == FenceProof::power && kind_of_agent(device.agent) == AgentKind::storage)
-        return Objection{device.agent + " does not control power",
-                         "it cuts a node off from its storage",
-                         "set proves = \"storage\", or choose another agent"};
+        return FenceConfigError{device.agent + " does not control power",
+                                "it cuts a node off from its storage",
+                                "set proves = \"storage\", or choose another agent"};
     if (!device.plugs.empty() && kind_of_agent(device.agent) == AgentKind::controller) {
         if (auto objection = objection_to_plugs(device.agent, device.options)) return objection;
     }
@@ -76,7 +76,7 @@ std::optional<Objection> objection_in(const Cluster& cluster, const FenceDevice&
             if (member.id == target || !names_device(member.fence, other.name)) continue;
             const Switch theirs = switch_of(other, member.id);
             if (lacks_plug(other, theirs) || !overlap(own, theirs)) continue;
-            return Objection{
+            return FenceConfigError{
                 "it may switch off the wrong machine",
                 other.name + " switches " + member.name + " at the same address, " + own.address,
                 "give each node its own address or plug"};
@@ -87,13 +87,13 @@ std::optional<Objection> objection_in(const Cluster& cluster, const FenceDevice&
 
 }  // namespace
 
-std::optional<Objection> objection_to(const FenceDevice& device, MemberId target,
-                                      const ClusterConfig& cluster) {
+std::optional<FenceConfigError> config_error_of(const FenceDevice& device, MemberId target,
+                                                const ClusterConfig& cluster) {
     return objection_in(cluster, device, target);
 }
 
-std::optional<Objection> objection_to(const FenceDevice& device, MemberId target,
-                                      const ClusterState& cluster) {
+std::optional<FenceConfigError> config_error_of(const FenceDevice& device, MemberId target,
+                                                const ClusterState& cluster) {
     return objection_in(cluster, device, target);
 }
 
@@ -104,10 +104,10 @@ std::string redfish_system(const FenceDevice& device) {
     return ascii_lower_case(option->value.substr(0, option->value.find_last_not_of('/') + 1));
 }
 
-bool names_device(const FencePlan& plan, const std::string& device) {
+bool names_device(const FenceTopology& plan, const std::string& device) {
     return std::any_of(plan.levels.begin(), plan.levels.end(), [&](const FenceLevel& level) {
         return std::any_of(level.begin(), level.end(),
-                           [&](const FencePart& part) { return part.device == device; });
+                           [&](const FenceMethod& part) { return part.device == device; });
     });
 }
 

@@ -13,15 +13,15 @@
 
 namespace inquest::config {
 
-std::optional<Objection> objection_to(const FenceDevice& device, MemberId target,
-                                      const ClusterConfig& cluster);
-std::optional<Objection> objection_to(const FenceDevice& device, MemberId target,
-                                      const ClusterState& cluster);
+std::optional<FenceConfigError> config_error_of(const FenceDevice& device, MemberId target,
+                                                const ClusterConfig& cluster);
+std::optional<FenceConfigError> config_error_of(const FenceDevice& device, MemberId target,
+                                                const ClusterState& cluster);
 
 /// The machine that a Redfish device selects at its BMC, in a form to compare; empty: none.
 std::string redfish_system(const FenceDevice& device);
 
 /// Does a level of the plan name this device?
-bool names_device(const FencePlan& plan, const std::string& device);
+bool names_device(const FenceTopology& plan, const std::string& device);
 
 }  // namespace inquest::config

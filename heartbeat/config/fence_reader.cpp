@@ -157,7 +157,7 @@ class FenceReader {
     void read_plan(std::size_t place, const Value& table) {
         const Section plan(cluster_file, key_of("node", place) + ".fence", table, complaints_);
         plan.complain_of_unknown({"levels", "delay", "priority", "fate", "any_outlet_suffices"});
-        FencePlan& read = cluster_.members[place].fence;
+        FenceTopology& read = cluster_.members[place].fence;
         for (const std::string& written : texts(plan, "levels")) {
             if (auto level = parse_level(written))
                 read.levels.push_back(std::move(*level));

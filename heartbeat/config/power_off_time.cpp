@@ -1,7 +1,7 @@
 #include "heartbeat/config/power_off_time.hpp"
 
 #include "heartbeat/config/fence_agents.hpp"
-#include "heartbeat/core/settings/phrase.hpp"
+#include "heartbeat/core/settings/text_format.hpp"
 
 #include <algorithm>
 #include <charconv>
@@ -37,9 +37,9 @@ std::optional<SlowPowerOff> slow_power_off(const FenceDevice& device, const std:
         agent_pause(device, "power_wait", device.agent == "fence_ipmilan" ? 2 : 0);
     if (whole <= device.timeout * 3 / 4) return std::nullopt;
     return SlowPowerOff{
-        device.name + " needs about " + phrase(whole) + " to power off " + node +
-            ", and its timeout is " + phrase(device.timeout) + " (one query took " + phrase(query) +
-            ")",
+        device.name + " needs about " + format_duration(whole) + " to power off " + node +
+            ", and its timeout is " + format_duration(device.timeout) + " (one query took " +
+            format_duration(query) + ")",
         lacks_cipher_suite(device)
             ? "run `inquest setup` here to store its cipher suite, or raise its `timeout`"
             : "raise its `timeout` (docs/guides/fencing.md)",

@@ -91,8 +91,8 @@ std::string rendered(const FenceDevice& device, const ClusterState& state) {
     return text;
 }
 
-std::string rendered(const FencePlan& plan) {
-    if (plan == FencePlan{}) return "";
+std::string rendered(const FenceTopology& plan) {
+    if (plan == FenceTopology{}) return "";
     std::vector<std::string> levels;
     for (const FenceLevel& level : plan.levels) levels.push_back(inquest::text(level));
     std::string text = fmt::format("  [node.fence]\n  levels = {}\n", list(levels));

@@ -19,7 +19,7 @@ struct LevelPower {
 
 LevelPower power_of(const ClusterConfig& cluster, MemberId node, const FenceLevel& level) {
     LevelPower power{.is_safe_anyway = has_self_fencing(level)};
-    for (const FencePart& part : level) {
+    for (const FenceMethod& part : level) {
         const FenceDevice* device = find_in(
             cluster.devices, [&](const FenceDevice& each) { return each.name == part.device; });
         if (device == nullptr || device->proves != FenceProof::power) continue;

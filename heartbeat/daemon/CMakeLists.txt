@@ -1,7 +1,7 @@
 add_subdirectory(host)
 add_subdirectory(events)
 add_subdirectory(supervisor)
-add_subdirectory(actors)
+add_subdirectory(clients)
 add_subdirectory(network)
 add_subdirectory(membership)
 add_subdirectory(control)

@@ -261,7 +261,7 @@ void Daemon::reconfigure(HostFiles files) {
     for (const config::Complaint& warning : files.warnings)
         journal_.log(Level::warning, to_string(warning));
     report_configuration(std::move(changes), clocks);
-    links_->follow(interest_of(config_, traffic_.wanted()));
+    links_->update_from(interest_of(config_, traffic_.wanted()));
     loop_->read_links();
     core_.arm_timer();
 }

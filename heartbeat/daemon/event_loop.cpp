@@ -36,7 +36,7 @@ void EventLoop::wake() {
     // 1. Give the core its inputs. A VM that has just started must count before the next feed.
     lease_.accept_watchdog();
     lease_.track_newly_guarded_vms();
-    if (lease_.follow_arming(guard_.ignores_disarm())) guard_.client().send_desired_state();
+    if (lease_.update_arming(guard_.ignores_disarm())) guard_.client().send_desired_state();
     const Clocks clocks = read_clocks();
     receive_heartbeats(clocks);
     guard_.client().receive();
@@ -47,7 +47,7 @@ void EventLoop::wake() {
 
     // 3. Act, and set the next deadline.
     carry_out(clocks);
-    membership_.follow(core_.node().reachability());
+    membership_.update_from(core_.node().reachability());
     publish_rdma_liveness(clocks.now);
     events_.report_hung_peer_events(clocks);
     lease_.tick_watchdog(clocks.now);
@@ -107,7 +107,7 @@ void EventLoop::publish_rdma_liveness(Instant now) {
                          .incarnation = own.incarnation,
                          .session = own.session,
                          .boot_tag = own.boot_tag,
-                         .turns = ++wakes_,
+                         .iterations = ++wakes_,
                          .at = now,
                          .waits = {disk, guard_.client().silent_for(now)}});
 }

@@ -1,7 +1,7 @@
 #include "heartbeat/fencing/fence_view.hpp"
 
 #include "heartbeat/core/cluster/fence_attempt.hpp"
-#include "heartbeat/core/settings/phrase.hpp"
+#include "heartbeat/core/settings/text_format.hpp"
 #include "heartbeat/wire/local/fence_line.hpp"
 
 #include <fmt/format.h>
@@ -24,7 +24,7 @@ bool is_planned(const ClusterState& state, MemberId by, MemberId target, const s
     const auto& run_by = device->run_by;
     const bool may_run_device =
         run_by.empty() || std::find(run_by.begin(), run_by.end(), by) != run_by.end();
-    const auto names_it = [&](const FencePart& part) { return part.device == name; };
+    const auto names_it = [&](const FenceMethod& part) { return part.device == name; };
     return may_run_device &&
            std::any_of(member->fence.levels.begin(), member->fence.levels.end(),
                        [&](const FenceLevel& level) {
@@ -59,7 +59,7 @@ class Failures {
                                          : listing(one.nodes);
             parts.push_back(fmt::format("{} from {}: {}", one.device, from, one.why));
         }
-        return wire::presentable(join(parts, "; "), fence_why_bytes_max);
+        return wire::sanitize(join(parts, "; "), fence_why_bytes_max);
     }
 
  private:
@@ -99,7 +99,7 @@ void FenceView::take(MemberId by, const wire::FenceDeviceReport& report, const C
                       .target = report.target,
                       .device = report.device,
                       .ready = report.ready,
-                      .why = wire::presentable(report.why, fence_why_bytes_max),
+                      .why = wire::sanitize(report.why, fence_why_bytes_max),
                       .seen = ago(report.age),
                       .since = ago(report.held)};
     for (RemoteProbe& known : remote_probes_) {
@@ -111,7 +111,7 @@ void FenceView::take(MemberId by, const wire::FenceDeviceReport& report, const C
     remote_probes_.push_back(std::move(fresh));
 }
 
-void FenceView::follow(const ClusterState& state) {
+void FenceView::update_from(const ClusterState& state) {
     std::erase_if(remote_probes_, [&](const RemoteProbe& probe) {
         return !is_planned(state, probe.by, probe.target, probe.device);
     });

@@ -1,6 +1,6 @@
 // Would fencing work? Joins this node's probe results with those that other members report, and
 // derives for each node whether its fencing plan would succeed. The caller passes each report to
-// take() and each new state to follow(), and calls judge() for the changes.
+// take() and each new state to update_from(), and calls judge() for the changes.
 #pragma once
 
 #include "heartbeat/core/cluster/cluster_state.hpp"
@@ -39,7 +39,7 @@ class FenceView {
     void take(MemberId by, const wire::FenceDeviceReport& report, const ClusterState& state,
               Instant now);
     /// Adopts the state's plans, and drops the results that they no longer cover.
-    void follow(const ClusterState& state);
+    void update_from(const ClusterState& state);
 
     const std::vector<RemoteProbe>& remote_probes() const { return remote_probes_; }
     FenceReadiness readiness(MemberId member) const;

@@ -6,7 +6,7 @@
 
 namespace inquest::fencing {
 
-void PowerHistory::follow(const ClusterState& state, Instant now) {
+void PowerHistory::update_from(const ClusterState& state, Instant now) {
     std::erase_if(targets_, [&](const auto& one) { return state.member(one.first) == nullptr; });
     for (const AgreedMember& member : state.members) {
         const bool is_off =

@@ -12,7 +12,7 @@ namespace inquest::fencing {
 class PowerHistory {
  public:
     /// Call it at each change of the state.
-    void follow(const ClusterState& state, Instant now);
+    void update_from(const ClusterState& state, Instant now);
     /// Takes a probe's result, from any member.
     void take(MemberId target, const std::string& device, const std::string& reply, Instant seen);
     bool is_outdated(MemberId target, const std::string& device, const std::string& reply,

@@ -47,7 +47,7 @@ std::vector<Fenceability> wanted_of(const ClusterState& state, MemberId self) {
     for (const AgreedMember& member : state.members) {
         if (member.id == self) continue;
         for (const FenceLevel& level : member.fence.levels) {
-            for (const FencePart& part : level) {
+            for (const FenceMethod& part : level) {
                 const FenceDevice* device = state.device(part.device);
                 const bool there = std::any_of(wanted.begin(), wanted.end(), [&](const auto& each) {
                     return each.target == member.id && each.device.name == part.device;
@@ -62,7 +62,7 @@ std::vector<Fenceability> wanted_of(const ClusterState& state, MemberId self) {
 
 }  // namespace
 
-void Probes::follow(const ClusterState& state, Instant now) {
+void Probes::update_from(const ClusterState& state, Instant now) {
     std::vector<Fenceability> wanted = wanted_of(state, self_);
     for (Fenceability& one : wanted) {
         const auto known = std::find_if(all_.begin(), all_.end(), [&](const Fenceability& each) {

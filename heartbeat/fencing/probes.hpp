@@ -43,7 +43,7 @@ class Probes {
     Probes(MemberId self, std::uint64_t seed) : self_(self), random_(seed) {}
 
     /// Adopts the plans and devices of the state. A device that is unchanged keeps its result.
-    void follow(const ClusterState& state, Instant now);
+    void update_from(const ClusterState& state, Instant now);
     /// The probes to run now. The caller answers each with take().
     std::vector<agreement::PowerQuery> due(Instant now);
     Instant next_deadline() const;

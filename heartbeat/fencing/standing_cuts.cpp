@@ -28,7 +28,7 @@ std::vector<StandingCuts::Cut> StandingCuts::cuts_in(const ClusterState& state) 
     for (const AgreedMember& member : state.members) {
         if (member.id == self_ || !member.condemnation) continue;
         for (const FenceLevel& level : member.fence.levels) {
-            for (const FencePart& part : level) {
+            for (const FenceMethod& part : level) {
                 const FenceDevice* device = state.device(part.device);
                 if (device == nullptr || !may_run_device(*device, self_)) continue;
                 if (!has_cut(*member.condemnation, *device)) continue;
@@ -41,7 +41,7 @@ std::vector<StandingCuts::Cut> StandingCuts::cuts_in(const ClusterState& state) 
     return all;
 }
 
-void StandingCuts::follow(const Context& context, StepWriter& out) {
+void StandingCuts::update_from(const Context& context, StepWriter& out) {
     std::vector<Cut> standing = cuts_in(context.state);
     for (Cut& cut : standing) cut.due = context.now + check_interval;
     for (Cut& known : cuts_) {

@@ -18,7 +18,7 @@ class StandingCuts {
     explicit StandingCuts(MemberId self) : self_(self) {}
 
     /// The state has changed.
-    void follow(const Context& context, StepWriter& out);
+    void update_from(const Context& context, StepWriter& out);
     void step(const Context& context, StepWriter& out);
     void take(const CommandResult& result, Instant now, StepWriter& out);
 

@@ -24,7 +24,7 @@ RequestId StepWriter::ask(ClusterEntry::Body body, Duration within) {
 }
 
 bool StepWriter::confirm(const Context& context) {
-    if (context.is_current) return true;
+    if (context.has_recent_read_barrier) return true;
     if (context.state.level < 3 || !context.has_coordinator || context.now < barrier_due_)
         return false;
     barrier_due_ = context.now + confirmation_lifetime;

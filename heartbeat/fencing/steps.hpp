@@ -23,8 +23,8 @@ inline constexpr Duration retry_pause = std::chrono::seconds(5);
 struct Context {
     const ClusterState& state;
     Instant now{};
-    bool is_current = false;       ///< Agreement::is_current()
-    bool has_coordinator = false;  ///< and has applied the log that it had at its start
+    bool has_recent_read_barrier = false;  ///< Agreement::has_recent_read_barrier()
+    bool has_coordinator = false;          ///< and has applied the log that it had at its start
     bool has_lease = false;
     RunningVms guests = RunningVms::unknown;
     /// The guard has just reported, and has no VM that this boot does not own.

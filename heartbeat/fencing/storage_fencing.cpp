@@ -21,8 +21,8 @@ StorageFencing::StorageFencing(MemberId self, Incarnation incarnation, std::stri
 
 Steps StorageFencing::step(const Context& context) {
     if (std::exchange(followed_, context.state.index) != context.state.index) {
-        cuts_.follow(context, out_);
-        unfencing_.follow(context, out_);
+        cuts_.update_from(context, out_);
+        unfencing_.update_from(context, out_);
     }
     cuts_.step(context, out_);
     unfencing_.step(context, out_);

@@ -96,14 +96,14 @@ void Unfencing::attempted(std::uint64_t index) {
     }
 }
 
-void Unfencing::follow(const Context& context, StepWriter& out) {
+void Unfencing::update_from(const Context& context, StepWriter& out) {
     const AgreedMember* self = context.state.member(self_);
     if (self == nullptr) return;
     name_ = self->name;
     level_ = context.state.level;
     std::vector<Device> planned;
     for (const FenceLevel& level : self->fence.levels) {
-        for (const FencePart& part : level) {
+        for (const FenceMethod& part : level) {
             const FenceDevice* settings = context.state.device(part.device);
             if (settings == nullptr || settings->proves != FenceProof::storage) continue;
             const std::string key = key_of(*settings, *self);
@@ -123,7 +123,7 @@ void Unfencing::follow(const Context& context, StepWriter& out) {
     if (self->incarnation != incarnation_) return;
     if (self->condemnation && self->condemnation->attempt)
         attempted(self->condemnation->attempt->index);
-    attempted(self->loss_index);
+    attempted(self->revocation_index);
 }
 
 // ---- What is done -------------------------------------------------------------------------------

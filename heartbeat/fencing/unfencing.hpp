@@ -26,7 +26,7 @@ class Unfencing {
     Unfencing(MemberId self, Incarnation incarnation, std::string_view saved);
 
     /// The state has changed.
-    void follow(const Context& context, StepWriter& out);
+    void update_from(const Context& context, StepWriter& out);
     void step(const Context& context, StepWriter& out);
     void take(const CommandResult& result, Instant now, StepWriter& out);
     /// The entry of that index has begun an attempt on this boot. The boot may be acquitted before

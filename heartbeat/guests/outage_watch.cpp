@@ -3,7 +3,7 @@
 #include "heartbeat/base/shell_word.hpp"
 #include "heartbeat/core/cluster/fence_planning.hpp"
 #include "heartbeat/core/cluster/vm_rules.hpp"
-#include "heartbeat/core/settings/phrase.hpp"
+#include "heartbeat/core/settings/text_format.hpp"
 #include "heartbeat/guests/vm_summary.hpp"
 
 #include <fmt/format.h>
@@ -26,7 +26,7 @@ Duration own_reset_time(const ClusterState& state, const AgreedMember& member) {
 Duration level_time(const ClusterState& state, const AgreedMember& member,
                     const FenceLevel& level) {
     Duration longest = has_self_fencing(level) ? own_reset_time(state, member) : Duration::zero();
-    for (const FencePart& part : level) {
+    for (const FenceMethod& part : level) {
         if (const FenceDevice* device = state.device(part.device))
             longest = std::max(longest, device->timeout + fence_answer_time);
     }
@@ -52,10 +52,11 @@ std::string outage_text(const VmOverview& overview, const GuardedVm& vm, Duratio
     const VmSummary standing = summary_of(overview, vm);
     if (standing.state == "failed" && !is_owned(overview.state, vm) && has_given_up(vm))
         return fmt::format("{} stays down: it {}", vm.name, standing.why);
-    const std::string fact =
-        standing.state == "unknown"
-            ? fmt::format("no node has reported {} as running for {}", vm.name, phrase(length))
-            : fmt::format("{} has been down for {} ({})", vm.name, phrase(length), standing.state);
+    const std::string fact = standing.state == "unknown"
+                                 ? fmt::format("no node has reported {} as running for {}", vm.name,
+                                               format_duration(length))
+                                 : fmt::format("{} has been down for {} ({})", vm.name,
+                                               format_duration(length), standing.state);
     if (standing.why.empty())
         return fmt::format("{}: see `inquest explain {}`", fact, shell_word(vm.name));
     return fmt::format("{}: {}", fact, standing.why);
@@ -94,9 +95,11 @@ bool OutageWatch::is_up(const ClusterState& state, const VmView& view, const Gua
            });
 }
 
-std::vector<OutageWatch::Change> OutageWatch::follow(const ClusterState& state, const VmView& view,
-                                                     const placement::Hosts& hosts, Instant now,
-                                                     std::int64_t wall_seconds, bool is_in_quorum) {
+std::vector<OutageWatch::Change> OutageWatch::update_from(const ClusterState& state,
+                                                          const VmView& view,
+                                                          const placement::Hosts& hosts,
+                                                          Instant now, std::int64_t wall_seconds,
+                                                          bool is_in_quorum) {
     const Duration bound = outage_bound(state);
     std::vector<Change> changes;
     std::map<VmUuid, Outage> lasting;
@@ -125,7 +128,7 @@ std::vector<OutageWatch::Change> OutageWatch::follow(const ClusterState& state, 
              runs ? owner_name(state, *vm) : "", ended.since,
              fmt::format("{} {} after {}", ended.name,
                          runs ? "is running again" : "was stopped or unguarded by a command",
-                         phrase(now - ended.since))});
+                         format_duration(now - ended.since))});
     }
     outages_ = std::move(lasting);
     std::erase_if(stopping_since_,

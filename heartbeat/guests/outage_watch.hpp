@@ -41,11 +41,11 @@ class OutageWatch {
 
     /// Call it about once a second. `hosts` and `wall_seconds` are those of plan_vms(), and
     /// `is_in_quorum` is that of VmOverview.
-    std::vector<Change> follow(const ClusterState& state, const VmView& view,
-                               const placement::Hosts& hosts, Instant now,
-                               std::int64_t wall_seconds, bool is_in_quorum = true);
+    std::vector<Change> update_from(const ClusterState& state, const VmView& view,
+                                    const placement::Hosts& hosts, Instant now,
+                                    std::int64_t wall_seconds, bool is_in_quorum = true);
 
-    /// When its outage began, if follow() has reported it and it still lasts.
+    /// When its outage began, if update_from() has reported it and it still lasts.
     std::optional<Instant> overdue_since(const VmUuid& uuid) const;
 
  private:

@@ -52,7 +52,7 @@ std::string cause_of(const wire::VmFault& fault) {
 class Causes {
  public:
     void add(FindingKind kind, std::string text, std::uint32_t number, const VmUuid& vm) {
-        text = wire::presentable(text, placement::finding_text_bytes_max);
+        text = wire::sanitize(text, placement::finding_text_bytes_max);
         std::set<std::string>& texts = texts_[kind];
         if (texts.size() < causes_of_a_kind_max) texts.insert(text);
         if (!texts.contains(text)) text = "see `inquest doctor` there";
@@ -92,13 +92,13 @@ placement::Findings placement_findings(const wire::Preflight& preflight, const C
     }
     for (const wire::HugePageUse& use : preflight.huge_pages)
         causes.add(FindingKind::huge_pages, "", use.page_kib, use.vm);
-    for (const VmUuid& vm : preflight.arrivals) causes.add(FindingKind::examined, "", 0, vm);
+    for (const VmUuid& vm : preflight.arrivals) causes.add(FindingKind::preflight_done, "", 0, vm);
     placement::Findings all = causes.findings();
     for (const wire::PeerConnection& connection : preflight.connections) {
         const AgreedMember* peer = state.member(std::string_view(connection.node));
         if (peer != nullptr && !connection.error.empty())
             all.push_back({FindingKind::no_connection,
-                           wire::presentable(connection.error, placement::finding_text_bytes_max),
+                           wire::sanitize(connection.error, placement::finding_text_bytes_max),
                            peer->id.value});
     }
     if (all.size() > placement::findings_max) all.resize(placement::findings_max);

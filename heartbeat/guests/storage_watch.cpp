@@ -44,8 +44,8 @@ std::string storage_error(const ClusterState& state, const VmView& view, MemberI
                        member->name);
 }
 
-std::vector<StorageWatch::Change> StorageWatch::follow(const ClusterState& state,
-                                                       const VmView& view, Instant now) {
+std::vector<StorageWatch::Change> StorageWatch::update_from(const ClusterState& state,
+                                                            const VmView& view, Instant now) {
     std::vector<Change> changes;
     std::erase_if(degraded_, [&](MemberId id) { return state.member(id) == nullptr; });
     for (const AgreedMember& member : state.members) {

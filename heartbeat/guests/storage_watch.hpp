@@ -24,7 +24,7 @@ class StorageWatch {
         std::string node;
         std::string error;  ///< empty: it is over
     };
-    std::vector<Change> follow(const ClusterState& state, const VmView& view, Instant now);
+    std::vector<Change> update_from(const ClusterState& state, const VmView& view, Instant now);
 
  private:
     std::set<MemberId> degraded_;  ///< as last reported

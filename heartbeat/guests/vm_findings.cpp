@@ -177,8 +177,8 @@ std::string vm_fact(std::string_view name) {
     return fact + '"';
 }
 
-std::vector<FindingWatch::Change> FindingWatch::follow(const ClusterState& state,
-                                                       const VmView& view, Instant now) {
+std::vector<FindingWatch::Change> FindingWatch::update_from(const ClusterState& state,
+                                                            const VmView& view, Instant now) {
     std::vector<Change> changes;
     std::set<Key> ended = std::exchange(standing_, {});
     for (const GuardedVm& vm : state.vms.list) {

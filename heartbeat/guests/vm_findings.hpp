@@ -36,7 +36,7 @@ class FindingWatch {
         std::string_view kind;
         std::string text;  ///< empty: it has ended
     };
-    std::vector<Change> follow(const ClusterState& state, const VmView& view, Instant now);
+    std::vector<Change> update_from(const ClusterState& state, const VmView& view, Instant now);
 
  private:
     using Key = std::tuple<std::string, std::string, std::string_view>;

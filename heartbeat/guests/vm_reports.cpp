@@ -60,7 +60,7 @@ void VmReports::submit_releases(const ClusterState& state) {
         if (releasing_.contains(seen.uuid)) continue;
         auto release = release_of(state.vms, seen, here_);
         if (!release) continue;
-        if (state.level >= 1) release->how = wire::presentable(seen.why, last_stop_bytes_max);
+        if (state.level >= 1) release->how = wire::sanitize(seen.why, last_stop_bytes_max);
         const auto end = std::ranges::find(guard_status_->moves, seen.uuid, &wire::MoveEnd::uuid);
         const AgreedMember* destination = end == guard_status_->moves.end()
                                               ? nullptr
@@ -81,7 +81,7 @@ void VmReports::submit_failed_moves(const ClusterState& state) {
         auto failed =
             ending_moves_.contains(end.uuid) ? std::nullopt : failed_move_of(state.vms, end, here_);
         if (!failed) continue;
-        failed->why = wire::presentable(failed->why, vm_failure_why_bytes_max);
+        failed->why = wire::sanitize(failed->why, vm_failure_why_bytes_max);
         ending_moves_[end.uuid] = requests_.ask(*failed);
     }
 }

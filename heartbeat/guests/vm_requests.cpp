@@ -17,17 +17,17 @@
 namespace inquest::guests {
 namespace {
 
-tl::unexpected<wire::Complaint> refused(std::string why, std::string remedy) {
+tl::unexpected<wire::ErrorMessage> refused(std::string why, std::string remedy) {
     return tl::unexpected(
-        wire::Complaint{"the request is refused", std::move(why), std::move(remedy)});
+        wire::ErrorMessage{"the request is refused", std::move(why), std::move(remedy)});
 }
 
-tl::unexpected<wire::Complaint> no_vm(const std::string& name) {
+tl::unexpected<wire::ErrorMessage> no_vm(const std::string& name) {
     return refused("no VM of the name " + name + " is guarded", "see `inquest vm list`");
 }
 
-tl::expected<MemberId, wire::Complaint> member_of(const ClusterState& state,
-                                                  const std::string& name) {
+tl::expected<MemberId, wire::ErrorMessage> member_of(const ClusterState& state,
+                                                     const std::string& name) {
     if (const AgreedMember* member = state.member(std::string_view(name))) return member->id;
     return refused("there is no node " + name, "see `inquest status` for their names");
 }
@@ -38,8 +38,8 @@ std::string other_node(const ClusterState& state, MemberId id) {
 }
 
 /// Compares names; the guard and the ledger's rules compare identities.
-std::optional<wire::Complaint> shared_disk(const ClusterState& state, const VmUuid& uuid,
-                                           std::string_view definition) {
+std::optional<wire::ErrorMessage> shared_disk(const ClusterState& state, const VmUuid& uuid,
+                                              std::string_view definition) {
     const auto taken = domain::collision(agreed_claims(state.vms), wire::uuid_text(uuid),
                                          domain::back_end_of(definition).disks_of(definition),
                                          [](const domain::Source&) { return domain::Identity{}; });
@@ -48,16 +48,16 @@ std::optional<wire::Complaint> shared_disk(const ClusterState& state, const VmUu
 }
 
 /// `feature` is the subject of the sentence.
-tl::unexpected<wire::Complaint> needs_upgrade(std::string_view feature) {
+tl::unexpected<wire::ErrorMessage> needs_upgrade(std::string_view feature) {
     return refused(
         fmt::format("{} needs release {} on all nodes", feature, inquest::first_version_of(3)),
         "finish the upgrade first: `inquest status` shows the versions");
 }
 
 /// The settings that the user chooses. `known`: the VM, if it is guarded already.
-tl::expected<VmSettings, wire::Complaint> options_of(const wire::VmGuardChange& change,
-                                                     const ClusterState& state,
-                                                     const GuardedVm* known) {
+tl::expected<VmSettings, wire::ErrorMessage> options_of(const wire::VmGuardChange& change,
+                                                        const ClusterState& state,
+                                                        const GuardedVm* known) {
     VmSettings settings{.priority = change.priority,
                         .group = change.group,
                         .on_isolation = change.on_isolation,
@@ -81,7 +81,7 @@ tl::expected<VmSettings, wire::Complaint> options_of(const wire::VmGuardChange& 
         if (!address)
             return refused(fmt::format("{}: {}", written, address.error().what),
                            address.error().remedy);
-        if (const auto problem = config::misfit(*address, PathKind::udp))
+        if (const auto problem = config::address_mismatch(*address, PathKind::udp))
             return refused(problem->what, problem->remedy);
         settings.probes.push_back(address->text);
     }
@@ -117,7 +117,7 @@ MemberId default_keep_node(const ClusterState& state, const GuardedVm& vm, Membe
     const auto is_host = [&](MemberId id) {
         const AgreedMember* member = state.member(id);
         return member != nullptr && member->role != Role::witness &&
-               member->standing == AgreedMember::Standing::joined;
+               member->join_state == AgreedMember::JoinState::joined;
     };
     const auto is_allowed = [&](MemberId id) {
         return allowed.empty() || std::binary_search(allowed.begin(), allowed.end(), id);
@@ -132,9 +132,9 @@ MemberId default_keep_node(const ClusterState& state, const GuardedVm& vm, Membe
 }
 
 /// Returns `no_member_id` below level 3, and on Proxmox VE, whose nodes share one definition.
-tl::expected<MemberId, wire::Complaint> keep_node_of(const wire::VmUnguardChange& change,
-                                                     const ClusterState& state, const GuardedVm& vm,
-                                                     MemberId self) {
+tl::expected<MemberId, wire::ErrorMessage> keep_node_of(const wire::VmUnguardChange& change,
+                                                        const ClusterState& state,
+                                                        const GuardedVm& vm, MemberId self) {
     const bool has_copies = domain::back_end_of(vm.settings.definition.text()).defines_on_each_node;
     if (change.keep_node.empty())
         return has_copies && state.level >= 3 ? default_keep_node(state, vm, self) : no_member_id;
@@ -155,7 +155,7 @@ tl::expected<MemberId, wire::Complaint> keep_node_of(const wire::VmUnguardChange
 
 }  // namespace
 
-std::optional<wire::Complaint> name_refusal(const std::string& name, Level level) {
+std::optional<wire::ErrorMessage> name_refusal(const std::string& name, Level level) {
     const std::size_t most = limits_at(level).vm_name_bytes;
     if (level >= 3 || (name.size() <= most && name.find(' ') == std::string::npos))
         return std::nullopt;
@@ -164,7 +164,7 @@ std::optional<wire::Complaint> name_refusal(const std::string& name, Level level
 }
 
 VmAnswer entry_for(const wire::VmGuardChange& change, const ClusterState& state,
-                   const ThisBoot& here, const wire::CandidateFound* found) {
+                   const ThisBoot& here, const wire::VmLookupResult* found) {
     if (change.keeps_definition) return change_options(change, state);
     if (auto refusal = name_refusal(change.vm, state.level)) return tl::unexpected(*refusal);
     if (found == nullptr || !found->problems.empty() || found->uuid == VmUuid{})
@@ -230,7 +230,7 @@ VmAnswer entry_for(const wire::VmTargetChange& change, const ClusterState& state
     const GuardedVm* vm = state.vms.vm(std::string_view(change.vm));
     if (vm == nullptr) return no_vm(change.vm);
     VmTargetSet request{.uuid = vm->uuid, .target_role = change.target_role};
-    request.from_agreed = change.from_agreed && vm->drift.what != VmDrift::What::none;
+    request.discard_drift = change.discard_drift && vm->drift.what != VmDrift::What::none;
     if (change.is_live_only && state.level < 3) return needs_upgrade("--live");
     const auto destination = change.node.empty() ? no_member_id : member_of(state, change.node);
     const auto from = change.from.empty() ? no_member_id : member_of(state, change.from);

@@ -19,14 +19,14 @@ struct ProposedEntry {
     ClusterEntry::Body body;
     bool more = false;  ///< the change takes several entries: ask for it again
 };
-using VmAnswer = tl::expected<ProposedEntry, wire::Complaint>;
+using VmAnswer = tl::expected<ProposedEntry, wire::ErrorMessage>;
 
 /// Why members of that level cannot guard a VM of this name; nothing: they can.
-std::optional<wire::Complaint> name_refusal(const std::string& name, Level level);
+std::optional<wire::ErrorMessage> name_refusal(const std::string& name, Level level);
 
 /// `found`: the VM as this node's hypervisor has it; nullptr where that is not known.
 VmAnswer entry_for(const wire::VmGuardChange& change, const ClusterState& state,
-                   const ThisBoot& here, const wire::CandidateFound* found);
+                   const ThisBoot& here, const wire::VmLookupResult* found);
 VmAnswer entry_for(const wire::VmUnguardChange& change, const ClusterState& state,
                    const ThisBoot& here);
 VmAnswer entry_for(const wire::VmTargetChange& change, const ClusterState& state);

@@ -2,7 +2,7 @@
 
 #include "heartbeat/core/cluster/vm_options.hpp"
 #include "heartbeat/core/cluster/vm_rules.hpp"
-#include "heartbeat/core/settings/phrase.hpp"
+#include "heartbeat/core/settings/text_format.hpp"
 #include "heartbeat/guests/vm_findings.hpp"
 #include "heartbeat/guests/vm_view.hpp"
 
@@ -246,8 +246,8 @@ Explanation explain_vm(const VmOverview& overview, const GuardedVm& vm) {
                     : fmt::format("{} is {}: no node owns it", vm.name, summary.state));
     if (!summary.why.empty()) explanation.because.push_back(claim(summary.why));
     if (summary.since_seen)
-        explanation.because.push_back(
-            claim(fmt::format("a node last reported it {} ago", phrase(*summary.since_seen))));
+        explanation.because.push_back(claim(
+            fmt::format("a node last reported it {} ago", format_duration(*summary.since_seen))));
     if (vm.failed_move)
         explanation.because.push_back(claim(fmt::format(
             "its move to {} failed: {}", name_of(state, vm.failed_move->to), vm.failed_move->why)));

@@ -80,7 +80,7 @@ std::vector<std::pair<MemberId, wire::VmRemark>> VmView::remarks(const VmUuid& u
     return all;
 }
 
-void VmView::follow(const ClusterState& state) {
+void VmView::update_from(const ClusterState& state) {
     std::erase_if(reports_,
                   [&](const auto& known) { return state.member(known.first) == nullptr; });
     std::erase_if(last_seen_,

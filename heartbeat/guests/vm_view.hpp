@@ -33,7 +33,7 @@ class VmView {
     /// True if it has a question or an answer that is new to this node's guard.
     bool take_disk_report(MemberId by, const wire::DiskReport& disks, Instant now);
     /// Drops the reports of former members.
-    void follow(const ClusterState& state);
+    void update_from(const ClusterState& state);
 
     /// Null if that member has no recent report.
     const Room* room(MemberId member, Instant now) const;

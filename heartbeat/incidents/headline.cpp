@@ -1,6 +1,6 @@
 // An incident in one line: a clause for each fault, the worst first.
 #include "heartbeat/core/detector/verdict.hpp"
-#include "heartbeat/core/settings/phrase.hpp"
+#include "heartbeat/core/settings/text_format.hpp"
 #include "heartbeat/incidents/faults.hpp"
 #include "heartbeat/incidents/incident.hpp"
 
@@ -117,9 +117,9 @@ std::string ended_text(const Clause& clause, std::size_t clause_count) {
     const std::string was = is_one ? "was " : "were ";
     const bool only_fenced = fault.verdict == word(Verdict::fenced);
     std::string text = was + (only_fenced ? fencing_text(fault) : fault.verdict);
-    text += clause.times == 1
-                ? " for " + phrase(clause.length)
-                : fmt::format(" {} times, for {} in all", clause.times, phrase(clause.length));
+    text += clause.times == 1 ? " for " + format_duration(clause.length)
+                              : fmt::format(" {} times, for {} in all", clause.times,
+                                            format_duration(clause.length));
     if (fault.is_fenced && !only_fenced) text += " and " + fencing_text(fault);
     const std::string cause = cause_text(fault);
     if (fault.latest == "removed") return text + ", and " + was + "removed" + cause;

@@ -57,7 +57,7 @@ Result<void> DiskPath::open() {
     auto line = std::make_shared<DiskLine>(options_, std::move(*bell));
     line_ = line;
     dropped_seen_ = 0;
-    follow(pace_);
+    update_from(pace_);
     if (!told_.empty()) tell(DiskSayings(told_));
     const auto started = start_disk_thread(std::move(line));
     if (!started) line_.reset();
@@ -71,7 +71,7 @@ void DiskPath::close() {
     line_.reset();
 }
 
-void DiskPath::follow(DiskPace pace) {
+void DiskPath::update_from(DiskPace pace) {
     pace_ = pace;
     if (line_ == nullptr) return;
     line_->interval = pace.interval.count();

@@ -55,7 +55,7 @@ class DiskPath {
     void close();
     bool is_open() const { return line_ != nullptr; }
     const DiskOptions& options() const { return options_; }
-    void follow(DiskPace pace);
+    void update_from(DiskPace pace);
 
     /// This, and nothing said before it, is to stand in this node's slot.
     void say(std::span<const std::byte> datagram);

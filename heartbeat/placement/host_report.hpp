@@ -17,14 +17,14 @@ namespace inquest::placement {
 /// One result of a host's preflight check, and the VMs that it concerns.
 struct Finding {
     enum class Kind : std::uint8_t {
-        missing,        ///< a start would fail cleanly: a bridge, a disk or a secret is not there
-        wrong_disk,     ///< a name of the VM leads to another disk here
-        no_answer,      ///< the check hangs, or a disk fails
-        backing_off,    ///< a start has just failed here, and the next try waits
-        huge_pages,     ///< the VM takes its memory from the pool of pages of `number` KiB
-        examined,       ///< the VM moves here, and these findings are newer than that move
-        needs_restart,  ///< the VM runs here, and cannot migrate live
-        no_connection,  ///< the hypervisor cannot connect to that of the member `number`
+        missing,         ///< a start would fail cleanly: a bridge, a disk or a secret is not there
+        wrong_disk,      ///< a name of the VM leads to another disk here
+        no_answer,       ///< the check hangs, or a disk fails
+        backing_off,     ///< a start has just failed here, and the next try waits
+        huge_pages,      ///< the VM takes its memory from the pool of pages of `number` KiB
+        preflight_done,  ///< the VM moves here, and these findings are newer than that move
+        needs_restart,   ///< the VM runs here, and cannot migrate live
+        no_connection,   ///< the hypervisor cannot connect to that of the member `number`
     };
     Kind kind = Kind::missing;
     std::string text{};  ///< for display, without the names of the host and of the VMs
@@ -47,7 +47,8 @@ struct HypervisorStatus {
     HostMemory memory{};
     std::uint16_t vcpus = 0;        ///< processors of this machine
     std::vector<VmUuid> running{};  ///< guarded VMs that may run here: starting, paused, ending too
-    bool reports_preflight = false;  ///< false: a guard of version 0.3, which reports no `examined`
+    bool reports_preflight =
+        false;  ///< false: a guard of version 0.3, which reports no `preflight_done`
     Findings findings{};
 
     friend bool operator==(const HypervisorStatus&, const HypervisorStatus&) = default;

@@ -17,7 +17,7 @@ std::optional<Kind> obstacle_of(Finding::Kind kind) {
         case Finding::Kind::no_answer: return Kind::no_answer;
         case Finding::Kind::backing_off: return Kind::backing_off;
         case Finding::Kind::huge_pages:
-        case Finding::Kind::examined:
+        case Finding::Kind::preflight_done:
         case Finding::Kind::needs_restart:
         case Finding::Kind::no_connection: break;
     }
@@ -154,7 +154,7 @@ bool Scheduler::has_run_preflight(const GuardedVm& vm, MemberId member) const {
     const Host* there = host(member);
     if (there == nullptr || there->resources.as_of < vm.move.index) return false;
     return !there->resources.reports_preflight ||
-           finding(member, vm, Finding::Kind::examined) != nullptr;
+           finding(member, vm, Finding::Kind::preflight_done) != nullptr;
 }
 
 std::string Scheduler::restart_reason(const GuardedVm& vm, MemberId to) const {

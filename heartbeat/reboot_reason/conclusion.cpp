@@ -1,6 +1,6 @@
 #include "heartbeat/reboot_reason/conclusion.hpp"
 
-#include "heartbeat/core/settings/phrase.hpp"
+#include "heartbeat/core/settings/text_format.hpp"
 
 #include <fmt/format.h>
 
@@ -95,7 +95,7 @@ void add_boot_sentence(const Facts& facts, const RunRecord& ended,
     if (!facts.booted) return;
     std::string sentence = fmt::format("This boot began at {}", wall_phrase(*facts.booted));
     if (*facts.booted > ended.alive) {
-        sentence += fmt::format(", {} after that", phrase(*facts.booted - ended.alive));
+        sentence += fmt::format(", {} after that", format_duration(*facts.booted - ended.alive));
     }
     sentences.push_back(sentence + ".");
 }
@@ -233,7 +233,7 @@ std::vector<std::string> unknown_of_run(RunEnd end, const RunRecord& ended) {
     if (end == RunEnd::with_machine || end == RunEnd::without_word) {
         unknown.push_back(
             fmt::format("The end time is accurate to {}, the interval between liveness records.",
-                        phrase(alive_interval)));
+                        format_duration(alive_interval)));
     }
     return unknown;
 }

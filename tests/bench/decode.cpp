@@ -53,7 +53,7 @@ Beat bench_beat(const Size& size) {
         row.age_ms = 31;
         if (i % 5 != 4) row.echo = Echo{77, 900'000};
         row.cells.resize(size.paths);
-        for (Cell& cell : row.cells) cell = {PathState::fresh, BlindReason::none};
+        for (PathStatus& cell : row.cells) cell = {PathState::fresh, BlindReason::none};
         if (i % 4 == 1) row.cells[i % size.paths] = {PathState::silent, BlindReason::none};
         if (i % 7 == 2) row.cells[i % size.paths] = {PathState::blind, BlindReason::link_down};
     }

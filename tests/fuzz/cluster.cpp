@@ -35,7 +35,7 @@ ClusterState three_members() {
     state.timing_index = 1;
     state.member(MemberId(2))->incarnation = Incarnation(2);
     state.member(MemberId(2))->boot_tag = 4;
-    state.member(MemberId(2))->standing = AgreedMember::Standing::joined;
+    state.member(MemberId(2))->join_state = AgreedMember::JoinState::joined;
     GuardedVm vm;
     vm.uuid = {std::byte{7}};
     vm.name = "web";

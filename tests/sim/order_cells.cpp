@@ -1,5 +1,5 @@
 // inquest-sim cells: a cluster of two levels, alone or beside a full mesh.
-#include "heartbeat/core/settings/phrase.hpp"
+#include "heartbeat/core/settings/text_format.hpp"
 #include "tests/sim/cells/cell_run.hpp"
 #include "tests/sim/orders.hpp"
 
@@ -56,7 +56,7 @@ int run_bad_day(std::size_t hosts) {
                voters_max + 1);
     for (const auto& [host, when] : outcome.condemned)
         fmt::print("n{} is condemned {} after the power cuts\n", host + 1,
-                   phrase(when - faults[1].begins));
+                   format_duration(when - faults[1].begins));
     fmt::print("{}\n", decisions_of(outcome));
     const CellOutcome right{.condemned = {{0, {}}, {hosts - 1, {}}}};
     return decisions_of(outcome) == decisions_of(right) ? exit_held : exit_broke;

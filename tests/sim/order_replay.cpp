@@ -2,7 +2,7 @@
 #include "heartbeat/config/duration.hpp"
 #include "heartbeat/config/suggestion.hpp"
 #include "heartbeat/core/detector/verdict.hpp"
-#include "heartbeat/core/settings/phrase.hpp"
+#include "heartbeat/core/settings/text_format.hpp"
 #include "tests/sim/judges/run.hpp"
 #include "tests/sim/orders.hpp"
 #include "tests/sim/story/load.hpp"
@@ -117,7 +117,8 @@ std::string fates(const Scenario& scenario, const Outcome& outcome) {
         for (const auto& [what, when] : said) in_order.emplace(when, what);
         std::string line;
         for (const auto& [when, what] : in_order)
-            line += fmt::format("{}{} after {}", line.empty() ? "" : ", ", what, phrase(when));
+            line +=
+                fmt::format("{}{} after {}", line.empty() ? "" : ", ", what, format_duration(when));
         text += fmt::format("  {} was {}\n", node, line);
     }
     return text;

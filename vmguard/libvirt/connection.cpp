@@ -151,7 +151,7 @@ std::string file_stem_of(virDomainPtr domain) {
     constexpr std::size_t bytes_max = 160;
     const std::string name = virDomainGetName(domain);
     if (name.size() <= bytes_max) return name;
-    return wire::presentable(name, bytes_max) + "." + wire::uuid_text(uuid_of(domain));
+    return wire::sanitize(name, bytes_max) + "." + wire::uuid_text(uuid_of(domain));
 }
 
 /// Without VIR_DOMAIN_XML_SECURE libvirt would not even show that a console has a password.

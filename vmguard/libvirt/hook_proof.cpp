@@ -45,7 +45,7 @@ std::string trial_start(const Connection& connection) {
 
 }  // namespace
 
-HookState HookProof::follow(const Connection& connection, const std::function<void()>& done) {
+HookState HookProof::update_from(const Connection& connection, const std::function<void()>& done) {
     const std::string file = hook_fingerprint();
     if (file.empty())
         return {HookState::Status::failed,

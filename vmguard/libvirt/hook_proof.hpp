@@ -16,7 +16,7 @@ namespace inquest::vmguard {
 class HookProof : public std::enable_shared_from_this<HookProof> {
  public:
     /// Returns what is known now. A test that is due runs on a thread of its own, and calls `done`.
-    HookState follow(const Connection& connection, const std::function<void()>& done);
+    HookState update_from(const Connection& connection, const std::function<void()>& done);
 
  private:
     void test(const Connection& connection);

@@ -231,20 +231,20 @@ void LibvirtHypervisor::follow_events(const Connection& connection,
         context.lister->lifecycles().receive_reboot(uuid_of(domain), read_clocks().now);
         context.dispatcher->look_soon();
     };
-    const auto follow = [&](int kind, virConnectDomainEventGenericCallback callback) {
+    const auto update_from = [&](int kind, virConnectDomainEventGenericCallback callback) {
         const auto forget = [](void* opaque) { delete static_cast<EventContext*>(opaque); };
         auto context = std::make_unique<EventContext>(EventContext{dispatcher, lister});
         const int id = virConnectDomainEventRegisterAny(connection.get(), nullptr, kind, callback,
                                                         context.get(), +forget);
         if (id >= 0) context.release();
     };
-    follow(VIR_DOMAIN_EVENT_ID_LIFECYCLE, VIR_DOMAIN_EVENT_CALLBACK(+happened));
-    follow(VIR_DOMAIN_EVENT_ID_REBOOT, +rebooted);
+    update_from(VIR_DOMAIN_EVENT_ID_LIFECYCLE, VIR_DOMAIN_EVENT_CALLBACK(+happened));
+    update_from(VIR_DOMAIN_EVENT_ID_REBOOT, +rebooted);
 }
 
 std::optional<Error> LibvirtHypervisor::answer(const HookRequest& question, const Rules& rules) {
     HookRequest asked = question;
-    asked.precedes_own_start = !launches_->has(question.uuid);
+    asked.precedes_own_start = !pending_starts_->has(question.uuid);
     return rules(asked);
 }
 
@@ -256,7 +256,8 @@ void LibvirtHypervisor::look() {
         Listing listing =
             connection ? lister->take(connection) : Listing{read_clocks().now, Error{error}, {}};
         if (!listing.error)
-            listing.hook = proof->follow(connection, [dispatcher] { dispatcher->look_soon(); });
+            listing.hook =
+                proof->update_from(connection, [dispatcher] { dispatcher->look_soon(); });
         dispatcher->dispatch(&Callbacks::listed, listing);
     });
 }
@@ -264,8 +265,9 @@ void LibvirtHypervisor::look() {
 void LibvirtHypervisor::carry_out(const ActionRequest& request) {
     const Instant requested = read_clocks().now;
     const auto job = [dispatcher = dispatcher_, lister = lister_, request, requested,
-                      settings = settings_, launches = launches_, migrations = migrations_](
-                         const Connection& connection, const std::string& error) {
+                      settings = settings_, pending_starts = pending_starts_,
+                      migrations = migrations_](const Connection& connection,
+                                                const std::string& error) {
         ActionResult result;
         const bool is_late =
             request.action == VmAction::start && read_clocks().now >= after(requested, start_worth);
@@ -274,7 +276,7 @@ void LibvirtHypervisor::carry_out(const ActionRequest& request) {
         else if (!connection)
             result = result_of(request, Error{error});
         else if (request.action == VmAction::start)
-            result = libvirt_start(connection, request, settings.state, *launches);
+            result = libvirt_start(connection, request, settings.state, *pending_starts);
         else if (request.action == VmAction::move)
             result = libvirt_move(connection, request, settings.move, *migrations);
         else if (request.action == VmAction::abort_move)

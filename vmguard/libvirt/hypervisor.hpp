@@ -9,9 +9,9 @@
 #include "heartbeat/base/error.hpp"
 #include "vmguard/libvirt/connection.hpp"
 #include "vmguard/libvirt/hook_proof.hpp"
-#include "vmguard/libvirt/launches.hpp"
 #include "vmguard/libvirt/lister.hpp"
 #include "vmguard/libvirt/migrations.hpp"
+#include "vmguard/libvirt/pending_starts.hpp"
 #include "vmguard/rules/hypervisor.hpp"
 
 #include <boost/asio/io_context.hpp>
@@ -57,7 +57,7 @@ class LibvirtHypervisor : public Hypervisor {
     std::shared_ptr<Migrations> migrations_ = std::make_shared<Migrations>();
     std::shared_ptr<DomainLister> lister_;
     std::shared_ptr<HookProof> proof_ = std::make_shared<HookProof>();
-    std::shared_ptr<Launches> launches_ = std::make_shared<Launches>();
+    std::shared_ptr<PendingStarts> pending_starts_ = std::make_shared<PendingStarts>();
     LibvirtWorker seeing_;
     LibvirtWorker ending_;
     LibvirtWorker ticking_;

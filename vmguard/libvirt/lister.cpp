@@ -133,7 +133,7 @@ bool add_images(const Connection& connection, std::vector<ListedVm>& vms) {
 
 Listing DomainLister::take(const Connection& connection) {
     Listing listing{.asked = read_clocks().now};
-    const std::set<VmUuid> launched = migrations_->launched();
+    const std::set<VmUuid> started_vms = migrations_->started_vms();
     virDomainStatsRecordPtr* records = nullptr;
     const int count =
         virConnectGetAllDomainStats(connection.get(), VIR_DOMAIN_STATS_STATE, &records, 0);
@@ -160,7 +160,7 @@ Listing DomainLister::take(const Connection& connection) {
             listing.error = Error{"libvirt cannot describe " + seen.name + ": " + libvirt_error()};
         // A copy that migrates in keeps that reason until all memory is here, which may be never.
         if (starts_up && seen.handover) seen.run_state = RunState::paused;
-        follow_migration(seen, launched.contains(seen.uuid), listing.asked);
+        follow_migration(seen, started_vms.contains(seen.uuid), listing.asked);
         // QEMU stops the guest to send the last pages, and libvirt resumes it if that fails.
         if (seen.migration && seen.run_state == RunState::paused &&
             reason == VIR_DOMAIN_PAUSED_MIGRATION) {

@@ -17,7 +17,7 @@ class Migrations {
         ++moves_[uuid].requests;
     }
     /// The move goes to libvirt next. False: it was aborted, and must not begin.
-    bool launch(const VmUuid& uuid) {
+    bool try_start(const VmUuid& uuid) {
         const std::lock_guard lock(mutex_);
         Move& move = moves_[uuid];
         if (!move.is_aborted) move.is_launched = true;
@@ -39,7 +39,7 @@ class Migrations {
         const auto found = moves_.find(uuid);
         return found != moves_.end() && found->second.is_aborted;
     }
-    std::set<VmUuid> launched() const {
+    std::set<VmUuid> started_vms() const {
         const std::lock_guard lock(mutex_);
         std::set<VmUuid> uuids;
         for (const auto& [uuid, move] : moves_) {

@@ -151,7 +151,7 @@ ActionResult libvirt_move(const Connection& connection, const ActionRequest& req
         if (auto error = rename_inactive(old.get(), virDomainGetName(domain.get())))
             return failed_move(request, std::move(error->message));
     }
-    if (!migrations.launch(request.uuid)) return aborted_move(request);
+    if (!migrations.try_start(request.uuid)) return aborted_move(request);
     if (!set_handover(domain.get(), Handover{request.epoch, false}))
         return failed_move(request, libvirt_error());
 
@@ -180,7 +180,7 @@ ActionResult libvirt_abort_move(const Connection& connection, const ActionReques
     const Instant end = after(read_clocks().now, abort_timeout);
     bool is_inherited = false;
     for (; read_clocks().now < end; std::this_thread::sleep_for(job_poll_interval)) {
-        const bool is_own = migrations.launched().contains(request.uuid);
+        const bool is_own = migrations.started_vms().contains(request.uuid);
         // The guard has requested a new move since.
         if (is_own && !migrations.is_aborted(request.uuid)) return {request.action, request.uuid};
         const OutgoingJob job = outgoing_job(domain.get());

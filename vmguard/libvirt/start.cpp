@@ -47,7 +47,7 @@ std::optional<Error> rename_inactive(virDomainPtr domain, const std::string& nam
 }
 
 ActionResult libvirt_start(const Connection& connection, const ActionRequest& request,
-                           const std::filesystem::path& state, Launches& launches) {
+                           const std::filesystem::path& state, PendingStarts& pending_starts) {
     using Kind = ActionError::Kind;
     const Domain before = domain_of(connection, request.uuid);
     if (!before && !is_no_such_domain())
@@ -78,10 +78,10 @@ ActionResult libvirt_start(const Connection& connection, const ActionRequest& re
     if (domain) result.defined = definition_of(domain.get()).value_or("");
     constexpr int no = 0;
     const unsigned how = request.restores ? VIR_DOMAIN_NONE : VIR_DOMAIN_START_FORCE_BOOT;
-    launches.begin(request.uuid);
+    pending_starts.begin(request.uuid);
     const bool has_started = domain && virDomainSetAutostart(domain.get(), no) == 0 &&
                              virDomainCreateWithFlags(domain.get(), how) == 0;
-    launches.end(request.uuid);
+    pending_starts.end(request.uuid);
     if (!has_started)
         result.error = ActionError{is_lock_error() ? Kind::locked : Kind::failed, libvirt_error()};
     return result;

@@ -3,7 +3,7 @@
 
 #include "heartbeat/base/error.hpp"
 #include "vmguard/libvirt/connection.hpp"
-#include "vmguard/libvirt/launches.hpp"
+#include "vmguard/libvirt/pending_starts.hpp"
 #include "vmguard/rules/hypervisor.hpp"
 
 #include <filesystem>
@@ -13,7 +13,7 @@ namespace inquest::vmguard {
 
 /// `state`: the guard's own folder. Waits for the VM's storage and for libvirt's hook.
 ActionResult libvirt_start(const Connection& connection, const ActionRequest& request,
-                           const std::filesystem::path& state, Launches& launches);
+                           const std::filesystem::path& state, PendingStarts& pending_starts);
 
 /// Defines an unguarded VM as a start would, with its firmware state and console passwords, and
 /// keeps a copy of a definition that differs. Returns the error, if any.

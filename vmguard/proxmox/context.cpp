@@ -11,7 +11,7 @@ std::string mark_file(const std::string& id) { return "/etc/pve/inquest/" + id; 
 
 std::string id_of(const VmUuid& uuid) { return domain::id_of_uuid(wire::uuid_text(uuid)); }
 
-void Context::follow(const wire::DesiredState& desired) {
+void Context::update_from(const wire::DesiredState& desired) {
     const std::lock_guard lock(mutex_);
     desired_ = std::make_shared<const wire::DesiredState>(desired);
 }

@@ -47,7 +47,7 @@ class Context {
         std::optional<Error> error = Error{"/etc/pve has not answered yet"};
     };
 
-    void follow(const wire::DesiredState& desired);
+    void update_from(const wire::DesiredState& desired);
     /// Null before the first.
     std::shared_ptr<const wire::DesiredState> desired() const;
     std::optional<wire::DesiredVm> desired_of(const std::string& id) const;

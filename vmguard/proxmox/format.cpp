@@ -14,7 +14,7 @@ namespace {
 
 using domain::parse_summary;
 
-class SummaryFormat final : public vmguard::Format {
+class SummaryFormat final : public vmguard::DriverTraits {
  public:
     std::vector<domain::Disk> disks_of(Text text) const override {
         return parse_summary(text).disks;
@@ -71,7 +71,7 @@ class SummaryFormat final : public vmguard::Format {
         return tl::unexpected<std::string>("it is no VM of Proxmox VE");
     }
 
-    wire::CandidateFound found(const vmguard::Candidate& vm, std::uint32_t offset) const override {
+    wire::VmLookupResult found(const vmguard::Candidate& vm, std::uint32_t offset) const override {
         if (vm.error) return {.name = vm.name, .problems = {vm.error->message}};
         const auto bytes = static_cast<std::uint32_t>(vm.definition.size());
         offset = std::min(offset, bytes);
@@ -89,7 +89,7 @@ class SummaryFormat final : public vmguard::Format {
     }
     bool was_handed_over(Text) const override { return false; }
     std::string cause_in(Text message, std::size_t bytes_max) const override {
-        return wire::presentable(message, bytes_max);
+        return wire::sanitize(message, bytes_max);
     }
     bool names_missing_thing(Text message) const override {
         return proxmox::names_missing_thing(message);
@@ -102,7 +102,7 @@ class SummaryFormat final : public vmguard::Format {
 
 }  // namespace
 
-const vmguard::Format& summary_format() {
+const vmguard::DriverTraits& summary_format() {
     static constexpr SummaryFormat format;
     return format;
 }

@@ -1,10 +1,10 @@
 // The summaries of domain/summary.hpp, as the rules see them.
 #pragma once
 
-#include "vmguard/rules/format.hpp"
+#include "vmguard/rules/driver_traits.hpp"
 
 namespace inquest::proxmox {
 
-const vmguard::Format& summary_format();
+const vmguard::DriverTraits& summary_format();
 
 }  // namespace inquest::proxmox

@@ -106,8 +106,8 @@ class ProxmoxHypervisor final : public vmguard::Hypervisor {
 
     ~ProxmoxHypervisor() override { revoke_permits(); }
 
-    void follow(const wire::DesiredState& desired) override {
-        context_->follow(desired);
+    void update_from(const wire::DesiredState& desired) override {
+        context_->update_from(desired);
         once("arrivals", [](Context& context) { watch_arrivals(context); });
     }
 

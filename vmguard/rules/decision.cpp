@@ -32,7 +32,7 @@ Decision power_off(std::string why, std::string how) {
 }
 
 /// A pending start may succeed before it is listed, so the guard destroys the VM without waiting.
-Decision isolated(const LocalVm& vm) {
+Decision on_lease_lost(const LocalVm& vm) {
     const std::string why = "there is no lease";
     const bool runs = vm.is_active() || vm.pending.has(VmAction::start);
     Decision decision = no_action(vm, why);
@@ -67,7 +67,7 @@ Decision foreign(const LocalVm& vm, const HostContext& host) {
     if (!vm.is_active()) return no_action(vm, "");
     if (owner.empty()) return power_off("a storage fence has taken it from this node");
     // The move was called off too late: this is the only copy, and its release will name this node.
-    if (is_incoming_copy(vm) && vm.actual->handover->complete && !host.is_isolated())
+    if (is_incoming_copy(vm) && vm.actual->handover->complete && !host.has_lost_lease())
         return no_action(vm, "it has migrated in");
     return power_off(fmt::format("it runs here without ownership: {} owns it", owner));
 }
@@ -76,16 +76,16 @@ Decision foreign(const LocalVm& vm, const HostContext& host) {
 Decision arriving(const LocalVm& vm, const HostContext& host) {
     if (!vm.is_active()) return no_action(vm, "");
     // The copy counts as running, so the watchdog would reset the host for it.
-    if (host.is_isolated()) return power_off("there is no lease");
+    if (host.has_lost_lease()) return power_off("there is no lease");
     const ListedVm& actual = *vm.actual;
     const bool is_stray = actual.run_state == RunState::running && !actual.handover &&
-                          !actual.live.empty() && !host.format.was_handed_over(actual.live);
+                          !actual.live.empty() && !host.driver.was_handed_over(actual.live);
     return is_stray ? foreign(vm, host) : no_action(vm, "it is migrating in");
 }
 
 Decision unowned(const LocalVm& vm, const HostContext& host) {
     if (!vm.is_active()) return no_action(vm, "");
-    if (host.is_isolated()) return isolated(vm);
+    if (host.has_lost_lease()) return on_lease_lost(vm);
     if (is_incoming_copy(vm) && vm.desired->is_stopped)
         return power_off("it was stopped while it migrated in");
     return no_action(vm, "it runs here, and has no owner");
@@ -116,7 +116,7 @@ Decision released(const LocalVm& vm, const HostContext& host) {
     return {
         .state = State::gone,
         .why = how.substr(0, lead + 2) +
-               host.format.cause_in(how.substr(lead + 2), wire::guard_why_bytes_max - lead - 2)};
+               host.driver.cause_in(how.substr(lead + 2), wire::guard_why_bytes_max - lead - 2)};
 }
 
 Decision by_goal(const LocalVm& vm, const HostContext& host, const VmContext& context) {
@@ -125,11 +125,11 @@ Decision by_goal(const LocalVm& vm, const HostContext& host, const VmContext& co
         return {.state = State::stopping, .why = vm.writes.reason()};
     // Ignore the owner in a stale ledger. The end of the lease still stops a running VM.
     if (vm.is_desired_stale())
-        return host.is_isolated() && vm.may_run()
-                   ? isolated(vm)
+        return host.has_lost_lease() && vm.may_run()
+                   ? on_lease_lost(vm)
                    : no_action(vm, "this node's ledger lags behind what is recorded here");
     if (is_ours(desired) && vm.is_ending(desired.ownership_index)) return released(vm, host);
-    if (is_ours(desired) && vm.in<phase::Migrating>() && !host.is_isolated())
+    if (is_ours(desired) && vm.in<phase::Migrating>() && !host.has_lost_lease())
         return watch_migration(vm, host);
     const std::optional<Instant> since = evicted_since(vm, host);
     if (auto decision = since ? evicted(vm, host, *since) : std::nullopt) return *decision;

@@ -6,7 +6,7 @@
 #pragma once
 
 #include "heartbeat/base/error.hpp"
-#include "vmguard/rules/format.hpp"
+#include "vmguard/rules/driver_traits.hpp"
 #include "vmguard/rules/local_vm.hpp"
 
 #include <chrono>
@@ -29,7 +29,7 @@ inline constexpr int blocklist_checks = 2;
 
 /// The facts about this node that apply to all its VMs.
 struct HostContext {
-    const Format& format;
+    const DriverTraits& driver;
     Instant now;
     bool leased = false;
     bool condemned = false;
@@ -48,7 +48,7 @@ struct HostContext {
     std::optional<Instant> shutdown_began{};  ///< of the machine
     unsigned migrations = 0;                  ///< outgoing migrations in progress
 
-    bool is_isolated() const { return !leased && !may_keep_running; }
+    bool has_lost_lease() const { return !leased && !may_keep_running; }
 };
 
 /// What other parts of the guard know of one VM.

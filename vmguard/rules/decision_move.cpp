@@ -100,7 +100,7 @@ Decision give_up(const LocalVm& vm, const HostContext& host, MoveError error) {
 Decision report(const LocalVm& vm, const HostContext& host, const MoveError& error) {
     const std::string lead = "its move has failed: ";
     Decision decision = no_action(
-        vm, lead + host.format.cause_in(error.why, wire::guard_why_bytes_max - lead.size()));
+        vm, lead + host.driver.cause_in(error.why, wire::guard_why_bytes_max - lead.size()));
     decision.move_failed = error;
     return decision;
 }
@@ -247,11 +247,11 @@ Decision watch_migration(const LocalVm& vm, const HostContext& host) {
 
 Decision leave(const LocalVm& vm, const HostContext& host, const VmContext& context) {
     if (!host.leased && vm.may_run()) {
-        if (host.is_isolated()) return isolated(vm);
+        if (host.has_lost_lease()) return on_lease_lost(vm);
         return host.shutdown_began ? stop(vm, host) : no_action(vm, "its move waits for a lease");
     }
     // After a migration that has failed the last listing may still show the guest as paused.
-    if (vm.pending.has(VmAction::start) || !vm.is_known()) return not_listed_yet(vm, host);
+    if (vm.pending.has(VmAction::start) || !vm.is_state_fresh()) return not_listed_yet(vm, host);
     if (!vm.is_active()) return leave_while_off(vm, host);
     const auto* down = vm.in<phase::ShuttingDown>();
     const bool is_cancelled = vm.desired->move.request.is_cancelled;

@@ -15,7 +15,7 @@ Decision not_listed_yet(const LocalVm& vm, const HostContext& host);
 /// `how`: as in phase::Stopped.
 Decision power_off(std::string why, std::string how = "");
 /// The lease has ended.
-Decision isolated(const LocalVm& vm);
+Decision on_lease_lost(const LocalVm& vm);
 
 // decision_run.cpp
 Decision run(const LocalVm& vm, const HostContext& host, const VmContext& context);

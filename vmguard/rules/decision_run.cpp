@@ -13,7 +13,7 @@ constexpr Duration positive_probe_lifetime = std::chrono::seconds(2);
 
 /// A volume of libvirt may lie in an RBD pool.
 bool may_use_ceph(const LocalVm& vm, const HostContext& host) {
-    return std::ranges::any_of(host.format.disks_of(vm.text.definition),
+    return std::ranges::any_of(host.driver.disks_of(vm.text.definition),
                                [](const domain::Disk& disk) {
                                    return disk.source.protocol == "rbd" ||
                                           disk.source.kind == domain::Source::Kind::volume;
@@ -32,7 +32,7 @@ std::optional<Decision> accept_incoming_copy(const LocalVm& vm) {
     const bool came_late = handover->has_never_run && vm.is_recorded(RecordedState::started);
     if (!is_new && !came_late) return std::nullopt;
     const bool is_released = desired.migrated_in != wire::MigratedIn::no;
-    if (!vm.is_known() || (!handover->is_known && !is_released))
+    if (!vm.is_state_fresh() || (!handover->is_final && !is_released))
         return no_action(vm, "it has migrated in");
     const bool is_complete = handover->complete || is_released;
     if (!is_complete || handover->epoch + 1 != desired.epoch)
@@ -51,7 +51,7 @@ std::optional<VmEvent> stop_timeout_event(const LocalVm& vm, const HostContext& 
     const bool has_ignored_button =
         down != nullptr && host.now >= after(down->began, shutdown_timeout(vm, host));
     const bool has_survived =
-        vm.in<phase::PoweringOff>() && vm.is_known() && !vm.pending.may_change_state();
+        vm.in<phase::PoweringOff>() && vm.is_state_fresh() && !vm.pending.may_change_state();
     return has_ignored_button || has_survived ? std::optional<VmEvent>(event::TimedOut{})
                                               : std::nullopt;
 }
@@ -148,7 +148,7 @@ Decision keep_running(const LocalVm& vm, const HostContext& host) {
     const auto* running = vm.in<phase::Running>();
     const bool resumes = is_paused_by_guard(vm);
     if (running != nullptr && running->has_skipped_hook)
-        decision.why = host.format.skipped_hook_text();
+        decision.why = host.driver.skipped_hook_text();
     if (run_state == RunState::suspended) decision.why = "its guest is asleep (suspended to RAM)";
     if (run_state == RunState::paused && !resumes) decision.why = "it was paused by hand";
     if (resumes) decision.action = VmAction::resume;
@@ -165,7 +165,7 @@ Decision keep_running(const LocalVm& vm, const HostContext& host) {
 
 Decision run(const LocalVm& vm, const HostContext& host, const VmContext& context) {
     if (!host.leased && vm.may_run())
-        return host.may_keep_running ? no_action(vm, "") : isolated(vm);
+        return host.may_keep_running ? no_action(vm, "") : on_lease_lost(vm);
     if (vm.is_active()) return keep_running(vm, host);
     if (vm.may_run()) return not_listed_yet(vm, host);
     // A condemned node starts nothing, so it releases a stopped VM for another node to start.

@@ -19,7 +19,7 @@ std::string progress_text(const phase::ShuttingDown& down, const HostContext& ho
         const std::string lead = "no live migration, so it will restart: ";
         if (down.move_error.empty()) return "it was asked to shut down";
         return lead +
-               host.format.cause_in(down.move_error, wire::guard_why_bytes_max - lead.size());
+               host.driver.cause_in(down.move_error, wire::guard_why_bytes_max - lead.size());
     }
     constexpr Duration minute = std::chrono::minutes(1);
     const Duration step = left > minute ? minute : shutdown_repeat_interval;
@@ -95,7 +95,7 @@ Decision release(const LocalVm& vm) {
 
 Decision stop(const LocalVm& vm, const HostContext& host, const std::string& move_error) {
     const bool keeps = vm.desired->when_isolated == wire::WhenIsolated::keep_running;
-    if (host.is_isolated() && !keeps && (vm.is_active() || vm.pending.has(VmAction::start)))
+    if (host.has_lost_lease() && !keeps && (vm.is_active() || vm.pending.has(VmAction::start)))
         return power_off("there is no lease");
     // A guest that has just migrated in shuts down cleanly too.
     if (host.leased && is_ours(*vm.desired) && awaits_resume(vm) && !vm.actual->interrupted &&

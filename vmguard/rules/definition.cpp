@@ -1,6 +1,6 @@
 #include "vmguard/rules/definition.hpp"
 
-#include "vmguard/rules/format.hpp"
+#include "vmguard/rules/driver_traits.hpp"
 #include "vmguard/rules/local_vm.hpp"
 
 #include <fmt/format.h>
@@ -18,8 +18,8 @@ bool is_drifted(const wire::DesiredVm& desired) { return desired.drift != VmDrif
 /// The rules of definition.hpp, applied to one sighting.
 class Tracker {
  public:
-    Tracker(const Format& format, Definition& definition, const Observation& observation)
-        : format_(format),
+    Tracker(const DriverTraits& format, Definition& definition, const Observation& observation)
+        : driver_(format),
           it_(definition),
           desired_(observation.desired),
           agreed_(observation.agreed),
@@ -51,7 +51,7 @@ class Tracker {
  private:
     const std::string& current() const { return it_.current.empty() ? agreed_ : it_.current; }
     void become(const std::string& text) {
-        if (text != current()) it_.current = format_.as_guarded(text);
+        if (text != current()) it_.current = driver_.as_guarded(text);
     }
     bool counts_edits() const {
         // The ledger may still name this node's last boot as the owner.
@@ -63,7 +63,7 @@ class Tracker {
 
     /// The node may have died before it saw the mark that it had proposed for a new disk.
     bool knows_its_drift() const {
-        return it_.drifted || (it_.unagreed && !moved_disks(format_, agreed_, current()).empty());
+        return it_.drifted || (it_.unagreed && !moved_disks(driver_, agreed_, current()).empty());
     }
 
     /// No: another node has had the VM, or a person has decided for the agreed definition.
@@ -76,8 +76,8 @@ class Tracker {
     }
 
     void give_up() {
-        const bool is_lost = it_.unagreed && !format_.is_same_definition(it_.current, agreed_);
-        if (is_lost) it_.pending.merge(format_.differing_disks(agreed_, it_.current));
+        const bool is_lost = it_.unagreed && !driver_.is_same_definition(it_.current, agreed_);
+        if (is_lost) it_.pending.merge(driver_.differing_disks(agreed_, it_.current));
         if (is_lost || !it_.pending.empty()) set_aside();
         it_.current.clear();
         it_.disks_unknown = it_.drifted = false;
@@ -92,12 +92,12 @@ class Tracker {
     /// rewrites a definition that migrates, which is no edit.
     void adopt_running() {
         if (actual_.defined.empty()) return;
-        if (!it_.seen && !actual_.handover) become(format_.with_disks(actual_.defined, current()));
+        if (!it_.seen && !actual_.handover) become(driver_.with_disks(actual_.defined, current()));
         it_.seen = actual_.defined;
         it_.stray_edit = false;
         it_.pending.clear();
-        const std::vector<Disk> known = format_.disks_of(current());
-        for (const Disk& disk : format_.disks_of(actual_.defined)) {
+        const std::vector<Disk> known = driver_.disks_of(current());
+        for (const Disk& disk : driver_.disks_of(actual_.defined)) {
             if (domain::disk_at(known, disk.target) == nullptr) it_.pending.insert(disk.target);
         }
     }
@@ -113,8 +113,8 @@ class Tracker {
         if (defined.empty()) return;
         const std::string before = std::exchange(*it_.seen, defined);
         const bool has_migrated_in = runs_ && !ours_ && actual_.handover;
-        if (!has_migrated_in && !format_.is_same_definition(before, defined)) take_edit(before);
-        if (it_.rests_on == desired_.digest || !format_.is_same_definition(defined, agreed_))
+        if (!has_migrated_in && !driver_.is_same_definition(before, defined)) take_edit(before);
+        if (it_.rests_on == desired_.digest || !driver_.is_same_definition(defined, agreed_))
             return;
         it_.rests_on = desired_.digest;
         it_.stray_edit = false;
@@ -123,32 +123,32 @@ class Tracker {
 
     void take_edit(const std::string& before) {
         const std::string& defined = actual_.defined;
-        it_.pending.merge(format_.differing_disks(before, defined));
+        it_.pending.merge(driver_.differing_disks(before, defined));
         if (!counts_edits()) return set_aside();
         // A snapshot changes the disks alone. The rest then stays as agreed, without the additions
         // of this node's libvirt, which an older one may not read.
-        if (!format_.is_same_definition(format_.with_disks(before, defined), defined))
-            become(format_.with_disks(defined, current()));
+        if (!driver_.is_same_definition(driver_.with_disks(before, defined), defined))
+            become(driver_.with_disks(defined, current()));
     }
 
     void apply_pending(Targets targets) {
-        become(format_.with_disks(current(), it_.seen.value_or(""), targets));
+        become(driver_.with_disks(current(), it_.seen.value_or(""), targets));
         std::erase_if(it_.pending, [&](const std::string& one) { return targets.contains(one); });
     }
 
     void follow_running() {
         const std::string& live = actual_.live;
         if (live.empty()) return;
-        const Targets apart = format_.differing_disks(actual_.defined, live);
+        const Targets apart = driver_.differing_disks(actual_.defined, live);
         Targets in_effect = it_.pending;
         std::erase_if(in_effect, [&](const std::string& one) { return apart.contains(one); });
         apply_pending(std::move(in_effect));
-        const Targets moved = format_.differing_disks(current(), live);
-        become(format_.with_disks(current(), live, moved));
-        become(format_.with_protection(current(), live));
-        const std::vector<Disk> defined = format_.disks_of(actual_.defined);
+        const Targets moved = driver_.differing_disks(current(), live);
+        become(driver_.with_disks(current(), live, moved));
+        become(driver_.with_protection(current(), live));
+        const std::vector<Disk> defined = driver_.disks_of(actual_.defined);
         it_.disks_unknown = false;
-        for (const Disk& disk : format_.disks_of(live)) {
+        for (const Disk& disk : driver_.disks_of(live)) {
             const Disk* edited = domain::disk_at(defined, disk.target);
             // An old file that was defined again names the image below a snapshot.
             const bool is_older =
@@ -163,14 +163,14 @@ class Tracker {
 
     void conclude() {
         it_.epoch = desired_.epoch;
-        it_.unagreed = !format_.is_same_definition(current(), agreed_);
+        it_.unagreed = !driver_.is_same_definition(current(), agreed_);
         if (!ours_) return;
         it_.drifted = is_drifted(desired_) &&
-                      (it_.disks_unknown || !block_jobs(format_, actual_.live).empty() ||
-                       !moved_disks(format_, agreed_, current()).empty());
+                      (it_.disks_unknown || !block_jobs(driver_, actual_.live).empty() ||
+                       !moved_disks(driver_, agreed_, current()).empty());
     }
 
-    const Format& format_;
+    const DriverTraits& driver_;
     Definition& it_;
     const wire::DesiredVm& desired_;
     const std::string& agreed_;
@@ -181,7 +181,7 @@ class Tracker {
 
 }  // namespace
 
-void track(const Format& format, Definition& definition, const Observation& observation) {
+void track(const DriverTraits& format, Definition& definition, const Observation& observation) {
     Tracker(format, definition, observation).look();
 }
 
@@ -194,7 +194,7 @@ void track_start(Definition& definition, const wire::DesiredVm& desired,
     definition.ownership_index = desired.ownership_index;
 }
 
-std::string definition_to_enroll(const Format& format, const Definition& definition,
+std::string definition_to_enroll(const DriverTraits& format, const Definition& definition,
                                  const std::string& agreed, const std::string& defined) {
     if (definition.stray_edit)
         return format.with_disks(format.with_disks(defined, agreed), defined, definition.pending);
@@ -202,7 +202,8 @@ std::string definition_to_enroll(const Format& format, const Definition& definit
     return definition.unagreed ? definition.current : agreed;
 }
 
-std::string moved_disks(const Format& format, std::string_view agreed, std::string_view current) {
+std::string moved_disks(const DriverTraits& format, std::string_view agreed,
+                        std::string_view current) {
     const std::vector<Disk> before = format.disks_of(agreed), after = format.disks_of(current);
     std::vector<std::string> moved;
     for (const Disk& disk : after) {
@@ -217,7 +218,7 @@ std::string moved_disks(const Format& format, std::string_view agreed, std::stri
     return fmt::format("{}", fmt::join(moved, ", "));
 }
 
-std::string block_jobs(const Format& format, std::string_view live) {
+std::string block_jobs(const DriverTraits& format, std::string_view live) {
     std::vector<std::string> jobs;
     for (const Disk& disk : format.disks_of(live)) {
         if (disk.mirror != domain::Source{})

@@ -9,7 +9,7 @@
 #pragma once
 
 #include "heartbeat/wire/local/guard_line.hpp"
-#include "vmguard/rules/format.hpp"
+#include "vmguard/rules/driver_traits.hpp"
 #include "vmguard/rules/hypervisor.hpp"
 
 #include <cstdint>
@@ -45,7 +45,7 @@ struct Observation {
     const ListedVm& actual;     ///< off and without XML where libvirt has none
 };
 
-void track(const Format& format, Definition& definition, const Observation& observation);
+void track(const DriverTraits& format, Definition& definition, const Observation& observation);
 
 /// The guard has defined the VM for a start; `defined` is what libvirt has made of that.
 void track_start(Definition& definition, const wire::DesiredVm& desired,
@@ -53,13 +53,14 @@ void track_start(Definition& definition, const wire::DesiredVm& desired,
 
 /// The XML for `inquest vm guard` of a VM that is guarded already. The command takes a stray edit
 /// over, and never the outdated disks of the definition in which that edit was made.
-std::string definition_to_enroll(const Format& format, const Definition& definition,
+std::string definition_to_enroll(const DriverTraits& format, const Definition& definition,
                                  const std::string& agreed, const std::string& defined);
 
 /// The disks, without drives, that are new, gone or elsewhere: "vda is file /srv/web.nightly".
-std::string moved_disks(const Format& format, std::string_view agreed, std::string_view current);
+std::string moved_disks(const DriverTraits& format, std::string_view agreed,
+                        std::string_view current);
 /// The block jobs that may pivot: "a block job copies vda to file /srv/new/web".
-std::string block_jobs(const Format& format, std::string_view live);
+std::string block_jobs(const DriverTraits& format, std::string_view live);
 
 std::string to_text(const Definition& definition);
 std::optional<Definition> parse_definition(std::string_view text);

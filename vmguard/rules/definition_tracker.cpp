@@ -1,6 +1,6 @@
 #include "vmguard/rules/definition_tracker.hpp"
 
-#include "vmguard/rules/format.hpp"
+#include "vmguard/rules/driver_traits.hpp"
 
 #include <fmt/format.h>
 
@@ -19,7 +19,7 @@ constexpr const char* being_agreed = "the cluster is agreeing on its new definit
 
 /// A start changes libvirt's definition itself.
 bool can_be_tracked(const LocalVm& vm) {
-    return vm.has_definition() && vm.is_known() && !vm.is_desired_stale() &&
+    return vm.has_definition() && vm.is_state_fresh() && !vm.is_desired_stale() &&
            !vm.pending.has(VmAction::start);
 }
 
@@ -77,7 +77,7 @@ const std::string& DefinitionTracker::current(const LocalVm& vm) const {
     return definition_.unagreed ? definition_.current : vm.text.definition;
 }
 
-ActionRequest DefinitionTracker::start(const Format& format, const LocalVm& vm) const {
+ActionRequest DefinitionTracker::start(const DriverTraits& format, const LocalVm& vm) const {
     // An edit of a disk that was made before a migration is no longer known as one.
     const bool names_other_disks =
         definition_.rests_on == vm.desired->digest &&

@@ -28,7 +28,7 @@ inline constexpr Duration agreement_patience = std::chrono::seconds(15);
 class DefinitionTracker {
  public:
     struct Step {
-        const Format& format;
+        const DriverTraits& format;
         Instant now;
         const wire::DesiredState& desired;
         Identities& identities;
@@ -49,7 +49,7 @@ class DefinitionTracker {
     void saved(const std::optional<Error>& error);
 
     /// A start of the VM as it is; its definition is not checked yet.
-    ActionRequest start(const Format& format, const LocalVm& vm) const;
+    ActionRequest start(const DriverTraits& format, const LocalVm& vm) const;
     /// The disks that it is started from or runs on.
     const std::vector<domain::Disk>& disks() const { return look_.disks; }
     const std::vector<domain::Disk>& agreed_disks() const { return look_.agreed_disks; }

@@ -1,6 +1,6 @@
 #include "vmguard/rules/enrollment.hpp"
 
-#include "vmguard/rules/format.hpp"
+#include "vmguard/rules/driver_traits.hpp"
 #include "vmguard/rules/vm_record.hpp"
 
 #include <fmt/format.h>
@@ -49,9 +49,9 @@ std::string note_on(const Need& need, const domain::Identify& identify) {
 
 }  // namespace
 
-wire::CandidateFound assess_enrollment(const Format& format, const Enrollment& enrollment,
+wire::VmLookupResult assess_enrollment(const DriverTraits& format, const Enrollment& enrollment,
                                        std::uint32_t offset, const domain::Identify& identify) {
-    wire::CandidateFound answer = format.found(enrollment.candidate, offset);
+    wire::VmLookupResult answer = format.found(enrollment.candidate, offset);
     const auto add = [](std::vector<std::string>& texts, std::string text) {
         if (!text.empty()) texts.push_back(std::move(text));
     };

@@ -3,7 +3,7 @@
 
 #include "heartbeat/wire/local/guard_line.hpp"
 #include "vmguard/domain/claims.hpp"
-#include "vmguard/rules/format.hpp"
+#include "vmguard/rules/driver_traits.hpp"
 #include "vmguard/rules/hypervisor.hpp"
 
 #include <cstdint>
@@ -20,7 +20,7 @@ struct Enrollment {
 };
 
 /// With the piece of the definition from `offset` on.
-wire::CandidateFound assess_enrollment(const Format& format, const Enrollment& enrollment,
+wire::VmLookupResult assess_enrollment(const DriverTraits& format, const Enrollment& enrollment,
                                        std::uint32_t offset, const domain::Identify& identify);
 
 }  // namespace inquest::vmguard

@@ -1,5 +1,5 @@
 // The guard's interface to a hypervisor: listings of its VMs, and actions on them. vmguard/libvirt
-// and vmguard/proxmox implement it; format.hpp is the pure half of a back end.
+// and vmguard/proxmox implement it; driver_traits.hpp is a back end's pure half.
 //
 // No call blocks: each answer comes later, through a callback on the guard's thread. A failed
 // Listing says only that the hypervisor is silent or restarts. The caller must not conclude that a
@@ -30,7 +30,7 @@ namespace inquest::vmguard {
 struct Handover {
     std::uint64_t epoch = 0;  ///< of the source's ownership
     bool complete = false;
-    bool is_known = true;        ///< false: the last owner's mark may not have arrived yet
+    bool is_final = true;        ///< false: the last owner's mark may not have arrived yet
     bool has_never_run = false;  ///< on this node; false where the hypervisor cannot tell
 
     friend constexpr bool operator==(const Handover&, const Handover&) = default;
@@ -246,7 +246,7 @@ class Hypervisor {
     virtual ~Hypervisor() = default;
 
     /// For a hypervisor whose refusals and clean-ups depend on the ledger.
-    virtual void follow(const wire::DesiredState& /*desired*/) {}
+    virtual void update_from(const wire::DesiredState& /*desired*/) {}
 
     /// Returns the reason for a refusal, or nothing to admit the operation. `rules` decide.
     using Rules = std::function<std::optional<Error>(const HookRequest&)>;

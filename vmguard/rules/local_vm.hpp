@@ -109,14 +109,14 @@ struct LocalVm {
         return desired && record && desired->ownership_index > 0 &&
                record->ownership_index > desired->ownership_index;
     }
-    bool is_known() const { return listed > changed; }
+    bool is_state_fresh() const { return listed > changed; }
     bool was_listed() const { return listed > Instant(); }
     bool is_active() const { return actual && vmguard::is_active(actual->run_state); }
     /// True if the ledger lists the VM or its definition carries our mark.
     bool is_guarded() const { return desired || (actual && actual->marked); }
     /// What is unknown counts as running.
     bool may_have_process() const {
-        return pending.has(VmAction::start) || !is_known() || is_active();
+        return pending.has(VmAction::start) || !is_state_fresh() || is_active();
     }
     /// Its process is gone, and its writes may not have ended.
     bool may_have_writes_in_flight() const { return !may_have_process() && writes.may_land(); }

@@ -1,6 +1,6 @@
 #include "vmguard/rules/reconciler.hpp"
 
-#include "vmguard/rules/format.hpp"
+#include "vmguard/rules/driver_traits.hpp"
 
 #include <fmt/format.h>
 
@@ -43,9 +43,9 @@ std::string in_quotes(const std::string& why) {
 
 }  // namespace
 
-Reconciler::Reconciler(const Format& format, const VmRecords& before, Duration shutdown_grace,
+Reconciler::Reconciler(const DriverTraits& format, const VmRecords& before, Duration shutdown_grace,
                        const Definitions& definitions, const std::vector<VmUuid>& writers)
-    : format_(&format), shutdown_grace_(shutdown_grace), records_(before), records_due_(before) {
+    : driver_(&format), shutdown_grace_(shutdown_grace), records_(before), records_due_(before) {
     for (const auto& [uuid, record] : before) {
         LocalVm& vm = entry(uuid).vm;
         vm.record = record;
@@ -78,7 +78,7 @@ HostContext Reconciler::host_context(const Clocks& now) const {
     };
     const bool leased = desired_ && lasts(desired_->lease) && lasts(lease_);
     return {
-        .format = *format_,
+        .driver = *driver_,
         .now = now.now,
         .leased = leased,
         .condemned = desired_ && desired_->condemned,
@@ -118,7 +118,7 @@ void Reconciler::receive(const wire::DesiredState& desired, const Clocks& now) {
         return failure.number <= desired.failures_acked;
     });
     for (auto& [uuid, entry] : entries_) {
-        if (is_first && entry.vm.is_known()) observe(entry, listing_, now);
+        if (is_first && entry.vm.is_state_fresh()) observe(entry, listing_, now);
     }
     next_ = now.now;
 }
@@ -330,9 +330,9 @@ bool Reconciler::submit(Entry& entry, VmAction action, const Clocks& now, Tasks&
     if (vm.pending.has(action) || now.now < after(entry.refused, ask_again)) return false;
     ActionRequest request{.action = action, .uuid = vm.uuid};
     if (action == VmAction::start) {
-        request = entry.tracker.start(*format_, vm);
+        request = entry.tracker.start(*driver_, vm);
         request.restores = vm.in<phase::Saved>() != nullptr;
-        const auto ready = format_->startable(request.definition, vm.uuid);
+        const auto ready = driver_->startable(request.definition, vm.uuid);
         if (!ready) {
             vm.apply(event::StartRequested{});
             vm.apply(

@@ -37,7 +37,7 @@ class Reconciler {
  public:
     /// `before`: the records of an earlier guard in this boot. `definitions`: those of any boot.
     /// `writers`: the VMs whose writes that guard had not seen end.
-    Reconciler(const Format& format, const VmRecords& before,
+    Reconciler(const DriverTraits& format, const VmRecords& before,
                Duration shutdown_grace = shutdown_grace_default,
                const Definitions& definitions = {}, const std::vector<VmUuid>& writers = {});
 
@@ -90,7 +90,7 @@ class Reconciler {
 
     wire::GuardStatus status(const Clocks& now) const;
     /// The reason for a refusal, if any. An admitted VM counts as running from now on.
-    std::optional<Error> answer(const HookRequest& question, const Clocks& now);
+    std::optional<Error> answer(const HookRequest& request, const Clocks& now);
 
  private:
     struct Entry {
@@ -135,7 +135,7 @@ class Reconciler {
     /// Why a VM that was unguarded may not start here yet, if that is so.
     std::optional<Error> unguard_refusal(const VmUuid& uuid) const;
     // reconciler_hook.cpp
-    std::optional<Error> admit(Entry& entry, const HookRequest& question, const Clocks& now);
+    std::optional<Error> admit(Entry& entry, const HookRequest& request, const Clocks& now);
     // reconciler_shutdown.cpp
     bool has_shutdown_work(const HostContext& host) const;
     void expire_enrollments(Instant now);
@@ -145,7 +145,7 @@ class Reconciler {
     void claim_disks(Instant now, Tasks& tasks);
     void find_second_writers(Instant now);
 
-    const Format* format_;
+    const DriverTraits* driver_;
     Duration shutdown_grace_;
     std::map<VmUuid, Entry> entries_;
     std::optional<wire::DesiredState> desired_;

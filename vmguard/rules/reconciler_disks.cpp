@@ -53,7 +53,7 @@ void Reconciler::check_writes(Entry& entry, Instant now, Tasks& tasks) {
     if (!vm.writes.begin_check(now)) return;
     const std::vector<domain::Disk>& followed = entry.tracker.disks();
     tasks.write_checks[vm.uuid] =
-        followed.empty() ? format_->disks_of(defined.empty() ? vm.text.definition : defined)
+        followed.empty() ? driver_->disks_of(defined.empty() ? vm.text.definition : defined)
                          : followed;
 }
 
@@ -70,7 +70,7 @@ void Reconciler::follow_disks(Instant now, Tasks& tasks) {
                 {uuid, wire::VmRemark::What::misplaced, entry.vm.actual->registered_on});
         if (entry.vm.desired)
             entry.tracker.step(entry.vm,
-                               {*format_, now, *desired_, identities_, tasks, disk_report_});
+                               {*driver_, now, *desired_, identities_, tasks, disk_report_});
         else if (entry.forgotten)
             entry.tracker.forget(uuid, tasks);
     }
@@ -118,7 +118,7 @@ void Reconciler::find_second_writers(Instant now) {
     for (const ListedVm& other : listing_.vms) {
         if (other.live.empty()) continue;
         const auto found = domain::collision(*claims_, uuid_text(other.uuid),
-                                             format_->disks_of(other.live), identities_.at(now));
+                                             driver_->disks_of(other.live), identities_.at(now));
         if (found)
             second_writers_.push_back(
                 {*parse_uuid(found->claim.uuid), wire::VmRemark::What::second_writer,
@@ -134,16 +134,16 @@ std::optional<Enrollment> Reconciler::enrollment(Candidate candidate, Instant as
         const LocalVm& vm = entry.vm;
         if (!vm.desired || !vm.actual || vm.actual->name != candidate.name) continue;
         if (!vm.has_definition()) return std::nullopt;
-        candidate.definition = definition_to_enroll(*format_, entry.tracker.definition(),
+        candidate.definition = definition_to_enroll(*driver_, entry.tracker.definition(),
                                                     vm.text.definition, candidate.definition);
-        const Size size = format_->size_of(candidate.definition);
+        const Size size = driver_->size_of(candidate.definition);
         candidate.memory_mib = size.memory_mib;
         candidate.vcpus = size.vcpus;
         enrollment.agreed = vm.desired->disks;
     }
     if (!candidate.live.empty())
-        candidate.definition = format_->with_protection(
-            format_->with_disks(candidate.definition, candidate.live), candidate.live);
+        candidate.definition = driver_->with_protection(
+            driver_->with_disks(candidate.definition, candidate.live), candidate.live);
     enrollment.candidate = std::move(candidate);
     enrollment.claims = claims_.value_or(domain::Claims());
     enrollment.allows_media = desired_ && desired_->syncs_definitions;

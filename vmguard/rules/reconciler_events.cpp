@@ -172,9 +172,10 @@ phase::Waiting Reconciler::fail(Entry& entry, What what, const std::string& why,
                                 const Clocks& now) {
     report(entry.vm, what, why, now);
     entry.failed = now.now;
-    const Duration pause =
-        what == What::lacking ? lack_tried_again : retry_after(++entry.failures_in_a_row);
-    return {Reason::failure, format_->cause_in(why, wire::guard_why_bytes_max),
+    const Duration pause = what == What::missing_prerequisite
+                               ? lack_tried_again
+                               : retry_after(++entry.failures_in_a_row);
+    return {Reason::failure, driver_->cause_in(why, wire::guard_why_bytes_max),
             after(now.now, pause)};
 }
 
@@ -199,18 +200,19 @@ void Reconciler::finish_start(Entry& entry, const ActionResult& result, const Cl
     // The VM itself may hold its disk on another node, so a different node would not help.
     if (result.has_error(ErrorKind::locked)) {
         const std::string lead = "its disk is in use: ";
-        const std::string why = lead + format_->cause_in(result.error->message,
+        const std::string why = lead + driver_->cause_in(result.error->message,
                                                          wire::guard_why_bytes_max - lead.size());
         return vm.apply(
             event::StartFailed{{Reason::locked_disk, why, after(now.now, lock_asked_again)}});
     }
     const bool is_lacking = examinations_.predicts_failure(vm.uuid) ||
-                            format_->names_missing_thing(result.error->message);
+                            driver_->names_missing_thing(result.error->message);
     if (is_lacking)
         examinations_.rest(
-            vm.uuid, format_->cause_in(result.error->message, wire::guard_why_bytes_max), now.now);
-    vm.apply(event::StartFailed{
-        fail(entry, is_lacking ? What::lacking : What::start_failed, result.error->message, now)});
+            vm.uuid, driver_->cause_in(result.error->message, wire::guard_why_bytes_max), now.now);
+    vm.apply(
+        event::StartFailed{fail(entry, is_lacking ? What::missing_prerequisite : What::start_failed,
+                                result.error->message, now)});
 }
 
 void Reconciler::finish_move(Entry& entry, const ActionResult& result, const Clocks& now) {
@@ -219,7 +221,7 @@ void Reconciler::finish_move(Entry& entry, const ActionResult& result, const Clo
     if (migrating == nullptr) return;
     const bool is_done = !result.error;
     const ActionError error = result.error.value_or(ActionError{});
-    const std::string why = format_->cause_in(error.message, vm_failure_why_bytes_max);
+    const std::string why = driver_->cause_in(error.message, vm_failure_why_bytes_max);
     if (result.action == VmAction::move && is_done) return vm.apply(event::SeenMigrated{});
     // The fault of this node's hypervisor is no reason for a restart.
     if (result.action == VmAction::move && result.has_error(ErrorKind::unanswered))

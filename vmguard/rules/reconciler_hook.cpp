@@ -9,9 +9,9 @@ namespace {
 /// The source writes the epoch into the running domain's metadata, which migrates with it. A start
 /// from the destination's own definition has no epoch. A start from a copy of the source's XML has
 /// no nonce, which the `migrate` hook adds (hook_question.hpp).
-bool is_awaited_migration(const HookRequest& question, const wire::DesiredVm& desired) {
-    return desired.goal == wire::VmGoal::arrive && question.migration_epoch == desired.epoch &&
-           question.nonce != 0;
+bool is_awaited_migration(const HookRequest& request, const wire::DesiredVm& desired) {
+    return desired.goal == wire::VmGoal::arrive && request.migration_epoch == desired.epoch &&
+           request.nonce != 0;
 }
 
 /// Why every start of the VM is refused here; nothing if this node may run it.
@@ -48,9 +48,9 @@ bool continues_own_vm(const LocalVm& vm, const HostContext& host) {
     const auto* running = vm.in<phase::Running>();
     const auto* waiting = vm.in<phase::Waiting>();
     const bool may_revert =
-        (running != nullptr && running->is_confirmed && vm.is_known()) ||
+        (running != nullptr && running->is_confirmed && vm.is_state_fresh()) ||
         (waiting != nullptr && waiting->reason == phase::Waiting::Reason::revert);
-    return vm.in<phase::Saved>() != nullptr || (may_revert && host.format.reverts_by_start());
+    return vm.in<phase::Saved>() != nullptr || (may_revert && host.driver.reverts_by_start());
 }
 
 /// The guard's own start also triggers the `restore` hook, while its permit is still unused.
@@ -63,27 +63,27 @@ bool may_restore(const LocalVm& vm, const HostContext& host, bool has_permit) {
 
 }  // namespace
 
-std::optional<Error> Reconciler::answer(const HookRequest& question, const Clocks& now) {
-    const auto found = entries_.find(question.uuid);
-    if (auto refusal = unguard_refusal(question.uuid)) return refusal;
+std::optional<Error> Reconciler::answer(const HookRequest& request, const Clocks& now) {
+    const auto found = entries_.find(request.uuid);
+    if (auto refusal = unguard_refusal(request.uuid)) return refusal;
     const bool is_desired = found != entries_.end() && found->second.vm.desired;
     // The list of guarded VMs counts until the first DesiredState.
-    const bool is_guarded = question.marked || is_desired || (question.listed && !desired_);
+    const bool is_guarded = request.marked || is_desired || (request.listed && !desired_);
     if (!is_guarded) return std::nullopt;
-    switch (question.operation) {
+    switch (request.operation) {
         case HookRequest::Operation::migrate:
             if (shutdown_busy_at_) return Error{"this node is shutting down"};
             if (!has_daemon_) return Error{"inquestd does not run here"};
-            if (!is_desired || !is_awaited_migration(question, *found->second.vm.desired))
+            if (!is_desired || !is_awaited_migration(request, *found->second.vm.desired))
                 return Error{"only inquest vm move migrates it"};
             found->second.permit =
                 Permit(Permit::Operation::incoming_migration,
-                       found->second.vm.desired->ownership_index, now.now, question.nonce);
+                       found->second.vm.desired->ownership_index, now.now, request.nonce);
             return std::nullopt;
         case HookRequest::Operation::restore:
             if (is_desired &&
                 may_restore(found->second.vm, host_context(now),
-                            found->second.permit.is_unused() && !question.precedes_own_start))
+                            found->second.permit.is_unused() && !request.precedes_own_start))
                 return std::nullopt;
             // The VM may have written to its disks since the save.
             return Error{"its disks may have changed since its memory was saved"};
@@ -98,21 +98,21 @@ std::optional<Error> Reconciler::answer(const HookRequest& question, const Clock
     if (!desired_) return Error{"inquestd has not said yet whose it is: try again in a moment"};
     if (found == entries_.end())
         return Error{"this node's ledger does not know it; if it is no longer guarded: " +
-                     format_->unmark_command()};
-    return admit(found->second, question, now);
+                     driver_->unmark_command()};
+    return admit(found->second, request, now);
 }
 
 /// libvirt asks twice for a VM that migrates in: `migrate`, then `prepare`. A start asks only the
 /// second. A start that is refused leaves the permit to the operation that it was given for.
-std::optional<Error> Reconciler::admit(Entry& entry, const HookRequest& question,
+std::optional<Error> Reconciler::admit(Entry& entry, const HookRequest& request,
                                        const Clocks& now) {
     const HostContext host = host_context(now);
     if (auto refusal = refusal_to_start(entry.vm, host)) return refusal;
     const wire::DesiredVm& desired = *entry.vm.desired;
     if (desired.goal == wire::VmGoal::arrive) {
-        const bool is_admitted = is_awaited_migration(question, desired) &&
+        const bool is_admitted = is_awaited_migration(request, desired) &&
                                  entry.permit.use(Permit::Operation::incoming_migration,
-                                                  desired.ownership_index, now.now, question.nonce);
+                                                  desired.ownership_index, now.now, request.nonce);
         if (is_admitted) return std::nullopt;
         return Error{desired.owner + " owns it"};
     }
@@ -127,7 +127,7 @@ std::optional<Error> Reconciler::admit(Entry& entry, const HookRequest& question
         return Error{"inquest starts it by itself" + (why.empty() ? "" : ": " + why)};
     }
     const bool is_own_start =
-        !question.precedes_own_start &&
+        !request.precedes_own_start &&
         entry.permit.use(Permit::Operation::own_start, desired.ownership_index, now.now);
     if (is_own_start) return std::nullopt;
     return Error{"inquest is starting it already"};

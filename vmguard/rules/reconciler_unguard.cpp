@@ -26,7 +26,8 @@ void Reconciler::finish_unguard(const Clocks& now, Tasks& tasks) {
         const bool is_busy = vm.pending.has(VmAction::start) || vm.pending.has(VmAction::mark) ||
                              vm.pending.has(VmAction::finish_unguard) ||
                              vm.pending.has(VmAction::undefine);
-        if (is_busy || !vm.is_known() || now.now < after(entry.refused, unguard_retry)) continue;
+        if (is_busy || !vm.is_state_fresh() || now.now < after(entry.refused, unguard_retry))
+            continue;
         if (!is_kept && vm.may_run()) continue;
         ActionRequest request{.action = action, .uuid = unguarded.uuid, .epoch = unguarded.index};
         const bool is_edited_here = vm.actual && entry.tracker.definition().unagreed;

@@ -129,7 +129,7 @@ void describe_running(CLI::App& vm, Command& command) {
         "docs/guides/vms.md.");
     start->add_flag("--override-veto", typed.override_veto,
                     "start despite signs that the VM runs elsewhere; asks for its name");
-    start->add_flag("--from-agreed", typed.from_agreed,
+    start->add_flag("--from-agreed", typed.discard_drift,
                     "start from the last agreed disks even if the VM has newer ones");
     start->add_option("--confirm", command.life.confirm,
                       "with --override-veto: the VM's name, to skip the confirmation prompt");

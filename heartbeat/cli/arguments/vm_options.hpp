@@ -22,7 +22,7 @@ struct VmOptions {
     std::string to;                                ///< move: the node
     std::string keep_on;                           ///< unguard: the node that keeps its definition
     bool override_veto = false;  ///< start: though it gives signs of life elsewhere
-    bool from_agreed = false;    ///< start: although it has drifted
+    bool discard_drift = false;  ///< start: although it has drifted
     bool live = false;           ///< every command that moves VMs: never restart one
     bool restart = false;      ///< the same: restart without asking where a migration is impossible
     bool cancel = false;       ///< move

@@ -23,20 +23,20 @@ constexpr const char* next =
     "fix the cause; inquestd continues automatically, and the same command shows its progress";
 
 /// A refusal that no waiting mends: removed, another cluster.
-std::optional<wire::Complaint> hopeless(const Json& ledger, const std::string& uuid) {
+std::optional<wire::ErrorMessage> hopeless(const Json& ledger, const std::string& uuid) {
     if (flag_of(ledger, "removed"))
-        return wire::Complaint{"this node was removed from the cluster", text_of(ledger, "word"),
-                               "run `inquest reset-node`, and invite it again"};
+        return wire::ErrorMessage{"this node was removed from the cluster", text_of(ledger, "word"),
+                                  "run `inquest reset-node`, and invite it again"};
     if (text_of(ledger, "refused_by_cluster") == word(EntryRefusal::wrong_invitation))
-        return wire::Complaint{"this node does not join",
-                               "its token was replaced: the node was invited again since",
-                               "run `inquest join` with the newest token"};
+        return wire::ErrorMessage{"this node does not join",
+                                  "its token was replaced: the node was invited again since",
+                                  "run `inquest join` with the newest token"};
     const std::string found = text_of(ledger, "uuid");
     const bool blank = found.find_first_not_of('0') == std::string::npos;
     if (blank || uuid.empty() || found == uuid) return std::nullopt;
-    return wire::Complaint{"this node belongs to another cluster of that name",
-                           "its ledger says " + found + " instead of " + uuid,
-                           "to start over, run `inquest reset-node` first"};
+    return wire::ErrorMessage{"this node belongs to another cluster of that name",
+                              "its ledger says " + found + " instead of " + uuid,
+                              "to start over, run `inquest reset-node` first"};
 }
 
 bool hears_anybody(const Json& status) {
@@ -50,19 +50,19 @@ bool hears_anybody(const Json& status) {
 }
 
 /// A newcomer that gets beats, and none with a key of its token.
-std::optional<wire::Complaint> outdated_keys(const Command& command, const Json& ledger,
-                                             const Json& status) {
+std::optional<wire::ErrorMessage> outdated_keys(const Command& command, const Json& ledger,
+                                                const Json& status) {
     if (text_of(ledger, "standing") == "joined" || hears_anybody(status)) return std::nullopt;
     const Or<Json> doctor = ask(command.run, {.verb = wire::Verb::doctor});
     if (!doctor) return std::nullopt;
     const Json& refused = object_of(*doctor, "refused");
     if (number_of(refused, "key").value_or(0) + number_of(refused, "mac").value_or(0) == 0)
         return std::nullopt;
-    return wire::Complaint{"this node does not join",
-                           "the cluster has changed its keys since the token was made, so the "
-                           "token is no longer valid",
-                           "run the same `inquest invite` again on a member, and `inquest join` "
-                           "here with the new token"};
+    return wire::ErrorMessage{"this node does not join",
+                              "the cluster has changed its keys since the token was made, so the "
+                              "token is no longer valid",
+                              "run the same `inquest invite` again on a member, and `inquest join` "
+                              "here with the new token"};
 }
 
 void show(const Command& command, const Checks& checks) {
@@ -136,7 +136,7 @@ wire::Exit become_member(const Command& command, const std::string& uuid) {
         const Or<Json> ledger = ask(command.run, {.verb = wire::Verb::ledger});
         const Or<Json> status = ask(command.run, {.verb = wire::Verb::status});
         if (!ledger || !status) {
-            const wire::Complaint& error = (ledger ? status : ledger).error().error;
+            const wire::ErrorMessage& error = (ledger ? status : ledger).error().error;
             blocked = "inquestd: " + error.what + ": " + error.why;
             continue;
         }

@@ -38,7 +38,7 @@ wire::Exit not_confirmed() {
                    "type the cluster's name, or give it with --confirm");
 }
 
-std::string person() {
+std::string user() {
     const char* behind_sudo = std::getenv("SUDO_USER");
     const passwd* known = ::getpwuid(::getuid());
     std::string name = behind_sudo != nullptr ? behind_sudo

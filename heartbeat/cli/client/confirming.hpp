@@ -21,6 +21,6 @@ bool is_confirmed(const Command& command, const std::string& cluster);
 wire::Exit not_confirmed();
 
 /// The system's name for whoever runs this, also through sudo(8); without spaces, 1 to 63 bytes.
-std::string person();
+std::string user();
 
 }  // namespace inquest::cli

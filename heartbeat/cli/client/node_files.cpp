@@ -39,8 +39,8 @@ Traces::Begun begun(const fs::path& file) {
     return Traces::Begun::unreadable;
 }
 
-tl::unexpected<wire::Complaint> not_written(const fs::path& path, int error) {
-    return tl::unexpected(wire::Complaint{
+tl::unexpected<wire::ErrorMessage> not_written(const fs::path& path, int error) {
+    return tl::unexpected(wire::ErrorMessage{
         "setup has not started", path.string() + ": " + std::strerror(error),
         error == EACCES || error == EPERM
             ? "run this as root"
@@ -104,11 +104,11 @@ Traces traces(const Folders& folders) {
     return found;
 }
 
-std::optional<wire::Complaint> occupied(const Traces& traces, Traces::Begun same) {
+std::optional<wire::ErrorMessage> occupied(const Traces& traces, Traces::Begun same) {
     constexpr const char* what = "this node is not bare";
     const auto reset = [&](std::string why) {
-        return wire::Complaint{what, std::move(why),
-                               "to start over, run `inquest reset-node` first"};
+        return wire::ErrorMessage{what, std::move(why),
+                                  "to start over, run `inquest reset-node` first"};
     };
     const std::string who = traces.node.empty()
                                 ? "it belongs to a cluster, and its files cannot be read"
@@ -136,41 +136,41 @@ std::optional<wire::Complaint> occupied(const Traces& traces, Traces::Begun same
     return std::nullopt;
 }
 
-std::optional<wire::Complaint> not_a_node(const Traces& traces) {
+std::optional<wire::ErrorMessage> not_a_node(const Traces& traces) {
     using Begun = Traces::Begun;
     if (traces.begun == Begun::founding && !traces.member)
-        return wire::Complaint{"this node is not founded yet",
-                               "a founding was started here and is not finished",
-                               "run the same `inquest init` again"};
+        return wire::ErrorMessage{"this node is not founded yet",
+                                  "a founding was started here and is not finished",
+                                  "run the same `inquest init` again"};
     if (traces.begun == Begun::joining && !traces.member)
-        return wire::Complaint{"this node has not joined yet",
-                               "a join was started here and is not finished",
-                               "run the same `inquest join` again"};
+        return wire::ErrorMessage{"this node has not joined yet",
+                                  "a join was started here and is not finished",
+                                  "run the same `inquest join` again"};
     if (traces.configured) return std::nullopt;
     if (traces.member || traces.removed)
-        return wire::Complaint{"this node is half reset",
-                               "it has no cluster.toml, and files of a cluster are left",
-                               "run `inquest reset-node` again"};
-    return wire::Complaint{
+        return wire::ErrorMessage{"this node is half reset",
+                                  "it has no cluster.toml, and files of a cluster are left",
+                                  "run `inquest reset-node` again"};
+    return wire::ErrorMessage{
         "this node belongs to no cluster", "it has no cluster.toml",
         "run `inquest setup`; or `inquest init` here, or `inquest invite` on a member and "
         "`inquest join` here"};
 }
 
-tl::expected<void, wire::Complaint> write_file(const NewFile& file) {
+tl::expected<void, wire::ErrorMessage> write_file(const NewFile& file) {
     const Result<void> written = files::write_whole(file.path, file.text, file.readers);
     if (!written) return not_written(file.path, written.error().value());
     return {};
 }
 
-tl::expected<void, wire::Complaint> make_state_folder(const Folders& folders) {
+tl::expected<void, wire::ErrorMessage> make_state_folder(const Folders& folders) {
     if (const int error = make_folder(folders.state, 0700))
         return not_written(folders.state, error);
     return {};
 }
 
-tl::expected<void, wire::Complaint> write_node_files(const Folders& folders,
-                                                     const NodeFiles& files) {
+tl::expected<void, wire::ErrorMessage> write_node_files(const Folders& folders,
+                                                        const NodeFiles& files) {
     if (auto made = make_state_folder(folders); !made) return made;
     for (const auto& [folder, mode] :
          {std::pair<fs::path, mode_t>{folders.etc, 0755}, {folders.etc / "keys", 0700}}) {

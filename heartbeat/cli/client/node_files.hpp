@@ -41,11 +41,11 @@ Traces traces(const Folders& folders);
 
 /// Why this host cannot begin something new; nothing where it is bare, or where only a `same`
 /// beginning is under way, which may be repeated.
-std::optional<wire::Complaint> occupied(const Traces& traces, Traces::Begun same);
+std::optional<wire::ErrorMessage> occupied(const Traces& traces, Traces::Begun same);
 
 /// Why inquestd cannot run here yet, or any more: nothing was begun, or something is half done.
 /// Nothing where it could.
-std::optional<wire::Complaint> not_a_node(const Traces& traces);
+std::optional<wire::ErrorMessage> not_a_node(const Traces& traces);
 
 using files::Readers;
 
@@ -55,10 +55,10 @@ struct NewFile {
     std::string text;
     Readers readers = Readers::everybody;
 };
-tl::expected<void, wire::Complaint> write_file(const NewFile& file);
+tl::expected<void, wire::ErrorMessage> write_file(const NewFile& file);
 
 /// What write_node_files() does before anything else.
-tl::expected<void, wire::Complaint> make_state_folder(const Folders& folders);
+tl::expected<void, wire::ErrorMessage> make_state_folder(const Folders& folders);
 
 /// In this order: a beginning that was cut off is repeated, and no daemon takes a half for a whole.
 ///   1. STATE/begin      from here on the host is known as one that begins, and a repeat goes on
@@ -71,8 +71,8 @@ struct NodeFiles {
     std::string cluster;
     std::string node;
 };
-tl::expected<void, wire::Complaint> write_node_files(const Folders& folders,
-                                                     const NodeFiles& files);
+tl::expected<void, wire::ErrorMessage> write_node_files(const Folders& folders,
+                                                        const NodeFiles& files);
 
 std::string node_toml(std::string_view node, const std::vector<PlacedDevice>& devices = {});
 

@@ -2,7 +2,7 @@
 
 #include "heartbeat/cli/client/conversation.hpp"
 #include "heartbeat/config/duration.hpp"
-#include "heartbeat/core/settings/phrase.hpp"
+#include "heartbeat/core/settings/text_format.hpp"
 
 #include <algorithm>
 #include <thread>
@@ -47,7 +47,7 @@ bool Waiting::goes_on(const std::string& blocker) {
         (now - since_ >= worth_showing || now - unshown_since_ >= silence_max)) {
         shown_ = blocker_;
         shown_at_ = now;
-        say("waiting for " + clean(blocker_) + " (at most " + phrase(left()) + " more)\n");
+        say("waiting for " + clean(blocker_) + " (at most " + format_duration(left()) + " more)\n");
     }
     if (left() == Duration::zero()) return false;
     const Duration waited = (now - step_began_) / 2;
@@ -73,9 +73,9 @@ wire::ErrorReply Waiting::ended(const std::string& what, const std::string& next
     return too_late({what, blocker_, next}, timeout_, exit);
 }
 
-wire::ErrorReply too_late(const wire::Complaint& complaint, Duration timeout, wire::Exit exit) {
-    return {{complaint.what + " within " + phrase(timeout), "it waits for " + complaint.why,
-             complaint.remedy},
+wire::ErrorReply too_late(const wire::ErrorMessage& complaint, Duration timeout, wire::Exit exit) {
+    return {{complaint.what + " within " + format_duration(timeout),
+             "it waits for " + complaint.why, complaint.remedy},
             exit};
 }
 

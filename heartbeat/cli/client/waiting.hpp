@@ -46,6 +46,6 @@ class Waiting {
 };
 
 /// The refusal of a wait that has ended; `why` of the complaint is what it waited for.
-wire::ErrorReply too_late(const wire::Complaint& complaint, Duration timeout, wire::Exit exit);
+wire::ErrorReply too_late(const wire::ErrorMessage& complaint, Duration timeout, wire::Exit exit);
 
 }  // namespace inquest::cli

@@ -1,7 +1,7 @@
 #include "heartbeat/cli/commands/bmc_port.hpp"
 
 #include "heartbeat/cli/client/asking.hpp"
-#include "heartbeat/core/settings/phrase.hpp"
+#include "heartbeat/core/settings/text_format.hpp"
 #include "heartbeat/service/program_output.hpp"
 
 #include <fmt/format.h>

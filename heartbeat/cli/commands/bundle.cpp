@@ -7,7 +7,7 @@
 #include "heartbeat/cli/commands/life.hpp"
 #include "heartbeat/cli/text/redaction.hpp"
 #include "heartbeat/config/files.hpp"
-#include "heartbeat/core/settings/phrase.hpp"
+#include "heartbeat/core/settings/text_format.hpp"
 #include "heartbeat/files/reading.hpp"
 #include "heartbeat/service/program_output.hpp"
 

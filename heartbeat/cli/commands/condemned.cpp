@@ -51,8 +51,7 @@ wire::Exit revoke_word(const Command& command) {
     const Or<Json> peer = condemned_peer(command, what);
     if (!peer) return refused(peer.error());
     Waiting waiting(command.life.timeout);
-    const Or<Agreed> agreed =
-        agree(command, wire::WithdrawWordChange{name, person()}, what, waiting);
+    const Or<Agreed> agreed = agree(command, wire::WithdrawWordChange{name, user()}, what, waiting);
     if (!agreed) return refused(agreed.error());
     print(
         command.json
@@ -87,7 +86,7 @@ wire::Exit run_confirm_off(const Command& command) {
                        "type the node's name, or give it with "
                        "--confirm");
     Waiting waiting(command.life.timeout);
-    const Or<Agreed> agreed = agree(command, wire::ConfirmOffChange{name, person()}, what, waiting);
+    const Or<Agreed> agreed = agree(command, wire::ConfirmOffChange{name, user()}, what, waiting);
     if (!agreed) return refused(agreed.error());
     print(command.json ? line({{"confirmed", name}}) + "\n"
                        : name +

@@ -65,7 +65,7 @@ Or<Target> target_of(const Command& command) {
     return refuse("there is no path " + typed, "give the name of a disk path, or a device");
 }
 
-wire::ErrorReply failure(const wire::Complaint& complaint) {
+wire::ErrorReply failure(const wire::ErrorMessage& complaint) {
     return {complaint, wire::Exit::failed};
 }
 

@@ -17,9 +17,9 @@ namespace {
 
 using namespace std::string_view_literals;
 
-tl::unexpected<wire::Complaint> disk_refusal(const std::string& name, std::string why,
-                                             std::string remedy) {
-    return tl::unexpected(wire::Complaint{name, std::move(why), std::move(remedy)});
+tl::unexpected<wire::ErrorMessage> disk_refusal(const std::string& name, std::string why,
+                                                std::string remedy) {
+    return tl::unexpected(wire::ErrorMessage{name, std::move(why), std::move(remedy)});
 }
 
 struct Signature {
@@ -57,7 +57,8 @@ DiskDevice::DiskDevice(Descriptor descriptor)
         sector_bytes_ = static_cast<std::uint32_t>(sector);
 }
 
-tl::expected<DiskDevice, wire::Complaint> DiskDevice::open(const std::string& name, For purpose) {
+tl::expected<DiskDevice, wire::ErrorMessage> DiskDevice::open(const std::string& name,
+                                                              For purpose) {
     struct stat found {};
     if (::stat(name.c_str(), &found) != 0)
         return disk_refusal(name, std::strerror(errno), "name a block device, or a plain file");

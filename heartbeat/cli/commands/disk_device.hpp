@@ -23,7 +23,7 @@ class DiskDevice {
     };
 
     /// Error: why it is not opened, and what to do.
-    static tl::expected<DiskDevice, wire::Complaint> open(const std::string& name, For purpose);
+    static tl::expected<DiskDevice, wire::ErrorMessage> open(const std::string& name, For purpose);
 
     /// Reads all blocks of the format, from the first on. False: it cannot; errno says why.
     bool read();

@@ -138,7 +138,7 @@ Complaint complaint_of(const wire::DeviceComplaint& complaint, const ClusterConf
 std::optional<Complaint> first_objection(const FenceDevice& device, const ClusterConfig& cluster) {
     for (const MemberConfig& member : cluster.members) {
         if (!config::names_device(member.fence, device.name)) continue;
-        if (const auto found = config::objection_to(device, member.id, cluster))
+        if (const auto found = config::config_error_of(device, member.id, cluster))
             return complaint_of({.device = device.name,
                                  .what = found->what,
                                  .why = found->why,

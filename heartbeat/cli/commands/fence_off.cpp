@@ -13,7 +13,7 @@
 #include "heartbeat/cli/client/confirming.hpp"
 #include "heartbeat/cli/client/last_events.hpp"
 #include "heartbeat/cli/commands/life.hpp"
-#include "heartbeat/core/settings/phrase.hpp"
+#include "heartbeat/core/settings/text_format.hpp"
 
 #include <fmt/format.h>
 
@@ -104,7 +104,7 @@ Or<Json> switch_off(const Command& command, const std::string& name) {
     const std::string what = name + " is not switched off";
     const Clock::time_point begun = Clock::now();
     Waiting waiting(command.life.timeout);
-    const Or<Agreed> agreed = agree(command, wire::SwitchOffChange{name, person()}, what, waiting);
+    const Or<Agreed> agreed = agree(command, wire::SwitchOffChange{name, user()}, what, waiting);
     if (!agreed) return tl::unexpected(agreed.error());
     std::string receipt;
     for (;;) {
@@ -135,14 +135,14 @@ std::string switched_off_text(const Json& result) {
     const std::string name = text_of(result, "node");
     std::string shown;
     for (const Json& step : list_of(result, "steps"))
-        shown +=
-            fmt::format("  {:>8}  {}\n", phrase(*age_of(step, "after_ms")), text_of(step, "what"));
+        shown += fmt::format("  {:>8}  {}\n", format_duration(*age_of(step, "after_ms")),
+                             text_of(step, "what"));
     const std::string receipt = text_of(result, "receipt");
     if (flag_of(result, "off"))
         return shown + fmt::format(
                            "{0} is off, after {1}. It stays off until you power it on, and rejoins "
                            "when it boots.\n",
-                           name, phrase(*age_of(result, "took_ms")));
+                           name, format_duration(*age_of(result, "took_ms")));
     if (!receipt.empty())
         return shown + fmt::format(
                            "{0} is fenced ({1}), and no device has seen it off: see `inquest "

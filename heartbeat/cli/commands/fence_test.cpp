@@ -16,7 +16,7 @@
 #include "heartbeat/config/files.hpp"
 #include "heartbeat/config/power_off_time.hpp"
 #include "heartbeat/core/settings/fence_text.hpp"
-#include "heartbeat/core/settings/phrase.hpp"
+#include "heartbeat/core/settings/text_format.hpp"
 
 #include <fmt/format.h>
 
@@ -31,7 +31,7 @@
 namespace inquest::cli {
 namespace {
 
-using Kind = FencePart::Kind;
+using Kind = FenceMethod::Kind;
 
 std::int64_t ms(Duration length) {
     return std::chrono::duration_cast<std::chrono::milliseconds>(length).count();
@@ -50,7 +50,7 @@ std::string name_of(const ClusterConfig& cluster, MemberId id) {
     return fmt::format("member-{}", id.value);
 }
 
-Json not_rehearsed(const FencePart& part, const std::string& why) {
+Json not_rehearsed(const FenceMethod& part, const std::string& why) {
     return {{"part", word(part)},
             {"ready", nullptr},
             {"why", why},
@@ -58,7 +58,7 @@ Json not_rehearsed(const FencePart& part, const std::string& why) {
             {"steps", Json::array()}};
 }
 
-Json rehearsed(const FencePart& part, const wire::AgentReport& answer) {
+Json rehearsed(const FenceMethod& part, const wire::AgentReport& answer) {
     Json steps = Json::array();
     for (const wire::FenceStep& step : answer.steps)
         steps.push_back({{"step", step.step},
@@ -72,7 +72,7 @@ Json rehearsed(const FencePart& part, const wire::AgentReport& answer) {
             {"steps", std::move(steps)}};
 }
 
-Json tested(const FencePart& part, const ClusterConfig& cluster, MemberId self,
+Json tested(const FenceMethod& part, const ClusterConfig& cluster, MemberId self,
             const Rehearse& rehearse) {
     if (part.kind == Kind::self_fencing)
         return not_rehearsed(part, "uses the watchdog; run `inquest doctor` on that node");
@@ -162,7 +162,8 @@ Json fence_test(const ClusterConfig& cluster, MemberId self, MemberId target,
         if (member.id != target) continue;
         for (const FenceLevel& level : member.fence.levels) {
             Json parts = Json::array();
-            for (const FencePart& part : level) parts.push_back(tested(part, cluster, self, once));
+            for (const FenceMethod& part : level)
+                parts.push_back(tested(part, cluster, self, once));
             levels.push_back({{"level", text(level)}, {"parts", std::move(parts)}});
         }
     }
@@ -187,7 +188,7 @@ std::string fence_test_text(const Screen& screen, const Json& test) {
                                                    : Tone::bad;
         devices.cells.push_back(text_of(part, "part"));
         results.cells.push_back(paint(screen, tone, part_result(part)));
-        times.cells.push_back(took ? phrase(*took) : "-");
+        times.cells.push_back(took ? format_duration(*took) : "-");
         details.cells.push_back(part_detail(part));
     });
     return table(screen, {devices, results, times, details}) + "\n" +

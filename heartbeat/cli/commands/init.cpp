@@ -33,7 +33,7 @@ ClusterState founded(const Command& command, const std::vector<PlacedAddress>& a
                        .name = typed.name,
                        .role = from_word<Role>(typed.role).value(),
                        .votes = Vote::yes,
-                       .standing = AgreedMember::Standing::joined};
+                       .join_state = AgreedMember::JoinState::joined};
     for (std::size_t i = 0; i < addresses.size(); ++i) {
         const PlacedAddress& placed = addresses[i];
         state.paths.push_back({.name = placed.path,

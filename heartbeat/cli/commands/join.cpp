@@ -32,8 +32,8 @@ namespace {
 
 constexpr const char* not_joined = "this node does not join";
 
-tl::unexpected<wire::Complaint> join_refusal(std::string why, std::string remedy) {
-    return tl::unexpected(wire::Complaint{not_joined, std::move(why), std::move(remedy)});
+tl::unexpected<wire::ErrorMessage> join_refusal(std::string why, std::string remedy) {
+    return tl::unexpected(wire::ErrorMessage{not_joined, std::move(why), std::move(remedy)});
 }
 
 /// At most one byte more than a token can have.
@@ -45,7 +45,7 @@ std::string read_stream(std::istream& in) {
 }
 
 /// A token is one line: whoever pastes it need not know how a terminal's input is ended.
-tl::expected<std::string, wire::Complaint> read_line(const std::string& timeout) {
+tl::expected<std::string, wire::ErrorMessage> read_line(const std::string& timeout) {
     const bool is_person = ::isatty(STDIN_FILENO) == 1;
     if (is_person) say("paste the token, then press Enter\n");
     const Waiting waiting(timeout);
@@ -67,8 +67,8 @@ tl::expected<std::string, wire::Complaint> read_line(const std::string& timeout)
     return text;
 }
 
-tl::expected<std::string, wire::Complaint> read_text(const std::string& file,
-                                                     const std::string& timeout) {
+tl::expected<std::string, wire::ErrorMessage> read_text(const std::string& file,
+                                                        const std::string& timeout) {
     if (file == "-") return read_line(timeout);
     std::ifstream in(file, std::ios::binary);
     if (!in)
@@ -94,7 +94,7 @@ Duration since(std::int64_t seconds) {
     return now - std::chrono::seconds(seconds);
 }
 
-tl::expected<wire::JoinToken, wire::Complaint> token_of(const Command& command) {
+tl::expected<wire::JoinToken, wire::ErrorMessage> token_of(const Command& command) {
     auto text = read_text(command.life.file, command.life.timeout);
     if (!text) return tl::unexpected(text.error());
     auto token = wire::decode_token(*text);

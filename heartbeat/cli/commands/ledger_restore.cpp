@@ -33,10 +33,10 @@ namespace {
 
 constexpr const char* not_restored = "nothing is restored";
 
-using OrWhy = tl::expected<void, wire::Complaint>;
+using OrWhy = tl::expected<void, wire::ErrorMessage>;
 
-tl::unexpected<wire::Complaint> restore_refusal(std::string why, std::string remedy) {
-    return tl::unexpected(wire::Complaint{not_restored, std::move(why), std::move(remedy)});
+tl::unexpected<wire::ErrorMessage> restore_refusal(std::string why, std::string remedy) {
+    return tl::unexpected(wire::ErrorMessage{not_restored, std::move(why), std::move(remedy)});
 }
 
 std::string refusal(wire::BackupRefusal reason) {
@@ -50,7 +50,7 @@ std::string refusal(wire::BackupRefusal reason) {
     return "?";
 }
 
-tl::expected<wire::LedgerBackup, wire::Complaint> read_backup(const std::string& file) {
+tl::expected<wire::LedgerBackup, wire::ErrorMessage> read_backup(const std::string& file) {
     std::ifstream in(file, std::ios::binary);
     if (!in)
         return restore_refusal(file + " cannot be read",
@@ -98,8 +98,8 @@ OrWhy check_host(const Traces& found, const ClusterState& backed_up, const std::
 
 /// The state that the new generation begins with, as the rules make it; its key is not the one that
 /// inquestd will draw.
-tl::expected<ClusterState, wire::Complaint> state_after(const wire::LedgerBackup& backup,
-                                                        const std::string& survivor) {
+tl::expected<ClusterState, wire::ErrorMessage> state_after(const wire::LedgerBackup& backup,
+                                                           const std::string& survivor) {
     const AgreedMember* member = backup.state.member(survivor);
     if (member == nullptr)
         return restore_refusal("the backup knows no node " + survivor,
@@ -108,7 +108,7 @@ tl::expected<ClusterState, wire::Complaint> state_after(const wire::LedgerBackup
     entry.body = Recovered{.generation = backup.state.generation + 1,
                            .survivor = member->id,
                            .key = wire::draw_key({}),
-                           .person = person()};
+                           .user = user()};
     ClusterState state = backup.state;
     const EntryRefusal refusal = apply(state, state.index + 1, entry, {});
     if (refusal == EntryRefusal::none) return state;
@@ -162,11 +162,11 @@ std::string node_of(const Command& command, const Traces& found, const std::stri
 NodeFiles files_of(const Command& command, const Traces& found, const ClusterState& after,
                    const std::string& survivor) {
     const auto now = std::chrono::floor<std::chrono::seconds>(std::chrono::system_clock::now());
-    return {.begin =
-                "restore " + std::to_string(now.time_since_epoch().count()) + " " + person() + "\n",
-            .keys = keys_of(command, after.name),
-            .cluster = config::render(after),
-            .node = node_of(command, found, survivor)};
+    return {
+        .begin = "restore " + std::to_string(now.time_since_epoch().count()) + " " + user() + "\n",
+        .keys = keys_of(command, after.name),
+        .cluster = config::render(after),
+        .node = node_of(command, found, survivor)};
 }
 
 OrWhy write_all(const Folders& where, const wire::LedgerBackup& backup, NodeFiles files) {

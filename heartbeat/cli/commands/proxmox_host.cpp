@@ -1,7 +1,7 @@
 #include "heartbeat/cli/commands/proxmox_host.hpp"
 
 #include "heartbeat/cli/text/doctor_text.hpp"
-#include "heartbeat/core/settings/phrase.hpp"
+#include "heartbeat/core/settings/text_format.hpp"
 #include "heartbeat/files/reading.hpp"
 #include "heartbeat/service/program_output.hpp"
 #include "vmguard/domain/summary.hpp"

@@ -4,7 +4,7 @@
 #include "heartbeat/cli/client/terminal.hpp"
 #include "heartbeat/cli/text/table.hpp"
 #include "heartbeat/config/files.hpp"
-#include "heartbeat/core/settings/phrase.hpp"
+#include "heartbeat/core/settings/text_format.hpp"
 #include "heartbeat/wire/bytes/digest.hpp"
 #include "rdma/selftest.hpp"
 
@@ -81,7 +81,7 @@ std::string report_text(const Screen& screen, const Ends& ends, const std::strin
                       ": these cards do not answer for a node that hangs\n";
     text += report.closed_after
                 ? paint(screen, Tone::good, "  good: ") + "its card reported it " +
-                      phrase(*report.closed_after) + " after the process was killed\n"
+                      format_duration(*report.closed_after) + " after the process was killed\n"
                 : paint(screen, Tone::warning, "  note: ") +
                       "the card reported nothing when the process was killed; Inquest does not "
                       "depend on it\n";

@@ -48,7 +48,7 @@ Done wait_until_possible(const Command& command, Waiting& waiting) {
         if (!known) return tl::unexpected(known.error());
         const auto obstacle = recovery_obstacle(*known);
         if (!obstacle) return {};
-        const wire::Complaint& complaint = obstacle->complaint;
+        const wire::ErrorMessage& complaint = obstacle->complaint;
         if (!obstacle->passes || !waiting.goes_on("this: " + complaint.why))
             return tl::unexpected(wire::ErrorReply{complaint, wire::Exit::failed});
     }
@@ -63,7 +63,7 @@ Done order(const Command& command, const RecoveryPlan& plan, const std::string& 
         wire::RecoveryOrder{.cluster = cluster,
                             .generation = static_cast<std::uint32_t>(plan.generation - 1),
                             .entry = static_cast<std::uint64_t>(plan.last),
-                            .person = person()};
+                            .user = user()};
     const Or<Json> reply = ask(command.run, request);
     if (!reply) return tl::unexpected(reply.error());
     while (daemon_pid(folders(command)) == asked && asked != 0) {

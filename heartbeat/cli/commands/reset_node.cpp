@@ -62,16 +62,16 @@ bool is_watchdog_left_armed(const fs::path& run) {
     return may_be_open && !fs::exists(run / wire::guard_idle_file, error);
 }
 
-std::optional<wire::Complaint> watchdog_objection(const Command& command) {
+std::optional<wire::ErrorMessage> watchdog_objection(const Command& command) {
     constexpr const char* what = "this node is not reset";
     const Or<Json> status = ask(command.run, {.verb = wire::Verb::status});
     if (!status && is_watchdog_left_armed(command.run))
-        return wire::Complaint{
+        return wire::ErrorMessage{
             what, "inquestd does not answer, and guarded VMs may run here under an armed watchdog",
             "start or restart inquestd, then run the command again"};
     if (status && flag_of(object_of(*status, "watchdog"), "open") &&
         text_of(*status, "guests") != "none")
-        return wire::Complaint{
+        return wire::ErrorMessage{
             what, "guarded VMs may run here, so the watchdog would reset the machine",
             "move, stop or unguard them first; inquest-guardd and libvirtd must run"};
     return std::nullopt;

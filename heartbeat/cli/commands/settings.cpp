@@ -41,7 +41,7 @@ bool is_skipped(const ClusterState& state, const Json& readiness) {
     return node != nullptr &&
            std::any_of(state.devices.begin(), state.devices.end(), [&](const FenceDevice& device) {
                return device.name == text_of(readiness, "device") &&
-                      config::objection_to(device, node->id, state).has_value();
+                      config::config_error_of(device, node->id, state).has_value();
            });
 }
 

@@ -2,7 +2,7 @@
 
 #include "heartbeat/cli/client/asking.hpp"
 #include "heartbeat/cli/text/vm_text.hpp"
-#include "heartbeat/core/settings/phrase.hpp"
+#include "heartbeat/core/settings/text_format.hpp"
 
 #include <map>
 #include <utility>

@@ -191,7 +191,7 @@ std::optional<wire::Exit> override_veto(const Command& command, const std::strin
                        "type the VM's name, or give it with --confirm");
     wire::Request request{.verb = wire::Verb::override_veto};
     request.vm = name;
-    request.person = person();
+    request.user = user();
     const Or<Json> taken = ask(command, request);
     if (!taken) return refused(taken.error());
     return std::nullopt;
@@ -235,10 +235,10 @@ wire::Exit run_vm_start(const Command& command) {
         if (const auto ended = override_veto(command, what)) return *ended;
         waiting = Waiting(command.vm.timeout);  // the time at the prompt does not count
     }
-    const Or<std::string> node = command.vm.from_agreed ? "" : node_of_edit(command, what);
+    const Or<std::string> node = command.vm.discard_drift ? "" : node_of_edit(command, what);
     if (!node) return refused(node.error());
     auto warnings = overcommit_warnings(command, *node);
-    const Or<Json> vm = have(command, {name, TargetRole::running, *node, command.vm.from_agreed},
+    const Or<Json> vm = have(command, {name, TargetRole::running, *node, command.vm.discard_drift},
                              {Awaited::State::runs, ""}, what, waiting);
     if (!vm) return refused(vm.error());
     warn_of_overcommit(name, warnings[text_of(*vm, "owner")]);

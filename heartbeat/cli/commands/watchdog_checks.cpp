@@ -2,7 +2,7 @@
 
 #include "heartbeat/cli/text/doctor_text.hpp"
 #include "heartbeat/config/files.hpp"
-#include "heartbeat/core/settings/phrase.hpp"
+#include "heartbeat/core/settings/text_format.hpp"
 #include "heartbeat/files/reading.hpp"
 #include "heartbeat/reboot_reason/boot_id.hpp"
 #include "heartbeat/service/program_output.hpp"
@@ -75,11 +75,11 @@ Json measurement_check(const std::string& record, const std::string& settings,
         return doctor_check(test_name, "warning",
                             "the watchdog's settings have changed since the test", test_again);
     const std::string device =
-        fmt::format("{}, set to {},", clean(test->identity), phrase(test->timeout));
+        fmt::format("{}, set to {},", clean(test->identity), format_duration(test->timeout));
     if (test->survived)
         return doctor_check(
             test_name, "failed",
-            fmt::format("{} did not reset this machine in {}", device, phrase(test->took)),
+            fmt::format("{} did not reset this machine in {}", device, format_duration(test->took)),
             "enable the watchdog in the firmware, or name another one in node.toml");
     if (test->boot_id == boot_id)
         return doctor_check(test_name, "warning",
@@ -88,10 +88,11 @@ Json measurement_check(const std::string& record, const std::string& settings,
     if (test->took < test->timeout * 3 / 4)
         return doctor_check(test_name, "warning",
                             fmt::format("{} had not expired when the test ended after {}", device,
-                                        phrase(test->took)),
+                                        format_duration(test->took)),
                             test_again);
-    const std::string result = fmt::format("{} reset this machine after {}; other nodes rely on {}",
-                                           device, phrase(test->took), phrase(test->allowed()));
+    const std::string result =
+        fmt::format("{} reset this machine after {}; other nodes rely on {}", device,
+                    format_duration(test->took), format_duration(test->allowed()));
     if (test->took <= test->allowed()) return doctor_check(test_name, "ok", result);
     const auto missing =
         std::chrono::ceil<std::chrono::seconds>(2 * (test->took - test->allowed()));

@@ -6,7 +6,7 @@
 #include "heartbeat/cli/client/daemon_process.hpp"
 #include "heartbeat/cli/commands/life.hpp"
 #include "heartbeat/config/files.hpp"
-#include "heartbeat/core/settings/phrase.hpp"
+#include "heartbeat/core/settings/text_format.hpp"
 #include "heartbeat/files/reading.hpp"
 #include "heartbeat/reboot_reason/boot_id.hpp"
 #include "heartbeat/watchdog/device.hpp"
@@ -24,7 +24,7 @@ namespace {
 namespace fs = std::filesystem;
 using namespace std::chrono_literals;
 using Clock = std::chrono::steady_clock;
-using Obstacle = std::optional<wire::Complaint>;
+using Obstacle = std::optional<wire::ErrorMessage>;
 
 constexpr const char* not_tested = "the watchdog is not tested";
 constexpr Duration note_interval = 50ms;
@@ -39,7 +39,7 @@ Obstacle running_qemu() {
         std::string name;
         std::getline(std::ifstream(process.path() / "comm"), name);
         if (name.starts_with("qemu-system") || name == "qemu-kvm" || name == "kvm")
-            return wire::Complaint{
+            return wire::ErrorMessage{
                 not_tested, "a VM runs here (process " + process.path().filename().string() + ")",
                 "move or stop all VMs first"};
     }
@@ -53,10 +53,11 @@ Obstacle obstacle(const Folders& where, const std::string& node) {
     if (!status) return status.error().error;
     const std::string remedy = "run `inquest maintenance on " + node + "` first";
     if (const std::string guests = text_of(*status, "guests"); guests != "none")
-        return wire::Complaint{not_tested, "guarded VMs may run here (guests: " + guests + ")",
-                               guests == "some" ? remedy : "start libvirt and inquest-guardd"};
+        return wire::ErrorMessage{not_tested, "guarded VMs may run here (guests: " + guests + ")",
+                                  guests == "some" ? remedy : "start libvirt and inquest-guardd"};
     if (flag_of(*status, "armed") && !flag_of(*status, "maintenance"))
-        return wire::Complaint{not_tested, "the cluster may start a VM here at any time", remedy};
+        return wire::ErrorMessage{not_tested, "the cluster may start a VM here at any time",
+                                  remedy};
     return running_qemu();
 }
 
@@ -74,8 +75,8 @@ Obstacle release_watchdog(const Folders& where, const std::string& boot_id) {
         while (is_held() && Clock::now() < end) std::this_thread::sleep_for(note_interval);
     }
     if (!is_held()) return std::nullopt;
-    return wire::Complaint{not_tested, "inquestd has not released it",
-                           "see `journalctl -u inquestd`"};
+    return wire::ErrorMessage{not_tested, "inquestd has not released it",
+                              "see `journalctl -u inquestd`"};
 }
 
 // ---- The test -----------------------------------------------------------------------------------
@@ -95,12 +96,13 @@ sigset_t block_signals() {
 Obstacle await_reset(int device, watchdog::Measurement& test, const fs::path& file,
                      const sigset_t& cancelling) {
     if (!watchdog::feed_watchdog(device))
-        return wire::Complaint{not_tested, "it cannot be fed", "see the kernel's log"};
+        return wire::ErrorMessage{not_tested, "it cannot be fed", "see the kernel's log"};
     const auto fed = Clock::now();
     for (auto previous = fed; !test.survived;) {
         const timespec pause{0, note_interval / 1ns};
         if (::sigtimedwait(&cancelling, nullptr, &pause) > 0)
-            return wire::Complaint{not_tested, "the test was cancelled", "run the command again"};
+            return wire::ErrorMessage{not_tested, "the test was cancelled",
+                                      "run the command again"};
         const auto now = Clock::now();
         test.took = (now - fed) + (now - previous);
         test.survived = now - fed > 2 * test.promised;
@@ -123,13 +125,14 @@ wire::Exit measure(const wire::OpenWatchdog& order, const fs::path& file,
                                .identity = device->told.identity,
                                .timeout = device->told.timeout,
                                .promised = watchdog::promised_reset(device->told)};
-    say(clean(test.identity) + " should reset this machine within " + phrase(test.allowed()) +
+    say(clean(test.identity) + " should reset this machine within " +
+        format_duration(test.allowed()) +
         "; Ctrl-C cancels. `inquest doctor` shows the result after the boot.\n");
     const Obstacle cancelled = await_reset(device->fd.get(), test, file, cancelling);
     watchdog::close_watchdog(device->fd);
     if (!cancelled)
         return refused("the watchdog has failed",
-                       "this machine still runs after " + phrase(test.took),
+                       "this machine still runs after " + format_duration(test.took),
                        "enable the watchdog in the firmware, or name another one in node.toml");
     // The next boot would read the unfinished record as a reset.
     std::error_code error;
@@ -148,8 +151,8 @@ bool is_test_meant(const Command& command, const std::string& node) {
 
 }  // namespace
 
-std::optional<wire::Complaint> watchdog_test_obstacle(const Command& command,
-                                                      const std::string& node) {
+std::optional<wire::ErrorMessage> watchdog_test_obstacle(const Command& command,
+                                                         const std::string& node) {
     return obstacle(Folders{command.etc, command.state, command.run}, node);
 }
 

@@ -10,7 +10,7 @@
 namespace inquest::cli {
 
 /// Why the test would refuse to reset `node`, which is this one: a VM runs here, or may start.
-std::optional<wire::Complaint> watchdog_test_obstacle(const Command& command,
-                                                      const std::string& node);
+std::optional<wire::ErrorMessage> watchdog_test_obstacle(const Command& command,
+                                                         const std::string& node);
 
 }  // namespace inquest::cli

@@ -3,7 +3,7 @@
 #include "heartbeat/cli/client/conversation.hpp"
 #include "heartbeat/cli/drill/report.hpp"
 #include "heartbeat/cli/text/screen.hpp"
-#include "heartbeat/core/settings/phrase.hpp"
+#include "heartbeat/core/settings/text_format.hpp"
 #include "heartbeat/service/program_output.hpp"
 
 #include <algorithm>

@@ -1,6 +1,6 @@
 #include "heartbeat/cli/drill/judging.hpp"
 
-#include "heartbeat/core/settings/phrase.hpp"
+#include "heartbeat/core/settings/text_format.hpp"
 
 #include <fmt/format.h>
 
@@ -93,7 +93,7 @@ Assessment assess_expected(const PlannedFault& fault, const OutageLog& log) {
     if (!down.ports.empty()) facts.push_back(name_list(down.ports) + " went down");
     facts.push_back(down.flows.empty() ? "no path stayed down" : "lost " + flow_list(down.flows));
     if (result.detection)
-        facts.push_back("noticed at all ends within " + phrase(*result.detection));
+        facts.push_back("noticed at all ends within " + format_duration(*result.detection));
     if (!log.interrupted().empty())
         facts.push_back(name_list(log.interrupted()) + " had an interruption");
     if (const NameSet kept = nodes_with_carrier(fault, log); !kept.empty()) {

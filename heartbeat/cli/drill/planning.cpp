@@ -158,7 +158,7 @@ std::string objection_to_power_off(const Sample& sample, const std::string& node
 }
 
 std::string objection_to_reset(const Sample& sample,
-                               const std::optional<wire::Complaint>& obstacle) {
+                               const std::optional<wire::ErrorMessage>& obstacle) {
     if (sample.armed && !sample.maintenance)
         return "the cluster is armed; run `inquest maintenance on " + sample.self + "` first";
     if (obstacle) return obstacle->why + "; " + obstacle->remedy;

@@ -41,6 +41,6 @@ std::string objection_to_faults(const Sample& sample);
 std::string objection_to_power_off(const Sample& sample, const std::string& node);
 /// `obstacle`: why `watchdog test` would refuse.
 std::string objection_to_reset(const Sample& sample,
-                               const std::optional<wire::Complaint>& obstacle = std::nullopt);
+                               const std::optional<wire::ErrorMessage>& obstacle = std::nullopt);
 
 }  // namespace inquest::cli::drill

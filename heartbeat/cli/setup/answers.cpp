@@ -124,7 +124,7 @@ void flatten(const config::Value& table, Text lead, Answers& answers) {
 
 }  // namespace
 
-std::optional<Error> objection_to(Text key, Text answer) {
+std::optional<Error> config_error_of(Text key, Text answer) {
     if (key != "token") {
         if (answer.size() > answer_bytes_max) return Error{"give at most 1024 bytes"};
         if (std::any_of(answer.begin(), answer.end(),
@@ -156,7 +156,7 @@ tl::expected<Answers, config::Complaint> parse_answers(Text file, std::string_vi
     Answers answers;
     flatten(*document, "", answers);
     for (const auto& [key, answer] : answers) {
-        if (const auto objection = objection_to(key, answer.text))
+        if (const auto objection = config_error_of(key, answer.text))
             return tl::unexpected(config::Complaint{.file = file,
                                                     .line = answer.line,
                                                     .key = key,

@@ -20,7 +20,7 @@ struct Answer {
 using Answers = std::map<std::string, Answer>;
 
 /// Says what is expected instead, and never repeats the answer. Nothing if it fits.
-std::optional<Error> objection_to(const std::string& key, const std::string& answer);
+std::optional<Error> config_error_of(const std::string& key, const std::string& answer);
 
 bool is_secret(const std::string& key);
 

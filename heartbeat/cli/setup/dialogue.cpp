@@ -80,7 +80,7 @@ std::string typed_answer(const Question& question) {
 }
 
 std::optional<Error> fault_of(const Question& question, const std::string& answer) {
-    const auto fault = objection_to(question.key, answer);
+    const auto fault = config_error_of(question.key, answer);
     return !fault && question.check ? question.check(answer) : fault;
 }
 

@@ -1,7 +1,7 @@
 #include "heartbeat/cli/setup/path_proposals.hpp"
 
 #include "heartbeat/config/address.hpp"
-#include "heartbeat/core/settings/phrase.hpp"
+#include "heartbeat/core/settings/text_format.hpp"
 #include "netmon/bonds.hpp"
 #include "netmon/hca.hpp"
 #include "netmon/network.hpp"

@@ -2,7 +2,7 @@
 
 #include "heartbeat/cli/client/agreeing.hpp"
 #include "heartbeat/config/files.hpp"
-#include "heartbeat/core/settings/phrase.hpp"
+#include "heartbeat/core/settings/text_format.hpp"
 #include "heartbeat/files/own_file.hpp"
 
 namespace inquest::cli::setup {

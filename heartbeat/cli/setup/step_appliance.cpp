@@ -4,7 +4,7 @@
 #include "heartbeat/cli/setup/hardware.hpp"
 #include "heartbeat/cli/setup/steps.hpp"
 #include "heartbeat/config/here.hpp"
-#include "heartbeat/core/settings/phrase.hpp"
+#include "heartbeat/core/settings/text_format.hpp"
 #include "heartbeat/files/reading.hpp"
 #include "heartbeat/service/program_output.hpp"
 

@@ -3,7 +3,7 @@
 #include "heartbeat/cli/commands/fence_retry.hpp"
 #include "heartbeat/cli/setup/proxmox_hints.hpp"
 #include "heartbeat/cli/setup/steps.hpp"
-#include "heartbeat/core/settings/phrase.hpp"
+#include "heartbeat/core/settings/text_format.hpp"
 #include "heartbeat/service/program_output.hpp"
 #include "heartbeat/wire/local/fence_line.hpp"
 
@@ -29,7 +29,7 @@ Gaps design_gaps(const ClusterState& state, const config::HostConfig& host) {
         gaps.emplace_back("a second failure domain: one switch could cut all heartbeats");
     for (const AgreedMember& member : state.members) {
         const auto& levels = member.fence.levels;
-        if (member.standing == AgreedMember::Standing::invited)
+        if (member.join_state == AgreedMember::JoinState::invited)
             gaps.push_back(member.name + " has not joined: run `inquest setup` there");
         else if (state.members.size() == 1 && !state.devices.empty())
             gaps.push_back("a second node, to run the fence device of " + member.name);
@@ -120,7 +120,7 @@ bool offer_arming(const Session& session) {
     const ClusterState state = session.state();
     const bool is_whole = std::all_of(
         state.members.begin(), state.members.end(),
-        [](const AgreedMember& one) { return one.standing == AgreedMember::Standing::joined; });
+        [](const AgreedMember& one) { return one.join_state == AgreedMember::JoinState::joined; });
     Gaps gaps = design_gaps(state, session.host());
     // The wizard may have just corrected a password.
     if (is_whole)

@@ -5,7 +5,7 @@
 #include "heartbeat/cli/setup/proxmox_hints.hpp"
 #include "heartbeat/cli/setup/steps.hpp"
 #include "heartbeat/cli/text/table.hpp"
-#include "heartbeat/core/settings/phrase.hpp"
+#include "heartbeat/core/settings/text_format.hpp"
 
 #include <algorithm>
 #include <array>

@@ -351,7 +351,7 @@ void excuse_witness(const Session& session) {
 
 /// Ceph joins a first level that switches the power, and is the last device to be tried alone.
 std::vector<FenceLevel> recommended_levels(const ClusterState& state, const AgreedMember& member) {
-    const FencePart ceph{.device = ceph_device}, itself{.kind = FencePart::Kind::self_fencing};
+    const FenceMethod ceph{.device = ceph_device}, itself{.kind = FenceMethod::Kind::self_fencing};
     const bool adds_ceph =
         has_ceph_plug(state, member.id) && !config::names_device(member.fence, ceph_device);
     std::vector<FenceLevel> levels = member.fence.levels;
@@ -422,7 +422,7 @@ void set_fence_levels(const Session& session) {
     const ClusterState state = session.state();
     if (state.members.size() < 2) return;
     for (const AgreedMember& member : state.members) {
-        FencePlan plan = member.fence;
+        FenceTopology plan = member.fence;
         plan.levels = recommended_levels(state, member);
         // The first node's wizard may have ended before it had another node.
         if (plan == member.fence || (member.id != session.host().self && state.armed == Armed::yes))

@@ -2,7 +2,7 @@
 #include "heartbeat/cli/setup/path_proposals.hpp"
 #include "heartbeat/cli/setup/proxmox_hints.hpp"
 #include "heartbeat/cli/setup/steps.hpp"
-#include "heartbeat/core/settings/phrase.hpp"
+#include "heartbeat/core/settings/text_format.hpp"
 #include "heartbeat/files/reading.hpp"
 
 #include <algorithm>
@@ -85,7 +85,7 @@ std::string other_hosts(const Session& session) {
 void invite(const Session& session, const std::string& name, Role role) {
     const ClusterState state = session.state();
     const AgreedMember* known = state.member(std::string_view(name));
-    if (known != nullptr && known->standing == AgreedMember::Standing::joined)
+    if (known != nullptr && known->join_state == AgreedMember::JoinState::joined)
         return tell(name + " is a member.");
     std::vector<std::string> words = invite_command(session, name, role);
     if (session.is_scripted()) {
@@ -108,7 +108,7 @@ void invite_nodes(const Session& session) {
     std::vector<std::string> names;
     for (const AgreedMember& member : session.state().members)
         names.push_back(member.name +
-                        (member.standing == AgreedMember::Standing::joined ? "" : " (invited)"));
+                        (member.join_state == AgreedMember::JoinState::joined ? "" : " (invited)"));
     tell("The cluster has " + listing(names) + ".");
     for (const std::string& name :
          items_of(session.ask({"invite", "Names of nodes to invite", other_hosts(session)})))
@@ -116,7 +116,7 @@ void invite_nodes(const Session& session) {
     const ClusterState state = session.state();
     const bool awaits_witness =
         std::any_of(state.members.begin(), state.members.end(), [](const AgreedMember& one) {
-            return one.role == Role::witness && one.standing == AgreedMember::Standing::invited;
+            return one.role == Role::witness && one.join_state == AgreedMember::JoinState::invited;
         });
     if (state.members.size() != 2 && !awaits_witness && !session.has_answer("witnesses")) return;
     tell("Two nodes need a third vote. A witness votes, and runs no VMs.");

@@ -3,7 +3,7 @@
 #include "heartbeat/cli/text/doctor_text.hpp"
 #include "heartbeat/config/ceph_device.hpp"
 #include "heartbeat/core/settings/digest.hpp"
-#include "heartbeat/core/settings/phrase.hpp"
+#include "heartbeat/core/settings/text_format.hpp"
 
 #include <fmt/format.h>
 

@@ -1,6 +1,6 @@
 #include "heartbeat/cli/text/event_text.hpp"
 
-#include "heartbeat/core/settings/phrase.hpp"
+#include "heartbeat/core/settings/text_format.hpp"
 
 #include <cstddef>
 

@@ -1,6 +1,6 @@
 #include "heartbeat/cli/text/explain_text.hpp"
 
-#include "heartbeat/core/settings/phrase.hpp"
+#include "heartbeat/core/settings/text_format.hpp"
 
 #include <cstddef>
 
@@ -25,7 +25,7 @@ std::string when(const Json& claim) {
     if (const std::size_t t = instant.find('T'); t != std::string::npos)
         instant = to_milliseconds(instant.substr(t + 1));
     const auto age = age_of(claim, "age_ms");
-    const std::string ago = age ? phrase(*age) + " ago" : "";
+    const std::string ago = age ? format_duration(*age) + " ago" : "";
     if (instant.empty() && ago.empty()) return "";
     return " [" + instant + (instant.empty() || ago.empty() ? "" : ", ") + ago + "]";
 }

@@ -1,7 +1,7 @@
 #include "heartbeat/cli/text/fence_status_text.hpp"
 
 #include "heartbeat/cli/text/table.hpp"
-#include "heartbeat/core/settings/phrase.hpp"
+#include "heartbeat/core/settings/text_format.hpp"
 #include "heartbeat/wire/local/fence_line.hpp"
 
 #include <algorithm>
@@ -103,7 +103,7 @@ std::string fence_status_text(const Screen& screen, const Json& status) {
         from.cells.push_back(text_of(one, "from"));
         states.cells.push_back(state(screen, one));
         const auto age = age_of(one, "age_ms");
-        ages.cells.push_back(age ? phrase(*age) + " ago" : "-");
+        ages.cells.push_back(age ? format_duration(*age) + " ago" : "-");
         details.cells.push_back(probe_detail(status, one));
     }
     if (nodes.cells.empty())

@@ -24,7 +24,7 @@ bool is_overtaken(std::string_view outcome) {
 
 constexpr const char* again = "run the command again";
 
-wire::Complaint sentence(EntryRefusal refusal) {
+wire::ErrorMessage sentence(EntryRefusal refusal) {
     switch (refusal) {
         case EntryRefusal::none: return {"", "it was accepted", ""};
         case EntryRefusal::repeated: return {"", "it was already applied", "inquest status"};
@@ -73,7 +73,7 @@ wire::Complaint sentence(EntryRefusal refusal) {
                     "wait until every node has the new key: `inquest rekey` lists the nodes that "
                     "lack it"};
         case EntryRefusal::already: return {"", "nothing needs to change", ""};
-        case EntryRefusal::unsound:
+        case EntryRefusal::invalid_state:
             return {"",
                     "the configuration would be inconsistent: two nodes would share no path, or "
                     "timings or names would break a rule",
@@ -191,7 +191,7 @@ wire::Complaint sentence(EntryRefusal refusal) {
 
 }  // namespace
 
-wire::Complaint refusal_of_entry(std::string_view called) {
+wire::ErrorMessage refusal_of_entry(std::string_view called) {
     const auto refusal = from_word<EntryRefusal>(called);
     if (refusal) return sentence(*refusal);
     return {"", "the cluster refused it (" + std::string(called) + ")",

@@ -22,15 +22,15 @@ struct Judgement {
     };
 
     State state = State::waiting;
-    std::string blocker;      ///< while it waits, or waited
-    wire::Exit late;          ///< what to exit with if the deadline passes now
-    wire::Complaint failure;  ///< where it failed; `what` is for the caller to say
+    std::string blocker;         ///< while it waits, or waited
+    wire::Exit late;             ///< what to exit with if the deadline passes now
+    wire::ErrorMessage failure;  ///< where it failed; `what` is for the caller to say
     EntryRefusal refusal = EntryRefusal::none;
 };
 
 Judgement judge(const Json& handling);
 
 /// Why an entry was refused and what to do, by its word (EntryRefusal); `what` is empty.
-wire::Complaint refusal_of_entry(std::string_view word);
+wire::ErrorMessage refusal_of_entry(std::string_view word);
 
 }  // namespace inquest::cli

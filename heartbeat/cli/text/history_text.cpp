@@ -1,6 +1,6 @@
 #include "heartbeat/cli/text/history_text.hpp"
 
-#include "heartbeat/core/settings/phrase.hpp"
+#include "heartbeat/core/settings/text_format.hpp"
 
 namespace inquest::cli {
 
@@ -13,7 +13,7 @@ std::string flapping_text(const Screen& screen, const Json& reply) {
                               ", " + (flag_of(flap, "up") ? "up" : "down") + " now, after " +
                               text_of(flap, "changes") +
                               " changes. Its alerts are suppressed until it is stable, for " +
-                              phrase(left.value_or(Duration::zero())) + " at least.",
+                              format_duration(left.value_or(Duration::zero())) + " at least.",
                           screen.width);
     }
     return text;

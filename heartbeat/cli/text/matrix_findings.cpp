@@ -1,6 +1,6 @@
 #include "heartbeat/cli/text/health_text.hpp"
 #include "heartbeat/cli/text/matrix_picture.hpp"
-#include "heartbeat/core/settings/phrase.hpp"
+#include "heartbeat/core/settings/text_format.hpp"
 
 #include <fmt/format.h>
 

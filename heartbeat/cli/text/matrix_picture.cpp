@@ -1,7 +1,7 @@
 #include "heartbeat/cli/text/matrix_picture.hpp"
 
 #include "heartbeat/base/ids.hpp"
-#include "heartbeat/core/settings/phrase.hpp"
+#include "heartbeat/core/settings/text_format.hpp"
 
 #include <algorithm>
 #include <optional>
@@ -44,7 +44,7 @@ View view_of(const Json& reply, const Picture& picture, std::size_t listener) {
     view.known = true;
     view.current = flag_of(reply, "current");
     const auto age = age_of(reply, "age_ms");
-    view.age = age ? phrase(*age) : "";
+    view.age = age ? format_duration(*age) : "";
     view.cells.assign(picture.members.size(), std::vector<Cell>(picture.paths.size()));
     for (const Json& row : list_of(reply, "rows")) {
         const auto speaker = place(picture.members, text_of(row, "peer"));

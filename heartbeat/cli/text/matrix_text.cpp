@@ -1,7 +1,7 @@
 #include "heartbeat/cli/text/matrix_text.hpp"
 
 #include "heartbeat/cli/text/matrix_picture.hpp"
-#include "heartbeat/core/settings/phrase.hpp"
+#include "heartbeat/core/settings/text_format.hpp"
 
 #include <algorithm>
 #include <array>

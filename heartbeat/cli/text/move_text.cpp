@@ -2,8 +2,8 @@
 
 #include "heartbeat/cli/text/vm_text.hpp"
 #include "heartbeat/core/cluster/vm_state.hpp"
-#include "heartbeat/core/settings/phrase.hpp"
 #include "heartbeat/core/settings/quorum.hpp"
+#include "heartbeat/core/settings/text_format.hpp"
 #include "heartbeat/wire/bus/vm_status.hpp"
 
 #include <fmt/format.h>

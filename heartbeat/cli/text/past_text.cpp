@@ -2,7 +2,7 @@
 
 #include "heartbeat/cli/text/reply.hpp"
 #include "heartbeat/cli/text/table.hpp"
-#include "heartbeat/core/settings/phrase.hpp"
+#include "heartbeat/core/settings/text_format.hpp"
 
 #include <chrono>
 #include <cstdint>
@@ -33,7 +33,7 @@ std::string count(std::size_t number, const char* one, const char* many) {
 std::string distance(const Silence& silence, const Past& past, std::optional<Duration> limit) {
     const Duration length = silence.length(past.end);
     if (!limit) return "";
-    return length < *limit ? phrase(*limit - length) + " short of a failover"
+    return length < *limit ? format_duration(*limit - length) + " short of a failover"
                            : "long enough for a failover";
 }
 
@@ -58,7 +58,7 @@ std::string closest_text(const Screen& screen, const Past& past, std::optional<D
     for (const Silence& silence : past.closest) {
         when.cells.push_back("  " + wall_phrase(silence.begin));
         who.cells.push_back(clean(silence.peer));
-        length.cells.push_back(phrase(silence.length(past.end)));
+        length.cells.push_back(format_duration(silence.length(past.end)));
         far.cells.push_back(distance(silence, past, limit));
     }
     when.title = "  when";
@@ -74,7 +74,7 @@ std::string paths_text(const Screen& screen, const Past& past) {
         shares.cells.push_back(
             paint(screen, one.share < 0.999 ? Tone::warning : Tone::good, percent(one.share)));
         silences.cells.push_back(std::to_string(one.silences));
-        longest.cells.push_back(one.silences == 0 ? "-" : phrase(one.longest));
+        longest.cells.push_back(one.silences == 0 ? "-" : format_duration(one.longest));
     }
     if (past.paths.empty()) return "No path has changed its state in this time.\n";
     return "Paths that changed state:\n" + table(screen, {peers, paths, shares, silences, longest});
@@ -85,8 +85,9 @@ std::string gaps_text(const Screen& screen, const Past& past) {
     std::string text;
     for (const incidents::Unfenceable& gap : past.gaps)
         text += paint(screen, Tone::bad,
-                      clean(gap.node) + " could not be switched off for " + phrase(gap.length) +
-                          " (" + count(gap.times, "time", "times") + ")") +
+                      clean(gap.node) + " could not be switched off for " +
+                          format_duration(gap.length) + " (" + count(gap.times, "time", "times") +
+                          ")") +
                 ": its VMs would have waited.\n";
     return text;
 }
@@ -108,7 +109,7 @@ std::string incidents_text(const Screen& screen,
 
 std::string report_text(const Screen& screen, const Past& past, std::optional<Duration> limit) {
     return "From " + wall_phrase(past.begin) + " to " + wall_phrase(past.end) + ", " +
-           phrase(past.end - past.begin) +
+           format_duration(past.end - past.begin) +
            ", as this node saw it: " + count(past.incidents.size(), "incident.", "incidents.") +
            "\n\n" + failovers_text(screen, past) + "\n" + closest_text(screen, past, limit) + "\n" +
            paths_text(screen, past) + "\n" + gaps_text(screen, past);

@@ -2,7 +2,7 @@
 
 #include "heartbeat/cli/text/history_text.hpp"
 #include "heartbeat/cli/text/table.hpp"
-#include "heartbeat/core/settings/phrase.hpp"
+#include "heartbeat/core/settings/text_format.hpp"
 
 #include <cstddef>
 #include <cstdio>
@@ -63,7 +63,7 @@ std::string bus(const Screen& screen, const Json& peer) {
 
 std::string age(const Json& peer) {
     const auto length = age_of(peer, "age_ms");
-    return length ? phrase(*length) : "never";
+    return length ? format_duration(*length) : "never";
 }
 
 std::string title(const Screen& screen, const Json& path) {

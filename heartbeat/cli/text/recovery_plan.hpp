@@ -36,7 +36,7 @@ Json plan_json(const RecoveryPlan& plan);
 
 /// Why inquestd would not do it; nothing where it would. `passes`: it may, a little later.
 struct RecoveryObstacle {
-    wire::Complaint complaint;
+    wire::ErrorMessage complaint;
     bool passes = false;
 };
 std::optional<RecoveryObstacle> recovery_obstacle(const Json& ledger);

@@ -5,8 +5,8 @@
 #include "heartbeat/cli/text/moment.hpp"
 #include "heartbeat/cli/text/table.hpp"
 #include "heartbeat/cli/text/versions.hpp"
-#include "heartbeat/core/settings/phrase.hpp"
 #include "heartbeat/core/settings/receipt.hpp"
+#include "heartbeat/core/settings/text_format.hpp"
 
 #include <algorithm>
 #include <array>
@@ -76,7 +76,7 @@ std::string proof_text(const Json& peer, const Json& stands) {
     else if (flag_of(stands, "held"))
         text = ", held";
     if (const auto left = age_of(peer, "self_fence_left_ms"))
-        text += "; safe at " + text_of(peer, "safe_at") + " (in " + phrase(*left) + ")";
+        text += "; safe at " + text_of(peer, "safe_at") + " (in " + format_duration(*left) + ")";
     return text;
 }
 
@@ -90,8 +90,8 @@ std::string remarks(const Json& status, const Json& peer) {
     add("maintenance", "in maintenance");
     if (const Json& stands = object_of(peer, "condemned"); !stands.empty()) {
         text += (text.empty() ? "condemned at " : "; condemned at ") + text_of(stands, "time");
-        if (const std::string person = text_of(stands, "wished_by"); !person.empty())
-            text += " at the request of " + person;
+        if (const std::string user = text_of(stands, "wished_by"); !user.empty())
+            text += " at the request of " + user;
         if (text_of(stands, "cause") == "no-lease") text += " as an owner without a lease";
         text += proof_text(peer, stands);
     }
@@ -101,7 +101,7 @@ std::string remarks(const Json& status, const Json& peer) {
 std::string since(const Json& status, const Json& peer) {
     const std::string written = text_of(peer, "since");
     const auto length = elapsed(written, text_of(status, "time"));
-    return length ? phrase(*length) : written;
+    return length ? format_duration(*length) : written;
 }
 
 std::string role(const Json& peer) {
@@ -183,13 +183,15 @@ std::string lease_text(const Screen& screen, const Json& status) {
     const Json& lease = object_of(status, "lease");
     const Duration length = age_of(lease, "length_ms").value_or(Duration::zero());
     if (*remaining > Duration::zero())
-        return paragraph("", "Lease: " + phrase(*remaining) + " of " + phrase(length) + " left.",
-                         screen.width);
+        return paragraph(
+            "",
+            "Lease: " + format_duration(*remaining) + " of " + format_duration(length) + " left.",
+            screen.width);
     return paragraph("",
                      paint(screen, Tone::bad, "No lease:") + " fewer than " +
                          count_text(lease, "needed") + " of " +
                          std::to_string(list_of(lease, "grants").size()) +
-                         " voters have renewed it in the last " + phrase(length) + ".",
+                         " voters have renewed it in the last " + format_duration(length) + ".",
                      screen.width);
 }
 
@@ -211,7 +213,8 @@ std::string watchdog_text(const Screen& screen, const Json& status) {
     const std::string runs = guests == "none"   ? "no guarded VM runs here"
                              : guests == "some" ? "VMs run"
                                                 : "VMs may run";
-    const std::string within = phrase(age_of(watchdog, "reset_within_ms").value_or(Duration{}));
+    const std::string within =
+        format_duration(age_of(watchdog, "reset_within_ms").value_or(Duration{}));
     const bool is_waived =
         watchdog.contains("enforces_lease") && !flag_of(watchdog, "enforces_lease");
     const std::string end = guests == "none" ? "."
@@ -242,8 +245,8 @@ std::string own_condemnation(const Json& stands) {
     if (receipt == word(Receipt::power_off))
         return "a fence device reported it off" + entry +
                " Check the device, then reboot this node.";
-    if (const std::string person = text_of(stands, "wished_by"); !person.empty())
-        return person + " requested fencing" + entry;
+    if (const std::string user = text_of(stands, "wished_by"); !user.empty())
+        return user + " requested fencing" + entry;
     return "the cluster lost contact with it" + entry +
            " It gets no lease until it is acquitted or reboots.";
 }
@@ -300,7 +303,9 @@ std::string vms_text(const Screen& screen, const Json& status) {
         if (!is_at_ease(vm)) named += (named.empty() ? "" : ", ") + text_of(vm, "name");
         std::string why = text_of(vm, "why");
         const std::optional<Duration> down = age_of(vm, "down_ms");
-        if (down) why = "not seen running for " + phrase(*down) + (why.empty() ? "" : "; " + why);
+        if (down)
+            why =
+                "not seen running for " + format_duration(*down) + (why.empty() ? "" : "; " + why);
         if (!why.empty() && (down || state == "failed" || state == "stopping"))
             reasons += paragraph("  " + text_of(vm, "name") + ": ", why, screen.width);
     }

@@ -1,7 +1,7 @@
 #include "heartbeat/cli/text/subnet_managers.hpp"
 
 #include "heartbeat/cli/text/doctor_text.hpp"
-#include "heartbeat/core/settings/phrase.hpp"
+#include "heartbeat/core/settings/text_format.hpp"
 
 #include <algorithm>
 #include <cstddef>

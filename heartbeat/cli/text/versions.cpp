@@ -1,6 +1,6 @@
 #include "heartbeat/cli/text/versions.hpp"
 
-#include "heartbeat/core/settings/phrase.hpp"
+#include "heartbeat/core/settings/text_format.hpp"
 
 #include <algorithm>
 #include <map>

@@ -3,7 +3,7 @@
 #include "heartbeat/cli/text/table.hpp"
 #include "heartbeat/core/cluster/vm_state.hpp"
 #include "heartbeat/core/settings/duration_text.hpp"
-#include "heartbeat/core/settings/phrase.hpp"
+#include "heartbeat/core/settings/text_format.hpp"
 
 #include <algorithm>
 #include <chrono>
@@ -43,7 +43,7 @@ std::string vm_remarks(const Json& vm) {
     if (const std::string last = text_of(vm, "last_stop"); text.empty() && !last.empty())
         text = "last stop: " + last;
     if (const auto age = age_of(vm, "seen_ms"))
-        text += (text.empty() ? "" : "; ") + ("last seen " + phrase(*age) + " ago");
+        text += (text.empty() ? "" : "; ") + ("last seen " + format_duration(*age) + " ago");
     if (const std::string to = text_of(vm, "moving_to"); text.empty() && !to.empty())
         text = "moving to " + to;
     if (const std::string storage = text_of(vm, "storage"); !storage.empty())
@@ -164,7 +164,7 @@ std::string vm_text(const Screen& screen, const Json& vm) {
     if (const std::string more = vm_remarks(vm); !more.empty())
         text += paragraph("", more, screen.width);
     text += findings(screen, vm);
-    const std::string window = phrase(age_of(vm, "window_ms").value_or(Duration::zero()));
+    const std::string window = format_duration(age_of(vm, "window_ms").value_or(Duration::zero()));
     const std::string home = text_of(vm, "home");
     const std::vector<std::pair<const char*, std::string>> lines{
         {"uuid", text_of(vm, "uuid")},

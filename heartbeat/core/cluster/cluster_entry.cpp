@@ -23,7 +23,7 @@ bool says_more(const FenceDeviceSet& body) { return !body.device.covers.empty();
 bool says_more(const VmGuarded& body) {
     return !body.settings.disks.empty() || body.settings.shutdown_timeout != Duration::zero();
 }
-bool says_more(const VmTargetSet& body) { return body.from_agreed; }
+bool says_more(const VmTargetSet& body) { return body.discard_drift; }
 bool says_more(const VmFailed& body) {
     return !body.why.empty() || body.what == VmFailure::What::shut_down;
 }

@@ -125,8 +125,8 @@ struct Reinvited {
 struct Recovered {
     std::uint32_t generation = 0;  ///< the new one
     MemberId survivor;
-    AgreedKey key;       ///< the new signing key; the old one is still accepted
-    std::string person;  ///< who confirmed it, and when by the survivor's clock
+    AgreedKey key;     ///< the new signing key; the old one is still accepted
+    std::string user;  ///< who confirmed it, and when by the survivor's clock
     std::int64_t wall_seconds = 0;
 
     friend bool operator==(const Recovered&, const Recovered&) = default;
@@ -141,7 +141,7 @@ struct Condemned {
     Duration silence{};   ///< of all paths, at every member that could testify
     VoterSet testifiers;  ///< the voters that testified to it, ascending: a majority
     std::int64_t wall_seconds = 0;
-    std::string person{};  ///< who requested the fencing; empty: automatic
+    std::string user{};  ///< who requested the fencing; empty: automatic
     Cause cause = Cause::silence;
     /// An administrator confirms that a node in maintenance mode is off. No device runs.
     bool is_confirmed_off = false;
@@ -163,7 +163,7 @@ struct Acquitted {
 struct ConfirmedOff {
     MemberId member;
     std::uint64_t condemnation = 0;  ///< its index
-    std::string person;
+    std::string user;
 
     friend bool operator==(const ConfirmedOff&, const ConfirmedOff&) = default;
 };
@@ -172,7 +172,7 @@ struct ConfirmedOff {
 struct ConfirmationRevoked {
     MemberId member;
     std::uint64_t condemnation = 0;  ///< its index
-    std::string person;
+    std::string user;
 
     friend bool operator==(const ConfirmationRevoked&, const ConfirmationRevoked&) = default;
 };
@@ -180,12 +180,12 @@ struct ConfirmationRevoked {
 /// Ends the hold of a condemnation, so that fencing can begin.
 struct HoldLifted {
     enum class Reason : std::uint8_t {
-        person,      ///< an administrator has run `inquest release`
+        user,        ///< an administrator has run `inquest release`
         storm_over,  ///< the earlier fencings have left the window
     };
     MemberId member;
     std::uint64_t condemnation = 0;  ///< its index
-    Reason reason = Reason::person;
+    Reason reason = Reason::user;
     std::int64_t wall_seconds = 0;             ///< since 1970, by the coordinator's clock
     std::optional<Duration> last_fence_age{};  ///< as in FenceBegun
 
@@ -236,7 +236,7 @@ struct FenceDeviceDropped {
 
 struct FencePlanSet {
     MemberId member;
-    FencePlan plan;
+    FenceTopology plan;
 
     friend bool operator==(const FencePlanSet&, const FencePlanSet&) = default;
 };

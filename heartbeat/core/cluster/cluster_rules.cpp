@@ -88,7 +88,7 @@ bool every_watchdog_keeps(const ClusterState& state, const Timing& timing) {
 
 Refusal make(ClusterState& state, const TimingSet& set) {
     if (state.timing == set.timing) return Refusal::already;
-    if (!every_watchdog_keeps(state, set.timing)) return Refusal::unsound;
+    if (!every_watchdog_keeps(state, set.timing)) return Refusal::invalid_state;
     state.timing = set.timing;
     state.timing_index = state.index;
     lengthen_self_fencing(state);
@@ -118,7 +118,7 @@ Refusal check_addresses(const ClusterState& state, MemberId id,
 /// Only the founder is a joined voter from its first entry on. All others are invited, join, and
 /// then get a vote.
 bool has_begun(const AgreedMember& member) {
-    return member.votes == Vote::yes || member.standing == AgreedMember::Standing::joined ||
+    return member.votes == Vote::yes || member.join_state == AgreedMember::JoinState::joined ||
            member.boot_tag != 0;
 }
 
@@ -130,9 +130,9 @@ Refusal make(ClusterState& state, const Invited& invited) {
     if (!name_fits(member.name)) return Refusal::malformed;
     if (state.member(member.name) != nullptr) return Refusal::name_taken;
     if (!state.members.empty() && has_begun(member)) return Refusal::malformed;
-    if (member.condemnation || member.self_fencing || member.fence != FencePlan{} ||
+    if (member.condemnation || member.self_fencing || member.fence != FenceTopology{} ||
         member.machine != MachineId{} || !member.unfencings.empty() || member.pending_fence ||
-        member.loss_index != 0 || member.enforcement != Enforcement::on || member.keeps_vms ||
+        member.revocation_index != 0 || member.enforcement != Enforcement::on || member.keeps_vms ||
         !member.reported_on.empty())
         return Refusal::malformed;
     if (const Refusal refusal = check_addresses(state, member.id, member.addresses);
@@ -146,7 +146,7 @@ Refusal make(ClusterState& state, const Invited& invited) {
 Refusal make(ClusterState& state, const Reinvited& reinvited) {
     AgreedMember* member = state.member(reinvited.member);
     if (member == nullptr) return Refusal::no_member;
-    if (member->standing == AgreedMember::Standing::joined) return Refusal::joined_already;
+    if (member->join_state == AgreedMember::JoinState::joined) return Refusal::joined_already;
     const Refusal refusal = check_addresses(state, reinvited.member, reinvited.addresses);
     member->role = reinvited.role;
     member->may_vote = reinvited.may_vote;
@@ -169,16 +169,16 @@ Refusal make(ClusterState& state, const AddressSet& set) {
 Refusal make(ClusterState& state, const Joined& joined) {
     AgreedMember* member = state.member(joined.member);
     if (member == nullptr) return Refusal::no_member;
-    if (member->standing == AgreedMember::Standing::joined) return Refusal::joined_already;
+    if (member->join_state == AgreedMember::JoinState::joined) return Refusal::joined_already;
     if (member->invitation != joined.digest) return Refusal::wrong_invitation;
-    member->standing = AgreedMember::Standing::joined;
+    member->join_state = AgreedMember::JoinState::joined;
     return Refusal::none;
 }
 
 /// Whether a member can have a vote at all.
 Refusal check_vote(const ClusterState& state, const AgreedMember& member) {
-    if (member.may_vote == Vote::no || member.standing == AgreedMember::Standing::invited)
-        return Refusal::unsound;
+    if (member.may_vote == Vote::no || member.join_state == AgreedMember::JoinState::invited)
+        return Refusal::invalid_state;
     return state.votes() < voters_max ? Refusal::none : Refusal::no_room;
 }
 
@@ -403,8 +403,8 @@ Refusal make(ClusterState&, const NoChange& payload) {
 
 /// Checks that a member can be the cluster's only survivor.
 Refusal check_survivor(const AgreedMember& survivor) {
-    const bool joined = survivor.standing == AgreedMember::Standing::joined;
-    return joined && survivor.may_vote == Vote::yes ? Refusal::none : Refusal::unsound;
+    const bool joined = survivor.join_state == AgreedMember::JoinState::joined;
+    return joined && survivor.may_vote == Vote::yes ? Refusal::none : Refusal::invalid_state;
 }
 
 /// The old key stays behind the new one, so that returning nodes can receive their removal notice.
@@ -413,7 +413,7 @@ Refusal make(ClusterState& state, const Recovered& recovered) {
     if (recovered.generation != state.generation + 1) return Refusal::other_generation;
     const AgreedMember* found = state.member(recovered.survivor);
     if (found == nullptr) return Refusal::no_member;
-    if (!name_fits(recovered.person)) return Refusal::malformed;
+    if (!name_fits(recovered.user)) return Refusal::malformed;
     AgreedMember survivor = *found;
     if (const Refusal refusal = check_survivor(survivor); refusal != Refusal::none) return refusal;
     for (const AgreedMember& member : state.members) {
@@ -432,7 +432,7 @@ Refusal make(ClusterState& state, const Recovered& recovered) {
     state.members = {survivor};
     state.generation = recovered.generation;
     state.recoveries.push_back(
-        {recovered.generation, state.index, survivor.id, recovered.person, recovered.wall_seconds});
+        {recovered.generation, state.index, survivor.id, recovered.user, recovered.wall_seconds});
     keep_newest(state.recoveries, recoveries_max);
     if (const Refusal refusal = add_key(state, recovered.key); refusal != Refusal::none)
         return refusal;
@@ -502,7 +502,7 @@ Refusal make(ClusterState& state, const ClusterEntry& entry) {
             if (!std::is_same_v<Body, Founded> && !state.founded()) return Refusal::not_founded;
             const Refusal refusal = make(state, body);
             if (refusal != Refusal::none || !shapes_configuration<Body>) return refusal;
-            return sound(state) ? Refusal::none : Refusal::unsound;
+            return sound(state) ? Refusal::none : Refusal::invalid_state;
         },
         entry.body);
 }

@@ -14,7 +14,7 @@ MemberConfig configured(const AgreedMember& member) {
                         .role = member.role,
                         .votes = member.votes == Vote::yes,
                         .paths = {},
-                        .joined = member.standing == AgreedMember::Standing::joined,
+                        .joined = member.join_state == AgreedMember::JoinState::joined,
                         .fence = member.fence};
     for (const PathAddress& address : member.addresses) result.paths.push_back(address.path);
     return result;
@@ -38,10 +38,10 @@ void add(Digest& digest, const FenceDevice& device) {
     for (const std::string& storage : device.covers) digest.add(storage);
 }
 
-void add(Digest& digest, const FencePlan& plan) {
+void add(Digest& digest, const FenceTopology& plan) {
     for (const FenceLevel& level : plan.levels) {
         digest.add(level.size());
-        for (const FencePart& part : level) {
+        for (const FenceMethod& part : level) {
             digest.add(static_cast<std::uint64_t>(part.kind));
             digest.add(part.device);
         }

@@ -90,7 +90,7 @@ struct PathAddress {
 enum class Hold : std::uint8_t {
     none,
     too_many,   ///< more nodes than the limit are missing at once
-    same_fate,  ///< another missing node is in its failure domain (FencePlan::fate)
+    same_fate,  ///< another missing node is in its failure domain (FenceTopology::fate)
     storm,      ///< the limit of fencings within the window is reached
 };
 inline constexpr std::size_t holds = 4;
@@ -107,7 +107,7 @@ struct Condemnation {  // NOLINT(clang-analyzer-optin.performance.Padding): at m
     VoterSet testifiers;            ///< the voters that testified to it, ascending
     std::int64_t wall_seconds = 0;  ///< since 1970, by the coordinator's clock; for display
     Receipt receipt = Receipt::none;
-    std::string person;          ///< the user who ran `inquest confirm-off`
+    std::string user;            ///< the user who ran `inquest confirm-off`
     bool withdrawn = false;      ///< such a confirmation was revoked
     std::string requested_by;    ///< the user who requested the fencing; empty: automatic
     bool hold_lifted = false;    ///< by `inquest release`: the storm limit no longer applies
@@ -127,14 +127,14 @@ struct Condemnation {  // NOLINT(clang-analyzer-optin.performance.Padding): at m
 
 struct AgreedMember {
     /// An invited member is known to all, but has not presented its token yet.
-    enum class Standing : std::uint8_t { invited, joined };
+    enum class JoinState : std::uint8_t { invited, joined };
 
     MemberId id;
     std::string name;
     Role role = Role::voter;
     Vote may_vote = Vote::yes;  ///< no: never made a voter
     Vote votes = Vote::no;      ///< as the last change of voters left it
-    Standing standing = Standing::invited;
+    JoinState join_state = JoinState::invited;
     Maintenance maintenance = Maintenance::off;
     SecretDigest invitation{};                 ///< the digest of the token's one-time secret
     Incarnation incarnation;                   ///< the newest boot, or the floor for the first
@@ -142,14 +142,14 @@ struct AgreedMember {
     std::vector<PathAddress> addresses;        ///< ascending by path
     std::optional<SelfFencing> self_fencing;   ///< of `incarnation`; none: it enforces nothing
     std::optional<Condemnation> condemnation;  ///< of `incarnation`
-    FencePlan fence;                           ///< no fence levels: it has no fence device
+    FenceTopology fence;                       ///< no fence levels: it has no fence device
     MachineId machine{};                       ///< of `incarnation`
     std::vector<OpenUnfencing> unfencings{};
     /// A fence order against an earlier boot that may still take effect. Until it expires, this
     /// boot gets no VM and does not unfence itself.
     std::optional<OpenOrder> pending_fence{};
     /// The newest entry that acquitted it after a storage fence, which may have revoked its VMs.
-    std::uint64_t loss_index = 0;
+    std::uint64_t revocation_index = 0;
     Enforcement enforcement = Enforcement::on;  ///< of `incarnation`
     bool keeps_vms = false;  ///< in maintenance: its VMs were left there by `--keep-vms`
     /// The power devices of its plan that reported "on" while `incarnation` was heard, ascending.
@@ -177,7 +177,7 @@ struct Recovery {
     std::uint32_t generation = 0;  ///< that began with it
     std::uint64_t index = 0;       ///< of its entry
     MemberId survivor;
-    std::string person;             ///< the user who confirmed it
+    std::string user;               ///< the user who confirmed it
     std::int64_t wall_seconds = 0;  ///< since 1970, by the survivor's clock; for display
 
     friend bool operator==(const Recovery&, const Recovery&) = default;

@@ -34,13 +34,13 @@ EntryRefusal check_silence(const ClusterState& state, const Condemned& condemned
     if (condemned.silence <= Duration::zero()) return Refusal::malformed;
     if (condemned.cause == Cause::no_lease && !owns_any(state, condemned.member))
         return Refusal::not_owner;
-    return are_a_majority(state, condemned.testifiers) ? Refusal::none : Refusal::unsound;
+    return are_a_majority(state, condemned.testifiers) ? Refusal::none : Refusal::invalid_state;
 }
 
 bool is_purely_manual(const Condemned& condemned) {
     return condemned.silence == Duration::zero() && condemned.testifiers.empty() &&
            condemned.hold == Hold::none && condemned.cause == Cause::silence &&
-           condemned.person.size() <= name_bytes_max;
+           condemned.user.size() <= name_bytes_max;
 }
 
 /// A manual request needs neither arming nor testimony, but the member must have a fence device.
@@ -54,7 +54,7 @@ EntryRefusal check_manual_request(const AgreedMember& member, const Condemned& c
 /// A node in maintenance mode is not condemned automatically, so `confirm-off` both condemns it and
 /// gives the receipt.
 EntryRefusal check_confirmation(const AgreedMember& member, const Condemned& condemned) {
-    if (condemned.person.empty() || !is_purely_manual(condemned)) return Refusal::malformed;
+    if (condemned.user.empty() || !is_purely_manual(condemned)) return Refusal::malformed;
     if (member.condemnation) return Refusal::condemned;
     return member.maintenance == Maintenance::on ? Refusal::none : Refusal::no_condemnation;
 }
@@ -62,13 +62,13 @@ EntryRefusal check_confirmation(const AgreedMember& member, const Condemned& con
 EntryRefusal check_reason(const ClusterState& state, const AgreedMember& member,
                           const Condemned& condemned) {
     if (condemned.is_confirmed_off) return check_confirmation(member, condemned);
-    return condemned.person.empty() ? check_silence(state, condemned)
-                                    : check_manual_request(member, condemned);
+    return condemned.user.empty() ? check_silence(state, condemned)
+                                  : check_manual_request(member, condemned);
 }
 
 /// `inquest fence off` also reaches a condemned node for which the cluster has asked no device.
 bool replaces(const ClusterState& state, const Condemned& condemned, const Condemnation& current) {
-    return state.level >= 1 && !condemned.person.empty() && current.requested_by.empty() &&
+    return state.level >= 1 && !condemned.user.empty() && current.requested_by.empty() &&
            !current.attempt;
 }
 
@@ -86,7 +86,7 @@ bool has_fenced_itself(const Condemnation& condemnation) {
     return condemnation.receipt == Receipt::no_vms ||
            condemnation.receipt == Receipt::self_fence_elapsed ||
            std::any_of(tasks.begin(), tasks.end(), [](const FenceTask& task) {
-               return task.part.kind == FencePart::Kind::self_fencing &&
+               return task.part.kind == FenceMethod::Kind::self_fencing &&
                       task.result == FenceStatus::done;
            });
 }
@@ -120,12 +120,12 @@ bool is_being_fenced(const ClusterState& state, const Condemnation& condemnation
 EntryRefusal condemn(ClusterState& state, const Condemned& condemned) {
     AgreedMember* member = state.member(condemned.member);
     if (member == nullptr) return Refusal::no_member;
-    const bool overrides = state.level >= 3 && !condemned.person.empty();
+    const bool overrides = state.level >= 3 && !condemned.user.empty();
     if (is_exempt_from_fencing(state, *member) && !overrides) return Refusal::in_maintenance;
     if (member->boot_tag == 0 || member->incarnation != condemned.incarnation)
         return Refusal::old_incarnation;
     if (member->condemnation && !replaces(state, condemned, *member->condemnation))
-        return condemned.person.empty() ? Refusal::already : Refusal::condemned;
+        return condemned.user.empty() ? Refusal::already : Refusal::condemned;
     const Refusal refusal = check_reason(state, *member, condemned);
     if (refusal != Refusal::none) return refusal;
     if (member->condemnation) clear_fenced_ownerships(state, member->id);
@@ -135,11 +135,11 @@ EntryRefusal condemn(ClusterState& state, const Condemned& condemned) {
                                         .silence = condemned.silence,
                                         .testifiers = condemned.testifiers,
                                         .wall_seconds = condemned.wall_seconds,
-                                        .requested_by = condemned.person,
+                                        .requested_by = condemned.user,
                                         .cause = condemned.cause};
     if (condemned.is_confirmed_off) {
         member->condemnation->receipt = Receipt::operator_confirmed;
-        member->condemnation->person = std::exchange(member->condemnation->requested_by, "");
+        member->condemnation->user = std::exchange(member->condemnation->requested_by, "");
     }
     end_moves_to(state, *member);
     return Refusal::none;
@@ -154,7 +154,8 @@ EntryRefusal acquit(ClusterState& state, const Acquitted& acquitted) {
         return Refusal::too_soon;
     // The node is still cut off from its storage, so its VMs are recovered elsewhere.
     if (!current->fenced_storages.empty()) clear_fenced_ownerships(state, acquitted.member);
-    if (!current->fenced_storages.empty() && state.level >= 3) member->loss_index = state.index;
+    if (!current->fenced_storages.empty() && state.level >= 3)
+        member->revocation_index = state.index;
     member->condemnation.reset();
     return Refusal::none;
 }
@@ -165,9 +166,9 @@ EntryRefusal confirm_off(ClusterState& state, const ConfirmedOff& confirmed) {
     if (current == nullptr) return Refusal::no_condemnation;
     if (current->receipt != Receipt::none) return Refusal::already;
     current->receipt = Receipt::operator_confirmed;
-    current->person = confirmed.person;
+    current->user = confirmed.user;
     abandon_after_receipt(state, *current);
-    const std::size_t length = confirmed.person.size();
+    const std::size_t length = confirmed.user.size();
     return length > 0 && length <= name_bytes_max ? Refusal::none : Refusal::malformed;
 }
 
@@ -177,16 +178,16 @@ EntryRefusal revoke_confirmation(ClusterState& state, const ConfirmationRevoked&
     if (current == nullptr) return Refusal::no_condemnation;
     if (current->receipt != Receipt::operator_confirmed) return Refusal::no_confirmation;
     current->receipt = Receipt::none;
-    current->person.clear();
+    current->user.clear();
     current->withdrawn = true;
-    const std::size_t length = withdrawn.person.size();
+    const std::size_t length = withdrawn.user.size();
     return length > 0 && length <= name_bytes_max ? Refusal::none : Refusal::malformed;
 }
 
 EntryRefusal lift_hold(ClusterState& state, const HoldLifted& lifted) {
     Condemnation* current = current_condemnation(state.member(lifted.member), lifted.condemnation);
     if (current == nullptr) return Refusal::no_condemnation;
-    const bool is_manual = lifted.reason == HoldLifted::Reason::person;
+    const bool is_manual = lifted.reason == HoldLifted::Reason::user;
     const bool is_storm =
         is_storm_active(state, current->index, lifted.wall_seconds, lifted.last_fence_age);
     // An administrator can also lift the limit for a node that only a later fencing storm delays.

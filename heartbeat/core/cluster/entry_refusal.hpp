@@ -31,7 +31,7 @@ enum class EntryRefusal : std::uint8_t {
     no_key,
     key_in_use,        ///< a key is being changed already, or this one signs
     already,           ///< the entry would change nothing
-    unsound,           ///< the configuration would be invalid
+    invalid_state,     ///< the configuration would be invalid
     other_generation,  ///< it was meant for a cluster that another recovery has changed
     not_armed,         ///< the cluster only observes
     in_maintenance,    ///< a node in maintenance mode is not recovered
@@ -95,7 +95,7 @@ constexpr std::string_view word(EntryRefusal refusal) {
         case EntryRefusal::no_key: return "no-key";
         case EntryRefusal::key_in_use: return "key-in-use";
         case EntryRefusal::already: return "already";
-        case EntryRefusal::unsound: return "unsound";
+        case EntryRefusal::invalid_state: return "unsound";
         case EntryRefusal::other_generation: return "other-generation";
         case EntryRefusal::not_armed: return "not-armed";
         case EntryRefusal::in_maintenance: return "in-maintenance";

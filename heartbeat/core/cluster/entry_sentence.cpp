@@ -3,7 +3,7 @@
 #include "heartbeat/core/cluster/move_rules.hpp"
 #include "heartbeat/core/settings/duration_text.hpp"
 #include "heartbeat/core/settings/fence_text.hpp"
-#include "heartbeat/core/settings/phrase.hpp"
+#include "heartbeat/core/settings/text_format.hpp"
 
 #include <fmt/format.h>
 
@@ -17,7 +17,7 @@ std::string false_reports(const AgreedMember* heard) {
     // One of two power supplies may truly be off.
     if (has_failed(*heard->condemnation->attempt)) return text;
     for (const FenceTask& task : heard->condemnation->attempt->tasks) {
-        if (task.part.kind == FencePart::Kind::device && task.proves == FenceProof::power &&
+        if (task.part.kind == FenceMethod::Kind::device && task.proves == FenceProof::power &&
             task.result == FenceStatus::done)
             text += fmt::format("; {} reported it as off, so check that device", task.part.device);
     }
@@ -90,16 +90,15 @@ class Teller {
     }
     std::string operator()(const Recovered& recovered) const {
         return fmt::format("began generation {} with {} alone, confirmed by {}",
-                           recovered.generation, name(recovered.survivor), recovered.person);
+                           recovered.generation, name(recovered.survivor), recovered.user);
     }
 
     std::string operator()(const Condemned& condemned) const {
         if (condemned.is_confirmed_off)
-            return (*this)(ConfirmedOff{.member = condemned.member, .person = condemned.person});
-        if (!condemned.person.empty())
+            return (*this)(ConfirmedOff{.member = condemned.member, .user = condemned.user});
+        if (!condemned.user.empty())
             return fmt::format("condemned {}, incarnation {}: {} requested fencing",
-                               name(condemned.member), condemned.incarnation.value,
-                               condemned.person);
+                               name(condemned.member), condemned.incarnation.value, condemned.user);
         std::vector<std::string> testifiers;
         for (const MemberId witness : condemned.testifiers) testifiers.push_back(name(witness));
         return fmt::format(
@@ -107,7 +106,7 @@ class Teller {
             condemned.incarnation.value,
             condemned.cause == Cause::no_lease ? "owns VMs and was granted no lease"
                                                : "silent on every path",
-            phrase(condemned.silence), listing(testifiers),
+            format_duration(condemned.silence), listing(testifiers),
             condemned.cause == Cause::power_off ? "; its fence devices report it off" : "",
             why_held(condemned.hold));
     }
@@ -116,10 +115,10 @@ class Teller {
                            false_reports(before_.member(acquitted.member)));
     }
     std::string operator()(const ConfirmedOff& confirmed) const {
-        return fmt::format("{} is off, confirmed by {}", name(confirmed.member), confirmed.person);
+        return fmt::format("{} is off, confirmed by {}", name(confirmed.member), confirmed.user);
     }
     std::string operator()(const ConfirmationRevoked& withdrawn) const {
-        return fmt::format("{} revoked the confirmation that {} is off", withdrawn.person,
+        return fmt::format("{} revoked the confirmation that {} is off", withdrawn.user,
                            name(withdrawn.member));
     }
     std::string operator()(const HoldLifted& lifted) const {
@@ -148,14 +147,14 @@ class Teller {
     }
     std::string operator()(const SelfFencingSet& set) const {
         return fmt::format("{} resets itself within {} of its last lease ({} watchdog{})",
-                           name(set.member), phrase(set.watchdog.reset_within),
+                           name(set.member), format_duration(set.watchdog.reset_within),
                            word(set.watchdog.kind),
                            set.watchdog.trusted == Trusted::yes ? "" : ", not trusted as a proof");
     }
     std::string operator()(const SelfFenceElapsed& elapsed) const {
         return fmt::format(
             "{} has self-fenced: condemned for {}, its lease and its watchdog have run out",
-            name(elapsed.member), phrase(elapsed.waited));
+            name(elapsed.member), format_duration(elapsed.waited));
     }
     std::string operator()(const NoVmsDeclared& declared) const {
         return fmt::format("{} reports that it runs no VMs", name(declared.member));
@@ -308,8 +307,8 @@ class Teller {
         std::size_t position = 0;
         if (member == nullptr || begun.fence_level >= member->fence.levels.size())
             return "no such level";
-        for (const FencePart& part : member->fence.levels[begun.fence_level]) {
-            if (part.kind == FencePart::Kind::device && position < begun.by.size())
+        for (const FenceMethod& part : member->fence.levels[begun.fence_level]) {
+            if (part.kind == FenceMethod::Kind::device && position < begun.by.size())
                 asked.push_back(part.device + " by " + name(begun.by[position++]));
             else
                 asked.push_back(word(part));

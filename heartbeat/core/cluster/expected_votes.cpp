@@ -9,7 +9,7 @@ std::vector<MemberId> expected_votes(const ClusterState& state, Counting countin
     const auto take = [&](Role role) {
         for (const AgreedMember& member : state.members) {
             const bool counts = counting == Counting::invited_too ||
-                                member.standing == AgreedMember::Standing::joined;
+                                member.join_state == AgreedMember::JoinState::joined;
             if (voting.size() == voters_max) return;
             if (counts && member.role == role && member.may_vote == Vote::yes)
                 voting.push_back(member.id);

@@ -7,7 +7,7 @@
 namespace inquest {
 namespace {
 
-using Kind = FencePart::Kind;
+using Kind = FenceMethod::Kind;
 
 /// 0: the member's last probe of the device succeeded. 1: there is none. 2: it failed.
 int probe_rank(const FenceContext& context, MemberId by, MemberId target,
@@ -50,7 +50,7 @@ bool is_futile(const ClusterState& state, const AgreedMember& target,
         return !is_confirmed_by_power(state, {.levels = {fence_level}});
     // An administrator gets any fence level that finishes, or that at least powers the node off.
     return has_self_fencing(fence_level) &&
-           std::none_of(fence_level.begin(), fence_level.end(), [&](const FencePart& part) {
+           std::none_of(fence_level.begin(), fence_level.end(), [&](const FenceMethod& part) {
                const FenceDevice* device = state.device(part.device);
                return device != nullptr && device->proves == FenceProof::power;
            });
@@ -66,7 +66,7 @@ std::optional<FenceBegun> begin(const ClusterState& state, const AgreedMember& t
                      .number = static_cast<std::uint16_t>(target.condemnation->attempts + 1),
                      .fence_level = static_cast<std::uint8_t>(fence_level),
                      .reported_off = context.fence_level_off == fence_level};
-    for (const FencePart& part : target.fence.levels[fence_level]) {
+    for (const FenceMethod& part : target.fence.levels[fence_level]) {
         if (part.kind != Kind::device) continue;
         const FenceDevice* device = state.device(part.device);
         if (device == nullptr) return std::nullopt;

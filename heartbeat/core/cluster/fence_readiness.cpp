@@ -6,7 +6,7 @@
 namespace inquest {
 namespace {
 
-using Kind = FencePart::Kind;
+using Kind = FenceMethod::Kind;
 
 /// Nothing: nobody knows.
 std::optional<bool> is_ready(const std::string& device, std::span<const DeviceSight> sights) {
@@ -17,7 +17,7 @@ std::optional<bool> is_ready(const std::string& device, std::span<const DeviceSi
     return ready;
 }
 
-std::optional<bool> would_do(const FencePart& part, const AgreedMember& member,
+std::optional<bool> would_do(const FenceMethod& part, const AgreedMember& member,
                              std::span<const DeviceSight> sights) {
     switch (part.kind) {
         case Kind::device: return is_ready(part.device, sights);
@@ -32,7 +32,7 @@ std::optional<bool> would_do(const FencePart& part, const AgreedMember& member,
 std::optional<bool> would_do(const FenceLevel& level, const AgreedMember& member,
                              std::span<const DeviceSight> sights) {
     bool is_known = true;
-    for (const FencePart& part : level) {
+    for (const FenceMethod& part : level) {
         const auto good = would_do(part, member, sights);
         if (good == false) return false;
         is_known = is_known && good;
@@ -41,8 +41,9 @@ std::optional<bool> would_do(const FenceLevel& level, const AgreedMember& member
 }
 
 bool waits_for_person(const FenceLevel& level) {
-    return std::any_of(level.begin(), level.end(),
-                       [](const FencePart& part) { return part.kind == Kind::operator_confirmed; });
+    return std::any_of(level.begin(), level.end(), [](const FenceMethod& part) {
+        return part.kind == Kind::operator_confirmed;
+    });
 }
 
 }  // namespace

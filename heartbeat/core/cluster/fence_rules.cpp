@@ -14,13 +14,13 @@ namespace inquest {
 namespace {
 
 using Refusal = EntryRefusal;
-using Kind = FencePart::Kind;
+using Kind = FenceMethod::Kind;
 
 bool is_valid_executor(const ClusterState& state, const FenceDevice& device, MemberId executor,
                        MemberId target) {
     const AgreedMember* member = state.member(executor);
     if (member == nullptr || executor == target) return false;
-    if (member->standing != AgreedMember::Standing::joined) return false;
+    if (member->join_state != AgreedMember::JoinState::joined) return false;
     return may_run_device(device, executor);
 }
 
@@ -31,7 +31,7 @@ std::optional<std::vector<FenceTask>> tasks_of(const ClusterState& state,
                                                const FenceBegun& begun) {
     std::vector<FenceTask> tasks;
     std::size_t asked = 0;
-    for (const FencePart& part : fence_level) {
+    for (const FenceMethod& part : fence_level) {
         FenceTask task{.part = part};
         if (part.kind == Kind::device) {
             const FenceDevice* device = state.device(part.device);
@@ -95,9 +95,9 @@ Condemnation* find_condemnation(ClusterState& state, MemberId member, std::uint6
     return current ? &*found->condemnation : nullptr;
 }
 
-bool uses_device(const FencePlan& plan, const std::string& device) {
+bool uses_device(const FenceTopology& plan, const std::string& device) {
     return std::ranges::any_of(plan.levels, [&](const FenceLevel& fence_level) {
-        return std::ranges::count(fence_level, device, &FencePart::device) > 0;
+        return std::ranges::count(fence_level, device, &FenceMethod::device) > 0;
     });
 }
 
@@ -251,7 +251,7 @@ EntryRefusal begin_fence(ClusterState& state, const FenceBegun& begun) {
     if (!current->hold_lifted && !is_manual && !begun.reported_off &&
         is_storm_active(state, current->index, begun.wall_seconds, begun.last_fence_age))
         return Refusal::storm;
-    const FencePlan& plan = state.member(begun.member)->fence;
+    const FenceTopology& plan = state.member(begun.member)->fence;
     if (begun.fence_level >= plan.levels.size()) return Refusal::malformed;
     auto tasks = tasks_of(state, plan.levels[begun.fence_level], begun);
     if (!tasks) return Refusal::invalid_executor;

@@ -12,7 +12,7 @@
 namespace inquest {
 namespace {
 
-using Kind = FencePart::Kind;
+using Kind = FenceMethod::Kind;
 
 std::string name_of(const ClusterState& state, MemberId id) {
     const AgreedMember* member = state.member(id);
@@ -44,7 +44,7 @@ std::string describe_task(const ClusterState& state, const FenceTask& task) {
     return what;
 }
 
-bool asks_devices(const FencePlan& plan) {
+bool asks_devices(const FenceTopology& plan) {
     return std::any_of(plan.levels.begin(), plan.levels.end(),
                        [](const FenceLevel& level) { return has_device(level); });
 }

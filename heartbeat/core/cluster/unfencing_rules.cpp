@@ -13,7 +13,7 @@ EntryRefusal begin_unfencing(ClusterState& state, const UnfencingBegun& begun) {
     if (member->incarnation != begun.incarnation) return EntryRefusal::old_incarnation;
     if (member->condemnation) return EntryRefusal::condemned;
     if (member->pending_fence) return EntryRefusal::being_fenced;
-    if (begun.applied < member->loss_index) return EntryRefusal::loss_not_applied;
+    if (begun.applied < member->revocation_index) return EntryRefusal::loss_not_applied;
     const FenceDevice* device = state.device(begun.device);
     if (device == nullptr || device->proves != FenceProof::storage) return EntryRefusal::no_device;
     OpenUnfencing* open = find_in(

@@ -9,7 +9,7 @@ namespace inquest {
 namespace {
 
 bool has_hypervisor(const AgreedMember& member) {
-    return member.standing == AgreedMember::Standing::joined && member.role != Role::witness;
+    return member.join_state == AgreedMember::JoinState::joined && member.role != Role::witness;
 }
 
 EntryRefusal check_keep_node(const ClusterState& state, const GuardedVm& vm, MemberId id) {

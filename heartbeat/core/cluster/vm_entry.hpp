@@ -70,7 +70,7 @@ struct VmTargetSet {
     TargetRole target_role = TargetRole::running;
     MemberId destination = no_member_id;  ///< no_member_id: any node
     /// An administrator's override: start from the stored definition although the VM has drifted.
-    bool from_agreed = false;
+    bool discard_drift = false;
     /// A drain or a shutdown moves the VM only while it should still run on this owner, so that it
     /// never undoes a stop. `no_member_id`: no such condition.
     MemberId from = no_member_id;

@@ -227,15 +227,15 @@ void clear_fenced_ownerships(ClusterState& state, MemberId member) {
     }
 }
 
-bool is_confirmed_by_devices(const FencePlan& plan) {
+bool is_confirmed_by_devices(const FenceTopology& plan) {
     return !plan.levels.empty() &&
            std::all_of(plan.levels.begin(), plan.levels.end(), [](const auto& fence_level) {
                return !has_self_fencing(fence_level) && has_device(fence_level);
            });
 }
 
-bool is_confirmed_by_power(const ClusterState& state, const FencePlan& plan) {
-    const auto switches_power = [&](const FencePart& part) {
+bool is_confirmed_by_power(const ClusterState& state, const FenceTopology& plan) {
+    const auto switches_power = [&](const FenceMethod& part) {
         const FenceDevice* device = state.device(part.device);
         return device != nullptr && device->proves == FenceProof::power;
     };
@@ -260,7 +260,7 @@ bool is_allowed_on(const GuardedVm& vm, MemberId member) {
 EntryRefusal check_owner(const ClusterState& state, const GuardedVm& vm, MemberId id,
                          HasCopy has_copy) {
     const AgreedMember* member = state.member(id);
-    if (member == nullptr || member->standing != AgreedMember::Standing::joined)
+    if (member == nullptr || member->join_state != AgreedMember::JoinState::joined)
         return Refusal::no_member;
     if (member->boot_tag == 0) return Refusal::old_incarnation;
     if (member->condemnation) return Refusal::condemned;
@@ -353,8 +353,8 @@ EntryRefusal set_target(ClusterState& state, const VmTargetSet& entry) {
         return change_move(*vm, entry);
     const bool had_drifted = vm->drift.what != VmDrift::What::none;
     // Without the drift mark, a storage fence could free a VM that still runs on other disks.
-    if (entry.from_agreed && had_drifted && is_owner_condemned(state, *vm)) return Refusal::owned;
-    if (entry.from_agreed) vm->drift = {};
+    if (entry.discard_drift && had_drifted && is_owner_condemned(state, *vm)) return Refusal::owned;
+    if (entry.discard_drift) vm->drift = {};
     const bool is_there = is_owned(state, *vm) && vm->owner->member == entry.destination;
     if (entry.destination != no_member_id && !is_there) {
         if (entry.target_role != TargetRole::running) return Refusal::malformed;
@@ -363,7 +363,7 @@ EntryRefusal set_target(ClusterState& state, const VmTargetSet& entry) {
     }
     const MemberId destination = is_there ? no_member_id : entry.destination;
     const bool is_retry = entry.target_role == TargetRole::running &&
-                          (!vm->failures.empty() || (entry.from_agreed && had_drifted));
+                          (!vm->failures.empty() || (entry.discard_drift && had_drifted));
     const bool is_by_hand =
         state.level >= 3 && entry.target_role == TargetRole::running && !is_owned(state, *vm);
     const bool is_same = vm->target_role == entry.target_role && vm->destination == destination;

@@ -37,10 +37,10 @@ void clear_fenced_ownerships(ClusterState& state, MemberId member);
 
 /// True if every fence level of the plan is confirmed by devices alone, without self-fencing. Only
 /// then may a VM be set to keep running without a lease.
-bool is_confirmed_by_devices(const FencePlan& plan);
+bool is_confirmed_by_devices(const FenceTopology& plan);
 /// True if every fence level also has a power device. Only then is a VM really left running without
 /// a lease, because a node that is cut off from its storage may still be alive.
-bool is_confirmed_by_power(const ClusterState& state, const FencePlan& plan);
+bool is_confirmed_by_power(const ClusterState& state, const FenceTopology& plan);
 
 /// True if the member owns a `keep-running` VM, which relies on such a plan.
 bool owns_one_that_keeps_running(const ClusterState& state, MemberId member);

@@ -136,7 +136,8 @@ struct VmFailure {
         crashed,       ///< it ran, and ended by itself
         shut_down,     ///< its own operating system has switched it off
         // From level 3 on:
-        lacking,  ///< its start failed because the node lacks a disk, a bridge or a secret
+        missing_prerequisite,  ///< its start failed because the node lacks a disk, a bridge or a
+                               ///< secret
         destroyed,
         reverted,
         rebooted,
@@ -158,7 +159,7 @@ constexpr std::string_view word(VmFailure::What what) {
         case VmFailure::What::start_failed: return "start-failed";
         case VmFailure::What::crashed: return "crashed";
         case VmFailure::What::shut_down: return "shut-down";
-        case VmFailure::What::lacking: return "lacking";
+        case VmFailure::What::missing_prerequisite: return "lacking";
         case VmFailure::What::destroyed: return "destroyed";
         case VmFailure::What::reverted: return "reverted";
         case VmFailure::What::rebooted: return "rebooted";
@@ -174,7 +175,7 @@ constexpr std::string_view predicate(VmFailure::What what) {
         case VmFailure::What::start_failed: return "could not be started";
         case VmFailure::What::crashed: return "crashed";
         case VmFailure::What::shut_down: return "was shut down from inside";
-        case VmFailure::What::lacking: return "lacked something for its start";
+        case VmFailure::What::missing_prerequisite: return "lacked something for its start";
         case VmFailure::What::destroyed: return "was powered off by hand";
         case VmFailure::What::reverted: return "was reverted to a snapshot";
         case VmFailure::What::rebooted: return "rebooted";
@@ -185,7 +186,7 @@ constexpr std::string_view predicate(VmFailure::What what) {
 }
 
 constexpr bool is_failed_start(VmFailure::What what) {
-    return what == VmFailure::What::start_failed || what == VmFailure::What::lacking;
+    return what == VmFailure::What::start_failed || what == VmFailure::What::missing_prerequisite;
 }
 
 /// False for an action of an administrator or of the guest's own system.

@@ -31,13 +31,13 @@ inline constexpr std::uint16_t age_unknown_ms = 0xffff;
 /// The sender's testimony about one peer.
 struct PeerRow {
     MemberId peer;
-    Incarnation incarnation;                ///< newest one heard; 0 = never heard
-    std::uint16_t age_ms = age_unknown_ms;  ///< since the peer's last direct beat
-    bool relayed = false;                   ///< its beats reach the sender through other members
-    bool left = false;                      ///< it said goodbye and has not been heard since
-    std::optional<Echo> echo;               ///< of the path this beat travels on
-    std::optional<Grant> grant;             ///< by a voter alone: the newest beat of any path
-    FixedVector<Cell, paths_max> cells;     ///< one a path, in the cluster's order
+    Incarnation incarnation;                   ///< newest one heard; 0 = never heard
+    std::uint16_t age_ms = age_unknown_ms;     ///< since the peer's last direct beat
+    bool relayed = false;                      ///< its beats reach the sender through other members
+    bool left = false;                         ///< it said goodbye and has not been heard since
+    std::optional<Echo> echo;                  ///< of the path this beat travels on
+    std::optional<Grant> grant;                ///< by a voter alone: the newest beat of any path
+    FixedVector<PathStatus, paths_max> cells;  ///< one a path, in the cluster's order
 
     friend constexpr bool operator==(const PeerRow&, const PeerRow&) = default;
 };
@@ -61,7 +61,7 @@ struct Beat {
     bool stalled = false;           ///< the sender woke late, and cannot testify yet
     bool restarting = false;        ///< from the keeper: the daemon died, the node runs
     std::uint8_t paths = 0;         ///< cells in each row, 1..paths_max
-    VoterSet electorate;            ///< among whom its grants count; the sender is one of them
+    VoterSet voter_set;             ///< among whom its grants count; the sender is one of them
     FixedVector<PeerRow, members_max - 1> row;
 
     friend constexpr bool operator==(const Beat&, const Beat&) = default;

@@ -29,9 +29,9 @@ bool heard_at_all(std::size_t peer, const Matrix& matrix, const Roster& roster, 
 
 /// Blind by its own link is a fault as well; blind for any other reason says nothing, and late is
 /// not yet a fault.
-bool is_fault(const Cell& cell) {
-    return cell.state == PathState::silent ||
-           (cell.state == PathState::blind && cell.reason == BlindReason::link_down);
+bool is_fault(const PathStatus& status) {
+    return status.state == PathState::silent ||
+           (status.state == PathState::blind && status.reason == BlindReason::link_down);
 }
 
 }  // namespace

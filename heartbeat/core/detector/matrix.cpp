@@ -5,11 +5,11 @@
 
 namespace inquest {
 
-Testimony testimony(const FixedVector<Cell, paths_max>& cells) {
+Testimony testimony(const FixedVector<PathStatus, paths_max>& cells) {
     bool late = false;
     bool silent = false;
-    for (const Cell& cell : cells) {
-        switch (cell.state) {
+    for (const PathStatus& status : cells) {
+        switch (status.state) {
             case PathState::fresh: return Testimony::hears;
             case PathState::late: late = true; break;
             case PathState::silent:
@@ -24,9 +24,9 @@ Testimony testimony(const FixedVector<Cell, paths_max>& cells) {
 namespace {
 
 /// Does this cell say anything of the path, rather than of its observer's state of mind?
-bool counts(const Cell& cell, Unheard unheard) {
-    if (cell.state != PathState::blind) return true;
-    switch (cell.reason) {
+bool counts(const PathStatus& status, Unheard unheard) {
+    if (status.state != PathState::blind) return true;
+    switch (status.reason) {
         case BlindReason::off:
         case BlindReason::stall: return false;
         case BlindReason::overrun:
@@ -67,9 +67,9 @@ PeerObservation observation_of(const PeerRow& row, std::size_t paths, Instant se
     made.left = row.left;
     bool all_fresh = true;
     for (std::size_t i = 0; i < std::min(paths, row.cells.size()); ++i) {
-        const Cell cell = row.cells[i];
-        made.cells.push_back(cell);
-        if (counts(cell, unheard)) all_fresh = all_fresh && cell.state == PathState::fresh;
+        const PathStatus status = row.cells[i];
+        made.cells.push_back(status);
+        if (counts(status, unheard)) all_fresh = all_fresh && status.state == PathState::fresh;
     }
     made.testimony = testimony(made.cells);
     made.all_fresh = all_fresh && made.testimony == Testimony::hears;
@@ -125,7 +125,7 @@ void Matrix::extend(Duration stall, Instant now) {
     for (View& view : views_) view.counted_from = std::min(view.counted_from + stall, now);
 }
 
-void Matrix::follow(const Roster& roster, const PreviousIndexes& before) {
+void Matrix::update_from(const Roster& roster, const PreviousIndexes& before) {
     std::vector<View> views(roster.size());
     for (std::size_t observer = 0; observer < views.size(); ++observer) {
         if (!before[observer]) continue;
@@ -191,7 +191,7 @@ Testimony Matrix::says(std::size_t observer, std::size_t peer, Incarnation newes
     return made.incarnation < newest ? Testimony::doubts : Testimony::hears;
 }
 
-int Matrix::votes_together(const Roster& roster, Incarnation own, Instant now) const {
+int Matrix::partition_votes(const Roster& roster, Incarnation own, Instant now) const {
     int votes = roster.votes(self_) ? 1 : 0;
     const auto hears = [](const PeerObservation& observation) {
         return observation.relayed || observation.testimony == Testimony::hears ||

@@ -26,7 +26,7 @@ enum class Testimony : std::uint8_t {
     none,    ///< blind on all: it does not testify
 };
 
-Testimony testimony(const FixedVector<Cell, paths_max>& cells);
+Testimony testimony(const FixedVector<PathStatus, paths_max>& cells);
 
 /// What one view says of one peer.
 struct PeerObservation {
@@ -38,7 +38,7 @@ struct PeerObservation {
     Testimony testimony = Testimony::none;
     bool all_fresh =
         false;  ///< every path on which its observer can testify is fresh, one at least
-    FixedVector<Cell, paths_max> cells;
+    FixedVector<PathStatus, paths_max> cells;
 };
 
 struct View {
@@ -71,7 +71,7 @@ class Matrix {
     View& own() { return views_[self_]; }
     void extend(Duration stall, Instant now);
     /// Adopts a new roster. Only the views and observations of remaining members are kept.
-    void follow(const Roster& roster, const PreviousIndexes& before);
+    void update_from(const Roster& roster, const PreviousIndexes& before);
     /// Sets the age at which a view expires.
     void end_views_after(Duration view_limit) { view_limit_ = view_limit; }
 
@@ -89,7 +89,7 @@ class Matrix {
     bool isolated(std::size_t observer) const;
 
     /// The votes of this node and of the members that hear it and are heard by it.
-    int votes_together(const Roster& roster, Incarnation own, Instant now) const;
+    int partition_votes(const Roster& roster, Incarnation own, Instant now) const;
 
  private:
     Duration view_limit_;

@@ -50,13 +50,13 @@ constexpr std::string_view word(BlindReason reason) {
 }
 
 /// One cell of a view: a path's state with its reason.
-struct Cell {
+struct PathStatus {
     PathState state = PathState::blind;
     BlindReason reason = BlindReason::not_heard_yet;
 
-    friend constexpr bool operator==(const Cell&, const Cell&) = default;
+    friend constexpr bool operator==(const PathStatus&, const PathStatus&) = default;
 };
 
-inline constexpr Cell off_cell{PathState::blind, BlindReason::off};
+inline constexpr PathStatus off_status{PathState::blind, BlindReason::off};
 
 }  // namespace inquest

@@ -57,8 +57,8 @@ void PeerEvidence::set_path_kinds(const ClusterConfig& cluster) {
         paths_[i].is_disk = cluster.paths[i].kind == PathKind::disk;
 }
 
-void PeerEvidence::follow(const ClusterConfig& cluster, const std::vector<bool>& connects,
-                          Instant now) {
+void PeerEvidence::update_from(const ClusterConfig& cluster, const std::vector<bool>& connects,
+                               Instant now) {
     lenient_ = laxer(lenient_, cluster.timing);
     interval_expected_ = std::min(interval_expected_, cluster.timing.beat_interval);
     timing_ = cluster.timing;
@@ -80,7 +80,7 @@ void PeerEvidence::follow(const ClusterConfig& cluster, const std::vector<bool>&
 void PeerEvidence::expect(PathRecord& record, bool connects, Instant now) {
     record.connects = connects;
     record.detector.reset();
-    record.cell = connects ? Cell{} : off_cell;
+    record.status = connects ? PathStatus{} : off_status;
     record.since = now;
     record.expected_since = now;
 }
@@ -274,16 +274,16 @@ void PeerEvidence::excuse(PathId path, Instant now) {
     if (detector) detector->extend(now - detector->last_arrival(), now);
 }
 
-FixedVector<Cell, paths_max> PeerEvidence::cells() const {
-    FixedVector<Cell, paths_max> cells;
-    for (const PathRecord& record : paths_) cells.push_back(record.cell);
+FixedVector<PathStatus, paths_max> PeerEvidence::cells() const {
+    FixedVector<PathStatus, paths_max> cells;
+    for (const PathRecord& record : paths_) cells.push_back(record.status);
     return cells;
 }
 
 std::optional<Instant> PeerEvidence::frozen_since() const {
     std::optional<Instant> since;
     for (const PathRecord& record : paths_) {
-        if (record.cell.state == PathState::frozen)
+        if (record.status.state == PathState::frozen)
             since = std::max(since, std::optional(record.pulse.moved()));
     }
     return since;

@@ -67,7 +67,7 @@ struct LocalSide {
 class PeerEvidence {
  public:
     struct PathRecord {
-        Cell cell;
+        PathStatus status;
         Instant since{};                   ///< of the cell's state
         std::optional<Detector> detector;  ///< from the first beat of this incarnation on
         ReplayGuard replay;
@@ -84,7 +84,7 @@ class PeerEvidence {
 
     /// The periods in which this node could not observe.
     struct BlindPeriods {
-        bool closed = false;
+        bool is_stalled = false;
         Instant rejoin_grace_until{};  ///< it heard no peer, so the fault may be its own
     };
 
@@ -93,7 +93,7 @@ class PeerEvidence {
     /// Adopts a new configuration and keeps the evidence. Paths that are new or switched on are
     /// expected from now on. Until the peer's beats show the new configuration, the longer of its
     /// old limits and the new ones apply.
-    void follow(const ClusterConfig& cluster, const std::vector<bool>& connects, Instant now);
+    void update_from(const ClusterConfig& cluster, const std::vector<bool>& connects, Instant now);
     /// The peer's beat does not list this node: it has another configuration, and sends nothing
     /// here. Its silence is no evidence for a boot grace from then.
     void on_beat_omits_us(Instant now);
@@ -125,7 +125,7 @@ class PeerEvidence {
 
     const PathRecord& path(std::size_t path) const { return paths_[path]; }
     std::size_t path_count() const { return paths_.size(); }
-    FixedVector<Cell, paths_max> cells() const;
+    FixedVector<PathStatus, paths_max> cells() const;
 
     Incarnation incarnation() const { return incarnation_; }
     Session session() const { return session_; }
@@ -173,11 +173,11 @@ class PeerEvidence {
     void begin_incarnation(const Beat& beat, Instant now);
     void forget(Instant now);
     void note_newest(const Beat& beat);
-    Cell judge_path(const PathRecord& record, Instant now, const LocalSide& side,
-                    BlindPeriods blind_periods) const;
+    PathStatus judge_path(const PathRecord& record, Instant now, const LocalSide& side,
+                          BlindPeriods blind_periods) const;
     bool depends_on_postponement(const Detector& detector, PathState state, Instant now) const;
     BlindReason postponement_reason(const Detector& detector, const LocalSide& side) const;
-    Cell never_heard(const PathRecord& record, Instant now, const LocalSide& side) const;
+    PathStatus never_heard(const PathRecord& record, Instant now, const LocalSide& side) const;
     Instant boot_grace_end(const PathRecord& record) const;
     bool overdue_together(Instant now) const;
     Instant all_paths_late_after(Instant now) const;

@@ -1,7 +1,7 @@
 // Derives the state of each path to a peer from the recorded heartbeats, and explains it.
 #include "heartbeat/base/assert.hpp"
 #include "heartbeat/core/detector/peer_evidence.hpp"
-#include "heartbeat/core/settings/phrase.hpp"
+#include "heartbeat/core/settings/text_format.hpp"
 
 #include <fmt/format.h>
 
@@ -17,9 +17,10 @@ constexpr Duration long_wait = std::chrono::seconds(3);
 std::string describe_waits(const PulseWaits& waits) {
     std::string text;
     if (waits.disk > long_wait)
-        text += fmt::format("; its disk had not answered for {} then", phrase(waits.disk));
+        text += fmt::format("; its disk had not answered for {} then", format_duration(waits.disk));
     if (waits.guard > long_wait)
-        text += fmt::format("; its VM guard had not answered for {} then", phrase(waits.guard));
+        text += fmt::format("; its VM guard had not answered for {} then",
+                            format_duration(waits.guard));
     return text;
 }
 
@@ -31,21 +32,21 @@ void PeerEvidence::judge(Instant now, const std::vector<LocalSide>& sides,
     const bool overdue = overdue_together(now);
     for (std::size_t i = 0; i < paths_.size(); ++i) {
         PathRecord& record = paths_[i];
-        Cell cell = judge_path(record, now, sides[i], blind_periods);
-        if (overdue && cell.state == PathState::fresh) cell.state = PathState::late;
-        if (cell.state != PathState::fresh && cell.state != PathState::blind &&
+        PathStatus status = judge_path(record, now, sides[i], blind_periods);
+        if (overdue && status.state == PathState::fresh) status.state = PathState::late;
+        if (status.state != PathState::fresh && status.state != PathState::blind &&
             omits_this_node(now))
-            cell = {PathState::blind, BlindReason::not_heard_yet};
-        if (cell == record.cell) continue;
-        if (cell.state == PathState::silent) ++record.flaps;
-        record.cell = cell;
+            status = {PathState::blind, BlindReason::not_heard_yet};
+        if (status == record.status) continue;
+        if (status.state == PathState::silent) ++record.flaps;
+        record.status = status;
         record.since = now;
     }
 }
 
-Cell PeerEvidence::judge_path(const PathRecord& record, Instant now, const LocalSide& side,
-                              BlindPeriods blind_periods) const {
-    if (!record.connects) return off_cell;
+PathStatus PeerEvidence::judge_path(const PathRecord& record, Instant now, const LocalSide& side,
+                                    BlindPeriods blind_periods) const {
+    if (!record.connects) return off_status;
     const bool heard_since_break =
         record.detector && record.detector->last_arrival() > side.broken_since;
     const PathState state = record.detector ? record.detector->judge(now) : PathState::blind;
@@ -56,8 +57,9 @@ Cell PeerEvidence::judge_path(const PathRecord& record, Instant now, const Local
     // Only a received beat makes a path fresh. A postponed deadline is no evidence.
     const bool arrived_lately = record.detector && now - record.detector->last_arrival() <=
                                                        2 * record.detector->limits().interval;
-    if ((blind_periods.closed || now < side.overrun_until) && !arrived_lately) {
-        return {PathState::blind, blind_periods.closed ? BlindReason::stall : BlindReason::overrun};
+    if ((blind_periods.is_stalled || now < side.overrun_until) && !arrived_lately) {
+        return {PathState::blind,
+                blind_periods.is_stalled ? BlindReason::stall : BlindReason::overrun};
     }
     if (!record.detector) return never_heard(record, now, side);
     if (depends_on_postponement(*record.detector, state, now)) {
@@ -105,7 +107,8 @@ Instant PeerEvidence::boot_grace_end(const PathRecord& record) const {
     return after(std::max(expected_since_, record.expected_since), timing_.boot_grace);
 }
 
-Cell PeerEvidence::never_heard(const PathRecord& record, Instant now, const LocalSide& side) const {
+PathStatus PeerEvidence::never_heard(const PathRecord& record, Instant now,
+                                     const LocalSide& side) const {
     const bool excused = now < boot_grace_end(record);
     const bool local_side_works =
         side.known_good || (side.heard_anyone && now - side.last_heard_anyone < evidence_lifetime_);
@@ -118,7 +121,7 @@ Cell PeerEvidence::never_heard(const PathRecord& record, Instant now, const Loca
 std::size_t PeerEvidence::active_paths(Instant now) const {
     return static_cast<std::size_t>(
         std::count_if(paths_.begin(), paths_.end(), [now](const PathRecord& record) {
-            return record.detector && !record.is_disk && record.cell.state != PathState::blind &&
+            return record.detector && !record.is_disk && record.status.state != PathState::blind &&
                    record.detector->judge(now) != PathState::silent;
         }));
 }
@@ -171,13 +174,13 @@ Instant PeerEvidence::next_deadline(Instant now, const std::vector<LocalSide>& s
 std::string PeerEvidence::reason(std::size_t path, Instant now,
                                  const std::vector<LocalSide>& sides) const {
     const PathRecord& record = paths_[path];
-    const auto silence = [&] { return phrase(now - record.detector->last_arrival()); };
-    switch (record.cell.state) {
+    const auto silence = [&] { return format_duration(now - record.detector->last_arrival()); };
+    switch (record.status.state) {
         case PathState::fresh: return "";
         case PathState::frozen:
             return fmt::format(
                 "its RDMA adapter answers, but its software has made no progress for {}{}",
-                phrase(now - record.pulse.moved()), describe_waits(record.pulse.waits()));
+                format_duration(now - record.pulse.moved()), describe_waits(record.pulse.waits()));
         case PathState::late:
             if (record.detector && record.detector->judge(now) == PathState::silent)
                 return fmt::format(
@@ -187,17 +190,17 @@ std::string PeerEvidence::reason(std::size_t path, Instant now,
         case PathState::silent:
             if (!record.detector) {
                 return fmt::format("never heard, for longer than boot_grace {}",
-                                   phrase(timing_.boot_grace));
+                                   format_duration(timing_.boot_grace));
             }
             return fmt::format("last beat {} ago, limit {}{}", silence(),
-                               phrase(record.detector->limits().limit),
+                               format_duration(record.detector->limits().limit),
                                record.closed_at > record.detector->last_arrival()
                                    ? "; its kernel has closed the connection since: its inquestd "
                                      "ended, the machine ran on"
                                    : "");
         case PathState::blind: break;
     }
-    switch (record.cell.reason) {
+    switch (record.status.reason) {
         case BlindReason::none: return "";
         case BlindReason::not_heard_yet: return "not heard yet";
         case BlindReason::off: return "off";

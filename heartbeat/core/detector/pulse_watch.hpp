@@ -20,7 +20,7 @@ namespace inquest {
 struct PulseCount {
     Incarnation incarnation;
     Session session;
-    std::uint64_t turns = 0;
+    std::uint64_t iterations = 0;
 
     friend constexpr auto operator<=>(const PulseCount&, const PulseCount&) = default;
 };

@@ -38,7 +38,7 @@ Schedule::Slot Schedule::hurry() {
 
 // The next slot begins when it was due anyway, or a new slot from now where that is sooner; never
 // in the past, for a slot that is made up for skips numbers, and peers would count those as lost.
-void Schedule::follow(Duration interval, std::size_t paths, Instant now) {
+void Schedule::update_from(Duration interval, std::size_t paths, Instant now) {
     slot_ = interval / static_cast<Duration::rep>(paths);
     paths_ = paths;
     INQUEST_ASSERT(paths > 0 && slot_ > Duration::zero());

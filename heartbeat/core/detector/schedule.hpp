@@ -31,7 +31,7 @@ class Schedule {
     /// Sets another interval or number of paths. The sequence numbers continue, so they rise on
     /// every path. The gap to the next beat is no longer than under the old or the new settings.
     /// Pre: interval > 0, paths > 0.
-    void follow(Duration interval, std::size_t paths, Instant now);
+    void update_from(Duration interval, std::size_t paths, Instant now);
 
     Duration slot() const { return slot_; }
 

@@ -19,12 +19,12 @@ class StallGate {
     explicit StallGate(Limits limits) : limits_(limits) {}
 
     /// New limits apply from the next stall on. A current one keeps its end.
-    void follow(Limits limits) { limits_ = limits; }
+    void update_from(Limits limits) { limits_ = limits; }
 
     /// The node woke at `now` for `deadline`. Returns the stall's length, or zero.
     Duration woke(Instant now, Instant deadline);
 
-    bool closed(Instant now) const { return now < opens_at_; }
+    bool is_stalled(Instant now) const { return now < opens_at_; }
     Instant opens_at() const { return opens_at_; }
     Duration last_stall() const { return last_stall_; }
     /// Three stalls in a row: this node cannot testify, which the administrator should know.

@@ -140,8 +140,8 @@ PeerAssessment judge(const Matrix& matrix, const Roster& roster, const VerdictIn
     INQUEST_ASSERT(input.peer != roster.self());
     PeerAssessment assessment;
     assessment.voters = roster.voters();
-    assessment.votes_together = matrix.votes_together(roster, input.own, now);
-    assessment.quorate = has_quorum(assessment.votes_together, assessment.voters);
+    assessment.partition_votes = matrix.partition_votes(roster, input.own, now);
+    assessment.quorate = has_quorum(assessment.partition_votes, assessment.voters);
     assessment.relayed = input.relayed;
     assessment.restarting = input.restarting;
     collect_testimony(assessment, matrix, roster, input, now);

@@ -43,7 +43,7 @@ struct PeerAssessment {
     FixedVector<std::uint8_t, members_max> not_hearing;  ///< testify that they do not hear it
     FixedVector<std::uint8_t, members_max> abstaining;   ///< reachable, but blind or stalled
     int not_hearing_votes = 0;
-    int votes_together = 0;  ///< votes in this node's partition
+    int partition_votes = 0;  ///< votes in this node's partition
     int voters = 0;
     bool quorate = false;
     bool relayed = false;               ///< its beats reach this node through another member

@@ -5,14 +5,15 @@
 namespace inquest {
 namespace {
 
-std::optional<Reading> later(const std::optional<Reading>& a, const std::optional<Reading>& b) {
+std::optional<ClockSample> later(const std::optional<ClockSample>& a,
+                                 const std::optional<ClockSample>& b) {
     if (!a || !b) return a ? a : b;
     return a->now >= b->now ? a : b;
 }
 
 }  // namespace
 
-void SendTimes::sent(Sequence sequence, const Reading& when) {
+void SendTimes::sent(Sequence sequence, const ClockSample& when) {
     newest_ = sequence;
     if (kept_ > 0 && when.now - back(0).when.now < spacing_) return;
     ring_[next_] = {sequence, when};
@@ -20,7 +21,7 @@ void SendTimes::sent(Sequence sequence, const Reading& when) {
     kept_ = std::min(kept_ + 1, capacity);
 }
 
-std::optional<Reading> SendTimes::of(Sequence sequence) const {
+std::optional<ClockSample> SendTimes::of(Sequence sequence) const {
     if (sequence > newest_) return std::nullopt;
     for (std::size_t steps = 0; steps < kept_; ++steps) {
         if (back(steps).first <= sequence) return back(steps).when;
@@ -28,7 +29,7 @@ std::optional<Reading> SendTimes::of(Sequence sequence) const {
     return std::nullopt;
 }
 
-void Lease::follow(const VoterSet& voters, bool grants, const Reading& when) {
+void Lease::update_from(const VoterSet& voters, bool grants, const ClockSample& when) {
     kept_ = later(kept_, anchor(when));
     if (voters != voters_) newest_ = {};
     voters_ = voters;
@@ -51,12 +52,12 @@ void Lease::granted(MemberId voter, const VoterSet& voters, const Grant& grant) 
     if (grant.session != session_ || voters != voters_) return;
     const auto* const found = std::find(voters_.begin(), voters_.end(), voter);
     if (found == voters_.end()) return;
-    std::optional<Reading>& newest = newest_[static_cast<std::size_t>(found - voters_.begin())];
+    std::optional<ClockSample>& newest = newest_[static_cast<std::size_t>(found - voters_.begin())];
     newest = later(newest, send_times_.of(grant.sequence));
 }
 
 /// What this node grants to itself is as new as can be.
-FixedVector<GrantHeld, voters_max> Lease::grants(const Reading& now) const {
+FixedVector<GrantHeld, voters_max> Lease::grants(const ClockSample& now) const {
     FixedVector<GrantHeld, voters_max> grants;
     for (std::size_t i = 0; i < voters_.size(); ++i) {
         const bool own = voters_[i] == self_ && grants_;
@@ -65,12 +66,12 @@ FixedVector<GrantHeld, voters_max> Lease::grants(const Reading& now) const {
     return grants;
 }
 
-/// The latest instant such that a blocking set has granted beats sent at or after it.
-std::optional<Reading> Lease::anchor(const Reading& now) const {
+/// The latest instant such that a lease quorum has granted beats sent at or after it.
+std::optional<ClockSample> Lease::anchor(const ClockSample& now) const {
     if (voters_.empty()) return std::nullopt;
     const FixedVector<GrantHeld, voters_max> held = grants(now);
-    const std::size_t needed = blocking(voters_.size());
-    std::optional<Reading> latest;
+    const std::size_t needed = lease_quorum(voters_.size());
+    std::optional<ClockSample> latest;
     for (const GrantHeld& grant : held) {
         const auto as_new = [&](const GrantHeld& other) {
             return grant.sent && other.sent && other.sent->now >= grant.sent->now;
@@ -81,15 +82,15 @@ std::optional<Reading> Lease::anchor(const Reading& now) const {
     return latest;
 }
 
-Duration LeaseEnd::remaining(const Reading& now) const {
+Duration LeaseEnd::remaining(const ClockSample& now) const {
     if (left <= Duration::zero() || now.now < read.now) return Duration::zero();
     return std::max(Duration::zero(), left - at_most_between(read, now));
 }
 
-Duration Lease::remaining(const Reading& now) const {
+Duration Lease::remaining(const ClockSample& now) const {
     const Duration shortened_by = std::max(Duration::zero(), inherited_.length - length_);
     const Duration inherited = std::max(Duration::zero(), inherited_.remaining(now) - shortened_by);
-    const std::optional<Reading> from = later(kept_, anchor(now));
+    const std::optional<ClockSample> from = later(kept_, anchor(now));
     if (!from) return inherited;
     return std::max(inherited, length_ - at_most_between(*from, now));
 }

@@ -46,7 +46,7 @@ void Node::step(Instant now, const Event& event, Actions& out) {
 void Node::on(const Wake& wake, Instant now, Actions& out) {
     raw_ = wake.raw;
     woke_ = now;
-    stopwatches_.read(reading(now));
+    stopwatches_.read(clock_sample(now));
     if (const Duration stall = gate_.woke(now, next_wake_); stall > Duration::zero()) {
         stalled(stall, now, out);
     }
@@ -55,7 +55,7 @@ void Node::on(const Wake& wake, Instant now, Actions& out) {
     judge_paths(now, out);
     write_own_view(now);
     // Who is about to leave has no vote any more, and must not act on the way out.
-    if (!gate_.closed(now) && !leaving_) {
+    if (!gate_.is_stalled(now) && !leaving_) {
         judge_verdicts(now, out);
         judge_reach(now);
         emit_proposals(now, out);
@@ -68,9 +68,9 @@ void Node::on(const Wake& wake, Instant now, Actions& out) {
 
 Instant Node::find_deadline(Instant now) const {
     Instant next = std::min(schedule_.due(), matrix_.next_deadline(now));
-    if (gate_.closed(now)) next = std::min(next, gate_.opens_at());
+    if (gate_.is_stalled(now)) next = std::min(next, gate_.opens_at());
     if (lease_state_ == "granted")
-        next = std::min(next, after(now, lease_.remaining(reading(now))));
+        next = std::min(next, after(now, lease_.remaining(clock_sample(now))));
     if (watchdog_ && may_feed(now)) next = std::min(next, watchdog_->feed_due);
     for (const KnownCondemnation& known : ledger_.condemned) {
         const std::optional<Duration> left = self_fence_left(known, now);

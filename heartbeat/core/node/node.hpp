@@ -81,7 +81,7 @@ class Node {
     Reachability reachability() const;
     RunningVms guests() const { return guests_; }
     /// Both clocks at its last wake.
-    Reading latest_reading() const { return {woke_, raw_}; }
+    ClockSample latest_reading() const { return {woke_, raw_}; }
     /// The data for the keeper's beats if the daemon dies; nullopt after a clean shutdown began.
     std::optional<BeatHandover> beat_handover() const;
 
@@ -191,7 +191,7 @@ class Node {
     std::optional<Explanation> explain_reach(std::size_t index, Instant now) const;
 
     // Leases.
-    Reading reading(Instant now) const;
+    ClockSample clock_sample(Instant now) const;
     void take_grant(const BeatHeard& heard);
     std::optional<Grant> grant_for(std::size_t index) const;
     void judge_lease(Instant now, Actions& out);

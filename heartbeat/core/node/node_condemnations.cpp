@@ -1,6 +1,6 @@
 // Proposes condemnations and acquittals, and applies the ledger's decisions to the verdicts.
 #include "heartbeat/core/node/node.hpp"
-#include "heartbeat/core/settings/phrase.hpp"
+#include "heartbeat/core/settings/text_format.hpp"
 
 #include <fmt/format.h>
 
@@ -152,7 +152,7 @@ void Node::emit_proposals(Instant now, Actions& out) const {
         const std::optional<Duration> left = self_fence_left(known, now);
         if (!index || *index == roster_.self() || left != Duration::zero()) continue;
         proposals.elapsed.push_back(
-            {known.member, known.index, *stopwatches_.elapsed(known.index, reading(now))});
+            {known.member, known.index, *stopwatches_.elapsed(known.index, clock_sample(now))});
     }
     if (!proposals.empty()) out.emplace_back(proposals);
 }
@@ -160,7 +160,7 @@ void Node::emit_proposals(Instant now, Actions& out) const {
 /// The remaining self-fencing wait by this node's clocks; nullopt if waiting proves nothing.
 std::optional<Duration> Node::self_fence_left(const KnownCondemnation& known, Instant now) const {
     if (!awaits_receipt(known.stage) || !known.self_fence_wait) return std::nullopt;
-    const std::optional<Duration> waited = stopwatches_.elapsed(known.index, reading(now));
+    const std::optional<Duration> waited = stopwatches_.elapsed(known.index, clock_sample(now));
     return std::max(Duration::zero(), *known.self_fence_wait - waited.value_or(Duration::zero()));
 }
 
@@ -201,7 +201,7 @@ Explanation Node::explain_condemnation(std::size_t index, Instant now) const {
                           : fmt::format(
                                 "its lease and its watchdog run out at most {} after its "
                                 "condemnation is known ({} left on this node's clock)",
-                                phrase(*known.self_fence_wait), phrase(*left));
+                                format_duration(*known.self_fence_wait), format_duration(*left));
     }
     if (known.cause == Cause::power_off)
         leaf.because.push_back({.claim =

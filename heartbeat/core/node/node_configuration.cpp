@@ -18,12 +18,12 @@ void Node::on(const Reconfigured& reconfigured, Instant now, Actions&) {
     timing_ = cluster.timing;
     config_hash_ = cluster.hash;
     sides_.resize(roster_.path_count());
-    matrix_.follow(roster_, before);
-    relays_.follow(before);
-    gate_.follow({timing_.stall_limit(), timing_.beat_interval, timing_.path_limit});
+    matrix_.update_from(roster_, before);
+    relays_.update_from(before);
+    gate_.update_from({timing_.stall_limit(), timing_.beat_interval, timing_.path_limit});
     follow_members(cluster, before, now);
     limit_lease();
-    schedule_.follow(pace(now), roster_.path_count(), now);
+    schedule_.update_from(pace(now), roster_.path_count(), now);
     update_limits(now);
     write_own_view(now);
     // Findings name members by their places, and those have moved.
@@ -42,7 +42,7 @@ void Node::follow_members(const ClusterConfig& cluster, const PreviousIndexes& b
             continue;
         }
         peers.push_back(std::move(peers_[*before[index]]));
-        peers.back().evidence.follow(cluster, roster_.connections(index), now);
+        peers.back().evidence.update_from(cluster, roster_.connections(index), now);
     }
     peers_ = std::move(peers);
     apply_committed_boots(now);
@@ -70,7 +70,7 @@ void Node::update_limits(Instant now) {
     const Duration interval = pace(now);
     relays_.pace(interval);
     if (interval / static_cast<Duration::rep>(roster_.path_count()) != schedule_.slot())
-        schedule_.follow(interval, roster_.path_count(), now);
+        schedule_.update_from(interval, roster_.path_count(), now);
 }
 
 /// Somebody who has not followed, and is or was heard so lately that it may still go by the

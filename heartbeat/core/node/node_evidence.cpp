@@ -1,6 +1,6 @@
 // Records evidence: beats heard and refused, this node's links and stalls, and the state of paths.
 #include "heartbeat/core/node/node.hpp"
-#include "heartbeat/core/settings/phrase.hpp"
+#include "heartbeat/core/settings/text_format.hpp"
 
 #include <fmt/format.h>
 
@@ -11,7 +11,7 @@ namespace {
 
 /// The relaying member signs the beat with a current key, which would make its grants count.
 Beat without_grants(Beat beat) {
-    beat.electorate.clear();
+    beat.voter_set.clear();
     for (PeerRow& row : beat.row) row.grant.reset();
     return beat;
 }
@@ -75,7 +75,7 @@ void Node::accept(std::size_t index, const BeatHeard& heard, Instant now) {
     else
         relays_.heard(index, heard.beat, arrived);
     const bool is_direct = heard.beat.via == no_member_id;
-    const VoterSet& voters = heard.beat.electorate;
+    const VoterSet& voters = heard.beat.voter_set;
     peers_[index].discards_grants =
         (is_direct && heard.retired_key) || (!voters.empty() && voters != ledger_.voters);
     if (!is_direct) return;
@@ -224,8 +224,8 @@ void Node::stalled(Duration stall, Instant now, Actions& out) {
     Transition change = transition(Transition::Kind::stall, roster_.self(), now);
     change.from = "running";
     change.to = "woke-late";
-    change.reason =
-        fmt::format("woke {} late; abstains for {}", phrase(stall), phrase(timing_.beat_interval));
+    change.reason = fmt::format("woke {} late; abstains for {}", format_duration(stall),
+                                format_duration(timing_.beat_interval));
     out.push_back(std::move(change));
 }
 
@@ -240,19 +240,19 @@ void Node::report_ability_to_testify(Instant now, Actions& out) {
 }
 
 void Node::judge_paths(Instant now, Actions& out) {
-    const PeerEvidence::BlindPeriods blind_periods{gate_.closed(now), rejoin_grace_until_};
+    const PeerEvidence::BlindPeriods blind_periods{gate_.is_stalled(now), rejoin_grace_until_};
     for (std::size_t index = 0; index < peers_.size(); ++index) {
         if (index == roster_.self()) continue;
         PeerEvidence& evidence = peers_[index].evidence;
-        const FixedVector<Cell, paths_max> before = evidence.cells();
+        const FixedVector<PathStatus, paths_max> before = evidence.cells();
         evidence.judge(now, sides_, blind_periods);
         for (std::size_t path = 0; path < before.size(); ++path) {
-            const Cell& cell = evidence.path(path).cell;
-            if (cell.state == before[path].state) continue;
+            const PathStatus& status = evidence.path(path).status;
+            if (status.state == before[path].state) continue;
             Transition change = transition(Transition::Kind::path, index, now);
             change.path = roster_.path_name(path);
             change.from = word(before[path].state);
-            change.to = word(cell.state);
+            change.to = word(status.state);
             change.reason = evidence.reason(path, now, sides_);
             out.push_back(std::move(change));
         }
@@ -261,7 +261,7 @@ void Node::judge_paths(Instant now, Actions& out) {
 
 void Node::write_own_view(Instant now) {
     View& view = matrix_.own();
-    view.stalled = gate_.closed(now);
+    view.stalled = gate_.is_stalled(now);
     view.incarnation = identity_.incarnation;
     view.session = identity_.session;
     view.received = now;

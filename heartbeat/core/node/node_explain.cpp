@@ -6,8 +6,8 @@
 #include "heartbeat/core/node/node.hpp"
 #include "heartbeat/core/node/supervisor_beats.hpp"
 #include "heartbeat/core/node/wording.hpp"
-#include "heartbeat/core/settings/phrase.hpp"
 #include "heartbeat/core/settings/quorum.hpp"
+#include "heartbeat/core/settings/text_format.hpp"
 
 #include <fmt/format.h>
 
@@ -29,7 +29,9 @@ constexpr const char* two_machines =
     "two machines run under this name, and the copy's beats are refused; switch the copy off, or "
     "run `inquest reset-node` on it";
 
-bool is_bad(const Cell& cell) { return cell != off_cell && cell.state != PathState::fresh; }
+bool is_bad(const PathStatus& status) {
+    return status != off_status && status.state != PathState::fresh;
+}
 
 /// The same fault on several paths is told once: `cut n3->n1 on lan-a and lan-b`.
 class FaultList {
@@ -112,7 +114,8 @@ std::string Node::verdict_reason(std::size_t index, Instant now) const {
     const Peer& peer = peers_[index];
     const PeerAssessment& assessment = peer.assessment;
     const auto newest = newest_beat(peer);
-    const std::string last = newest ? "last beat " + phrase(now - *newest) + " ago" : "never heard";
+    const std::string last =
+        newest ? "last beat " + format_duration(now - *newest) + " ago" : "never heard";
     switch (peer.verdict) {
         case Verdict::unknown:
             return roster_.joined(index) ? "" : "invited, and has not joined yet";
@@ -179,14 +182,14 @@ std::string Node::verdict_facts(std::size_t index, Instant now) const {
     if (peer.verdict != Verdict::suspect && peer.verdict != Verdict::lost) return "";
     std::size_t fresh = 0;
     std::size_t all = 0;
-    for (const Cell& cell : peer.evidence.cells()) {
-        all += cell != off_cell ? 1 : 0;
-        fresh += cell.state == PathState::fresh ? 1 : 0;
+    for (const PathStatus& status : peer.evidence.cells()) {
+        all += status != off_status ? 1 : 0;
+        fresh += status.state == PathState::fresh ? 1 : 0;
     }
     const auto last = newest_beat(peer);
     return fmt::format("paths={}/{} votes={}/{} last_beat={}", fresh, all,
                        peer.assessment.not_hearing_votes, peer.assessment.voters,
-                       last ? phrase(now - *last) : "never");
+                       last ? format_duration(now - *last) : "never");
 }
 
 std::optional<Explanation> Node::explain(std::string_view member, Instant now) const {
@@ -213,17 +216,17 @@ Explanation Node::explain_peer(std::size_t index, Instant now) const {
         since && peer.shown_verdict == Verdict::hung)
         root.claim = fmt::format(
             "{} is hung: its RDMA adapter answers, but its software has made no progress for {}.",
-            name, phrase(now - *since));
+            name, format_duration(now - *since));
     root.instant = peer.since;
     root.age = now - peer.since;
     root.rule = rule_of(peer.assessment, peer.shown_verdict, timing_);
     if (restarting) {
         root.rule = fmt::format(
             "a keeper's heartbeats count for restart_grace, {}, once in {}; they renew no lease",
-            phrase(timing_.restart_grace), phrase(supervisor_rest));
+            format_duration(timing_.restart_grace), format_duration(supervisor_rest));
     } else if (peer.verdict == Verdict::degraded && where.empty() && peer.well_since) {
         root.rule = fmt::format("a node is alive again after {} without a fault",
-                                phrase(timing_.path_limit));
+                                format_duration(timing_.path_limit));
     }
     root.would_have_changed_it =
         changers(peer.assessment, peer.shown_verdict, name, roster_, timing_);
@@ -259,7 +262,7 @@ Explanation Node::explain_peer(std::size_t index, Instant now) const {
                 {.claim = fmt::format(
                      "this daemon has never heard it, so its silence counts only from the end of "
                      "boot_grace, {}",
-                     phrase(timing_.boot_grace))});
+                     format_duration(timing_.boot_grace))});
         root.because.push_back(explain_failover(due, timing_, ledger_.armed, now));
     } else if (auto reach = explain_reach(index, now)) {
         root.because.push_back(std::move(*reach));
@@ -277,7 +280,7 @@ Explanation Node::explain_testifier(std::size_t observer, std::size_t index, Ins
         who += " (this node)";
     } else {
         const auto via = roster_.index_of(view.via);
-        who += fmt::format(" (its view is {} old{})", phrase(now - view.received),
+        who += fmt::format(" (its view is {} old{})", format_duration(now - view.received),
                            via ? ", relayed by " + roster_.name(*via) : "");
     }
     if (!here && !matrix_.current(observer, now)) {
@@ -292,7 +295,7 @@ Explanation Node::explain_testifier(std::size_t observer, std::size_t index, Ins
     testifier.instant = observation.heard_at;
     if (observation.heard_at) testifier.age = now - *observation.heard_at;
     for (std::size_t path = 0; path < observation.cells.size(); ++path) {
-        if (observation.cells[path] == off_cell) continue;
+        if (observation.cells[path] == off_status) continue;
         const std::string detail = here ? peers_[index].evidence.reason(path, now, sides_) : "";
         testifier.because.push_back(
             explain_cell(observation.cells[path], roster_.path_name(path), detail));
@@ -302,7 +305,7 @@ Explanation Node::explain_testifier(std::size_t observer, std::size_t index, Ins
 
 Explanation Node::explain_self(Instant now) const {
     const std::string& name = roster_.name(roster_.self());
-    const int votes = matrix_.votes_together(roster_, identity_.incarnation, now);
+    const int votes = matrix_.partition_votes(roster_, identity_.incarnation, now);
     Explanation root;
     root.instant = self_since_;
     root.age = now - self_since_;
@@ -331,7 +334,7 @@ Explanation Node::explain_self(Instant now) const {
             local_side.broken ? fmt::format("{}: {}", roster_.path_name(path), local_side.reason)
             : local_side.heard_anyone
                 ? fmt::format("{}: last heartbeat received {} ago", roster_.path_name(path),
-                              phrase(now - local_side.last_heard_anyone))
+                              format_duration(now - local_side.last_heard_anyone))
                 : fmt::format("{}: no heartbeat received yet", roster_.path_name(path));
         root.because.push_back(std::move(leaf));
     }
@@ -339,9 +342,9 @@ Explanation Node::explain_self(Instant now) const {
         Explanation leaf;
         leaf.claim =
             stalls_.count == 1
-                ? fmt::format("this node woke late once, by {}", phrase(stalls_.longest))
+                ? fmt::format("this node woke late once, by {}", format_duration(stalls_.longest))
                 : fmt::format("this node woke late {} times, {} in all, at worst {}", stalls_.count,
-                              phrase(stalls_.total), phrase(stalls_.longest));
+                              format_duration(stalls_.total), format_duration(stalls_.longest));
         if (gate_.cannot_testify()) leaf.claim += "; it cannot testify now";
         root.because.push_back(std::move(leaf));
     }

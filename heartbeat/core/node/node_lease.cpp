@@ -1,7 +1,7 @@
 // Leases: the grants that this node sends, and those that it receives.
 #include "heartbeat/core/detector/disk_limits.hpp"
 #include "heartbeat/core/node/node.hpp"
-#include "heartbeat/core/settings/phrase.hpp"
+#include "heartbeat/core/settings/text_format.hpp"
 
 #include <fmt/format.h>
 
@@ -11,10 +11,11 @@
 namespace inquest {
 namespace {
 
-std::string describe_grant(const GrantHeld& grant, const std::string& name, const Reading& now) {
+std::string describe_grant(const GrantHeld& grant, const std::string& name,
+                           const ClockSample& now) {
     if (!grant.sent) return fmt::format("{} has not renewed it in this session", name);
     return fmt::format("{} last renewed it {} ago", name,
-                       phrase(at_most_between(*grant.sent, now)));
+                       format_duration(at_most_between(*grant.sent, now)));
 }
 
 std::string describe_poison_pill(std::uint64_t condemnation) {
@@ -25,7 +26,7 @@ std::string describe_poison_pill(std::uint64_t condemnation) {
 
 /// CLOCK_MONOTONIC_RAW is read only at each wake. A beat that is sent between two wakes gets the
 /// earlier sample, which can only shorten a lease.
-Reading Node::reading(Instant now) const { return {now, raw_}; }
+ClockSample Node::clock_sample(Instant now) const { return {now, raw_}; }
 
 void Node::on(const LedgerView& update, Instant now, Actions&) {
     // A new boot alone needs no new verdict: the member's beats announce it too.
@@ -34,9 +35,9 @@ void Node::on(const LedgerView& update, Instant now, Actions&) {
     const bool must_rejudge = apply_committed_boots(now) || before != update;
     const bool grants_itself =
         update.grants && !is_condemned(roster_.self(), identity_.incarnation);
-    lease_.follow(update.voters, grants_itself, reading(now));
+    lease_.update_from(update.voters, grants_itself, clock_sample(now));
     limit_lease();
-    stopwatches_.follow(update);
+    stopwatches_.update_from(update);
     record_receipt_times(now);
     if (must_rejudge) next_wake_ = std::min(next_wake_, now);
 }
@@ -65,7 +66,7 @@ void Node::take_grant(const BeatHeard& heard) {
     if (heard.retired_key) return;
     for (const PeerRow& row : heard.beat.row) {
         if (row.peer == identity_.self && row.incarnation == identity_.incarnation && row.grant)
-            lease_.granted(heard.beat.sender, heard.beat.electorate, *row.grant);
+            lease_.granted(heard.beat.sender, heard.beat.voter_set, *row.grant);
     }
 }
 
@@ -79,17 +80,17 @@ std::optional<Grant> Node::grant_for(std::size_t index) const {
 }
 
 void Node::judge_lease(Instant now, Actions& out) {
-    const bool holds = lease_.remaining(reading(now)) > Duration::zero();
+    const bool holds = lease_.remaining(clock_sample(now)) > Duration::zero();
     const std::string_view word = holds ? "granted" : lease_state_ == "none" ? "none" : "ended";
     if (word == lease_state_) return;
     Transition change = transition(Transition::Kind::lease, roster_.self(), now);
     change.from = lease_state_;
     change.to = word;
-    change.facts = fmt::format("length={}", phrase(lease_.length()));
+    change.facts = fmt::format("length={}", format_duration(lease_.length()));
     if (!holds)
         change.reason = lease_ended_by_ != 0 ? describe_poison_pill(lease_ended_by_)
                                              : fmt::format("too few voters have renewed it for {}",
-                                                           phrase(lease_.length()));
+                                                           format_duration(lease_.length()));
     else
         lease_ended_by_ = 0;
     lease_state_ = word;
@@ -98,42 +99,43 @@ void Node::judge_lease(Instant now, Actions& out) {
 
 LeaseReport Node::report_lease(Instant now) const {
     // Assume that both clocks have advanced equally since the last wake.
-    const Reading reading{now, raw_ + (now - woke_)};
+    const ClockSample clock_sample{now, raw_ + (now - woke_)};
     LeaseReport report;
-    if (lease_.expected()) report.remaining = lease_.remaining(reading);
+    if (lease_.expected()) report.remaining = lease_.remaining(clock_sample);
     report.length = lease_.length();
-    for (const GrantHeld& grant : lease_.grants(reading)) {
+    for (const GrantHeld& grant : lease_.grants(clock_sample)) {
         const auto index = roster_.index_of(grant.voter);
         report.grants.push_back(
             {index ? roster_.name(*index) : fmt::format("member-{}", grant.voter.value),
-             grant.sent ? std::optional(at_most_between(*grant.sent, reading)) : std::nullopt});
+             grant.sent ? std::optional(at_most_between(*grant.sent, clock_sample))
+                        : std::nullopt});
     }
     return report;
 }
 
 Explanation Node::explain_lease(Instant now) const {
     const LeaseReport report = report_lease(now);
-    const Reading reading{now, raw_ + (now - woke_)};
+    const ClockSample clock_sample{now, raw_ + (now - woke_)};
     Explanation leaf;
     leaf.claim =
         !report.remaining ? "it has no lease: its ledger names no voters that could grant one"
         : *report.remaining > Duration::zero()
-            ? fmt::format("its lease expires in {}", phrase(*report.remaining))
+            ? fmt::format("its lease expires in {}", format_duration(*report.remaining))
         : lease_ended_by_ != 0 ? describe_poison_pill(lease_ended_by_) + ": it has no lease"
                                : "it has no lease: too few voters have renewed it";
     if (!report.remaining) return leaf;
     leaf.rule = fmt::format(
         "a lease expires {} after the last heartbeat that {} of {} voters have acknowledged; the "
         "rest cannot form a majority",
-        phrase(report.length), blocking(report.grants.size()), report.grants.size());
-    for (const GrantHeld& grant : lease_.grants(reading)) {
+        format_duration(report.length), lease_quorum(report.grants.size()), report.grants.size());
+    for (const GrantHeld& grant : lease_.grants(clock_sample)) {
         const auto index = roster_.index_of(grant.voter);
         const std::string name =
             index ? roster_.name(*index) : fmt::format("member-{}", grant.voter.value);
         Explanation voter;
         voter.claim = grant.voter == identity_.self && grant.sent
                           ? name + " (this node) renews it continuously"
-                          : describe_grant(grant, name, reading);
+                          : describe_grant(grant, name, clock_sample);
         leaf.because.push_back(std::move(voter));
     }
     return leaf;

@@ -1,7 +1,7 @@
 // Peers that get no lease though they are not lost, and this node's own ability to coordinate.
 #include "heartbeat/core/node/node.hpp"
-#include "heartbeat/core/settings/phrase.hpp"
 #include "heartbeat/core/settings/quorum.hpp"
+#include "heartbeat/core/settings/text_format.hpp"
 
 #include <fmt/format.h>
 
@@ -54,14 +54,14 @@ void Node::judge_reach(Instant now) {
     }
 }
 
-/// Do the views show that a blocking set of voters and this member hear each other?
+/// Do the views show that a lease quorum of voters and this member hear each other?
 bool Node::is_reached(std::size_t index, Instant now) const {
     std::size_t reaching = 0;
     for (const MemberId voter : ledger_.voters) {
         const VoterReachability::Directions working = directions(index, voter, false, now);
         reaching += working.to_voter && working.to_peer ? 1 : 0;
     }
-    return !ledger_.voters.empty() && reaching >= blocking(ledger_.voters.size());
+    return !ledger_.voters.empty() && reaching >= lease_quorum(ledger_.voters.size());
 }
 
 /// The instant at which the peer is condemned if it owns a VM, and stays out of reach.
@@ -79,10 +79,10 @@ std::optional<Explanation> Node::explain_reach(std::size_t index, Instant now) c
     if (without < 2 * limits_.limit) return std::nullopt;
     Explanation leaf;
     leaf.claim = fmt::format("too few voters have reached it for {}: its lease is not renewed",
-                             phrase(without));
+                             format_duration(without));
     leaf.rule = fmt::format(
         "a node that owns guarded VMs is condemned after lease + watchdog, {}, without a grant",
-        phrase(timing_.lease + timing_.watchdog));
+        format_duration(timing_.lease + timing_.watchdog));
     return leaf;
 }
 

@@ -19,7 +19,7 @@ PathReport report_path(const PeerEvidence& evidence, std::size_t path,
     const PeerEvidence::PathRecord& record = evidence.path(path);
     PathReport report;
     report.path = path;
-    report.cell = record.cell;
+    report.status = record.status;
     report.reason = evidence.reason(path, now, sides);
     report.since = record.since;
     report.rtt = record.quality.rtt();
@@ -30,7 +30,7 @@ PathReport report_path(const PeerEvidence& evidence, std::size_t path,
     report.flaps = record.flaps;
     if (!record.detector) return report;
     report.age = now - record.detector->last_arrival();
-    if (record.cell.state == PathState::blind)
+    if (record.status.state == PathState::blind)
         return report;  // what we miss is not the peer's loss
     const auto overdue = *report.age / record.detector->limits().interval;
     report.loss = record.quality.recent_loss().ratio(
@@ -51,7 +51,7 @@ ViewReport report_view(const View& view, std::size_t observer, const Matrix& mat
         const PeerObservation& observation = view.of[peer];
         report.rows.push_back(
             {roster.name(peer), age_at(observation.heard_at, now), observation.relayed,
-             std::vector<Cell>(observation.cells.begin(), observation.cells.end())});
+             std::vector<PathStatus>(observation.cells.begin(), observation.cells.end())});
     }
     return report;
 }
@@ -63,9 +63,9 @@ NodeReport Node::report(Instant now) const {
     report.name = roster_.name(roster_.self());
     report.incarnation = identity_.incarnation;
     report.session = identity_.session;
-    report.votes_together = matrix_.votes_together(roster_, identity_.incarnation, now);
+    report.partition_votes = matrix_.partition_votes(roster_, identity_.incarnation, now);
     report.voters = roster_.voters();
-    report.quorate = has_quorum(report.votes_together, report.voters);
+    report.quorate = has_quorum(report.partition_votes, report.voters);
     report.isolated = self_verdict_ == Verdict::isolated;
     report.faults = faults(now);
     report.lease = report_lease(now);

@@ -49,14 +49,14 @@ void Node::send(Schedule::Slot slot, Instant now, Actions& out) {
     beat.boot_tag = identity_.boot_tag;
     beat.config_hash = config_hash_;
     beat.goodbye = leaving_;
-    beat.stalled = gate_.closed(now);
+    beat.stalled = gate_.is_stalled(now);
     beat.paths = static_cast<std::uint8_t>(roster_.path_count());
     for (std::size_t index = 0; index < roster_.size(); ++index) {
         if (index != roster_.self()) beat.row.push_back(row(index, slot.path.value, now));
     }
     answer_in_turn(beat, slot.sequence);
-    if (ledger_.grants) beat.electorate = ledger_.voters;
-    lease_.sent(beat.sequence, reading(now));
+    if (ledger_.grants) beat.voter_set = ledger_.voters;
+    lease_.sent(beat.sequence, clock_sample(now));
     sent_.sent(beat.sequence, now);
     if (!leaving_) relays_.send(slot.path.value, matrix_, roster_, now, out);
 }

@@ -1,8 +1,8 @@
 // Computes the verdict on each peer and on this node, with hysteresis, and records when the
 // evidence would suffice to condemn.
 #include "heartbeat/core/node/node.hpp"
-#include "heartbeat/core/settings/phrase.hpp"
 #include "heartbeat/core/settings/quorum.hpp"
+#include "heartbeat/core/settings/text_format.hpp"
 
 #include <fmt/format.h>
 
@@ -33,7 +33,7 @@ PeerAssessment Node::find(std::size_t index, Instant now) const {
 
 void Node::judge_verdicts(Instant now, Actions& out) {
     judge_self(now, out);
-    const int together = matrix_.votes_together(roster_, identity_.incarnation, now);
+    const int together = matrix_.partition_votes(roster_, identity_.incarnation, now);
     if (!has_quorum(together, roster_.voters())) inquorate_until_ = now;
     for (std::size_t index = 0; index < peers_.size(); ++index) {
         if (index == roster_.self()) continue;
@@ -65,7 +65,7 @@ bool Node::is_frozen(std::size_t index, Instant now) const {
         if (observer == index || !matrix_.current(observer, now)) continue;
         const auto& cells = matrix_.view(observer).of[index].cells;
         if (std::any_of(cells.begin(), cells.end(),
-                        [](const Cell& cell) { return cell.state == PathState::frozen; }))
+                        [](const PathStatus& status) { return status.state == PathState::frozen; }))
             return true;
     }
     return false;
@@ -175,9 +175,10 @@ void Node::record_failover(std::size_t index, Instant now, Actions& out) {
     Transition change = transition(kind, index, now);
     change.from = ledger_.armed ? "armed" : "observing";
     change.to = word(kind);
-    change.facts = fmt::format("silence={} condemn_after={} votes={}/{}",
-                               phrase(now - silent_since(peer)), phrase(limits_.condemn),
-                               peer.assessment.not_hearing_votes, peer.assessment.voters);
+    change.facts =
+        fmt::format("silence={} condemn_after={} votes={}/{}",
+                    format_duration(now - silent_since(peer)), format_duration(limits_.condemn),
+                    peer.assessment.not_hearing_votes, peer.assessment.voters);
     if (!ledger_.armed) change.reason = "an armed cluster would have condemned it now";
     out.push_back(std::move(change));
 }

@@ -1,6 +1,6 @@
 // The watchdog that makes the end of this node's lease the end of its guests.
 #include "heartbeat/core/node/node.hpp"
-#include "heartbeat/core/settings/phrase.hpp"
+#include "heartbeat/core/settings/text_format.hpp"
 
 #include <fmt/format.h>
 
@@ -23,7 +23,7 @@ void Node::on(const RunningVmsUpdate& update, Instant now, Actions&) {
 /// A lease allows it, whatever runs here; without one, only that nothing does that needs one.
 bool Node::may_feed(Instant now) const {
     return guests_ == RunningVms::none || vms_outlive_lease_ ||
-           lease_.remaining(reading(now)) > Duration::zero();
+           lease_.remaining(clock_sample(now)) > Duration::zero();
 }
 
 void Node::judge_watchdog(Instant now, Actions& out) {
@@ -40,12 +40,12 @@ void Node::judge_watchdog(Instant now, Actions& out) {
     Transition change = transition(Transition::Kind::watchdog, roster_.self(), now);
     change.from = may ? "starved" : "fed";
     change.to = may ? "fed" : "starved";
-    change.facts =
-        fmt::format("reset_within={} guests={}", phrase(watchdog_->reset_within), word(guests_));
+    change.facts = fmt::format("reset_within={} guests={}",
+                               format_duration(watchdog_->reset_within), word(guests_));
     if (!may)
         change.reason =
             fmt::format("no lease, and VMs may be running; this machine is reset within {}",
-                        phrase(watchdog_->reset_within));
+                        format_duration(watchdog_->reset_within));
     watchdog_->starved_since = may ? std::nullopt : std::optional(watchdog_->fed_at);
     out.push_back(std::move(change));
 }
@@ -71,7 +71,8 @@ Explanation Node::explain_watchdog(Instant now) const {
                             : fmt::format(
                                   "its watchdog has not been fed for {}: it is reset within "
                                   "{} of the last feed",
-                                  phrase(*report.starved_for), phrase(report.reset_within));
+                                  format_duration(*report.starved_for),
+                                  format_duration(report.reset_within));
     leaf.rule = fmt::format(
         "the watchdog is fed while the node has a lease or runs no guarded VM (VMs here: {})",
         word(report.guests));

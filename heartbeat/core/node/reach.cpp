@@ -20,7 +20,7 @@ Instant VoterReachability::last() const {
         std::size_t as_recent = 0;
         for (std::size_t other = 0; other < voters_.size(); ++other)
             as_recent += worked_[other].both() >= worked_[i].both() ? 1 : 0;
-        if (as_recent >= blocking(voters_.size())) newest = std::max(newest, worked_[i].both());
+        if (as_recent >= lease_quorum(voters_.size())) newest = std::max(newest, worked_[i].both());
     }
     return newest;
 }

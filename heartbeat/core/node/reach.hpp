@@ -26,7 +26,7 @@ class VoterReachability {
     /// `voter` is an index into voters().
     void note(std::size_t voter, Directions working, Instant now);
 
-    /// The last instant at which a blocking set was in reach. Pre: there are voters.
+    /// The last instant at which a lease quorum was in reach. Pre: there are voters.
     Instant last() const;
     /// The voters that have been out of reach since then, ascending: a majority.
     VoterSet missing() const;

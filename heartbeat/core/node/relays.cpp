@@ -22,9 +22,9 @@ bool hears_on(const Matrix& matrix, std::size_t listener, std::size_t speaker, s
 void copy_used(const Beat& from, Beat& to) {
     const auto head = [](auto& beat) {
         auto& [sender, via, path, incarnation, session, sequence, boot_tag, config_hash, goodbye,
-               stalled, restarting, paths, electorate, row] = beat;
+               stalled, restarting, paths, voter_set, row] = beat;
         return std::tie(sender, via, path, incarnation, session, sequence, boot_tag, config_hash,
-                        goodbye, stalled, restarting, paths, electorate);
+                        goodbye, stalled, restarting, paths, voter_set);
     };
     head(to) = head(from);
     to.row.resize(from.row.size());
@@ -72,7 +72,7 @@ void Relays::send(std::size_t path, const Matrix& matrix, const Roster& roster, 
     }
 }
 
-void Relays::follow(const PreviousIndexes& before) {
+void Relays::update_from(const PreviousIndexes& before) {
     const std::size_t members = before.size();
     std::vector<Newest> newest(members);
     std::vector<std::vector<Passed>> passed(members, std::vector<Passed>(members));

@@ -30,7 +30,7 @@ class Relays {
               Actions& out);
 
     /// Another configuration: what is known of members that stay is kept.
-    void follow(const PreviousIndexes& before);
+    void update_from(const PreviousIndexes& before);
     /// From now on each member's beat is relayed at most once in this time.
     void pace(Duration interval) { interval_ = interval; }
 

@@ -18,7 +18,7 @@ namespace inquest {
 
 struct PathReport {
     std::size_t path = 0;
-    Cell cell;
+    PathStatus status;
     std::string reason;  ///< empty while fresh
     Instant since{};
     std::optional<Duration> age;  ///< of the newest beat; nothing: never heard
@@ -54,7 +54,7 @@ struct RowReport {
     std::string peer;
     std::optional<Duration> age;
     bool relayed = false;
-    std::vector<Cell> cells;
+    std::vector<PathStatus> cells;
 };
 
 struct ViewReport {
@@ -98,7 +98,7 @@ struct NodeReport {
     Incarnation incarnation;
     Session session;
     bool quorate = false;
-    int votes_together = 0;
+    int partition_votes = 0;
     int voters = 0;
     bool isolated = false;
     Stalls stalls;

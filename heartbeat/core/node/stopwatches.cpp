@@ -4,7 +4,7 @@
 
 namespace inquest {
 
-void Stopwatches::follow(const LedgerView& update) {
+void Stopwatches::update_from(const LedgerView& update) {
     FixedVector<Stopwatch, members_max> wanted;
     for (const KnownCondemnation& known : update.condemned) {
         if (!awaits_receipt(known.stage)) continue;
@@ -14,13 +14,14 @@ void Stopwatches::follow(const LedgerView& update) {
     running_ = wanted;
 }
 
-void Stopwatches::read(const Reading& now) {
+void Stopwatches::read(const ClockSample& now) {
     for (Stopwatch& stopwatch : running_) {
         if (!stopwatch.from) stopwatch.from = now;
     }
 }
 
-std::optional<Duration> Stopwatches::elapsed(std::uint64_t condemnation, const Reading& now) const {
+std::optional<Duration> Stopwatches::elapsed(std::uint64_t condemnation,
+                                             const ClockSample& now) const {
     const Stopwatch* running = find(condemnation);
     if (running == nullptr || !running->from) return std::nullopt;
     return at_least_between(*running->from, now);

@@ -16,17 +16,17 @@ namespace inquest {
 class Stopwatches {
  public:
     /// Keeps one for each committed condemnation that waits for a receipt, and drops the others.
-    void follow(const LedgerView& update);
+    void update_from(const LedgerView& update);
     /// The clocks were read together: those that are new start here, a moment late.
-    void read(const Reading& now);
+    void read(const ClockSample& now);
     /// At least so long; nothing for a condemnation that is unknown, or whose stopwatch was not
     /// started yet.
-    std::optional<Duration> elapsed(std::uint64_t condemnation, const Reading& now) const;
+    std::optional<Duration> elapsed(std::uint64_t condemnation, const ClockSample& now) const;
 
  private:
     struct Stopwatch {
         std::uint64_t condemnation = 0;  ///< its index
-        std::optional<Reading> from;
+        std::optional<ClockSample> from;
     };
     const Stopwatch* find(std::uint64_t condemnation) const;
 

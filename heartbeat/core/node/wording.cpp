@@ -1,7 +1,7 @@
 #include "heartbeat/core/node/wording.hpp"
 
-#include "heartbeat/core/settings/phrase.hpp"
 #include "heartbeat/core/settings/quorum.hpp"
+#include "heartbeat/core/settings/text_format.hpp"
 
 #include <fmt/format.h>
 
@@ -17,13 +17,14 @@ std::vector<std::string> names(const FixedVector<std::uint8_t, members_max>& pla
     return result;
 }
 
-Explanation explain_cell(const Cell& cell, const std::string& path, const std::string& detail) {
+Explanation explain_cell(const PathStatus& status, const std::string& path,
+                         const std::string& detail) {
     Explanation leaf;
-    leaf.claim = fmt::format("{}: {}", path, word(cell.state));
+    leaf.claim = fmt::format("{}: {}", path, word(status.state));
     if (!detail.empty()) {
         leaf.claim += ", " + detail;
-    } else if (cell.state == PathState::blind) {
-        leaf.claim += fmt::format(" ({})", word(cell.reason));
+    } else if (status.state == PathState::blind) {
+        leaf.claim += fmt::format(" ({})", word(status.reason));
     }
     return leaf;
 }
@@ -60,25 +61,25 @@ std::string rule_of(const PeerAssessment& assessment, Verdict verdict, const Tim
             if (!assessment.doubting.empty()) {
                 return fmt::format(
                     "no path is fresh, and the timeout of {} has not expired on every node",
-                    phrase(timing.path_limit));
+                    format_duration(timing.path_limit));
             }
             if (!assessment.quorate) {
                 return fmt::format(
                     "a partition without quorum declares no node lost (this one has {} of {} votes "
                     "and needs {})",
-                    assessment.votes_together, assessment.voters, needed);
+                    assessment.partition_votes, assessment.voters, needed);
             }
             return fmt::format("only {} of {} voters report it silent, and {} are needed",
                                assessment.not_hearing_votes, assessment.voters, needed);
         case Verdict::left: return "it announced a clean stop, and has been silent since";
         case Verdict::unknown:
             return fmt::format("too little evidence yet; the wait ends after boot_grace, {}",
-                               phrase(timing.boot_grace));
+                               format_duration(timing.boot_grace));
         case Verdict::isolated: return "an isolated node declares no other node lost";
         case Verdict::hung:
             return fmt::format(
                 "a lost node is hung when its memory, read over RDMA, has not changed for {}",
-                phrase(std::max(timing.path_limit, timing.pulse_limit)));
+                format_duration(std::max(timing.path_limit, timing.pulse_limit)));
         case Verdict::held:
             return "fencing is on hold while several nodes are missing, because that points to a "
                    "shared cause";
@@ -96,18 +97,18 @@ std::vector<std::string> changers(const PeerAssessment& assessment, Verdict verd
         case Verdict::alive:
             return {
                 fmt::format("more than {} without a heartbeat on one path would make it degraded",
-                            phrase(2 * timing.beat_interval))};
+                            format_duration(2 * timing.beat_interval))};
         case Verdict::degraded:
             if (assessment.restarting)
                 return {fmt::format(
                             "a restarted inquestd, heard on every path for {}, would make it alive",
-                            phrase(timing.path_limit)),
+                            format_duration(timing.path_limit)),
                         fmt::format(
                             "no restart within restart_grace, {}, would make it suspect or lost",
-                            phrase(timing.restart_grace))};
+                            format_duration(timing.restart_grace))};
             return {
                 fmt::format("{} of heartbeats on every path, at every node, would make it alive",
-                            phrase(timing.path_limit)),
+                            format_duration(timing.path_limit)),
                 fmt::format("a node that reports {} silent on every path would make it partitioned",
                             name)};
         case Verdict::partitioned:
@@ -154,7 +155,7 @@ std::string degraded_headline(const std::string& name, const std::string& faults
     }
     if (!well) return fmt::format("{} is degraded: it is up, but not heard on every path.", name);
     return fmt::format("{} is degraded: all paths have recovered, less than {} ago.", name,
-                       phrase(timing.path_limit));
+                       format_duration(timing.path_limit));
 }
 
 std::string headline(const PeerAssessment& assessment, Verdict verdict, const std::string& name,
@@ -209,26 +210,27 @@ Explanation explain_last_beat(std::optional<Instant> last, const std::string& na
 
 Explanation explain_failover(Instant due, const Timing& timing, bool armed, Instant now) {
     Explanation next;
-    const std::string silence = phrase(timing.condemn_after) + " of unanimous silence";
+    const std::string silence = format_duration(timing.condemn_after) + " of unanimous silence";
     next.instant = due;
     if (armed) {
-        next.claim =
-            now < due ? fmt::format("it is condemned after {}, in {}", silence, phrase(due - now))
-                      : fmt::format(
-                            "this node has called for its condemnation after {}, {} ago; the "
-                            "coordinator must propose it, and a majority must commit it",
-                            silence, phrase(now - due));
+        next.claim = now < due
+                         ? fmt::format("it is condemned after {}, in {}", silence,
+                                       format_duration(due - now))
+                         : fmt::format(
+                               "this node has called for its condemnation after {}, {} ago; the "
+                               "coordinator must propose it, and a majority must commit it",
+                               silence, format_duration(now - due));
         return next;
     }
     next.claim = now < due
                      ? fmt::format(
                            "this cluster only observes; an armed one would condemn it after {}, "
                            "in {}",
-                           silence, phrase(due - now))
+                           silence, format_duration(due - now))
                      : fmt::format(
                            "this cluster only observes; an armed one would have condemned it "
                            "after {}, {} ago",
-                           silence, phrase(now - due));
+                           silence, format_duration(now - due));
     return next;
 }
 

@@ -20,7 +20,8 @@ std::vector<std::string> names(const FixedVector<std::uint8_t, members_max>& pla
                                const Roster& roster);
 
 /// One path as its observer sees it.
-Explanation explain_cell(const Cell& cell, const std::string& path, const std::string& detail);
+Explanation explain_cell(const PathStatus& status, const std::string& path,
+                         const std::string& detail);
 /// What a witness says; `made` is what its view said, `now` what that is worth by now.
 std::string_view testimony_words(Testimony now, Testimony made);
 /// The rule that makes this verdict of this finding.

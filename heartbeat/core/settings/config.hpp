@@ -96,7 +96,7 @@ struct MemberConfig {
     bool votes = true;          ///< at most voters_max members do
     std::vector<PathId> paths;  ///< the paths that this member is on
     bool joined = true;         ///< false: only invited, so it cannot be lost
-    FencePlan fence;            ///< how it is switched off
+    FenceTopology fence;        ///< how it is switched off
 
     friend bool operator==(const MemberConfig&, const MemberConfig&) = default;
 };

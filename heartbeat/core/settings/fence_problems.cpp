@@ -13,7 +13,7 @@
 namespace inquest {
 namespace {
 
-using Kind = FencePart::Kind;
+using Kind = FenceMethod::Kind;
 
 constexpr Duration window_max{std::chrono::hours(24)};
 
@@ -201,7 +201,7 @@ class Checker {
 
     void check_plan(std::size_t position) {
         const MemberConfig& target = cluster_.members[position];
-        const FencePlan& plan = target.fence;
+        const FenceTopology& plan = target.fence;
         if (plan.levels.size() > fence_levels_max)
             error(plan_key(position, "levels"),
                   fmt::format("has more than {} levels", fence_levels_max),
@@ -263,7 +263,7 @@ class Checker {
         std::vector<Use> all;
         for (std::size_t position = 0; position < cluster_.members.size(); ++position) {
             for (const FenceLevel& level : cluster_.members[position].fence.levels) {
-                for (const FencePart& part : level) {
+                for (const FenceMethod& part : level) {
                     const FenceDevice* named =
                         part.kind == Kind::device ? device(part.device) : nullptr;
                     if (named != nullptr) all.push_back({position, named});

@@ -6,28 +6,28 @@ namespace inquest {
 namespace {
 
 constexpr std::string_view itself = "self";
-constexpr std::string_view person = "operator";
+constexpr std::string_view user = "operator";
 
-FencePart part_named(std::string_view name) {
-    if (name == itself) return {FencePart::Kind::self_fencing, ""};
-    if (name == person) return {FencePart::Kind::operator_confirmed, ""};
-    return {FencePart::Kind::device, std::string(name)};
+FenceMethod part_named(std::string_view name) {
+    if (name == itself) return {FenceMethod::Kind::self_fencing, ""};
+    if (name == user) return {FenceMethod::Kind::operator_confirmed, ""};
+    return {FenceMethod::Kind::device, std::string(name)};
 }
 
 }  // namespace
 
-std::string word(const FencePart& part) {
+std::string word(const FenceMethod& part) {
     switch (part.kind) {
-        case FencePart::Kind::device: return part.device;
-        case FencePart::Kind::self_fencing: return std::string(itself);
-        case FencePart::Kind::operator_confirmed: return std::string(person);
+        case FenceMethod::Kind::device: return part.device;
+        case FenceMethod::Kind::self_fencing: return std::string(itself);
+        case FenceMethod::Kind::operator_confirmed: return std::string(user);
     }
     return "?";
 }
 
 std::string text(const FenceLevel& level) {
     std::string all;
-    for (const FencePart& part : level) all += (all.empty() ? "" : "+") + word(part);
+    for (const FenceMethod& part : level) all += (all.empty() ? "" : "+") + word(part);
     return all;
 }
 
@@ -42,7 +42,7 @@ std::optional<FenceLevel> parse_level(std::string_view text) {
     }
 }
 
-std::string describe(const FencePlan& plan) {
+std::string describe(const FenceTopology& plan) {
     if (plan.levels.empty()) return "nothing";
     std::string all;
     for (const FenceLevel& level : plan.levels) all += (all.empty() ? "" : ", then ") + text(level);

@@ -89,7 +89,7 @@ struct FenceDevice {
 };
 
 /// One thing that must succeed in a fence level.
-struct FencePart {
+struct FenceMethod {
     enum class Kind : std::uint8_t {
         device,              ///< the one of that name
         self_fencing,        ///< the node has lost its lease, and its watchdog has run out
@@ -98,27 +98,28 @@ struct FencePart {
     Kind kind = Kind::device;
     std::string device;  ///< empty for the other kinds
 
-    friend bool operator==(const FencePart&, const FencePart&) = default;
+    friend bool operator==(const FenceMethod&, const FenceMethod&) = default;
 };
 
 inline constexpr std::size_t fence_part_kinds = 3;
 
-using FenceLevel = std::vector<FencePart>;
+using FenceLevel = std::vector<FenceMethod>;
 
 inline bool has_self_fencing(const FenceLevel& level) {
-    return std::any_of(level.begin(), level.end(), [](const FencePart& part) {
-        return part.kind == FencePart::Kind::self_fencing;
+    return std::any_of(level.begin(), level.end(), [](const FenceMethod& part) {
+        return part.kind == FenceMethod::Kind::self_fencing;
     });
 }
 
 /// True if any part is a device.
 inline bool has_device(const FenceLevel& level) {
-    return std::any_of(level.begin(), level.end(),
-                       [](const FencePart& part) { return part.kind == FencePart::Kind::device; });
+    return std::any_of(level.begin(), level.end(), [](const FenceMethod& part) {
+        return part.kind == FenceMethod::Kind::device;
+    });
 }
 
 /// How one member is fenced.
-struct FencePlan {
+struct FenceTopology {
     std::vector<FenceLevel> levels;
     Duration delay{};           ///< from the condemnation to the first attempt
     std::uint8_t priority = 0;  ///< higher ones are fenced first
@@ -126,7 +127,7 @@ struct FencePlan {
     /// The administrator confirms that each of the node's outlets alone cuts all its power.
     bool any_outlet_suffices = false;
 
-    friend bool operator==(const FencePlan&, const FencePlan&) = default;
+    friend bool operator==(const FenceTopology&, const FenceTopology&) = default;
 };
 
 /// The rate limit that prevents a fencing storm.

@@ -28,7 +28,7 @@ Reply ControlRequests::reply(const wire::Request& request) {
         case wire::Verb::drain: return drain_reply(context_(), request.node);
         case wire::Verb::health: return health_reply(context_());
         case wire::Verb::domain: return find_domain(request.vm);
-        case wire::Verb::override_veto: return override_veto(request.vm, request.person);
+        case wire::Verb::override_veto: return override_veto(request.vm, request.user);
         case wire::Verb::ledger:
         case wire::Verb::ask:
         case wire::Verb::handling:
@@ -64,7 +64,7 @@ std::string ControlRequests::find_domain(const std::string& name) {
 }
 
 /// Only the owner's guard checks for signs of activity, so only the owner accepts the override.
-std::string ControlRequests::override_veto(const std::string& name, const std::string& person) {
+std::string ControlRequests::override_veto(const std::string& name, const std::string& user) {
     const auto refused = [&](std::string why, std::string remedy) {
         return wire::to_text(wire::ErrorReply{
             {name + " is not started", std::move(why), std::move(remedy)}, wire::Exit::failed});
@@ -81,7 +81,7 @@ std::string ControlRequests::override_veto(const std::string& name, const std::s
     }
     journal_.log(Level::warning, fmt::format("{} confirmed that {} runs nowhere else: signs of "
                                              "activity no longer block its start here",
-                                             person, name));
+                                             user, name));
     guard_.override_veto(vm->uuid, vm->epoch);
     guard_.send_desired_state();
     return R"({"overridden":true})";

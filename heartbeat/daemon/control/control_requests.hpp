@@ -4,7 +4,7 @@
 // before, and handles `events` itself.
 #pragma once
 
-#include "heartbeat/daemon/actors/guard_client.hpp"
+#include "heartbeat/daemon/clients/guard_client.hpp"
 #include "heartbeat/daemon/control/reply_context.hpp"
 #include "heartbeat/daemon/host/journal.hpp"
 #include "heartbeat/daemon/host/reply.hpp"
@@ -32,7 +32,7 @@ class ControlRequests {
 
  private:
     std::string find_domain(const std::string& name);
-    std::string override_veto(const std::string& name, const std::string& person);
+    std::string override_veto(const std::string& name, const std::string& user);
 
     MemberId self_;
     const Node& node_;

@@ -1,5 +1,5 @@
 // The lines of `inquest doctor` on whether each path carries heartbeats.
-#include "heartbeat/core/settings/phrase.hpp"
+#include "heartbeat/core/settings/text_format.hpp"
 #include "heartbeat/daemon/control/doctor_checks.hpp"
 
 #include <algorithm>
@@ -11,7 +11,7 @@
 namespace inquest::daemon {
 namespace {
 
-bool carries_heartbeats(const PathReport& path) { return path.cell.state == PathState::fresh; }
+bool carries_heartbeats(const PathReport& path) { return path.status.state == PathState::fresh; }
 
 /// The peers whose silence points at the path. One that is silent on all paths may be down, so it
 /// counts only if the path carries nothing at all.
@@ -25,7 +25,7 @@ std::vector<std::string> silent_peers(const NodeReport& report, std::size_t inde
         for (const PathReport& path : peer.paths) {
             if (path.path != index) continue;
             hears_any = hears_any || carries_heartbeats(path);
-            if (path.cell.state != PathState::silent) continue;
+            if (path.status.state != PathState::silent) continue;
             if (runs) running.push_back(peer.name);
             if (runs || path.age) all.push_back(peer.name);
         }

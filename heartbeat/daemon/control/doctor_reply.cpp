@@ -2,7 +2,7 @@
 
 #include "heartbeat/core/cluster/fence_story.hpp"
 #include "heartbeat/core/node/lease.hpp"
-#include "heartbeat/core/settings/phrase.hpp"
+#include "heartbeat/core/settings/text_format.hpp"
 #include "heartbeat/daemon/control/bus_findings.hpp"
 #include "heartbeat/daemon/control/doctor_checks.hpp"
 #include "heartbeat/daemon/control/fence_replies.hpp"
@@ -116,14 +116,16 @@ void check_lease(const LeaseReport& report, const std::string& self, ordered_jso
     if (*report.remaining > Duration::zero()) {
         checks.push_back(check(
             "lease", "ok",
-            fmt::format("survives a loss of all networks for {}", phrase(report.length)), ""));
+            fmt::format("survives a loss of all networks for {}", format_duration(report.length)),
+            ""));
         return;
     }
-    checks.push_back(check(
-        "lease", "warning",
-        fmt::format("no lease; fewer than {} of {} voters have renewed it in the last {}",
-                    blocking(report.grants.size()), report.grants.size(), phrase(report.length)),
-        fmt::format("see `inquest explain {}` for the voters that grant the lease", self)));
+    checks.push_back(
+        check("lease", "warning",
+              fmt::format("no lease; fewer than {} of {} voters have renewed it in the last {}",
+                          lease_quorum(report.grants.size()), report.grants.size(),
+                          format_duration(report.length)),
+              fmt::format("see `inquest explain {}` for the voters that grant the lease", self)));
 }
 
 ordered_json check_supervisor(const ReplyContext& k) {
@@ -133,7 +135,7 @@ ordered_json check_supervisor(const ReplyContext& k) {
                      "start inquestd without --no-keeper");
     return check("keeper", "ok",
                  fmt::format("sends heartbeats for {} if inquestd crashes",
-                             phrase(k.config.cluster.timing.restart_grace)),
+                             format_duration(k.config.cluster.timing.restart_grace)),
                  "");
 }
 
@@ -159,11 +161,11 @@ void check_watchdog(const ReplyContext& k, const WatchdogReport& report, ordered
             check("holder", "failed", *watchdog.holder_error(),
                   "see `journalctl -u inquestd`; run `inquest maintenance on` before a restart"));
     if (!report.fed) {
-        checks.push_back(
-            check("watchdog", "failed",
-                  fmt::format("not fed for {}: this machine is reset within {}",
-                              phrase(*report.starved_for), phrase(report.reset_within)),
-                  "see `inquest explain self`"));
+        checks.push_back(check(
+            "watchdog", "failed",
+            fmt::format("not fed for {}: this machine is reset within {}",
+                        format_duration(*report.starved_for), format_duration(report.reset_within)),
+            "see `inquest explain self`"));
         return;
     }
     if (const auto error = watchdog.feed_failure()) {
@@ -177,7 +179,7 @@ void check_watchdog(const ReplyContext& k, const WatchdogReport& report, ordered
     const std::string effect =
         watchdog.lease_file().is_enforced()
             ? fmt::format("resets this machine within {} of its last lease",
-                          phrase(report.reset_within))
+                          format_duration(report.reset_within))
             : "since `inquest disarm`, the end of the lease does not reset this machine";
     checks.push_back(check("watchdog", is_trusted ? "ok" : "warning",
                            fmt::format("{}: {}{}", watchdog.device(), effect,
@@ -232,7 +234,7 @@ void check_takeover(const ReplyContext& k, ordered_json& checks) {
         }
         const Duration wait =
             state.timing.condemn_after + self_fence_wait(*member.self_fencing, state.timing.margin);
-        waits.push_back(fmt::format("{} {}", member.name, phrase(wait)));
+        waits.push_back(fmt::format("{} {}", member.name, format_duration(wait)));
     }
     if (waits.empty()) return;
     checks.push_back(
@@ -313,7 +315,8 @@ std::string doctor_reply(const ReplyContext& k) {
                   ? std::string("no scheduling delay since startup")
                   : fmt::format("{} scheduling delay{} since startup ({} in total, longest {})",
                                 report.stalls.count, report.stalls.count == 1 ? "" : "s",
-                                phrase(report.stalls.total), phrase(report.stalls.longest)),
+                                format_duration(report.stalls.total),
+                                format_duration(report.stalls.longest)),
               report.stalls.cannot_testify ? "this node is too busy to monitor its peers; give "
                                              "inquestd real-time priority and a CPU"
                                            : ""));

@@ -1,5 +1,5 @@
 #include "heartbeat/base/shell_word.hpp"
-#include "heartbeat/core/settings/phrase.hpp"
+#include "heartbeat/core/settings/text_format.hpp"
 #include "heartbeat/daemon/control/doctor_checks.hpp"
 #include "heartbeat/guests/host_findings.hpp"
 #include "heartbeat/guests/vm_findings.hpp"
@@ -134,10 +134,10 @@ void check_guard(const ReplyContext& k, ordered_json& checks) {
     const AgreedMember* member = state.member(self);
     for (const GuardedVm& vm : state.vms.list) {
         if (const auto since = k.outages.overdue_since(vm.uuid))
-            checks.push_back(
-                check("vm " + vm.name, "failed",
-                      "no node has reported it as running for " + phrase(k.clocks.now - *since),
-                      "see `inquest explain " + shell_word(vm.name) + "`"));
+            checks.push_back(check(
+                "vm " + vm.name, "failed",
+                "no node has reported it as running for " + format_duration(k.clocks.now - *since),
+                "see `inquest explain " + shell_word(vm.name) + "`"));
         for (const guests::VmFinding& finding :
              guests::findings_of(state, runner->vm_view(), vm, k.clocks.now)) {
             // Snapshots are ordinary, and a node that has some is healthy.

@@ -1,7 +1,7 @@
 #include "heartbeat/daemon/control/explain_reply.hpp"
 
 #include "heartbeat/core/cluster/fence_story.hpp"
-#include "heartbeat/core/settings/phrase.hpp"
+#include "heartbeat/core/settings/text_format.hpp"
 #include "heartbeat/daemon/control/reported_verdict.hpp"
 #include "heartbeat/daemon/control/vm_replies.hpp"
 #include "heartbeat/daemon/host/json_text.hpp"
@@ -37,7 +37,7 @@ std::vector<Explanation> fencing_of(const std::string& name, const ReplyContext&
         all.push_back({.claim = fmt::format(
                            "this node has just booted, and {} may be booting too: it runs no "
                            "fence device for that older condemnation during boot_grace, {}",
-                           name, phrase(state.timing.boot_grace))});
+                           name, format_duration(state.timing.boot_grace))});
     return all;
 }
 

@@ -13,7 +13,7 @@ using nlohmann::ordered_json;
 std::string row(const RowReport& report) {
     JsonText cells = JsonText::array();
     JsonText reasons = JsonText::array();
-    for (const Cell& cell : report.cells) {
+    for (const PathStatus& cell : report.cells) {
         cells.push(fmt::format("\"{}\"", word(cell.state)));
         reasons.push(
             fmt::format("\"{}\"", cell.reason == BlindReason::none ? "" : word(cell.reason)));

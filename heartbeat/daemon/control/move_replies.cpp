@@ -1,7 +1,7 @@
 #include "heartbeat/daemon/control/move_replies.hpp"
 
 #include "heartbeat/core/cluster/unguard_rules.hpp"
-#include "heartbeat/core/settings/phrase.hpp"
+#include "heartbeat/core/settings/text_format.hpp"
 #include "heartbeat/daemon/control/vm_replies.hpp"
 #include "heartbeat/daemon/host/json_text.hpp"
 #include "heartbeat/wire/bytes/binary_text.hpp"

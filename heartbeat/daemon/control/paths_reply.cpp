@@ -15,8 +15,8 @@ namespace {
 using nlohmann::ordered_json;
 
 std::string reason_of_path(const PathReport& path) {
-    if (!path.reason.empty() || path.cell.state != PathState::blind) return path.reason;
-    return std::string(word(path.cell.reason));
+    if (!path.reason.empty() || path.status.state != PathState::blind) return path.reason;
+    return std::string(word(path.status.reason));
 }
 
 /// Percentiles over the last minutes; null until there are enough samples.
@@ -58,7 +58,7 @@ ordered_json path_of_peer(const PathReport& path, const ReplyContext& k) {
     const PathConfig& config = k.config.cluster.paths[path.path];
     return {{"name", config.name},
             {"kind", word(config.kind)},
-            {"state", word(path.cell.state)},
+            {"state", word(path.status.state)},
             {"reason", reason_of_path(path)},
             {"age_ms", ms(path.age)},
             {"rtt_us", us(path.rtt)},

@@ -1,6 +1,6 @@
 #include "heartbeat/daemon/control/reported_verdict.hpp"
 
-#include "heartbeat/core/settings/phrase.hpp"
+#include "heartbeat/core/settings/text_format.hpp"
 #include "heartbeat/guests/storage_watch.hpp"
 
 #include <vector>

@@ -2,8 +2,8 @@
 
 #include "heartbeat/core/cluster/fence_story.hpp"
 #include "heartbeat/core/node/lease.hpp"
-#include "heartbeat/core/settings/phrase.hpp"
 #include "heartbeat/core/settings/quorum.hpp"
+#include "heartbeat/core/settings/text_format.hpp"
 #include "heartbeat/daemon/control/fence_replies.hpp"
 #include "heartbeat/daemon/control/history_replies.hpp"
 #include "heartbeat/daemon/control/link_replies.hpp"
@@ -61,7 +61,7 @@ ordered_json condemned(MemberId id, const ReplyContext& k) {
             {"held", stands.hold != Hold::none},
             {"fencing", fence_headline(k.membership.runner()->agreement().state(), *member)},
             {"receipt", stands.receipt == Receipt::none ? "" : word(stands.receipt)},
-            {"person", stands.person},
+            {"person", stands.user},
             {"wished_by", stands.requested_by},
             {"switched_by", switched_by(k.membership.runner()->agreement().state(), *member)}};
 }
@@ -127,7 +127,7 @@ ordered_json peer(const PeerReport& report, const ReplyContext& k) {
 ordered_json cannot_testify(const NodeReport& report) {
     if (!report.stalls.cannot_testify) return nullptr;
     return fmt::format("woke late {} times, at worst by {}", report.stalls.count,
-                       phrase(report.stalls.longest));
+                       format_duration(report.stalls.longest));
 }
 
 /// The ledger's leader as this node knows it.
@@ -159,7 +159,7 @@ ordered_json recovered(const ReplyContext& k) {
     return {{"generation", last.generation},
             {"time", reboot_reason::wall_phrase(reboot_reason::Wall(since_1970))},
             {"survivor", survivor == nullptr ? "" : survivor->name},
-            {"person", last.person},
+            {"person", last.user},
             {"left_out", std::move(left_out)}};
 }
 
@@ -173,7 +173,7 @@ ordered_json lease(const LeaseReport& report) {
     for (const GrantReport& grant : report.grants)
         grants.push_back({{"voter", grant.voter}, {"age_ms", ms(grant.age)}});
     return {{"length_ms", ms(report.length)},
-            {"needed", report.grants.empty() ? 0 : blocking(report.grants.size())},
+            {"needed", report.grants.empty() ? 0 : lease_quorum(report.grants.size())},
             {"grants", std::move(grants)}};
 }
 
@@ -203,7 +203,7 @@ ordered_json brief_status(const NodeReport& report, const ReplyContext& k) {
             {"incarnation", report.incarnation.value},
             {"session", report.session.value},
             {"quorate", report.quorate},
-            {"votes_together", report.votes_together},
+            {"votes_together", report.partition_votes},
             {"votes_needed", votes_needed(report.voters)},
             {"voters", report.voters},
             {"coordinator", coordinator(k)},

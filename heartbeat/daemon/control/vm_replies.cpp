@@ -297,7 +297,7 @@ std::optional<ExplainedVm> explained_vm(const ReplyContext& k, const std::string
     return ExplainedVm{guests::summary_of(seen, *vm).state, guests::explain_vm(seen, *vm)};
 }
 
-std::string domain_reply(const wire::CandidateFound* found) {
+std::string domain_reply(const wire::VmLookupResult* found) {
     if (found == nullptr) return dump({{"whole", false}});
     return dump({{"whole", true},
                  {"name", found->name},

@@ -52,7 +52,7 @@ std::vector<FenceOption> alert_environment(const Transition& transition, const s
 
 std::vector<FenceOption> alert_environment(const Transition& transition, const std::string& wall,
                                            std::string_view name, const std::string& line) {
-    const auto fit = [](std::string_view text) { return wire::presentable(text, value_bytes_max); };
+    const auto fit = [](std::string_view text) { return wire::sanitize(text, value_bytes_max); };
     return {{"INQUEST_EVENT", std::string(name)},
             {"INQUEST_FROM", fit(transition.from)},
             {"INQUEST_OBSERVER", fit(transition.observer)},

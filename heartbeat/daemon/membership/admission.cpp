@@ -30,7 +30,7 @@ agreement::OwnStatus Admission::own_status() const {
 void Admission::submit_next() {
     if (port_.agreement().coordinator() == no_member_id || error_) return;
     const AgreedMember* self = port_.state().member(port_.identity().self);
-    const bool joined = self != nullptr && self->standing == AgreedMember::Standing::joined;
+    const bool joined = self != nullptr && self->join_state == AgreedMember::JoinState::joined;
     if (joined && secret_) {
         secret_.reset();
         on_joined_();

@@ -67,7 +67,7 @@ void AgreementRunner::begin(const std::string& own_name) {
     wake();
 }
 
-/// A frozen agreement sets no timer, so the reports of such a node leave from here.
+/// A suspended agreement sets no timer, so the reports of such a node leave from here.
 void AgreementRunner::tick(DiskEvidence of_run_record) {
     disk_.tick(std::move(of_run_record));
     versions_.send_if_due();
@@ -96,7 +96,7 @@ fencing::Context AgreementRunner::storage_context() const {
     return {
         .state = agreement_.state(),
         .now = now,
-        .is_current = agreement_.is_current(now),
+        .has_recent_read_barrier = agreement_.has_recent_read_barrier(now),
         .has_coordinator = agreement_.coordinator() != no_member_id && agreement_.is_caught_up(),
         .has_lease = has_lease_(),
         .guests = admission_.guests(),

@@ -94,7 +94,7 @@ class AgreementRunner final : private LedgerPort {
         bus_.add_unknown_peer(sender, lane, agreement_);
     }
     void take(const Proposals& proposals) { step(proposals); }
-    void follow(const Reachability& reachability) {
+    void update_from(const Reachability& reachability) {
         if (reachability != agreement_.reachability()) step(reachability);
     }
     void set_self_fencing(const std::optional<Watchdog>& watchdog, RunningVms guests);

@@ -13,11 +13,11 @@
 namespace inquest::daemon {
 namespace {
 
-using Answer = tl::expected<AskedChange, wire::Complaint>;
+using Answer = tl::expected<AskedChange, wire::ErrorMessage>;
 
-tl::unexpected<wire::Complaint> refused(std::string why, std::string remedy) {
-    return tl::unexpected(wire::Complaint{"the cluster cannot accept this change", std::move(why),
-                                          std::move(remedy)});
+tl::unexpected<wire::ErrorMessage> refused(std::string why, std::string remedy) {
+    return tl::unexpected(wire::ErrorMessage{"the cluster cannot accept this change",
+                                             std::move(why), std::move(remedy)});
 }
 
 class Translator {
@@ -40,7 +40,7 @@ class Translator {
         ::randombytes_buf(secret.data(), secret.size());
         member.invitation = wire::digest(secret);
         const AgreedMember* known = state_.member(change.name);
-        if (known != nullptr && known->standing == AgreedMember::Standing::invited)
+        if (known != nullptr && known->join_state == AgreedMember::JoinState::invited)
             return AskedChange{reinvited(known->id, std::move(member)), secret};
         return AskedChange{Invited{std::move(member)}, secret};
     }
@@ -77,20 +77,20 @@ class Translator {
             return AskedChange{Condemned{.member = node->id,
                                          .incarnation = node->incarnation,
                                          .wall_seconds = std::time(nullptr),
-                                         .person = change.person,
+                                         .user = change.user,
                                          .is_confirmed_off = true},
                                {}};
         const auto member = condemned(change.node);
         if (!member) return tl::unexpected(member.error());
-        return AskedChange{
-            ConfirmedOff{(*member)->id, (*member)->condemnation->index, change.person}, {}};
+        return AskedChange{ConfirmedOff{(*member)->id, (*member)->condemnation->index, change.user},
+                           {}};
     }
 
     Answer operator()(const wire::WithdrawWordChange& change) const {
         const auto member = condemned(change.node);
         if (!member) return tl::unexpected(member.error());
         return AskedChange{
-            ConfirmationRevoked{(*member)->id, (*member)->condemnation->index, change.person}, {}};
+            ConfirmationRevoked{(*member)->id, (*member)->condemnation->index, change.user}, {}};
     }
 
     /// The request names the boot that is committed now. A later boot needs a decision of its own.
@@ -104,7 +104,7 @@ class Translator {
         return AskedChange{Condemned{.member = member->id,
                                      .incarnation = member->incarnation,
                                      .wall_seconds = std::time(nullptr),
-                                     .person = change.person},
+                                     .user = change.user},
                            {}};
     }
 
@@ -113,7 +113,7 @@ class Translator {
         if (!member) return tl::unexpected(member.error());
         return AskedChange{HoldLifted{.member = (*member)->id,
                                       .condemnation = (*member)->condemnation->index,
-                                      .reason = HoldLifted::Reason::person,
+                                      .reason = HoldLifted::Reason::user,
                                       .wall_seconds = std::time(nullptr)},
                            {}};
     }
@@ -166,11 +166,11 @@ class Translator {
     Answer operator()(const wire::FencePlanChange& change) const {
         const auto member = member_of(change.node);
         if (!member) return tl::unexpected(member.error());
-        FencePlan plan{.levels = {},
-                       .delay = change.delay,
-                       .priority = change.priority,
-                       .fate = change.fate,
-                       .any_outlet_suffices = change.any_outlet_suffices};
+        FenceTopology plan{.levels = {},
+                           .delay = change.delay,
+                           .priority = change.priority,
+                           .fate = change.fate,
+                           .any_outlet_suffices = change.any_outlet_suffices};
         for (const std::string& written : change.levels) {
             auto level = parse_level(written);
             if (!level)
@@ -220,13 +220,14 @@ class Translator {
                 .addresses = std::move(settings.addresses)};
     }
 
-    tl::expected<PathAddress, wire::Complaint> address_on(const std::string& path,
-                                                          const std::string& written) const {
+    tl::expected<PathAddress, wire::ErrorMessage> address_on(const std::string& path,
+                                                             const std::string& written) const {
         const auto position = place_of(path);
         if (!position) return refused("there is no path " + path, "see `inquest config show`");
         const auto address = config::parse_address(written);
-        const auto problem = address ? config::misfit(*address, state_.paths[position->value].kind)
-                                     : address.error();
+        const auto problem =
+            address ? config::address_mismatch(*address, state_.paths[position->value].kind)
+                    : address.error();
         if (problem)
             return refused(fmt::format("{} on {}: {}", written, path, problem->what),
                            problem->remedy);
@@ -255,13 +256,13 @@ class Translator {
         return PathId(static_cast<std::uint8_t>(known - state_.paths.begin()));
     }
 
-    tl::expected<MemberId, wire::Complaint> member_of(const std::string& name) const {
+    tl::expected<MemberId, wire::ErrorMessage> member_of(const std::string& name) const {
         if (const AgreedMember* member = state_.member(name)) return member->id;
         return refused("there is no node " + name, "see `inquest status` for their names");
     }
 
     /// An entry about a condemned node must name its condemnation.
-    tl::expected<const AgreedMember*, wire::Complaint> condemned(const std::string& name) const {
+    tl::expected<const AgreedMember*, wire::ErrorMessage> condemned(const std::string& name) const {
         const AgreedMember* member = state_.member(name);
         if (member == nullptr)
             return refused("there is no node " + name, "see `inquest status` for their names");

@@ -23,12 +23,12 @@ struct AskedChange {
 /// Where it is asked.
 struct AskedHere {
     guests::ThisBoot boot;
-    const wire::CandidateFound* found = nullptr;  ///< the VM in question, as the hypervisor has it
+    const wire::VmLookupResult* found = nullptr;  ///< the VM in question, as the hypervisor has it
 };
 
 /// Fails for an unknown name, an invalid address or an unknown path.
-tl::expected<AskedChange, wire::Complaint> entry_for(const wire::Change& change,
-                                                     const ClusterState& state,
-                                                     const AskedHere& here);
+tl::expected<AskedChange, wire::ErrorMessage> entry_for(const wire::Change& change,
+                                                        const ClusterState& state,
+                                                        const AskedHere& here);
 
 }  // namespace inquest::daemon

@@ -41,7 +41,7 @@ AgreedMember founder(const config::HostConfig& here) {
                         .name = self.name,
                         .role = self.role,
                         .votes = Vote::yes,
-                        .standing = AgreedMember::Standing::joined};
+                        .join_state = AgreedMember::JoinState::joined};
     for (std::size_t position = 0; position < here.cluster.paths.size(); ++position) {
         const PathId path(static_cast<std::uint8_t>(position));
         if (const config::Endpoint* end = here.endpoint(here.self, path))
@@ -88,7 +88,7 @@ tl::expected<ledger::Restored, std::string> beginning_of(const fs::path& state,
     if (const auto* found = std::get_if<BeginFounding>(&begin))
         return founding(here, found->uuid, keys, wall_seconds);
     if (const auto* restoring = std::get_if<BeginRestoring>(&begin))
-        return restored_ledger(state, here, keys, restoring->wall_seconds, restoring->person);
+        return restored_ledger(state, here, keys, restoring->wall_seconds, restoring->user);
     return ledger::blank();
 }
 
@@ -139,7 +139,7 @@ tl::expected<Begin, std::string> parse_begin(std::string_view text) {
     }
     if (verb == "restore") {
         BeginRestoring restoring;
-        if (words >> restoring.wall_seconds >> restoring.person) return restoring;
+        if (words >> restoring.wall_seconds >> restoring.user) return restoring;
         return tl::unexpected<std::string>("`restore` needs a time and who confirmed it");
     }
     return tl::unexpected<std::string>("it begins with neither `found`, `join` nor `restore`");

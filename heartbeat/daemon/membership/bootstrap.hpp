@@ -33,7 +33,7 @@ struct BeginJoining {
 };
 struct BeginRestoring {
     std::int64_t wall_seconds = 0;  ///< Unix time of the confirmation
-    std::string person;
+    std::string user;
 };
 using Begin = std::variant<BeginFounding, BeginJoining, BeginRestoring>;
 

@@ -99,7 +99,7 @@ void BusEndpoint::set_members(const config::HostConfig& config) {
                  [&](const bus::Peer& peer) { return !is_known(peer); });
     std::vector<MemberId> members;
     for (const bus::Peer& peer : peers) members.push_back(peer.id);
-    bus_peers_.follow(std::move(members), read_clocks().now);
+    bus_peers_.update_from(std::move(members), read_clocks().now);
     peers.insert(peers.end(), gone.begin(), gone.end());
     peers_ = std::move(peers);
 }

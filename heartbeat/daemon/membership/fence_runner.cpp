@@ -80,8 +80,8 @@ void FenceRunner::submit_result() {
 
 void FenceRunner::plan_probes() {
     const Instant now = read_clocks().now;
-    probes_.follow(port_.state(), now);
-    power_history_.follow(port_.state(), now);
+    probes_.update_from(port_.state(), now);
+    power_history_.update_from(port_.state(), now);
     for (const AgreedMember& member : port_.state().members) {
         if (port_.state().armed == Armed::yes && !member.self_fencing &&
             std::ranges::any_of(member.fence.levels, has_self_fencing))
@@ -93,7 +93,7 @@ void FenceRunner::plan_probes() {
 
 void FenceRunner::follow_devices() {
     plan_probes();
-    view_.follow(port_.state());
+    view_.update_from(port_.state());
 }
 
 void FenceRunner::run_probes() {
@@ -152,7 +152,7 @@ void FenceRunner::repeat_requests(Instant now) {
 
 bool FenceRunner::lacks_results_of(MemberId peer) const {
     fencing::Probes planned(peer, 1);
-    planned.follow(port_.state(), Instant{});
+    planned.update_from(port_.state(), Instant{});
     return std::ranges::count(view_.remote_probes(), peer, &fencing::FenceView::RemoteProbe::by) <
            std::ssize(planned.all());
 }

@@ -7,8 +7,8 @@
 
 #include "heartbeat/agreement/agreement.hpp"
 #include "heartbeat/bus/carrier.hpp"
-#include "heartbeat/daemon/actors/fencing.hpp"
-#include "heartbeat/daemon/actors/storage_devices.hpp"
+#include "heartbeat/daemon/clients/fencing.hpp"
+#include "heartbeat/daemon/clients/storage_devices.hpp"
 #include "heartbeat/daemon/host/journal.hpp"
 #include "heartbeat/daemon/membership/ledger_port.hpp"
 #include "heartbeat/fencing/fence_view.hpp"

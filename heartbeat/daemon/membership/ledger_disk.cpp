@@ -70,7 +70,7 @@ void LedgerDisk::tick(DiskEvidence of_run_record) {
 void LedgerDisk::update_own_state() {
     const Instant now = read_clocks().now;
     const wire::StateDisk before = own_disk_.report().state;
-    own_disk_.follow(
+    own_disk_.update_from(
         {.is_full = space_ == store::Space::low,
          .error = ledger_error_ ? ledger_error_ : run_record_.error,
          .is_pending = run_record_.is_pending || pending_for(now) > std::chrono::seconds(1)},

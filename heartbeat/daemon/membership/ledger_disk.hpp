@@ -34,7 +34,7 @@ class LedgerDisk {
     void tick(DiskEvidence of_run_record);
     void update_own_state();
     void take_report(const bus::Message& message);
-    void forget_removed_members() { peer_disks_.follow(port_.state()); }
+    void forget_removed_members() { peer_disks_.update_from(port_.state()); }
 
     /// This node's state disk, or a peer's as that peer has reported it.
     wire::StateDiskReport disk_of(MemberId member) const;

@@ -1,8 +1,8 @@
 #include "heartbeat/daemon/membership/ledger_replies.hpp"
 
 #include "heartbeat/config/agreed.hpp"
-#include "heartbeat/core/settings/phrase.hpp"
 #include "heartbeat/core/settings/quorum.hpp"
+#include "heartbeat/core/settings/text_format.hpp"
 #include "heartbeat/daemon/host/json_text.hpp"
 #include "heartbeat/daemon/membership/lost_majority.hpp"
 #include "heartbeat/reboot_reason/wall.hpp"
@@ -31,15 +31,15 @@ std::string_view word(LedgerStart::Mode mode) {
     return "?";
 }
 
-std::string_view word(AgreedMember::Standing standing) {
-    return standing == AgreedMember::Standing::invited ? "invited" : "joined";
+std::string_view word(AgreedMember::JoinState standing) {
+    return standing == AgreedMember::JoinState::invited ? "invited" : "joined";
 }
 
 std::string standing_of(const LedgerContext& k) {
     if (k.mode == LedgerStart::Mode::removed) return "removed";
     if (k.runner == nullptr) return "none";
     const AgreedMember* self = k.runner->agreement().state().member(k.self);
-    return self == nullptr ? "none" : std::string(word(self->standing));
+    return self == nullptr ? "none" : std::string(word(self->join_state));
 }
 
 std::string_view enforcement_of(const AgreedMember& member) {
@@ -60,7 +60,7 @@ ordered_json member(const AgreedMember& member, const LedgerContext& k) {
             {"role", word(member.role)},
             {"may_vote", member.may_vote == Vote::yes},
             {"votes", member.votes == Vote::yes},
-            {"standing", word(member.standing)},
+            {"standing", word(member.join_state)},
             {"maintenance", member.maintenance == Maintenance::on},
             {"keeps_vms", member.keeps_vms},
             {"enforcement", enforcement_of(member)},
@@ -125,7 +125,7 @@ ordered_json recoveries(const ClusterState& state) {
         all.push_back({{"generation", recovery.generation},
                        {"entry", recovery.index},
                        {"survivor", recovery.survivor.value},
-                       {"person", recovery.person},
+                       {"person", recovery.user},
                        {"time", reboot_reason::wall_phrase(reboot_reason::Wall(since_1970))}});
     }
     return all;
@@ -250,7 +250,7 @@ std::string ledger_reply(const LedgerContext& k) {
     const auto ahead = agreement.seconds_ahead();
     reply["clock_ahead_s"] = ahead ? ordered_json(*ahead) : ordered_json(nullptr);
     reply["armed"] = state.armed == Armed::yes;
-    reply["space"] = agreement.frozen() ? "low" : "enough";
+    reply["space"] = agreement.is_suspended() ? "low" : "enough";
     reply["members"] = members(k);
     reply["paths"] = paths(state);
     reply["timing"] = timing(state.timing);

@@ -73,7 +73,7 @@ std::string LedgerRequests::recover(const wire::RecoveryOrder& order, const Ledg
                                       .incarnation = identity_.incarnation,
                                       .boot_tag = identity_.boot_tag,
                                       .wall_seconds = wall_seconds(),
-                                      .person = order.person};
+                                      .user = order.user};
     if (const auto problem = files::write_own_file(recover_file(state_), recovery_text(confirmed),
                                                    files::Readers::owner))
         return refused(problem->message, "wait, then run the command again");
@@ -81,7 +81,7 @@ std::string LedgerRequests::recover(const wire::RecoveryOrder& order, const Ledg
         Level::error,
         fmt::format(
             "{} declared the quorum of generation {} lost: restarting to begin generation {}",
-            order.person, order.generation, confirmed.generation));
+            order.user, order.generation, confirmed.generation));
     exit_soon_();
     return nlohmann::ordered_json{{"generation", confirmed.generation}}.dump();
 }
@@ -90,7 +90,7 @@ std::string LedgerRequests::recover(const wire::RecoveryOrder& order, const Ledg
 std::string LedgerRequests::ask(const wire::Request& request, AgreementRunner& runner) {
     const ClusterState& state = runner.agreement().state();
     const AgreedMember* self = state.member(identity_.self);
-    if (self == nullptr || self->standing != AgreedMember::Standing::joined)
+    if (self == nullptr || self->join_state != AgreedMember::JoinState::joined)
         return wire::to_text(wire::ErrorReply{
             {"cannot submit the change", "this node has not joined its cluster yet",
              "run it on a member; `inquest join` here shows what is missing"},

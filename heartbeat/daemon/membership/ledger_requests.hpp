@@ -23,7 +23,7 @@ namespace inquest::daemon {
 class LedgerRequests {
  public:
     /// The guard's description of a local VM; nullptr if it is not known.
-    using FindDomain = std::function<const wire::CandidateFound*(const std::string&)>;
+    using FindDomain = std::function<const wire::VmLookupResult*(const std::string&)>;
 
     /// `exit_soon` must end the process after the reply has been sent.
     LedgerRequests(const Identity& identity, std::filesystem::path state, Journal& journal,

@@ -1,6 +1,6 @@
 #include "heartbeat/daemon/membership/lost_majority.hpp"
 
-#include "heartbeat/core/settings/phrase.hpp"
+#include "heartbeat/core/settings/text_format.hpp"
 
 #include <fmt/format.h>
 
@@ -13,7 +13,7 @@ using Kind = Obstacle::Kind;
 constexpr int listening_factor = 2;
 
 std::optional<Obstacle> obstacle_here(const AgreedMember* self) {
-    if (self == nullptr || self->standing == AgreedMember::Standing::invited)
+    if (self == nullptr || self->join_state == AgreedMember::JoinState::invited)
         return Obstacle{Kind::stays, "this node has not joined, so it has no state to recover from",
                         "run it on a node that has joined"};
     if (self->may_vote == Vote::no)
@@ -51,7 +51,7 @@ std::optional<Obstacle> listening_obstacle(const LedgerContext& k) {
     if (listened >= needed) return std::nullopt;
     return Obstacle{Kind::passes,
                     fmt::format("inquestd has listened for others for {} only, {} are needed",
-                                phrase(listened), phrase(needed)),
+                                format_duration(listened), format_duration(needed)),
                     "wait, then run the command again"};
 }
 

@@ -128,8 +128,8 @@ void Membership::submit(const Proposals& proposals) {
     if (runner_ != nullptr && !removed()) runner_->take(proposals);
 }
 
-void Membership::follow(const Reachability& reachability) {
-    if (runner_ != nullptr && !removed()) runner_->follow(reachability);
+void Membership::update_from(const Reachability& reachability) {
+    if (runner_ != nullptr && !removed()) runner_->update_from(reachability);
 }
 
 void Membership::set_self_fencing(const std::optional<Watchdog>& watchdog, RunningVms guests) {

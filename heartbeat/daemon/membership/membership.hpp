@@ -72,7 +72,7 @@ class Membership {
 
     /// Passes on what the core proposes to the cluster.
     void submit(const Proposals& proposals);
-    void follow(const Reachability& reachability);
+    void update_from(const Reachability& reachability);
     /// This node's watchdog, once it is open, and whether VMs run here.
     void set_self_fencing(const std::optional<Watchdog>& watchdog, RunningVms guests);
     void set_enforcement(bool enforces_lease, bool may_have_watchdog);

@@ -42,12 +42,12 @@ std::optional<std::string> why_given_up(const ConfirmedRecovery& confirmed,
     return std::nullopt;
 }
 
-Recovered recovery_entry(const ClusterState& base, MemberId survivor, std::string person,
+Recovered recovery_entry(const ClusterState& base, MemberId survivor, std::string user,
                          std::int64_t wall_seconds) {
     return {.generation = base.generation + 1,
             .survivor = survivor,
             .key = wire::draw_key(base.keys),
-            .person = std::move(person),
+            .user = std::move(user),
             .wall_seconds = wall_seconds};
 }
 
@@ -93,7 +93,7 @@ std::string recovery_text(const ConfirmedRecovery& confirmed) {
     return fmt::format("recover {} {} {} {} {} {} {} {}\n", confirmed.generation,
                        confirmed.term.value, confirmed.vote.value, confirmed.last.value,
                        confirmed.incarnation.value, confirmed.boot_tag, confirmed.wall_seconds,
-                       confirmed.person);
+                       confirmed.user);
 }
 
 tl::expected<ConfirmedRecovery, std::string> parse_recovery(std::string_view text) {
@@ -101,7 +101,7 @@ tl::expected<ConfirmedRecovery, std::string> parse_recovery(std::string_view tex
     std::string verb;
     ConfirmedRecovery read;
     words >> verb >> read.generation >> read.term.value >> read.vote.value >> read.last.value >>
-        read.incarnation.value >> read.boot_tag >> read.wall_seconds >> read.person;
+        read.incarnation.value >> read.boot_tag >> read.wall_seconds >> read.user;
     if (verb != "recover" || !words || recovery_text(read) != text)
         return Said("its contents are invalid");
     return read;
@@ -166,9 +166,9 @@ tl::expected<Recovering, std::string> recover(const fs::path& state, const Ident
     if (begun_before) return Recovering{std::move(opened), recovery_summary(*base), true};
     if (const auto why = why_given_up(*confirmed, identity, opened.restored, *base))
         return given_up(state, std::move(opened), *why);
-    const auto begun = new_generation(
-        *base, ledger::Term(opened.restored.term.value + 1),
-        recovery_entry(*base, here.self, confirmed->person, confirmed->wall_seconds));
+    const auto begun =
+        new_generation(*base, ledger::Term(opened.restored.term.value + 1),
+                       recovery_entry(*base, here.self, confirmed->user, confirmed->wall_seconds));
     if (!begun) return given_up(state, std::move(opened), word(begun.error()));
     return replaced(here, std::move(opened), *begun);
 }
@@ -182,7 +182,7 @@ tl::expected<ledger::Restored, std::string> restored_ledger(const fs::path& stat
                                                             const config::HostConfig& here,
                                                             std::string_view keys,
                                                             std::int64_t wall_seconds,
-                                                            const std::string& person) {
+                                                            const std::string& user) {
     constexpr const char* remedy = "run `inquest ledger restore` again";
     const fs::path file = restore_file(state);
     const auto text = files::read_own_file(file, wire::backup_text_max);
@@ -204,7 +204,7 @@ tl::expected<ledger::Restored, std::string> restored_ledger(const fs::path& stat
     base.keys = wire::agreed_keys(keys);
     base.keys.resize(std::min<std::size_t>(base.keys.size(), 1));
     const auto begun = new_generation(base, ledger::Term(backup->term + 1),
-                                      recovery_entry(base, here.self, person, wall_seconds));
+                                      recovery_entry(base, here.self, user, wall_seconds));
     if (!begun)
         return Said(
             fmt::format("{}: no new generation can begin with member {} ({}): restore it "
@@ -227,7 +227,7 @@ std::string recovery_summary(const ClusterState& state) {
         "majority of generation {} is lost",
         recovery.generation,
         survivor == nullptr ? fmt::format("member {}", recovery.survivor.value) : survivor->name,
-        left_out.empty() ? "any other node" : left_out, recovery.person, recovery.generation - 1);
+        left_out.empty() ? "any other node" : left_out, recovery.user, recovery.generation - 1);
 }
 
 }  // namespace inquest::daemon

@@ -41,7 +41,7 @@ struct ConfirmedRecovery {
     Incarnation incarnation;
     std::uint32_t boot_tag = 0;
     std::int64_t wall_seconds = 0;  ///< since 1970
-    std::string person;
+    std::string user;
 
     friend bool operator==(const ConfirmedRecovery&, const ConfirmedRecovery&) = default;
 };
@@ -84,7 +84,7 @@ tl::expected<ledger::Restored, std::string> restored_ledger(const std::filesyste
                                                             const config::HostConfig& here,
                                                             std::string_view keys,
                                                             std::int64_t wall_seconds,
-                                                            const std::string& person);
+                                                            const std::string& user);
 
 /// The event's text: "generation 2 began with n1 alone, ...".
 std::string recovery_summary(const ClusterState& state);

@@ -14,7 +14,7 @@ constexpr Duration disk_report_lasts = std::chrono::seconds(5);
 }  // namespace
 
 /// The first reason stands for as long as the fault lasts, so that it causes one alert.
-void OwnDisk::follow(const DiskEvidence& evidence, Instant now) {
+void OwnDisk::update_from(const DiskEvidence& evidence, Instant now) {
     using wire::StateDisk;
     pending_for_ = evidence.is_pending && pending_at_
                        ? pending_for_ + std::min(now - *pending_at_, disk_look_gap_max)
@@ -49,7 +49,7 @@ bool PeerDisks::has_recovered(MemberId member, Instant now) const {
     return known != bad_.end() && now - known->second.at > disk_report_lasts;
 }
 
-void PeerDisks::follow(const ClusterState& state) {
+void PeerDisks::update_from(const ClusterState& state) {
     std::erase_if(bad_, [&](const auto& known) { return state.member(known.first) == nullptr; });
 }
 

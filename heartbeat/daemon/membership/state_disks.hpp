@@ -29,7 +29,7 @@ struct DiskEvidence {
 class OwnDisk {
  public:
     /// Call it about once a second, and whenever the evidence changes.
-    void follow(const DiskEvidence& evidence, Instant now);
+    void update_from(const DiskEvidence& evidence, Instant now);
     const wire::StateDiskReport& report() const { return report_; }
 
  private:
@@ -48,7 +48,7 @@ class PeerDisks {
     /// means that the disk works.
     bool has_recovered(MemberId member, Instant now) const;
     /// Forgets members that were removed.
-    void follow(const ClusterState& state);
+    void update_from(const ClusterState& state);
     wire::StateDiskReport report(MemberId member) const;
 
  private:

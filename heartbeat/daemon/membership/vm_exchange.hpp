@@ -36,7 +36,7 @@ class VmExchange {
     /// Submits the ledger requests that are due.
     void submit_requests() { reports_.submit_pending(port_.state()); }
     void report_missing_guard();
-    void forget_removed() { vm_view_.follow(port_.state()); }
+    void forget_removed() { vm_view_.update_from(port_.state()); }
 
     /// Call it for every request of this node, before the ledger sees it.
     void track_adoption(RequestId request, const ClusterEntry::Body& body);

@@ -40,7 +40,8 @@ class DevicePort : public Port {
     /// Keeps a device whose options stay. `lack`: why there can be no device; nullptr: there can.
     template <typename Options, typename Pace>
     void use(const Options& options, const Pace& pace, const char* lack = nullptr) {
-        if (is_here() && device_ && device_->options() == options) return device_->follow(pace);
+        if (is_here() && device_ && device_->options() == options)
+            return device_->update_from(pace);
         device_.reset();
         good_ = reported_ = false;
         tried_ = {};

@@ -1,6 +1,6 @@
 // The path kind `disk`: heartbeats and poison pills in the slots of a shared disk.
 #include "heartbeat/core/detector/disk_limits.hpp"
-#include "heartbeat/core/settings/phrase.hpp"
+#include "heartbeat/core/settings/text_format.hpp"
 #include "heartbeat/daemon/network/device_port.hpp"
 #include "heartbeat/paths/disk.hpp"
 
@@ -73,7 +73,8 @@ class DiskPort final : public DevicePort<paths::DiskPath> {
         const paths::DiskCounters counters = device_->counters();
         return {{"path", fmt::format("slot {} of {}; the last write took {}, the last read {}",
                                      device_->options().slot, interface(),
-                                     phrase(counters.write_took), phrase(counters.read_took))}};
+                                     format_duration(counters.write_took),
+                                     format_duration(counters.read_took))}};
     }
 
     void count_refused(Counts& counts) const override {

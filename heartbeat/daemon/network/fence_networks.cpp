@@ -19,7 +19,7 @@ std::string address_of(const FenceDevice& device) {
     return "";
 }
 
-bool needs_devices(const FencePlan& plan) {
+bool needs_devices(const FenceTopology& plan) {
     return std::all_of(plan.levels.begin(), plan.levels.end(), has_device);
 }
 
@@ -38,7 +38,7 @@ Dependent dependent_on(const ClusterState& state, const netmon::Table& table,
     for (const AgreedMember& member : state.members) {
         if (!needs_devices(member.fence)) continue;
         for (const FenceLevel& level : member.fence.levels) {
-            for (const FencePart& part : level) {
+            for (const FenceMethod& part : level) {
                 const FenceDevice* device = state.device(part.device);
                 if (device == nullptr || netmon::link_to(table, address_of(*device)) != &link)
                     continue;

@@ -63,9 +63,9 @@ void Links::wait() {
                          });
 }
 
-void Links::follow(Interest interest) {
+void Links::update_from(Interest interest) {
     interest_ = std::move(interest);
-    watch_.follow(interest_.halves);
+    watch_.update_from(interest_.halves);
 }
 
 std::vector<netmon::Change> Links::read(Instant now) {

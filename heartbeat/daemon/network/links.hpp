@@ -37,7 +37,7 @@ class Links {
 
     /// From now on the hooks are called.
     void begin();
-    void follow(Interest interest);
+    void update_from(Interest interest);
     /// What has changed in the local halves of paths. Does not wait.
     std::vector<netmon::Change> read(Instant now);
     /// At each wake: has a survey made when one is due.

@@ -1,6 +1,6 @@
 #include "heartbeat/daemon/network/path_health.hpp"
 
-#include "heartbeat/core/settings/phrase.hpp"
+#include "heartbeat/core/settings/text_format.hpp"
 
 #include <fmt/format.h>
 

@@ -2,7 +2,7 @@
 
 #include "heartbeat/core/detector/path_state.hpp"
 #include "heartbeat/core/settings/duration_text.hpp"
-#include "heartbeat/core/settings/phrase.hpp"
+#include "heartbeat/core/settings/text_format.hpp"
 #include "heartbeat/daemon/host/wall_time.hpp"
 
 #include <fmt/format.h>
@@ -100,8 +100,8 @@ std::optional<Transition> PathHistory::went(const Subject& subject, Way way, con
     change.facts = fmt::format("changes={}", flap->changes);
     change.reason = fmt::format(
         "{} flaps: {} changes in {}; further ones are suppressed until it is stable for {} ({})",
-        subject.name, flap->changes, phrase(flap->within), text(flap->calm_at - clocks.now),
-        time_of_day(flap->calm_at, clocks));
+        subject.name, flap->changes, format_duration(flap->within),
+        text(flap->calm_at - clocks.now), time_of_day(flap->calm_at, clocks));
     return change;
 }
 

@@ -24,7 +24,7 @@ std::unique_ptr<Port> make_port(PathKind kind, PathId path, const wire::Keyring&
     return nullptr;
 }
 
-void Port::follow(const config::HostConfig& config, Instant now) {
+void Port::update_from(const config::HostConfig& config, Instant now) {
     here_ = config.cluster.paths[path_.value].admin == Switched::on &&
             config.endpoint(config.self, path_) != nullptr;
     configure(config, now);

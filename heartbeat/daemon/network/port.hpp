@@ -61,7 +61,7 @@ class Port {
     virtual ~Port() = default;
 
     /// Takes a configuration on. A socket or device that stays where it is stays open.
-    void follow(const config::HostConfig& config, Instant now);
+    void update_from(const config::HostConfig& config, Instant now);
     /// This node is on the path, and the path is switched on.
     bool is_here() const { return here_; }
 
@@ -116,7 +116,7 @@ class Port {
     bool here_ = false;
 };
 
-/// Closed, and without a configuration before follow().
+/// Closed, and without a configuration before update_from().
 std::unique_ptr<Port> make_port(PathKind kind, PathId path, const wire::Keyring& keys);
 
 // The kinds, each in the file of its name.

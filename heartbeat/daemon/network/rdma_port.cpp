@@ -27,7 +27,7 @@ class RdmaPort final : public DevicePort<rdma::CardPath> {
         device_->drain_pulses([&](const rdma::PulseRead& read) {
             const auto pulse = wire::decode_pulse(read.bytes, keys_);
             if (!pulse || pulse->member != read.peer) return;
-            const PulseCount count{pulse->incarnation, pulse->session, pulse->turns};
+            const PulseCount count{pulse->incarnation, pulse->session, pulse->iterations};
             sink.event(PulseSeen{read.peer, path_, count, read.begun, pulse->waits});
         });
         device_->drain_closed([&](MemberId peer, Instant when) {

@@ -45,7 +45,7 @@ void Traffic::reconfigure(const config::HostConfig& config, Instant now) {
         const PathId path(static_cast<std::uint8_t>(i));
         if (i == ports_.size())
             ports_.push_back(make_port(config.cluster.paths[i].kind, path, keyring_));
-        ports_[i]->follow(config, now);
+        ports_[i]->update_from(config, now);
     }
     write_pills();
 }

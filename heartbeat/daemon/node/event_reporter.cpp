@@ -1,6 +1,6 @@
 #include "heartbeat/daemon/node/event_reporter.hpp"
 
-#include "heartbeat/core/settings/phrase.hpp"
+#include "heartbeat/core/settings/text_format.hpp"
 #include "heartbeat/daemon/events/alert.hpp"
 #include "heartbeat/daemon/events/logged_event.hpp"
 #include "heartbeat/daemon/host/wall_time.hpp"

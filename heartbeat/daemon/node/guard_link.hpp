@@ -6,7 +6,7 @@
 // The caller must call client().receive() before the core decides on a watchdog feed.
 #pragma once
 
-#include "heartbeat/daemon/actors/guard_client.hpp"
+#include "heartbeat/daemon/clients/guard_client.hpp"
 #include "heartbeat/daemon/host/journal.hpp"
 #include "heartbeat/daemon/membership/membership.hpp"
 #include "heartbeat/daemon/node/core_driver.hpp"

@@ -32,7 +32,7 @@ void HealthMonitor::report_storage(const Clocks& clocks) {
     storage_due_ = clocks.now + std::chrono::seconds(1);
     report_findings(*runner, clocks);
     const auto changes =
-        storage_.follow(runner->agreement().state(), runner->vm_view(), clocks.now);
+        storage_.update_from(runner->agreement().state(), runner->vm_view(), clocks.now);
     for (const guests::StorageWatch::Change& change : changes) {
         const auto position = core_.node().roster().index_of(change.node);
         const Verdict heard = position ? core_.node().shown_verdict(*position) : Verdict::unknown;
@@ -53,7 +53,7 @@ void HealthMonitor::report_storage(const Clocks& clocks) {
 
 void HealthMonitor::report_findings(const AgreementRunner& runner, const Clocks& clocks) {
     for (const guests::FindingWatch::Change& change :
-         findings_.follow(runner.agreement().state(), runner.vm_view(), clocks.now)) {
+         findings_.update_from(runner.agreement().state(), runner.vm_view(), clocks.now)) {
         const bool over = change.text.empty();
         events_.report(
             {.kind = Transition::Kind::vm,
@@ -87,9 +87,9 @@ void HealthMonitor::report_holder(const Clocks& clocks) {
 void HealthMonitor::report_outages(const AgreementRunner& runner, const Clocks& clocks) {
     const agreement::Agreement& agreement = runner.agreement();
     const auto changes =
-        outages_.follow(agreement.state(), runner.vm_view(), agreement.vm_hosts(), clocks.now,
-                        clocks.realtime / std::chrono::seconds(1),
-                        agreement.coordinator() != no_member_id && core_.has_lease());
+        outages_.update_from(agreement.state(), runner.vm_view(), agreement.vm_hosts(), clocks.now,
+                             clocks.realtime / std::chrono::seconds(1),
+                             agreement.coordinator() != no_member_id && core_.has_lease());
     const std::string& self = core_.name();
     for (const guests::OutageWatch::Change& change : changes) {
         const bool is_down = change.kind == guests::OutageWatch::Change::Kind::down;

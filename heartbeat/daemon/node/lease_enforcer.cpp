@@ -27,7 +27,7 @@ void LeaseEnforcer::track_newly_guarded_vms() {
 }
 
 /// The file changes first, then the watchdog and the guard follow. The members learn of it last.
-bool LeaseEnforcer::follow_arming(bool ignores_disarm) {
+bool LeaseEnforcer::update_arming(bool ignores_disarm) {
     const AgreementRunner* runner = membership_.runner();
     if (runner == nullptr || !runner->agreement().is_caught_up()) return false;
     LeaseFile& file = watchdog_.lease_file();

@@ -5,7 +5,7 @@
 // end to the lease file, for inquest-holder and for the next daemon.
 //
 // The caller must, in each wake:
-//   1. call accept_watchdog(), track_newly_guarded_vms() and follow_arming() before it wakes the
+//   1. call accept_watchdog(), track_newly_guarded_vms() and update_arming() before it wakes the
 //   core;
 //   2. call save_lease_if_needed() after that, and before it sends a heartbeat.
 // The file then never holds a longer lease than any member counts on.
@@ -37,7 +37,7 @@ class LeaseEnforcer {
     void track_newly_guarded_vms();
     /// Starts or stops enforcing the lease, as the ledger demands. If it returns true, the caller
     /// must update the guard at once.
-    [[nodiscard]] bool follow_arming(bool ignores_disarm);
+    [[nodiscard]] bool update_arming(bool ignores_disarm);
     void save_lease_if_needed();
     void save_lease();
     /// Opens the watchdog once the cluster is armed and this node holds a lease.

@@ -1,7 +1,7 @@
 #include "heartbeat/daemon/supervisor/watchdog_control.hpp"
 
 #include "heartbeat/core/settings/duration_text.hpp"
-#include "heartbeat/core/settings/phrase.hpp"
+#include "heartbeat/core/settings/text_format.hpp"
 #include "heartbeat/core/settings/watchdog_timing.hpp"
 #include "heartbeat/daemon/supervisor/holder.hpp"
 #include "heartbeat/daemon/supervisor/machine.hpp"
@@ -248,7 +248,7 @@ void WatchdogControl::leave(bool may_start, Duration lease_left) {
         Level::warning,
         fmt::format("guarded VMs may run here (guests: {}): the watchdog stays armed; they end "
                     "with the lease, in {}, unless inquestd is back by then",
-                    word(guests_), phrase(lease_left)));
+                    word(guests_), format_duration(lease_left)));
 }
 
 void WatchdogControl::finish_unguard() {

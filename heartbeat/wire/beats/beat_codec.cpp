@@ -18,8 +18,7 @@ constexpr std::array beat_magic{std::byte{'I'}, std::byte{'N'}, std::byte{'Q'}};
 namespace header {
 constexpr std::size_t version = 3, cluster = 4, key = 8, flags = 9, path_and_paths = 10, rows = 11,
                       sender = 12, via = 14, boot_tag = 16, config_hash = 20, incarnation = 24,
-                      session = 28, sequence = 32, electorate = 40,
-                      end = electorate + 2 * voters_max;
+                      session = 28, sequence = 32, voter_set = 40, end = voter_set + 2 * voters_max;
 static_assert(end == beat_header_bytes);
 }  // namespace header
 namespace row {
@@ -44,12 +43,12 @@ constexpr std::uint8_t relayed_flag = 1, left_flag = 2, echo_flag = 4, grant_fla
 static_assert(members_max - 1 <= 0xff && paths_max <= 16, "the counts have their room");
 static_assert(path_states <= 8 && blind_reasons <= 8, "a cell byte stays below 64");
 
-constexpr std::uint8_t cell_byte(Cell cell) {
+constexpr std::uint8_t cell_byte(PathStatus cell) {
     return static_cast<std::uint8_t>(static_cast<unsigned>(cell.state) |
                                      static_cast<unsigned>(cell.reason) << 3);
 }
 
-constexpr bool sound(Cell cell) {
+constexpr bool sound(PathStatus cell) {
     const auto state = static_cast<int>(cell.state);
     const auto reason = static_cast<int>(cell.reason);
     const bool reason_expected = cell.state == PathState::blind;
@@ -59,27 +58,29 @@ constexpr bool sound(Cell cell) {
 
 /// What a cell's byte means. A table, because a beat's cells are most of the work of reading it.
 struct alignas(4) CellMeaning {
-    Cell cell;
+    PathStatus cell;
     bool sound = false;
 };
 
 constexpr unsigned last_state = path_states - 1;
 static_assert(last_state + blind_reasons <= 16, "a cell fits half a byte");
 
-constexpr unsigned half_byte(Cell cell) {
+constexpr unsigned half_byte(PathStatus cell) {
     return cell.state == PathState::blind ? last_state + static_cast<unsigned>(cell.reason)
                                           : static_cast<unsigned>(cell.state);
 }
 
-constexpr Cell cell_of_half(unsigned half) {
-    return half > last_state ? Cell{PathState::blind, static_cast<BlindReason>(half - last_state)}
-                             : Cell{static_cast<PathState>(half), BlindReason::none};
+constexpr PathStatus cell_of_half(unsigned half) {
+    return half > last_state
+               ? PathStatus{PathState::blind, static_cast<BlindReason>(half - last_state)}
+               : PathStatus{static_cast<PathState>(half), BlindReason::none};
 }
 
 constexpr std::array<CellMeaning, 256> cell_meanings() {
     std::array<CellMeaning, 256> meanings;
     for (unsigned byte = 0; byte < meanings.size(); ++byte) {
-        const Cell cell{static_cast<PathState>(byte & 7), static_cast<BlindReason>(byte >> 3)};
+        const PathStatus cell{static_cast<PathState>(byte & 7),
+                              static_cast<BlindReason>(byte >> 3)};
         meanings[byte] = {cell, sound(cell)};
     }
     return meanings;
@@ -104,10 +105,10 @@ class PeersSeen {
     std::uint64_t low_bits_ = 0;
 };
 
-/// A sender that grants must name its electorate, and must have heard the peer.
+/// A sender that grants must name its voter set, and must have heard the peer.
 bool sound_grant(const PeerRow& peer_row, const Beat& beat) {
     if (!peer_row.grant) return true;
-    return !beat.electorate.empty() && peer_row.incarnation != Incarnation{} &&
+    return !beat.voter_set.empty() && peer_row.incarnation != Incarnation{} &&
            peer_row.grant->session != Session{};
 }
 
@@ -115,11 +116,11 @@ bool sound(const PeerRow& peer_row, const Beat& beat) {
     return peer_row.peer != no_member_id && peer_row.peer != beat.sender &&
            peer_row.cells.size() == beat.paths && sound_grant(peer_row, beat) &&
            std::all_of(peer_row.cells.begin(), peer_row.cells.end(),
-                       [](Cell cell) { return sound(cell); });
+                       [](PathStatus cell) { return sound(cell); });
 }
 
-bool sound_electorate(const Beat& beat) {
-    const VoterSet& voters = beat.electorate;
+bool is_valid_voter_set(const Beat& beat) {
+    const VoterSet& voters = beat.voter_set;
     if (voters.empty()) return true;
     const bool ascending =
         std::adjacent_find(voters.begin(), voters.end(), std::greater_equal<>{}) == voters.end();
@@ -128,8 +129,8 @@ bool sound_electorate(const Beat& beat) {
 }
 
 bool sound_header(const Beat& beat) {
-    const bool sound_supervisor = !beat.restarting || (!beat.goodbye && beat.electorate.empty());
-    return sound_electorate(beat) && sound_supervisor && beat.sender != no_member_id &&
+    const bool sound_supervisor = !beat.restarting || (!beat.goodbye && beat.voter_set.empty());
+    return is_valid_voter_set(beat) && sound_supervisor && beat.sender != no_member_id &&
            beat.via != beat.sender && beat.path.value < beat.paths && beat.paths <= paths_max &&
            beat.incarnation.value != 0 && beat.session.value != 0;
 }
@@ -168,8 +169,8 @@ void write_header(const Beat& beat, const Keyring& keyring, std::byte* to) {
     store_little_endian(to + header::session, beat.session.value);
     store_little_endian(to + header::sequence, beat.sequence.value);
     for (std::size_t i = 0; i < voters_max; ++i) {
-        const MemberId voter = i < beat.electorate.size() ? beat.electorate[i] : no_member_id;
-        store_little_endian(to + header::electorate + 2 * i, voter.value);
+        const MemberId voter = i < beat.voter_set.size() ? beat.voter_set[i] : no_member_id;
+        store_little_endian(to + header::voter_set + 2 * i, voter.value);
     }
 }
 
@@ -197,7 +198,7 @@ void write_whole_rows(const Beat& beat, std::byte* to) {
         write_row_head(peer_row, to);
         write_answer(peer_row, to + row::rest);
         to += row::cells;
-        for (const Cell cell : peer_row.cells) *to++ = std::byte{cell_byte(cell)};
+        for (const PathStatus cell : peer_row.cells) *to++ = std::byte{cell_byte(cell)};
     }
 }
 
@@ -281,7 +282,7 @@ tl::expected<Envelope, Refusal> authenticated(std::span<const std::byte> datagra
 }
 
 /// False where a place behind the last voter is not empty.
-bool read_electorate(const std::byte* from, VoterSet& voters) {
+bool read_voter_set(const std::byte* from, VoterSet& voters) {
     voters.clear();
     bool over = false;
     for (std::size_t i = 0; i < voters_max; ++i) {
@@ -314,14 +315,14 @@ bool read_header(const std::byte* from, const Envelope& envelope, Beat& beat) {
     beat.paths = static_cast<std::uint8_t>(envelope.paths);
     return (flags & ~beat_flags) == 0 && envelope.rows <= beat.row.capacity() &&
            load_u8(from + header::version) == version_for(envelope.rows) &&
-           read_electorate(from + header::electorate, beat.electorate) && sound_header(beat);
+           read_voter_set(from + header::voter_set, beat.voter_set) && sound_header(beat);
 }
 
 /// False where a cell's byte is none. Unrolled, since the loop would cost as much as its body.
 bool read_cells(const std::byte* from, std::size_t paths, PeerRow& peer_row) {
     static constexpr std::array<CellMeaning, 256> meanings = cell_meanings();
     peer_row.cells.resize(paths);
-    Cell* const cells = peer_row.cells.begin();
+    PathStatus* const cells = peer_row.cells.begin();
     bool every_sound = true;
 #pragma GCC unroll 4
     for (std::size_t i = 0; i < paths; ++i) {

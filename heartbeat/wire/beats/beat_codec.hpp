@@ -19,7 +19,7 @@
 //       24      4  incarnation, not 0
 //       28      4  session, not 0
 //       32      8  sequence
-//       40     10  electorate: ids of 2 bytes, ascending, the sender among them; the rest 0
+//       40     10  voter set: ids of 2 bytes, ascending, the sender among them; the rest 0
 //
 //   offset  bytes  row, one a peer, in any order
 //        0      2  peer, not 0, not the sender, in no other row
@@ -35,7 +35,7 @@
 //   16 bytes at the end: keyed BLAKE2b-128 of all before them
 //
 // Unused bits are 0, and so are the bytes of an absent echo or grant. A sender without an
-// electorate grants nothing, and no sender grants to a peer that it has never heard. A supervisor
+// voter set grants nothing, and no sender grants to a peer that it has never heard. A supervisor
 // (restarting) sends no goodbye and no grant. A beat thus has exactly one encoding, and decode()
 // accepts no other.
 //

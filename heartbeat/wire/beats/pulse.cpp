@@ -16,8 +16,8 @@ constexpr std::uint8_t pulse_version = 1;
 
 namespace pulse_at {
 constexpr std::size_t version = 4, key = 5, member = 6, cluster = 8, incarnation = 12, session = 16,
-                      boot_tag = 20, turns = 24, instant = 32, disk_waits = 40, guard_waits = 44,
-                      mac = 48;
+                      boot_tag = 20, iterations = 24, instant = 32, disk_waits = 40,
+                      guard_waits = 44, mac = 48;
 }
 static_assert(pulse_at::mac + mac_bytes == pulse_bytes);
 
@@ -45,7 +45,7 @@ void encode(const Pulse& pulse, const Keyring& keyring, std::span<std::byte, pul
     store_little_endian(to.data() + pulse_at::incarnation, pulse.incarnation.value);
     store_little_endian(to.data() + pulse_at::session, pulse.session.value);
     store_little_endian(to.data() + pulse_at::boot_tag, pulse.boot_tag);
-    store_little_endian(to.data() + pulse_at::turns, pulse.turns);
+    store_little_endian(to.data() + pulse_at::iterations, pulse.iterations);
     store_little_endian(to.data() + pulse_at::instant, pulse.at.time_since_epoch().count());
     store_little_endian(to.data() + pulse_at::disk_waits, clamped_ms(pulse.waits.disk));
     store_little_endian(to.data() + pulse_at::guard_waits, clamped_ms(pulse.waits.guard));
@@ -68,7 +68,7 @@ std::optional<Pulse> decode_pulse(std::span<const std::byte, pulse_bytes> bytes,
         Incarnation(load_u32(bytes.data() + pulse_at::incarnation)),
         Session(load_u32(bytes.data() + pulse_at::session)),
         load_u32(bytes.data() + pulse_at::boot_tag),
-        load_u64(bytes.data() + pulse_at::turns),
+        load_u64(bytes.data() + pulse_at::iterations),
         at(Duration(load_little_endian<Duration::rep>(bytes.data() + pulse_at::instant))),
         {std::chrono::milliseconds(load_u32(bytes.data() + pulse_at::disk_waits)),
          std::chrono::milliseconds(load_u32(bytes.data() + pulse_at::guard_waits))},

@@ -39,7 +39,7 @@ struct Pulse {
     Incarnation incarnation;
     Session session;
     std::uint32_t boot_tag = 0;
-    std::uint64_t turns = 0;
+    std::uint64_t iterations = 0;
     Instant at{};
     PulseWaits waits{};  ///< in whole milliseconds
 

@@ -93,7 +93,7 @@ void fields(Pack& pack, typename Pack::template Of<Recovered>& recovered) {
     pack.number(recovered.generation);
     pack.number(recovered.survivor);
     fields(pack, recovered.key);
-    pack.text(recovered.person, name_bytes_max);
+    pack.text(recovered.user, name_bytes_max);
     pack.number(recovered.wall_seconds);
 }
 
@@ -103,9 +103,9 @@ void fields(Pack& pack, typename Pack::template Of<Condemned>& condemned) {
     pack.number(condemned.incarnation);
     pack.word(condemned.hold, holds);
     pack.length(condemned.silence);
-    electorate(pack, condemned.testifiers);
+    voter_set(pack, condemned.testifiers);
     pack.number(condemned.wall_seconds);
-    pack.text(condemned.person, name_bytes_max);
+    pack.text(condemned.user, name_bytes_max);
     if (pack.level() >= 1) pack.word(condemned.cause, word_count<Cause>());
     if (pack.level() >= 3) pack.word(condemned.is_confirmed_off, truth_values);
 }
@@ -121,7 +121,7 @@ template <typename Pack>
 void fields(Pack& pack, typename Pack::template Of<ConfirmedOff>& confirmed) {
     pack.number(confirmed.member);
     pack.number(confirmed.condemnation);
-    pack.text(confirmed.person, name_bytes_max);
+    pack.text(confirmed.user, name_bytes_max);
 }
 
 template <typename Pack>
@@ -204,7 +204,7 @@ template <typename Pack>
 void fields(Pack& pack, typename Pack::template Of<ConfirmationRevoked>& withdrawn) {
     pack.number(withdrawn.member);
     pack.number(withdrawn.condemnation);
-    pack.text(withdrawn.person, name_bytes_max);
+    pack.text(withdrawn.user, name_bytes_max);
 }
 
 template <typename Pack>

@@ -1,7 +1,7 @@
 #include "heartbeat/wire/bus/hypervisor_report.hpp"
 
 #include "heartbeat/wire/bytes/packing.hpp"
-#include "heartbeat/wire/bytes/presentable.hpp"
+#include "heartbeat/wire/bytes/sanitize.hpp"
 
 namespace inquest::wire {
 namespace {
@@ -26,8 +26,8 @@ Bytes encoded(const HypervisorReport& report) {
 }
 
 VmStatus fitting(VmStatus vm) {
-    vm.why = presentable(vm.why, guard_why_bytes_max);
-    vm.storage = presentable(vm.storage, guard_storage_bytes_max);
+    vm.why = sanitize(vm.why, guard_why_bytes_max);
+    vm.storage = sanitize(vm.storage, guard_storage_bytes_max);
     return vm;
 }
 
@@ -35,7 +35,7 @@ VmStatus fitting(VmStatus vm) {
 
 std::vector<Bytes> encode(const HypervisorReport& report) {
     HypervisorReport part = report;
-    part.error = presentable(part.error, guard_why_bytes_max);
+    part.error = sanitize(part.error, guard_why_bytes_max);
     part.vms.clear();
     std::vector<Bytes> bodies{encoded(part)};
     for (const VmStatus& vm : report.vms) {

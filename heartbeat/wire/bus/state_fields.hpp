@@ -41,7 +41,7 @@ void addresses(Pack& pack, typename Pack::template Of<std::vector<PathAddress>>&
 }
 
 template <typename Pack>
-void electorate(Pack& pack, typename Pack::template Of<VoterSet>& voters) {
+void voter_set(Pack& pack, typename Pack::template Of<VoterSet>& voters) {
     pack.bounded(voters, [&](auto& voter) { pack.number(voter); });
 }
 
@@ -68,13 +68,13 @@ void fields(Pack& pack, typename Pack::template Of<FenceDevice>& device) {
 }
 
 template <typename Pack>
-void fields(Pack& pack, typename Pack::template Of<FencePart>& part) {
+void fields(Pack& pack, typename Pack::template Of<FenceMethod>& part) {
     pack.word(part.kind, fence_part_kinds);
     pack.text(part.device, fence_name_bytes_max);
 }
 
 template <typename Pack>
-void fields(Pack& pack, typename Pack::template Of<FencePlan>& plan) {
+void fields(Pack& pack, typename Pack::template Of<FenceTopology>& plan) {
     pack.list(plan.levels, fence_levels_max, [&](auto& level) {
         pack.list(level, fence_parts_max, [&](auto& part) { fields(pack, part); });
     });
@@ -119,10 +119,10 @@ void fields(Pack& pack, typename Pack::template Of<Condemnation>& condemnation) 
     pack.number(condemnation.incarnation);
     pack.word(condemnation.hold, holds);
     pack.length(condemnation.silence);
-    electorate(pack, condemnation.testifiers);
+    voter_set(pack, condemnation.testifiers);
     pack.number(condemnation.wall_seconds);
     pack.word(condemnation.receipt, receipts);
-    pack.text(condemnation.person, name_bytes_max);
+    pack.text(condemnation.user, name_bytes_max);
     pack.word(condemnation.withdrawn, truth_values);
     pack.text(condemnation.requested_by, name_bytes_max);
     pack.word(condemnation.hold_lifted, truth_values);
@@ -151,7 +151,7 @@ void fields(Pack& pack, typename Pack::template Of<AgreedMember>& member) {
     pack.word(member.role, word_count<Role>());
     pack.word(member.may_vote, truth_values);
     pack.word(member.votes, truth_values);
-    pack.word(member.standing, truth_values);
+    pack.word(member.join_state, truth_values);
     pack.word(member.maintenance, truth_values);
     pack.fixed(member.invitation);
     pack.number(member.incarnation);
@@ -171,7 +171,7 @@ void fields(Pack& pack, typename Pack::template Of<AgreedMember>& member) {
         pack.word(open.repeats, truth_values);
     });
     pack.optional(member.pending_fence, [&](auto& order) { fields(pack, order); });
-    pack.number(member.loss_index);
+    pack.number(member.revocation_index);
     pack.word(member.enforcement, enforcements);
     pack.word(member.keeps_vms, truth_values);
     pack.list(member.reported_on, fence_levels_max * fence_parts_max,
@@ -214,7 +214,7 @@ void fields(Pack& pack, typename Pack::template Of<ClusterState>& state) {
         pack.number(recovery.generation);
         pack.number(recovery.index);
         pack.number(recovery.survivor);
-        pack.text(recovery.person, name_bytes_max);
+        pack.text(recovery.user, name_bytes_max);
         pack.number(recovery.wall_seconds);
     });
     pack.list(state.devices, limits_at(pack.level()).fence_devices,

@@ -233,7 +233,7 @@ void fields(Pack& pack, typename Pack::template Of<VmTargetSet>& request) {
     pack.fixed(request.uuid);
     pack.word(request.target_role, word_count<TargetRole>());
     pack.number(request.destination);
-    if (pack.level() >= 1) pack.word(request.from_agreed, truth_values);
+    if (pack.level() >= 1) pack.word(request.discard_drift, truth_values);
     if (pack.level() < 3) return;
     pack.number(request.from);
     pack.word(request.is_live_only, truth_values);

@@ -148,19 +148,19 @@ void change_fields(Pack& pack, typename Pack::template Of<PathChange>& change) {
 template <typename Pack>
 void change_fields(Pack& pack, typename Pack::template Of<ConfirmOffChange>& change) {
     pack.field("node", change.node, name_form);
-    pack.field("person", change.person, name_form);
+    pack.field("person", change.user, name_form);
 }
 
 template <typename Pack>
 void change_fields(Pack& pack, typename Pack::template Of<WithdrawWordChange>& change) {
     pack.field("node", change.node, name_form);
-    pack.field("person", change.person, name_form);
+    pack.field("person", change.user, name_form);
 }
 
 template <typename Pack>
 void change_fields(Pack& pack, typename Pack::template Of<SwitchOffChange>& change) {
     pack.field("node", change.node, name_form);
-    pack.field("person", change.person, name_form);
+    pack.field("person", change.user, name_form);
 }
 
 template <typename Pack>
@@ -240,7 +240,7 @@ void change_fields(Pack& pack, typename Pack::template Of<VmTargetChange>& chang
     pack.field("running", change.target_role,
                form::Flag<TargetRole::running, TargetRole::stopped>{});
     pack.field("node", change.node, free_text(name_bytes_max));
-    pack.optional("from_agreed", change.from_agreed, form::Flag<>{});
+    pack.optional("from_agreed", change.discard_drift, form::Flag<>{});
     pack.optional("from", change.from, name_form);
     pack.optional("live_only", change.is_live_only, form::Flag<>{});
 }

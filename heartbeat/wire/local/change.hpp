@@ -94,7 +94,7 @@ struct PathChange {
 /// An administrator confirms that a condemned node is powered off.
 struct ConfirmOffChange {
     std::string node;
-    std::string person;  ///< who confirms it
+    std::string user;  ///< who confirms it
 
     friend bool operator==(const ConfirmOffChange&, const ConfirmOffChange&) = default;
 };
@@ -102,7 +102,7 @@ struct ConfirmOffChange {
 /// Withdraws that confirmation: the node is on, or its state is unknown.
 struct WithdrawWordChange {
     std::string node;
-    std::string person;
+    std::string user;
 
     friend bool operator==(const WithdrawWordChange&, const WithdrawWordChange&) = default;
 };
@@ -117,7 +117,7 @@ struct ReleaseChange {
 /// An administrator wants the node powered off, whether it is healthy or not.
 struct SwitchOffChange {
     std::string node;
-    std::string person;
+    std::string user;
 
     friend bool operator==(const SwitchOffChange&, const SwitchOffChange&) = default;
 };
@@ -195,10 +195,10 @@ struct VmUnguardChange {
 struct VmTargetChange {
     std::string vm;
     TargetRole target_role = TargetRole::running;
-    std::string node;           ///< where it should run next; empty: where it is, or fits
-    bool from_agreed = false;   ///< though it has drifted from what is agreed
-    std::string from{};         ///< only if it should now run on that node; empty: always
-    bool is_live_only = false;  ///< as in VmMove
+    std::string node;            ///< where it should run next; empty: where it is, or fits
+    bool discard_drift = false;  ///< though it has drifted from what is agreed
+    std::string from{};          ///< only if it should now run on that node; empty: always
+    bool is_live_only = false;   ///< as in VmMove
 
     friend bool operator==(const VmTargetChange&, const VmTargetChange&) = default;
 };

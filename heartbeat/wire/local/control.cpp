@@ -29,13 +29,13 @@ void json_fields(Pack& pack, typename Pack::template Of<RecoveryOrder>& order) {
     pack.field("generation", order.generation,
                form::Number{0, std::numeric_limits<std::uint32_t>::max()});
     pack.field("entry", order.entry, form::Number{0, std::numeric_limits<std::uint64_t>::max()});
-    pack.field("person", order.person, request_name_form);
+    pack.field("person", order.user, request_name_form);
 }
 
 namespace {
 
 using Json = nlohmann::json;
-using Checked = tl::expected<void, Complaint>;
+using Checked = tl::expected<void, ErrorMessage>;
 
 // ---- The fields of a request --------------------------------------------------------------------
 
@@ -134,7 +134,7 @@ void each_field(AnyRequest& request, const Visit& visit) {
            "say which VM is meant"},
           request.vm, Reworded(vm_name_form, "is not the name of a VM"));
     visit({"person", {Verb::override_veto}, "say whose word it is", "say whose word it is"},
-          request.person, Reworded(request_name_form, "is nobody's name"));
+          request.user, Reworded(request_name_form, "is nobody's name"));
 }
 
 // ---- Reading a request --------------------------------------------------------------------------
@@ -145,8 +145,8 @@ std::string in_quotes(const std::string& text) {
     return "`" + (text.size() <= shown_max ? text : text.substr(0, shown_max) + "...") + "`";
 }
 
-tl::unexpected<Complaint> refused(std::string why, std::string remedy) {
-    return tl::unexpected(Complaint{"request refused", std::move(why), std::move(remedy)});
+tl::unexpected<ErrorMessage> refused(std::string why, std::string remedy) {
+    return tl::unexpected(ErrorMessage{"request refused", std::move(why), std::move(remedy)});
 }
 
 std::string verbs_remedy() {
@@ -216,8 +216,10 @@ Checked check_against_verb(const Json& object, const Request& request) {
 
 // ---- An error reply -----------------------------------------------------------------------------
 
-constexpr std::array<std::pair<const char*, std::string Complaint::*>, 3> complaint_parts{
-    {{"what", &Complaint::what}, {"why", &Complaint::why}, {"remedy", &Complaint::remedy}}};
+constexpr std::array<std::pair<const char*, std::string ErrorMessage::*>, 3> complaint_parts{
+    {{"what", &ErrorMessage::what},
+     {"why", &ErrorMessage::why},
+     {"remedy", &ErrorMessage::remedy}}};
 
 }  // namespace
 
@@ -228,7 +230,7 @@ std::string to_text(RequestId request) {
     return hex(bytes);
 }
 
-tl::expected<Request, Complaint> parse_request(std::string_view text) {
+tl::expected<Request, ErrorMessage> parse_request(std::string_view text) {
     if (text.size() > request_bytes_max) {
         return refused("it is longer than " + std::to_string(request_bytes_max) + " bytes",
                        versions_remedy);
@@ -278,6 +280,8 @@ std::optional<ErrorReply> parse_error_reply(std::string_view text) {
     return reply;
 }
 
-bool is_unknown_verb(const Complaint& complaint) { return complaint.why.starts_with(unknown_verb); }
+bool is_unknown_verb(const ErrorMessage& complaint) {
+    return complaint.why.starts_with(unknown_verb);
+}
 
 }  // namespace inquest::wire

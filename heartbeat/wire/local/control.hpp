@@ -50,7 +50,7 @@ enum class Verb : std::uint8_t {
     recover,        ///< an administrator gives up the lost majority: `recovery`
     vms,            ///< the guarded VMs, their states, and each node's capacity
     domain,         ///< the definition with which the local VM `vm` would be guarded
-    override_veto,  ///< `person` confirms that `vm`, owned here, runs nowhere else
+    override_veto,  ///< `user` confirms that `vm`, owned here, runs nowhere else
     health,         ///< the counters for monitoring
     fit,            ///< whether `vm` can move to `node`, and whether that takes a restart
     drain,          ///< where the VMs of `node` would go, and which ones would return to it
@@ -133,22 +133,22 @@ struct Request {
     std::optional<Secret> secret;           ///< token
     std::optional<RecoveryOrder> recovery;  ///< recover
     std::string vm;                         ///< domain, override_veto, fit: its name
-    std::string person;                     ///< override_veto
+    std::string user;                       ///< override_veto
 
     friend bool operator==(const Request&, const Request&) = default;
 };
 
 /// An error in three parts, as printed on stderr: `inquest: what: why: what to do`.
-struct Complaint {
+struct ErrorMessage {
     std::string what;
     std::string why;
     std::string remedy;
 
-    friend bool operator==(const Complaint&, const Complaint&) = default;
+    friend bool operator==(const ErrorMessage&, const ErrorMessage&) = default;
 };
 
 struct ErrorReply {
-    Complaint error;
+    ErrorMessage error;
     Exit exit = Exit::failed;
 
     friend bool operator==(const ErrorReply&, const ErrorReply&) = default;
@@ -158,10 +158,10 @@ struct ErrorReply {
 std::string to_text(RequestId request);
 
 /// The request in `text`, or what is wrong with it. Never throws; bounded by request_bytes_max.
-tl::expected<Request, Complaint> parse_request(std::string_view text);
+tl::expected<Request, ErrorMessage> parse_request(std::string_view text);
 
 /// True if parse_request(), of this or an earlier release, has refused the verb.
-bool is_unknown_verb(const Complaint& complaint);
+bool is_unknown_verb(const ErrorMessage& complaint);
 
 /// The request as JSON on one line; parse_request takes it back unchanged.
 std::string to_text(const Request& request);

@@ -105,7 +105,7 @@ struct DesiredVm {
 /// The lease at the moment when both clocks were read. Both programs read the same kernel clocks,
 /// so they agree on when it expires.
 struct LeaseUpdate {
-    Reading read;             ///< CLOCK_BOOTTIME and CLOCK_MONOTONIC_RAW
+    ClockSample read;         ///< CLOCK_BOOTTIME and CLOCK_MONOTONIC_RAW
     Duration left{};          ///< zero: there is none
     bool is_enforced = true;  ///< false: the cluster is disarmed, and running VMs outlive the lease
 
@@ -116,7 +116,7 @@ struct LeaseUpdate {
 };
 
 /// The time left on the lease; zero: it has expired, or there is none.
-Duration remaining(const LeaseUpdate& lease, const Reading& now);
+Duration remaining(const LeaseUpdate& lease, const ClockSample& now);
 
 /// A VM that is no longer guarded, and whose clean-up this node has not reported yet.
 struct Unguarding {

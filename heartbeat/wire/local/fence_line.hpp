@@ -22,7 +22,7 @@
 #include "heartbeat/base/ids.hpp"
 #include "heartbeat/base/words.hpp"
 #include "heartbeat/core/settings/fence_topology.hpp"
-#include "heartbeat/wire/bytes/presentable.hpp"
+#include "heartbeat/wire/bytes/sanitize.hpp"
 
 #include <tl/expected.hpp>
 
@@ -194,7 +194,7 @@ AgentJobId id_of(const AgentJob& job);
 /// The call of this device for this member, with the member's plug.
 AgentCall call_of(const FenceDevice& device, MemberId member, const std::string& node);
 
-/// One line of JSON. The texts of a report are made presentable(), so the reader accepts them. The
+/// One line of JSON. The texts of a report are made sanitize(), so the reader accepts them. The
 /// texts of a job are not changed, because an agent would misread them; the reader refuses such a
 /// job.
 std::string to_text(const AgentJob& job);

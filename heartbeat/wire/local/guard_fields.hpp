@@ -20,10 +20,10 @@ namespace inquest::wire {
 inline constexpr std::uint8_t first_guard_tag = 0xd0;
 constexpr std::uint8_t tag_of(const DesiredState*) { return first_guard_tag; }
 constexpr std::uint8_t tag_of(const DefinitionPiece*) { return first_guard_tag + 1; }
-constexpr std::uint8_t tag_of(const CandidateRequest*) { return first_guard_tag + 2; }
+constexpr std::uint8_t tag_of(const VmLookupRequest*) { return first_guard_tag + 2; }
 constexpr std::uint8_t tag_of(const GuardStatus*) { return first_guard_tag + 3; }
 constexpr std::uint8_t tag_of(const DefinitionChunkRequest*) { return first_guard_tag + 4; }
-constexpr std::uint8_t tag_of(const CandidateFound*) { return first_guard_tag + 5; }
+constexpr std::uint8_t tag_of(const VmLookupResult*) { return first_guard_tag + 5; }
 constexpr std::uint8_t tag_of(const Preflight*) { return first_guard_tag + 6; }
 constexpr std::uint8_t tag_of(const DefinitionProposal*) { return first_guard_tag + 7; }
 constexpr std::uint8_t tag_of(const LeaseUpdate*) { return first_guard_tag + 8; }
@@ -166,7 +166,7 @@ void fields(Pack& pack, typename Pack::template Of<DefinitionPiece>& piece) {
 }
 
 template <typename Pack>
-void fields(Pack& pack, typename Pack::template Of<CandidateRequest>& wanted) {
+void fields(Pack& pack, typename Pack::template Of<VmLookupRequest>& wanted) {
     vm_name_field(pack, wanted.name);
     pack.number(wanted.offset);
 }
@@ -220,7 +220,7 @@ void fields(Pack& pack, typename Pack::template Of<DefinitionChunkRequest>& want
 }
 
 template <typename Pack>
-void fields(Pack& pack, typename Pack::template Of<CandidateFound>& found) {
+void fields(Pack& pack, typename Pack::template Of<VmLookupResult>& found) {
     vm_name_field(pack, found.name);
     pack.list(found.problems, domain_problems_max,
               [&](auto& problem) { pack.text(problem, domain_problem_bytes_max); });

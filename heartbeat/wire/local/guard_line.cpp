@@ -1,6 +1,6 @@
 #include "heartbeat/wire/local/guard_line.hpp"
 
-#include "heartbeat/wire/bytes/presentable.hpp"
+#include "heartbeat/wire/bytes/sanitize.hpp"
 #include "heartbeat/wire/bytes/variants.hpp"
 #include "heartbeat/wire/local/guard_fields.hpp"
 
@@ -13,7 +13,7 @@ namespace {
 // fitting() cuts a message's texts and lists to their limits, and replaces the values that the
 // level lacks, so that the reader accepts the message.
 
-void fit(std::string& text, std::size_t bytes_max) { text = presentable(text, bytes_max); }
+void fit(std::string& text, std::size_t bytes_max) { text = sanitize(text, bytes_max); }
 
 template <typename Item>
 void shorten(std::vector<Item>& list, std::size_t most) {
@@ -75,7 +75,7 @@ GuardStatus fitting(GuardStatus status, std::uint8_t level) {
     return status;
 }
 
-CandidateFound fitting(CandidateFound found, std::uint8_t level) {
+VmLookupResult fitting(VmLookupResult found, std::uint8_t level) {
     if (found.definition_bytes > limits_of_line(level).definition_bytes_of_vm)
         return {.name = found.name,
                 .problems = {"its XML is too long for this release of inquestd"}};
@@ -116,11 +116,12 @@ Bytes encode_fitted(const Message& message, std::uint8_t level) {
 }  // namespace
 
 bool fit_to_level_2(VmFailureReport& failure) {
-    if (failure.what == VmFailure::What::lacking) failure.what = VmFailure::What::start_failed;
+    if (failure.what == VmFailure::What::missing_prerequisite)
+        failure.what = VmFailure::What::start_failed;
     return failure.what <= VmFailure::What::shut_down;
 }
 
-Duration remaining(const LeaseUpdate& lease, const Reading& now) {
+Duration remaining(const LeaseUpdate& lease, const ClockSample& now) {
     return std::max(Duration::zero(), lease.left - at_most_between(lease.read, now));
 }
 

@@ -5,10 +5,10 @@
 //   inquestd -> guard   DesiredState        on every change, and at least each second
 //                       LeaseUpdate         the lease alone, while inquestd's ledger is not current
 //                       DefinitionPiece     a piece of a VM's agreed definition
-//                       CandidateRequest    does this VM exist, and can it be guarded?
+//                       VmLookupRequest    does this VM exist, and can it be guarded?
 //   guard -> inquestd   GuardStatus         on every change, and at least each second
 //                       DefinitionChunkRequest        the guard lacks a definition
-//                       CandidateFound      the answer, each with a piece of the definition
+//                       VmLookupResult      the answer, each with a piece of the definition
 //                       Preflight           what would block or harm guarded VMs here; periodic
 //                       DefinitionProposal  a VM of this node differs from its agreed definition
 //
@@ -46,8 +46,8 @@ inline constexpr const char* guard_idle_file = "guard.idle";
 /// Names no VM; `digest` is the newest protocol version that the guard reads.
 inline constexpr DefinitionChunkRequest guard_hello{.digest = guard_line_level};
 
-using GuardOrder = std::variant<DesiredState, DefinitionPiece, CandidateRequest, LeaseUpdate>;
-using GuardReport = std::variant<GuardStatus, DefinitionChunkRequest, CandidateFound, Preflight,
+using GuardOrder = std::variant<DesiredState, DefinitionPiece, VmLookupRequest, LeaseUpdate>;
+using GuardReport = std::variant<GuardStatus, DefinitionChunkRequest, VmLookupResult, Preflight,
                                  DefinitionProposal>;
 
 /// Texts for people become one line and are cut to their limits; the caller keeps all other fields

@@ -1,6 +1,6 @@
 #include "heartbeat/wire/local/json_forms.hpp"
 
-#include "heartbeat/wire/bytes/presentable.hpp"
+#include "heartbeat/wire/bytes/sanitize.hpp"
 
 #include <algorithm>
 #include <chrono>
@@ -49,7 +49,7 @@ JsonResult Line::read(const JsonField& field, std::string& value) const {
     return {};
 }
 
-nlohmann::json Prose::write(const std::string& value) const { return presentable(value, most); }
+nlohmann::json Prose::write(const std::string& value) const { return sanitize(value, most); }
 
 JsonResult Prose::read(const JsonField& field, std::string& value) const {
     return Line{0, most}.read(field, value);

@@ -14,7 +14,7 @@ struct RecoveryOrder {
     std::string cluster;           ///< as typed
     std::uint32_t generation = 0;  ///< that is given up
     std::uint64_t entry = 0;       ///< the last one of the ledger, as shown
-    std::string person;            ///< the login name of the administrator
+    std::string user;              ///< the login name of the administrator
 
     friend bool operator==(const RecoveryOrder&, const RecoveryOrder&) = default;
 };

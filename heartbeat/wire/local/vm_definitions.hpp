@@ -37,11 +37,11 @@ struct DefinitionPiece {
     friend bool operator==(const DefinitionPiece&, const DefinitionPiece&) = default;
 };
 
-struct CandidateRequest {
+struct VmLookupRequest {
     std::string name;
     std::uint32_t offset = 0;
 
-    friend bool operator==(const CandidateRequest&, const CandidateRequest&) = default;
+    friend bool operator==(const VmLookupRequest&, const VmLookupRequest&) = default;
 };
 
 /// The first words of the problem of a definition that is too long. Problems travel as texts.
@@ -53,7 +53,7 @@ constexpr bool says_too_long(std::string_view problem) {
 
 /// A VM of this node's hypervisor, with its inactive definition as the ledger would keep it:
 /// without secrets, and marked as guarded.
-struct CandidateFound {
+struct VmLookupResult {
     std::string name;
     std::vector<std::string> problems;  ///< why it cannot be guarded; empty: it can
     VmUuid uuid{};                      ///< zero if no VM has that name
@@ -67,7 +67,7 @@ struct CandidateFound {
     std::vector<AgreedDisk> disks{};   ///< empty: not known
     std::vector<std::string> notes{};  ///< for a person: what other nodes need, or would lack
 
-    friend bool operator==(const CandidateFound&, const CandidateFound&) = default;
+    friend bool operator==(const VmLookupResult&, const VmLookupResult&) = default;
 };
 
 /// A change to the ledger for a VM that this node owns: first the drift, then the definition.

@@ -44,7 +44,7 @@ Beat varied_beat() {
         const std::size_t place = static_cast<std::size_t>(state);
         beat.row[place % 4].cells[place % 3] = {static_cast<PathState>(state), BlindReason::none};
     }
-    beat.row[3].cells[2] = off_cell;
+    beat.row[3].cells[2] = off_status;
     return beat;
 }
 

@@ -47,10 +47,10 @@ FenceDevice device() {
     return result;
 }
 
-FencePlan plan() {
-    FencePlan result{.levels = {}, .delay = 2s, .priority = 3, .fate = "rack-1"};
-    result.levels = {{{FencePart::Kind::device, "pdu"}, {FencePart::Kind::self_fencing, ""}},
-                     {{FencePart::Kind::operator_confirmed, ""}}};
+FenceTopology plan() {
+    FenceTopology result{.levels = {}, .delay = 2s, .priority = 3, .fate = "rack-1"};
+    result.levels = {{{FenceMethod::Kind::device, "pdu"}, {FenceMethod::Kind::self_fencing, ""}},
+                     {{FenceMethod::Kind::operator_confirmed, ""}}};
     return result;
 }
 
@@ -113,7 +113,7 @@ std::vector<std::pair<std::string, ClusterEntry::Body>> sentences() {
         {"switched_off", Condemned{.member = second,
                                    .incarnation = Incarnation(2),
                                    .wall_seconds = 1000,
-                                   .person = "root"}},
+                                   .user = "root"}},
         {"acquitted", Acquitted{second, 8}},
         {"confirmed_off", ConfirmedOff{second, 8, "root"}},
         {"word_withdrawn", ConfirmationRevoked{second, 8, "root"}},
@@ -175,7 +175,7 @@ ClusterState state() {
     result.members[1].condemnation->attempt =
         FenceAttempt{.index = 9, .fence_level = 0, .tasks = {}, .wall_seconds = 1000};
     result.members[1].condemnation->attempt->tasks = {
-        {.part = {FencePart::Kind::device, "pdu"}, .by = MemberId(1), .why = "no route"}};
+        {.part = {FenceMethod::Kind::device, "pdu"}, .by = MemberId(1), .why = "no route"}};
     result.fences = {{8, MemberId(3), 1000}};
     result.vms.list = {vm()};
     result.vms.partial = {{VmDefinition::named(5, 9), "<dom"}};

@@ -31,12 +31,12 @@ bool write_all(const std::filesystem::path& folder) {
     GuardStatus presence{.guests = RunningVms::some, .memory = {64'000}, .vcpus = 16};
     presence.vms = {{web, 4, VmState::paused, "no lease", "paused at an I/O error"}};
     presence.failures = {{1, web, 4, VmFailure::What::crashed, 1'790'000'000, "it ended"}};
-    const CandidateFound found{
+    const VmLookupResult found{
         .name = "web", .problems = {"disk vda"}, .uuid = web, .definition_bytes = 0};
     return write(folder / "duty", encode(GuardOrder(duty))) &&
            write(folder / "piece",
                  encode(GuardOrder(DefinitionPiece{web, 9, {"192.0.2.7"}, 9, 0, "<domain/>"}))) &&
-           write(folder / "wanted", encode(GuardOrder(CandidateRequest{"web", 0}))) &&
+           write(folder / "wanted", encode(GuardOrder(VmLookupRequest{"web", 0}))) &&
            write(folder / "presence", encode(GuardReport(presence))) &&
            write(folder / "piece_wanted", encode(GuardReport(DefinitionChunkRequest{web, 9, 0}))) &&
            write(folder / "found", encode(GuardReport(found)));

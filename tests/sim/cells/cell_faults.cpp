@@ -1,6 +1,6 @@
 #include "tests/sim/cells/cell_faults.hpp"
 
-#include "heartbeat/core/settings/phrase.hpp"
+#include "heartbeat/core/settings/text_format.hpp"
 #include "tests/sim/cells/cell_layout.hpp"
 #include "tests/sim/swarm/dice.hpp"
 
@@ -74,7 +74,8 @@ CellFaults bad_day(std::size_t hosts) {
 std::string cell_faults_text(const CellFaults& faults) {
     std::string text;
     for (const CellFault& fault : faults) {
-        text += fmt::format("  {} to {}: ", phrase(fault.begins), phrase(fault.ends));
+        text +=
+            fmt::format("  {} to {}: ", format_duration(fault.begins), format_duration(fault.ends));
         text += fault.to.empty() ? "pause" + hosts_text(fault.hosts)
                                  : "cut" + hosts_text(fault.hosts) + " ->" + hosts_text(fault.to);
         text += fault.path ? fmt::format(" lan-{}\n", *fault.path) : "\n";

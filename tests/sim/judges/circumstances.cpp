@@ -218,7 +218,7 @@ bool Circumstances::is_working(const World& world, std::size_t host) const {
     const Host& machine = world.host(host);
     const AgreedMember* member = state_.member(machine.self());
     return machine.is_member() && machine.awake(world.now()) && member != nullptr &&
-           member->standing == AgreedMember::Standing::joined && machine.told().may_send_beats &&
+           member->join_state == AgreedMember::JoinState::joined && machine.told().may_send_beats &&
            machine.leaves_at() == end_of_time && machine.lag() < state_.timing.stall_limit();
 }
 
@@ -364,7 +364,7 @@ bool Circumstances::is_reported_off(const World& world, const AgreedMember& memb
     };
     return std::ranges::any_of(member.fence.levels, [&](const FenceLevel& level) {
         std::size_t saying = 0;
-        for (const FencePart& part : level) {
+        for (const FenceMethod& part : level) {
             const FenceDevice* device = state_.device(part.device);
             if (device == nullptr || device->proves != FenceProof::power) continue;
             if (!says_off(*device)) return false;

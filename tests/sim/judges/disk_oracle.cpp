@@ -56,7 +56,7 @@ void DiskOracle::agreed(const World&, std::size_t, const agreement::Action& acti
     if (told == nullptr || told->outcome != EntryRefusal::none || told->index <= applied_) return;
     applied_ = told->index;
     const auto* wanted = std::get_if<VmTargetSet>(&told->entry.body);
-    if (wanted != nullptr && wanted->from_agreed) histories_[wanted->uuid].has_word = true;
+    if (wanted != nullptr && wanted->discard_drift) histories_[wanted->uuid].has_word = true;
 }
 
 void DiskOracle::hypervisor_worked(const World& world, std::size_t host) {

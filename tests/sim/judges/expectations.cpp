@@ -65,7 +65,7 @@ bool shows(const World& world, std::size_t observer, std::size_t node, std::stri
     if (wanted == condemnation_words[0]) return member->condemnation.has_value();
     if (wanted == condemnation_words[1]) return !member->condemnation;
     if (wanted == "votes") return member->votes == Vote::yes;
-    const bool joined = member->standing == AgreedMember::Standing::joined;
+    const bool joined = member->join_state == AgreedMember::JoinState::joined;
     return wanted == (joined ? "joined" : "invited");
 }
 

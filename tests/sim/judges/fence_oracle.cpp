@@ -35,13 +35,13 @@ void FenceOracle::agreed(const World& world, std::size_t host, const agreement::
         condemned_.push_back({.member = said->member,
                               .boot_tag = boot_of(world, host, said->member),
                               .index = told->index,
-                              .is_manual = !said->person.empty()});
+                              .is_manual = !said->user.empty()});
     if (const auto* said = std::get_if<Acquitted>(&body))
         std::erase_if(condemned_,
                       [&](const Standing& each) { return each.index == said->condemnation; });
     if (const auto* said = std::get_if<HoldLifted>(&body)) {
         Standing* known = standing(said->condemnation);
-        if (known != nullptr) known->hold_lifted = said->reason == HoldLifted::Reason::person;
+        if (known != nullptr) known->hold_lifted = said->reason == HoldLifted::Reason::user;
     }
     if (const auto* said = std::get_if<FenceBegun>(&body)) {
         Standing* known = standing(said->condemnation);
@@ -58,7 +58,7 @@ void FenceOracle::judge_answer(const World& world, const FenceResultRecorded& an
     const auto place = world.place(answered.member);
     if (answered.result != FenceStatus::done || known == nullptr || !place) return;
     // A storage device leaves the power on; the owner oracle judges its cut.
-    const FencePart& part =
+    const FenceMethod& part =
         world.cluster().members[*place].fence.levels[known->level][answered.task];
     if (world.founded().device(part.device)->proves == FenceProof::storage) return;
     const Host& machine = world.host(*place);

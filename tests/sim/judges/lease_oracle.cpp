@@ -85,7 +85,7 @@ bool LeaseOracle::has_grounds(const World& world, std::size_t host, const VoterS
         }
         granting += granted ? 1 : 0;
     }
-    return granting >= blocking(voters.size());
+    return granting >= lease_quorum(voters.size());
 }
 
 /// Each entry as the first member tells of it.
@@ -101,8 +101,7 @@ void LeaseOracle::agreed(const World& world, std::size_t host, const agreement::
         condemned_.push_back({said->member, said->incarnation, world.now()});
         // A person waits for nothing.
         const ClusterState& state = world.host(host).scribe().agreement().state();
-        if (said->person.empty() && said->cause != Cause::power_off)
-            judge_haste(world, *said, state);
+        if (said->user.empty() && said->cause != Cause::power_off) judge_haste(world, *said, state);
     }
     if (const auto* said = std::get_if<Acquitted>(&body)) ends(said->member);
     if (const auto* said = std::get_if<IncarnationBegun>(&body)) ends(said->member);

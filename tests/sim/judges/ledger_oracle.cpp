@@ -267,8 +267,8 @@ bool rests_on_a_cut(const Condemnation& condemnation) {
         return false;
     const auto& tasks = condemnation.attempt->tasks;
     return std::all_of(tasks.begin(), tasks.end(), [](const FenceTask& task) {
-        return task.part.kind == FencePart::Kind::device ? task.proves == FenceProof::storage
-                                                         : task.result != FenceStatus::done;
+        return task.part.kind == FenceMethod::Kind::device ? task.proves == FenceProof::storage
+                                                           : task.result != FenceStatus::done;
     });
 }
 
@@ -412,7 +412,7 @@ void LedgerOracle::judge_duties(const World& world, std::size_t leads) {
         const std::size_t place = world.place(member.id).value();
         const bool can_join =
             world.host(place).papers().invitation == std::optional(member.invitation);
-        const bool joined = member.standing == AgreedMember::Standing::joined;
+        const bool joined = member.join_state == AgreedMember::JoinState::joined;
         if (!joined && can_join)
             broken(world, "nothing-is-owed", member.name + " is there and has not joined");
         // A clone is accepted only when the VMs of the old machine are free.

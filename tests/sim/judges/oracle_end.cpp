@@ -73,7 +73,7 @@ void Oracle::Memory::judge_end(const World& world) {
         if (member == nullptr || here || world.host(peer).runs() || facts.host(peer).disk_lost)
             continue;
         // One that was invited and never came is missed by nobody.
-        if (member->standing == AgreedMember::Standing::invited) continue;
+        if (member->join_state == AgreedMember::JoinState::invited) continue;
         const bool all_knew_it = std::all_of(running.begin(), running.end(), [&](std::size_t host) {
             // A path on which the newest boot was never heard is blind until boot_grace ends.
             const Ear& ear = facts.host(host).ears[peer];
@@ -117,7 +117,7 @@ void Oracle::Memory::judge_lease(const World& world, std::size_t host,
                (peer == host || (world.in_touch(host, peer) && world.in_touch(peer, host)));
     };
     const auto granting = std::count_if(running.begin(), running.end(), grants_to_it);
-    if (static_cast<std::size_t>(granting) < blocking(known.voters.size())) return;
+    if (static_cast<std::size_t>(granting) < lease_quorum(known.voters.size())) return;
     if (machine.lease_remaining(world.now()) == Duration::zero())
         broken(world, Rule::lease_returns,
                fmt::format("{} holds no lease though {} of {} voters grant it", name(host),

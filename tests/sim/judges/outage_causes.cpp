@@ -134,7 +134,7 @@ bool OutageCauses::stays_cut_off(std::size_t host) const {
     const Host& machine = world_.host(host);
     bool can_unfence = false;
     for (const FenceLevel& level : state_.member(machine.self())->fence.levels) {
-        for (const FencePart& part : level) {
+        for (const FenceMethod& part : level) {
             const FenceDevice* device = state_.device(part.device);
             if (device == nullptr || device->proves != FenceProof::storage) continue;
             can_unfence = true;
@@ -154,7 +154,7 @@ bool OutageCauses::is_missing(const AgreedMember& member) const {
     const bool is_accounted_for =
         member.condemnation && (member.condemnation->receipt != Receipt::none ||
                                 !member.condemnation->requested_by.empty());
-    return host && member.standing == AgreedMember::Standing::joined &&
+    return host && member.join_state == AgreedMember::JoinState::joined &&
            !truth_.is_in_quorum(*host) && !is_accounted_for &&
            !truth_.is_goodbye_remembered(*host) && !truth_.is_in_maintenance(member) &&
            !truth_.is_reported_off(world_, member);
@@ -189,9 +189,9 @@ OutageCauses::LevelOutlook OutageCauses::outlook(const GuardedVm& vm, std::size_
     if (member.condemnation && !member.condemnation->fenced_storages.empty())
         cut = world_.host(owner).guard()->hypervisor().cut();
     bool switches_power = false;
-    for (const FencePart& part : level) {
-        seen.needs_person = seen.needs_person || part.kind == FencePart::Kind::operator_confirmed;
-        if (part.kind == FencePart::Kind::self_fencing) {
+    for (const FenceMethod& part : level) {
+        seen.needs_person = seen.needs_person || part.kind == FenceMethod::Kind::operator_confirmed;
+        if (part.kind == FenceMethod::Kind::self_fencing) {
             seen.can_prove = seen.can_prove && can_self_fence(member);
             seen.own_reset = state_.timing.lease + state_.timing.watchdog + state_.timing.margin;
         }

@@ -20,7 +20,7 @@ bool concerns(const ClusterEntry& entry, const VmUuid& vm) {
     if (Clients::made(entry.request)) return false;
     if (const auto* wanted = std::get_if<VmTargetSet>(&entry.body)) return wanted->uuid == vm;
     if (const auto* condemned = std::get_if<Condemned>(&entry.body))
-        return !condemned->person.empty();
+        return !condemned->user.empty();
     return std::holds_alternative<MaintenanceSet>(entry.body) ||
            std::holds_alternative<ConfirmationRevoked>(entry.body) ||
            std::holds_alternative<Removed>(entry.body);

@@ -35,7 +35,7 @@ Duration alert_bound(const ClusterState& state) {
         Duration all = member.fence.delay;
         for (const FenceLevel& level : member.fence.levels) {
             Duration longest = has_self_fencing(level) ? own_reset : Duration::zero();
-            for (const FencePart& part : level) {
+            for (const FenceMethod& part : level) {
                 if (const FenceDevice* device = state.device(part.device))
                     longest = std::max(longest, device->timeout + 5s);
             }

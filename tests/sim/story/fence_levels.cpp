@@ -26,7 +26,7 @@ void give_fences(ClusterConfig& cluster, const std::vector<std::string>& levels)
         for (const std::string& written : levels) {
             auto level = parse_level(written);
             if (!level) continue;
-            for (FencePart& part : *level) {
+            for (FenceMethod& part : *level) {
                 if (part.device != "bmc" && part.device != "pdu" && part.device != "san") continue;
                 const FenceDevice device = device_of(part.device, member.name);
                 part.device = device.name;

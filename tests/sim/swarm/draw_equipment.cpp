@@ -67,7 +67,7 @@ void draw_device_fault(Dice& dice, Scenario& scenario, Duration length) {
     const Verb verb = dice.chance(50) ? Verb::fence_fails : Verb::fence_refuses;
     Event event = fault_of_host(dice, scenario, verb, length / 4);
     const std::size_t nodes = scenario.cluster.members.size();
-    const FencePlan& plan = scenario.cluster.members[event.nodes.front()].fence;
+    const FenceTopology& plan = scenario.cluster.members[event.nodes.front()].fence;
     if (dice.chance(60)) event.word = dice.pick(dice.pick(plan.levels)).device;
     if (dice.chance(70)) event.to = {(event.nodes.front() + 1 + dice.below(nodes - 1)) % nodes};
     insert_event(scenario.events, event);

@@ -168,7 +168,7 @@ std::string no_quorum(const Case& of) {
     return fmt::format(
         "no quorum is left, so nothing fails over: {} of {} votes are together, {} are "
         "needed{}",
-        of.votes_together, of.voters, votes_needed(of.voters), remedy);
+        of.partition_votes, of.voters, votes_needed(of.voters), remedy);
 }
 
 std::string not_failed_over(const Case& of) {

@@ -114,7 +114,7 @@ Duration latest(const Case& of) {
 Row row(const Case& of, Speech speech) {
     return {.faults = of.faults.size(),
             .seen = seen(of, speech),
-            .votes = fmt::format("{} of {}", of.votes_together, of.voters),
+            .votes = fmt::format("{} of {}", of.partition_votes, of.voters),
             .costs = costs(of, speech)};
 }
 

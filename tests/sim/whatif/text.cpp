@@ -1,6 +1,6 @@
 #include "tests/sim/whatif/text.hpp"
 
-#include "heartbeat/core/settings/phrase.hpp"
+#include "heartbeat/core/settings/text_format.hpp"
 #include "tests/sim/whatif/fault_groups.hpp"
 #include "tests/sim/whatif/rows.hpp"
 
@@ -61,7 +61,7 @@ std::string about(Duration length) {
     if (length < 10ms) return "at once";
     Duration unit = 1ms;
     while (length > 99 * unit) unit *= 10;
-    return phrase((length + unit - 1ns) / unit * unit);
+    return format_duration((length + unit - 1ns) / unit * unit);
 }
 
 Cells cells(const Row& row) {
@@ -229,7 +229,7 @@ std::string json(const std::vector<Case>& cases, const std::vector<std::string>&
         }
         nlohmann::ordered_json made{{"faults", faults}};
         made["effects"] = std::move(effects);
-        made["votes_together"] = each.votes_together;
+        made["votes_together"] = each.partition_votes;
         made["voters"] = each.voters;
         made["quorate"] = each.quorate;
         made["costs"] = each.costs;

@@ -178,13 +178,13 @@ Effect effect(const World& world, std::size_t place, const FirstWords& words) {
     return effect;
 }
 
-int votes_together(const World& world) {
+int partition_votes(const World& world) {
     int most = 0;
     for (std::size_t place = 0; place < world.size(); ++place) {
         const Host& host = world.host(place);
         if (!host.runs()) continue;
         const NodeReport report = host.node().report(host.clock().since_boot(world.now()));
-        most = std::max(most, report.votes_together);
+        most = std::max(most, report.partition_votes);
     }
     return most;
 }
@@ -242,8 +242,8 @@ Case what_if(const ClusterConfig& cluster, const Faults& faults) {
     for (std::size_t place = 0; place < world.size(); ++place) {
         result.effects.push_back(effect(world, place, words));
     }
-    result.votes_together = votes_together(world);
-    result.quorate = has_quorum(result.votes_together, result.voters);
+    result.partition_votes = partition_votes(world);
+    result.quorate = has_quorum(result.partition_votes, result.voters);
     result.costs = costs(cluster, result);
     if (!was_well)
         result.costs.insert(result.costs.begin(), "the cluster was not well before the fault");

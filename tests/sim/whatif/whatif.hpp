@@ -52,7 +52,7 @@ struct Effect {
 struct Case {
     Faults faults;
     std::vector<Effect> effects;  ///< a node each, in the order of the file
-    int votes_together = 0;       ///< of the largest component that is left
+    int partition_votes = 0;      ///< of the largest component that is left
     int voters = 0;
     bool quorate = false;
     /// What it costs beyond the nodes that are off, in sentences; empty: nothing.

@@ -97,7 +97,7 @@ ClusterState founding(const ClusterConfig& machines, const Nodes& outside, const
     for (std::size_t place = 0; place < machines.members.size(); ++place) {
         if (has(outside, place)) continue;
         AgreedMember member = invited(machines, place, machines.members[place].id, {});
-        member.standing = AgreedMember::Standing::joined;
+        member.join_state = AgreedMember::JoinState::joined;
         member.fence = machines.members[place].fence;
         state.newest_id = std::max(state.newest_id, member.id);
         state.members.push_back(std::move(member));

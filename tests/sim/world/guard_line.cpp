@@ -74,7 +74,7 @@ void GuardLine::watch_outages(const agreement::Agreement& agreement, Instant now
     if (now < outages_due_) return;
     outages_due_ = now + 1s;
     for (const guests::OutageWatch::Change& change :
-         outages_.follow(agreement.state(), view_, agreement.vm_hosts(), now, realtime / 1s)) {
+         outages_.update_from(agreement.state(), view_, agreement.vm_hosts(), now, realtime / 1s)) {
         if (change.kind == guests::OutageWatch::Change::Kind::down)
             alerted_.insert(change.uuid);
         else

@@ -1,5 +1,5 @@
 // A simulated daemon's end of the line to its guard, for one run of that daemon. It does what
-// daemon/actors/guard_client.cpp does, with the real duties and reports of heartbeat/guests.
+// daemon/clients/guard_client.cpp does, with the real duties and reports of heartbeat/guests.
 #pragma once
 
 #include "heartbeat/agreement/agreement.hpp"

@@ -106,7 +106,7 @@ void Host::start_daemon(Moment now) {
     told_ = {};
     audience_ = members();
     bus_peers_ = {};
-    bus_peers_.follow(members(), started);
+    bus_peers_.update_from(members(), started);
     farewell_until_ = end_of_time;
     emptied_ = started;
     for (Link& link : links_) link.told_good = link.told_broken = false;
@@ -172,11 +172,11 @@ agreement::OwnStatus Host::own_status() const {
 
 /// The files are written whenever they say something else, and the keys in them never go back: a
 /// state that begins anew after a restart may be older.
-bool Host::follow(Moment now, Actions& out) {
+bool Host::update_from(Moment now, Actions& out) {
     const ClusterState& state = scribe_.agreement().state();
     const AgreedMember* self = state.founded() ? state.member(papers_.self) : nullptr;
     if (self == nullptr || papers_.removed) return false;
-    if (self->standing == AgreedMember::Standing::joined) papers_.invitation.reset();
+    if (self->join_state == AgreedMember::JoinState::joined) papers_.invitation.reset();
     if (state.index >= papers_.keys_index) {
         papers_.keys_index = state.index;
         if (papers_.keys != state.keys) {
@@ -189,7 +189,7 @@ bool Host::follow(Moment now, Actions& out) {
     papers_.cluster = std::move(agreed);
     farewell_until_ = now + farewell_intervals * papers_.cluster.timing.beat_interval;
     const Instant local = clock_.since_boot(now);
-    bus_peers_.follow(members(), local);
+    bus_peers_.update_from(members(), local);
     for (const MemberId member : members()) audience_.push_back(member);
     std::sort(audience_.begin(), audience_.end());
     audience_.erase(std::unique(audience_.begin(), audience_.end()), audience_.end());

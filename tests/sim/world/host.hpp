@@ -151,7 +151,7 @@ class Host {
     MemberId self() const { return papers_.self; }
     const Papers& papers() const { return papers_; }
     /// Runs with what was agreed; true where that is another configuration than before. Pre: runs()
-    bool follow(Moment now, Actions& out);
+    bool update_from(Moment now, Actions& out);
     /// What its ledger says now; true where that is news to its core. Pre: runs()
     bool tell_core(Moment now, Actions& out);
     const LedgerView& told() const { return told_; }        ///< as its core knows it

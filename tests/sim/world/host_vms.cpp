@@ -119,7 +119,7 @@ fencing::Steps Host::step_storage(Moment now) {
     fencing::Steps steps = storage_->step(
         {.state = agreement.state(),
          .now = local,
-         .is_current = agreement.is_current(local),
+         .has_recent_read_barrier = agreement.has_recent_read_barrier(local),
          .has_coordinator = agreement.coordinator() != no_member_id && agreement.is_caught_up(),
          .has_lease = lease_remaining(now) > Duration::zero(),
          .guests = node_->guests(),
@@ -131,7 +131,8 @@ fencing::Steps Host::step_storage(Moment now) {
 std::vector<agreement::PowerQuery> Host::due_probes(Moment now) {
     const ClusterState& state = scribe_.agreement().state();
     const Instant local = clock_.since_boot(now);
-    if (std::exchange(probed_index_, state.index) != state.index) probes_->follow(state, local);
+    if (std::exchange(probed_index_, state.index) != state.index)
+        probes_->update_from(state, local);
     return probes_->due(local);
 }
 

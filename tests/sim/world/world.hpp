@@ -144,7 +144,7 @@ class World {
     void carry_out(std::size_t host, const agreement::SendMessage& message);
     void carry_out(std::size_t host, const agreement::Applied& applied);
     void carry_out(std::size_t host, const agreement::StateReplaced&);
-    void carry_out(std::size_t host, const agreement::KeysChanged&) { follow(host); }
+    void carry_out(std::size_t host, const agreement::KeysChanged&) { update_from(host); }
     void carry_out(std::size_t host, const agreement::Answered& answered);
     void carry_out(std::size_t, const agreement::CoordinatorChanged&) {}
     void carry_out(std::size_t host, const agreement::Dismissed&);
@@ -154,7 +154,7 @@ class World {
     void carry_out(std::size_t host, const agreement::FenceRequest& order);
     void carry_out(std::size_t host, const agreement::DropFence& drop);
     void carry_out(std::size_t host, const agreement::PowerQuery& query);
-    void follow(std::size_t host);
+    void update_from(std::size_t host);
     void introduce(std::size_t host);
     void ask(std::size_t host, ClusterEntry entry, Duration within);
     void ask_for_something();

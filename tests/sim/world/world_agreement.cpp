@@ -185,12 +185,12 @@ void World::carry_out(std::size_t place, const agreement::Applied& applied) {
     if (hosts_[place].storage() != nullptr) hosts_[place].storage()->take(applied);
     if (const auto* invited = std::get_if<Invited>(&applied.entry.body))
         meet(invited->member.id, invited->member.name);
-    follow(place);
+    update_from(place);
 }
 
 void World::carry_out(std::size_t place, const agreement::StateReplaced&) {
     meet(hosts_[place].scribe().agreement().state());
-    follow(place);
+    update_from(place);
 }
 
 void World::carry_out(std::size_t place, const agreement::Answered& told) {
@@ -219,8 +219,8 @@ void World::carry_out(std::size_t place, const agreement::Unreadable&) {
 void World::carry_out(std::size_t, const agreement::Outdated&) {}
 
 /// What was agreed becomes what the node runs with.
-void World::follow(std::size_t place) {
-    if (!hosts_[place].follow(now_, actions_)) return;
+void World::update_from(std::size_t place) {
+    if (!hosts_[place].update_from(now_, actions_)) return;
     for (Watcher* watcher : watchers_) watcher->followed(*this, place);
     carry_out(place);
     arm(place);

@@ -1,5 +1,5 @@
 // Fence devices at work: what a daemon asks of them, what they do, and what it hears. This is
-// heartbeat/daemon/actors/fencing.cpp and inquest-fenced with the world's devices.
+// heartbeat/daemon/clients/fencing.cpp and inquest-fenced with the world's devices.
 #include "tests/sim/world/guard.hpp"
 #include "tests/sim/world/world.hpp"
 

@@ -91,7 +91,7 @@ std::optional<std::size_t> World::whom_to_ask(const Errand& errand) const {
         if (!host.is_member() || !host.awake(now_)) continue;
         const agreement::Agreement& agreement = host.scribe().agreement();
         const AgreedMember* self = agreement.state().member(host.self());
-        if (self == nullptr || self->standing != AgreedMember::Standing::joined) continue;
+        if (self == nullptr || self->join_state != AgreedMember::JoinState::joined) continue;
         if (errand.event.verb == Verb::leave && place != errand.node()) continue;
         if (errand.event.verb == Verb::remove && place == errand.node()) continue;
         if (agreement.coordinator() != no_member_id) return place;
@@ -112,7 +112,7 @@ std::optional<ClusterEntry::Body> World::body_of(const Errand& errand, std::size
         return VmTargetSet{vm_uuid(errand.event.vms.front()),
                            verb == Verb::vm_start ? TargetRole::running : TargetRole::stopped};
     if (verb == Verb::vm_start_from_agreed)
-        return VmTargetSet{.uuid = vm_uuid(errand.event.vms.front()), .from_agreed = true};
+        return VmTargetSet{.uuid = vm_uuid(errand.event.vms.front()), .discard_drift = true};
     const std::string& name = setup_.cluster.members[errand.node()].name;
     const AgreedMember* member = state.member(name);
     if (member == nullptr) {
@@ -130,13 +130,12 @@ std::optional<ClusterEntry::Body> World::body_of(const Errand& errand, std::size
     if (verb == Verb::remove || verb == Verb::leave)
         return Removed{member->id, keys_.draw(state.keys)};
     if (verb == Verb::fence_off)
-        return Condemned{
-            .member = member->id, .incarnation = member->incarnation, .person = "root"};
+        return Condemned{.member = member->id, .incarnation = member->incarnation, .user = "root"};
     if (verb == Verb::confirm_off && !member->condemnation &&
         member->maintenance == Maintenance::on)
         return Condemned{.member = member->id,
                          .incarnation = member->incarnation,
-                         .person = "root",
+                         .user = "root",
                          .is_confirmed_off = true};
     if (!member->condemnation) {
         why_not = name + " is not condemned";
@@ -156,7 +155,7 @@ std::optional<ClusterEntry::Body> World::invitation_of(const Errand& errand, std
     const std::size_t node = errand.node();
     const bool joins = errand.event.verb == Verb::join;
     const AgreedMember* member = state.member(setup_.cluster.members[node].name);
-    if (member != nullptr && member->standing == AgreedMember::Standing::joined) {
+    if (member != nullptr && member->join_state == AgreedMember::JoinState::joined) {
         why_not = member->name + " is a member: remove it first";
         return std::nullopt;
     }

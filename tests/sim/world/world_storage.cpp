@@ -1,5 +1,5 @@
 // Storage devices at work outside the ledger's attempts. This is
-// heartbeat/daemon/actors/storage_devices.cpp with the world's devices.
+// heartbeat/daemon/clients/storage_devices.cpp with the world's devices.
 #include "tests/sim/world/guard.hpp"
 #include "tests/sim/world/world.hpp"
 
@@ -27,7 +27,7 @@ void World::cut_storage(std::size_t place, const FenceDevice& device) {
 
 void World::cut_storage_by_hand(std::size_t place) {
     for (const FenceLevel& level : setup_.cluster.members[place].fence.levels) {
-        for (const FencePart& part : level) {
+        for (const FenceMethod& part : level) {
             const FenceDevice* device = founded_.device(part.device);
             if (device != nullptr && device->proves == FenceProof::storage)
                 cut_storage(place, *device);

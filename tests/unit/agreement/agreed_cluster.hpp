@@ -17,7 +17,7 @@ inline ClusterState agreed_cluster() {
                    {.name = "lan-b", .kind = PathKind::udp, .fate = "sw-b", .port = 7750}};
     const auto member = [](std::uint16_t id, const char* name, const char* a, const char* b) {
         AgreedMember made{.id = MemberId(id), .name = name, .votes = Vote::yes};
-        made.standing = AgreedMember::Standing::joined;
+        made.join_state = AgreedMember::JoinState::joined;
         made.addresses = {{PathId(0), a}, {PathId(1), b}};
         return made;
     };
@@ -26,7 +26,7 @@ inline ClusterState agreed_cluster() {
                      member(4, "n3", "192.0.2.3", "2001:db8::3")};
     state.members[2].role = Role::witness;
     state.members[2].votes = Vote::no;
-    state.members[2].standing = AgreedMember::Standing::invited;
+    state.members[2].join_state = AgreedMember::JoinState::invited;
     state.tombstones = {{MemberId(3), "n3", 12}};
     state.newest_id = MemberId(4);
     AgreedKey key{.number = KeyNumber(1)};

@@ -128,19 +128,19 @@ TEST_CASE("answers: a barrier confirms the state for three seconds from its ques
     Cluster world;
     const MemberId asker = world.follower();
     world.run(4s);
-    const auto is_current = [&] { return world.is_current(asker); };
-    CHECK_FALSE(is_current());
+    const auto has_recent_read_barrier = [&] { return world.has_recent_read_barrier(asker); };
+    CHECK_FALSE(has_recent_read_barrier());
     REQUIRE(world.fate(world.ask(asker, NoChange{})) == "already");
-    CHECK(is_current());
+    CHECK(has_recent_read_barrier());
     world.run(3100ms);
-    CHECK_FALSE(is_current());
+    CHECK_FALSE(has_recent_read_barrier());
 
     world.isolate(asker);
     const RequestId late = world.ask(asker, NoChange{});
     world.run(4s);
     world.heal();
     REQUIRE(world.fate(late) == "already");
-    CHECK_FALSE(is_current());
+    CHECK_FALSE(has_recent_read_barrier());
 }
 
 }  // namespace inquest::test::answers_test

@@ -18,8 +18,8 @@ TEST_CASE("company: a removed member is reached until its removal is over, and a
     one.receive(2, 1, ledger::AppendAccepted{Index(1)});
     one.step(ledger::ProposeChange{1, {ledger::Change::Kind::remove, member(3)}, {}});
     BusPeers bus_peers;
-    bus_peers.follow({member(1), member(2), member(3)}, at(0s));
-    bus_peers.follow({member(1), member(2)}, at(1s));
+    bus_peers.update_from({member(1), member(2), member(3)}, at(0s));
+    bus_peers.update_from({member(1), member(2)}, at(1s));
     CHECK(bus_peers.has(member(3)));
     CHECK_FALSE(bus_peers.expire(one.ledger, at(60s)));
     CHECK_MESSAGE(bus_peers.has(member(3)),
@@ -43,9 +43,9 @@ TEST_CASE("company: a removed member is reached until its removal is over, and a
 TEST_CASE("company: one that is a member again is not leaving") {
     LedgerOne one;
     BusPeers bus_peers;
-    bus_peers.follow({member(1), member(4)}, at(0s));
-    bus_peers.follow({member(1)}, at(1s));
-    bus_peers.follow({member(1), member(4)}, at(2s));
+    bus_peers.update_from({member(1), member(4)}, at(0s));
+    bus_peers.update_from({member(1)}, at(1s));
+    bus_peers.update_from({member(1), member(4)}, at(2s));
     CHECK_FALSE(bus_peers.expire(one.ledger, at(100s)));
     CHECK(bus_peers.has(member(4)));
 }
@@ -55,7 +55,7 @@ namespace {
 /// The members of a cluster of three, as one of them knows them.
 BusPeers of_three() {
     BusPeers bus_peers;
-    bus_peers.follow({id(1), id(2), id(3)}, at(0s));
+    bus_peers.update_from({id(1), id(2), id(3)}, at(0s));
     return bus_peers;
 }
 
@@ -89,7 +89,7 @@ TEST_CASE("company: one that was met and is a member is let go no more") {
     const Agreement& alone = left_alone(world);
     BusPeers bus_peers = of_three();
     REQUIRE(bus_peers.meet(id(4), alone, at(1s)));
-    bus_peers.follow({id(1), id(2), id(3), id(4)}, at(2s));
+    bus_peers.update_from({id(1), id(2), id(3), id(4)}, at(2s));
     CHECK_FALSE(bus_peers.expire(alone.ledger(), at(60s)));
     CHECK(bus_peers.has(id(4)));
 }
@@ -106,7 +106,7 @@ TEST_CASE("company: nobody is met who was known before, nor while somebody leads
     AgreementWorld other(47);
     const Agreement& alone = left_alone(other);
     BusPeers two;
-    two.follow({id(1), id(2)}, at(0s));
+    two.update_from({id(1), id(2)}, at(0s));
     CHECK_MESSAGE(!two.meet(id(3), alone, at(1s)), "its id was given: it has been removed");
     CHECK_FALSE(two.has(id(3)));
     CHECK_FALSE(bus_peers.meet(id(2), alone, at(1s)));
@@ -149,7 +149,7 @@ TEST_CASE("introduction: first the secret, then the boot, then nothing") {
     CHECK(std::get<Joined>(*shown) == Joined{member(2), secret});
     CHECK_FALSE(next_self_report(state, {member(2), Incarnation(3), 9, {}}));
 
-    state.members.front().standing = AgreedMember::Standing::joined;
+    state.members.front().join_state = AgreedMember::JoinState::joined;
     const auto boot = next_self_report(state, oneself);
     REQUIRE(boot.has_value());
     CHECK(std::get<IncarnationBegun>(*boot) == IncarnationBegun{member(2), Incarnation(3), 9});

@@ -105,7 +105,7 @@ TEST_CASE("agreement: whom a person wants off is not acquitted for being heard")
     FencedWorld world;
     const MemberId leader = world.coordinator();
     const MemberId other = world.follower();
-    const Condemned wish{.member = other, .incarnation = Incarnation(1), .person = "alice"};
+    const Condemned wish{.member = other, .incarnation = Incarnation(1), .user = "alice"};
     REQUIRE(world.fate(world.ask(leader, wish)) == "accepted");
     const auto go_on = [&](Duration length) {
         world.run_until(length, [&] {
@@ -143,7 +143,7 @@ TEST_CASE("agreement: nobody is switched off whom the others need to agree on an
     const std::vector<MemberId> others = world.followers();
     world.crash(others[0]);
     world.run(10s);
-    const Condemned wish{.member = others[1], .incarnation = Incarnation(1), .person = "alice"};
+    const Condemned wish{.member = others[1], .incarnation = Incarnation(1), .user = "alice"};
     CHECK(world.fate(world.ask(leader, wish)) != "accepted");
     CHECK(world.orders().empty());
     CHECK(world.fault() == "");
@@ -415,7 +415,7 @@ TEST_CASE("agreement: nodes of one fate are held, however many may be switched o
     const std::vector<MemberId> others = world.followers();
     world.accept(StormGuardSet{{.limit = 4, .window = 5min}});
     for (const MemberId member : {others[0], others[1]}) {
-        FencePlan shared = plan({("bmc-n" + std::to_string(member.value)).c_str()});
+        FenceTopology shared = plan({("bmc-n" + std::to_string(member.value)).c_str()});
         shared.fate = "rack-1";
         world.accept(FencePlanSet{member, shared});
     }

@@ -11,7 +11,7 @@ using placement::Finding;
 TEST_CASE("host reports: a lost datagram keeps the last whole set of findings") {
     const MemberId n2(2);
     const placement::Findings two{{Finding::Kind::missing, "no bridge br0", 0, {VmUuid{}}},
-                                  {Finding::Kind::examined, "", 0, {VmUuid{}}}};
+                                  {Finding::Kind::preflight_done, "", 0, {VmUuid{}}}};
     const std::uint64_t digest = digest_of_findings(two);
     const ResourceReport report{{.ready = true}, true, digest, 2};
     HostReports reports;

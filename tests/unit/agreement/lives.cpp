@@ -123,7 +123,7 @@ class Trouble {
     void freeze(MemberId member) {
         if (!world_.runs(member)) return;
         using Space = AgreementWorld::Space;
-        const bool frozen = world_.member(member.value).frozen();
+        const bool frozen = world_.member(member.value).is_suspended();
         world_.tell_space(member, frozen ? Space::enough : Space::low);
     }
     /// A member is missed by all that run, or so its observers say; now and then by two at once. It
@@ -245,7 +245,7 @@ class Trouble {
         const MemberId leader = world_.coordinator();
         const std::vector<AgreedMember> members = world_.state(leader.value).members;
         for (const AgreedMember& member : members) {
-            if (member.standing == AgreedMember::Standing::invited) {
+            if (member.join_state == AgreedMember::JoinState::invited) {
                 world_.give_token(member.id, leader);
             } else if (world_.is_shut_out(member.id, leader)) {
                 ++life_.shut_out;
@@ -261,7 +261,7 @@ class Trouble {
             text += " " + std::to_string(id.value);
             if (leader == no_member_id) continue;
             const AgreedMember* member = world_.state(leader.value).member(id);
-            if (member->standing == AgreedMember::Standing::invited) text += " invited";
+            if (member->join_state == AgreedMember::JoinState::invited) text += " invited";
             if (member->votes == Vote::yes) text += " votes";
         }
         for (const MemberId id : world_.running()) text += ", " + where_it_stands(id);

@@ -72,7 +72,7 @@ TEST_CASE(
     lost.invitation = secret_of(9);
     CHECK(world.fate(world.ask(world.follower(), Invited{lost})) == "accepted");
     world.run(2s);
-    CHECK(world.state(1).member(id(4))->standing == AgreedMember::Standing::invited);
+    CHECK(world.state(1).member(id(4))->join_state == AgreedMember::JoinState::invited);
     CHECK(world.fate(world.ask(world.follower(), reinvited(newcomer(4)))) == "accepted");
     REQUIRE(settles(world));
     CHECK(voting(world.state(1)) == std::vector{1, 2, 3, 4});
@@ -95,7 +95,7 @@ TEST_CASE("agreement: nobody gives up a vote for one who is not there to take it
     CHECK(world.fate(world.ask(id(2), Invited{witness(6)})) == "accepted");
     REQUIRE(world.run_until(5s, [&] {
         const AgreedMember* sixth = world.state(1).member(id(6));
-        return sixth->standing == AgreedMember::Standing::joined;
+        return sixth->join_state == AgreedMember::JoinState::joined;
     }));
     if (world.state(1).member(id(6))->votes == Vote::no) world.isolate(id(6));
     const std::size_t before = voting(world.state(1)).size();
@@ -114,7 +114,7 @@ TEST_CASE("agreement: one who joined and died holds up nobody else's vote") {
     const RequestId invited = world.ask(world.coordinator(), Invited{newcomer(4)});
     REQUIRE(world.run_until(10s, [&] {
         const AgreedMember* fourth = world.state(1).member(id(4));
-        return fourth != nullptr && fourth->standing == AgreedMember::Standing::joined;
+        return fourth != nullptr && fourth->join_state == AgreedMember::JoinState::joined;
     }));
     world.crash(id(4));
     world.run(2s);
@@ -201,7 +201,7 @@ TEST_CASE("agreement: the last vote is not given up") {
     silent.may_vote = Vote::no;
     CHECK(world.fate(world.ask(id(1), Invited{silent})) == "accepted");
     world.run(5s);
-    CHECK(world.state(1).member(id(2))->standing == AgreedMember::Standing::joined);
+    CHECK(world.state(1).member(id(2))->join_state == AgreedMember::JoinState::joined);
     CHECK(world.fate(world.ask(id(2), Removed{id(1), key(2)})) == "last-member");
     CHECK(world.fault() == "");
 }
@@ -358,10 +358,10 @@ TEST_CASE("agreement: who does not understand the keys of now has not joined") {
     showing.asked_by = id(4);
     world.inject(leader, id(4), Channel::request, encode(Request(showing)));
     world.run(3s);
-    CHECK(world.state(leader.value).member(id(4))->standing == AgreedMember::Standing::invited);
+    CHECK(world.state(leader.value).member(id(4))->join_state == AgreedMember::JoinState::invited);
     world.give_token(id(4), leader);
     REQUIRE(settles(world));
-    CHECK(world.state(4).member(id(4))->standing == AgreedMember::Standing::joined);
+    CHECK(world.state(4).member(id(4))->join_state == AgreedMember::JoinState::joined);
     CHECK(world.fault() == "");
 }
 

@@ -90,7 +90,7 @@ TEST_CASE("requests: a recovery is agreed on by nobody, whoever asks for it") {
         const Recovered said{.generation = world.state(1).generation + 1,
                              .survivor = asker,
                              .key = key(200),
-                             .person = "root"};
+                             .user = "root"};
         CHECK(world.fate(world.ask(asker, said), 1s) == "refused: malformed");
     }
     world.run(1s);
@@ -249,7 +249,7 @@ TEST_CASE("space: without room a member takes no part, says so, and comes back")
     const MemberId full = world.follower();
     const int number = full.value;
     world.tell_space(full, Space::low);
-    CHECK(world.member(number).frozen());
+    CHECK(world.member(number).is_suspended());
     CHECK(world.member(number).coordinator() == no_member_id);
     const RequestId request = world.ask(full, ArmedSet{Armed::yes}, 10s);
     const std::uint64_t index = world.state(number).index;

@@ -47,7 +47,7 @@ OwnStatus second() {
 
 void condemn(ClusterState& state, Receipt receipt = Receipt::none) {
     state.member(id(2))->condemnation = {
-        .index = 17, .incarnation = boot, .testifiers = {}, .receipt = receipt, .person = {}};
+        .index = 17, .incarnation = boot, .testifiers = {}, .receipt = receipt, .user = {}};
 }
 
 // ---- Worlds -------------------------------------------------------------------------------------

@@ -201,7 +201,7 @@ std::vector<MemberId> AgreementWorld::unsettled() const {
         const auto known = members_.find(member.id);
         const bool stands = known != members_.end() && known->second.agreement != nullptr &&
                             known->second.agreement->state().index == led.index;
-        const bool joined = member.standing == AgreedMember::Standing::joined;
+        const bool joined = member.join_state == AgreedMember::JoinState::joined;
         if (!stands || !joined || has(voting, member.id) != (member.votes == Vote::yes))
             found.push_back(member.id);
     }
@@ -314,7 +314,7 @@ void AgreementWorld::show_oneself(MemberId id) {
     Member& member = members_.at(id);
     if (member.agreement == nullptr || member.agreement->coordinator() == no_member_id) return;
     const AgreedMember* self = member.agreement->state().member(id);
-    if (self == nullptr || self->standing == AgreedMember::Standing::joined) return;
+    if (self == nullptr || self->join_state == AgreedMember::JoinState::joined) return;
     if (member.shown && !answers_.contains(*member.shown)) return;
     member.shown = ask(id, Joined{id, secret_of(id.value)});
 }
@@ -340,7 +340,7 @@ void AgreementWorld::carry_out(MemberId id, const SendMessage& message) {
 
 /// As the daemon does: until it knows that it is a member, it goes by its token. A newcomer is
 /// given the keys of whoever heard first that it is invited.
-void AgreementWorld::follow(MemberId id) {
+void AgreementWorld::update_from(MemberId id) {
     Member& member = members_.at(id);
     const ClusterState& state = member.agreement->state();
     if (state.member(id) == nullptr) return;
@@ -360,7 +360,7 @@ void AgreementWorld::carry_out(MemberId id, const Applied& applied) {
         member.run == 1)
         violated(id, "told an entry again");
     member.heard.applied.push_back(applied);
-    follow(id);
+    update_from(id);
     const RequestId request = applied.entry.request;
     if (request != RequestId{} && applied.outcome != EntryRefusal::repeated) {
         const HandledRequest now{request, applied.outcome, applied.index};
@@ -371,7 +371,7 @@ void AgreementWorld::carry_out(MemberId id, const Applied& applied) {
 
 void AgreementWorld::carry_out(MemberId id, const StateReplaced&) {
     ++members_.at(id).heard.replaced;
-    follow(id);
+    update_from(id);
 }
 
 /// Whoever is told that it is handled finds it so in the state.

@@ -102,8 +102,8 @@ class AgreementWorld {
         return *members_.at(id(number)).agreement;
     }
     const ClusterState& state(int number) const { return member(number).state(); }
-    bool is_current(MemberId of) const {
-        return member(of.value).is_current(now_ + members_.at(of).clock);
+    bool has_recent_read_barrier(MemberId of) const {
+        return member(of.value).has_recent_read_barrier(now_ + members_.at(of).clock);
     }
     std::vector<MemberId> running() const;
     bool knows(MemberId member) const { return members_.contains(member); }
@@ -167,12 +167,12 @@ class AgreementWorld {
     void wake_due();
     void step(MemberId id, const agreement::Event& event);
     void show_oneself(MemberId id);
-    void follow(MemberId id);
+    void update_from(MemberId id);
     void carry_out(MemberId id, const ledger::Persist& persist);
     void carry_out(MemberId id, const agreement::SendMessage& message);
     void carry_out(MemberId id, const agreement::Applied& applied);
     void carry_out(MemberId id, const agreement::StateReplaced&);
-    void carry_out(MemberId id, const agreement::KeysChanged&) { follow(id); }
+    void carry_out(MemberId id, const agreement::KeysChanged&) { update_from(id); }
     void carry_out(MemberId id, const agreement::Answered& answered);
     void carry_out(MemberId, const agreement::CoordinatorChanged&) {}
     void carry_out(MemberId id, const agreement::Dismissed&);

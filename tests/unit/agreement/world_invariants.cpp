@@ -28,7 +28,7 @@ void AgreementWorld::note_condemnations(const Applied& applied) {
         condemned_[condemned->member] = {.index = applied.index,
                                          .incarnation = condemned->incarnation,
                                          .testifiers = {},
-                                         .person = {}};
+                                         .user = {}};
     if (const auto* acquitted = std::get_if<Acquitted>(&applied.entry.body))
         condemned_.erase(acquitted->member);
     if (const auto* begun = std::get_if<IncarnationBegun>(&applied.entry.body))
@@ -86,7 +86,7 @@ void AgreementWorld::compare_grants(MemberId id) {
             const bool withheld = std::any_of(told.condemned.begin(), told.condemned.end(), stands);
             granting += told.grants && told.voters == named.voters && !withheld ? 1 : 0;
         }
-        if (granting >= blocking(named.voters.size()))
+        if (granting >= lease_quorum(named.voters.size()))
             violated(id, fmt::format("{} of {} voters grant leases to {}, which entry {} condemns",
                                      granting, named.voters.size(), condemned.value,
                                      condemnation.index));

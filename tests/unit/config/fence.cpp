@@ -67,7 +67,7 @@ TEST_SUITE("config fence") {
         CHECK(device.secrets == "bmc-n1");
         CHECK((device.run_by == std::vector<MemberId>{MemberId(2), MemberId(3)}));
         CHECK(device.timeout == 20s);
-        const FencePlan& plan = read->cluster.members[0].fence;
+        const FenceTopology& plan = read->cluster.members[0].fence;
         CHECK(describe(plan) == "bmc-n1+self, then operator");
         CHECK(plan.delay == 2s);
         CHECK(plan.priority == 9);

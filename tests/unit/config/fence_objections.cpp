@@ -23,10 +23,10 @@ std::string objection(FenceDevice of_n1, FenceDevice of_n2 = {}) {
     for (const MemberId id : {n1, n2}) {
         MemberConfig member;
         member.id = id;
-        member.fence.levels = {FenceLevel{FencePart{.device = id == n1 ? "one" : "two"}}};
+        member.fence.levels = {FenceLevel{FenceMethod{.device = id == n1 ? "one" : "two"}}};
         cluster.members.push_back(member);
     }
-    const auto found = objection_to(of_n1, n1, cluster);
+    const auto found = config_error_of(of_n1, n1, cluster);
     return found ? found->line() : "";
 }
 

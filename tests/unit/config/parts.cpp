@@ -128,7 +128,7 @@ TEST_SUITE("config parts") {
                                Row{PathKind::l2, leg}, Row{PathKind::disk, slot}}) {
             CAPTURE(word(row.kind));
             for (const Address* address : {&ip, &slot, &leg})
-                CHECK(misfit(*address, row.kind).has_value() == (address != &row.fits));
+                CHECK(address_mismatch(*address, row.kind).has_value() == (address != &row.fits));
         }
     }
 

@@ -93,7 +93,7 @@ TEST_CASE("the first entries make a cluster of one member as its files describe 
     CHECK(state.paths[1].fate == "sw-b");
     REQUIRE(state.members.size() == 1);
     CHECK(state.members[0].votes == Vote::yes);
-    CHECK(state.members[0].standing == AgreedMember::Standing::joined);
+    CHECK(state.members[0].join_state == AgreedMember::JoinState::joined);
     CHECK(state.members[0].addresses.size() == 2);
     REQUIRE(state.keys.size() == 1);
     CHECK(state.keys == wire::agreed_keys(keys_file));
@@ -218,7 +218,7 @@ TEST_CASE("a node that is invited already is invited anew, under its number") {
     CHECK((reinvited->role == Role::witness && reinvited->may_vote == Vote::no));
     CHECK(reinvited->addresses.size() == 1);
 
-    state.members.back().standing = AgreedMember::Standing::joined;
+    state.members.back().join_state = AgreedMember::JoinState::joined;
     const auto taken = entry_for(change, state, {});
     REQUIRE(taken.has_value());
     CHECK(std::holds_alternative<Invited>(taken->body));

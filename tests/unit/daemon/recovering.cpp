@@ -58,7 +58,7 @@ const ConfirmedRecovery confirmed{.generation = 2,
                                   .incarnation = self.incarnation,
                                   .boot_tag = self.boot_tag,
                                   .wall_seconds = 1'764'000'000,
-                                  .person = "root"};
+                                  .user = "root"};
 
 /// A node whose cluster is lost, with a file for each thing that a start looks at.
 struct LostCluster {
@@ -133,7 +133,7 @@ TEST_SUITE("daemon: recovering") {
                                           {.generation = 2,
                                            .survivor = MemberId(1),
                                            .key = key,
-                                           .person = "root",
+                                           .user = "root",
                                            .wall_seconds = 5});
         REQUIRE(begun.has_value());
         CHECK(begun->term == ledger::Term(6));
@@ -230,7 +230,7 @@ TEST_SUITE("daemon: recovering") {
     TEST_CASE("a person whose name has no form is refused by the rules, and nothing is lost") {
         const LostCluster lost;
         ConfirmedRecovery then = confirmed;
-        then.person = std::string(name_bytes_max + 1, 'r');
+        then.user = std::string(name_bytes_max + 1, 'r');
         lost.confirm(then);
         const auto recovered = lost.start();
         REQUIRE(recovered.has_value());

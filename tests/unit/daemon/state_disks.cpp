@@ -15,7 +15,7 @@ struct Scene {
 
     /// The state after so many seconds of this evidence.
     std::string_view after(int seconds, const DiskEvidence& evidence) {
-        for (int i = 0; i < seconds; ++i) disk.follow(evidence, now += 1s);
+        for (int i = 0; i < seconds; ++i) disk.update_from(evidence, now += 1s);
         return word(disk.report().state);
     }
 };
@@ -63,7 +63,7 @@ TEST_CASE("state disk: a peer has recovered once it speaks and no longer repeats
     CHECK(word(disks.report(peer).state) == "hanging");
     CHECK_FALSE(disks.has_recovered(peer, start + 5s));
     CHECK(disks.has_recovered(peer, start + 6s));
-    disks.follow(ClusterState{});
+    disks.update_from(ClusterState{});
     CHECK(word(disks.report(peer).state) == "ok");
 }
 

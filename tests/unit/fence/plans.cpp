@@ -33,7 +33,7 @@ std::string why(const Step& step) { return std::get<Conclude>(step).why; }
 
 /// Each end answers the step before; `{}` is the end of a pause. Returns all steps.
 std::string course(CheckFirst look, const std::vector<std::optional<ProcessEnd>>& ends) {
-    OffPlan plan(look);
+    OffOperation plan(look);
     std::string steps = told(plan.begin(60s));
     for (const auto& end : ends)
         steps += " " + told(end ? plan.on_agent_exit(*end, 50s) : plan.paused(50s));
@@ -110,20 +110,20 @@ TEST_CASE("a node is let back to its storage, step by step") {
     };
     for (const Row& row : rows) {
         CAPTURE(row.why);
-        OnPlan plan;
-        std::string steps = told(OnPlan::begin(60s));
+        OnOperation plan;
+        std::string steps = told(OnOperation::begin(60s));
         for (const auto& end : row.ends)
-            steps += " " + told(end ? plan.on_agent_exit(*end, 50s) : OnPlan::paused(50s));
+            steps += " " + told(end ? plan.on_agent_exit(*end, 50s) : OnOperation::paused(50s));
         CHECK(steps == row.expect);
     }
-    OnPlan plan;
+    OnOperation plan;
     plan.on_agent_exit(code(0), 1s);
     CHECK(why(plan.on_agent_exit(off(), pause_min)) ==
           "timed out: on succeeded, but status says off");
 }
 
 TEST_CASE("after a slow off, the confirming status gets the time for a login") {
-    OffPlan plan(CheckFirst::no);
+    OffOperation plan(CheckFirst::no);
     plan.begin(60s);
     ProcessEnd slow = code(0);
     slow.took = 44s;
@@ -131,7 +131,7 @@ TEST_CASE("after a slow off, the confirming status gets the time for a login") {
 }
 
 TEST_CASE("the pauses grow, and a status has a third of what is left") {
-    OffPlan plan(CheckFirst::no);
+    OffOperation plan(CheckFirst::no);
     CHECK(std::get<RunAgent>(plan.begin(60s)).limit == 60s);
     CHECK(std::get<RunAgent>(plan.on_agent_exit(code(0), 30s)).limit == 10s);
     CHECK(std::get<Pause>(plan.on_agent_exit(on(), 29s)).length == pause_min);
@@ -146,7 +146,7 @@ TEST_CASE("the pauses grow, and a status has a third of what is left") {
 }
 
 TEST_CASE("when the time is up, the reason is what was seen last") {
-    OffPlan plan(CheckFirst::no);
+    OffOperation plan(CheckFirst::no);
     plan.begin(10s);
     SUBCASE("before any status") {
         CHECK(why(plan.on_agent_exit(code(0), 0s)) ==
@@ -190,7 +190,7 @@ TEST_CASE("a probe") {
     };
     for (const Row& row : rows) {
         CAPTURE(row.why);
-        ProbePlan plan;
+        ProbeOperation plan;
         std::string steps = told(plan.begin(20s));
         for (const ProcessEnd& end : row.ends) steps += " " + told(plan.on_agent_exit(end, 10s));
         CHECK(steps == row.expect);

@@ -64,7 +64,7 @@ TEST_CASE("fence view: only what the plans have that member ask is kept") {
         view.take(row.by, sight(row.device, false), told.state, start);
         CHECK(view.remote_probes().size() == row.kept);
         told.accept(FencePlanSet{id(3), plan({"pdu-a"})});
-        view.follow(told.state);
+        view.update_from(told.state);
         CHECK(view.remote_probes().empty());
     }
 }

@@ -14,7 +14,7 @@ TEST_CASE("power history: a newer answer or a boot outdates the opposite state")
     const Instant start = Instant{} + 1h;
     Told told = fenced_cluster();
     PowerHistory history;
-    history.follow(told.state, start);
+    history.update_from(told.state, start);
     history.take(id(3), "pdu-a", wire::status_off, start + 2s);
     CHECK(history.is_outdated(id(3), "pdu-a", wire::status_on, start));
     CHECK_FALSE(history.is_outdated(id(3), "pdu-b", wire::status_on, start));
@@ -22,7 +22,7 @@ TEST_CASE("power history: a newer answer or a boot outdates the opposite state")
     CHECK_FALSE(history.is_outdated(id(3), "pdu-a", wire::status_off, start));
 
     told.accept(IncarnationBegun{id(3), Incarnation(5), 50U});
-    history.follow(told.state, start + 3s);
+    history.update_from(told.state, start + 3s);
     CHECK(history.is_outdated(id(3), "pdu-a", wire::status_off, start + 2s));
     CHECK_FALSE(history.is_outdated(id(3), "pdu-a", wire::status_off, start + 4s));
 }

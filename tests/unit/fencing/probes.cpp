@@ -26,7 +26,7 @@ struct Askers {
             state.members.push_back(member);
         }
         for (int node = 2; node <= nodes; ++node)
-            all.try_emplace(node, id(node), node).first->second.follow(state, now);
+            all.try_emplace(node, id(node), node).first->second.update_from(state, now);
         run(6s);
         REQUIRE(counts.size() == all.size());
     }

@@ -45,9 +45,11 @@ struct StorageNode {
     std::string look() {
         std::vector<std::string> words;
         for (bool has_asked = true; has_asked;) {
-            const bool is_current = state().level < 3 ? in_touch : now < confirmed_until;
-            const fencing::Steps steps = decisions.step(
-                {state(), now, is_current, in_touch, in_touch, guests, has_only_own_vms});
+            const bool has_recent_read_barrier =
+                state().level < 3 ? in_touch : now < confirmed_until;
+            const fencing::Steps steps =
+                decisions.step({state(), now, has_recent_read_barrier, in_touch, in_touch, guests,
+                                has_only_own_vms});
             words.insert(words.end(), steps.cancel.size(), "cancel");
             for (const fencing::DeviceCommand& order : steps.run) {
                 last_order = order.id;

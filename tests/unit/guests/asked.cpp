@@ -14,8 +14,8 @@ using namespace inquest::test;
 
 const ThisBoot n1{id(1), Incarnation(4), 40};
 
-wire::CandidateFound domain(int vm, const std::string& disk, std::size_t padding = 0) {
-    wire::CandidateFound found{.name = "vm" + std::to_string(vm), .problems = {}};
+wire::VmLookupResult domain(int vm, const std::string& disk, std::size_t padding = 0) {
+    wire::VmLookupResult found{.name = "vm" + std::to_string(vm), .problems = {}};
     found.uuid = uuid(vm);
     found.memory_mib = 2048;
     found.vcpus = 2;
@@ -27,7 +27,7 @@ wire::CandidateFound domain(int vm, const std::string& disk, std::size_t padding
 wire::VmGuardChange change_of(int vm) { return {.vm = "vm" + std::to_string(vm)}; }
 
 /// As a person's command does it: asks until nothing more is to be said. Result: how often.
-int guard_all(VmsTold& told, const wire::VmGuardChange& change, const wire::CandidateFound& found) {
+int guard_all(VmsTold& told, const wire::VmGuardChange& change, const wire::VmLookupResult& found) {
     for (int sentences = 1;; ++sentences) {
         const VmAnswer next = entry_for(change, told.told.state, n1, &found);
         REQUIRE(next.has_value());
@@ -50,7 +50,7 @@ TEST_CASE("asked guests: a VM is guarded sentence by sentence") {
     CHECK((settings.priority == 7 && settings.memory_mib == 2048 && settings.vcpus == 2));
     CHECK(settings.probes == change.probes);
     CHECK(told.vm(1).target_role == TargetRole::stopped);
-    wire::CandidateFound running = domain(2, "/srv/b");
+    wire::VmLookupResult running = domain(2, "/srv/b");
     running.running = true;
     guard_all(told, change_of(2), running);
     REQUIRE(told.vm(2).owner);
@@ -60,14 +60,14 @@ TEST_CASE("asked guests: a VM is guarded sentence by sentence") {
 TEST_CASE("asked guests: what cannot be guarded is said before anything is asked for") {
     struct Row {
         const char* why;
-        std::function<void(VmsTold&, wire::VmGuardChange&, wire::CandidateFound&)> spoils;
+        std::function<void(VmsTold&, wire::VmGuardChange&, wire::VmLookupResult&)> spoils;
         const char* expect;
     };
     const Row rows[] = {
         {"nobody has shown it",
-         [](VmsTold&, auto&, wire::CandidateFound& found) { found.uuid = {}; }, "has not shown"},
+         [](VmsTold&, auto&, wire::VmLookupResult& found) { found.uuid = {}; }, "has not shown"},
         {"it has a fault",
-         [](VmsTold&, auto&, wire::CandidateFound& found) { found.problems = {"no disk"}; },
+         [](VmsTold&, auto&, wire::VmLookupResult& found) { found.problems = {"no disk"}; },
          "has not shown"},
         {"no such node", [](VmsTold&, auto& change, auto&) { change.nodes = {"n9"}; }, "n9"},
         {"no address", [](VmsTold&, auto& change, auto&) { change.probes = {"web"}; }, "web"},
@@ -75,7 +75,7 @@ TEST_CASE("asked guests: what cannot be guarded is said before anything is asked
          [](VmsTold& told, auto&, auto&) { guard_all(told, change_of(2), domain(2, "/srv/a")); },
          "vm2 writes to the same disk"},
         {"it runs on another node, which may know better",
-         [](VmsTold& told, auto&, wire::CandidateFound& found) {
+         [](VmsTold& told, auto&, wire::VmLookupResult& found) {
              guard_all(told, change_of(1), found);
              told.accept(VmTargetSet{uuid(1), TargetRole::running});
              told.accept(given(1, 2));
@@ -86,7 +86,7 @@ TEST_CASE("asked guests: what cannot be guarded is said before anything is asked
         CAPTURE(row.why);
         VmsTold told;
         wire::VmGuardChange change = change_of(1);
-        wire::CandidateFound found = domain(1, "/srv/a");
+        wire::VmLookupResult found = domain(1, "/srv/a");
         row.spoils(told, change, found);
         const VmAnswer answer = entry_for(change, told.told.state, n1, &found);
         REQUIRE_FALSE(answer.has_value());
@@ -144,7 +144,7 @@ TEST_CASE("asked guests: what is wanted, and where") {
 TEST_CASE("asked guests: what a cluster below level 3 refuses with a reason") {
     VmsTold told;
     const auto is_too_new = [&](const wire::VmGuardChange& change, std::size_t padding = 0) {
-        const wire::CandidateFound found = domain(1, "/srv/a", padding);
+        const wire::VmLookupResult found = domain(1, "/srv/a", padding);
         const VmAnswer next = entry_for(change, told.told.state, n1, &found);
         return !next && next.error().why.ends_with("needs release 0.4 on all nodes");
     };
@@ -163,7 +163,7 @@ TEST_CASE("asked guests: options change from any node, and the definition stays"
     raise_level(told.told);
     told.accept(guarded(1));
     told.accept(given(1, 3));
-    const wire::CandidateFound stale = domain(1, "/srv/old");
+    const wire::VmLookupResult stale = domain(1, "/srv/old");
     guard_all(told, {.vm = "vm1", .on_shutdown = OnShutdown::stay_off, .keeps_definition = true},
               stale);
     guard_all(told, {.vm = "vm1", .priority = 9, .keeps_definition = true}, stale);

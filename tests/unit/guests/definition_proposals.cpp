@@ -88,7 +88,7 @@ TEST_CASE("findings: a backup alerts no person, and a disk that one node reaches
     guests::FindingWatch watch;
     const auto alerts_at = [&](Drift drift) {
         node.cluster.tell(VmDrifted{uuid(1), id(3), Incarnation(4), 1, drift, ""});
-        return watch.follow(node.cluster.told.state, {}, {});
+        return watch.update_from(node.cluster.told.state, {}, {});
     };
     CHECK(alerts_at(Drift::changing).empty());
     CHECK(alerts_at(Drift::unreachable).at(0).kind == "unreachable");

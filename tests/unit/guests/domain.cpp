@@ -1,5 +1,5 @@
 // A VM of this node's hypervisor: asked for piece by piece.
-#include "heartbeat/guests/candidate_inquiry.hpp"
+#include "heartbeat/guests/vm_lookup.hpp"
 
 #include <doctest/doctest.h>
 
@@ -12,8 +12,8 @@ using namespace std::chrono_literals;
 
 const Instant start = Instant{} + 1h;
 
-wire::CandidateFound piece(std::uint32_t offset, const std::string& xml, std::uint64_t digest = 7) {
-    wire::CandidateFound found{.name = "web", .problems = {}};
+wire::VmLookupResult piece(std::uint32_t offset, const std::string& xml, std::uint64_t digest = 7) {
+    wire::VmLookupResult found{.name = "web", .problems = {}};
     found.uuid.fill(std::byte{1});
     found.digest = digest;
     found.definition_bytes = 6;
@@ -22,7 +22,7 @@ wire::CandidateFound piece(std::uint32_t offset, const std::string& xml, std::ui
     return found;
 }
 
-std::uint32_t asked_from(CandidateInquiry& inquiry, Instant now) {
+std::uint32_t asked_from(VmLookup& inquiry, Instant now) {
     const auto wanted = inquiry.due(now);
     REQUIRE(wanted.has_value());
     CHECK(wanted->name == "web");
@@ -32,14 +32,14 @@ std::uint32_t asked_from(CandidateInquiry& inquiry, Instant now) {
 }  // namespace
 
 TEST_CASE("domain inquiry: nobody asks, and nobody is asked") {
-    CandidateInquiry inquiry;
+    VmLookup inquiry;
     CHECK_FALSE(inquiry.due(start));
     inquiry.take(piece(0, "abcdef"), start);
     CHECK(inquiry.known("web") == nullptr);
 }
 
 TEST_CASE("domain inquiry: piece after piece, until it is whole") {
-    CandidateInquiry inquiry;
+    VmLookup inquiry;
     CHECK(inquiry.about("web", start) == nullptr);
     CHECK(asked_from(inquiry, start) == 0);
     CHECK_FALSE(inquiry.due(start + 100ms));
@@ -49,7 +49,7 @@ TEST_CASE("domain inquiry: piece after piece, until it is whole") {
     CHECK(asked_from(inquiry, start + 1s) == 3);
     inquiry.take(piece(3, "def"), start + 2s);
     CHECK_FALSE(inquiry.due(start + 2s));
-    const wire::CandidateFound* whole = inquiry.about("web", start + 2s);
+    const wire::VmLookupResult* whole = inquiry.about("web", start + 2s);
     REQUIRE(whole != nullptr);
     CHECK(whole->definition == "abcdef");
     CHECK(inquiry.known("web") == whole);
@@ -57,7 +57,7 @@ TEST_CASE("domain inquiry: piece after piece, until it is whole") {
 }
 
 TEST_CASE("domain inquiry: a domain that was changed meanwhile is asked for anew") {
-    CandidateInquiry inquiry;
+    VmLookup inquiry;
     inquiry.about("web", start);
     inquiry.take(piece(0, "abc"), start);
     inquiry.take(piece(3, "xyz", 8), start);
@@ -66,7 +66,7 @@ TEST_CASE("domain inquiry: a domain that was changed meanwhile is asked for anew
 }
 
 TEST_CASE("domain inquiry: a piece that comes twice loses nothing") {
-    CandidateInquiry inquiry;
+    VmLookup inquiry;
     inquiry.about("web", start);
     inquiry.take(piece(0, "abc"), start);
     inquiry.take(piece(0, "abc"), start);
@@ -74,7 +74,7 @@ TEST_CASE("domain inquiry: a piece that comes twice loses nothing") {
 }
 
 TEST_CASE("domain inquiry: an old answer is no answer, but is known") {
-    CandidateInquiry inquiry;
+    VmLookup inquiry;
     inquiry.about("web", start);
     inquiry.take(piece(0, "abcdef"), start);
     CHECK(inquiry.about("web", start + 1s) != nullptr);

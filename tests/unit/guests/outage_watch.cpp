@@ -36,7 +36,7 @@ struct Scene {
         Texts texts;
         for (const Instant end = now + length; now < end; now += 1s) {
             view.take(id(node), sight, now);
-            for (const auto& change : watch.follow(state(), view, {}, now, 1000))
+            for (const auto& change : watch.update_from(state(), view, {}, now, 1000))
                 texts.push_back(change.text);
         }
         return texts;
@@ -56,12 +56,14 @@ TEST_CASE("outage: the bound follows the timings and the slowest node's fencing 
     state.timing = Timing::founding();
     const auto seconds = [&] { return outage_bound(state) / 1s; };
     CHECK(seconds() == 45 + 40 + 60);
-    const auto device = [](const char* name) { return FencePart{FencePart::Kind::device, name}; };
-    FencePlan& plan = state.member(id(3))->fence;
+    const auto device = [](const char* name) {
+        return FenceMethod{FenceMethod::Kind::device, name};
+    };
+    FenceTopology& plan = state.member(id(3))->fence;
     plan.levels = {{device("pdu-a"), device("pdu-b")}};
     CHECK(seconds() == 45 + 65 + 60);
-    plan.levels.push_back({{FencePart::Kind::self_fencing, ""}});
-    plan.levels.push_back({{FencePart::Kind::operator_confirmed, ""}});
+    plan.levels.push_back({{FenceMethod::Kind::self_fencing, ""}});
+    plan.levels.push_back({{FenceMethod::Kind::operator_confirmed, ""}});
     plan.delay = 7s;
     CHECK(seconds() == 45 + 7 + 65 + 40 + 60);
     state.timing.boot_grace = 5min;

@@ -65,7 +65,8 @@ TEST_CASE("storage: each change is told once") {
     StorageWatch watch;
     const auto changes = [&](Duration later = 0s) {
         std::vector<std::string> nodes;
-        for (const auto& change : watch.follow(scene.told.told.state, scene.view, start + later))
+        for (const auto& change :
+             watch.update_from(scene.told.told.state, scene.view, start + later))
             nodes.push_back(change.node + (change.error.empty() ? " well" : " ill"));
         return nodes;
     };

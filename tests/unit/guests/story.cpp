@@ -246,7 +246,7 @@ TEST_CASE("guest view: a member's words count for five seconds, and for one boot
     view.take(id(1), sight, start);
     CHECK(view.vm(id(1), uuid(1), start) == nullptr);
     view.take(id(9), sight, start);
-    view.follow(told.told.state);
+    view.update_from(told.told.state);
     CHECK(view.room(id(9), start) == nullptr);
     CHECK(view.room(id(1), start) != nullptr);
 }

@@ -156,7 +156,7 @@ TEST_SUITE("sim.whatif") {
         CHECK(killed.fails_over_after > 2800ms);
         CHECK(killed.fails_over_after < 3500ms);
         CHECK(of.effects[0].fails_over_after == 0ms);
-        CHECK(of.votes_together == 2);
+        CHECK(of.partition_votes == 2);
         CHECK(of.voters == 3);
         CHECK(of.effects[0].after == 0ms);
     }
@@ -165,7 +165,7 @@ TEST_SUITE("sim.whatif") {
         for (const Fault& fault : {off("sw-b"), cut("n3", "lan-a")}) {
             const Case of = what_if(three_by_two(), {fault});
             CHECK(verdicts(of) == std::vector(3, Verdict::degraded));
-            CHECK(of.votes_together == 3);
+            CHECK(of.partition_votes == 3);
             CHECK(of.costs == List{});
         }
     }
@@ -190,7 +190,7 @@ TEST_SUITE("sim.whatif") {
             cluster_of({{"lan-a", "sw-a"}, {"lan-b", "sw-a"}}, {{0, 1}, {0, 1}, {0, 1}});
         const Case of = what_if(cluster, {off("sw-a")});
         CHECK(verdicts(of) == std::vector(3, Verdict::isolated));
-        CHECK(of.votes_together == 1);
+        CHECK(of.partition_votes == 1);
         CHECK(has(of.costs,
                   "n1, n2 and n3 no longer hear each other: all their paths depend on "
                   "sw-a: add a path over another switch"));
@@ -225,7 +225,7 @@ TEST_SUITE("sim.whatif") {
             what_if(cluster, {cut("n1", "lan-a"), cut("n2", "lan-a"), cut("n3", "lan-b"),
                               cut("n4", "lan-b"), cut("n5", "lan-b")});
         CHECK(of.quorate);
-        CHECK(of.votes_together == 3);
+        CHECK(of.partition_votes == 3);
         CHECK(of.costs == List{"the cluster is cut into parts that do not hear each other: the "
                                "part with the quorum would fail over n1 and n2"});
     }
@@ -233,7 +233,7 @@ TEST_SUITE("sim.whatif") {
     TEST_CASE("nobody is left to say anything") {
         const Case of = what_if(cluster_of(two_paths, {{0, 1}, {0, 1}}), {kill("n1"), kill("n2")});
         CHECK_FALSE(of.effects[0].verdict);
-        CHECK(of.votes_together == 0);
+        CHECK(of.partition_votes == 0);
         CHECK(of.costs == List{"no node is left"});
     }
 

@@ -25,7 +25,7 @@ const std::string locked =
 }  // namespace
 
 TEST_CASE("consoles: the ledger's XML has no password, and starts the consoles shut") {
-    const wire::CandidateFound answer = found({.name = "web", .definition = locked}, 0);
+    const wire::VmLookupResult answer = found({.name = "web", .definition = locked}, 0);
     CHECK(answer.problems.empty());
     for (const std::string& agreed : {answer.definition, as_guarded(locked)}) {
         CHECK_FALSE(has(agreed, "cret"));

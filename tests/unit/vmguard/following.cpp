@@ -377,7 +377,7 @@ TEST_CASE("offer: names what hinders a domain, and what other nodes would lack")
         CAPTURE(row.devices);
         const Enrollment enrollment{.candidate = {.name = "web", .definition = vm(row.devices)},
                                     .allows_media = true};
-        const wire::CandidateFound answer =
+        const wire::VmLookupResult answer =
             assess_enrollment(libvirt_xml(), enrollment, 0, identity_of);
         CHECK(says(answer.problems, row.problem));
         CHECK(says(answer.notes, row.note));

@@ -122,13 +122,13 @@ TEST_CASE("libvirt: an abort stops a move that has not begun, and no later one")
     Migrations migrations;
     migrations.add(web);
     migrations.abort(web);
-    CHECK_FALSE(migrations.launch(web));
-    CHECK(migrations.launched().empty());
+    CHECK_FALSE(migrations.try_start(web));
+    CHECK(migrations.started_vms().empty());
     migrations.end(web);
     migrations.abort(web);
     migrations.add(web);
-    CHECK(migrations.launch(web));
-    CHECK(migrations.launched().contains(web));
+    CHECK(migrations.try_start(web));
+    CHECK(migrations.started_vms().contains(web));
 }
 
 TEST_CASE("peer tests: an owner tests each peer, a bad one more often") {
@@ -137,15 +137,15 @@ TEST_CASE("peer tests: an owner tests each peer, a bad one more often") {
     wire::DesiredState duty;
     duty.peers = {n2, n3};
     PeerTests tests;
-    tests.follow(duty);
+    tests.update_from(duty);
     CHECK(tests.begin_due(noon).empty());
     duty.vms.push_back({.uuid = web, .goal = wire::VmGoal::run});
-    tests.follow(duty);
+    tests.update_from(duty);
     CHECK(tests.begin_due(noon) == Peers{n2, n3});
     CHECK(tests.begin_due(noon).empty());
     tests.finish(n2, std::nullopt, noon);
     tests.finish(n3, Error{"refused"}, noon);
-    tests.follow(duty);
+    tests.update_from(duty);
     CHECK(tests.results() == std::vector<wire::PeerConnection>{{"n2", ""}, {"n3", "refused"}});
     CHECK(tests.begin_due(noon + 1min) == Peers{n3});
     CHECK(tests.begin_due(noon + 5min) == Peers{n2});
@@ -154,9 +154,9 @@ TEST_CASE("peer tests: an owner tests each peer, a bad one more often") {
     CHECK(tests.begin_due(noon + 5min) == Peers{n2});
     tests.finish(n2, std::nullopt, noon + 5min);
     duty.peers = {n3};
-    tests.follow(duty);
+    tests.update_from(duty);
     duty.peers = {n2, n3};
-    tests.follow(duty);
+    tests.update_from(duty);
     CHECK(tests.begin_due(noon + 5min) == Peers{n2});
 }
 

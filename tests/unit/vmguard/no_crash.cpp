@@ -130,7 +130,7 @@ TEST_CASE("no crash: a node rests after a start that lacked something, until tha
     node.wait(11s);
     node.ends(End::destroyed);
     node.finish(VmAction::start, Error{"an error of unknown words"});
-    CHECK(node.reports().back() == What::lacking);
+    CHECK(node.reports().back() == What::missing_prerequisite);
     node.say(Goal::unowned, 4, 1h);
     node.wait(20s);
     CHECK(node.finds(Fault::backing_off));

@@ -128,7 +128,7 @@ TEST_CASE("a domain with 256 disks fits into the ledger, and a refusal names siz
     const std::string defined = domain(disks), agreed = as_guarded(defined);
     REQUIRE(defined.size() > limits_at(2).definition_bytes_of_vm);
     CHECK(agreed.size() <= limits_at(2).definition_bytes_of_vm);
-    const wire::CandidateFound answer = found({.name = "web", .definition = defined}, 0);
+    const wire::VmLookupResult answer = found({.name = "web", .definition = defined}, 0);
     CHECK(answer.problems.empty());
     CHECK(answer.definition_bytes == agreed.size());
     CHECK(inquest::domain::disks_of(agreed) == inquest::domain::disks_of(defined));
@@ -146,16 +146,16 @@ TEST_CASE("whoever would guard a domain is told all that hinders it") {
     Candidate candidate{.name = "web",
                         .definition = domain("<graphics type='vnc' passwd='secret'/>")};
     candidate.live = domain("<disk><driver cache='writeback'/></disk>");
-    const wire::CandidateFound hindered = found(candidate, 0);
+    const wire::VmLookupResult hindered = found(candidate, 0);
     CHECK(hindered.problems.size() == 1);
     CHECK(hindered.definition.find("secret") == std::string::npos);
 
     candidate = {
         .name = "web", .definition = domain(""), .running = true, .memory_mib = 2048, .vcpus = 2};
-    const wire::CandidateFound whole = found(candidate, 0);
+    const wire::VmLookupResult whole = found(candidate, 0);
     CHECK(whole.problems.empty());
     CHECK(whole.uuid == *parse_uuid(web));
-    const wire::CandidateFound rest = found(candidate, 10);
+    const wire::VmLookupResult rest = found(candidate, 10);
     CHECK(rest.definition == whole.definition.substr(10));
     CHECK(rest.digest == whole.digest);
     CHECK(found(candidate, 1'000'000).definition.empty());

@@ -152,7 +152,7 @@ TEST_CASE("the layout is the one that the header documents") {
                                          0,
                                          0,
                                          0,
-                                         0,  // electorate
+                                         0,  // voter set
                                          2,
                                          0,
                                          7,
@@ -460,7 +460,7 @@ TEST_CASE("a beat is sound only if it has a form") {
          [](Beat& beat) {
              beat.row[0].cells[0] = {PathState::fresh, BlindReason::off};
          }},
-        {"off", true, [](Beat& beat) { beat.row[0].cells[0] = off_cell; }},
+        {"off", true, [](Beat& beat) { beat.row[0].cells[0] = off_status; }},
         {"a peer never heard", true, 
          [](Beat& beat) {
              beat.row[0].incarnation = {};
@@ -468,11 +468,11 @@ TEST_CASE("a beat is sound only if it has a form") {
          }},
         {"a grant to a peer never heard", false, [](Beat& beat) { beat.row[0].incarnation = {}; }},
         {"a grant for no session", false, [](Beat& beat) { beat.row[0].grant->session = {}; }},
-        {"grants among nobody", false, [](Beat& beat) { beat.electorate.clear(); }},
+        {"grants among nobody", false, [](Beat& beat) { beat.voter_set.clear(); }},
         {"voters out of order", false,
-         [](Beat& beat) { std::swap(beat.electorate[0], beat.electorate[1]); }},
-        {"a voter twice", false, [](Beat& beat) { beat.electorate[1] = beat.electorate[0]; }},
-        {"among others alone", false, [](Beat& beat) { beat.electorate[0] = MemberId{7}; }},
+         [](Beat& beat) { std::swap(beat.voter_set[0], beat.voter_set[1]); }},
+        {"a voter twice", false, [](Beat& beat) { beat.voter_set[1] = beat.voter_set[0]; }},
+        {"among others alone", false, [](Beat& beat) { beat.voter_set[0] = MemberId{7}; }},
     };
     // clang-format on
     for (const Row& row : rows) {

@@ -81,7 +81,7 @@ inline Beat calm_beat(std::size_t members, std::uint8_t paths) {
     beat.config_hash = 0xc0ff1600;
     beat.paths = paths;
     for (std::uint16_t id = 1; id <= std::min<std::size_t>(members, 3); ++id)
-        beat.electorate.push_back(MemberId{id});
+        beat.voter_set.push_back(MemberId{id});
     beat.row.resize(members - 1);
     for (std::size_t i = 0; i < beat.row.size(); ++i) {
         PeerRow& row = beat.row[i];
@@ -91,7 +91,7 @@ inline Beat calm_beat(std::size_t members, std::uint8_t paths) {
         row.echo = Echo{999, 1'000'000};
         row.grant = Grant{Session{3}, Sequence{998}};
         row.cells.resize(paths);
-        for (Cell& cell : row.cells) cell = {PathState::fresh, BlindReason::none};
+        for (PathStatus& cell : row.cells) cell = {PathState::fresh, BlindReason::none};
     }
     drop_surplus_answers(beat);
     return beat;
@@ -116,7 +116,7 @@ class BeatMaker {
         beat.goodbye = coin();
         beat.stalled = coin();
         if (coin()) name_voters(beat);
-        beat.restarting = !beat.goodbye && beat.electorate.empty() && coin();
+        beat.restarting = !beat.goodbye && beat.voter_set.empty() && coin();
         const std::size_t rows = number(members_max);
         while (beat.row.size() < rows) add_row(beat);
         drop_surplus_answers(beat);
@@ -139,7 +139,7 @@ class BeatMaker {
         return other;
     }
 
-    Cell any_cell() {
+    PathStatus any_cell() {
         const auto state = static_cast<PathState>(number(path_states));
         if (state != PathState::blind) return {state, BlindReason::none};
         return {state, static_cast<BlindReason>(1 + number(blind_reasons - 1))};
@@ -149,7 +149,7 @@ class BeatMaker {
         std::set<MemberId> voters{beat.sender};
         const std::size_t wanted = 1 + number(voters_max);
         while (voters.size() < wanted) voters.insert(any_member());
-        for (const MemberId voter : voters) beat.electorate.push_back(voter);
+        for (const MemberId voter : voters) beat.voter_set.push_back(voter);
     }
 
     void add_row(Beat& beat) {
@@ -166,7 +166,7 @@ class BeatMaker {
             row.echo = Echo{static_cast<std::uint16_t>(random_.next()),
                             static_cast<std::uint32_t>(random_.next())};
         }
-        if (!beat.electorate.empty() && row.incarnation != Incarnation{} && coin())
+        if (!beat.voter_set.empty() && row.incarnation != Incarnation{} && coin())
             row.grant = Grant{Session{not_zero()}, Sequence{random_.next()}};
         for (int i = 0; i < beat.paths; ++i) row.cells.push_back(any_cell());
         beat.row.push_back(row);

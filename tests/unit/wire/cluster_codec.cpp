@@ -61,19 +61,19 @@ FenceDevice largest_device(const std::string& name) {
     return device;
 }
 
-FencePlan largest_plan() {
-    FencePlan plan{.levels = {}, .delay = Duration(19), .priority = 255, .fate = {}};
+FenceTopology largest_plan() {
+    FenceTopology plan{.levels = {}, .delay = Duration(19), .priority = 255, .fate = {}};
     plan.fate = std::string(name_bytes_max, 'f');
-    const FencePart part{FencePart::Kind::device, std::string(fence_name_bytes_max, 'd')};
+    const FenceMethod part{FenceMethod::Kind::device, std::string(fence_name_bytes_max, 'd')};
     plan.levels = std::vector<FenceLevel>(fence_levels_max, FenceLevel(fence_parts_max, part));
-    plan.levels.back().back() = {FencePart::Kind::self_fencing, ""};
+    plan.levels.back().back() = {FenceMethod::Kind::self_fencing, ""};
     return plan;
 }
 
 FenceAttempt largest_attempt() {
     FenceAttempt attempt{.index = 99, .fence_level = 3, .tasks = {}, .wall_seconds = -3};
     for (std::size_t i = 0; i < fence_parts_max; ++i)
-        attempt.tasks.push_back({.part = {FencePart::Kind::device, "bmc"},
+        attempt.tasks.push_back({.part = {FenceMethod::Kind::device, "bmc"},
                                  .proves = FenceProof::storage,
                                  .by = id(7),
                                  .result = static_cast<FenceStatus>(i % fence_statuses),
@@ -218,7 +218,7 @@ std::vector<ClusterEntry> one_of_each() {
     add(EnforcementSet{id(53), Incarnation(54), 15, Enforcement::off});
     add(PowerReported{id(58), Incarnation(59), {.name = "bmc", .agent = "fence_ipmilan"}, true});
     add(MaintenanceSet{id(55), Maintenance::on, true});
-    add(Condemned{.member = id(56), .person = "p", .is_confirmed_off = true});
+    add(Condemned{.member = id(56), .user = "p", .is_confirmed_off = true});
     add(FenceBegun{.member = id(57), .reported_off = true});
     add(Acquitted{id(47), 12, Duration(13)});
     add(FencePlanSet{id(48), {.any_outlet_suffices = true}});
@@ -257,7 +257,7 @@ ClusterState full_state() {
                                              .testifiers = all_testifiers(),
                                              .wall_seconds = -9,
                                              .receipt = static_cast<Receipt>(number % receipts),
-                                             .person = std::string(name_bytes_max, 'p'),
+                                             .user = std::string(name_bytes_max, 'p'),
                                              .hold_lifted = i % 2 == 0,
                                              .attempts = 65535,
                                              .attempt = largest_attempt()};
@@ -304,7 +304,7 @@ ClusterState state_of_level_3() {
     ClusterState state = newest_state();
     for (AgreedMember& member : state.members) {
         member.unfencings.assign(open_unfencings_max, {"san", {5, fence_timeout_max}});
-        member.loss_index = 6;
+        member.revocation_index = 6;
         member.reported_on = {"bmc", "pdu"};
         member.fence.any_outlet_suffices = true;
         member.condemnation->abandoned = OpenOrder{7, Duration(8)};
@@ -517,7 +517,7 @@ TEST_CASE("cluster codec: damaged bytes are refused, or have one form") {
     const std::vector<ClusterEntry> entries = one_of_each();
     ClusterState agreed = cluster_of(4).state;
     agreed.members[2].self_fencing = SelfFencing{watchdog(1), Duration(5)};
-    agreed.members[3].condemnation = {.index = 7, .testifiers = all_testifiers(), .person = "p"};
+    agreed.members[3].condemnation = {.index = 7, .testifiers = all_testifiers(), .user = "p"};
     const Bytes state = wire::encode(agreed);
     Random random(1);
     int taken = 0;

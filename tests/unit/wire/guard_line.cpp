@@ -76,7 +76,7 @@ TEST_CASE("what inquestd tells the guard is the same on both sides") {
                                               definition_bytes_max,
                                               definition_bytes_max - definition_piece_bytes_max,
                                               std::string(definition_piece_bytes_max, 'x')}},
-        {"somebody wants to guard it", CandidateRequest{"web", 32'768}},
+        {"somebody wants to guard it", VmLookupRequest{"web", 32'768}},
     };
     for (const Row& row : rows) {
         CAPTURE(row.why);
@@ -99,7 +99,7 @@ TEST_CASE("what the guard tells inquestd is the same on both sides") {
         {"all that can be said", presence_of(guarded_vms_max, reported_failures_max)},
         {"it lacks a domain", DefinitionChunkRequest{uuid(3), 77, 32'768}},
         {"there is one",
-         CandidateFound{
+         VmLookupResult{
              "web", {"disk vda is a local file"}, uuid(3), true, 2048, 4, 77, 12, 9, "</>"}},
         {"a VM has changed",
          DefinitionProposal{
@@ -109,7 +109,7 @@ TEST_CASE("what the guard tells inquestd is the same on both sides") {
          Preflight{std::vector<VmFault>(
              reported_faults_max,
              {VmFault::What::stays_crashed, std::string(vm_fault_bytes_max, 'f'), uuid(3)})}},
-        {"there is none", CandidateFound{.name = "web", .problems = {"no domain has that name"}}},
+        {"there is none", VmLookupResult{.name = "web", .problems = {"no domain has that name"}}},
     };
     for (const Row& row : rows) {
         CAPTURE(row.why);
@@ -187,7 +187,7 @@ TEST_CASE("a lease ends by whichever clock says so first") {
     const LeaseUpdate lease{{at(100s), 90s}, 5s};
     struct Row {
         const char* why;
-        Reading now;
+        ClockSample now;
         Duration left;
     };
     const Row rows[] = {

@@ -25,16 +25,16 @@ Request token(const char* node) {
     return made;
 }
 
-Request about_vm(Verb verb, const char* person) {
+Request about_vm(Verb verb, const char* user) {
     Request made = request(verb);
     made.vm = "web";
-    made.person = person;
+    made.user = user;
     return made;
 }
 
 Request recovering() {
     Request made = request(Verb::recover);
-    made.recovery = RecoveryOrder{.cluster = "lab", .generation = 1, .entry = 17, .person = "root"};
+    made.recovery = RecoveryOrder{.cluster = "lab", .generation = 1, .entry = 17, .user = "root"};
     return made;
 }
 
@@ -220,7 +220,7 @@ TEST_CASE("deep nesting is refused like anything else") {
 }
 
 TEST_CASE("a refusal is the same on both sides") {
-    const Complaint complaint{"explain n9", "no such node", "inquest status lists the nodes"};
+    const ErrorMessage complaint{"explain n9", "no such node", "inquest status lists the nodes"};
     const ErrorReply reply{complaint, Exit::failed};
     const std::string text = to_text(reply);
     CHECK(text == R"({"error":{"remedy":"inquest status lists the nodes","what":"explain n9",)"
@@ -231,7 +231,7 @@ TEST_CASE("a refusal is the same on both sides") {
 }
 
 TEST_CASE("a refusal is written whatever is in it") {
-    const Complaint complaint{"what\n\"", "\xff", ""};
+    const ErrorMessage complaint{"what\n\"", "\xff", ""};
     const ErrorReply reply{complaint, Exit::not_permitted};
     const auto parsed = parse_error_reply(to_text(reply));
     REQUIRE(parsed.has_value());

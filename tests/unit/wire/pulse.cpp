@@ -58,7 +58,7 @@ TEST_SUITE("wire.pulse") {
     TEST_CASE("half of one turn and half of the next is no pulse") {
         const Keyring keyring = keyring_of("lab");
         Pulse next = pulse;
-        ++next.turns;
+        ++next.iterations;
         PulseBytes torn = written(keyring);
         const PulseBytes later = written(keyring, next);
         for (std::size_t i = 0; i < 32; ++i) torn[i] = later[i];

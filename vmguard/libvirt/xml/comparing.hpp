@@ -1,8 +1,8 @@
 // Compares and combines the XML of one domain: as agreed, as defined in libvirt, and as it runs.
-// rules/format.hpp says what each function returns.
+// rules/driver_traits.hpp says what each function returns.
 #pragma once
 
-#include "vmguard/rules/format.hpp"
+#include "vmguard/rules/driver_traits.hpp"
 
 #include <cstdint>
 #include <set>

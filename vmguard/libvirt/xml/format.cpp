@@ -11,7 +11,7 @@
 namespace inquest::vmguard {
 namespace {
 
-class LibvirtXml final : public Format {
+class LibvirtXml final : public DriverTraits {
  public:
     std::vector<domain::Disk> disks_of(Text xml) const override { return domain::disks_of(xml); }
     Size size_of(Text xml) const override { return vmguard::size_of(xml); }
@@ -42,7 +42,7 @@ class LibvirtXml final : public Format {
     tl::expected<std::string, std::string> startable(Text xml, const VmUuid& uuid) const override {
         return vmguard::startable(xml, uuid);
     }
-    wire::CandidateFound found(const Candidate& candidate, std::uint32_t offset) const override {
+    wire::VmLookupResult found(const Candidate& candidate, std::uint32_t offset) const override {
         return vmguard::found(candidate, offset);
     }
     bool was_handed_over(Text live) const override { return live.find(handover_uri) != Text::npos; }
@@ -63,7 +63,7 @@ class LibvirtXml final : public Format {
 
 }  // namespace
 
-const Format& libvirt_xml() {
+const DriverTraits& libvirt_xml() {
     static constexpr LibvirtXml format;
     return format;
 }

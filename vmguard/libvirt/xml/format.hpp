@@ -1,10 +1,10 @@
 // libvirt's domain XML as the rules of the guard see it.
 #pragma once
 
-#include "vmguard/rules/format.hpp"
+#include "vmguard/rules/driver_traits.hpp"
 
 namespace inquest::vmguard {
 
-const Format& libvirt_xml();
+const DriverTraits& libvirt_xml();
 
 }  // namespace inquest::vmguard

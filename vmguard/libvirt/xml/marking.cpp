@@ -160,8 +160,8 @@ std::optional<Error> wrong_disk(const ActionRequest& start, const domain::Identi
     return std::nullopt;
 }
 
-wire::CandidateFound found(const Candidate& candidate, std::uint32_t offset) {
-    wire::CandidateFound found{.name = candidate.name,
+wire::VmLookupResult found(const Candidate& candidate, std::uint32_t offset) {
+    wire::VmLookupResult found{.name = candidate.name,
                                .running = candidate.running,
                                .memory_mib = candidate.memory_mib,
                                .vcpus = candidate.vcpus};

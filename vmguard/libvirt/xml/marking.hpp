@@ -44,6 +44,6 @@ std::optional<Error> wrong_disk(const ActionRequest& start, const domain::Identi
 
 /// The answer to `inquest vm guard`: all problems of the VM, and the piece from `offset` on of the
 /// XML that the ledger will store.
-wire::CandidateFound found(const Candidate& candidate, std::uint32_t offset);
+wire::VmLookupResult found(const Candidate& candidate, std::uint32_t offset);
 
 }  // namespace inquest::vmguard

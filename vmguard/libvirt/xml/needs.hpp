@@ -5,7 +5,7 @@
 #pragma once
 
 #include "heartbeat/wire/local/guard_line.hpp"
-#include "vmguard/rules/format.hpp"
+#include "vmguard/rules/driver_traits.hpp"
 #include "vmguard/rules/hypervisor.hpp"
 
 #include <cstdint>

@@ -73,7 +73,7 @@ std::string cause_in(std::string_view message, std::size_t bytes_max) {
         while (dropped < cause.size() && (cause[dropped] & 0xc0) == 0x80) ++dropped;
         cause.replace(0, dropped, cut);
     }
-    return wire::presentable(cause, bytes_max);
+    return wire::sanitize(cause, bytes_max);
 }
 
 }  // namespace inquest::vmguard

@@ -115,7 +115,7 @@ TEST_CASE("a route over an unlisted interface is not relied on") {
 }
 
 TEST_CASE("no reset is offered that the watchdog test would refuse") {
-    const wire::Complaint obstacle{"not tested", "a VM runs here", "stop it"};
+    const wire::ErrorMessage obstacle{"not tested", "a VM runs here", "stop it"};
     CHECK(objection_to_reset(recorded_sample("healthy"), obstacle) == "a VM runs here; stop it");
 }
 

@@ -80,7 +80,7 @@ TEST_CASE("cluster rules: paths") {
             {"no fate", PathSet{path_id(2), path("c", "")}, Refusal::malformed},
             {"no port", PathSet{path_id(2), deaf}, Refusal::malformed},
             {"a gap before it", PathSet{path_id(3), path("c", "sw-c")}, Refusal::no_path},
-            {"a name twice", PathSet{path_id(2), path("a", "sw-c")}, Refusal::unsound},
+            {"a name twice", PathSet{path_id(2), path("a", "sw-c")}, Refusal::invalid_state},
             {"over RDMA", PathSet{path_id(2), card}, Refusal::none},
             {"another fate", PathSet{path_id(0), path("a", "sw-x")}, Refusal::none},
             {"switched off, one is left", PathSet{path_id(0), off}, Refusal::none},
@@ -93,7 +93,7 @@ TEST_CASE("cluster rules: paths") {
     told.accept(PathSet{path_id(0), off});
     AgreedPath last = path("b", "sw-b");
     last.admin = Switched::off;
-    CHECK(told.tell(PathSet{path_id(1), last}) == Refusal::unsound);
+    CHECK(told.tell(PathSet{path_id(1), last}) == Refusal::invalid_state);
 }
 
 TEST_CASE("cluster rules: so many paths and no more") {
@@ -118,10 +118,11 @@ TEST_CASE("cluster rules: timings keep their relations") {
             {"another profile", TimingSet{Timing::fast()}, Refusal::none},
             {"as they are", TimingSet{Timing{}}, Refusal::already},
             {"three intervals", TimingSet{edge}, Refusal::none},
-            {"less than three", TimingSet{below}, Refusal::unsound},
-            {"nothing but zeros", TimingSet{{0ms, 0ms, 0ms, 0ms}}, Refusal::unsound},
-            {"so long that sums overflow", TimingSet{{most, most, most, most}}, Refusal::unsound},
-            {"so negative", TimingSet{{least, least, least, least}}, Refusal::unsound},
+            {"less than three", TimingSet{below}, Refusal::invalid_state},
+            {"nothing but zeros", TimingSet{{0ms, 0ms, 0ms, 0ms}}, Refusal::invalid_state},
+            {"so long that sums overflow", TimingSet{{most, most, most, most}},
+             Refusal::invalid_state},
+            {"so negative", TimingSet{{least, least, least, least}}, Refusal::invalid_state},
         },
         cluster_of(3));
 }
@@ -142,15 +143,15 @@ TEST_CASE("cluster rules: invitations") {
              Refusal::none},
             {"longer", Invited{called(4, std::string(name_bytes_max + 1, 'n'))},
              Refusal::malformed},
-            {"no such name can be", Invited{called(4, "N 4")}, Refusal::unsound},
-            {"a word of commands", Invited{called(4, "coordinator")}, Refusal::unsound},
+            {"no such name can be", Invited{called(4, "N 4")}, Refusal::invalid_state},
+            {"a word of commands", Invited{called(4, "coordinator")}, Refusal::invalid_state},
             {"a vote beforehand", with([](auto& m) { m.votes = Vote::yes; }), Refusal::malformed},
             {"joined beforehand",
-             with([](auto& m) { m.standing = AgreedMember::Standing::joined; }),
+             with([](auto& m) { m.join_state = AgreedMember::JoinState::joined; }),
              Refusal::malformed},
             {"a boot beforehand", with([](auto& m) { m.boot_tag = 1; }), Refusal::malformed},
             {"a floor", with([](auto& m) { m.incarnation = Incarnation(7); }), Refusal::none},
-            {"on no path", with([](auto& m) { m.addresses.clear(); }), Refusal::unsound},
+            {"on no path", with([](auto& m) { m.addresses.clear(); }), Refusal::invalid_state},
             {"on one of two", with([](auto& m) { m.addresses.pop_back(); }), Refusal::none},
             {"a path that is not there", with([](auto& m) { m.addresses[1].path = path_id(2); }),
              Refusal::no_path},
@@ -169,7 +170,7 @@ TEST_CASE("cluster rules: invitations") {
              with([](auto& m) { m.addresses[1].address = "192.0.2.2"; }), Refusal::none},
             {"a witness that must not vote",
              Invited{changed(new_witness(4), [](auto& m) { m.may_vote = Vote::no; })},
-             Refusal::unsound},
+             Refusal::invalid_state},
         },
         cluster_of(3));
 }
@@ -238,9 +239,9 @@ TEST_CASE("cluster rules: joining, once, with the secret that was given out") {
     told.accept(Invited{newcomer(4)});
     CHECK(told.tell(Joined{id(4), secret_of(5)}) == Refusal::wrong_invitation);
     CHECK(told.tell(Joined{id(5), secret_of(5)}) == Refusal::no_member);
-    CHECK(told.state.member(id(4))->standing == AgreedMember::Standing::invited);
+    CHECK(told.state.member(id(4))->join_state == AgreedMember::JoinState::invited);
     told.accept(Joined{id(4), secret_of(4)});
-    CHECK(told.state.member(id(4))->standing == AgreedMember::Standing::joined);
+    CHECK(told.state.member(id(4))->join_state == AgreedMember::JoinState::joined);
     CHECK(told.tell(Joined{id(4), secret_of(4)}) == Refusal::joined_already);
     CHECK(told.tell(Joined{id(4), secret_of(5)}) == Refusal::joined_already);
 }
@@ -260,8 +261,8 @@ TEST_CASE("cluster rules: votes") {
             {"back again", VoteSet{id(5), Vote::yes}, Refusal::none},
             {"it votes", VoteSet{id(4), Vote::yes}, Refusal::already},
             {"it votes not", VoteSet{id(5), Vote::no}, Refusal::already},
-            {"it never may", VoteSet{id(7), Vote::yes}, Refusal::unsound},
-            {"it has not joined", VoteSet{id(8), Vote::yes}, Refusal::unsound},
+            {"it never may", VoteSet{id(7), Vote::yes}, Refusal::invalid_state},
+            {"it has not joined", VoteSet{id(8), Vote::yes}, Refusal::invalid_state},
             {"there is none", VoteSet{id(9), Vote::yes}, Refusal::no_member},
         },
         told);

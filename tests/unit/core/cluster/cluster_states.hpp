@@ -54,7 +54,7 @@ inline Reinvited reinvited(const AgreedMember& member) {
 inline AgreedMember founder() {
     AgreedMember member = newcomer(1);
     member.votes = Vote::yes;
-    member.standing = AgreedMember::Standing::joined;
+    member.join_state = AgreedMember::JoinState::joined;
     return member;
 }
 

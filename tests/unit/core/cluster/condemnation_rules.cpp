@@ -123,7 +123,7 @@ TEST_CASE("condemnation rules: a person's word is a receipt, until the condemned
     CHECK(word(told.tell(ConfirmedOff{id(3), index, ""})) == "malformed");
     told.accept(ConfirmedOff{id(3), index, "alice"});
     CHECK(standing(told, 3)->receipt == Receipt::operator_confirmed);
-    CHECK(standing(told, 3)->person == "alice");
+    CHECK(standing(told, 3)->user == "alice");
     CHECK(word(told.tell(ConfirmedOff{id(3), index, "bob"})) == "already");
     told.accept(Acquitted{id(3), index});
     CHECK(standing(told, 3) == nullptr);
@@ -141,7 +141,7 @@ TEST_CASE("condemnation rules: a person's word is taken back, and nothing else i
     CHECK(standing(told, 3)->receipt == Receipt::operator_confirmed);
     told.accept(ConfirmationRevoked{id(3), index, "bob"});
     CHECK(standing(told, 3)->receipt == Receipt::none);
-    CHECK(standing(told, 3)->person.empty());
+    CHECK(standing(told, 3)->user.empty());
     CHECK(standing(told, 3)->withdrawn);
     CHECK(word(told.tell(ConfirmationRevoked{id(3), index, "bob"})) == "no-word");
     told.accept(NoVmsDeclared{id(3), index});

@@ -59,7 +59,7 @@ TEST_CASE("fence planning: how it begins") {
     for (const Row& row : rows) {
         CAPTURE(row.why);
         Told told = fenced_cluster(4);
-        FencePlan made;
+        FenceTopology made;
         for (const char* level : row.levels) made.levels.push_back(*parse_level(level));
         if (!row.levels.empty()) told.accept(FencePlanSet{id(3), made});
         condemn(told);
@@ -76,7 +76,7 @@ TEST_CASE("fence planning: a level that nobody who is there may run is passed ov
 
 TEST_CASE("fence planning: a delay counts from the condemnation, and only for the first attempt") {
     Told told = fenced_cluster(4);
-    FencePlan made = plan({"bmc-n3"});
+    FenceTopology made = plan({"bmc-n3"});
     made.delay = 5s;
     told.accept(FencePlanSet{id(3), made});
     condemn(told);

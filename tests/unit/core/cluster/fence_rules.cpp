@@ -114,7 +114,7 @@ TEST_CASE("fence rules: who a person wants off") {
          "malformed"},
         {"and is no storm", [](Told&, Condemned& said) { said.hold = Hold::storm; }, "malformed"},
         {"a name that is too long",
-         [](Told&, Condemned& said) { said.person = std::string(name_bytes_max + 1, 'a'); },
+         [](Told&, Condemned& said) { said.user = std::string(name_bytes_max + 1, 'a'); },
          "malformed"},
     };
     for (const Row& row : rows) {
@@ -267,7 +267,7 @@ TEST_CASE("fence rules: a plan says whether the node's own reset is a proof") {
     for (const Row& row : rows) {
         CAPTURE(row.why);
         Told told = fenced_cluster();
-        FencePlan made;
+        FenceTopology made;
         for (const char* level : row.levels) made.levels.push_back(*parse_level(level));
         if (!row.levels.empty()) told.accept(FencePlanSet{id(3), made});
         const Watchdog card{WatchdogKind::hardware, Trusted::yes, 9s};
@@ -299,7 +299,7 @@ TEST_CASE("fence rules: no plan rests on a watchdog that is known not to be trus
         const Watchdog timer{WatchdogKind::software, row.trusted.value_or(Trusted::no), 9s};
         if (row.trusted)
             told.accept(SelfFencingSet{id(3), Incarnation(4), told.state.timing_index, timer});
-        const FencePlan before = told.state.member(id(3))->fence;
+        const FenceTopology before = told.state.member(id(3))->fence;
         CHECK(word(told.tell(FencePlanSet{id(3), plan({row.level})})) == row.outcome);
         CHECK((told.state.member(id(3))->fence == before) == (row.outcome != "accepted"));
     }
@@ -382,8 +382,8 @@ TEST_CASE("fence rules: a hold keeps every device still, and ends by itself only
     };
     using Reason = HoldLifted::Reason;
     const Row rows[] = {
-        {"a person ends any", Hold::too_many, Reason::person, 0, "accepted"},
-        {"... of a storm too", Hold::storm, Reason::person, 0, "accepted"},
+        {"a person ends any", Hold::too_many, Reason::user, 0, "accepted"},
+        {"... of a storm too", Hold::storm, Reason::user, 0, "accepted"},
         {"time ends none of those that a person must look at", Hold::too_many, Reason::storm_over,
          1 << 20, "storm"},
         {"nor where a fate is shared", Hold::same_fate, Reason::storm_over, 1 << 20, "storm"},

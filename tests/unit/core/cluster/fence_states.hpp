@@ -20,8 +20,8 @@ inline FenceDevice bmc(int number, std::vector<MemberId> run_by = {}) {
     return device;
 }
 
-inline FencePlan plan(std::initializer_list<const char*> levels) {
-    FencePlan made;
+inline FenceTopology plan(std::initializer_list<const char*> levels) {
+    FenceTopology made;
     for (const char* level : levels) made.levels.push_back(*parse_level(level));
     return made;
 }
@@ -58,10 +58,8 @@ inline void condemn(Told& told, int member = 3, Hold hold = Hold::none) {
 
 /// Alice wants member 3 switched off.
 inline Condemned wish(int member = 3) {
-    return {.member = id(member),
-            .incarnation = Incarnation(4),
-            .wall_seconds = 1000,
-            .person = "alice"};
+    return {
+        .member = id(member), .incarnation = Incarnation(4), .wall_seconds = 1000, .user = "alice"};
 }
 
 inline const Condemnation& condemnation(const Told& told, int member = 3) {

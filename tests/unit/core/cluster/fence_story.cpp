@@ -54,7 +54,7 @@ TEST_CASE("fence story: one sentence for each stage") {
     for (const Row& row : rows) {
         CAPTURE(row.why);
         Told describe_task = fenced_cluster();
-        FencePlan made;
+        FenceTopology made;
         for (const char* level : row.levels) made.levels.push_back(*parse_level(level));
         if (!row.levels.empty()) describe_task.accept(FencePlanSet{id(3), made});
         condemn(describe_task);

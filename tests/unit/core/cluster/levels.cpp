@@ -66,7 +66,7 @@ TEST_CASE("levels: a cluster has 32 members at level 1, and 64 at level 2") {
 
     Timing hasty = told.state.timing;
     hasty.lease = 49 * hasty.beat_interval;
-    CHECK_MESSAGE(told.tell(TimingSet{hasty}) == EntryRefusal::unsound, "grants take turns");
+    CHECK_MESSAGE(told.tell(TimingSet{hasty}) == EntryRefusal::invalid_state, "grants take turns");
     hasty.lease += hasty.beat_interval;
     told.accept(TimingSet{hasty});
 }

@@ -66,8 +66,8 @@ TEST_CASE("restarts: a missing thing and a person's action use none, and push no
     for (std::int64_t second = 1; second <= 3; ++second)
         cluster.accept(failed(1, 1, second, What::crashed));
     for (std::int64_t second = 4; second < 20; ++second) {
-        for (const What what : {What::shut_down, What::lacking, What::destroyed, What::reverted,
-                                What::rebooted, What::saved, What::undefined})
+        for (const What what : {What::shut_down, What::missing_prerequisite, What::destroyed,
+                                What::reverted, What::rebooted, What::saved, What::undefined})
             cluster.accept(failed(1, 1, second, what));
     }
     CHECK(recent_failures(cluster.vm(1)) == 3);

@@ -23,7 +23,7 @@ Recovered recovered(int survivor, std::uint32_t generation = 2) {
     return {.generation = generation,
             .survivor = id(survivor),
             .key = key(9),
-            .person = "root",
+            .user = "root",
             .wall_seconds = 1'764'000'000};
 }
 
@@ -60,7 +60,8 @@ TEST_CASE("cluster rules: whoever has not joined is invited anew, under its old 
              a.addresses = {{path_id(7), "192.0.2.40"}};
          },
          Refusal::no_path},
-        {"no path in common with anybody", 4, [](auto& a) { a.addresses = {}; }, Refusal::unsound},
+        {"no path in common with anybody", 4, [](auto& a) { a.addresses = {}; },
+         Refusal::invalid_state},
         {"it has joined", 3, [](auto&) {}, Refusal::joined_already},
         {"nobody", 5, [](auto&) {}, Refusal::no_member},
     };
@@ -77,7 +78,7 @@ TEST_CASE("cluster rules: whoever has not joined is invited anew, under its old 
             CHECK(member->invitation == said.invitation);
             CHECK(member->addresses == said.addresses);
             CHECK(member->role == Role::witness);
-            CHECK(member->standing == AgreedMember::Standing::invited);
+            CHECK(member->join_state == AgreedMember::JoinState::invited);
         } else {
             CHECK(told.state.members == before.members);
         }
@@ -137,9 +138,9 @@ TEST_CASE("cluster rules: when nobody may go on alone") {
         Refusal expect;
     };
     Recovered nobody_confirmed = recovered(2);
-    nobody_confirmed.person = "";
+    nobody_confirmed.user = "";
     Recovered long_name = recovered(2);
-    long_name.person = std::string(name_bytes_max + 1, 'r');
+    long_name.user = std::string(name_bytes_max + 1, 'r');
     Recovered old_key = recovered(2);
     old_key.key = key(1);
     Recovered no_key = recovered(2);
@@ -149,7 +150,7 @@ TEST_CASE("cluster rules: when nobody may go on alone") {
         {"the one of now: given twice", recovered(2, 1), Refusal::other_generation},
         {"one after the next", recovered(2, 3), Refusal::other_generation},
         {"who was never a member", recovered(9), Refusal::no_member},
-        {"who has not joined", recovered(4), Refusal::unsound},
+        {"who has not joined", recovered(4), Refusal::invalid_state},
         {"nobody confirmed it", nobody_confirmed, Refusal::malformed},
         {"a name that has no form", long_name, Refusal::malformed},
         {"the key that the others have", old_key, Refusal::key_taken},
@@ -167,7 +168,7 @@ TEST_CASE("cluster rules: when nobody may go on alone") {
     observer.may_vote = Vote::no;
     silent.accept(Invited{observer});
     silent.accept(Joined{id(3), secret_of(3)});
-    CHECK(silent.tell(recovered(3)) == Refusal::unsound);
+    CHECK(silent.tell(recovered(3)) == Refusal::invalid_state);
 }
 
 TEST_CASE(

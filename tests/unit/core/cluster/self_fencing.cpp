@@ -404,7 +404,7 @@ TEST_CASE("receipts: whoever is heard again is acquitted, whatever was proven") 
         condemn_third(told);
         row.prove(told);
         REQUIRE(standing(told)->receipt == row.receipt);
-        CHECK(standing(told)->person.empty());
+        CHECK(standing(told)->user.empty());
         CHECK(word(told.tell(ConfirmedOff{id(3), index_of(told), "bob"})) == "already");
         told.accept(Acquitted{id(3), index_of(told)});
         CHECK(standing(told) == nullptr);

@@ -37,7 +37,7 @@ class Ears {
     BeatRefusal refusal() const { return refusal_; }
     PathState state(PathId path, Duration now) {
         evidence_.judge(at(now), sides_, {});
-        return evidence_.path(path.value).cell.state;
+        return evidence_.path(path.value).status.state;
     }
     double loss(PathId path) const {
         return evidence_.path(path.value).quality.recent_loss().ratio(0);

@@ -161,11 +161,11 @@ TEST_SUITE("core.matrix") {
             views.row(2, 1).relayed = row.relayed;
             views.row(2, 1).incarnation = Incarnation(row.incarnation);
             const Matrix matrix = views.matrix();
-            CHECK(matrix.votes_together(views.roster(), Incarnation(1), Views::now) == row.expect);
-            CHECK(matrix.votes_together(views.roster(), Incarnation(1), Views::now + limit) == 1);
+            CHECK(matrix.partition_votes(views.roster(), Incarnation(1), Views::now) == row.expect);
+            CHECK(matrix.partition_votes(views.roster(), Incarnation(1), Views::now + limit) == 1);
         }
         Views seven(7, 1);
-        CHECK(seven.matrix().votes_together(seven.roster(), Incarnation(1), Views::now) == 5);
+        CHECK(seven.matrix().partition_votes(seven.roster(), Incarnation(1), Views::now) == 5);
     }
 
     TEST_CASE("an older beat does not replace a newer view, a new session does") {

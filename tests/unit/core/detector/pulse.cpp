@@ -14,8 +14,8 @@ using namespace std::chrono_literals;
 constexpr Duration limit = 400ms;
 constexpr Duration stands = 1s;
 
-constexpr PulseCount count(std::uint64_t turns, std::uint32_t session = 1) {
-    return {Incarnation(1), Session(session), turns};
+constexpr PulseCount count(std::uint64_t iterations, std::uint32_t session = 1) {
+    return {Incarnation(1), Session(session), iterations};
 }
 
 std::string_view judged(const PulseWatch& watch, Duration now) {

@@ -112,7 +112,7 @@ TEST_SUITE("core.schedule") {
                         beaten[schedule.take(now).path.value] = now;
                     }
                     now += wait;
-                    schedule.follow(row.interval, row.paths, now);
+                    schedule.update_from(row.interval, row.paths, now);
                     CHECK(schedule.due() >= now);
                     CHECK(schedule.due() <= now + schedule.slot());
                     for (std::size_t i = 0; i < 3 * row.paths; ++i) {

@@ -31,7 +31,7 @@ TEST_SUITE("core.stall_gate") {
             StallGate gate(limits);
             const Instant now = at(1s) + row.late;
             CHECK(gate.woke(now, at(1s)) == row.stall);
-            CHECK(gate.closed(now) == (row.stall > 0ms));
+            CHECK(gate.is_stalled(now) == (row.stall > 0ms));
             CHECK(gate.last_stall() == row.stall);
         }
     }
@@ -39,8 +39,8 @@ TEST_SUITE("core.stall_gate") {
     TEST_CASE("after a stall the gate stays closed for one clean interval") {
         StallGate gate(limits);
         gate.woke(at(2s), at(1s));
-        CHECK(gate.closed(at(2099ms)));
-        CHECK_FALSE(gate.closed(at(2100ms)));
+        CHECK(gate.is_stalled(at(2099ms)));
+        CHECK_FALSE(gate.is_stalled(at(2100ms)));
         CHECK(gate.opens_at() == at(2100ms));
     }
 

@@ -196,7 +196,7 @@ TEST_SUITE("core.verdict") {
         CHECK(assessment.abstaining.size() == 2);
         CHECK(assessment.not_hearing_votes == 1);
         CHECK(assessment.voters == 5);
-        CHECK(assessment.votes_together == 5);
+        CHECK(assessment.partition_votes == 5);
         CHECK(assessment.quorate);
         REQUIRE(assessment.last_heard.has_value());
         CHECK(*assessment.last_heard == Views::now - 10ms);

@@ -11,23 +11,23 @@
 namespace inquest::test {
 
 /// `f`resh, `l`ate, `s`ilent, `b`roken link, `u`nheard yet, `o`ff, s`t`alled, o`v`errun, fro`z`en.
-inline FixedVector<Cell, paths_max> cells(std::string_view letters) {
-    FixedVector<Cell, paths_max> result;
+inline FixedVector<PathStatus, paths_max> cells(std::string_view letters) {
+    FixedVector<PathStatus, paths_max> result;
     for (const char letter : letters) {
-        Cell cell{PathState::blind, BlindReason::none};
+        PathStatus status{PathState::blind, BlindReason::none};
         switch (letter) {
-            case 'f': cell.state = PathState::fresh; break;
-            case 'l': cell.state = PathState::late; break;
-            case 's': cell.state = PathState::silent; break;
-            case 'z': cell.state = PathState::frozen; break;
-            case 'b': cell.reason = BlindReason::link_down; break;
-            case 'u': cell.reason = BlindReason::not_heard_yet; break;
-            case 'o': cell.reason = BlindReason::off; break;
-            case 't': cell.reason = BlindReason::stall; break;
-            case 'v': cell.reason = BlindReason::overrun; break;
+            case 'f': status.state = PathState::fresh; break;
+            case 'l': status.state = PathState::late; break;
+            case 's': status.state = PathState::silent; break;
+            case 'z': status.state = PathState::frozen; break;
+            case 'b': status.reason = BlindReason::link_down; break;
+            case 'u': status.reason = BlindReason::not_heard_yet; break;
+            case 'o': status.reason = BlindReason::off; break;
+            case 't': status.reason = BlindReason::stall; break;
+            case 'v': status.reason = BlindReason::overrun; break;
             default: INQUEST_ASSERT(false);
         }
-        result.push_back(cell);
+        result.push_back(status);
     }
     return result;
 }

@@ -72,7 +72,7 @@ class Ring {
         return made;
     }
 
-    void follow(const ClusterConfig& config) {
+    void update_from(const ClusterConfig& config) {
         for (const auto& node : nodes_) step(*node, Reconfigured{config});
     }
 
@@ -151,7 +151,7 @@ TEST_SUITE("core.allocation") {
         for (int i = 0; i < 2'000; ++i) ring.tick();
         ClusterConfig config = cluster_config(3, 4, Timing::fast());
         config.hash = 8;
-        ring.follow(config);
+        ring.update_from(config);
         for (int i = 0; i < 40'000; ++i) ring.tick();
         const std::uint64_t steps = ring.steps();
         std::uint64_t made = 0;

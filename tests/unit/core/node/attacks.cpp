@@ -93,7 +93,7 @@ TEST_SUITE("core.attacks") {
                                                  .ever_heard = true,
                                                  .boot_grace_over = true},
                                                 Views::now);
-        CHECK(assessment.votes_together == 3);
+        CHECK(assessment.partition_votes == 3);
         CHECK(assessment.not_hearing_votes == 2);
         CHECK(assessment.verdict == Verdict::suspect);
     }
@@ -272,8 +272,8 @@ TEST_SUITE("core.attacks") {
         }
         cluster.run(2s);
         INFO(cluster.log());
-        CHECK(cluster.cell("n1", "n3", "lan-a").state != PathState::silent);
-        CHECK(cluster.cell("n1", "n3", "lan-b").state != PathState::silent);
+        CHECK(cluster.status("n1", "n3", "lan-a").state != PathState::silent);
+        CHECK(cluster.status("n1", "n3", "lan-b").state != PathState::silent);
     }
 }
 

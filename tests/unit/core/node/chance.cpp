@@ -99,7 +99,7 @@ Beat random_beat(Random& random, std::size_t paths) {
                             static_cast<std::uint32_t>(random.next())};
         }
         const std::uint64_t cells = draw(paths_max + 1);
-        for (std::uint64_t cell = 0; cell < cells; ++cell) {
+        for (std::uint64_t status = 0; status < cells; ++status) {
             row.cells.push_back({static_cast<PathState>(draw(path_states)),
                                  static_cast<BlindReason>(draw(blind_reasons))});
         }

@@ -108,7 +108,7 @@ void Cluster::write(ClusterConfig next) {
     make_room();
 }
 
-void Cluster::follow(std::string_view node) {
+void Cluster::update_from(std::string_view node) {
     Host& following = host(node);
     REQUIRE(following.node);
     following.removed = following.config.members;
@@ -121,7 +121,7 @@ void Cluster::follow(std::string_view node) {
 void Cluster::follow_all(Duration apart) {
     for (const MemberConfig& member : newest().members) {
         if (!host(member.name).node || host(member.name).config.hash == config_.hash) continue;
-        follow(member.name);
+        update_from(member.name);
         run(apart);
     }
 }
@@ -408,13 +408,14 @@ std::string Cluster::reason(std::string_view observer, std::string_view peer) co
     return of(report(observer), peer).reason;
 }
 
-Cell Cluster::cell(std::string_view observer, std::string_view peer, std::string_view path) const {
+PathStatus Cluster::status(std::string_view observer, std::string_view peer,
+                           std::string_view path) const {
     const NodeReport all = report(observer);
     const std::size_t number = path_place(path);
     for (const PathReport& entry : of(all, peer).paths) {
-        if (entry.path == number) return entry.cell;
+        if (entry.path == number) return entry.status;
     }
-    return off_cell;
+    return off_status;
 }
 
 Explanation Cluster::explanation(std::string_view observer, std::string_view peer) const {

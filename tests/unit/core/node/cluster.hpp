@@ -80,7 +80,7 @@ class Cluster {
     /// Writes the next configuration. Its new members are off; removed ones go on with the last one
     /// that they followed.
     void write(ClusterConfig next);
-    void follow(std::string_view node);
+    void update_from(std::string_view node);
     /// Every member that is on, one so long after the other.
     void follow_all(Duration apart);
 
@@ -108,7 +108,8 @@ class Cluster {
 
     // What they say.
     Verdict verdict(std::string_view observer, std::string_view peer) const;
-    Cell cell(std::string_view observer, std::string_view peer, std::string_view path) const;
+    PathStatus status(std::string_view observer, std::string_view peer,
+                      std::string_view path) const;
     std::string reason(std::string_view observer, std::string_view peer) const;
     NodeReport report(std::string_view node) const;
     std::string explain(std::string_view observer, std::string_view peer) const;

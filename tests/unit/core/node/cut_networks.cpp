@@ -44,7 +44,7 @@ TEST_SUITE("core.cut_networks") {
             for (const ViewReport& view : report.views) CHECK(view.current);
             CHECK(report.views[2].via == "n2");
             CHECK(report.quorate);
-            CHECK(report.votes_together == 3);
+            CHECK(report.partition_votes == 3);
             CHECK(report.peers[1].relayed);
         }
         INFO(cluster.log());

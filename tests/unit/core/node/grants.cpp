@@ -59,7 +59,7 @@ class Listener {
         beat.session = Session(9);
         beat.sequence = Sequence(++spoken_);
         beat.paths = 1;
-        beat.electorate = three();
+        beat.voter_set = three();
         for (const MemberId peer : {n1, n2, n3}) {
             if (peer == from) continue;
             PeerRow& row = rows(beat);
@@ -107,7 +107,7 @@ TEST_SUITE("core: grants") {
         listener.hear(heard);
         const std::vector<Beat> sent = listener.beats();
         REQUIRE_FALSE(sent.empty());
-        CHECK(sent.back().electorate == three());
+        CHECK(sent.back().voter_set == three());
         CHECK(row_of(sent.back(), n2).grant == Grant{Session(9), Sequence(77)});
         CHECK_FALSE(row_of(sent.back(), n3).grant.has_value());
     }
@@ -115,11 +115,11 @@ TEST_SUITE("core: grants") {
     TEST_CASE("nothing is granted before the ledger was read, nor by one who may not") {
         Listener listener;
         listener.hear(listener.beat(n2, Sequence(0)));
-        CHECK(listener.beats().back().electorate.empty());
+        CHECK(listener.beats().back().voter_set.empty());
         listener.learn(false);
         listener.hear(listener.beat(n2, Sequence(0)));
         const Beat last = listener.beats().back();
-        CHECK(last.electorate.empty());
+        CHECK(last.voter_set.empty());
         CHECK_FALSE(row_of(last, n2).grant.has_value());
     }
 
@@ -185,7 +185,7 @@ TEST_SUITE("core: grants") {
              [](Beat& beat) { beat.row[0].grant->session = Session(3); }, false, false},
             {"who has heard it and grants nothing", [](Beat& beat) { beat.row[0].grant.reset(); },
              false, false},
-            {"among other voters", [](Beat& beat) { beat.electorate.resize(2); }, false, false},
+            {"among other voters", [](Beat& beat) { beat.voter_set.resize(2); }, false, false},
             {"for a beat that has not left",
              [](Beat& beat) { ++beat.row[0].grant->sequence.value; }, false, false},
         };
@@ -240,7 +240,7 @@ TEST_SUITE("core: grants") {
             REQUIRE_FALSE(listener.relayed.empty());
             for (const Beat& beat : listener.relayed) {
                 REQUIRE(beat.sender == n2);
-                CHECK(beat.electorate.empty() == retired);
+                CHECK(beat.voter_set.empty() == retired);
                 CHECK(row_of(beat, n1).grant.has_value() != retired);
             }
         }

@@ -20,25 +20,25 @@ VoterSet voters(int count) {
 }
 
 /// Both clocks run alike.
-Reading reading(Duration passed) { return {at(1000s + passed), 400s + passed}; }
+ClockSample reading(Duration passed) { return {at(1000s + passed), 400s + passed}; }
 
 MemberId member(int id) { return MemberId(static_cast<std::uint16_t>(id)); }
 
 /// The lease of member 1, which has sent beat number k at k seconds.
 struct Holder {
     explicit Holder(int count, bool grants = true) : lease(member(1), session, length) {
-        lease.follow(voters(count), grants, reading(0s));
+        lease.update_from(voters(count), grants, reading(0s));
         for (std::uint64_t second = 0; second <= 60; ++second)
             lease.sent(Sequence(second), reading(std::chrono::seconds(second)));
-        electorate = voters(count);
+        voter_set = voters(count);
     }
     void granted(int voter, std::uint64_t second) {
-        lease.granted(member(voter), electorate, {session, Sequence(second)});
+        lease.granted(member(voter), voter_set, {session, Sequence(second)});
     }
     Duration remaining(Duration at) const { return lease.remaining(reading(at)); }
 
     Lease lease;
-    VoterSet electorate;
+    VoterSet voter_set;
 };
 
 TEST_SUITE("core: lease") {
@@ -114,7 +114,7 @@ TEST_SUITE("core: lease") {
 
     TEST_CASE("a node that has no vote counts the others alone") {
         Lease lease(member(9), session, length);
-        lease.follow(voters(3), false, reading(0s));
+        lease.update_from(voters(3), false, reading(0s));
         lease.sent(Sequence(1), reading(1s));
         lease.granted(member(1), voters(3), {session, Sequence(1)});
         CHECK(lease.remaining(reading(2s)) == 0s);
@@ -145,11 +145,11 @@ TEST_SUITE("core: lease") {
         holder.granted(2, 40);
         CHECK(holder.remaining(45s) == 25s);
         // n5 is a voter from now on: three of five are needed.
-        holder.lease.follow(voters(5), true, reading(45s));
+        holder.lease.update_from(voters(5), true, reading(45s));
         CHECK(holder.remaining(46s) == 24s);
         holder.granted(2, 50);  // among the four of before
         CHECK(holder.remaining(50s) == 20s);
-        holder.electorate = voters(5);
+        holder.voter_set = voters(5);
         holder.granted(2, 50);
         CHECK(holder.remaining(50s) == 20s);
         holder.granted(3, 48);
@@ -159,19 +159,19 @@ TEST_SUITE("core: lease") {
     TEST_CASE("who stops granting to itself keeps what it had, and gets no more of it") {
         Holder holder(2);
         CHECK(holder.remaining(20s) == 30s);
-        holder.lease.follow(voters(2), false, reading(20s));
+        holder.lease.update_from(voters(2), false, reading(20s));
         CHECK(holder.remaining(20s) == 30s);
         CHECK(holder.remaining(49s) == 1s);
         CHECK(holder.remaining(50s) == 0s);
-        holder.lease.follow(voters(2), true, reading(55s));
+        holder.lease.update_from(voters(2), true, reading(55s));
         CHECK(holder.remaining(55s) == 30s);
     }
 
     TEST_CASE("the faster of the two clocks ends it") {
-        const Reading sent{at(1000s), 400s};
+        const ClockSample sent{at(1000s), 400s};
         struct Row {
             const char* why;
-            Reading now;
+            ClockSample now;
             Duration remaining;
         };
         const Row rows[] = {
@@ -182,7 +182,7 @@ TEST_SUITE("core: lease") {
         for (const Row& row : rows) {
             CAPTURE(row.why);
             Lease lease(member(1), session, length);
-            lease.follow(voters(3), false, sent);
+            lease.update_from(voters(3), false, sent);
             lease.sent(Sequence(1), sent);
             lease.granted(member(2), voters(3), {session, Sequence(1)});
             lease.granted(member(3), voters(3), {session, Sequence(1)});

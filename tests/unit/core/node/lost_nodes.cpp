@@ -132,7 +132,7 @@ TEST_SUITE("core.lost_nodes") {
             INFO(cluster.log());
             CHECK(cluster.story("n1", "n2") == "degraded");
             CHECK(cluster.story("n2", "n1") == "degraded");
-            CHECK(cluster.cell("n1", "n2", "lan-a").state == PathState::silent);
+            CHECK(cluster.status("n1", "n2", "lan-a").state == PathState::silent);
             CHECK(cluster.reason("n1", "n2").find("lan-a is down (sw-a") != std::string::npos);
             cluster.switch_on("lan-a");
             cluster.run(5s);

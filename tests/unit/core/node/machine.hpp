@@ -78,7 +78,7 @@ class Machine {
         for (Duration passed{}; passed < length; passed += tick) step_world();
     }
     /// The clocks when it first holds a reset for a proof; nothing: it does not, for so long.
-    std::optional<Reading> first_elapsed(Duration longest) {
+    std::optional<ClockSample> first_elapsed(Duration longest) {
         for (Duration passed{}; passed < longest; passed += tick) {
             step_world();
             if (!elapsed().empty()) return now_;
@@ -97,7 +97,7 @@ class Machine {
     }
 
     const Node& node() const { return node_; }
-    Reading now() const { return now_; }
+    ClockSample now() const { return now_; }
     NodeReport report() const { return node_.report(now_.now); }
     std::string explain(std::string_view member) const {
         return text(node_.explain(member, now_.now).value());
@@ -107,13 +107,13 @@ class Machine {
         return moved_ ? moved_->elapsed : FixedVector<ElapsedProposal, members_max>{};
     }
     /// When the newest beat left that somebody has granted.
-    Reading granted() const { return granted_; }
+    ClockSample granted() const { return granted_; }
 
     struct Told {
         Transition transition;
         bool fed = false;  ///< in the same step
     };
-    std::vector<Reading> feeds;
+    std::vector<ClockSample> feeds;
     std::vector<Told> told;  ///< of the watchdog
 
  private:
@@ -138,7 +138,7 @@ class Machine {
         beat.sequence = Sequence(++spoken_);
         beat.boot_tag = as.value;
         beat.paths = 1;
-        beat.electorate = three();
+        beat.voter_set = three();
         for (const MemberId peer : {n1, n2, n3}) {
             if (peer == from) continue;
             const bool hears = peer != n3 || (third_speaks || n2_hears_third);
@@ -171,12 +171,12 @@ class Machine {
         }
     }
 
-    Reading now_{at(1000s), 400s};
+    ClockSample now_{at(1000s), 400s};
     std::int64_t steps_ = 0;
     std::uint64_t spoken_ = 0;
     Sequence newest_;
-    Reading left_;
-    Reading granted_;
+    ClockSample left_;
+    ClockSample granted_;
     std::optional<Proposals> moved_;
     Node node_;
 };

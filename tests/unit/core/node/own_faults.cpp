@@ -24,7 +24,8 @@ TEST_SUITE("core.own_faults") {
         const Instant broken = cluster.now();
         cluster.unplug("n1", "lan-a");
         cluster.run(5ms);
-        CHECK(cluster.cell("n1", "n2", "lan-a") == Cell{PathState::blind, BlindReason::link_down});
+        CHECK(cluster.status("n1", "n2", "lan-a") ==
+              PathStatus{PathState::blind, BlindReason::link_down});
         CHECK(cluster.first("n1", "n2", Verdict::degraded) == broken);
         cluster.run(10s);
         INFO(cluster.log());
@@ -112,7 +113,7 @@ TEST_SUITE("core.own_faults") {
                 CHECK(change.to != "fresh");
             }
         }
-        CHECK(cluster.cell("n1", "n2", "lan-a").state == PathState::silent);
+        CHECK(cluster.status("n1", "n2", "lan-a").state == PathState::silent);
     }
 
     TEST_CASE("a stalled observer accuses nobody after it wakes, and nobody accuses a third") {
@@ -241,8 +242,9 @@ TEST_SUITE("core.own_faults") {
         cluster.drown("n1", "lan-a");
         cluster.run(5s);
         INFO(cluster.log());
-        CHECK(cluster.cell("n1", "n3", "lan-a") == Cell{PathState::blind, BlindReason::overrun});
-        CHECK(cluster.cell("n1", "n3", "lan-b").state == PathState::fresh);
+        CHECK(cluster.status("n1", "n3", "lan-a") ==
+              PathStatus{PathState::blind, BlindReason::overrun});
+        CHECK(cluster.status("n1", "n3", "lan-b").state == PathState::fresh);
         CHECK(cluster.verdict("n1", "n3") == Verdict::degraded);
         CHECK(cluster.verdict("n2", "n3") == Verdict::alive);
         cluster.drown("n1", "lan-a");

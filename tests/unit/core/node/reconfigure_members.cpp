@@ -30,7 +30,7 @@ TEST_SUITE("core.reconfigure.members") {
                 }
                 CHECK(cluster.story(observer, "n4") == "alive");
                 CHECK(cluster.report(observer).voters == 4);
-                CHECK(cluster.report(observer).votes_together == 4);
+                CHECK(cluster.report(observer).partition_votes == 4);
                 CHECK(cluster.verdict("n4", observer) == Verdict::alive);
             }
         }
@@ -79,12 +79,12 @@ TEST_SUITE("core.reconfigure.members") {
         cluster.forget();
         cluster.write(with(cluster, add_member));
         cluster.power_on("n4");
-        cluster.follow("n1");
-        cluster.follow("n3");
+        cluster.update_from("n1");
+        cluster.update_from("n3");
         cluster.run(200s);
         check_nobody_accused(cluster);
-        CHECK(cluster.cell("n4", "n2", "lan-a") ==
-              Cell{PathState::blind, BlindReason::not_heard_yet});
+        CHECK(cluster.status("n4", "n2", "lan-a") ==
+              PathStatus{PathState::blind, BlindReason::not_heard_yet});
         CHECK(cluster.refused("n2", BeatRefusal::unknown_member) > 0);
         CHECK(cluster.report("n4").quorate);
         cluster.power_off("n2");
@@ -109,7 +109,7 @@ TEST_SUITE("core.reconfigure.members") {
                 }
                 CHECK(cluster.story(observer, "n2").empty());
                 CHECK(cluster.report(observer).voters == 3);
-                CHECK(cluster.report(observer).votes_together == 3);
+                CHECK(cluster.report(observer).partition_votes == 3);
                 CHECK(cluster.refused(observer, BeatRefusal::unknown_member) > 0);
                 CHECK_FALSE(cluster.node(observer).explain("n2", cluster.now()).has_value());
                 CHECK(cluster.explain(observer, observer[1] == '1' ? "n3" : "n1").find("n2") ==
@@ -200,13 +200,13 @@ TEST_SUITE("core.reconfigure.members") {
         CHECK(cluster.report("n1").quorate);
         CHECK(cluster.verdict("n1", "n3") == Verdict::lost);
         cluster.write(with(cluster, [](auto& config) { config.members[3].votes = true; }));
-        cluster.follow("n1");
+        cluster.update_from("n1");
         CHECK_FALSE(cluster.report("n1").quorate);
-        CHECK(cluster.report("n1").votes_together == 2);
+        CHECK(cluster.report("n1").partition_votes == 2);
         cluster.run(1s);
         CHECK(cluster.verdict("n1", "n3") == Verdict::suspect);
         cluster.write(with(cluster, [](auto& config) { config.members[3].votes = false; }));
-        cluster.follow("n1");
+        cluster.update_from("n1");
         CHECK(cluster.report("n1").quorate);
     }
 

@@ -48,8 +48,8 @@ TEST_SUITE("core.reconfigure.paths") {
                 check_nobody_accused(cluster);
                 check_every_beat_counted(cluster, {"n1", "n2", "n3"});
                 for (const char* path : {"lan-a", "lan-b"}) {
-                    CHECK(cluster.cell("n1", "n2", path).state == PathState::fresh);
-                    CHECK(cluster.cell("n3", "n1", path).state == PathState::fresh);
+                    CHECK(cluster.status("n1", "n2", path).state == PathState::fresh);
+                    CHECK(cluster.status("n3", "n1", path).state == PathState::fresh);
                 }
                 CHECK(cluster.verdict("n1", "n3") == Verdict::alive);
                 for (const Transition& told : cluster.transitions()) {
@@ -73,7 +73,7 @@ TEST_SUITE("core.reconfigure.paths") {
             cluster.follow_all(apart);
             cluster.run(60s);
             check_nobody_accused(cluster);
-            CHECK(cluster.cell("n1", "n2", "lan-b") == off_cell);
+            CHECK(cluster.status("n1", "n2", "lan-b") == off_status);
             CHECK(cluster.verdict("n1", "n2") == Verdict::alive);
             CHECK(cluster.report("n1").faults.empty());
             cluster.write(
@@ -82,8 +82,8 @@ TEST_SUITE("core.reconfigure.paths") {
             cluster.run(5s);
             check_nobody_accused(cluster);
             check_every_beat_counted(cluster, {"n1", "n2", "n3"});
-            CHECK(cluster.cell("n1", "n2", "lan-b").state == PathState::fresh);
-            CHECK(cluster.cell("n3", "n2", "lan-b").state == PathState::fresh);
+            CHECK(cluster.status("n1", "n2", "lan-b").state == PathState::fresh);
+            CHECK(cluster.status("n3", "n2", "lan-b").state == PathState::fresh);
             CHECK(cluster.verdict("n1", "n2") == Verdict::alive);
         }
     }
@@ -190,14 +190,14 @@ TEST_SUITE("core.reconfigure.paths") {
         cluster.run(35s);
         cluster.forget();
         cluster.write(with(cluster, [](auto& config) { config.timing = Timing{}; }));
-        cluster.follow("n1");
-        cluster.follow("n2");
+        cluster.update_from("n1");
+        cluster.update_from("n2");
         cluster.run(100s);
         check_unnoticed(cluster, {"n1", "n2", "n3"});
         const std::uint64_t before = cluster.node("n1").beats_heard();
         cluster.run(10s);
         CHECK(cluster.node("n1").beats_heard() - before >= 3900);
-        cluster.follow("n3");
+        cluster.update_from("n3");
         cluster.run(1s);
         const std::uint64_t then = cluster.node("n1").beats_heard();
         cluster.run(10s);

@@ -57,8 +57,8 @@ TEST_SUITE("core.restarts") {
         cluster.power_on("n2");
         cluster.run(timing.boot_grace - 1ms);
         CHECK(cluster.verdict("n1", "n3") == Verdict::unknown);
-        CHECK(cluster.cell("n1", "n3", "lan-a") ==
-              Cell{PathState::blind, BlindReason::not_heard_yet});
+        CHECK(cluster.status("n1", "n3", "lan-a") ==
+              PathStatus{PathState::blind, BlindReason::not_heard_yet});
         cluster.run(1s);
         INFO(cluster.log());
         CHECK(cluster.verdict("n1", "n3") == Verdict::lost);
@@ -80,11 +80,11 @@ TEST_SUITE("core.restarts") {
         cluster.cut("n3", "n1", "lan-b");
         for (const char* node : {"n1", "n2", "n3"}) cluster.power_on(node);
         cluster.run(timing.boot_grace - 1s);
-        CHECK(cluster.cell("n1", "n3", "lan-b") ==
-              Cell{PathState::blind, BlindReason::not_heard_yet});
+        CHECK(cluster.status("n1", "n3", "lan-b") ==
+              PathStatus{PathState::blind, BlindReason::not_heard_yet});
         CHECK(cluster.verdict("n1", "n3") == Verdict::degraded);
         cluster.run(2s);
-        CHECK(cluster.cell("n1", "n3", "lan-b").state == PathState::silent);
+        CHECK(cluster.status("n1", "n3", "lan-b").state == PathState::silent);
         CHECK(cluster.verdict("n1", "n3") == Verdict::degraded);
     }
 
@@ -388,7 +388,7 @@ TEST_SUITE("core.restarts") {
         cluster.run(5s);
         cluster.leave("n3");
         cluster.run(5s);
-        CHECK(cluster.report("n1").votes_together == 2);
+        CHECK(cluster.report("n1").partition_votes == 2);
         cluster.power_off("n2");
         cluster.run(10s);
         INFO(cluster.log());

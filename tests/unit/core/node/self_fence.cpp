@@ -34,7 +34,7 @@ TEST_SUITE("core: self-fence") {
             Machine machine = without_third();
             machine.tell(condemned(row.known));
             const Instant from = machine.now().now;
-            const std::optional<Reading> when = machine.first_elapsed(10s);
+            const std::optional<ClockSample> when = machine.first_elapsed(10s);
             REQUIRE(when.has_value() == row.proves);
             if (!row.proves) continue;
             CHECK(when->now - from >= 5s);
@@ -68,8 +68,8 @@ TEST_SUITE("core: self-fence") {
             machine.boot_tick = row.boot_tick;
             machine.raw_tick = row.raw_tick;
             machine.tell(condemned(third(Stage::committed, 5s)));
-            const Reading from = machine.now();
-            const std::optional<Reading> when = machine.first_elapsed(20s);
+            const ClockSample from = machine.now();
+            const std::optional<ClockSample> when = machine.first_elapsed(20s);
             REQUIRE(when.has_value());
             CHECK(at_least_between(from, *when) >= 5s);
             CHECK(at_least_between(from, *when) <= 5s + 100ms);
@@ -102,7 +102,7 @@ TEST_SUITE("core: self-fence") {
         CHECK(machine.first_elapsed(1100ms).has_value());
         machine.tell(condemned(third(Stage::committed, 5s, entry + 1)));
         CHECK_FALSE(machine.first_elapsed(4900ms).has_value());
-        const std::optional<Reading> when = machine.first_elapsed(200ms);
+        const std::optional<ClockSample> when = machine.first_elapsed(200ms);
         REQUIRE(when.has_value());
         CHECK(machine.elapsed()[0].condemnation == entry + 1);
     }

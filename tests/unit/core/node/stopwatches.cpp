@@ -15,7 +15,7 @@ using Stage = KnownCondemnation::Stage;
 constexpr std::uint64_t entry = 17;
 
 /// Both clocks run alike.
-Reading reading(Duration passed) { return {at(1000s + passed), 400s + passed}; }
+ClockSample reading(Duration passed) { return {at(1000s + passed), 400s + passed}; }
 
 KnownCondemnation known(Stage stage, std::uint64_t index = entry, int member = 3) {
     return {.member = MemberId(static_cast<std::uint16_t>(member)),
@@ -33,17 +33,17 @@ LedgerView told(std::initializer_list<KnownCondemnation> condemned) {
 /// Has known of n3's condemnation since 0 s.
 Stopwatches running() {
     Stopwatches stopwatches;
-    stopwatches.follow(told({known(Stage::committed)}));
+    stopwatches.update_from(told({known(Stage::committed)}));
     stopwatches.read(reading(0s));
     return stopwatches;
 }
 
 TEST_SUITE("core: stopwatches") {
     TEST_CASE("at least so long, whatever the two clocks say") {
-        constexpr Reading from{at(1000s), 400s};
+        constexpr ClockSample from{at(1000s), 400s};
         struct Row {
             const char* why;
-            Reading to;
+            ClockSample to;
             Duration least;
             Duration most;
         };
@@ -67,7 +67,7 @@ TEST_SUITE("core: stopwatches") {
         Stopwatches stopwatches;
         stopwatches.read(reading(0s));
         CHECK_FALSE(stopwatches.elapsed(entry, reading(1s)).has_value());
-        stopwatches.follow(told({known(Stage::committed)}));
+        stopwatches.update_from(told({known(Stage::committed)}));
         CHECK_FALSE(stopwatches.elapsed(entry, reading(1s)).has_value());
         stopwatches.read(reading(2s));
         CHECK(stopwatches.elapsed(entry, reading(2s)) == 0s);
@@ -80,7 +80,7 @@ TEST_SUITE("core: stopwatches") {
     TEST_CASE("it counts by the slower clock") {
         struct Row {
             const char* why;
-            Reading now;
+            ClockSample now;
             Duration elapsed;
         };
         const Row rows[] = {
@@ -111,7 +111,7 @@ TEST_SUITE("core: stopwatches") {
         for (const Row& row : rows) {
             CAPTURE(row.why);
             Stopwatches stopwatches;
-            stopwatches.follow(told({known(row.stage)}));
+            stopwatches.update_from(told({known(row.stage)}));
             stopwatches.read(reading(0s));
             CHECK(stopwatches.elapsed(entry, reading(9s)).has_value() == row.runs);
         }
@@ -136,7 +136,7 @@ TEST_SUITE("core: stopwatches") {
         for (const Row& row : rows) {
             CAPTURE(row.why);
             Stopwatches stopwatches = running();
-            stopwatches.follow(row.next);
+            stopwatches.update_from(row.next);
             stopwatches.read(reading(10s));
             CHECK(stopwatches.elapsed(entry, reading(15s)) == row.elapsed);
         }
@@ -145,7 +145,7 @@ TEST_SUITE("core: stopwatches") {
     TEST_CASE("a hold that comes and goes stops nothing") {
         Stopwatches stopwatches = running();
         for (const Stage stage : {Stage::held, Stage::committed, Stage::held, Stage::committed}) {
-            stopwatches.follow(told({known(stage)}));
+            stopwatches.update_from(told({known(stage)}));
             stopwatches.read(reading(10s));
         }
         CHECK(stopwatches.elapsed(entry, reading(20s)) == 20s);
@@ -154,11 +154,11 @@ TEST_SUITE("core: stopwatches") {
     TEST_CASE("one that was acquitted and condemned anew begins anew") {
         Stopwatches stopwatches = running();
         SUBCASE("with the acquittal between") {
-            stopwatches.follow(told({}));
+            stopwatches.update_from(told({}));
             stopwatches.read(reading(5s));
         }
         SUBCASE("told at once") {}
-        stopwatches.follow(told({known(Stage::committed, entry + 4)}));
+        stopwatches.update_from(told({known(Stage::committed, entry + 4)}));
         CHECK_FALSE(stopwatches.elapsed(entry + 4, reading(9s)).has_value());
         stopwatches.read(reading(10s));
         CHECK(stopwatches.elapsed(entry + 4, reading(12s)) == 2s);
@@ -170,7 +170,7 @@ TEST_SUITE("core: stopwatches") {
         LedgerView all;
         for (std::size_t i = 0; i < members_max; ++i)
             all.condemned.push_back(known(Stage::committed, entry + i, static_cast<int>(i) + 1));
-        stopwatches.follow(all);
+        stopwatches.update_from(all);
         stopwatches.read(reading(10s));
         CHECK(stopwatches.elapsed(entry, reading(30s)) == 30s);
         for (std::size_t i = 1; i < members_max; ++i)

@@ -50,7 +50,7 @@ std::optional<BeatHandover> beat_state() {
 bool says_nothing(const PeerRow& row) {
     return row.incarnation == Incarnation{} && row.age_ms == age_unknown_ms && !row.grant &&
            std::all_of(row.cells.begin(), row.cells.end(),
-                       [](const Cell& cell) { return cell == Cell{}; });
+                       [](const PathStatus& status) { return status == PathStatus{}; });
 }
 
 /// A node of a cluster whose daemon dies, with the supervisor that outlives it.
@@ -107,7 +107,7 @@ TEST_SUITE("core.keeper") {
             CHECK(beat.config_hash == 7);
             CHECK(beat.restarting);
             CHECK_FALSE(beat.goodbye);
-            CHECK(beat.electorate.empty());
+            CHECK(beat.voter_set.empty());
             CHECK(beat.paths == 3);
             REQUIRE(beat.row.size() == 2);
             for (const PeerRow& row : beat.row) {

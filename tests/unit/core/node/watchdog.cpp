@@ -131,10 +131,11 @@ TEST_SUITE("core: watchdog") {
             machine.open_watchdog(100ms);
             machine.run(3s);
             machine.grants = false;
-            const Reading from = machine.granted();
+            const ClockSample from = machine.granted();
             machine.run(5s);
             REQUIRE_FALSE(machine.feeds.empty());
-            for (const Reading& feed : machine.feeds) CHECK(at_most_between(from, feed) < lease);
+            for (const ClockSample& feed : machine.feeds)
+                CHECK(at_most_between(from, feed) < lease);
             CHECK_MESSAGE(at_most_between(from, machine.feeds.back()) >= lease - 150ms,
                           "and until then they do");
         }

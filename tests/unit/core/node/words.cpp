@@ -3,7 +3,7 @@
 #include "heartbeat/core/detector/peer_evidence.hpp"
 #include "heartbeat/core/detector/roster.hpp"
 #include "heartbeat/core/node/transition.hpp"
-#include "heartbeat/core/settings/phrase.hpp"
+#include "heartbeat/core/settings/text_format.hpp"
 #include "tests/unit/core/node/cluster.hpp"
 
 #include <doctest/doctest.h>
@@ -27,7 +27,7 @@ TEST_SUITE("core.words") {
             {60s, "1m00s"},       {125s, "2m05s"},  {3599s, "59m59s"},    {1h, "1h00m"},
             {3h + 7min, "3h07m"}, {50h, "50h00m"},  {-250ms, "-250ms"},
         };
-        for (const Row& row : rows) CHECK(phrase(row.length) == row.expect);
+        for (const Row& row : rows) CHECK(format_duration(row.length) == row.expect);
     }
 
     TEST_CASE("each kind of change has its log line") {

@@ -4,7 +4,7 @@
 // The caller must call step() whenever the context may have changed.
 #pragma once
 
-#include "heartbeat/daemon/actors/fencing.hpp"
+#include "heartbeat/daemon/clients/fencing.hpp"
 #include "heartbeat/daemon/host/boot_timer.hpp"
 #include "heartbeat/daemon/host/journal.hpp"
 #include "heartbeat/fencing/storage_fencing.hpp"

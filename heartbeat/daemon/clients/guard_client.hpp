@@ -8,11 +8,11 @@
 #pragma once
 
 #include "heartbeat/core/node/running_vms.hpp"
-#include "heartbeat/daemon/actors/guard_socket.hpp"
+#include "heartbeat/daemon/clients/guard_socket.hpp"
 #include "heartbeat/daemon/host/boot_timer.hpp"
 #include "heartbeat/daemon/host/journal.hpp"
-#include "heartbeat/guests/candidate_inquiry.hpp"
 #include "heartbeat/guests/desired_state.hpp"
+#include "heartbeat/guests/vm_lookup.hpp"
 #include "heartbeat/wire/local/guard_line.hpp"
 
 #include <boost/asio/io_context.hpp>
@@ -64,10 +64,10 @@ class GuardClient {
     void receive() { socket_.receive(); }
 
     /// Asks the guard to describe a local VM. Returns nullptr until the answer is complete.
-    const wire::CandidateFound* find(const std::string& name);
+    const wire::VmLookupResult* find(const std::string& name);
     /// The last such answer, without asking again.
-    const wire::CandidateFound* found(const std::string& name) const {
-        return inquiry_.known(name);
+    const wire::VmLookupResult* found(const std::string& name) const {
+        return vm_lookup_.known(name);
     }
     /// An administrator has confirmed that the VM runs nowhere else. Signs of activity no longer
     /// block its start in this epoch.
@@ -91,7 +91,7 @@ class GuardClient {
     void on_disconnect(const std::string& why);
     void take(const wire::GuardStatus& status);
     void take(const wire::DefinitionChunkRequest& request);
-    void take(const wire::CandidateFound& found);
+    void take(const wire::VmLookupResult& found);
     void take(const wire::Preflight& preflight);
     void take(const wire::DefinitionProposal& proposal) { callbacks_.on_proposal(proposal); }
     void send_lease();
@@ -102,7 +102,7 @@ class GuardClient {
     Callbacks callbacks_;
     guests::DefinitionDigests digests_;
     std::map<VmUuid, std::uint64_t> overridden_;  ///< the epochs in which a veto is overridden
-    guests::CandidateInquiry inquiry_;
+    guests::VmLookup vm_lookup_;
     Instant heard_at_{};
     std::optional<wire::GuardStatus> status_;
     std::optional<wire::Preflight> preflight_;

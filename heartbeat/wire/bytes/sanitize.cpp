@@ -1,4 +1,4 @@
-#include "heartbeat/wire/bytes/presentable.hpp"
+#include "heartbeat/wire/bytes/sanitize.hpp"
 
 #include <nlohmann/json.hpp>
 
@@ -6,7 +6,7 @@
 
 namespace inquest::wire {
 
-std::string presentable(std::string_view text, std::size_t bytes_max) {
+std::string sanitize(std::string_view text, std::size_t bytes_max) {
     // This first cut may split a character, which the second one then removes.
     constexpr std::size_t longest_letter = 4;
     std::string line(text.substr(0, bytes_max + longest_letter));

@@ -1,4 +1,4 @@
-#include "heartbeat/guests/candidate_inquiry.hpp"
+#include "heartbeat/guests/vm_lookup.hpp"
 
 namespace inquest::guests {
 namespace {
@@ -12,7 +12,7 @@ constexpr Duration fresh_for = 1s;
 
 }  // namespace
 
-const wire::CandidateFound* CandidateInquiry::about(const std::string& name, Instant now) {
+const wire::VmLookupResult* VmLookup::about(const std::string& name, Instant now) {
     const bool is_old = whole_ && now - answered_ > fresh_for;
     if (name != name_ || is_old) {
         name_ = name;
@@ -23,20 +23,20 @@ const wire::CandidateFound* CandidateInquiry::about(const std::string& name, Ins
     return whole_ ? &so_far_ : nullptr;
 }
 
-const wire::CandidateFound* CandidateInquiry::known(const std::string& name) const {
+const wire::VmLookupResult* VmLookup::known(const std::string& name) const {
     return whole_ && name == name_ ? &so_far_ : nullptr;
 }
 
-std::optional<wire::CandidateRequest> CandidateInquiry::due(Instant now) {
+std::optional<wire::VmLookupRequest> VmLookup::due(Instant now) {
     const bool waits = asked_ != Instant{} && now - asked_ < ask_again;
     if (name_.empty() || whole_ || waits) return std::nullopt;
     asked_ = now;
-    return wire::CandidateRequest{name_, static_cast<std::uint32_t>(so_far_.definition.size())};
+    return wire::VmLookupRequest{name_, static_cast<std::uint32_t>(so_far_.definition.size())};
 }
 
 /// A piece with a different digest means that the VM was edited meanwhile. The transfer then starts
 /// again.
-void CandidateInquiry::take(const wire::CandidateFound& piece, Instant now) {
+void VmLookup::take(const wire::VmLookupResult& piece, Instant now) {
     if (piece.name != name_ || whole_) return;
     // A slow guard answers a repeated request twice.
     if (piece.digest == so_far_.digest && piece.offset < so_far_.definition.size()) return;

@@ -1,4 +1,4 @@
-#include "heartbeat/daemon/actors/guard_client.hpp"
+#include "heartbeat/daemon/clients/guard_client.hpp"
 
 #include "heartbeat/core/settings/duration_text.hpp"
 #include "heartbeat/service/clocks.hpp"
@@ -94,9 +94,9 @@ void GuardClient::take(const wire::DefinitionChunkRequest& request) {
     if (vm != nullptr) socket_.send(wire::piece_of(*vm, request.offset));
 }
 
-void GuardClient::take(const wire::CandidateFound& found) {
-    inquiry_.take(found, read_clocks().now);
-    if (const auto request = inquiry_.due(read_clocks().now)) socket_.send(*request);
+void GuardClient::take(const wire::VmLookupResult& found) {
+    vm_lookup_.take(found, read_clocks().now);
+    if (const auto request = vm_lookup_.due(read_clocks().now)) socket_.send(*request);
 }
 
 void GuardClient::take(const wire::Preflight& preflight) {
@@ -111,10 +111,10 @@ const wire::Preflight* GuardClient::preflight() const {
     return counts ? &*preflight_ : nullptr;
 }
 
-const wire::CandidateFound* GuardClient::find(const std::string& name) {
+const wire::VmLookupResult* GuardClient::find(const std::string& name) {
     const Instant now = read_clocks().now;
-    const wire::CandidateFound* found = inquiry_.about(name, now);
-    if (const auto request = inquiry_.due(now)) socket_.send(*request);
+    const wire::VmLookupResult* found = vm_lookup_.about(name, now);
+    if (const auto request = vm_lookup_.due(now)) socket_.send(*request);
     return found;
 }
 
@@ -140,7 +140,7 @@ void GuardClient::send_desired_state() {
     const ClusterState* state = callbacks_.state();
     const Instant now = read_clocks().now;
     timer_.set(now + (state == nullptr ? interval_without_ledger : update_interval(*state)));
-    if (const auto request = inquiry_.due(now)) socket_.send(*request);
+    if (const auto request = vm_lookup_.due(now)) socket_.send(*request);
     const wire::LeaseUpdate lease = callbacks_.lease();
     if (!status_) return;
     if (state == nullptr || !may_send(lease)) return send_lease();

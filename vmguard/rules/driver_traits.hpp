@@ -44,7 +44,7 @@ struct Need {
 };
 
 /// A `live` definition describes a VM as it runs.
-class Format {
+class DriverTraits {
  public:
     using Text = std::string_view;
 
@@ -79,7 +79,7 @@ class Format {
     virtual tl::expected<std::string, std::string> startable(Text definition,
                                                              const VmUuid& uuid) const = 0;
     /// For `inquest vm guard`: all that hinders it, and the guarded definition from `offset` on.
-    virtual wire::CandidateFound found(const Candidate& candidate, std::uint32_t offset) const = 0;
+    virtual wire::VmLookupResult found(const Candidate& candidate, std::uint32_t offset) const = 0;
     /// Has a guard ever put a Handover on this run of the VM?
     virtual bool was_handed_over(Text live) const = 0;
 
@@ -96,7 +96,7 @@ class Format {
     virtual std::string skipped_hook_text() const = 0;
 
  protected:
-    ~Format() = default;
+    ~DriverTraits() = default;
 };
 
 }  // namespace inquest::vmguard

@@ -1,4 +1,4 @@
-#include "heartbeat/daemon/actors/storage_devices.hpp"
+#include "heartbeat/daemon/clients/storage_devices.hpp"
 
 #include "heartbeat/files/own_file.hpp"
 #include "heartbeat/service/clocks.hpp"

@@ -1,4 +1,4 @@
-#include "heartbeat/daemon/actors/guard_socket.hpp"
+#include "heartbeat/daemon/clients/guard_socket.hpp"
 
 #include "heartbeat/service/local_socket.hpp"
 

@@ -58,15 +58,15 @@ class Fencing {
         wire::AgentOutcome expected = wire::AgentOutcome::off;  ///< the outcome that means success
         Instant deadline{};
         std::string device;
-        std::string node;                        ///< empty: an alert
-        JobDone on_done{};                       ///< empty for the order of a fence attempt
-        std::optional<std::string> objection{};  ///< the job fails with this, and is never sent
-        Duration queued{};                       ///< behind other jobs, in inquest-fenced
+        std::string node;                           ///< empty: an alert
+        JobDone on_done{};                          ///< empty for the order of a fence attempt
+        std::optional<std::string> config_error{};  ///< the job fails with this, and is never sent
+        Duration queued{};                          ///< behind other jobs, in inquest-fenced
     };
     using Connection = std::shared_ptr<boost::asio::posix::stream_descriptor>;
 
     void order(Job job, const std::function<wire::AgentJob(wire::AgentJobId)>& made);
-    std::optional<std::string> objection_to(const FenceDevice& device, MemberId target) const;
+    std::optional<std::string> config_error_of(const FenceDevice& device, MemberId target) const;
     bool connect();
     void wait_for_answer();
     void read_replies();

@@ -9,6 +9,6 @@ namespace inquest::wire {
 
 /// Returns one line of valid UTF-8, at most `bytes_max` long. Control characters become spaces,
 /// invalid bytes become U+FFFD, and the cut does not split a character.
-std::string presentable(std::string_view text, std::size_t bytes_max);
+std::string sanitize(std::string_view text, std::size_t bytes_max);
 
 }  // namespace inquest::wire

@@ -10,7 +10,7 @@
 namespace inquest {
 
 /// `410ms`, `3.1s`, `2m05s`, `3h07m`; below a millisecond `250us`. Rounded down.
-std::string phrase(Duration length);
+std::string format_duration(Duration length);
 
 std::string join(const std::vector<std::string>& words, std::string_view between);
 /// `nobody`, `n1`, `n1 and n2`, `n1, n2 and n3`.

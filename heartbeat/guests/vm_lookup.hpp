@@ -10,20 +10,20 @@
 
 namespace inquest::guests {
 
-class CandidateInquiry {
+class VmLookup {
  public:
     /// The answer if it is whole and fresh; else nothing, and the guard is being asked.
-    const wire::CandidateFound* about(const std::string& name, Instant now);
+    const wire::VmLookupResult* about(const std::string& name, Instant now);
     /// The last whole answer about it, however old.
-    const wire::CandidateFound* known(const std::string& name) const;
+    const wire::VmLookupResult* known(const std::string& name) const;
 
     /// What the guard is to be asked now; nothing where it was asked a moment ago, or has answered.
-    std::optional<wire::CandidateRequest> due(Instant now);
-    void take(const wire::CandidateFound& piece, Instant now);
+    std::optional<wire::VmLookupRequest> due(Instant now);
+    void take(const wire::VmLookupResult& piece, Instant now);
 
  private:
     std::string name_;
-    wire::CandidateFound so_far_;  ///< its definition as far as it has come
+    wire::VmLookupResult so_far_;  ///< its definition as far as it has come
     bool whole_ = false;
     Instant asked_{};
     Instant answered_{};

@@ -1,12 +1,12 @@
-#include "heartbeat/core/settings/phrase.hpp"
+#include "heartbeat/core/settings/text_format.hpp"
 
 #include <fmt/format.h>
 
 namespace inquest {
 
-std::string phrase(Duration length) {
+std::string format_duration(Duration length) {
     using namespace std::chrono;
-    if (length < Duration::zero()) return "-" + phrase(-length);
+    if (length < Duration::zero()) return "-" + format_duration(-length);
     if (length < 1ms) return fmt::format("{}us", duration_cast<microseconds>(length).count());
     if (length < 1s) return fmt::format("{}ms", duration_cast<milliseconds>(length).count());
     if (length < 1min) {

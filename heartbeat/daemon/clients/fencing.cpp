@@ -1,4 +1,4 @@
-#include "heartbeat/daemon/actors/fencing.hpp"
+#include "heartbeat/daemon/clients/fencing.hpp"
 
 #include "heartbeat/base/descriptor.hpp"
 #include "heartbeat/config/fence_objections.hpp"
@@ -46,9 +46,10 @@ Fencing::Fencing(asio::io_context& io, std::filesystem::path socket, Journal& jo
     timer_.on_expiry([this] { expire_jobs(); });
 }
 
-std::optional<std::string> Fencing::objection_to(const FenceDevice& device, MemberId target) const {
-    const auto objection = config::objection_to(device, target, state_);
-    return objection ? std::optional(objection->line()) : std::nullopt;
+std::optional<std::string> Fencing::config_error_of(const FenceDevice& device,
+                                                    MemberId target) const {
+    const auto config_error = config::config_error_of(device, target, state_);
+    return config_error ? std::optional(config_error->line()) : std::nullopt;
 }
 
 bool Fencing::connect() {
@@ -74,7 +75,7 @@ void Fencing::ask(const agreement::FenceRequest& order) {
          .deadline = read_clocks().now + order.device.timeout + fence_answer_time / 2,
          .device = order.device.name,
          .node = order.node,
-         .objection = objection_to(order.device, order.target)},
+         .config_error = config_error_of(order.device, order.target)},
         [&](wire::AgentJobId number) -> wire::AgentJob {
             return wire::FenceOff{
                 .id = number,
@@ -92,7 +93,7 @@ std::uint64_t Fencing::probe(const FenceDevice& device, MemberId target, const s
            .device = device.name,
            .node = node,
            .on_done = std::move(on_done),
-           .objection = objection_to(device, target)},
+           .config_error = config_error_of(device, target)},
           [&](wire::AgentJobId number) -> wire::AgentJob {
               wire::FenceProbe made{.id = number, .call = wire::call_of(device, target, node)};
               made.call.timeout = timeout;
@@ -123,7 +124,7 @@ std::uint64_t Fencing::refence_storage(const FenceDevice& device, MemberId targe
            .device = device.name,
            .node = node,
            .on_done = std::move(answered),
-           .objection = objection_to(device, target)},
+           .config_error = config_error_of(device, target)},
           [&](wire::AgentJobId number) -> wire::AgentJob {
               return wire::FenceOff{.id = number,
                                     .call = wire::call_of(device, target, node),
@@ -168,7 +169,7 @@ void Fencing::notify(const std::string& program, std::vector<FenceOption> enviro
 
 void Fencing::order(Job job, const std::function<wire::AgentJob(wire::AgentJobId)>& made) {
     const std::uint64_t number = ++last_number_;
-    auto failure = job.objection;
+    auto failure = job.config_error;
     jobs_[number] = std::move(job);
     const std::string text = wire::to_text(made(wire::AgentJobId(number)));
     if (!failure && (!connect() || !send_all(connection_->native_handle(), text)))
@@ -241,7 +242,7 @@ void Fencing::finish(std::uint64_t number, bool succeeded, const std::string& wh
     const Job finished = std::move(entry->second);
     jobs_.erase(entry);
     set_timer();
-    const std::string shown = wire::presentable(why, inquest::fence_why_bytes_max);
+    const std::string shown = wire::sanitize(why, inquest::fence_why_bytes_max);
     if (finished.on_done) return finished.on_done(succeeded, shown, took);
     journal_.log(succeeded ? Level::notice : Level::error,
                  fmt::format("fence: {} {} {}: {}", finished.device,

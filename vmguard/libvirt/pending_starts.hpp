@@ -9,7 +9,7 @@
 
 namespace inquest::vmguard {
 
-class Launches {
+class PendingStarts {
  public:
     void begin(const VmUuid& uuid) {
         const std::lock_guard lock(mutex_);
