@@ -34,7 +34,7 @@ bool is_known(const ClusterState& state, const DeviceProbe& probe) {
 std::optional<std::size_t> usable_level_off(const FenceAttempts::Context& context,
                                             const AgreedMember& member) {
     const Replica& replica = context.step.replica();
-    const auto off = context.power.fence_level_off(replica, member);
+    const auto off = context.power.fence_level_reporting_off(replica, member);
     if (!off || member.enforcement == Enforcement::on) return off;
     const FenceTopology alone{.levels = {member.fence.levels[*off]}};
     return is_confirmed_by_power(replica.state, alone) ? off : std::nullopt;
@@ -46,7 +46,7 @@ Holds::Context hold_context(const FenceAttempts::Context& context) {
             .proposals = context.proposals,
             .is_off =
                 [&replica, &power = context.power](const AgreedMember& member) {
-                    return power.fence_level_off(replica, member).has_value();
+                    return power.fence_level_reporting_off(replica, member).has_value();
                 },
             .now = replica.now,
             .wall_seconds = replica.wall_seconds()};

@@ -96,7 +96,7 @@ std::map<FenceRequestId, FenceRequest> FenceOrders::due_orders(const Replica& re
         if (is_in_boot_grace(replica, *target.condemnation)) continue;
         const auto& tasks = target.condemnation->attempt->tasks;
         for (std::size_t task = 0; task < tasks.size(); ++task) {
-            const FenceDevice* device = replica.state.device(tasks[task].part.device);
+            const FenceDevice* device = replica.state.device(tasks[task].method.device);
             const bool ours =
                 tasks[task].by == replica.self() && tasks[task].result == FenceStatus::awaited;
             if (!ours || device == nullptr) continue;

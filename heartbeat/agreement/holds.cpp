@@ -49,8 +49,8 @@ std::vector<MemberId> missing_with(const Holds::Context& context, const AgreedMe
     return missing;
 }
 
-/// An attempt that passed the guard only because the node was off has not brought the proof. Other
-/// levels may reach a machine that runs.
+/// An attempt that passed the rate limit only because the node was off has not brought the proof.
+/// Other levels may reach a machine that runs.
 bool needs_other_levels(const ClusterState& state, const Condemnation& stands) {
     return stands.attempt && !is_counted(state, stands) && has_failed(*stands.attempt);
 }

@@ -44,15 +44,15 @@ void PowerEvidence::record(Step& step, const ClusterEntry& entry) {
 
 bool PowerEvidence::is_off_since(const ClusterState& state, const AgreedMember& member,
                                  Instant since) const {
-    return monitor_.fence_level_off(state, member, since).has_value();
+    return monitor_.fence_level_reporting_off(state, member, since).has_value();
 }
 
-std::optional<std::size_t> PowerEvidence::fence_level_off(const Replica& replica,
-                                                          const AgreedMember& member) const {
+std::optional<std::size_t> PowerEvidence::fence_level_reporting_off(
+    const Replica& replica, const AgreedMember& member) const {
     if (replica.state.level < 3 || ledger::contains(replica.reachability.heard, member.id))
         return std::nullopt;
-    return monitor_.fence_level_off(replica.state, member,
-                                    replica.now - PowerMonitor::answer_lasts);
+    return monitor_.fence_level_reporting_off(replica.state, member,
+                                              replica.now - PowerMonitor::answer_lasts);
 }
 
 }  // namespace inquest::agreement

@@ -34,8 +34,8 @@ class PowerEvidence {
     bool is_off_since(const ClusterState& state, const AgreedMember& member, Instant since) const;
     /// The fence level whose devices report an unheard member off now. Nothing below cluster level
     /// 3, where no entry can say that an attempt rests on it.
-    std::optional<std::size_t> fence_level_off(const Replica& replica,
-                                               const AgreedMember& member) const;
+    std::optional<std::size_t> fence_level_reporting_off(const Replica& replica,
+                                                         const AgreedMember& member) const;
 
  private:
     PowerMonitor monitor_;

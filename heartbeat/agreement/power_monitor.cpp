@@ -28,7 +28,7 @@ bool is_awaited(const ClusterState& state, const AgreedMember& member,
                 const Reachability& reachability) {
     if (!ledger::contains(reachability.missed, member.id) || is_exempt_from_fencing(state, member))
         return false;
-    // An attempt that the guard against storms has let pass needs no witness any more.
+    // An attempt that the fence rate limit has let pass needs no witness any more.
     if (member.condemnation && (state.level < 3 || is_counted(state, *member.condemnation)))
         return false;
     return owns_any(state, member.id);
@@ -161,9 +161,9 @@ void PowerMonitor::take(const PowerOffReport& seen, const ClusterState& state, I
         notes_of(*member, *device).reported_off = now;
 }
 
-std::optional<std::size_t> PowerMonitor::fence_level_off(const ClusterState& state,
-                                                         const AgreedMember& member,
-                                                         Instant since) const {
+std::optional<std::size_t> PowerMonitor::fence_level_reporting_off(const ClusterState& state,
+                                                                   const AgreedMember& member,
+                                                                   Instant since) const {
     const auto says_off = [&](const FenceDevice* device) {
         const auto found = notes_.find({member.id, device->name});
         return found != notes_.end() && found->second.incarnation == member.incarnation &&

@@ -25,7 +25,7 @@ class PowerMonitor {
     /// Between two questions about a heard node, until its device has said "on". The pause doubles
     /// from asked_every up to this.
     static constexpr Duration retried_every = std::chrono::seconds(60);
-    /// An "off" excuses a node from the guard against fence storms for this long.
+    /// An "off" excuses a node from the fence rate limit for this long.
     static constexpr Duration answer_lasts = std::chrono::seconds(15);
 
     /// Limits the burst when many nodes boot at once.
@@ -48,8 +48,9 @@ class PowerMonitor {
     void take(const PowerOffReport& seen, const ClusterState& state, Instant now);
 
     /// A level whose power devices have all reported "off" since then; if possible, a usable one.
-    std::optional<std::size_t> fence_level_off(const ClusterState& state,
-                                               const AgreedMember& member, Instant since) const;
+    std::optional<std::size_t> fence_level_reporting_off(const ClusterState& state,
+                                                         const AgreedMember& member,
+                                                         Instant since) const;
 
  private:
     struct Notes {

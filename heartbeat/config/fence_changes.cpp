@@ -59,7 +59,7 @@ std::vector<std::string> told(const ClusterState& state, const FencePlanSet& set
     return all;
 }
 
-std::vector<std::string> told(const ClusterState& state, const StormGuardSet& set) {
+std::vector<std::string> told(const ClusterState& state, const FenceRateLimitSet& set) {
     return {fmt::format("at most {} in {} are switched off instead of {} in {}", set.storm.limit,
                         duration_text(set.storm.window), state.storm.limit,
                         duration_text(state.storm.window))};
@@ -73,7 +73,7 @@ std::vector<std::string> told(const ClusterState&, const OvercommitSet&) { retur
 
 std::vector<Wanted::Change> fence_changes(const ClusterState& state, const ClusterConfig& wanted) {
     std::vector<Wanted::Change> changes;
-    if (wanted.storm != state.storm) changes.emplace_back(StormGuardSet{wanted.storm});
+    if (wanted.storm != state.storm) changes.emplace_back(FenceRateLimitSet{wanted.storm});
     for (const FenceDevice& device : wanted.devices) {
         const FenceDevice* agreed = state.device(device.name);
         if (agreed == nullptr || *agreed != device) changes.emplace_back(FenceDeviceSet{device});

@@ -34,7 +34,7 @@ class FenceReader {
     void read_all(const Value& table) {
         const Section fence(cluster_file, "fence", table, complaints_);
         fence.complain_of_unknown({"limit", "window", "device"});
-        StormGuard& storm = cluster_.storm;
+        FenceRateLimit& storm = cluster_.storm;
         storm.limit = static_cast<std::uint8_t>(
             fence.number("limit", 1, static_cast<std::int64_t>(storm_limit_max))
                 .value_or(storm.limit));

@@ -150,7 +150,8 @@ vmguard::ListedVm VmLister::listed(const Context& context, const Context::View& 
         vm.handover->has_never_run = true;
         if (!desired || !vmguard::is_ours(*desired) || known.unowned_at == Instant())
             known.unowned_at = boot_now();
-        vm.handover->is_final = vm.handover->complete || view.read > known.unowned_at + mark_lags;
+        vm.handover->is_up_to_date =
+            vm.handover->complete || view.read > known.unowned_at + mark_lags;
     }
     const bool departs = departures.has(id);
     if (departs) {

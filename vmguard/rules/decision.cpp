@@ -49,7 +49,7 @@ Decision on_lease_lost(const LocalVm& vm) {
             if (vm.actual->run_state != RunState::running) break;
             decision.action = VmAction::pause;
             // Record the pause, so that a restarted guard resumes the VM.
-            decision.record = VmRecord{vm.desired->ownership_index, RecordedState::paused};
+            decision.record = VmRecord{vm.desired->ownership_index, RecordedState::paused_by_guard};
     }
     return decision;
 }

@@ -62,7 +62,7 @@ void show_switchover(Decision& decision, const LocalVm& vm, const phase::Migrati
     decision.state = State::running;
     if (!vm.is_active() || (vm.actual->run_state != RunState::paused && !vm.actual->is_halted))
         return;
-    if (vm.listed >= after(std::max(vm.seen_running, migrating.began), switchover_time_max)) {
+    if (vm.listed_at >= after(std::max(vm.seen_running, migrating.began), switchover_time_max)) {
         decision.state = State::paused;
         decision.progress = decision.why + ": " + wire::paused_for_switchover +
                             "; if that lasts, check both hypervisors";
@@ -162,13 +162,13 @@ Decision restart(const LocalVm& vm, const HostContext& host, Instant waiting_sin
 
 Decision begin_move(const LocalVm& vm, const HostContext& host, const VmContext& context) {
     // An older listing would miss a pause just before the request, and the move would undo it.
-    if (vm.listed < vm.desired_since && !host.shutdown_began)
+    if (vm.listed_at < vm.desired_since && !host.shutdown_began)
         return no_action(vm, "its move is about to begin");
     const RunState run_state = vm.actual->run_state;
     if (run_state == RunState::suspended)
         return give_up(vm, host, {Cause::error, "its guest is asleep; wake it first"});
     // QEMU before 10.0 crashes on the second migration of a guest that has not run in between.
-    if (run_state == RunState::paused && vm.is_recorded(RecordedState::arrived))
+    if (run_state == RunState::paused && vm.is_recorded(RecordedState::arrived_paused))
         return give_up(
             vm, host,
             {Cause::error, "it has been paused since its last migration; resume it first"});
@@ -257,9 +257,9 @@ Decision leave(const LocalVm& vm, const HostContext& host, const VmContext& cont
     const bool is_cancelled = vm.desired->move.request.is_cancelled;
     if (is_cancelled && !vm.pending.may_change_state())
         return host.shutdown_began ? stop(vm, host) : report(vm, host, cancelled);
-    if (down != nullptr && !down->is_withdrawn) return stop(vm, host);
+    if (down != nullptr && !down->is_cancelled) return stop(vm, host);
     const bool has_run_again =
-        vm.is_recorded(RecordedState::arrived) && vm.actual->run_state == RunState::running;
+        vm.is_recorded(RecordedState::arrived_paused) && vm.actual->run_state == RunState::running;
     const bool is_unsettled =
         down != nullptr || vm.in<phase::PoweringOff>() || vm.actual->run_state == RunState::crashed;
     if (awaits_resume(vm) || has_run_again || is_unsettled) return keep_running(vm, host);

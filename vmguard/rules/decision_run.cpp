@@ -32,7 +32,7 @@ std::optional<Decision> accept_incoming_copy(const LocalVm& vm) {
     const bool came_late = handover->has_never_run && vm.is_recorded(RecordedState::started);
     if (!is_new && !came_late) return std::nullopt;
     const bool is_released = desired.migrated_in != wire::MigratedIn::no;
-    if (!vm.is_state_fresh() || (!handover->is_final && !is_released))
+    if (!vm.is_state_fresh() || (!handover->is_up_to_date && !is_released))
         return no_action(vm, "it has migrated in");
     const bool is_complete = handover->complete || is_released;
     if (!is_complete || handover->epoch + 1 != desired.epoch)
@@ -40,8 +40,8 @@ std::optional<Decision> accept_incoming_copy(const LocalVm& vm) {
     Decision decision = no_action(vm, "it has migrated in");
     decision.record =
         VmRecord{desired.ownership_index, desired.migrated_in == wire::MigratedIn::paused
-                                              ? RecordedState::arrived
-                                              : RecordedState::paused};
+                                              ? RecordedState::arrived_paused
+                                              : RecordedState::paused_by_guard};
     return decision;
 }
 
@@ -60,7 +60,7 @@ std::optional<VmEvent> stop_timeout_event(const LocalVm& vm, const HostContext& 
 /// then failed.
 bool is_paused_by_guard(const LocalVm& vm) {
     if (vm.actual->run_state != RunState::paused || !vm.record) return false;
-    return vm.record->what == RecordedState::paused ||
+    return vm.record->what == RecordedState::paused_by_guard ||
            (vm.is_recorded(RecordedState::leaving) && !vm.record->is_paused);
 }
 
@@ -157,7 +157,7 @@ Decision keep_running(const LocalVm& vm, const HostContext& host) {
     if (!decision.action) decision.event = stop_timeout_event(vm, host);
     // The records `paused` and `arrived` stay until the VM runs.
     const bool keeps_record =
-        resumes || (run_state == RunState::paused && vm.is_recorded(RecordedState::arrived));
+        resumes || (run_state == RunState::paused && vm.is_recorded(RecordedState::arrived_paused));
     if (!keeps_record && !vm.is_recorded(RecordedState::started))
         decision.record = VmRecord{vm.desired->ownership_index, RecordedState::started};
     return decision;

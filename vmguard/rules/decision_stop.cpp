@@ -48,7 +48,7 @@ bool may_be_resumed(const LocalVm& vm, const HostContext& host) {
 Decision shut_down(const LocalVm& vm, const HostContext& host, const std::string& move_error) {
     const auto* known = vm.in<phase::ShuttingDown>();
     const phase::ShuttingDown down =
-        known != nullptr && !known->is_withdrawn
+        known != nullptr && !known->is_cancelled
             ? *known
             : phase::ShuttingDown{.began = host.now, .move_error = move_error};
     const Duration timeout = shutdown_timeout(vm, host);

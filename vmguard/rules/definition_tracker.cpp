@@ -116,7 +116,7 @@ void DefinitionTracker::look_at(const LocalVm& vm, const Step& step) {
 /// the same name everywhere.
 bool DefinitionTracker::is_reached(const Step& step) const {
     const std::set<domain::Source> agreed = sources_of(look_.agreed_disks);
-    const std::vector<std::uint64_t>& reached = step.desired.peer_report.reached;
+    const std::vector<std::uint64_t>& reached = step.desired.disk_report.reached;
     const auto ask = [&](const std::string& name, const domain::Identity& identity) {
         step.disk_report.questions.push_back({name, digest_of(identity.disk)});
         return std::count(reached.begin(), reached.end(), step.disk_report.questions.back().key()) >

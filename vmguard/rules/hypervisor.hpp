@@ -30,7 +30,7 @@ namespace inquest::vmguard {
 struct Handover {
     std::uint64_t epoch = 0;  ///< of the source's ownership
     bool complete = false;
-    bool is_final = true;        ///< false: the last owner's mark may not have arrived yet
+    bool is_up_to_date = true;   ///< false: the source's confirmation may still be on its way
     bool has_never_run = false;  ///< on this node; false where the hypervisor cannot tell
 
     friend constexpr bool operator==(const Handover&, const Handover&) = default;
@@ -211,7 +211,7 @@ struct HookRequest {
     Operation operation = Operation::prepare;
     VmUuid uuid{};
     bool marked = false;
-    bool listed = false;  ///< it was guarded when this node last knew
+    bool is_in_guarded_list = false;  ///< it was guarded when this node last knew
     /// The epoch under which its source has marked it for a migration; 0: it has no such mark.
     std::uint64_t migration_epoch = 0;
     /// Random for each `migrate`, and repeated only by the `prepare` of that migration; 0: none.

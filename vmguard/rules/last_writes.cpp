@@ -14,7 +14,7 @@ std::string LastWrites::reason() const {
            (pending_ ? pending_->message : "its storage has not confirmed the last writes yet");
 }
 
-void LastWrites::expect() {
+void LastWrites::mark_in_flight() {
     may_land_ = true;
     if (check_ == Check::running) check_ = Check::outdated;
     next_check_ = {};

@@ -17,7 +17,7 @@ class LastWrites {
     std::string reason() const;
 
     /// A process of the VM runs, or may have run. A check under way no longer counts.
-    void expect();
+    void mark_in_flight();
     /// True if a check is to start now; `checked` ends it. Pre: the VM has no process.
     bool begin_check(Instant now);
     /// `pending`: why a write may still land; nothing if none can.

@@ -81,7 +81,7 @@ struct LocalVm {
     Blockers blockers;
 
     std::optional<ListedVm> actual;  ///< nothing: the hypervisor has none of that uuid
-    Instant listed;                  ///< when the guard requested that list of domains
+    Instant listed_at;               ///< when the guard requested that list of domains
     Instant changed;                 ///< an earlier listing is stale
     Instant seen_running;            ///< the last listing in which the guest executed
     bool has_crashed = false;        ///< the last listing of its process has shown that
@@ -109,8 +109,8 @@ struct LocalVm {
         return desired && record && desired->ownership_index > 0 &&
                record->ownership_index > desired->ownership_index;
     }
-    bool is_state_fresh() const { return listed > changed; }
-    bool was_listed() const { return listed > Instant(); }
+    bool is_state_fresh() const { return listed_at > changed; }
+    bool was_listed() const { return listed_at > Instant(); }
     bool is_active() const { return actual && vmguard::is_active(actual->run_state); }
     /// True if the ledger lists the VM or its definition carries our mark.
     bool is_guarded() const { return desired || (actual && actual->marked); }

@@ -28,7 +28,7 @@ Phase phase_of(const VmRecord& record) {
     if (record.what == RecordedState::leaving)
         return phase::Migrating{.is_abandoned = true, .is_of_old_move = true};
     const bool was_running =
-        record.what == RecordedState::started || record.what == RecordedState::arrived;
+        record.what == RecordedState::started || record.what == RecordedState::arrived_paused;
     return was_running ? Phase(phase::Running{.is_confirmed = false}) : phase::Stopped{};
 }
 
@@ -50,9 +50,9 @@ Reconciler::Reconciler(const DriverTraits& format, const VmRecords& before, Dura
         LocalVm& vm = entry(uuid).vm;
         vm.record = record;
         vm.phase = phase_of(record);
-        if (record.what != RecordedState::ended) vm.writes.expect();
+        if (record.what != RecordedState::ended) vm.writes.mark_in_flight();
     }
-    for (const VmUuid& uuid : writers) entry(uuid).vm.writes.expect();
+    for (const VmUuid& uuid : writers) entry(uuid).vm.writes.mark_in_flight();
     for (const auto& [uuid, definition] : definitions)
         entry(uuid).tracker = DefinitionTracker(definition);
 }
@@ -62,12 +62,12 @@ Reconciler::Entry& Reconciler::entry(const VmUuid& uuid) {
     LocalVm& vm = position->second.vm;
     if (!is_new) return position->second;
     vm.uuid = uuid;
-    vm.listed = last_listed_.value_or(Instant());
+    vm.listed_at = last_listed_.value_or(Instant());
     for (const ListedVm& actual : listing_.vms) {
         if (actual.uuid == uuid) vm.actual = actual;
     }
     if (!vm.is_active()) return position->second;
-    vm.writes.expect();
+    vm.writes.mark_in_flight();
     vm.apply(event::SeenActive{});
     return position->second;
 }

@@ -83,7 +83,7 @@ void Reconciler::follow_disks(Instant now, Tasks& tasks) {
     disk_report_.remarks.insert(disk_report_.remarks.begin(), second_writers_.begin(),
                                 second_writers_.end());
     bound_remarks(disk_report_.remarks);
-    for (const wire::DiskQuestion& question : desired_->peer_report.questions) {
+    for (const wire::DiskQuestion& question : desired_->disk_report.questions) {
         const domain::Identity* here =
             identities_.of(domain::parse_source(question.source), now, new_identity_lasts);
         if (here != nullptr && here->is_known() && here->matches(question.disk))

@@ -107,7 +107,7 @@ void Reconciler::receive_listing(const Listing& listing, const Clocks& now) {
 void Reconciler::observe(Entry& entry, const Listing& listing, const Clocks& now) {
     LocalVm& vm = entry.vm;
     const auto actual = std::ranges::find(listing.vms, vm.uuid, &ListedVm::uuid);
-    vm.listed = listing.asked;
+    vm.listed_at = listing.asked;
     vm.actual = actual == listing.vms.end() ? std::nullopt : std::optional(*actual);
     if (vm.name.empty() && vm.actual) vm.name = vm.actual->name;
     if (vm.actual && vm.actual->run_state == RunState::running && !vm.actual->is_halted)
@@ -119,7 +119,7 @@ void Reconciler::observe(Entry& entry, const Listing& listing, const Clocks& now
     if (!vm.is_active() || listing.asked >= after(vm.storage.seen, storage_recovery_time))
         vm.storage.blocklisted = 0;
     if (vm.is_active()) {
-        vm.writes.expect();
+        vm.writes.mark_in_flight();
         vm.apply(event::SeenActive{});
         vm.has_crashed = vm.actual->run_state == RunState::crashed;
         if (now.now >= after(entry.failed, failures_forgotten)) entry.failures_in_a_row = 0;
@@ -243,7 +243,7 @@ void Reconciler::done(const ActionResult& result, const Clocks& now) {
     vm.pending.end(action);
     if (changes_state(action)) vm.changed = now.now;
     if (vm.desired && !result.defined.empty()) entry.tracker.written(vm, result.defined);
-    if (may_have_run(result)) vm.writes.expect();
+    if (may_have_run(result)) vm.writes.mark_in_flight();
     if (!result.error) assume_done(vm, action);
     // A hypervisor that has refused is not asked again at once, and neither is one that aborts.
     const bool is_retried_by_phase =

@@ -68,7 +68,8 @@ std::optional<Error> Reconciler::answer(const HookRequest& request, const Clocks
     if (auto refusal = unguard_refusal(request.uuid)) return refusal;
     const bool is_desired = found != entries_.end() && found->second.vm.desired;
     // The list of guarded VMs counts until the first DesiredState.
-    const bool is_guarded = request.marked || is_desired || (request.listed && !desired_);
+    const bool is_guarded =
+        request.marked || is_desired || (request.is_in_guarded_list && !desired_);
     if (!is_guarded) return std::nullopt;
     switch (request.operation) {
         case HookRequest::Operation::migrate:
@@ -119,7 +120,7 @@ std::optional<Error> Reconciler::admit(Entry& entry, const HookRequest& request,
     if (continues_own_vm(entry.vm, host)) {
         entry.vm.apply(event::Started{});
         entry.vm.changed = now.now;
-        entry.vm.writes.expect();
+        entry.vm.writes.mark_in_flight();
         return std::nullopt;
     }
     if (!entry.vm.pending.has(VmAction::start)) {

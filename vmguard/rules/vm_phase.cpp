@@ -32,7 +32,7 @@ Phase on(P, const NewOwnership&) {
 }
 Phase on(MoveFailed, const NewOwnership&) { return Running{}; }
 Phase on(ShuttingDown down, const NewOwnership&) {
-    down.is_withdrawn = true;
+    down.is_cancelled = true;
     return down;
 }
 
@@ -42,7 +42,7 @@ Phase on(Migrating migrating, const DesiredChanged&) {
     return migrating;
 }
 Phase on(ShuttingDown down, const DesiredChanged& change) {
-    down.is_withdrawn = down.is_withdrawn || change.shall_run;
+    down.is_cancelled = down.is_cancelled || change.shall_run;
     return down;
 }
 
@@ -62,7 +62,7 @@ Phase on(P, const SeenEnded& ended) {
     return ended.next;
 }
 Phase on(ShuttingDown down, const SeenEnded&) {
-    const bool has_restarted = !down.move_error.empty() && !down.is_withdrawn;
+    const bool has_restarted = !down.move_error.empty() && !down.is_cancelled;
     return Stopped{has_restarted ? "shut down, as live migration failed: " + down.move_error : ""};
 }
 Phase on(PoweringOff off, const SeenEnded&) { return Stopped{std::move(off.how)}; }
@@ -126,7 +126,7 @@ Phase on(P, const ShutdownRequested& requested) {
                         requested.move_error};
 }
 Phase on(ShuttingDown down, const ShutdownRequested& requested) {
-    if (down.is_withdrawn) return on(Running{}, requested);
+    if (down.is_cancelled) return on(Running{}, requested);
     if (requested.is_pressed) down.pressed = requested.now;
     return down;
 }

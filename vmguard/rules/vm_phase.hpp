@@ -83,7 +83,7 @@ struct ShuttingDown {
     Instant began{};
     std::optional<Instant> pressed{};
     std::string move_error{};   ///< why it restarts in place of a migration
-    bool is_withdrawn = false;  ///< it is to run again, and may still obey the button
+    bool is_cancelled = false;  ///< it is to run again, and may still obey the ACPI request
 };
 
 /// The guard has requested a forced power-off.

@@ -23,20 +23,20 @@
 namespace inquest::vmguard {
 
 enum class RecordedState : std::uint8_t {
-    started,  ///< it may run here
-    paused,   ///< by the guard, because the lease had ended
-    ended,    ///< its process is gone and its last write done
-    leaving,  ///< the guard migrates it, so a listing of `migrated` is expected
-    arrived,  ///< it has migrated in paused, and has not run since
+    started,          ///< it may run here
+    paused_by_guard,  ///< for a migration or without a lease; the guard resumes it
+    ended,            ///< its process is gone and its last write done
+    leaving,          ///< the guard migrates it, so a listing of `migrated` is expected
+    arrived_paused,   ///< an administrator had paused it, and it has not run since it migrated in
 };
 
 constexpr std::string_view word(RecordedState state) {
     switch (state) {
         case RecordedState::started: return "begun";
-        case RecordedState::paused: return "paused";
+        case RecordedState::paused_by_guard: return "paused";
         case RecordedState::ended: return "ended";
         case RecordedState::leaving: return "leaving";
-        case RecordedState::arrived: return "arrived";
+        case RecordedState::arrived_paused: return "arrived";
     }
     return "?";
 }

@@ -15,8 +15,8 @@ class Asked {
     wire::Change operator()(const PathSet& set) const {
         return wire::PathChange{set.path, set.settings};
     }
-    wire::Change operator()(const StormGuardSet& set) const {
-        return wire::StormGuardChange{set.storm};
+    wire::Change operator()(const FenceRateLimitSet& set) const {
+        return wire::FenceRateLimitChange{set.storm};
     }
     wire::Change operator()(const OvercommitSet& set) const {
         return wire::OvercommitChange{set.percent};

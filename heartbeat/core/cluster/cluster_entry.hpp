@@ -241,10 +241,10 @@ struct FencePlanSet {
     friend bool operator==(const FencePlanSet&, const FencePlanSet&) = default;
 };
 
-struct StormGuardSet {
-    StormGuard storm;
+struct FenceRateLimitSet {
+    FenceRateLimit storm;
 
-    friend bool operator==(const StormGuardSet&, const StormGuardSet&) = default;
+    friend bool operator==(const FenceRateLimitSet&, const FenceRateLimitSet&) = default;
 };
 
 /// Begins a fence attempt with the devices of one fence level. It blocks an acquittal.
@@ -356,7 +356,7 @@ using EntryVariant =
     std::variant<Founded, PathSet, TimingSet, Invited, Joined, VoteSet, Removed, KeyAdded,
                  KeyTakesOver, ArmedSet, MaintenanceSet, IncarnationBegun, Reinvited, Recovered,
                  Condemned, Acquitted, ConfirmedOff, HoldLifted, SelfFencingSet, SelfFenceElapsed,
-                 NoVmsDeclared, FenceDeviceSet, FenceDeviceDropped, FencePlanSet, StormGuardSet,
+                 NoVmsDeclared, FenceDeviceSet, FenceDeviceDropped, FencePlanSet, FenceRateLimitSet,
                  FenceBegun, FenceResultRecorded, ConfirmationRevoked, DefinitionPart, VmGuarded,
                  VmUnguarded, VmTargetSet, VmAssigned, VmReleased, VmFailed, LevelSet, VmRedefined,
                  VmDrifted, AddressSet, NoChange, UnfencingBegun, OrderEnded, VmUnguardDone,

@@ -330,7 +330,7 @@ Refusal make(ClusterState& state, const FenceDeviceDropped& payload) {
     return drop_device(state, payload);
 }
 Refusal make(ClusterState& state, const FencePlanSet& payload) { return set_plan(state, payload); }
-Refusal make(ClusterState& state, const StormGuardSet& payload) {
+Refusal make(ClusterState& state, const FenceRateLimitSet& payload) {
     return set_storm_guard(state, payload);
 }
 Refusal make(ClusterState& state, const FenceBegun& payload) { return begin_fence(state, payload); }
@@ -480,7 +480,7 @@ constexpr bool shapes_configuration =
     std::is_same_v<Body, PathSet> || std::is_same_v<Body, TimingSet> ||
     std::is_same_v<Body, Invited> || std::is_same_v<Body, Reinvited> ||
     std::is_same_v<Body, Founded> || std::is_same_v<Body, FenceDeviceSet> ||
-    std::is_same_v<Body, FencePlanSet> || std::is_same_v<Body, StormGuardSet> ||
+    std::is_same_v<Body, FencePlanSet> || std::is_same_v<Body, FenceRateLimitSet> ||
     std::is_same_v<Body, AddressSet>;
 
 /// A node asks to join before it has any of the log, and joins only once anyway.

@@ -85,8 +85,8 @@ struct PathAddress {
     friend bool operator==(const PathAddress&, const PathAddress&) = default;
 };
 
-/// Why fencing of a condemned incarnation is on hold (StormGuard). The command `inquest release`
-/// lifts a hold; it has nothing to do with an owner's release of a VM.
+/// Why fencing of a condemned incarnation is on hold (FenceRateLimit). The command `inquest
+/// release` lifts a hold; it has nothing to do with an owner's release of a VM.
 enum class Hold : std::uint8_t {
     none,
     too_many,   ///< more nodes than the limit are missing at once
@@ -219,7 +219,7 @@ struct ClusterState {
     MemberId newest_id;                    ///< the highest ever given
     std::vector<Recovery> recoveries;      ///< oldest first
     std::vector<FenceDevice> devices;      ///< ascending by name
-    StormGuard storm;
+    FenceRateLimit storm;
     std::vector<RecentFence> fences;  ///< oldest first
     GuardedVms vms;
     std::uint64_t armed_index = 0;  ///< of the last `arm` or `disarm`, from level 3 on

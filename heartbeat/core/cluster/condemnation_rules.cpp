@@ -86,7 +86,7 @@ bool has_fenced_itself(const Condemnation& condemnation) {
     return condemnation.receipt == Receipt::no_vms ||
            condemnation.receipt == Receipt::self_fence_elapsed ||
            std::any_of(tasks.begin(), tasks.end(), [](const FenceTask& task) {
-               return task.part.kind == FenceMethod::Kind::self_fencing &&
+               return task.method.kind == FenceMethod::Kind::self_fencing &&
                       task.result == FenceStatus::done;
            });
 }

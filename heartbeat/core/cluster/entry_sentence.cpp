@@ -17,9 +17,10 @@ std::string false_reports(const AgreedMember* heard) {
     // One of two power supplies may truly be off.
     if (has_failed(*heard->condemnation->attempt)) return text;
     for (const FenceTask& task : heard->condemnation->attempt->tasks) {
-        if (task.part.kind == FenceMethod::Kind::device && task.proves == FenceProof::power &&
+        if (task.method.kind == FenceMethod::Kind::device && task.proves == FenceProof::power &&
             task.result == FenceStatus::done)
-            text += fmt::format("; {} reported it as off, so check that device", task.part.device);
+            text +=
+                fmt::format("; {} reported it as off, so check that device", task.method.device);
     }
     return text;
 }
@@ -168,7 +169,7 @@ class Teller {
     std::string operator()(const FencePlanSet& set) const {
         return fmt::format("set fencing levels of {} to {}", name(set.member), describe(set.plan));
     }
-    std::string operator()(const StormGuardSet& set) const {
+    std::string operator()(const FenceRateLimitSet& set) const {
         return fmt::format("set the fencing limit to {} node{} within {}", set.storm.limit,
                            set.storm.limit == 1 ? "" : "s", text(set.storm.window));
     }
@@ -321,7 +322,7 @@ class Teller {
         const bool known = member != nullptr && member->condemnation &&
                            member->condemnation->attempt &&
                            answered.task < member->condemnation->attempt->tasks.size();
-        return known ? word(member->condemnation->attempt->tasks[answered.task].part)
+        return known ? word(member->condemnation->attempt->tasks[answered.task].method)
                      : std::string("a device");
     }
 

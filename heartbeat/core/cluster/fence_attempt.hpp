@@ -36,7 +36,7 @@ inline constexpr std::size_t fence_statuses = word_count<FenceStatus>();
 inline constexpr std::size_t fence_why_bytes_max = 200;
 
 struct FenceTask {
-    FenceMethod part;
+    FenceMethod method;
     FenceProof proves = FenceProof::power;  ///< of a device
     MemberId by;                            ///< the member that runs the device, if any
     FenceStatus result = FenceStatus::awaited;

@@ -65,7 +65,7 @@ std::optional<FenceBegun> begin(const ClusterState& state, const AgreedMember& t
                      .condemnation = target.condemnation->index,
                      .number = static_cast<std::uint16_t>(target.condemnation->attempts + 1),
                      .fence_level = static_cast<std::uint8_t>(fence_level),
-                     .reported_off = context.fence_level_off == fence_level};
+                     .reported_off = context.fence_level_reporting_off == fence_level};
     for (const FenceMethod& part : target.fence.levels[fence_level]) {
         if (part.kind != Kind::device) continue;
         const FenceDevice* device = state.device(part.device);
@@ -84,7 +84,7 @@ std::optional<FenceBegun> begin_at(const ClusterState& state, const AgreedMember
                                    const FenceContext& context, std::size_t first) {
     const bool is_held = target.condemnation->hold != Hold::none;
     for (std::size_t fence_level = first; fence_level < target.fence.levels.size(); ++fence_level) {
-        if (is_held && context.fence_level_off != fence_level) continue;
+        if (is_held && context.fence_level_reporting_off != fence_level) continue;
         if (auto begun = begin(state, target, context, fence_level)) return begun;
     }
     return std::nullopt;
@@ -92,14 +92,14 @@ std::optional<FenceBegun> begin_at(const ClusterState& state, const AgreedMember
 
 /// How long a task may take. A device that is no longer configured gets the default timeout.
 Duration task_timeout(const ClusterState& state, const FenceTask& task) {
-    const FenceDevice* device = state.device(task.part.device);
+    const FenceDevice* device = state.device(task.method.device);
     return (device == nullptr ? fence_timeout_default : device->timeout) + fence_answer_time;
 }
 
 bool is_stuck(const ClusterState& state, const FenceAttempt& attempt,
               const FenceExecutors& executors, Duration begun) {
     return std::any_of(attempt.tasks.begin(), attempt.tasks.end(), [&](const FenceTask& task) {
-        if (task.part.kind != Kind::device || task.result != FenceStatus::awaited) return false;
+        if (task.method.kind != Kind::device || task.result != FenceStatus::awaited) return false;
         const bool is_available =
             std::find(executors.begin(), executors.end(), task.by) != executors.end();
         return !is_available || begun >= task_timeout(state, task);
@@ -127,7 +127,7 @@ bool is_complete(const FenceAttempt& attempt) {
 
 bool awaits_device(const FenceAttempt& attempt) {
     return std::any_of(attempt.tasks.begin(), attempt.tasks.end(), [](const FenceTask& task) {
-        return task.part.kind == Kind::device && task.result == FenceStatus::awaited;
+        return task.method.kind == Kind::device && task.result == FenceStatus::awaited;
     });
 }
 
@@ -162,7 +162,7 @@ std::optional<FenceBegun> next_fence(const ClusterState& state, const AgreedMemb
         // The delay prevents a fence race, so it does not apply to an administrator's request.
         const bool waits_longer = waits.condemned < target.fence.delay;
         if (waits_longer && condemnation.requested_by.empty()) return std::nullopt;
-        return begin_at(state, target, context, context.fence_level_off.value_or(0));
+        return begin_at(state, target, context, context.fence_level_reporting_off.value_or(0));
     }
     const FenceAttempt& attempt = *condemnation.attempt;
     // Only self-fencing is left of the fence level, and it cannot count: the watchdog is missing or

@@ -39,7 +39,7 @@ struct FenceContext {
     const FenceExecutors& executors;
     std::span<const DeviceProbe> probes{};
     /// A fence level whose power devices all report the node off.
-    std::optional<std::size_t> fence_level_off{};
+    std::optional<std::size_t> fence_level_reporting_off{};
 };
 
 /// Times since the coordinator learnt of each event, by its own clock. A new coordinator counts

@@ -32,7 +32,7 @@ std::optional<std::vector<FenceTask>> tasks_of(const ClusterState& state,
     std::vector<FenceTask> tasks;
     std::size_t asked = 0;
     for (const FenceMethod& part : fence_level) {
-        FenceTask task{.part = part};
+        FenceTask task{.method = part};
         if (part.kind == Kind::device) {
             const FenceDevice* device = state.device(part.device);
             if (device == nullptr || asked >= begun.by.size()) return std::nullopt;
@@ -49,7 +49,7 @@ std::optional<std::vector<FenceTask>> tasks_of(const ClusterState& state,
 
 bool switches_power(const std::vector<FenceTask>& tasks) {
     return std::any_of(tasks.begin(), tasks.end(), [](const FenceTask& task) {
-        return task.part.kind == Kind::device && task.proves == FenceProof::power;
+        return task.method.kind == Kind::device && task.proves == FenceProof::power;
     });
 }
 
@@ -64,7 +64,7 @@ void add_fenced_storages(const ClusterState& state, MemberId member, const Fence
     // Such a node keeps its VMs running without a lease, and would write again after unfencing.
     if (state.member(member)->enforcement != Enforcement::on) return;
     for (const FenceTask& task : attempt.tasks) {
-        const FenceDevice* device = state.device(task.part.device);
+        const FenceDevice* device = state.device(task.method.device);
         if (device == nullptr || task.proves != FenceProof::storage) continue;
         if (task.races_unfencing) continue;
         if (!storage_fence_gap(state, *device, member).empty()) continue;
@@ -105,8 +105,8 @@ bool uses_device(const FenceTopology& plan, const std::string& device) {
 
 void abandon_orders(const ClusterState& state, Condemnation& condemnation) {
     for (const FenceTask& task : condemnation.attempt->tasks) {
-        if (task.part.kind != Kind::device || task.result != FenceStatus::awaited) continue;
-        const FenceDevice* device = state.device(task.part.device);
+        if (task.method.kind != Kind::device || task.result != FenceStatus::awaited) continue;
+        const FenceDevice* device = state.device(task.method.device);
         const Duration timeout = device == nullptr ? fence_timeout_max : device->timeout;
         const Duration earlier = condemnation.abandoned.value_or(OpenOrder{}).timeout;
         condemnation.abandoned = OpenOrder{state.index, std::max(timeout, earlier)};
@@ -168,7 +168,7 @@ EntryRefusal set_plan(ClusterState& state, const FencePlanSet& set) {
     return Refusal::none;
 }
 
-EntryRefusal set_storm_guard(ClusterState& state, const StormGuardSet& set) {
+EntryRefusal set_storm_guard(ClusterState& state, const FenceRateLimitSet& set) {
     if (state.storm == set.storm) return Refusal::already;
     state.storm = set.storm;
     return Refusal::none;
@@ -279,7 +279,8 @@ EntryRefusal record_fence_result(ClusterState& state, const FenceResultRecorded&
         return Refusal::no_attempt;
     if (answered.task >= current->attempt->tasks.size()) return Refusal::malformed;
     FenceTask& task = current->attempt->tasks[answered.task];
-    if (task.part.kind != Kind::device || task.by != answered.by) return Refusal::invalid_executor;
+    if (task.method.kind != Kind::device || task.by != answered.by)
+        return Refusal::invalid_executor;
     if (task.result != FenceStatus::awaited) return Refusal::already;
     if (answered.result == FenceStatus::awaited || answered.why.size() > fence_why_bytes_max)
         return Refusal::malformed;
@@ -303,7 +304,7 @@ bool record_self_fence(const ClusterState& state, const AgreedMember& member,
     if (!condemnation.attempt) return false;
     bool noted = false;
     for (FenceTask& task : condemnation.attempt->tasks) {
-        if (task.part.kind != Kind::self_fencing || task.result != FenceStatus::awaited) continue;
+        if (task.method.kind != Kind::self_fencing || task.result != FenceStatus::awaited) continue;
         task.result = FenceStatus::done;
         noted = true;
     }

@@ -18,7 +18,7 @@ EntryRefusal drop_device(ClusterState& state, const FenceDeviceDropped& dropped)
 /// Also accepted for a condemned member, so that a broken plan can be repaired during an outage. A
 /// running attempt is not affected.
 EntryRefusal set_plan(ClusterState& state, const FencePlanSet& set);
-EntryRefusal set_storm_guard(ClusterState& state, const StormGuardSet& set);
+EntryRefusal set_storm_guard(ClusterState& state, const FenceRateLimitSet& set);
 /// Removes a former member from the runners and the plugs of all devices.
 void forget_in_devices(ClusterState& state, MemberId gone);
 

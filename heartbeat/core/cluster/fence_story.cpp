@@ -20,8 +20,8 @@ std::string name_of(const ClusterState& state, MemberId id) {
 }
 
 std::string describe_task(const ClusterState& state, const FenceTask& task) {
-    std::string what = word(task.part);
-    switch (task.part.kind) {
+    std::string what = word(task.method);
+    switch (task.method.kind) {
         case Kind::device: break;
         case Kind::self_fencing:
             return task.result == FenceStatus::done
@@ -104,9 +104,9 @@ std::string switched_by(const ClusterState& state, const AgreedMember& member) {
     if (!by_device) return "";
     std::string all;
     for (const FenceTask& task : member.condemnation->attempt->tasks) {
-        if (task.part.kind != Kind::device) continue;
+        if (task.method.kind != Kind::device) continue;
         all += (all.empty() ? "" : "; ") +
-               fmt::format("{} (run by {})", word(task.part), name_of(state, task.by));
+               fmt::format("{} (run by {})", word(task.method), name_of(state, task.by));
     }
     return all;
 }
@@ -122,7 +122,7 @@ std::string fence_facts(const ClusterState& state, const ClusterEntry& entry) {
                           answered->task < member->condemnation->attempt->tasks.size();
     if (!is_known) return "";
     return fmt::format("fenced={} device={} result={}", member->name,
-                       word(member->condemnation->attempt->tasks[answered->task].part),
+                       word(member->condemnation->attempt->tasks[answered->task].method),
                        word(answered->result));
 }
 

@@ -112,7 +112,7 @@ class Node {
         bool recorded = false;                     ///< "would have failed over" for this loss
         std::optional<Instant> partitioned_since;  ///< found partitioned, without a break
         std::optional<Instant> fenced_at;          ///< when its receipt was committed
-        VoterReachability reach{};
+        VoterReachability voter_reachability{};
         bool discards_grants = false;  ///< it uses other voters or another key
     };
 
@@ -186,7 +186,7 @@ class Node {
     VoterReachability::Directions directions(std::size_t index, MemberId voter, bool in_doubt,
                                              Instant now) const;
     void judge_reach(Instant now);
-    bool is_reached(std::size_t index, Instant now) const;
+    bool has_lease_quorum(std::size_t index, Instant now) const;
     Instant unreachable_deadline(const Peer& peer) const;
     std::optional<Explanation> explain_reach(std::size_t index, Instant now) const;
 

@@ -105,7 +105,7 @@ bool Node::is_back(std::size_t index, const KnownCondemnation& known, Instant no
     const bool is_heard = index == roster_.self()
                               ? known.incarnation == identity_.incarnation && is_heard_itself(now)
                               : heard_incarnation(index) == known.incarnation;
-    return is_heard && (known.cause != Cause::no_lease || is_reached(index, now));
+    return is_heard && (known.cause != Cause::no_lease || has_lease_quorum(index, now));
 }
 
 /// Pre: the peer is lost.
@@ -132,8 +132,9 @@ void Node::emit_proposals(Instant now, Actions& out) const {
         const Peer& peer = peers_[index];
         const bool may_condemn = known == nullptr && ledger_.armed;
         if (may_condemn && now > unreachable_deadline(peer))
-            proposals.condemn_if_owner.push_back(
-                {roster_.id(index), now - peer.reach.last(), peer.reach.missing()});
+            proposals.condemn_if_owner.push_back({roster_.id(index),
+                                                  now - peer.voter_reachability.last(),
+                                                  peer.voter_reachability.missing()});
         if (peer.assessment.verdict == Verdict::left) proposals.left.push_back(roster_.id(index));
         if (peer.assessment.verdict != Verdict::lost) continue;
         proposals.lost.push_back(roster_.id(index));

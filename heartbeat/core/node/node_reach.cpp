@@ -44,7 +44,7 @@ void Node::judge_reach(Instant now) {
     reach_judged_ = now;
     for (std::size_t index = 0; index < peers_.size(); ++index) {
         if (index == roster_.self()) continue;
-        VoterReachability& reach = peers_[index].reach;
+        VoterReachability& reach = peers_[index].voter_reachability;
         if (!has_watched || reach.voters() != ledger_.voters || condemnation(index) != nullptr) {
             reach.restart(ledger_.voters, now);
             continue;
@@ -55,7 +55,7 @@ void Node::judge_reach(Instant now) {
 }
 
 /// Do the views show that a lease quorum of voters and this member hear each other?
-bool Node::is_reached(std::size_t index, Instant now) const {
+bool Node::has_lease_quorum(std::size_t index, Instant now) const {
     std::size_t reaching = 0;
     for (const MemberId voter : ledger_.voters) {
         const VoterReachability::Directions working = directions(index, voter, false, now);
@@ -66,16 +66,16 @@ bool Node::is_reached(std::size_t index, Instant now) const {
 
 /// The instant at which the peer is condemned if it owns a VM, and stays out of reach.
 Instant Node::unreachable_deadline(const Peer& peer) const {
-    if (peer.reach.voters().empty()) return never;
+    if (peer.voter_reachability.voters().empty()) return never;
     const Duration wait = std::max(timing_.lease + timing_.watchdog, limits_.condemn);
     const Instant booted = peer.evidence.ever_heard() ? peer.evidence.first_heard() : peer.met;
-    return std::max(after(peer.reach.last(), wait), after(booted, timing_.boot_grace));
+    return std::max(after(peer.voter_reachability.last(), wait), after(booted, timing_.boot_grace));
 }
 
 std::optional<Explanation> Node::explain_reach(std::size_t index, Instant now) const {
     const Peer& peer = peers_[index];
-    if (!ledger_.armed || peer.reach.voters().empty()) return std::nullopt;
-    const Duration without = now - peer.reach.last();
+    if (!ledger_.armed || peer.voter_reachability.voters().empty()) return std::nullopt;
+    const Duration without = now - peer.voter_reachability.last();
     if (without < 2 * limits_.limit) return std::nullopt;
     Explanation leaf;
     leaf.claim = fmt::format("too few voters have reached it for {}: its lease is not renewed",

@@ -108,7 +108,7 @@ struct ClusterConfig {
     std::vector<MemberConfig> members;  ///< in the order of the file
     std::uint32_t hash = 0;             ///< digest of the file, so that nodes notice a difference
     std::vector<FenceDevice> devices;   ///< ascending by name
-    StormGuard storm;
+    FenceRateLimit storm;
     std::optional<std::uint16_t> overcommit_percent{};  ///< nothing: the file has no such key
 
     friend bool operator==(const ClusterConfig&, const ClusterConfig&) = default;

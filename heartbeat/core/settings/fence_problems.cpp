@@ -69,10 +69,10 @@ class Checker {
         return found == cluster_.devices.end() ? nullptr : &*found;
     }
 
-    // ---- The guard against storms ---------------------------------------------------------------
+    // ---- The fence rate limit ---------------------------------------------------------------
 
     void check_storm() {
-        const StormGuard& storm = cluster_.storm;
+        const FenceRateLimit& storm = cluster_.storm;
         if (storm.limit < 1 || storm.limit > storm_limit_max)
             error("fence.limit", fmt::format("{} is out of bounds", storm.limit),
                   fmt::format("set it to a number from 1 to {}", storm_limit_max));

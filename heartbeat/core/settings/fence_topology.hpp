@@ -131,11 +131,11 @@ struct FenceTopology {
 };
 
 /// The rate limit that prevents a fencing storm.
-struct StormGuard {
+struct FenceRateLimit {
     std::uint8_t limit = 1;                    ///< fencings, 1..storm_limit_max
     Duration window{std::chrono::minutes(5)};  ///< the period in which they count
 
-    friend bool operator==(const StormGuard&, const StormGuard&) = default;
+    friend bool operator==(const FenceRateLimit&, const FenceRateLimit&) = default;
 };
 
 }  // namespace inquest

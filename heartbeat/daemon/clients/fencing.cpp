@@ -70,66 +70,65 @@ void Fencing::ask(const agreement::FenceRequest& order) {
     journal_.log(Level::notice,
                  fmt::format("fence: asking {} to fence {}{}", order.device.name, order.node,
                              order.check_first ? " (checking status first)" : ""));
-    this->order(
-        {.id = order.id,
-         .deadline = read_clocks().now + order.device.timeout + fence_answer_time / 2,
-         .device = order.device.name,
-         .node = order.node,
-         .config_error = config_error_of(order.device, order.target)},
-        [&](wire::AgentJobId number) -> wire::AgentJob {
-            return wire::FenceOff{
-                .id = number,
-                .call = wire::call_of(order.device, order.target, order.node),
-                .check_first = order.check_first ? wire::CheckFirst::yes : wire::CheckFirst::no};
-        });
+    submit({.id = order.id,
+            .deadline = read_clocks().now + order.device.timeout + fence_answer_time / 2,
+            .device = order.device.name,
+            .node = order.node,
+            .config_error = config_error_of(order.device, order.target)},
+           [&](wire::AgentJobId number) -> wire::AgentJob {
+               return wire::FenceOff{
+                   .id = number,
+                   .call = wire::call_of(order.device, order.target, order.node),
+                   .check_first = order.check_first ? wire::CheckFirst::yes : wire::CheckFirst::no};
+           });
 }
 
 std::uint64_t Fencing::probe(const FenceDevice& device, MemberId target, const std::string& node,
                              JobDone on_done) {
     const Duration timeout = std::min(device.timeout, probe_timeout);
-    order({.id = {},
-           .expected = wire::AgentOutcome::ready,
-           .deadline = read_clocks().now + timeout + fence_answer_time / 2,
-           .device = device.name,
-           .node = node,
-           .on_done = std::move(on_done),
-           .config_error = config_error_of(device, target)},
-          [&](wire::AgentJobId number) -> wire::AgentJob {
-              wire::FenceProbe made{.id = number, .call = wire::call_of(device, target, node)};
-              made.call.timeout = timeout;
-              return made;
-          });
+    submit({.id = {},
+            .expected = wire::AgentOutcome::ready,
+            .deadline = read_clocks().now + timeout + fence_answer_time / 2,
+            .device = device.name,
+            .node = node,
+            .on_done = std::move(on_done),
+            .config_error = config_error_of(device, target)},
+           [&](wire::AgentJobId number) -> wire::AgentJob {
+               wire::FenceProbe made{.id = number, .call = wire::call_of(device, target, node)};
+               made.call.timeout = timeout;
+               return made;
+           });
     return last_number_;
 }
 
 std::uint64_t Fencing::unfence(const FenceDevice& device, MemberId self, const std::string& node,
                                JobDone answered) {
-    order({.id = {},
-           .expected = wire::AgentOutcome::done,
-           .deadline = read_clocks().now + device.timeout + fence_answer_time / 2,
-           .device = device.name,
-           .node = node,
-           .on_done = std::move(answered)},
-          [&](wire::AgentJobId number) -> wire::AgentJob {
-              return wire::FenceOn{.id = number, .call = wire::call_of(device, self, node)};
-          });
+    submit({.id = {},
+            .expected = wire::AgentOutcome::done,
+            .deadline = read_clocks().now + device.timeout + fence_answer_time / 2,
+            .device = device.name,
+            .node = node,
+            .on_done = std::move(answered)},
+           [&](wire::AgentJobId number) -> wire::AgentJob {
+               return wire::FenceOn{.id = number, .call = wire::call_of(device, self, node)};
+           });
     return last_number_;
 }
 
 std::uint64_t Fencing::refence_storage(const FenceDevice& device, MemberId target,
                                        const std::string& node, JobDone answered) {
-    order({.id = {},
-           .expected = wire::AgentOutcome::off,
-           .deadline = read_clocks().now + device.timeout + fence_answer_time / 2,
-           .device = device.name,
-           .node = node,
-           .on_done = std::move(answered),
-           .config_error = config_error_of(device, target)},
-          [&](wire::AgentJobId number) -> wire::AgentJob {
-              return wire::FenceOff{.id = number,
-                                    .call = wire::call_of(device, target, node),
-                                    .check_first = wire::CheckFirst::yes};
-          });
+    submit({.id = {},
+            .expected = wire::AgentOutcome::off,
+            .deadline = read_clocks().now + device.timeout + fence_answer_time / 2,
+            .device = device.name,
+            .node = node,
+            .on_done = std::move(answered),
+            .config_error = config_error_of(device, target)},
+           [&](wire::AgentJobId number) -> wire::AgentJob {
+               return wire::FenceOff{.id = number,
+                                     .call = wire::call_of(device, target, node),
+                                     .check_first = wire::CheckFirst::yes};
+           });
     return last_number_;
 }
 
@@ -148,26 +147,27 @@ void Fencing::notify(const std::string& program, std::vector<FenceOption> enviro
         return journal_.log(
             Level::warning,
             fmt::format("alerts: dropped an alert: {} is busy with {} others", program, under_way));
-    order({.id = {},
-           .expected = wire::AgentOutcome::done,
-           .deadline = read_clocks().now + alert_timeout + fence_answer_time / 2,
-           .device = program,
-           .node = "",
-           .on_done =
-               [this, program](bool succeeded, const std::string& why, Duration) {
-                   if (!succeeded)
-                       journal_.log(Level::warning,
-                                    fmt::format("alerts: delivery to {} failed: {}", program, why));
-               }},
-          [&](wire::AgentJobId number) -> wire::AgentJob {
-              return wire::FenceNotify{.id = number,
-                                       .program = program,
-                                       .environment = std::move(environment),
-                                       .timeout = alert_timeout};
-          });
+    submit({.id = {},
+            .expected = wire::AgentOutcome::done,
+            .deadline = read_clocks().now + alert_timeout + fence_answer_time / 2,
+            .device = program,
+            .node = "",
+            .on_done =
+                [this, program](bool succeeded, const std::string& why, Duration) {
+                    if (!succeeded)
+                        journal_.log(
+                            Level::warning,
+                            fmt::format("alerts: delivery to {} failed: {}", program, why));
+                }},
+           [&](wire::AgentJobId number) -> wire::AgentJob {
+               return wire::FenceNotify{.id = number,
+                                        .program = program,
+                                        .environment = std::move(environment),
+                                        .timeout = alert_timeout};
+           });
 }
 
-void Fencing::order(Job job, const std::function<wire::AgentJob(wire::AgentJobId)>& made) {
+void Fencing::submit(Job job, const std::function<wire::AgentJob(wire::AgentJobId)>& made) {
     const std::uint64_t number = ++last_number_;
     auto failure = job.config_error;
     jobs_[number] = std::move(job);

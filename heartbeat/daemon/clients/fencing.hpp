@@ -65,7 +65,7 @@ class Fencing {
     };
     using Connection = std::shared_ptr<boost::asio::posix::stream_descriptor>;
 
-    void order(Job job, const std::function<wire::AgentJob(wire::AgentJobId)>& made);
+    void submit(Job job, const std::function<wire::AgentJob(wire::AgentJobId)>& made);
     std::optional<std::string> config_error_of(const FenceDevice& device, MemberId target) const;
     bool connect();
     void wait_for_answer();

@@ -149,7 +149,7 @@ void GuardClient::send_desired_state() {
     if (std::ranges::count(desired.vms, wire::VmGoal::leave, &wire::DesiredVm::goal) > 0)
         timer_.set(now + std::min(interval_of_move, update_interval(*state)));
     desired.lease = lease;
-    desired.peer_report = callbacks_.peer_report();
+    desired.disk_report = callbacks_.disk_report();
     desired.vote_needed = callbacks_.vote_needed();
     desired.failures_acked = callbacks_.failures_acked();
     for (wire::DesiredVm& vm : desired.vms) {

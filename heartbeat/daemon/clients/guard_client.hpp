@@ -49,7 +49,7 @@ class GuardClient {
         std::function<placement::Hosts()> hosts;
         std::function<void(const wire::DefinitionProposal&)> on_proposal;
         /// The questions and answers of the other nodes' guards.
-        std::function<wire::DiskReport()> peer_report;
+        std::function<wire::DiskReport()> disk_report;
         std::function<bool()> vote_needed;
     };
 

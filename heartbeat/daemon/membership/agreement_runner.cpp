@@ -124,7 +124,7 @@ void AgreementRunner::receive(const bus::Message& message) {
         return fence_.take_report(message);
     }
     if (message.kind == bus::Kind::guests) {
-        if (vms_.take(message)) callbacks_.on_peer_report();
+        if (vms_.take(message)) callbacks_.on_disk_report();
         return;
     }
     step(agreement::Heard{message.sender, channel_of(message.kind), message.body});

@@ -53,7 +53,7 @@ class AgreementRunner final : private LedgerPort {
         /// The process must exit; with the reason.
         std::function<void(const std::string&)> on_fatal_error;
         /// A peer's guard has a question or an answer for this node's guard.
-        std::function<void()> on_peer_report;
+        std::function<void()> on_disk_report;
         /// This node's state disk takes writes again.
         std::function<void()> on_disk_recovered;
     };

@@ -181,8 +181,8 @@ class Translator {
         return AskedChange{FencePlanSet{*member, std::move(plan)}, {}};
     }
 
-    Answer operator()(const wire::StormGuardChange& change) const {
-        return AskedChange{StormGuardSet{change.storm}, {}};
+    Answer operator()(const wire::FenceRateLimitChange& change) const {
+        return AskedChange{FenceRateLimitSet{change.storm}, {}};
     }
 
     Answer operator()(const wire::OvercommitChange& change) const {

@@ -57,7 +57,8 @@ std::vector<ClusterEntry::Body> first_sentences(const config::HostConfig& here,
     for (std::size_t position = 0; position < here.cluster.paths.size(); ++position)
         bodies.emplace_back(
             PathSet{PathId(static_cast<std::uint8_t>(position)), settings_of(here, position)});
-    if (here.cluster.storm != StormGuard{}) bodies.emplace_back(StormGuardSet{here.cluster.storm});
+    if (here.cluster.storm != FenceRateLimit{})
+        bodies.emplace_back(FenceRateLimitSet{here.cluster.storm});
     bodies.emplace_back(Invited{founder(here)});
     for (const AgreedKey& key : wire::agreed_keys(keys)) bodies.emplace_back(KeyAdded{key});
     // No member with an older release exists yet.

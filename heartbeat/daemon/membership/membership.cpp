@@ -51,7 +51,7 @@ Membership::Membership(Parts parts)
                               journal_.log(Level::error, line);
                               callbacks_.fail();
                           },
-                      .on_peer_report = callbacks_.update_guard,
+                      .on_disk_report = callbacks_.update_guard,
                       .on_disk_recovered = [this] { write_files_again(); }},
         .has_lease = std::move(parts.has_lease)});
     keys_ = runner_->agreement().keys();

@@ -26,7 +26,7 @@ GuardClient::Callbacks GuardLink::callbacks() {
             .on_preflight = [this] { report_hypervisor(client_.status()); },
             .hosts = [this] { return membership_.runner()->agreement().vm_hosts(); },
             .on_proposal = [this](const auto& proposal) { membership_.propose(proposal); },
-            .peer_report =
+            .disk_report =
                 [this] {
                     return membership_.runner()->vm_view().disk_report_for(self_,
                                                                            read_clocks().now);

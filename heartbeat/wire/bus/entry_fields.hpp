@@ -172,7 +172,7 @@ void fields(Pack& pack, typename Pack::template Of<FencePlanSet>& set) {
 }
 
 template <typename Pack>
-void fields(Pack& pack, typename Pack::template Of<StormGuardSet>& set) {
+void fields(Pack& pack, typename Pack::template Of<FenceRateLimitSet>& set) {
     fields(pack, set.storm);
 }
 

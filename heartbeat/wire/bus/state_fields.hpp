@@ -85,7 +85,7 @@ void fields(Pack& pack, typename Pack::template Of<FenceTopology>& plan) {
 }
 
 template <typename Pack>
-void fields(Pack& pack, typename Pack::template Of<StormGuard>& storm) {
+void fields(Pack& pack, typename Pack::template Of<FenceRateLimit>& storm) {
     pack.number(storm.limit);
     pack.length(storm.window);
 }
@@ -95,7 +95,7 @@ void fields(Pack& pack, typename Pack::template Of<FenceAttempt>& attempt) {
     pack.number(attempt.index);
     pack.number(attempt.fence_level);
     pack.list(attempt.tasks, fence_parts_max, [&](auto& task) {
-        fields(pack, task.part);
+        fields(pack, task.method);
         pack.word(task.proves, fence_proofs);
         pack.number(task.by);
         pack.word(task.result, fence_statuses);

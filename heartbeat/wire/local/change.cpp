@@ -197,7 +197,7 @@ void change_fields(Pack& pack, typename Pack::template Of<FencePlanChange>& chan
 }
 
 template <typename Pack>
-void change_fields(Pack& pack, typename Pack::template Of<StormGuardChange>& change) {
+void change_fields(Pack& pack, typename Pack::template Of<FenceRateLimitChange>& change) {
     pack.field("limit", change.storm.limit, form::Number{1, 255});
     pack.field("window_ns", change.storm.window, Nanoseconds{});
 }

@@ -153,10 +153,10 @@ struct FencePlanChange {
     friend bool operator==(const FencePlanChange&, const FencePlanChange&) = default;
 };
 
-struct StormGuardChange {
-    StormGuard storm;
+struct FenceRateLimitChange {
+    FenceRateLimit storm;
 
-    friend bool operator==(const StormGuardChange&, const StormGuardChange&) = default;
+    friend bool operator==(const FenceRateLimitChange&, const FenceRateLimitChange&) = default;
 };
 
 /// Starts guarding a VM of the asked node's hypervisor, or changes its settings. The definition
@@ -217,7 +217,7 @@ struct BarrierChange {
 using Change =
     std::variant<InviteChange, RemoveChange, ArmChange, MaintenanceChange, RekeyChange,
                  TimingChange, PathChange, ConfirmOffChange, ReleaseChange, FenceDeviceChange,
-                 FenceDeviceDropChange, FencePlanChange, StormGuardChange, WithdrawWordChange,
+                 FenceDeviceDropChange, FencePlanChange, FenceRateLimitChange, WithdrawWordChange,
                  SwitchOffChange, VmGuardChange, VmUnguardChange, VmTargetChange, AddressChange,
                  BarrierChange, OvercommitChange>;
 

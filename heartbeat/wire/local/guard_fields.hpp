@@ -132,7 +132,7 @@ void fields(Pack& pack, typename Pack::template Of<DesiredState>& desired) {
     pack.must(ascend_by_uuid(desired.vms));
     if (pack.level() < 1) return;
     pack.word(desired.syncs_definitions, truth_values);
-    fields(pack, desired.peer_report);
+    fields(pack, desired.disk_report);
     pack.word(desired.vote_needed, truth_values);
     pack.list(desired.off, members_max, [&](auto& name) { pack.text(name, name_bytes_max); });
     if (pack.level() < 2) return;

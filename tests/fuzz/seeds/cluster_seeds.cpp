@@ -124,7 +124,7 @@ std::vector<std::pair<std::string, ClusterEntry::Body>> sentences() {
         {"fence_device_set", FenceDeviceSet{device()}},
         {"fence_device_dropped", FenceDeviceDropped{"pdu"}},
         {"fence_plan_set", FencePlanSet{second, plan()}},
-        {"storm_guard_set", StormGuardSet{{.limit = 2, .window = 10min}}},
+        {"storm_guard_set", FenceRateLimitSet{{.limit = 2, .window = 10min}}},
         {"fence_begun", FenceBegun{second, 8, 1, 0, {MemberId(1)}, 1000}},
         {"fence_answered",
          FenceResultRecorded{second, 8, 9, 0, MemberId(1), FenceStatus::failed, "no route"}},
@@ -175,7 +175,7 @@ ClusterState state() {
     result.members[1].condemnation->attempt =
         FenceAttempt{.index = 9, .fence_level = 0, .tasks = {}, .wall_seconds = 1000};
     result.members[1].condemnation->attempt->tasks = {
-        {.part = {FenceMethod::Kind::device, "pdu"}, .by = MemberId(1), .why = "no route"}};
+        {.method = {FenceMethod::Kind::device, "pdu"}, .by = MemberId(1), .why = "no route"}};
     result.fences = {{8, MemberId(3), 1000}};
     result.vms.list = {vm()};
     result.vms.partial = {{VmDefinition::named(5, 9), "<dom"}};

@@ -112,7 +112,7 @@ void FenceOracle::fencing(const World& world, const FenceWork& work) {
                            host_name(world, work.target), lately.size()));
 }
 
-/// The guard goes by the coordinator's time since boot.
+/// The rate limit goes by the coordinator's time since boot.
 void FenceOracle::happened(const World&, const Event& event) {
     if (event.verb == Verb::drift) clocks_err_ = true;
 }

@@ -1,5 +1,5 @@
 // The judge of fence devices, from what they truly do: nobody loses power but by a condemnation
-// that stands, and by no more devices within a window than the guard against storms allows. A
+// that stands, and by no more devices within a window than the fence rate limit allows. A
 // device that lies is no fault of ours: it is told as the assumption that it breaks.
 #pragma once
 

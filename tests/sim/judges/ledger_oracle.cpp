@@ -267,8 +267,8 @@ bool rests_on_a_cut(const Condemnation& condemnation) {
         return false;
     const auto& tasks = condemnation.attempt->tasks;
     return std::all_of(tasks.begin(), tasks.end(), [](const FenceTask& task) {
-        return task.part.kind == FenceMethod::Kind::device ? task.proves == FenceProof::storage
-                                                           : task.result != FenceStatus::done;
+        return task.method.kind == FenceMethod::Kind::device ? task.proves == FenceProof::storage
+                                                             : task.result != FenceStatus::done;
     });
 }
 

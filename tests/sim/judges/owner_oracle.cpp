@@ -138,7 +138,7 @@ void OwnerOracle::take_proofs(const World& world, const ClusterState& before,
 
 void OwnerOracle::take_cut(const World& world, const FenceResultRecorded& answered) {
     const Condemnation& stands = *state_.member(answered.member)->condemnation;
-    const FenceDevice& device = *state_.device(stands.attempt->tasks[answered.task].part.device);
+    const FenceDevice& device = *state_.device(stands.attempt->tasks[answered.task].method.device);
     if (answered.result != FenceStatus::done || device.proves != FenceProof::storage) return;
     std::vector<std::string> cut = device.covers;
     for (const Proof& proof : proofs_) {

@@ -59,7 +59,7 @@ void GuardLine::send_duty(Moment now, Guard& guard, const agreement::Agreement& 
     if (std::ranges::count(duty.vms, wire::VmGoal::leave, &wire::DesiredVm::goal) > 0)
         duty_due_ = std::min(duty_due_, lease.read.now + 200ms);
     duty.lease = lease;
-    duty.peer_report = view_.disk_report_for(here_.self, lease.read.now);
+    duty.disk_report = view_.disk_report_for(here_.self, lease.read.now);
     duty.vote_needed = view_.is_another_stopping(here_.self, lease.read.now);
     duty.failures_acked = reports_.failures_acked();
     guard.hear(duty, now);

@@ -397,7 +397,7 @@ TEST_CASE(
         world.keep_moving({others[0], others[1]}, 3s);
         CHECK(world.condemnation(others[1]).hold == Hold::too_many);
     }
-    SUBCASE("when it is, the guard against storms holds the second until its window is over") {
+    SUBCASE("when it is, the fence rate limit holds the second until its window is over") {
         world.reply(leader, {world.orders()[0].id, FenceStatus::done, ""});
         world.tell(leader);
         world.keep_moving({others[0], others[1]}, 3s);
@@ -413,7 +413,7 @@ TEST_CASE(
 TEST_CASE("agreement: nodes of one fate are held, however many may be switched off") {
     FencedWorld world(5);
     const std::vector<MemberId> others = world.followers();
-    world.accept(StormGuardSet{{.limit = 4, .window = 5min}});
+    world.accept(FenceRateLimitSet{{.limit = 4, .window = 5min}});
     for (const MemberId member : {others[0], others[1]}) {
         FenceTopology shared = plan({("bmc-n" + std::to_string(member.value)).c_str()});
         shared.fate = "rack-1";

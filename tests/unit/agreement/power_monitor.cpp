@@ -33,7 +33,8 @@ struct Watching {
             monitor.take(*seen, state(), at(clock));
     }
     bool is_off(Duration since = 0s) const {
-        return monitor.fence_level_off(state(), *state().member(id(3)), at(since)).has_value();
+        return monitor.fence_level_reporting_off(state(), *state().member(id(3)), at(since))
+            .has_value();
     }
     /// Commits what the witness reports, and returns how many entries that took.
     std::size_t record(Duration later = 0s) {
@@ -60,7 +61,7 @@ TEST_CASE("power witness: a level that waits for no watchdog goes before one tha
     n1.answer(Power::on);
     n1.miss();
     n1.answer(Power::off);
-    CHECK(n1.monitor.fence_level_off(n1.state(), *n1.state().member(id(3)), at(0s)) == 1);
+    CHECK(n1.monitor.fence_level_reporting_off(n1.state(), *n1.state().member(id(3)), at(0s)) == 1);
 }
 
 TEST_CASE("power witness: a missed node's device is asked once a second, until it says off") {

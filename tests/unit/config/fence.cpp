@@ -56,7 +56,7 @@ TEST_SUITE("config fence") {
             "fence = {levels = [\"bmc-n1+self\", \"operator\"], delay = \"2s\", priority = 9, "
             "fate = \"rack-1\"}\n"));
         REQUIRE(read.has_value());
-        CHECK((read->cluster.storm == StormGuard{.limit = 2, .window = 10min}));
+        CHECK((read->cluster.storm == FenceRateLimit{.limit = 2, .window = 10min}));
         REQUIRE(read->cluster.devices.size() == 1);
         const FenceDevice& device = read->cluster.devices.front();
         CHECK(device.agent == "fence_ipmilan");

@@ -72,11 +72,11 @@ struct Host {
             wire::DesiredState all{.lease = {now().reading(), 5s},
                                    .vms = {duty},
                                    .syncs_definitions = syncs_definitions};
-            all.peer_report.questions = questions_of_peers;
+            all.disk_report.questions = questions_of_peers;
             for (const wire::DiskQuestion& question : guard.status(now()).disk_report.questions) {
                 if (question.source.starts_with("file /srv/") ||
                     question.disk == digest_of(known_to_peers))
-                    all.peer_report.reached.push_back(question.key());
+                    all.disk_report.reached.push_back(question.key());
             }
             guard.receive(all, now());
             const auto bytes = static_cast<std::uint32_t>(agreed.size());

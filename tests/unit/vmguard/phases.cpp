@@ -79,7 +79,7 @@ TEST_CASE(
                            .desired = wire::DesiredVm{.goal = static_cast<wire::VmGoal>(goal),
                                                       .ownership_index = 4}};
                 vm.text.complete = true;
-                vm.listed = at(1s);
+                vm.listed_at = at(1s);
                 vm.record = VmRecord{4, RecordedState::started};
                 vm.phase = from;
                 const HostContext host{.format = libvirt_xml(), .now = at(2s), .leased = is_leased};

@@ -71,7 +71,7 @@ TEST_CASE("a change is the same on both sides") {
         {"levels", FencePlanChange{"n3", {"bmc-n3", "pdu+self"}, 2s, 9, "rack 1"},
          R"({"delay_ns":2000000000,"fate":"rack 1","kind":"fence-plan",)"
          R"("levels":["bmc-n3","pdu+self"],"node":"n3","priority":9})"},
-        {"the guard against storms", StormGuardChange{{2, 10min}},
+        {"the fence rate limit", FenceRateLimitChange{{2, 10min}},
          R"({"kind":"storm-guard","limit":2,"window_ns":600000000000})"},
         {"a word that is taken back", WithdrawWordChange{"n3", "alice"},
          R"({"kind":"withdraw-word","node":"n3","person":"alice"})"},

@@ -73,7 +73,7 @@ FenceTopology largest_plan() {
 FenceAttempt largest_attempt() {
     FenceAttempt attempt{.index = 99, .fence_level = 3, .tasks = {}, .wall_seconds = -3};
     for (std::size_t i = 0; i < fence_parts_max; ++i)
-        attempt.tasks.push_back({.part = {FenceMethod::Kind::device, "bmc"},
+        attempt.tasks.push_back({.method = {FenceMethod::Kind::device, "bmc"},
                                  .proves = FenceProof::storage,
                                  .by = id(7),
                                  .result = static_cast<FenceStatus>(i % fence_statuses),
@@ -164,7 +164,7 @@ std::vector<ClusterEntry> one_of_each() {
     add(FenceDeviceSet{largest_device("d")});
     add(FenceDeviceDropped{std::string(fence_name_bytes_max, 'd')});
     add(FencePlanSet{id(16), largest_plan()});
-    add(StormGuardSet{{.limit = 255, .window = Duration(17)}});
+    add(FenceRateLimitSet{{.limit = 255, .window = Duration(17)}});
     add(FenceBegun{id(17), std::uint64_t{1} << 46, 65535, 255,
                    std::vector<MemberId>(fence_parts_max, id(18)), -8});
     add(FenceResultRecorded{id(18), std::uint64_t{1} << 47, std::uint64_t{1} << 48, 255, id(19),

@@ -25,7 +25,7 @@ DesiredState duty_of(std::size_t vms) {
     DesiredState duty{.member = MemberId(2), .node = "n2", .incarnation = Incarnation(7)};
     duty.lease = {{at(90s), 89s}, 5s};
     duty.failures_acked = 3;
-    duty.peer_report.questions.resize(disk_questions_max,
+    duty.disk_report.questions.resize(disk_questions_max,
                                       {std::string(disk_source_bytes_max, 'q'), 7});
     for (std::size_t i = 0; i < vms; ++i) {
         DesiredVm vm{.uuid = uuid(i),

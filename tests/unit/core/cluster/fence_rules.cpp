@@ -328,7 +328,7 @@ TEST_CASE("fence rules: a device and the node's own reset, in either order") {
     }
 }
 
-TEST_CASE("fence rules: the guard against storms") {
+TEST_CASE("fence rules: the fence rate limit") {
     Told told = fenced_cluster(5);
     for (const int number : {2, 3, 4}) {
         if (number != 3) told.accept(FenceDeviceSet{bmc(number)});
@@ -366,7 +366,7 @@ TEST_CASE("fence rules: the guard against storms") {
     }
     SUBCASE("more may be switched off where the cluster says so") {
         second.wall_seconds = 1011;
-        told.accept(StormGuardSet{{.limit = 2, .window = 5min}});
+        told.accept(FenceRateLimitSet{{.limit = 2, .window = 5min}});
         told.accept(second);
         CHECK(word(told.tell(begin(told, 0, {id(1)}, 4))) == "storm");
     }
@@ -425,7 +425,7 @@ TEST_CASE("fence rules: what could switch off the wrong machine is never agreed 
     CHECK(word(told.tell(FencePlanSet{id(2), plan({"bmc-n3"})})) == "unsound");
     CHECK(word(told.tell(FencePlanSet{id(3), plan({"bmc-n4"})})) == "unsound");
     CHECK(word(told.tell(FenceDeviceSet{bmc(3, {id(3)})})) == "unsound");
-    CHECK(word(told.tell(StormGuardSet{{.limit = 0, .window = 5min}})) == "unsound");
+    CHECK(word(told.tell(FenceRateLimitSet{{.limit = 0, .window = 5min}})) == "unsound");
 }
 
 }  // namespace inquest::test::fence_rules_test

@@ -44,7 +44,7 @@ TEST_CASE("holds: only the level that reports the node off passes, and it is not
     FenceBegun cut = begin(cluster.told, 0, {id(1)});
     cut.reported_off = true;
     CHECK(cluster.tell(cut) == "malformed");
-    const auto off = cluster.next({.executors = cluster.hands, .fence_level_off = 1});
+    const auto off = cluster.next({.executors = cluster.hands, .fence_level_reporting_off = 1});
     REQUIRE((off && off->fence_level == 1 && off->reported_off));
     cluster.accept(*off);
     CHECK(cluster.told.state.fences.empty());
