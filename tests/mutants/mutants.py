@@ -27,8 +27,6 @@ import hunt
 import program
 
 HERE = Path(__file__).resolve().parent
-LISTS = ("core.mutants", "ledger.mutants", "agreement.mutants", "guests.mutants",
-         "availability.mutants", "outages.mutants")
 NOTED = HERE / "killers.txt"
 COMPARED_SEEDS = 3
 SENTENCE_COLUMNS = 100
@@ -139,7 +137,7 @@ def arguments() -> argparse.Namespace:
 
 
 def carry_out(args: argparse.Namespace) -> int:
-    mutants = entries.read_all(HERE / name for name in LISTS)
+    mutants = entries.read_all(sorted(HERE.glob("*.mutants")))
     entries.applied(args.root, mutants)
     print(f"{len(mutants)} mutants fit the tree")
     if args.check:
