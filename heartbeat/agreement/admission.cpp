@@ -1,6 +1,5 @@
 #include "heartbeat/agreement/admission.hpp"
 
-#include "heartbeat/core/cluster/vm_rules.hpp"
 #include "heartbeat/wire/bus/cluster_codec.hpp"
 
 #include <algorithm>
@@ -51,15 +50,6 @@ Blocker blocker_of(ledger::Refused reason) {
     return Blocker::busy;
 }
 
-/// A running VM that migrated to such a node would stay paused, and then boot anew elsewhere.
-bool moves_to_silent_node(const Replica& replica, const ClusterEntry& entry) {
-    const auto* set = std::get_if<VmTargetSet>(&entry.body);
-    if (replica.state.level < 3 || set == nullptr || set->destination == no_member_id) return false;
-    const GuardedVm* vm = replica.state.vms.vm(set->uuid);
-    return vm != nullptr && is_owned(replica.state, *vm) && vm->owner->member != set->destination &&
-           !replica.is_responsive(set->destination);
-}
-
 /// This coordinator may be deposed, and its state stale. So the refusal is an entry: its commit
 /// proves that the state was current, and no late copy of the request takes effect.
 Reply refuse(Step& step, const ClusterEntry& entry, EntryRefusal refusal) {
@@ -99,7 +89,6 @@ Reply Admission::admit(const ClusterEntry& entry) const {
     if (const EntryRefusal refusal = check(replica.state, entry); refusal != EntryRefusal::none)
         return refuse(step, entry, refusal);
     reply.blocker = keys.blocker(replica, followers, entry);
-    if (moves_to_silent_node(replica, entry)) reply.blocker = Blocker::destination_away;
     if (reply.blocker == Blocker::none) reply.blocker = step.propose(entry);
     return reply;
 }

@@ -124,7 +124,7 @@ void Agreement::on(Step& step, const Wake& wake) {
     orders_.issue(step);
     if (is_suspended()) return;
     follow_heartbeats(step);
-    vms_.report_if_due(step, reporter_.has_coordinator(replica_));
+    vms_.report_if_due(step, reporter_);
     coordinate(step);
     reporter_.report_if_due(step);
 }

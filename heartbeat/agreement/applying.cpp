@@ -97,6 +97,8 @@ void Agreement::notify_parts(const ledger::Entry& entry, const Applied& applied)
         condemnations_.on_boot_applied(boot->member, replica_.now);
     if (std::holds_alternative<FenceBegun>(read.body))
         attempts_.holds().update_from(state(), replica_.now);
+    const auto* move = std::get_if<VmTargetSet>(&read.body);
+    if (move != nullptr && move->destination == replica_.self()) reporter_.hurry();
     vms_.on_applied(state(), read);
     forget_removed();
     if (state().vms.list.empty()) return;

@@ -39,6 +39,7 @@ void fields(Pack& pack, typename Pack::template Of<ResourceReport>& report) {
     pack.number(report.findings_digest);
     pack.number(report.findings);
     pack.word(report.has_coordinator, 2);
+    pack.word(resources.evacuates, 2);
 }
 
 template <typename Pack>

@@ -30,6 +30,7 @@ void ProgressReporter::report_if_due(Step& step) {
         durable_ = {replica.state.index, replica.state.hash};
         due_ = step.now() + replica.settings.report_interval;
     }
+    sent_index_ = replica.state.index;
     step.send(coordinator, durable_);
     if (replica.state.level < supported_level) step.send(coordinator, LevelReport{supported_level});
 }
@@ -37,6 +38,7 @@ void ProgressReporter::report_if_due(Step& step) {
 void ProgressReporter::take(const Replica& replica, MemberId from, const ClockReport& clock) {
     if (from != replica.coordinator()) return;
     answered_ = replica.now;
+    answered_index_ = sent_index_;
     if (clock.wall_seconds < 0 || clock.wall_seconds > last_day_seconds) return;
     compared_with_ = from;
     seconds_ahead_ = replica.wall_seconds() - clock.wall_seconds;

@@ -29,11 +29,17 @@ class ProgressReporter {
     std::optional<std::int64_t> seconds_ahead(const Replica& replica) const;
     /// True if this node coordinates, or a coordinator has answered one of its last three reports.
     bool has_coordinator(const Replica& replica) const;
+    /// A coordinator has answered this node after it had applied the entry at this index.
+    std::uint64_t answered_index(const Replica& replica) const {
+        return replica.coordinates() ? replica.state.index : answered_index_;
+    }
 
  private:
     ProgressReport durable_;
     Instant due_;
-    Instant answered_;  ///< or the start
+    Instant answered_;              ///< or the start
+    std::uint64_t sent_index_ = 0;  ///< applied when the last report left
+    std::uint64_t answered_index_ = 0;
     MemberId compared_with_ = no_member_id;
     std::int64_t seconds_ahead_ = 0;
 };

@@ -13,19 +13,18 @@ namespace inquest::agreement {
 
 /// What a request waits for.
 enum class Blocker : std::uint8_t {
-    none,              ///< it is in the log, or about to be: a majority must make it durable
-    no_coordinator,    ///< too few voters reach each other, or an election goes on
-    no_answer,         ///< the coordinator has not answered yet
-    change_pending,    ///< a change of members must be settled first
-    not_caught_up,     ///< a member must follow the log before it votes
-    coordinator_new,   ///< the coordinator has committed nothing yet
-    busy,              ///< too much is under way, or a disk is slow
-    no_space,          ///< this node's disk is full
-    members_behind,    ///< a joined member has not applied the last key change
-    majority_away,     ///< too few of the voters that the change would leave are present
-    outdated,          ///< this node's program is older than the cluster's level
-    node_behind,       ///< this node must catch up, or its request could be a duplicate
-    destination_away,  ///< the node to which a VM is to move does not answer the coordinator
+    none,             ///< it is in the log, or about to be: a majority must make it durable
+    no_coordinator,   ///< too few voters reach each other, or an election goes on
+    no_answer,        ///< the coordinator has not answered yet
+    change_pending,   ///< a change of members must be settled first
+    not_caught_up,    ///< a member must follow the log before it votes
+    coordinator_new,  ///< the coordinator has committed nothing yet
+    busy,             ///< too much is under way, or a disk is slow
+    no_space,         ///< this node's disk is full
+    members_behind,   ///< a joined member has not applied the last key change
+    majority_away,    ///< too few of the voters that the change would leave are present
+    outdated,         ///< this node's program is older than the cluster's level
+    node_behind,      ///< this node must catch up, or its request could be a duplicate
 };
 
 constexpr std::string_view word(Blocker blocker) {
@@ -42,7 +41,6 @@ constexpr std::string_view word(Blocker blocker) {
         case Blocker::majority_away: return "majority-away";
         case Blocker::outdated: return "outdated";
         case Blocker::node_behind: return "node-behind";
-        case Blocker::destination_away: return "destination-away";
     }
     return "?";
 }

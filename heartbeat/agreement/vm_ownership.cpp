@@ -23,6 +23,21 @@ bool may_take_vms_away(const ClusterEntry& entry) {
 /// By then every member that can has exchanged a report with a new coordinator.
 constexpr Duration new_coordinator_grace = std::chrono::seconds(2);
 
+/// A node confirms a move to it only once the coordinator has answered it since the request. Else
+/// the VM might migrate in, and the node could never become its owner.
+void withhold_confirmations(placement::Findings& findings, const ClusterState& state,
+                            std::uint64_t answered_index) {
+    const auto is_newer = [&](const VmUuid& uuid) {
+        const GuardedVm* vm = state.vms.vm(uuid);
+        return vm != nullptr && vm->move.index > answered_index;
+    };
+    for (auto one = findings.begin(); one != findings.end();) {
+        const bool confirms = one->kind == placement::Finding::Kind::preflight_done;
+        if (confirms) std::erase_if(one->vms, is_newer);
+        one = confirms && one->vms.empty() ? findings.erase(one) : one + 1;
+    }
+}
+
 void send_to_all(Step& step, const Request& report) {
     const wire::Bytes bytes = encode(report);
     for (const AgreedMember& member : step.state().members) {
@@ -43,9 +58,10 @@ void VmOwnership::take(const placement::HypervisorStatus& seen, Instant now) {
     if (has_changed) report_due_ = now;
 }
 
-void VmOwnership::report_if_due(Step& step, bool has_coordinator) {
+void VmOwnership::report_if_due(Step& step, const ProgressReporter& reporter) {
     const Replica& replica = step.replica();
     const Instant now = step.now();
+    const bool has_coordinator = reporter.has_coordinator(replica);
     if (!std::exchange(had_coordinator_, has_coordinator) && has_coordinator) report_due_ = now;
     if (!hypervisor_ || now < report_due_) return;
     report_due_ = now + replica.settings.report_interval;
@@ -53,13 +69,14 @@ void VmOwnership::report_if_due(Step& step, bool has_coordinator) {
     if (now - hypervisor_updated_ > placement::report_age_max) hypervisor_->ready = false;
     const MemberId self = replica.self();
     const bool is_member = replica.state.member(self) != nullptr;
-    const placement::Findings none;
     const bool is_detailed = replica.state.level >= 3;
-    const placement::Findings& findings = is_detailed ? hypervisor_->findings : none;
+    placement::Findings findings = is_detailed ? hypervisor_->findings : placement::Findings{};
+    withhold_confirmations(findings, replica.state, reporter.answered_index(replica));
     ResourceReport summary{
         resources_of(replica.state, self, *hypervisor_), is_detailed, digest_of_findings(findings),
         static_cast<std::uint16_t>(findings.size()), has_coordinator || !is_detailed};
     summary.resources.reports_preflight = summary.resources.reports_preflight && is_detailed;
+    summary.resources.evacuates = summary.resources.evacuates && is_detailed;
     for (const placement::Finding& finding : findings) {
         const FindingReport report{summary.findings_digest, finding};
         if (is_member) take(self, report);

@@ -7,6 +7,7 @@
 
 #include "heartbeat/agreement/followers.hpp"
 #include "heartbeat/agreement/host_reports.hpp"
+#include "heartbeat/agreement/progress_reporter.hpp"
 
 #include <cstdint>
 #include <optional>
@@ -22,7 +23,7 @@ class VmOwnership {
         reports_.take(from, report, now);
     }
     void take(MemberId from, const FindingReport& report) { reports_.take(from, report); }
-    void report_if_due(Step& step, bool has_coordinator);
+    void report_if_due(Step& step, const ProgressReporter& reporter);
     Instant next_deadline() const { return hypervisor_ ? report_due_ : never; }
 
     void on_applied(const ClusterState& state, const ClusterEntry& entry);

@@ -235,6 +235,7 @@ placement::HypervisorStatus hypervisor_status(const ClusterState& state, MemberI
         if (wire::may_run(vm.state)) seen.running.push_back(vm.uuid);
     }
     if (!guard_status->shuts_down) return seen;
+    seen.evacuates = seen.ready;
     // A node that shuts down accepts only a VM that has already migrated in, and stops it cleanly.
     seen.memory = {.total_mib = seen.memory.total_mib};
     seen.ready = seen.ready && std::any_of(guard_status->vms.begin(), guard_status->vms.end(),

@@ -37,7 +37,8 @@ HostResources resources_of(const ClusterState& state, MemberId self, const Hyper
                             .ready = seen.ready,
                             .memory = seen.memory,
                             .vcpus = seen.vcpus,
-                            .reports_preflight = seen.reports_preflight};
+                            .reports_preflight = seen.reports_preflight,
+                            .evacuates = seen.evacuates};
     for (const GuardedVm& vm : state.vms.list) {
         const bool runs = std::ranges::count(seen.running, vm.uuid) > 0;
         const bool is_ours = is_owned(state, vm) && vm.owner->member == self;

@@ -50,6 +50,7 @@ struct HypervisorStatus {
     bool reports_preflight =
         false;  ///< false: a guard of version 0.3, which reports no `preflight_done`
     Findings findings{};
+    bool evacuates = false;  ///< the machine shuts down, and can move its VMs away
 
     friend bool operator==(const HypervisorStatus&, const HypervisorStatus&) = default;
 };
@@ -68,6 +69,7 @@ struct HostResources {
     /// hand.
     std::vector<VmUuid> copies{};
     bool reports_preflight = false;
+    bool evacuates = false;
 
     friend bool operator==(const HostResources&, const HostResources&) = default;
 };

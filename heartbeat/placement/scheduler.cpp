@@ -41,7 +41,9 @@ bool is_source_stuck(const ClusterState& state, const Hosts& hosts, const Guarde
     if (!is_owned(state, vm)) return false;
     if (state.member(vm.owner->member)->condemnation) return true;
     const auto source = std::ranges::find(hosts, vm.owner->member, &Host::member);
-    return source == hosts.end() || source->since_ready >= source_timeout;
+    if (source == hosts.end()) return true;
+    const bool evacuates = source->is_heard() && source->resources.evacuates;
+    return !evacuates && source->since_ready >= source_timeout;
 }
 
 }  // namespace

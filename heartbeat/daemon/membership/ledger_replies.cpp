@@ -285,8 +285,6 @@ std::string blocker(const LedgerContext& k, agreement::Blocker holdup) {
             return fmt::format("a coordinator: {} of {} voters reached, {} needed{}", count.reached,
                                count.all, votes_needed(std::max(count.all, 1)), silent);
         case agreement::Blocker::node_behind: return "this node to catch up with the ledger";
-        case agreement::Blocker::destination_away:
-            return "the target of the move, which does not answer the coordinator";
         case agreement::Blocker::no_answer: {
             const AgreedMember* leader =
                 k.runner->agreement().state().member(k.runner->agreement().coordinator());

@@ -30,7 +30,10 @@ class Administrator {
 
     void work(Duration when) {
         const auto kind = dice_.below(100);
-        if (kind < 20) return move(when, 1 + dice_.below(vms()), node());
+        if (kind < 20) {
+            const std::size_t to = node();
+            return move(when, 1 + dice_.below(vms()), to);
+        }
         if (kind < 45) return drain(when);
         if (kind < 60) return disarm(when);
         if (kind < 80) return add(when, Verb::reboot, {node()});

@@ -16,7 +16,10 @@ class IncidentDrawer {
     void incident(Duration when) {
         const auto kind = dice_.below(100);
         if (kind < 35) return host_fails(when, node());
-        if (kind < 50) return cut_off(when, node(), Verb::cut, dice_.length(20s, 90s));
+        if (kind < 50) {
+            const Duration length = dice_.length(20s, 90s);
+            return cut_off(when, node(), Verb::cut, length);
+        }
         if (kind < 62) return two_hosts(when);
         if (kind < 70) return site_outage(when);
         if (kind < 78) return switch_outage(when);

@@ -351,6 +351,24 @@ TEST_CASE("placement: a move reserves its place, and an earlier move keeps it") 
     CHECK(next_of(guests, hosts) == "vm3 no-memory");
 }
 
+TEST_CASE("placement: a source that shuts down keeps its reservations, and a stuck one does not") {
+    Level3 guests;
+    guests.add(1, 1);
+    guests.add(2, 3);
+    guests.accept(VmTargetSet{uuid(1), TargetRole::running, id(2)});
+    Hosts hosts{host(1, 0), host(2, 1024), host(3, 0)};
+    const auto has_memory = [&] {
+        return Scheduler(guests.told.state, hosts).fits(guests.vm(2), id(2), Purpose::requested);
+    };
+    hosts[0].resources.ready = false;
+    hosts[0].since_ready = 19s;
+    CHECK_FALSE(has_memory());
+    hosts[0].since_ready = 20s;
+    CHECK(has_memory());
+    hosts[0].resources.evacuates = true;
+    CHECK_FALSE(has_memory());
+}
+
 TEST_CASE("placement: a copy that has arrived is never refused") {
     Level3 guests;
     guests.add(1, 1, "db");
