@@ -51,8 +51,14 @@ std::optional<Downtime> OutageCauses::cause(const GuardedVm& vm) const {
 std::optional<Downtime> OutageCauses::cause_at_owner(const GuardedVm& vm, std::size_t owner) const {
     const Guard& guard = *world_.host(owner).guard();
     if (guard.hypervisor().is_blocked(world_.now())) return Downtime::persons_turn;
-    const bool is_condemned = state_.member(vm.owner->member)->condemnation.has_value();
-    if (!is_condemned && stays_cut_off(owner)) return Downtime::persons_turn;
+    const AgreedMember& member = *state_.member(vm.owner->member);
+    if (!member.condemnation && stays_cut_off(owner)) return Downtime::persons_turn;
+    // A person has had it cut off while it did not enforce its lease, and no level powers it off.
+    const bool is_cut_by_hand = member.condemnation && !member.condemnation->requested_by.empty() &&
+                                !guard.hypervisor().cut().empty();
+    if (is_cut_by_hand && member.enforcement != Enforcement::on &&
+        !devices_time(vm, owner, world_.now()))
+        return Downtime::no_level;
     if (fits(vm, owner)) return std::nullopt;
     return cause_without_owner(vm) == Downtime::no_node_fits ? std::optional(Downtime::no_node_fits)
                                                              : std::nullopt;
