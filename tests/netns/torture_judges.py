@@ -103,7 +103,8 @@ def judge(history: History) -> Report:
         for claim in answer.claims:
             gap = last_gap(gaps[claim.guest], answer.time + PRECISION)
             judge_claim(history, answer, claim, gap, report)
-            if gap and is_alert_due(truth, answer, gap):
+            # The alert ends when QEMU runs, before the first tick; judge_claim judges that claim.
+            if gap and claim.state != "running" and is_alert_due(truth, answer, gap):
                 alerts_due.add((answer.node, gap))
                 judge_alert(answer, claim, gap, report)
     report.alerts_due = len(alerts_due)

@@ -192,6 +192,14 @@ class Truth(unittest.TestCase):
         self.assertEqual(broken(answered(history, 122, running)), [])
         self.assertEqual(broken(answered(history, 112, running)), ["truth"])
 
+    def test_an_alert_ends_while_the_bios_starts(self):
+        history = with_faults(power_cut(200), Fault(Kind.UNHEARD, "n2", 100, 290))
+        running = Claim("vm1", "running", "n2")
+        self.assertEqual(broken(answered(history, 297, running)), ["truth"])
+        looks = history.looks["vm1"]
+        looks[295:300] = [replace(look, copies=("n2",)) for look in looks[295:300]]
+        self.assertEqual(broken(answered(history, 297, running)), [])
+
     def test_any_other_state_needs_a_recent_gap(self):
         waiting = Claim("vm1", "waiting")
         self.assertEqual(broken(answered(power_cut(5), 112, waiting)), [])
