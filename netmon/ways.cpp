@@ -155,6 +155,22 @@ Complaint complaint_about(const Table& table, const Link& own, const Way& way) {
     return {};
 }
 
+/// The routes over a link go when it is set down, so no way names it any more.
+std::vector<Finding> unused_broken_links(const Table& table, const Destination& routed,
+                                         std::span<const Way> ways) {
+    std::vector<Finding> found;
+    for (const Address& own : table.addresses()) {
+        const Link* const link = table.link(own.link);
+        if (own.text != routed.from || link == nullptr) continue;
+        if (std::ranges::count(ways, own.link, &Way::by) > 0) continue;
+        const std::string fault = judge(table, {routed.path, link->name, ""}).reason;
+        if (!fault.empty())
+            found.push_back({routed.path_name, fault + ", and no route uses it",
+                             "bring that link up, and restore its routes"});
+    }
+    return found;
+}
+
 }  // namespace
 
 Result<std::vector<Way>> find_ways(std::span<const Destination> destinations) {
@@ -223,6 +239,14 @@ std::vector<Finding> findings_of_ways(const Table& table, std::span<const PathOn
     for (const auto& [about, names] : peers)
         found.push_back({about.first, fmt::format("{} {}", about.second.what, listed(names)),
                          about.second.remedy, about.second.joins_paths});
+    for (const PathOnLink& path : paths) {
+        const auto way = std::ranges::find(
+            ways, path.path, [](const Way& one) { return one.destination.path_name; });
+        const bool is_first = path_named(paths, path.path) == &path;
+        if (!path.is_routed || !is_first || way == ways.end()) continue;
+        for (Finding& one : unused_broken_links(table, way->destination, ways))
+            found.push_back(std::move(one));
+    }
     return found;
 }
 

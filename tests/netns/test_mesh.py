@@ -84,6 +84,8 @@ def test_one_address_on_two_ports(lab: Lab) -> None:
                  "ok: routed by to-n3 to n3")
     eventually(lambda: "to-n2: no carrier" in lab.run("n1", "inquest", "paths").out,
                "`inquest paths` names the cable")
+    eventually(lambda: "to-n1" in lab.run("n2", "inquest", "doctor").out,
+               "n2 names its own link, although the route over it is gone")
     ip(lab, "n3", "link set to-n1 down")
     await_states(lab, n2="blind", n3="blind")
     for node in NODES[1:]:
