@@ -86,8 +86,10 @@ tl::expected<Descriptor, std::string> open_folder(const std::filesystem::path& f
     Descriptor fd(::open(folder.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
     struct stat status {};
     if (!fd.is_open() || ::fstat(fd.get(), &status) != 0) {
-        return tl::unexpected(fmt::format("{}: {}: create the directory with mode 0700",
-                                          folder.string(), std::strerror(errno)));
+        return tl::unexpected(
+            fmt::format("{}: {}: run `inquest setup`, which asks for the password, or "
+                        "create the directory with mode 0700",
+                        folder.string(), std::strerror(errno)));
     }
     if (const auto why = unsafe(status, others_may_write))
         return tl::unexpected(fmt::format("{}: {}", folder.string(), *why));
@@ -103,7 +105,8 @@ tl::expected<std::string, std::string> read_safely(int folder, const std::string
         return tl::unexpected(std::string("it is a link: put the file itself there"));
     if (!fd.is_open() || ::fstat(fd.get(), &status) != 0) {
         return tl::unexpected(
-            fmt::format("{}: create it with mode 0600, owned by root", std::strerror(errno)));
+            fmt::format("{}: create it with mode 0600, owned by root, and a line `password=...`",
+                        std::strerror(errno)));
     }
     if (!S_ISREG(status.st_mode))
         return tl::unexpected(std::string("it is not a regular file: put a file there"));

@@ -140,6 +140,11 @@ void Probes::retry_failed(Instant now) {
     }
 }
 
+void Probes::repeat_all(Instant now) {
+    for (Fenceability& one : all_)
+        one.due = std::min(one.due, std::max(now, one.seen + retry_pause_min));
+}
+
 agreement::Power power_of(bool answers, const std::string& reply) {
     const wire::PowerReply power = answers ? wire::power_reply_of(reply) : wire::PowerReply::none;
     if (power == wire::PowerReply::on) return agreement::Power::on;

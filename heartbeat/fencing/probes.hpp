@@ -54,6 +54,8 @@ class Probes {
     void take_peer_success(MemberId by, const std::string& device, MemberId target, Instant now);
     /// Brings the next probe of each failing device forward, because it may have been repaired.
     void retry_failed(Instant now);
+    /// The same for every device, because a test has just failed.
+    void repeat_all(Instant now);
     const std::vector<Fenceability>& all() const { return all_; }
 
  private:

@@ -129,6 +129,17 @@ def test_members_take_turns_and_a_restarted_one_gets_all_rows(lab: Lab) -> None:
 
 
 @needs(nodes=4, members="ledger")
+def test_a_failed_test_does_not_wait_for_the_next_turn(lab: Lab) -> None:
+    with redfish(lab, "n1") as bmc:
+        give_n4_a_bmc(lab, bmc, PASSWORD)
+        eventually(lambda: len(probes(lab)) == 3, "every member has probed")
+        bmc.password = "changed"
+        expect(lab.run("n1", "inquest", "fence", "test", "n4").code == 1, "the test fails")
+        eventually(lambda: any(one["from"] == "n1" for one in probes(lab, ready=False)),
+                   "and so does n1's own probe")
+
+
+@needs(nodes=4, members="ledger")
 def test_a_bmc_that_reports_a_running_node_off_is_named(lab: Lab) -> None:
     with redfish(lab, "n1") as bmc:
         bmc.power = "Off"

@@ -140,8 +140,8 @@ std::string switched_off_text(const Json& result) {
     const std::string receipt = text_of(result, "receipt");
     if (flag_of(result, "off"))
         return shown + fmt::format(
-                           "{0} is off, after {1}. It stays off until you power it on, and rejoins "
-                           "when it boots.\n",
+                           "{0} is off, after {1}.\n"
+                           "It stays off until you power it on, and rejoins when it boots.\n",
                            name, format_duration(*age_of(result, "took_ms")));
     if (!receipt.empty())
         return shown + fmt::format(

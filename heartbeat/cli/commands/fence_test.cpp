@@ -7,6 +7,7 @@
 //   3. the result is printed, one row for each device
 #include "heartbeat/cli/commands/fence_test.hpp"
 
+#include "heartbeat/cli/client/asking.hpp"
 #include "heartbeat/cli/client/conversation.hpp"
 #include "heartbeat/cli/client/fence_line.hpp"
 #include "heartbeat/cli/client/terminal.hpp"
@@ -134,7 +135,7 @@ std::string part_detail(const Json& part) {
 /// What is known to fail is not tried on a node that runs.
 wire::Exit go_on_for_real(const Command& command, const Json& test) {
     const std::string& name = command.life.name;
-    if (!command.json) print(fence_test_text(screen_here(), test));
+    if (!command.json) print(fence_test_text(screen_here(), test, true));
     if (fence_test_exit(test) == wire::Exit::failed)
         return refused(name + " is not switched off",
                        "none of its fence devices is ready from this node",
@@ -172,7 +173,7 @@ Json fence_test(const ClusterConfig& cluster, MemberId self, MemberId target,
             {"levels", std::move(levels)}};
 }
 
-std::string fence_test_text(const Screen& screen, const Json& test) {
+std::string fence_test_text(const Screen& screen, const Json& test, bool goes_on) {
     const std::string node = text_of(test, "node");
     std::vector<std::string> levels;
     for (const Json& level : list_of(test, "levels"))
@@ -194,7 +195,7 @@ std::string fence_test_text(const Screen& screen, const Json& test) {
     return table(screen, {devices, results, times, details}) + "\n" +
            paragraph("", fmt::format("Fencing levels of {}: {}.", node, join(levels, ", ")),
                      screen.width) +
-           "This test did not power off " + node + ".\n";
+           (goes_on ? "" : "This test did not power off " + node + ".\n");
 }
 
 wire::Exit fence_test_exit(const Json& test) {
@@ -247,6 +248,9 @@ wire::Exit run_fence_test(const Command& command) {
             return wire::AgentReport{};
         });
     if (trouble) return refused(*trouble);
+    // The test's own result stands even if inquestd does not answer.
+    if (fence_test_exit(test) != wire::Exit::healthy)
+        static_cast<void>(ask(command, {.verb = wire::Verb::probe}));
     if (command.life.for_real) return go_on_for_real(command, test);
     print(command.json ? line(test) + "\n" : fence_test_text(screen_here(), test));
     return fence_test_exit(test);

@@ -21,7 +21,8 @@ Json fence_test(const ClusterConfig& cluster, MemberId self, MemberId target,
                 const Rehearse& rehearse);
 
 /// One row for each device, then the result of each level. Only the JSON has every step.
-std::string fence_test_text(const Screen& screen, const Json& test);
+/// `goes_on`: a real power-off may follow.
+std::string fence_test_text(const Screen& screen, const Json& test, bool goes_on = false);
 /// Healthy: all that could be rehearsed is ready; degraded: some of it; failed: nothing of it.
 wire::Exit fence_test_exit(const Json& test);
 

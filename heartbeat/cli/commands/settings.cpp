@@ -31,7 +31,7 @@ wire::Exit report(const Command& command, const Or<Agreed>& agreed, const std::s
     if (!agreed) return refused(agreed.error());
     const bool news = agreed->news == Agreed::News::yes;
     print(command.json ? line({{"changed", news}}) + "\n"
-                       : state + meaning + (news ? "\n" : ", as it was already\n"));
+                       : state + (news ? meaning + "\n" : ", as it was already\n"));
     return wire::Exit::healthy;
 }
 
@@ -136,10 +136,9 @@ wire::Exit run_armed(const Command& command) {
         if (list_of(*status, "fence").empty())
             say("Note: there is no fence device, so only a trusted watchdog or a person proves a "
                 "lost node off.\n");
-        return report(
-            command, agree(command, wire::ArmChange{Armed::yes}, what, waiting), state,
-            ": a node that is lost for long enough is condemned; a watchdog that node.toml "
-            "names is opened with the next lease (`inquest doctor` on that node says so)");
+        return report(command, agree(command, wire::ArmChange{Armed::yes}, what, waiting), state,
+                      ": it fences a lost node, and starts its VMs elsewhere.\n"
+                      "Each node opens its watchdog with its next lease; see `inquest doctor`.");
     }
     const Or<Agreed> agreed = agree(command, wire::ArmChange{Armed::no}, what, waiting);
     return agreed ? report_disarmed(command, *agreed) : refused(agreed.error());

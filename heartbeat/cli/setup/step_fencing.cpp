@@ -310,7 +310,11 @@ void test_other_bmcs(const Session& session, const ClusterState& state, MemberId
             if (member.id == self || !is_its_own || !is_bmc(device) ||
                 !may_run_device(device, self))
                 continue;
-            if (!bmcs.test(device, member)) failed.emplace_back(&device, &member);
+            if (!device.secrets.empty() && !std::filesystem::exists(secrets_file(session, device)))
+                tell("This node has no password for " + device.name +
+                     " yet. Run `inquest setup` again when you have it.");
+            else if (!bmcs.test(device, member))
+                failed.emplace_back(&device, &member);
         }
     }
     for (const auto& [device, member] : failed) bmcs.repair(*device, *member);

@@ -128,6 +128,7 @@ void FenceRunner::retry_own_probes(Instant now) {
 
 void FenceRunner::retry_probes() {
     retry_own_probes(read_clocks().now);
+    probes_.repeat_all(read_clocks().now);
     port_.broadcast(bus::Kind::sight, wire::encode_probe_request(wire::ProbeRequest::retry_failed));
 }
 
