@@ -57,6 +57,7 @@ struct Watching {
 TEST_CASE("power witness: a level that waits for no watchdog goes before one that lacks it") {
     Watching n1;
     n1.cluster.accept(FencePlanSet{id(3), plan({"bmc-n3+self", "bmc-n3"})});
+    n1.cluster.told.state.member(id(3))->self_fencing.reset();
     REQUIRE_FALSE(can_self_fence(*n1.state().member(id(3))));
     n1.answer(Power::on);
     n1.miss();

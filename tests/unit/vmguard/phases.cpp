@@ -82,7 +82,7 @@ TEST_CASE(
                 vm.listed_at = at(1s);
                 vm.record = VmRecord{4, RecordedState::started};
                 vm.phase = from;
-                const HostContext host{.format = libvirt_xml(), .now = at(2s), .leased = is_leased};
+                const HostContext host{.driver = libvirt_xml(), .now = at(2s), .leased = is_leased};
                 const bool may_start = is_leased && vm.desired->goal == wire::VmGoal::run;
                 CHECK((may_start || decide(vm, host).action != VmAction::start));
                 vm.actual =
