@@ -51,6 +51,21 @@ bool may_relay(const World& world, std::size_t from, std::size_t to) {
     });
 }
 
+/// A change of voters holds once it is appended, so each candidate counts by its own log.
+bool can_elect(const World& world, const Nodes& group) {
+    const auto log_of = [&](std::size_t host) -> const auto& {
+        return world.host(host).scribe().ledger().log();
+    };
+    return std::ranges::any_of(group, [&](std::size_t candidate) {
+        const ledger::Membership& membership = log_of(candidate).membership();
+        const auto votes = std::ranges::count_if(group, [&](std::size_t voter) {
+            return membership.votes(world.host(voter).self()) &&
+                   log_of(voter).last() <= log_of(candidate).last();
+        });
+        return 2 * static_cast<std::size_t>(votes) > membership.now.voters.size();
+    });
+}
+
 bool keeps_ledger(const World& world, std::size_t host) {
     const Disk& disk = world.host(host).scribe().disk();
     return world.now() >= disk.stalled_until() && !disk.content().lost;
@@ -251,7 +266,11 @@ void Circumstances::find_quorum(const World& world) {
             is_whole = (tried >> i & 1) == 0 || (partners[able[i]] & tried) == tried;
         if (is_whole) group = tried;
     }
-    has_quorum_ = 2 * static_cast<std::size_t>(std::popcount(group)) > state_.votes();
+    Nodes together;
+    for (std::size_t i = 0; i < able.size(); ++i) {
+        if ((group >> i & 1) != 0) together.push_back(able[i]);
+    }
+    has_quorum_ = 2 * together.size() > state_.votes() && can_elect(world, together);
     for (std::size_t host = 0; host < hosts_.size(); ++host) {
         std::optional<Moment>& since = hosts_[host].in_quorum;
         if (!has_quorum_ || (partners[host] & group) != group)

@@ -34,6 +34,12 @@ bool may_restart(const World& world, const GuardedVm& vm) {
     return !hypervisor.hangs(world.now()) && hypervisor.lack(vm.uuid).empty();
 }
 
+bool is_move_target(const ClusterState& state, MemberId member) {
+    return std::ranges::any_of(state.vms.list, [&](const GuardedVm& vm) {
+        return is_owned(state, vm) && vm.destination == member;
+    });
+}
+
 }  // namespace
 
 void HarmJudge::sampled(const World& world) {
@@ -41,7 +47,11 @@ void HarmJudge::sampled(const World& world) {
     for (std::size_t host = 0; host < world.size(); ++host) {
         const Host& machine = world.host(host);
         OfHost& known = hosts_[host];
-        if (machine.runs_vms() || owns_any(truth_.state(), machine.self()))
+        const bool has_guard = machine.guard() != nullptr && machine.guard()->runs();
+        known.has_lost_guard = !has_guard || (known.has_lost_guard && !machine.runs());
+        // The target of a move cannot tell without its guard whether the guest has arrived.
+        if (machine.runs_vms() || owns_any(truth_.state(), machine.self()) ||
+            (known.has_lost_guard && is_move_target(truth_.state(), machine.self())))
             known.had_vm = world.now();
         if (truth_.lease_lapsed(host) == world.now() && !truth_.is_disarmed(host))
             known.lease_enforced = world.now();

@@ -31,9 +31,10 @@ class HarmJudge : public Watcher {
  private:
     /// The last moments at which these were true.
     struct OfHost {
-        Moment had_vm{};           ///< it owned one, or ran one
-        Moment lease_enforced{};   ///< its lease may have been over, and was in force
-        Moment seemed_in_touch{};  ///< it reached the coordinator, or the others could not tell
+        Moment had_vm{};              ///< it owned one, or ran one
+        Moment lease_enforced{};      ///< its lease may have been over, and was in force
+        Moment seemed_in_touch{};     ///< it reached the coordinator, or the others could not tell
+        bool has_lost_guard = false;  ///< and no new guard has heard from a daemon
     };
     struct OfGuest {
         Moment stop_wanted{};
