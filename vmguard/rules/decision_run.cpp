@@ -120,8 +120,11 @@ Decision start(const LocalVm& vm, const HostContext& host) {
     return decision;
 }
 
-Decision wait(const phase::Waiting& waiting, const HostContext& host) {
+Decision wait(const phase::Waiting& waiting, const HostContext& host, const VmContext& context) {
     using Reason = phase::Waiting::Reason;
+    // A committed failure ends this ownership, and would shut down a guest that has started since.
+    if (waiting.reason == Reason::failure && context.has_uncommitted_failure)
+        return {.state = State::failed, .why = waiting.why};
     if (host.now >= waiting.until)
         return {.why = "it is about to start", .event = event::TimedOut{}};
     const State state = waiting.reason == Reason::failure       ? State::failed
@@ -183,7 +186,7 @@ Decision run(const LocalVm& vm, const HostContext& host, const VmContext& contex
     const bool is_reverting =
         waiting != nullptr && waiting->reason == phase::Waiting::Reason::revert;
     if (!vm.desired->is_allowed && !is_reverting) return release(vm);
-    return waiting != nullptr ? wait(*waiting, host) : start(vm, host);
+    return waiting != nullptr ? wait(*waiting, host, context) : start(vm, host);
 }
 
 }  // namespace inquest::vmguard::rule

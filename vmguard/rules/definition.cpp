@@ -28,6 +28,7 @@ class Tracker {
           runs_(is_active(actual_.run_state)) {}
 
     void look() {
+        may_have_run_elsewhere_ = !goes_on_here() && has_missed_an_owner();
         if (!goes_on_here()) give_up();
         const bool takes_over = ours_ && it_.ownership_index != desired_.ownership_index;
         // The record that knew why the VM drifted is lost.
@@ -72,8 +73,10 @@ class Tracker {
         const bool is_agreed_alike = it_.rests_on == desired_.digest;
         if (it_.drifted && !runs_ && (is_agreed_alike || it_.disks_unknown)) return false;
         if (ours_ && it_.ownership_index == desired_.ownership_index) return true;
-        return counts_edits() && desired_.epoch <= it_.epoch + (ours_ ? 1 : 0);
+        return counts_edits() && !has_missed_an_owner();
     }
+
+    bool has_missed_an_owner() const { return desired_.epoch > it_.epoch + (ours_ ? 1 : 0); }
 
     void give_up() {
         const bool is_lost = it_.unagreed && !driver_.is_same_definition(it_.current, agreed_);
@@ -123,8 +126,11 @@ class Tracker {
 
     void take_edit(const std::string& before) {
         const std::string& defined = actual_.defined;
-        it_.pending.merge(driver_.differing_disks(before, defined));
-        if (!counts_edits()) return set_aside();
+        Targets edited = driver_.differing_disks(before, defined);
+        // A snapshot made just before this node failed lies on an image that has changed since.
+        const bool is_outdated = may_have_run_elsewhere_ && !edited.empty();
+        it_.pending.merge(edited);
+        if (!counts_edits() || is_outdated) return set_aside();
         // A snapshot changes the disks alone. The rest then stays as agreed, without the additions
         // of this node's libvirt, which an older one may not read.
         if (!driver_.is_same_definition(driver_.with_disks(before, defined), defined))
@@ -177,6 +183,7 @@ class Tracker {
     const ListedVm& actual_;
     bool ours_;
     bool runs_;
+    bool may_have_run_elsewhere_ = false;  ///< since the last look
 };
 
 }  // namespace

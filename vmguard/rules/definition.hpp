@@ -3,6 +3,7 @@
 //   - While the VM runs here, its disks are those of the running domain.
 //   - An edit of libvirt's definition counts if that definition was up to date, and this node owns
 //     the VM or no node does. Edited disks take effect when the VM is off, as they do in libvirt.
+//     They do not count if the VM may have run on another node since the last look.
 //   - Any other edit is a stray one: it is reported, and kept aside before a start overwrites it.
 //
 // The guard keeps this on its disk, because libvirt's definitions outlive a boot too.

@@ -214,9 +214,13 @@ Decision Reconciler::decide_on(const Entry& entry, const HostContext& host) cons
         return report.uuid == vm.uuid &&
                (report.what == What::saved || (is_off && vm.desired->stays_off));
     };
+    const auto is_its_failed_start = [&](const wire::VmFailureReport& report) {
+        return report.uuid == vm.uuid && is_failed_start(report.what);
+    };
     return decide(vm, host,
                   {.restart_reason = examinations_.restart_reason(vm.uuid),
-                   .awaits_ledger = vm.desired && std::ranges::any_of(failures_, may_keep_it_off)});
+                   .awaits_ledger = vm.desired && std::ranges::any_of(failures_, may_keep_it_off),
+                   .has_uncommitted_failure = std::ranges::any_of(failures_, is_its_failed_start)});
 }
 
 Tasks Reconciler::step(const Clocks& now) {
