@@ -379,7 +379,9 @@ def judge_claim(
 def is_booting(claim: Claim, gap: Gap, look: Look) -> bool:
     """The owner has a QEMU, and the guest's next boot ticks soon, or may still do so."""
     is_new = gap.after is None or gap.after.boot > gap.before.boot
-    return is_new and claim.owner in look.copies and 0 <= gap.end - look.time <= BIOS_TAKES
+    # The gap's end is computed from a later count, and may lie before a look that saw no tick.
+    is_open = gap.after is None or look.time <= gap.after.time
+    return is_new and is_open and claim.owner in look.copies and gap.end - look.time <= BIOS_TAKES
 
 
 def alert_bound(settings: Settings) -> float:

@@ -192,6 +192,15 @@ class Truth(unittest.TestCase):
         self.assertEqual(broken(answered(history, 122, running)), [])
         self.assertEqual(broken(answered(history, 112, running)), ["truth"])
 
+    def test_a_first_tick_may_be_dated_before_the_last_look_without_one(self):
+        history = power_cut(25)
+        looks = history.looks["vm1"]
+        first = next(i for i, look in enumerate(looks) if look.boot > looks[0].boot)
+        looks[110:first] = [replace(look, copies=("n2",)) for look in looks[110:first]]
+        looks[first:] = [replace(look, count=look.count + 30) for look in looks[first:]]
+        running = Claim("vm1", "running", "n2")
+        self.assertEqual(broken(answered(history, looks[first - 1].time, running)), [])
+
     def test_an_alert_ends_while_the_bios_starts(self):
         history = with_faults(power_cut(200), Fault(Kind.UNHEARD, "n2", 100, 290))
         running = Claim("vm1", "running", "n2")
