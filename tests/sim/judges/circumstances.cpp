@@ -267,10 +267,11 @@ void Circumstances::find_quorum(const World& world) {
         if (is_whole) group = tried;
     }
     Nodes together;
-    for (std::size_t i = 0; i < able.size(); ++i) {
-        if ((group >> i & 1) != 0) together.push_back(able[i]);
+    for (std::size_t host = 0; host < hosts_.size(); ++host) {
+        if (group != 0 && (partners[host] & group) == group) together.push_back(host);
     }
-    has_quorum_ = 2 * together.size() > state_.votes() && can_elect(world, together);
+    has_quorum_ = 2 * static_cast<std::size_t>(std::popcount(group)) > state_.votes() &&
+                  can_elect(world, together);
     for (std::size_t host = 0; host < hosts_.size(); ++host) {
         std::optional<Moment>& since = hosts_[host].in_quorum;
         if (!has_quorum_ || (partners[host] & group) != group)
