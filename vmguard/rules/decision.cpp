@@ -107,7 +107,7 @@ std::optional<Decision> evicted(const LocalVm& vm, const HostContext& host, Inst
 
 Decision released(const LocalVm& vm, const HostContext& host) {
     if (vm.is_active()) return power_off("it runs under an epoch that has ended");
-    if (!vm.has_ended(vm.desired->ownership_index) || vm.may_run()) return release(vm);
+    if (!vm.has_ended(vm.desired->ownership_index) || vm.might_be_active()) return release(vm);
     const auto* stopped = vm.in<phase::Stopped>();
     const std::string how = stopped == nullptr ? "" : stopped->how;
     // The end of the hypervisor's message has the cause.
@@ -125,7 +125,7 @@ Decision by_goal(const LocalVm& vm, const HostContext& host, const VmContext& co
         return {.state = State::stopping, .why = vm.writes.reason()};
     // Ignore the owner in a stale ledger. The end of the lease still stops a running VM.
     if (vm.is_desired_stale())
-        return host.has_lost_lease() && vm.may_run()
+        return host.has_lost_lease() && vm.might_be_active()
                    ? on_lease_lost(vm)
                    : no_action(vm, "this node's ledger lags behind what is recorded here");
     if (is_ours(desired) && vm.is_ending(desired.ownership_index)) return released(vm, host);

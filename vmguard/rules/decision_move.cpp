@@ -246,7 +246,7 @@ Decision watch_migration(const LocalVm& vm, const HostContext& host) {
 }
 
 Decision leave(const LocalVm& vm, const HostContext& host, const VmContext& context) {
-    if (!host.leased && vm.may_run()) {
+    if (!host.leased && vm.might_be_active()) {
         if (host.has_lost_lease()) return on_lease_lost(vm);
         return host.shutdown_began ? stop(vm, host) : no_action(vm, "its move waits for a lease");
     }

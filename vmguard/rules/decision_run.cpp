@@ -167,10 +167,10 @@ Decision keep_running(const LocalVm& vm, const HostContext& host) {
 }
 
 Decision run(const LocalVm& vm, const HostContext& host, const VmContext& context) {
-    if (!host.leased && vm.may_run())
+    if (!host.leased && vm.might_be_active())
         return host.may_keep_running ? no_action(vm, "") : on_lease_lost(vm);
     if (vm.is_active()) return keep_running(vm, host);
-    if (vm.may_run()) return not_listed_yet(vm, host);
+    if (vm.might_be_active()) return not_listed_yet(vm, host);
     // A condemned node starts nothing, so it releases a stopped VM for another node to start.
     if (host.condemned || has_migrated(vm)) return release(vm);
     if (!host.leased) return {.state = State::absent, .why = "there is no lease"};

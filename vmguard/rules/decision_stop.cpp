@@ -102,7 +102,7 @@ Decision stop(const LocalVm& vm, const HostContext& host, const std::string& mov
         !host.condemned && (!vm.record || vm.record->ownership_index < vm.desired->ownership_index))
         return keep_running(vm, host);
     if (vm.is_active()) return shut_down(vm, host, move_error);
-    if (vm.may_run()) return not_listed_yet(vm, host);
+    if (vm.might_be_active()) return not_listed_yet(vm, host);
     return release(vm);
 }
 

@@ -120,7 +120,7 @@ struct LocalVm {
     }
     /// Its process is gone, and its writes may not have ended.
     bool may_have_writes_in_flight() const { return !may_have_process() && writes.may_land(); }
-    bool may_run() const { return may_have_process() || may_have_writes_in_flight(); }
+    bool might_be_active() const { return may_have_process() || may_have_writes_in_flight(); }
     /// True if that is recorded for the current ownership. Pre: it has a desired state.
     bool is_recorded(RecordedState what) const {
         return record && record->ownership_index == desired->ownership_index &&

@@ -19,7 +19,7 @@ using What = VmFailure::What;
 constexpr Duration retry_first = 1s;
 constexpr Duration retry_last = 60s;
 constexpr Duration lock_asked_again = 5s;
-/// The ledger takes a VM away that lacks something here. This only paces the tries without it.
+/// The ledger takes a VM away that lacks something here. This paces the tries until it does.
 constexpr Duration lack_tried_again = 10s;
 /// From the end of the old QEMU to the hook's question about the new one.
 constexpr Duration revert_takes = 5s;

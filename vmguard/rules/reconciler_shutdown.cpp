@@ -16,7 +16,7 @@ constexpr Duration enrollment_timeout = std::chrono::minutes(5);
 
 /// Every step but a migration has a time limit. A QEMU that outlives them all cannot be ended.
 bool is_on_its_way(const LocalVm& vm, const HostContext& host) {
-    if (!vm.desired || !vm.may_run()) return false;
+    if (!vm.desired || !vm.might_be_active()) return false;
     const bool is_queued = vm.desired->goal == wire::VmGoal::leave && host.migrations > 0;
     if (is_queued || vm.pending.has(VmAction::move)) return true;
     Instant from = std::max(evicted_since(vm, host).value(), vm.desired_since);
@@ -39,7 +39,7 @@ bool Reconciler::is_idle() const {
     if (!desired_ || !last_listed_ || !enrolling_.empty()) return false;
     if (has_daemon_ && admits_vms_) return false;
     return std::none_of(entries_.begin(), entries_.end(), [](const auto& one) {
-        return one.second.vm.is_guarded() && one.second.vm.may_run();
+        return one.second.vm.is_guarded() && one.second.vm.might_be_active();
     });
 }
 

@@ -56,7 +56,7 @@ wire::GuardStatus Reconciler::status(const Clocks& now) const {
         .memory = listing_.memory,
         .vcpus = listing_.vcpus};
     for (const auto& [uuid, entry] : entries_) {
-        if (entry.vm.is_guarded() && entry.vm.may_run()) status.guests = RunningVms::some;
+        if (entry.vm.is_guarded() && entry.vm.might_be_active()) status.guests = RunningVms::some;
         const bool has_room = status.vms.size() < guarded_vms_max;
         if (!has_room || !is_reportable(entry.vm)) continue;
         const Decision decision = decide_on(entry, host);

@@ -28,7 +28,7 @@ void Reconciler::finish_unguard(const Clocks& now, Tasks& tasks) {
                              vm.pending.has(VmAction::undefine);
         if (is_busy || !vm.is_state_fresh() || now.now < after(entry.refused, unguard_retry))
             continue;
-        if (!is_kept && vm.may_run()) continue;
+        if (!is_kept && vm.might_be_active()) continue;
         ActionRequest request{.action = action, .uuid = unguarded.uuid, .epoch = unguarded.index};
         const bool is_edited_here = vm.actual && entry.tracker.definition().unagreed;
         if (is_kept && !is_edited_here && !vm.is_active())

@@ -99,6 +99,7 @@ BlindReason PeerEvidence::postponement_reason(const Detector& detector,
     return dropped ? BlindReason::overrun : BlindReason::stall;
 }
 
+/// True while the peer's heartbeats show that this node is not in its member list yet.
 bool PeerEvidence::omits_this_node(Instant now) const {
     return omitted_us_at_ && now < after(*omitted_us_at_, timing_.boot_grace);
 }
