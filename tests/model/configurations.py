@@ -359,6 +359,8 @@ DROPPED = (
             "unfencing", "DROP_RACING_CUT_IS_VOID", ONE_GUEST),
     Dropped("retry-must-expire", "the success of a second `on` closes the first one too",
             "unfencing", "DROP_RETRY_MUST_EXPIRE", ONE_GUEST),
+    Dropped("old-machine-is-off", "another machine lifts X's cut while the old one may run",
+            "unfencing", "DROP_OLD_MACHINE_IS_OFF", ONE_GUEST),
     Dropped("boot-after-order", "a new boot gets guests while an `off` is open",
             "takeover", "DROP_BOOT_AFTER_ORDER", "condemned_first"),
     Dropped("acquit-after-order", "an acquittal does not wait for an abandoned order",

@@ -37,6 +37,7 @@ bit cut;
 bit cut_answered;
 bit x_runs = 1;
 bit y_runs;
+bit x_off;                  /* a person has switched X's machine off, and confirmed that */
 byte on_age = LONG_AGO;     /* of X's order "on" */
 byte older_age = LONG_AGO;  /* of one that it gave before */
 bit on_is_newest;           /* that order belongs to the open unfencing */
@@ -184,7 +185,7 @@ active proctype x_node() {
 	:: d_step { lost && !x_knows_loss -> x_knows_loss = 1 }
 	:: d_step { acquitted_after_loss && !x_knows_acquittal -> x_knows_loss = 1; x_knows_acquittal = 1 }
 	:: d_step { x_runs -> x_runs = 0 }
-	:: d_step { !x_runs && !x_knows_loss -> x_runs = 1; check_one_guest() }
+	:: d_step { !x_runs && !x_knows_loss && !x_off -> x_runs = 1; check_one_guest() }
 	:: d_step { !x_asks && RUNS_NOTHING_LOST ->
 		x_asks = 1; x_applied = x_knows_acquittal; x_asked_age = 0; x_may_lift = 0 }
 	:: d_step { X_MAY_LIFT && older_age > TIMEOUT ->
@@ -192,6 +193,21 @@ active proctype x_node() {
 	:: d_step { on_age <= TIMEOUT ->
 		on_age = LONG_AGO; on_succeeded = on_is_newest; cut = 0; check_one_guest() }
 	:: d_step { older_age <= TIMEOUT -> older_age = LONG_AGO; cut = 0; check_one_guest() }
+	od
+}
+
+#ifdef DROP_OLD_MACHINE_IS_OFF
+#define IS_ACCEPTED lost
+#else
+#define IS_ACCEPTED (lost && x_off)
+#endif
+
+/* X's system disk boots in another machine. That one lifts X's cut, and the device cannot tell the
+ * two apart. */
+active proctype new_machine() {
+	do
+	:: d_step { lost && !x_off -> x_off = 1; x_runs = 0 }
+	:: d_step { IS_ACCEPTED && cut -> cut = 0; check_one_guest() }
 	od
 }
 
