@@ -127,11 +127,29 @@ def test_unguard_waits_for_a_move(lab: Lab) -> None:
     expect(virsh(lab, "n3", "start", GUEST).code != 0, "the source has no copy to start")
 
 
+@needs(**CLUSTER, bound=420.0)
+def test_a_drain_whose_target_dies_takes_another(lab: Lab) -> None:
+    begin(lab)
+    before = last_tick(lab.name, GUEST)
+    for node in ("n1", "n2"):
+        lab.must(node, "nft", TRICKLE)
+    drain = Running(lab, "n3", ("inquest", "maintenance", "on"))
+    eventually(lambda: len(hosts(lab, GUEST)) == 2, f"{GUEST} is on its way")
+    target, other = ("n1", "n2") if "n1" in hosts(lab, GUEST) else ("n2", "n1")
+    lab.must(other, "nft", "delete table inet trickle")
+    lab.kill(target)
+    answer = drain.ended()
+    expect(answer.code == 0 and hosts(lab, GUEST) == [other], f"it is on {other}: {answer}")
+    expect(ticks(lab, GUEST) and last_tick(lab.name, GUEST).nonce == before.nonce, "as it was")
+
+
 @needs(**CLUSTER, bound=900.0)
 def test_a_move_outlives_the_power_of_either_node(lab: Lab) -> None:
     begin(lab)
     survives(lab, "the node that it leaves", lambda source, _: lab.kill(source))
     expect(last_tick(lab.name, GUEST).boot == 2, "its memory is lost, and it was started once")
+    shown = lab.must("n1", "inquest", "vm", "show", GUEST).out
+    expect("by hand" not in shown.partition("Actions by hand")[0], f"no person ended it: {shown}")
     before = last_tick(lab.name, GUEST)
     survives(lab, "the node that it comes to", lambda _, target: lab.kill(target))
     expect(last_tick(lab.name, GUEST).nonce == before.nonce, "it runs on where it was")

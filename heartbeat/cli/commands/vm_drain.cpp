@@ -45,10 +45,11 @@ std::optional<wire::ErrorReply> Drain::carry_out(std::vector<Move> moves, const 
                                                  Stayers& stayers, Waiting& waiting) {
     if (!mover_.confirm_restarts(moves, waiting)) {
         for (const Move& move : moves) {
-            if (!move.restart_reason.empty())
-                stayers[move.uuid] = move.vm + " (a restart was declined)";
+            if (move.restart_reason.empty()) continue;
+            stayers[move.uuid].text = move.vm + " (a restart was declined)";
+            declined_.insert(move.uuid);
         }
-        std::erase_if(moves, [&](const Move& move) { return stayers.contains(move.uuid); });
+        std::erase_if(moves, [&](const Move& move) { return declined_.contains(move.uuid); });
     }
     const auto ended = mover_.run(moves, Mover::Yields::yes, what, waiting);
     if (!ended) return ended.error();
@@ -60,8 +61,9 @@ std::optional<wire::ErrorReply> Drain::carry_out(std::vector<Move> moves, const 
         const std::string last = vm == nullptr ? "" : text_of(*vm, "last_stop");
         if (has_left && !last.empty()) say("warning: " + move.vm + ": " + last + "\n");
         // After another command's move has failed, the drain tries its own.
-        if (state.stage != MoveState::Stage::arrived && !move.is_under_way)
-            stayers[move.uuid] = move.vm + " (" + state.text + ")";
+        if (state.stage == MoveState::Stage::arrived || move.is_under_way) continue;
+        stayers[move.uuid].text = move.vm + " (" + state.text + ")";
+        stayers[move.uuid].tried.insert(move.to);
     }
     return std::nullopt;
 }
@@ -78,8 +80,11 @@ wire::Exit Drain::run(Way way, Waiting& waiting) {
         std::vector<Move> moves;
         std::vector<std::string> staying, unplaced;
         for (const Move& move : planned(*reply, way)) {
-            if (stayers.contains(move.uuid))
-                staying.push_back(stayers[move.uuid]);
+            // The plan names another target once the first one is lost.
+            const auto stayer = stayers.find(move.uuid);
+            if (stayer != stayers.end() && (declined_.contains(move.uuid) || move.to.empty() ||
+                                            stayer->second.tried.contains(move.to)))
+                staying.push_back(stayer->second.text);
             else if (move.to.empty())
                 unplaced.push_back(move.vm);
             else

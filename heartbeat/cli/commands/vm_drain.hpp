@@ -10,6 +10,7 @@
 #include <cstdint>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 
 namespace inquest::cli {
@@ -27,8 +28,12 @@ class Drain {
     wire::Exit run(Way way, Waiting& waiting);
 
  private:
-    /// The VMs that a move has not taken away, by uuid, each with its name and the reason.
-    using Stayers = std::map<std::string, std::string>;
+    /// A VM that a move has not taken away.
+    struct Stayer {
+        std::string text;             ///< its name and the reason
+        std::set<std::string> tried;  ///< the targets
+    };
+    using Stayers = std::map<std::string, Stayer>;  ///< by uuid
 
     Or<Json> plan() const;
     std::optional<wire::ErrorReply> carry_out(std::vector<Move> moves, const std::string& what,
@@ -37,6 +42,7 @@ class Drain {
     const Command& command_;
     std::string node_;
     Mover mover_;
+    std::set<std::string> declined_;  ///< the uuids of the VMs that must not restart
 };
 
 }  // namespace inquest::cli

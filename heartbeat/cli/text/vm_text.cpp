@@ -190,7 +190,7 @@ std::string vm_text(const Screen& screen, const Json& vm) {
     for (const auto& [name, value] : lines)
         if (!value.empty())
             text += paragraph(padded(std::string(name) + " ", indent), value, screen.width);
-    return text + history(list_of(vm, "failures"), "Failures") +
+    return text + history(list_of(vm, "failures"), "Failures and unplanned stops") +
            history(list_of(vm, "actions"), "Actions by hand");
 }
 
