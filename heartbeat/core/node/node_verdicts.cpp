@@ -46,13 +46,14 @@ void Node::judge_verdicts(Instant now, Actions& out) {
             if (heard) peer.silent_from = std::max(peer.silent_from, *heard);
         }
         const Verdict verdict = settle(peer, peer.assessment.verdict, now);
+        const Verdict known = refine_by_ledger(index, verdict);
         if (verdict != peer.verdict) {
             peer.verdict = verdict;
             peer.since = now;
             // A doubt about the testimony starts no new loss; only a beat ends a loss.
-            if (verdict != Verdict::lost && verdict != Verdict::suspect) peer.recorded = false;
+            if (verdict != Verdict::lost && verdict != Verdict::suspect && known != Verdict::fenced)
+                peer.recorded = false;
         }
-        const Verdict known = refine_by_ledger(index, verdict);
         const bool hangs = known == Verdict::lost && is_frozen(index, now);
         publish_verdict(index, hangs ? Verdict::hung : known, now, out);
         record_failover(index, now, out);
