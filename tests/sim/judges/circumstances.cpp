@@ -192,6 +192,7 @@ void Circumstances::sampled(const World& world) {
     for (std::size_t host = 0; host < hosts_.size(); ++host) {
         if (unheard_since_goodbye_.contains(host) && !has_left(host) && is_heard(world, host))
             unheard_since_goodbye_.erase(host);
+        follow_hearers(world, host);
         follow_lease(world, host);
         follow_power(world, host);
         const Guard* guard = world.host(host).guard();
@@ -214,6 +215,26 @@ void Circumstances::follow_boot(const World& world, std::size_t host) {
     known.run = machine.run();
     known.daemon_started = world.now();
     known.has_left = false;
+}
+
+/// Two daemons that have worked in one quorum for a second have heard each other.
+void Circumstances::follow_hearers(const World& world, std::size_t host) {
+    const auto is_settled = [&](std::size_t one) {
+        return at(one).in_quorum && world.now() - *at(one).in_quorum >= 1s;
+    };
+    if (!is_settled(host)) return;
+    for (std::size_t peer = 0; peer < hosts_.size(); ++peer) {
+        if (is_settled(peer) && links_[host * hosts_.size() + peer].beats)
+            hosts_[host].heard_by[peer] = at(peer).run;
+    }
+}
+
+Moment Circumstances::first_beat_awaited(std::size_t host, std::size_t peer) const {
+    const auto heard = at(peer).heard_by.find(host);
+    if (heard != at(peer).heard_by.end() && heard->second == at(host).run) return {};
+    // boot_grace counts from the first news of that boot, which may be relayed.
+    return std::max(at(host).in_quorum.value_or(Moment{}), at(peer).booted) +
+           state_.timing.boot_grace;
 }
 
 // ---- The quorum ---------------------------------------------------------------------------------

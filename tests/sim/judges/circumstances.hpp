@@ -52,6 +52,10 @@ class Circumstances : public Watcher {
         return unheard_since_goodbye_.contains(host);
     }
     Moment daemon_started(std::size_t host) const { return at(host).daemon_started; }
+    /// Until when the host's daemon waits for the first direct heartbeat of the peer's boot.
+    Moment first_beat_awaited(std::size_t host, std::size_t peer) const;
+    /// When the cluster was last armed or disarmed. A disarmed cluster asks no device.
+    Moment arming_changed() const { return disarmed_at_; }
     /// A device has told a member that the host is off, since it lost its power.
     bool has_answered_off(std::size_t host) const { return at(host).has_answered_off; }
     /// When it was last in the quorum, with a guard and a hypervisor that answer.
@@ -94,6 +98,8 @@ class Circumstances : public Watcher {
         bool is_unfenced = false;
         /// The hosts that its goodbye reached, each with the run of its daemon then.
         std::map<std::size_t, std::uint32_t> goodbye_heard_by;
+        /// The hosts that its heartbeats could reach in this boot, as in goodbye_heard_by.
+        std::map<std::size_t, std::uint32_t> heard_by;
         /// Each "on" of this boot, by device and asking host.
         std::map<std::pair<std::string, std::size_t>, PowerAnswer> reported_on;
         /// The devices whose "on" the asker has had time to commit: no restart excuses forgetting.
@@ -110,6 +116,7 @@ class Circumstances : public Watcher {
     void survey_links(const World& world);
     void follow_boot(const World& world, std::size_t host);
     void find_quorum(const World& world);
+    void follow_hearers(const World& world, std::size_t host);
     void follow_lease(const World& world, std::size_t host);
     void follow_power(const World& world, std::size_t host);
     bool is_working(const World& world, std::size_t host) const;

@@ -390,15 +390,15 @@ void LedgerOracle::judge_duties(const World& world, std::size_t leads) {
         if (abandoned && world.now() - disturbed_ < order_lifetime(*abandoned) + duties_within)
             continue;
         if (rests_on_a_cut(*member.condemnation)) continue;
-        // A person's wish stands until another member can ask a device. A waiting clone cannot.
+        // A person's wish stands until another member can ask a device, and a coordinator acquits
+        // itself only when another member says that it hears it. A waiting clone does neither.
         const std::vector<std::size_t> there = community(world, leads);
         const auto could_ask = [&](std::size_t other) {
             return other != *place &&
                    world.host(other).scribe().agreement().ledger_view().may_send_beats;
         };
-        if (!member.condemnation->requested_by.empty() &&
-            std::none_of(there.begin(), there.end(), could_ask))
-            continue;
+        const bool needs_another = !member.condemnation->requested_by.empty() || *place == leads;
+        if (needs_another && std::none_of(there.begin(), there.end(), could_ask)) continue;
         if (host.is_member() && host.self() == member.id && heard &&
             host.life().incarnation == member.condemnation->incarnation)
             broken(world, "acquitted-when-heard",

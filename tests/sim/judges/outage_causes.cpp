@@ -274,8 +274,9 @@ Duration OutageCauses::detection_time(std::size_t owner, Moment since) const {
         time += timing.lease + timing.watchdog + answering_takes;
     Duration grace{};
     for (std::size_t host = 0; host < world_.size(); ++host) {
-        const Moment started = truth_.daemon_started(host);
-        if (truth_.is_in_quorum(host)) grace = std::max(grace, started + timing.boot_grace - since);
+        if (!truth_.is_in_quorum(host)) continue;
+        grace = std::max({grace, truth_.daemon_started(host) + timing.boot_grace - since,
+                          truth_.first_beat_awaited(host, owner) - since});
     }
     return time + grace;
 }
