@@ -22,13 +22,28 @@ constexpr Duration others_report_within = std::chrono::milliseconds(900);
 void VmReports::take(const std::optional<wire::GuardStatus>& guard_status) {
     // A restarted guard numbers its failures from one.
     if (!guard_status) {
+        if (failing_ && is_failed_start(failing_->entry.what))
+            orphaned_failures_[failing_->entry.uuid] = failing_->entry.epoch;
         failures_acked_ = 0;
         failing_.reset();
     }
     guard_status_ = guard_status;
 }
 
+void VmReports::acknowledge_failures(wire::DesiredState& desired) const {
+    desired.failures_acked = failures_acked_;
+    for (wire::DesiredVm& vm : desired.vms) {
+        const auto failed = orphaned_failures_.find(vm.uuid);
+        if (failed != orphaned_failures_.end() && failed->second == vm.epoch &&
+            vm.goal == wire::VmGoal::run)
+            vm.goal = wire::VmGoal::stop;
+    }
+}
+
 void VmReports::submit_pending(const ClusterState& state) {
+    std::erase_if(orphaned_failures_, [&](const auto& one) {
+        return owned_here(state.vms, one.first, one.second, here_) == nullptr;
+    });
     proposals_.submit_pending(state, requests_);
     if (!guard_status_) return;
     submit_releases(state);
@@ -132,7 +147,7 @@ void VmReports::submit_failure(const ClusterState& state) {
             if (state.level >= 1 && has_reason) pending->why = failure.why;
             if (state.level < 1 && failure.what == VmFailure::What::shut_down)
                 pending->what = VmFailure::What::crashed;
-            failing_ = Failure{failure.number, requests_.ask(*pending)};
+            failing_ = Failure{failure.number, requests_.ask(*pending), *pending};
             return;
         }
         // A failure under an ended ownership is not reported.

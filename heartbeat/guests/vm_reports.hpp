@@ -41,8 +41,9 @@ class VmReports {
     /// True if the guard knows its VMs, and has none that this boot does not own. A guard with an
     /// older DesiredState still lists a lost VM, whether it runs or not.
     bool has_only_own_vms(const ClusterState& state) const;
-    /// The highest number of a failure report that has been handled.
-    std::uint32_t failures_acked() const { return failures_acked_; }
+    /// Tells the guard which failure reports are handled. A VM whose failed start was reported by
+    /// an earlier guard must stop: that report may still commit, and would end a new guest.
+    void acknowledge_failures(wire::DesiredState& desired) const;
 
  private:
     bool is_waiting(RequestId request) const;
@@ -64,9 +65,11 @@ class VmReports {
     struct Failure {
         std::uint32_t number = 0;
         RequestId request;
+        VmFailed entry;
     };
     std::optional<Failure> failing_;  ///< one at a time, so that none is committed twice
     std::uint32_t failures_acked_ = 0;
+    std::map<VmUuid, std::uint64_t> orphaned_failures_;  ///< their epochs; the guard has left
 };
 
 }  // namespace inquest::guests

@@ -55,7 +55,8 @@ struct HostContext {
 struct VmContext {
     std::string_view restart_reason{};  ///< why it cannot migrate live, by the last preflight check
     bool awaits_ledger = false;         ///< a stop that may keep it off is not committed yet
-    bool has_uncommitted_failure = false;  ///< of a start
+    /// The ledger has yet to record a failed start of the VM.
+    bool has_uncommitted_failure = false;
 };
 
 struct Decision {

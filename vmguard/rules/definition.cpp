@@ -28,8 +28,10 @@ class Tracker {
           runs_(is_active(actual_.run_state)) {}
 
     void look() {
-        may_have_run_elsewhere_ = !goes_on_here() && has_missed_an_owner();
-        if (!goes_on_here()) give_up();
+        if (!goes_on_here()) {
+            may_have_run_elsewhere_ = has_missed_an_owner();
+            give_up();
+        }
         const bool takes_over = ours_ && it_.ownership_index != desired_.ownership_index;
         // The record that knew why the VM drifted is lost.
         if (takes_over && is_drifted(desired_) && !knows_its_drift()) it_.disks_unknown = true;

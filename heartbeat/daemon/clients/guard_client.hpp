@@ -38,7 +38,7 @@ class GuardClient {
         /// The lease alone: it keeps running VMs alive while no DesiredState can be sent.
         std::function<wire::LeaseUpdate()> lease_without_ledger;
         /// The highest number of a VM failure that has been handled.
-        std::function<std::uint32_t()> failures_acked;
+        std::function<void(wire::DesiredState&)> acknowledge_failures;
         /// The guard has sent its status, or has disconnected (nothing). After an error the guard
         /// is not trusted, and gets no desired state.
         std::function<tl::expected<void, std::string>(const std::optional<wire::GuardStatus>&)>

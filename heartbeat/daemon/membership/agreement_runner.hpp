@@ -130,7 +130,9 @@ class AgreementRunner final : private LedgerPort {
     const guests::VmView& vm_view() const { return vms_.view(); }
     bool may_adopt() const { return vms_.may_adopt(); }
     /// The highest number of a VM failure that has been handled.
-    std::uint32_t failures_acked() const { return vms_.reports().failures_acked(); }
+    void acknowledge_failures(wire::DesiredState& desired) const {
+        vms_.reports().acknowledge_failures(desired);
+    }
     std::string version_of(MemberId member, Instant now) const {
         return versions_.version_of(member, now);
     }

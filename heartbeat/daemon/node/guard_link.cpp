@@ -17,11 +17,8 @@ GuardClient::Callbacks GuardLink::callbacks() {
     return {.state = [this] { return current_state(); },
             .lease = [this] { return lease_.vm_lease(); },
             .lease_without_ledger = [this] { return lease_.lease_without_ledger(); },
-            .failures_acked =
-                [this] {
-                    const AgreementRunner* runner = membership_.runner();
-                    return runner == nullptr ? 0 : runner->failures_acked();
-                },
+            .acknowledge_failures =
+                [this](auto& desired) { membership_.runner()->acknowledge_failures(desired); },
             .on_status = [this](const auto& status) { return take_status(status); },
             .on_preflight = [this] { report_hypervisor(client_.status()); },
             .hosts = [this] { return membership_.runner()->agreement().vm_hosts(); },

@@ -61,7 +61,7 @@ void GuardLine::send_duty(Moment now, Guard& guard, const agreement::Agreement& 
     duty.lease = lease;
     duty.disk_report = view_.disk_report_for(here_.self, lease.read.now);
     duty.vote_needed = view_.is_another_stopping(here_.self, lease.read.now);
-    duty.failures_acked = reports_.failures_acked();
+    reports_.acknowledge_failures(duty);
     guard.hear(duty, now);
 }
 
