@@ -285,7 +285,8 @@ Refusal make(ClusterState& state, const IncarnationBegun& begun) {
     if (begun.incarnation == member->incarnation && member->boot_tag == 0)
         return Refusal::old_incarnation;
     if (begun.incarnation == member->incarnation) return know_machine(*member, begun);
-    if (is_other_machine(*member, begun) && owns_any(state, begun.member))
+    if (is_other_machine(*member, begun) &&
+        (owns_any(state, begun.member) || is_only_cut_off(state, *member)))
         return Refusal::other_machine;
     // A new kernel is the receipt `rebooted`. The same kernel does not prove that the VMs have
     // stopped.

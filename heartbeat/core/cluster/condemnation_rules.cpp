@@ -117,6 +117,13 @@ bool is_being_fenced(const ClusterState& state, const Condemnation& condemnation
 
 }  // namespace
 
+bool is_only_cut_off(const ClusterState& state, const AgreedMember& member) {
+    if (state.level < 3 || !member.condemnation) return false;
+    const Condemnation& current = *member.condemnation;
+    return !current.fenced_storages.empty() &&
+           (current.receipt == Receipt::none || current.receipt == Receipt::storage_cut);
+}
+
 EntryRefusal condemn(ClusterState& state, const Condemned& condemned) {
     AgreedMember* member = state.member(condemned.member);
     if (member == nullptr) return Refusal::no_member;
@@ -161,10 +168,11 @@ EntryRefusal acquit(ClusterState& state, const Acquitted& acquitted) {
 }
 
 EntryRefusal confirm_off(ClusterState& state, const ConfirmedOff& confirmed) {
-    Condemnation* current =
-        current_condemnation(state.member(confirmed.member), confirmed.condemnation);
+    AgreedMember* member = state.member(confirmed.member);
+    Condemnation* current = current_condemnation(member, confirmed.condemnation);
     if (current == nullptr) return Refusal::no_condemnation;
-    if (current->receipt != Receipt::none) return Refusal::already;
+    if (current->receipt != Receipt::none && !is_only_cut_off(state, *member))
+        return Refusal::already;
     current->receipt = Receipt::operator_confirmed;
     current->user = confirmed.user;
     abandon_after_receipt(state, *current);

@@ -35,8 +35,12 @@ void World::cut_storage_by_hand(std::size_t place) {
     }
 }
 
+/// A device knows a node by its address or its key, and a former machine has the same ones.
 void World::restore_storage(std::size_t place) {
     if (Guard* guard = hosts_[place].guard()) guard->hypervisor().unfence();
+    for (const FormerMachine& former : formers_) {
+        if (former.place == place) former.guard->hypervisor().unfence();
+    }
 }
 
 /// What a device has been told it does, unless a daemon that still runs has cancelled it.

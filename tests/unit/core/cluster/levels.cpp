@@ -273,6 +273,38 @@ TEST_CASE("machines: another one takes the name over when nothing is left on the
     CHECK(guests.told.state.member(id(3))->machine == MachineId(8));
 }
 
+TEST_CASE("machines: from level 3 on a storage cut does not admit another one") {
+    const IncarnationBegun moved{id(3), Incarnation(5), 50, MachineId(8)};
+    const auto cut_at = [](VmsTold& guests, Level level) {
+        guests.accept(LevelSet{level, "0.4"});
+        guests.accept(IncarnationBegun{id(3), Incarnation(4), 40, MachineId(7)});
+        guests.accept(FenceDeviceSet{san_that_covers({"rbd:vms"})});
+        run_on(guests, 1, {"rbd:vms"});
+        cut_off(guests);
+        REQUIRE(condemnation(guests.told).receipt == Receipt::storage_cut);
+        return ConfirmedOff{id(3), condemnation(guests.told).index, "alice"};
+    };
+    VmsTold guests;
+    SUBCASE("level 2 keeps its rule") {
+        CHECK(guests.tell(cut_at(guests, 2)) == "already");
+        CHECK(guests.tell(moved) == "accepted");
+    }
+    SUBCASE("the same machine needs no confirmation") {
+        cut_at(guests, 3);
+        CHECK(guests.tell(IncarnationBegun{id(3), Incarnation(5), 50, MachineId(7)}) == "accepted");
+    }
+    SUBCASE("another machine does") {
+        const ConfirmedOff confirmed = cut_at(guests, 3);
+        CHECK(guests.tell(moved) == "other-machine");
+        guests.accept(confirmed);
+        guests.accept(ConfirmationRevoked{id(3), confirmed.condemnation, "alice"});
+        CHECK(guests.tell(moved) == "other-machine");
+        CHECK_FALSE(guests.owned(1));
+        guests.accept(confirmed);
+        CHECK(guests.tell(moved) == "accepted");
+    }
+}
+
 TEST_CASE("guarded VMs: one written disk belongs to one of them") {
     VmsTold guests;
     raise_level(guests.told);
