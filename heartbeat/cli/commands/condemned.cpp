@@ -5,6 +5,7 @@
 #include "heartbeat/cli/client/confirming.hpp"
 #include "heartbeat/cli/client/conversation.hpp"
 #include "heartbeat/cli/commands/life.hpp"
+#include "heartbeat/core/settings/receipt.hpp"
 
 #include <algorithm>
 #include <array>
@@ -88,7 +89,10 @@ wire::Exit run_confirm_off(const Command& command) {
     Waiting waiting(command.life.timeout);
     const Or<Agreed> agreed = agree(command, wire::ConfirmOffChange{name, user()}, what, waiting);
     if (!agreed) return refused(agreed.error());
+    const bool is_cut_off =
+        text_of(object_of(*peer, "condemned"), "receipt") == word(Receipt::storage_cut);
     print(command.json ? line({{"confirmed", name}}) + "\n"
+          : is_cut_off ? name + " is confirmed off. Another machine may now take its place.\n"
                        : name +
                              " is confirmed off. A heartbeat from it, or its next boot, cancels "
                              "the confirmation.\n");

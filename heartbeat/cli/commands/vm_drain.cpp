@@ -5,6 +5,7 @@
 #include "heartbeat/core/settings/text_format.hpp"
 
 #include <map>
+#include <set>
 #include <utility>
 
 namespace inquest::cli {
@@ -15,6 +16,17 @@ constexpr const char* room_awaited = "15s";
 
 std::vector<Move> planned(const Json& plan, Drain::Way way) {
     return moves_of(list_of(plan, way == Drain::Way::away ? "drain" : "return"));
+}
+
+/// The plan rests on the nodes' reports, which outlive a node by some seconds.
+std::set<std::string> silent_nodes(const Command& command) {
+    const std::set<std::string> verdicts{"suspect", "lost", "hung", "held", "fenced", "left"};
+    const Json status = ask(command, {.verb = wire::Verb::status}).value_or(Json::object());
+    std::set<std::string> silent;
+    for (const Json& peer : list_of(status, "peers")) {
+        if (verdicts.contains(text_of(peer, "verdict"))) silent.insert(text_of(peer, "name"));
+    }
+    return silent;
 }
 
 }  // namespace
@@ -45,25 +57,25 @@ std::optional<wire::ErrorReply> Drain::carry_out(std::vector<Move> moves, const 
                                                  Stayers& stayers, Waiting& waiting) {
     if (!mover_.confirm_restarts(moves, waiting)) {
         for (const Move& move : moves) {
-            if (move.restart_reason.empty()) continue;
-            stayers[move.uuid].text = move.vm + " (a restart was declined)";
-            declined_.insert(move.uuid);
+            if (!move.restart_reason.empty())
+                stayers[move.uuid] = move.vm + " (a restart was declined)";
         }
-        std::erase_if(moves, [&](const Move& move) { return declined_.contains(move.uuid); });
+        std::erase_if(moves, [&](const Move& move) { return stayers.contains(move.uuid); });
     }
     const auto ended = mover_.run(moves, Mover::Yields::yes, what, waiting);
     if (!ended) return ended.error();
     const Json vms = ask(command_, {.verb = wire::Verb::vms}).value_or(Json::object());
+    const std::set<std::string> silent = silent_nodes(command_);
     for (const auto& [move, state] : *ended) {
         const Json* vm = vm_by_uuid(vms, move.uuid);
         const bool has_left =
             state.stage == MoveState::Stage::arrived || state.stage == MoveState::Stage::elsewhere;
         const std::string last = vm == nullptr ? "" : text_of(*vm, "last_stop");
         if (has_left && !last.empty()) say("warning: " + move.vm + ": " + last + "\n");
-        // After another command's move has failed, the drain tries its own.
-        if (state.stage == MoveState::Stage::arrived || move.is_under_way) continue;
-        stayers[move.uuid].text = move.vm + " (" + state.text + ")";
-        stayers[move.uuid].tried.insert(move.to);
+        // The drain plans again after another command's move has failed, or its target is lost.
+        const bool is_planned_again = move.is_under_way || silent.contains(move.to);
+        if (state.stage != MoveState::Stage::arrived && !is_planned_again)
+            stayers[move.uuid] = move.vm + " (" + state.text + ")";
     }
     return std::nullopt;
 }
@@ -77,15 +89,13 @@ wire::Exit Drain::run(Way way, Waiting& waiting) {
     for (;;) {
         const Or<Json> reply = plan();
         if (!reply) return refused(reply.error());
+        const std::set<std::string> silent = silent_nodes(command_);
         std::vector<Move> moves;
         std::vector<std::string> staying, unplaced;
         for (const Move& move : planned(*reply, way)) {
-            // The plan names another target once the first one is lost.
-            const auto stayer = stayers.find(move.uuid);
-            if (stayer != stayers.end() && (declined_.contains(move.uuid) || move.to.empty() ||
-                                            stayer->second.tried.contains(move.to)))
-                staying.push_back(stayer->second.text);
-            else if (move.to.empty())
+            if (stayers.contains(move.uuid))
+                staying.push_back(stayers[move.uuid]);
+            else if (move.to.empty() || (silent.contains(move.to) && !move.is_under_way))
                 unplaced.push_back(move.vm);
             else
                 moves.push_back(move);
@@ -94,6 +104,7 @@ wire::Exit Drain::run(Way way, Waiting& waiting) {
             if (const auto refusal = carry_out(std::move(moves), what, stayers, waiting))
                 return refused(*refusal);
             has_moved = true;
+            patience.renew();
             if (waiting.goes_on("the next moves")) continue;
             return refused(waiting.ended(what, "see `inquest vm list`", wire::Exit::failed));
         }

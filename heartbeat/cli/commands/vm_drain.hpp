@@ -10,7 +10,6 @@
 #include <cstdint>
 #include <map>
 #include <optional>
-#include <set>
 #include <string>
 
 namespace inquest::cli {
@@ -28,12 +27,8 @@ class Drain {
     wire::Exit run(Way way, Waiting& waiting);
 
  private:
-    /// A VM that a move has not taken away.
-    struct Stayer {
-        std::string text;             ///< its name and the reason
-        std::set<std::string> tried;  ///< the targets
-    };
-    using Stayers = std::map<std::string, Stayer>;  ///< by uuid
+    /// The VMs that a move has not taken away, by uuid, each with its name and the reason.
+    using Stayers = std::map<std::string, std::string>;
 
     Or<Json> plan() const;
     std::optional<wire::ErrorReply> carry_out(std::vector<Move> moves, const std::string& what,
@@ -42,7 +37,6 @@ class Drain {
     const Command& command_;
     std::string node_;
     Mover mover_;
-    std::set<std::string> declined_;  ///< the uuids of the VMs that must not restart
 };
 
 }  // namespace inquest::cli

@@ -241,7 +241,9 @@ std::string own_condemnation(const Json& stands) {
     const std::string entry = " (entry " + text_of(stands, "entry") + ").";
     const std::string receipt = text_of(stands, "receipt");
     if (receipt == word(Receipt::storage_cut))
-        return "it is fenced from its storage" + entry + " Reboot it to rejoin.";
+        return "it is fenced from its storage" + entry +
+               " Reboot it to rejoin. On new hardware, switch the old machine off, and run "
+               "`inquest confirm-off` for it on another node.";
     if (receipt == word(Receipt::power_off))
         return "a fence device reported it off" + entry +
                " Check the device, then reboot this node.";

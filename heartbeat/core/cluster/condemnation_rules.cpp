@@ -120,7 +120,7 @@ bool is_being_fenced(const ClusterState& state, const Condemnation& condemnation
 bool is_only_cut_off(const ClusterState& state, const AgreedMember& member) {
     if (state.level < 3 || !member.condemnation) return false;
     const Condemnation& current = *member.condemnation;
-    return !current.fenced_storages.empty() &&
+    return !current.fenced_storages.empty() && current.user.empty() &&
            (current.receipt == Receipt::none || current.receipt == Receipt::storage_cut);
 }
 
@@ -173,9 +173,12 @@ EntryRefusal confirm_off(ClusterState& state, const ConfirmedOff& confirmed) {
     if (current == nullptr) return Refusal::no_condemnation;
     if (current->receipt != Receipt::none && !is_only_cut_off(state, *member))
         return Refusal::already;
-    current->receipt = Receipt::operator_confirmed;
     current->user = confirmed.user;
-    abandon_after_receipt(state, *current);
+    // A storage cut stays the receipt: the confirmation only admits another machine.
+    if (current->receipt == Receipt::none) {
+        current->receipt = Receipt::operator_confirmed;
+        abandon_after_receipt(state, *current);
+    }
     const std::size_t length = confirmed.user.size();
     return length > 0 && length <= name_bytes_max ? Refusal::none : Refusal::malformed;
 }
@@ -184,10 +187,13 @@ EntryRefusal revoke_confirmation(ClusterState& state, const ConfirmationRevoked&
     Condemnation* current =
         current_condemnation(state.member(withdrawn.member), withdrawn.condemnation);
     if (current == nullptr) return Refusal::no_condemnation;
-    if (current->receipt != Receipt::operator_confirmed) return Refusal::no_confirmation;
-    current->receipt = Receipt::none;
+    if (current->receipt == Receipt::operator_confirmed) {
+        current->receipt = Receipt::none;
+        current->withdrawn = true;
+    } else if (current->receipt != Receipt::storage_cut || current->user.empty()) {
+        return Refusal::no_confirmation;
+    }
     current->user.clear();
-    current->withdrawn = true;
     const std::size_t length = withdrawn.user.size();
     return length > 0 && length <= name_bytes_max ? Refusal::none : Refusal::malformed;
 }

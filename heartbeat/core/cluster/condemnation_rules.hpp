@@ -9,12 +9,12 @@
 
 namespace inquest {
 
-/// Condemns a member's newest boot. This needs an armed cluster and the testimony of a majority of
-/// the voters, or an administrator's request and a fence device.
 /// True if the member's machine may still run VMs that it has lost to a storage cut. A boot on
 /// another machine would lift that cut for both. Always false below cluster level 3.
 bool is_only_cut_off(const ClusterState& state, const AgreedMember& member);
 
+/// Condemns a member's newest boot. This needs an armed cluster and the testimony of a majority of
+/// the voters, or an administrator's request and a fence device.
 EntryRefusal condemn(ClusterState& state, const Condemned& condemned);
 /// This entry and those below name a condemnation by its index, and are refused unless it is the
 /// current one. An acquittal is also refused from the start of a fence attempt until every device

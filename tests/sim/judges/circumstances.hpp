@@ -54,6 +54,7 @@ class Circumstances : public Watcher {
     Moment daemon_started(std::size_t host) const { return at(host).daemon_started; }
     /// Until when the host's daemon waits for the first direct heartbeat of the peer's boot.
     Moment first_beat_awaited(std::size_t host, std::size_t peer) const;
+    Moment booted(std::size_t host) const { return at(host).booted; }
     /// When the cluster was last armed or disarmed. A disarmed cluster asks no device.
     Moment arming_changed() const { return disarmed_at_; }
     /// A device has told a member that the host is off, since it lost its power.

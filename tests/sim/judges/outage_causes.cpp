@@ -275,8 +275,9 @@ Duration OutageCauses::detection_time(std::size_t owner, Moment since) const {
     Duration grace{};
     for (std::size_t host = 0; host < world_.size(); ++host) {
         if (!truth_.is_in_quorum(host)) continue;
-        grace = std::max({grace, truth_.daemon_started(host) + timing.boot_grace - since,
-                          truth_.first_beat_awaited(host, owner) - since});
+        grace = std::max(grace, truth_.daemon_started(host) + timing.boot_grace - since);
+        if (truth_.booted(owner) <= since)
+            grace = std::max(grace, truth_.first_beat_awaited(host, owner) - since);
     }
     return time + grace;
 }

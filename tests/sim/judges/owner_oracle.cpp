@@ -117,6 +117,10 @@ void OwnerOracle::take_proofs(const World& world, const ClusterState& before,
         const bool is_same_machine =
             member->machine == MachineId{} || member->machine == begun->machine;
         if (!has_former_machine(world, begun->member)) std::erase(lied_about_, begun->member);
+        // Below level 3 the cluster trusts `confirm-machine` that the old machine is off.
+        const bool was_cut = member->condemnation && !member->condemnation->fenced_storages.empty();
+        if (before.level < 3 && was_cut && has_former_machine(world, begun->member))
+            lied_about_.push_back(begun->member);
         // Also a boot that ended before it was agreed on.
         if (is_same_machine && member->boot_tag != begun->boot_tag)
             proofs_.push_back({begun->member, Incarnation(begun->incarnation.value - 1), 0});
@@ -125,10 +129,13 @@ void OwnerOracle::take_proofs(const World& world, const ClusterState& before,
         take_cut(world, *answered);
     const std::uint64_t condemnation = proven_by(entry, state_.index);
     const AgreedMember* member = condemnation == 0 ? nullptr : proven(state_, condemnation);
-    if (member == nullptr || member->condemnation->receipt == Receipt::storage_cut) return;
-    proofs_.push_back({member->id, member->condemnation->incarnation, condemnation});
+    if (member == nullptr) return;
+    const bool by_word = !member->condemnation->user.empty();
+    if (member->condemnation->receipt != Receipt::storage_cut)
+        proofs_.push_back({member->id, member->condemnation->incarnation, condemnation});
+    else if (!by_word)
+        return;
     const auto place = world.place(member->id);
-    const bool by_word = member->condemnation->receipt == Receipt::operator_confirmed;
     const bool by_device = std::holds_alternative<FenceResultRecorded>(entry.body);
     const bool has_power = (place && world.host(*place).power() != Host::Power::off) ||
                            has_former_machine(world, member->id);

@@ -297,7 +297,9 @@ TEST_CASE("machines: from level 3 on a storage cut does not admit another one") 
         const ConfirmedOff confirmed = cut_at(guests, 3);
         CHECK(guests.tell(moved) == "other-machine");
         guests.accept(confirmed);
+        CHECK(condemnation(guests.told).receipt == Receipt::storage_cut);
         guests.accept(ConfirmationRevoked{id(3), confirmed.condemnation, "alice"});
+        CHECK(condemnation(guests.told).receipt == Receipt::storage_cut);
         CHECK(guests.tell(moved) == "other-machine");
         CHECK_FALSE(guests.owned(1));
         guests.accept(confirmed);
