@@ -26,10 +26,15 @@ void PowerEvidence::take(const Replica& replica, const PowerOffReport& seen) {
 }
 
 void PowerEvidence::broadcast(Step& step, const PowerOffReport& seen) {
-    take(step.replica(), seen);
-    for (const MemberId member : step.replica().reachability.heard) {
-        if (member != step.replica().self()) step.send(member, seen);
+    const Replica& replica = step.replica();
+    take(replica, seen);
+    for (const MemberId member : replica.reachability.heard) {
+        if (member != replica.self()) step.send(member, seen);
     }
+    // A coordinator that one member cannot hear is `partitioned`, and not among the heard ones.
+    const MemberId coordinator = replica.coordinator();
+    if (coordinator != no_member_id && !ledger::contains(replica.reachability.heard, coordinator))
+        step.send(coordinator, seen);
 }
 
 void PowerEvidence::record(Step& step, const ClusterEntry& entry) {

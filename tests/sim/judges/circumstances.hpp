@@ -55,8 +55,6 @@ class Circumstances : public Watcher {
     /// Until when the host's daemon waits for the first direct heartbeat of the peer's boot.
     Moment first_beat_awaited(std::size_t host, std::size_t peer) const;
     Moment booted(std::size_t host) const { return at(host).booted; }
-    /// When the cluster was last armed or disarmed. A disarmed cluster asks no device.
-    Moment arming_changed() const { return disarmed_at_; }
     /// A device has told a member that the host is off, since it lost its power.
     bool has_answered_off(std::size_t host) const { return at(host).has_answered_off; }
     /// When it was last in the quorum, with a guard and a hypervisor that answer.

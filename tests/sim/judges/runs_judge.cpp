@@ -55,8 +55,7 @@ void RunsJudge::agreed(const World& world, std::size_t, const agreement::Action&
     // An attempt can begin before a device has answered, or has even been asked.
     const std::size_t host = world.place(target->id).value();
     const Duration answering_takes = power_query_pause + 2 * world.fences().takes(host);
-    const Duration off_for =
-        world.now() - std::max(truth_.last_powered(host), truth_.arming_changed());
+    const Duration off_for = world.now() - truth_.last_powered(host);
     const bool is_early =
         (!truth_.has_answered_off(host) && off_for < answering_takes) ||
         std::max(truth_.state().timing.condemn_after, off_for) < next_query_within;
