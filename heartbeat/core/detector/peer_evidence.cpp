@@ -96,6 +96,11 @@ bool PeerEvidence::agree_on(Incarnation incarnation, std::uint32_t boot_tag, Ins
     return is_another;
 }
 
+void PeerEvidence::forget_if_silent(Duration silence, Instant now) {
+    const std::optional<Instant> newest = last_beat();
+    if (newest && now - *newest > silence) forget(now);
+}
+
 /// What came was of no boot of this peer: it was never heard.
 void PeerEvidence::forget(Instant now) {
     incarnation_ = {};

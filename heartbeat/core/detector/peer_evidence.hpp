@@ -141,6 +141,8 @@ class PeerEvidence {
     Duration interval_expected() const { return interval_expected_; }
     /// Newest beat of any kind.
     std::optional<Instant> last_beat() const { return std::max(last_heard_, last_relayed_); }
+    /// Forgets its beats if the newest one is older than `silence`.
+    void forget_if_silent(Duration silence, Instant now);
     /// Others have heard it since: it is back, or was.
     void cancel_goodbye() { left_ = false; }
     bool left() const { return left_; }

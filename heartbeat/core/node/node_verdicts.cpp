@@ -38,7 +38,11 @@ void Node::judge_verdicts(Instant now, Actions& out) {
     for (std::size_t index = 0; index < peers_.size(); ++index) {
         if (index == roster_.self()) continue;
         Peer& peer = peers_[index];
-        if (!roster_.joined(index)) peer.met = now;
+        if (!roster_.joined(index)) {
+            peer.met = now;
+            // After `reset-node` it may use its invitation again, and number its beats from one.
+            peer.evidence.forget_if_silent(limits_.limit, now);
+        }
         peer.assessment = find(index, now);
         // Cancel the goodbye for good, because the newer beat that cancelled it will expire.
         if (peer.assessment.verdict != Verdict::left) peer.evidence.cancel_goodbye();

@@ -43,6 +43,15 @@ bool is_well(const World& world, const Facts& facts) {
     return true;
 }
 
+/// A node learns of new members from the ledger, and cannot follow that while its disk fails.
+bool misses_a_member(const World& world, const std::vector<std::size_t>& running) {
+    return std::ranges::any_of(running, [&](std::size_t host) {
+        const auto is_unknown = [&](std::size_t peer) { return !world.verdict(host, peer); };
+        return world.now() < world.host(host).scribe().disk().stalled_until() &&
+               std::ranges::any_of(running, is_unknown);
+    });
+}
+
 }  // namespace
 
 void Oracle::Memory::judge_end(const World& world) {
@@ -61,6 +70,7 @@ void Oracle::Memory::judge_end(const World& world) {
                      [&](std::size_t place) { return facts.host(place).disk_lost; });
     const Duration calm = world.now() - quiet - facts.delay(world.now());
     if (!all_under_one_number || running.size() < 2 || calm < settling(timing)) return;
+    if (misses_a_member(world, running)) return;
     for (const std::size_t host : running) {
         judge_running(world, host, running);
         judge_lease(world, host, running);
