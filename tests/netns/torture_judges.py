@@ -149,13 +149,15 @@ def deeds_during(truth: Circumstances, gap: Gap) -> list[float]:
 
 
 def restart_pause(truth: Circumstances, gap: Gap) -> float:
-    """A guest that fails again within its window rests for 30 s, doubled with each further time."""
+    """A guest that fails again within its window rests for 30 s, doubled with each further time.
+    A guest that is killed before its first tick fails again within one gap."""
     history = truth.history
+    earliest = gap.begin - history.settings.restart_window - PRECISION
     kills = [
         fault.begin
         for fault in history.faults
         if fault.kind is Kind.GUESTS_KILLED
-        and -PRECISION <= gap.begin - fault.begin <= history.settings.restart_window + PRECISION
+        and earliest <= fault.begin <= max(gap.end, gap.begin + PRECISION)
         and history.looks_between(gap.guest, fault.begin, fault.begin)[0].host == fault.subject
     ]
     if len(kills) < 2 or gap.begin - max(kills) > PRECISION:

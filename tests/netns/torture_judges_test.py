@@ -118,6 +118,10 @@ class Runs(unittest.TestCase):
         self.assertEqual(broken(with_faults(failover(40), kill("n1", 100))), ["runs"])
         twice = history_of(("n1", 0, 80), ("n1", 82, 100), ("n2", 140, math.inf))
         self.assertEqual(broken(with_faults(twice, kill("n1", 80), kill("n1", 100))), [])
+        booting = with_faults(failover(35), kill("n1", 100), kill("n1", 103))
+        self.assertEqual(broken(booting), ["runs"], "the second kill found no guest")
+        booting.looks["vm1"][103] = replace(booting.looks["vm1"][103], host="n1", copies=("n1",))
+        self.assertNotIn("runs", broken(booting))
 
 
 class NoHarm(unittest.TestCase):
