@@ -192,7 +192,7 @@ void Circumstances::sampled(const World& world) {
     for (std::size_t host = 0; host < hosts_.size(); ++host) {
         if (unheard_since_goodbye_.contains(host) && !has_left(host) && is_heard(world, host))
             unheard_since_goodbye_.erase(host);
-        follow_hearers(world, host);
+        follow_heartbeats(world, host);
         follow_lease(world, host);
         follow_power(world, host);
         const Guard* guard = world.host(host).guard();
@@ -218,7 +218,7 @@ void Circumstances::follow_boot(const World& world, std::size_t host) {
 }
 
 /// Two daemons that have worked in one quorum for a second have heard each other.
-void Circumstances::follow_hearers(const World& world, std::size_t host) {
+void Circumstances::follow_heartbeats(const World& world, std::size_t host) {
     const auto is_settled = [&](std::size_t one) {
         return at(one).in_quorum && world.now() - *at(one).in_quorum >= 1s;
     };

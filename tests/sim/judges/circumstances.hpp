@@ -115,7 +115,7 @@ class Circumstances : public Watcher {
     void survey_links(const World& world);
     void follow_boot(const World& world, std::size_t host);
     void find_quorum(const World& world);
-    void follow_hearers(const World& world, std::size_t host);
+    void follow_heartbeats(const World& world, std::size_t host);
     void follow_lease(const World& world, std::size_t host);
     void follow_power(const World& world, std::size_t host);
     bool is_working(const World& world, std::size_t host) const;
