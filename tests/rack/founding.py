@@ -19,6 +19,14 @@ from state import FOLDER
 # A busy machine must not be reset for its haste: the device is set to 12 s. The lease is a third
 # of the one that `inquest setup` writes, because tests wait for its end.
 ARMED_TIMING = TIMING | {"lease": "10s", "watchdog": "25s"}
+# A busy emulated processor needs 10 s to end inquestd, and 10 s to start it. The device is set to
+# 27 s.
+RESTART_TIMING = TIMING | {
+    "condemn_after": "25s",
+    "lease": "30s",
+    "restart_grace": "25s",
+    "watchdog": "55s",
+}
 WATCHDOG_TOML = f"""
 [watchdog]
 device = "{WATCHDOG}"
@@ -36,6 +44,11 @@ def begin(rack: Rack) -> None:
     found(rack, ports={})
 
 
+def begin_for_restarts(rack: Rack) -> None:
+    """The same, with limits that a restart of inquestd can meet."""
+    found(rack, ports={}, timing=RESTART_TIMING)
+
+
 def begin_with_ib(rack: Rack) -> None:
     """The same, with a path over RDMA beside the bond."""
     found(rack, ports={}, with_ib=True)
@@ -51,7 +64,9 @@ def begin_with_bmcs(rack: Rack) -> None:
     own_vm(rack, "n3")
 
 
-def found(rack: Rack, ports: dict[str, int], with_ib: bool = False) -> None:
+def found(
+    rack: Rack, ports: dict[str, int], with_ib: bool = False, timing: dict[str, str] = ARMED_TIMING
+) -> None:
     """`ports`: of the BMCs that switch lost nodes off."""
     nodes = rack.state().node_names()
     daemons.make_bare(rack)
@@ -60,7 +75,8 @@ def found(rack: Rack, ports: dict[str, int], with_ib: bool = False) -> None:
     rack.must(first, *"inquest init --no-start --cluster rack --node".split(), *named)
     begin_node(rack, first)
     eventually(lambda: status(rack, first)["coordinator"], f"{first} is a cluster of one")
-    agree_on(rack, first, with_timing)  # before a busy machine finds somebody lost for its haste
+    # The limits come first, so that a busy machine finds no peer lost.
+    agree_on(rack, first, lambda shown: with_timing(shown, timing))
     tokens = {
         node: rack.must(first, "inquest", "invite", node, *placed(node, with_ib)).out
         for node in others
@@ -108,11 +124,11 @@ def fated(node: str, with_ib: bool) -> list[str]:
 # -- what is agreed on
 
 
-def with_timing(shown: str) -> str:
+def with_timing(shown: str, timing: dict[str, str]) -> str:
     lines = []
     for line in shown.splitlines():
         key = line.partition("=")[0].strip()
-        lines.append(f'{key} = "{ARMED_TIMING[key]}"' if key in ARMED_TIMING else line)
+        lines.append(f'{key} = "{timing[key]}"' if key in timing else line)
     return "\n".join(lines) + "\n"
 
 

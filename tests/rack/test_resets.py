@@ -2,9 +2,11 @@
 
 from __future__ import annotations
 
+import time
+
 import daemons
 import founding
-from check import await_all, eventually, expect, stays, status
+from check import await_all, eventually, expect, status
 from evidence import (
     agreed,
     await_next_boot,
@@ -19,7 +21,7 @@ from stage import on
 from state import FOLDER
 
 # Longer than what the watchdog waits for a feed.
-UNFED = 15.0
+UNFED = 30.0
 
 
 def await_back(rack: Rack, node: str, observer: str) -> None:
@@ -30,16 +32,20 @@ def await_back(rack: Rack, node: str, observer: str) -> None:
     await_all(rack, "alive", rack.state().node_names(), bound=120)
 
 
-@on(founding.begin, smoke=True)
+@on(founding.begin_for_restarts, smoke=True)
 def test_who_does_not_decide_any_more_is_reset(rack: Rack) -> None:
     """Its daemon may die, for the next one comes in time; but it must not hang."""
     founding.own_vm(rack, "n3")
     first = boot(rack, "n3")
     rack.must("n3", "pkill", "-KILL", "-n", "-x", "inquestd")
     eventually(lambda: "keeper sends heartbeats" in rack.log("n3"), "its keeper has seen it")
-    eventually(lambda: daemons.is_answering(rack, "n3"), "n3 has a daemon again")
+    # A command on n3 would take the processor from the restart.
+    eventually(lambda: rack.log("n3").count(" runs on n3") == 2, "n3 has a daemon again")
+    eventually(lambda: daemons.is_answering(rack, "n3"), "which answers")
     eventually(lambda: status(rack, "n3")["watchdog"]["open"], "which feeds")
-    stays(rack, UNFED, lambda: boot(rack, "n3") != first, "n3 has not booted")
+    time.sleep(UNFED)
+    later = eventually(lambda: boot(rack, "n3"), "n3 answers")
+    expect(later == first, "n3 has not booted")
     expect_nobody_condemned(rack, "n1")
 
     rack.must("n3", "pkill", "-STOP", "-x", "inquestd")
