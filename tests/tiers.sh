@@ -33,7 +33,11 @@ ensure_tiers() {
 }
 
 # note_failures PATTERN LOG: the run ends with these lines, since a CI may keep only a log's end.
-note_failures() { grep -E "$1" "$2" | head -n 20 | cut -c -200 >>"$logs/failures.log" || true; }
+# The line after a failure gives its reason.
+note_failures() {
+    grep -E -A 1 --no-group-separator "$1" "$2" | head -n 20 | cut -c -300 \
+        >>"$logs/failures.log" || true
+}
 
 # count NAME COMMAND...: one check, its words shown only when it fails.
 count() {
