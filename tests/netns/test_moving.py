@@ -13,6 +13,7 @@ from guardd import Guardd
 from guests import expect_no_twins, hosts, start_guarded, ticks, virsh
 from laboratory import Lab
 from test_guardd import restart_libvirtd
+from test_keeper import agree_on
 from ticker import last_tick, twins
 
 CLUSTER = {"nodes": 3, "vms": 1, "members": "ledger"}
@@ -130,6 +131,7 @@ def test_unguard_waits_for_a_move(lab: Lab) -> None:
 @needs(**CLUSTER, bound=420.0)
 def test_a_drain_whose_target_dies_takes_another(lab: Lab) -> None:
     begin(lab)
+    agree_on(lab, {"path_limit": "5s"})  # the migration must fail before its target is suspect
     before = last_tick(lab.name, GUEST)
     for node in ("n1", "n2"):
         lab.must(node, "nft", TRICKLE)
@@ -141,6 +143,20 @@ def test_a_drain_whose_target_dies_takes_another(lab: Lab) -> None:
     answer = drain.ended()
     expect(answer.code == 0 and hosts(lab, GUEST) == [other], f"it is on {other}: {answer}")
     expect(ticks(lab, GUEST) and last_tick(lab.name, GUEST).nonce == before.nonce, "as it was")
+
+
+@needs(**CLUSTER, bound=420.0)
+def test_a_drain_says_that_its_node_was_lost(lab: Lab) -> None:
+    begin(lab)
+    for node in ("n1", "n2"):
+        lab.must(node, "nft", TRICKLE)
+    drain = Running(lab, "n1", ("inquest", "maintenance", "on", "n3"))
+    eventually(lambda: len(hosts(lab, GUEST)) == 2, f"{GUEST} is on its way")
+    lab.kill("n3")
+    answer = drain.ended()
+    said = answer.out + answer.err
+    expect("n3 was lost during the drain" in said and "has handed over" not in said, f"{answer}")
+    expect(runs_once(lab) != "n3", "the VM is recovered")
 
 
 @needs(**CLUSTER, bound=900.0)

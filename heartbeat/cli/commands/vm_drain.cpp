@@ -1,11 +1,11 @@
 #include "heartbeat/cli/commands/vm_drain.hpp"
 
 #include "heartbeat/cli/client/asking.hpp"
+#include "heartbeat/cli/client/liveness.hpp"
 #include "heartbeat/cli/text/vm_text.hpp"
 #include "heartbeat/core/settings/text_format.hpp"
 
 #include <map>
-#include <set>
 #include <utility>
 
 namespace inquest::cli {
@@ -16,17 +16,6 @@ constexpr const char* room_awaited = "15s";
 
 std::vector<Move> planned(const Json& plan, Drain::Way way) {
     return moves_of(list_of(plan, way == Drain::Way::away ? "drain" : "return"));
-}
-
-/// The plan rests on the nodes' reports, which outlive a node by some seconds.
-std::set<std::string> silent_nodes(const Command& command) {
-    const std::set<std::string> verdicts{"suspect", "lost", "hung", "held", "fenced", "left"};
-    const Json status = ask(command, {.verb = wire::Verb::status}).value_or(Json::object());
-    std::set<std::string> silent;
-    for (const Json& peer : list_of(status, "peers")) {
-        if (verdicts.contains(text_of(peer, "verdict"))) silent.insert(text_of(peer, "name"));
-    }
-    return silent;
 }
 
 }  // namespace
@@ -65,7 +54,7 @@ std::optional<wire::ErrorReply> Drain::carry_out(std::vector<Move> moves, const 
     const auto ended = mover_.run(moves, Mover::Yields::yes, what, waiting);
     if (!ended) return ended.error();
     const Json vms = ask(command_, {.verb = wire::Verb::vms}).value_or(Json::object());
-    const std::set<std::string> silent = silent_nodes(command_);
+    Liveness liveness(command_);
     for (const auto& [move, state] : *ended) {
         const Json* vm = vm_by_uuid(vms, move.uuid);
         const bool has_left =
@@ -73,8 +62,8 @@ std::optional<wire::ErrorReply> Drain::carry_out(std::vector<Move> moves, const 
         const std::string last = vm == nullptr ? "" : text_of(*vm, "last_stop");
         if (has_left && !last.empty()) say("warning: " + move.vm + ": " + last + "\n");
         // The drain plans again after another command's move has failed, or its target is lost.
-        const bool is_planned_again = move.is_under_way || silent.contains(move.to);
-        if (state.stage != MoveState::Stage::arrived && !is_planned_again)
+        if (state.stage != MoveState::Stage::arrived && !move.is_under_way &&
+            !liveness.turns_out_silent(move.to))
             stayers[move.uuid] = move.vm + " (" + state.text + ")";
     }
     return std::nullopt;
@@ -89,13 +78,14 @@ wire::Exit Drain::run(Way way, Waiting& waiting) {
     for (;;) {
         const Or<Json> reply = plan();
         if (!reply) return refused(reply.error());
-        const std::set<std::string> silent = silent_nodes(command_);
+        // The plan rests on the nodes' reports, which outlive a node by some seconds.
+        const Liveness liveness(command_);
         std::vector<Move> moves;
         std::vector<std::string> staying, unplaced;
         for (const Move& move : planned(*reply, way)) {
             if (stayers.contains(move.uuid))
                 staying.push_back(stayers[move.uuid]);
-            else if (move.to.empty() || (silent.contains(move.to) && !move.is_under_way))
+            else if (move.to.empty() || (liveness.is_silent(move.to) && !move.is_under_way))
                 unplaced.push_back(move.vm);
             else
                 moves.push_back(move);
@@ -119,7 +109,10 @@ wire::Exit Drain::run(Way way, Waiting& waiting) {
             waiting.goes_on("a node that can take " + unplaced.front()))
             continue;
         staying.insert(staying.begin(), unplaced.begin(), unplaced.end());
-        if (staying.empty() && has_moved)
+        if (has_moved && way == Way::away && liveness.is_silent(node_))
+            say("warning: " + node_ + " was lost during the drain. The VMs that were still there " +
+                "restart: see `inquest vm list`\n");
+        else if (staying.empty() && has_moved)
             say(node_ + (way == Way::away ? " has handed over its VMs\n" : " has its VMs back\n"));
         if (staying.empty()) return wire::Exit::healthy;
         return refused(

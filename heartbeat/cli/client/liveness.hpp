@@ -1,0 +1,34 @@
+// Tells a command which nodes the local daemon no longer hears.
+#pragma once
+
+#include "heartbeat/cli/arguments/command_line.hpp"
+#include "heartbeat/cli/client/conversation.hpp"
+
+#include <chrono>
+#include <string>
+
+namespace inquest::cli {
+
+class Liveness {
+ public:
+    /// Asks the daemon for its verdicts. Without an answer no node counts as silent.
+    explicit Liveness(const Command& command);
+
+    bool is_silent(const std::string& node) const;
+
+    /// A connection to a node fails as soon as the node dies, before any verdict changes. This
+    /// waits for a heartbeat that arrives after this object was made, or else for the verdict.
+    bool turns_out_silent(const std::string& node);
+
+ private:
+    void refresh();
+    const Json* peer(const std::string& node) const;
+    bool has_new_heartbeat(const Json& peer) const;
+
+    const Command& command_;
+    std::chrono::steady_clock::time_point made_ = std::chrono::steady_clock::now();
+    std::chrono::steady_clock::time_point asked_;
+    Json status_;
+};
+
+}  // namespace inquest::cli
