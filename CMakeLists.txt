@@ -99,7 +99,7 @@ pkg_check_modules(NETLINK REQUIRED IMPORTED_TARGET libnl-3.0 libnl-route-3.0)
 pkg_check_modules(SYSTEMD REQUIRED IMPORTED_TARGET libsystemd)
 pkg_check_modules(KNET REQUIRED IMPORTED_TARGET libknet)
 pkg_check_modules(PUGIXML REQUIRED IMPORTED_TARGET pugixml)
-pkg_check_modules(LIBVIRT REQUIRED IMPORTED_TARGET libvirt)
+pkg_check_modules(LIBVIRT REQUIRED IMPORTED_TARGET libvirt libvirt-qemu)
 # Without these everything else is built and runs, and says so where somebody asks for RDMA.
 pkg_check_modules(VERBS IMPORTED_TARGET libibverbs librdmacm)
 

@@ -114,6 +114,34 @@ def test_a_guest_moves_as_it_runs(lab: Lab) -> None:
 
 
 @needs(**CLUSTER, bound=420.0)
+def test_an_abort_that_qemu_misses_resumes_the_guest(lab: Lab) -> None:
+    """An abort can set QEMU's state to `cancelling` (2) just before the migration thread leaves
+    `active` (4) to wait for the switchover. The debugger does that on cue."""
+    begin(lab)
+    before = last_tick(lab.name, GUEST)
+    move = half_way(lab, "n3", "n1", "n2")
+    qemu = lab.must("n3", "cat", f"/run/libvirt/qemu/{GUEST}.pid").out.strip()
+    steps = (
+        "handle all nostop noprint pass",
+        "break *migrate_set_state if $esi == 4",
+        "shell touch /run/gdb-attached",
+        "continue",
+        "set *(int *)$rdi = 2",
+    )
+    options = [word for step in steps for word in ("-ex", step)]
+    debugger = Running(lab, "n3", ("gdb", "-nx", "-batch", "-p", qemu, *options))
+    eventually(lambda: lab.run("n3", "test", "-e", "/run/gdb-attached").code == 0, "gdb waits")
+    lab.must("n1", "nft", "delete table inet trickle")
+    hit = debugger.ended()
+    expect("Breakpoint 1," in hit.out, f"QEMU has come to the switchover: {hit}")
+    stays(lab, 3.0, lambda: "running" in virsh(lab, "n3", "domstate", GUEST).out, "and hangs")
+    lab.must("n2", "inquest", "vm", "move", GUEST, "--cancel")
+    move.ended()
+    expect(runs_once(lab) == "n3", "the guest runs on where it was")
+    expect(last_tick(lab.name, GUEST).nonce == before.nonce, "as it was")
+
+
+@needs(**CLUSTER, bound=420.0)
 def test_unguard_waits_for_a_move(lab: Lab) -> None:
     begin(lab)
     move = half_way(lab, "n3", "n1", "n2")

@@ -8,6 +8,8 @@
 
 #include <algorithm>
 #include <chrono>
+#include <cstdlib>
+#include <libvirt/libvirt-qemu.h>
 #include <libvirt/virterror.h>
 #include <thread>
 
@@ -19,6 +21,8 @@ using Cause = FailedMove::Cause;
 constexpr Duration job_poll_interval = std::chrono::milliseconds(200);
 /// An aborted job lasts until libvirtd gives up on a lost destination, by default after 30 s.
 constexpr Duration abort_timeout = std::chrono::seconds(90);
+/// An abort resumes a guest that its migration has paused well within this time.
+constexpr Duration resume_timeout = std::chrono::seconds(2);
 
 /// Marks only the live domain, so the mark ends with its QEMU.
 bool set_handover(virDomainPtr domain, const std::optional<Handover>& handover) {
@@ -32,6 +36,23 @@ bool has_migrated(virDomainPtr domain) {
     int state = 0, reason = 0;
     return virDomainGetState(domain, &state, &reason, 0) == 0 && state == VIR_DOMAIN_SHUTOFF &&
            reason == VIR_DOMAIN_SHUTOFF_MIGRATED;
+}
+
+bool is_paused_by_migration(virDomainPtr domain) {
+    int state = 0, reason = 0;
+    return virDomainGetState(domain, &state, &reason, 0) == 0 && state == VIR_DOMAIN_PAUSED &&
+           reason == VIR_DOMAIN_PAUSED_MIGRATION;
+}
+
+/// QEMU 7.2 misses an abort that arrives just as it pauses for the switchover. Its migration thread
+/// then waits for ever in the state `cancelling`, with the guest paused. This command wakes the
+/// thread, and QEMU refuses it in any other state. libvirt logs the domain as tainted by it.
+void wake_cancelled_migration(virDomainPtr domain) {
+    char* reply = nullptr;
+    virDomainQemuMonitorCommand(
+        domain, R"({"execute":"migrate-continue","arguments":{"state":"cancelling"}})", &reply,
+        VIR_DOMAIN_QEMU_MONITOR_COMMAND_DEFAULT);
+    std::free(reply);
 }
 
 ActionResult failed_move(const ActionRequest& request, std::string why,
@@ -179,6 +200,7 @@ ActionResult libvirt_abort_move(const Connection& connection, const ActionReques
                                    : unanswered_move(request, libvirt_error());
     const Instant end = after(read_clocks().now, abort_timeout);
     bool is_inherited = false;
+    Instant wake_due = after(read_clocks().now, resume_timeout);
     for (; read_clocks().now < end; std::this_thread::sleep_for(job_poll_interval)) {
         const bool is_own = migrations.started_vms().contains(request.uuid);
         // The guard has requested a new move since.
@@ -188,6 +210,10 @@ ActionResult libvirt_abort_move(const Connection& connection, const ActionReques
         if (*job) {
             is_inherited = !is_own;
             virDomainAbortJob(domain.get());
+            const bool is_paused = is_paused_by_migration(domain.get());
+            const bool is_stuck = is_paused && read_clocks().now >= wake_due;
+            if (is_stuck) wake_cancelled_migration(domain.get());
+            if (is_stuck || !is_paused) wake_due = after(read_clocks().now, resume_timeout);
         } else if (!is_own) {
             if (is_inherited) set_handover(domain.get(), std::nullopt);
             return {request.action, request.uuid};
