@@ -8,8 +8,11 @@
 namespace inquest::placement {
 namespace {
 
-/// Long enough for a restart of the destination's guard or daemon.
+/// A guest that has migrated stays paused until its destination owns it. A start elsewhere costs
+/// its memory, so the planner waits this long for a destination that it does not hear,
 constexpr Duration destination_timeout = std::chrono::seconds(10);
+/// and this long for one whose guard or hypervisor is away.
+constexpr Duration destination_recovery_timeout = std::chrono::seconds(60);
 
 /// The VMs that should run and match `is_chosen`, the highest priority first.
 template <typename IsChosen>
@@ -57,7 +60,11 @@ bool awaits_destination(const GuardedVm& vm, const Hosts& hosts) {
     const auto destination = std::ranges::find(hosts, vm.last_migration->member, &Host::member);
     const bool is_away =
         destination != hosts.end() && !(destination->is_heard() && destination->resources.ready);
-    return is_away && destination->since_ready < destination_timeout;
+    if (!is_away) return false;
+    const bool may_recover =
+        destination->age < destination_timeout && !destination->resources.evacuates;
+    return destination->since_ready <
+           (may_recover ? destination_recovery_timeout : destination_timeout);
 }
 
 VmBlocker blocker_of(const Obstacle& obstacle) {

@@ -32,6 +32,8 @@ STARTING_TAKES = 15.0
 ANSWERING_TAKES = 5.0
 SWITCHING_TAKES = 1.0
 PAUSE_AFTER_FAILED_FENCE = 10.0
+#: The manual's wait for the guard or hypervisor of a node that a guest has migrated to.
+TARGET_AWAITED = 60.0
 #: A listing counts for 3 s and a member's report for 5 s; each is made once a second.
 MAY_LAG = 10.0
 #: The torture knows the time of a fault or of a last tick no better than this.
@@ -57,6 +59,7 @@ class Reason(Enum):
     CONDEMNED = "the host was silent for condemn_after"
     LEASE_ENDED = "the host's lease had to end"
     HOST_STOOD_STILL = "the host stood still"
+    TARGET_UNFIT = "the target of its migration could not resume it for a minute"
     NONE = "without a reason"
 
 
@@ -118,7 +121,7 @@ def judge_gap(truth: Circumstances, gap: Gap, report: Report) -> None:
     """The judge restarts the bound after a cause, and after each action that changes a
     node or the quorum."""
     report.gaps += 1
-    deeds, pause = deeds_during(truth, gap), restart_pause(truth, gap)
+    deeds = deeds_during(truth, gap)
     since, bound, is_late, time = gap.begin, 0.0, False, gap.begin
     while time < gap.end:
         claim = ledger_claim(truth, gap.guest, time)
@@ -126,6 +129,7 @@ def judge_gap(truth: Circumstances, gap: Gap, report: Report) -> None:
         booked = cause(truth, gap.guest, owner, time)
         if booked or any(time - STEP < deed <= time for deed in deeds):
             since, bound, is_late = time, 0.0, False
+        pause = restart_pause(truth, gap, time) + target_wait(truth, gap.guest, owner, time)
         bound = max(bound, pause + outage_bound(truth, owner, since, time))
         if not is_late and time - since > bound:
             is_late = True
@@ -148,7 +152,7 @@ def deeds_during(truth: Circumstances, gap: Gap) -> list[float]:
     return [time for time in times if gap.begin <= time <= gap.end]
 
 
-def restart_pause(truth: Circumstances, gap: Gap) -> float:
+def restart_pause(truth: Circumstances, gap: Gap, time: float) -> float:
     """A guest that fails again within its window rests for 30 s, doubled with each further time.
     A guest that is killed before its first tick fails again within one gap."""
     history = truth.history
@@ -157,12 +161,19 @@ def restart_pause(truth: Circumstances, gap: Gap) -> float:
         fault.begin
         for fault in history.faults
         if fault.kind is Kind.GUESTS_KILLED
-        and earliest <= fault.begin <= max(gap.end, gap.begin + PRECISION)
+        and earliest <= fault.begin <= max(time, gap.begin + PRECISION)
         and history.looks_between(gap.guest, fault.begin, fault.begin)[0].host == fault.subject
     ]
     if len(kills) < 2 or gap.begin - max(kills) > PRECISION:
         return 0.0
     return min(30.0 * 2 ** (len(kills) - 2), 300.0)
+
+
+def target_wait(truth: Circumstances, guest: str, owner: str, time: float) -> float:
+    """A guest that has migrated waits for its target, since a start elsewhere would boot it."""
+    copies = truth.copies(guest, time)
+    is_waiting = len(copies) == 1 and copies[0] != owner
+    return TARGET_AWAITED if is_waiting and not truth.can_start_guests(copies[0], time) else 0.0
 
 
 def ledger_claim(truth: Circumstances, guest: str, time: float) -> Claim | None:
@@ -182,9 +193,6 @@ def cause(truth: Circumstances, guest: str, owner: str, time: float) -> Downtime
     unfit = [node for node in quorum if truth.has(node, time, Kind.NO_GUARD, Kind.NO_HYPERVISOR)]
     # Only a release or a receipt takes a VM from an owner that has its lease.
     is_stuck = owner in unfit or (owner not in quorum and truth.can_renew_lease(owner, time))
-    # A guest that has migrated waits for its target, since a start elsewhere would boot it.
-    copies = truth.copies(guest, time)
-    is_stuck = is_stuck or (len(copies) == 1 and copies[0] in unfit)
     if is_stuck or truth.is_rightly_held(owner, time):
         return Downtime.PERSONS_TURN
     # Only the node of an interrupted block job, or a person, can tell which disks are whole.
@@ -238,12 +246,21 @@ def judge_boots(truth: Circumstances, gap: Gap, report: Report) -> None:
     boots = gap.after.boot - gap.before.boot
     hosts = [gap.host, *targets_reached(truth, gap)] if boots == 1 else truth.history.nodes
     reasons = [reason for host in hosts for reason in reasons_to_end(truth, host, gap)]
+    if not reasons and any(was_given_up(truth, node, gap) for node in targets_reached(truth, gap)):
+        reasons = [Reason.TARGET_UNFIT]
     report.boots.update((reasons + boots * [Reason.NONE])[:boots])
     if len(reasons) < boots:
         report.violations.append(
             f"no-harm: {gap.guest} ended on {gap.host} at {gap.begin:.0f} s, and its boot "
             f"{gap.after.boot} has no reason"
         )
+
+
+def was_given_up(truth: Circumstances, target: str, gap: Gap) -> bool:
+    def is_unfit(time: float) -> bool:
+        return not truth.can_start_guests(target, time)
+
+    return truth.lasted(is_unfit, TARGET_AWAITED - PRECISION, gap.begin, gap.end)
 
 
 def reasons_to_end(truth: Circumstances, host: str, gap: Gap) -> list[Reason]:

@@ -122,6 +122,9 @@ class Runs(unittest.TestCase):
         self.assertEqual(broken(booting), ["runs"], "the second kill found no guest")
         booting.looks["vm1"][103] = replace(booting.looks["vm1"][103], host="n1", copies=("n1",))
         self.assertNotIn("runs", broken(booting))
+        late = with_faults(failover(35), kill("n1", 100), kill("n1", 133))
+        late.looks["vm1"][133] = replace(late.looks["vm1"][133], host="n1", copies=("n1",))
+        self.assertIn("runs", broken(late), "the bound had passed before the second kill")
 
 
 class NoHarm(unittest.TestCase):
@@ -174,6 +177,19 @@ class NoHarm(unittest.TestCase):
 
         self.assertEqual(judge(target_lost_at(101)).boots, {Reason.HOST_LOST_POWER: 1})
         self.assertEqual(broken(target_lost_at(97)), ["no-harm"])
+
+    def test_a_target_without_a_guard_is_awaited_for_a_minute(self):
+        def restarted_after(seconds: int) -> History:
+            history = with_faults(failover(seconds), Fault(Kind.NO_GUARD, "n3", 100, 400))
+            looks = history.looks["vm1"]
+            looks[90:101] = [replace(look, copies=("n1", "n3")) for look in looks[90:101]]
+            waiting = slice(101, 100 + seconds)
+            looks[waiting] = [replace(look, copies=("n3",)) for look in looks[waiting]]
+            return history
+
+        self.assertEqual(broken(restarted_after(12)), ["no-harm"])
+        self.assertEqual(broken(restarted_after(65)), [])
+        self.assertEqual(broken(restarted_after(100)), ["runs"])
 
     def test_a_revert_is_no_reason(self):
         history = with_faults(failover(5), Fault(Kind.REVERT, "vm1", 95, 105))

@@ -17,6 +17,8 @@ constexpr Duration starting_takes = 15s;
 constexpr Duration answering_takes = 5s;
 /// The manual's 20 s, after the time that a node needs to notice a hanging hypervisor.
 constexpr Duration reservation_lasts = 20s + answering_takes;
+/// The manual's wait for a destination that cannot resume a migrated guest.
+constexpr Duration destination_awaited = 60s;
 
 /// The pause after so many rounds through all levels, as the manual states it.
 Duration pause_after(int rounds) {
@@ -305,6 +307,18 @@ Duration OutageCauses::unfencing_time() const {
     return longest;
 }
 
+/// A migrated guest waits for a destination whose guard or hypervisor is away.
+Duration OutageCauses::destination_time(const GuardedVm& vm) const {
+    const auto host = vm.last_migration && vm.last_migration->epoch == vm.epoch
+                          ? world_.place(vm.last_migration->member)
+                          : std::nullopt;
+    if (!host || !truth_.is_in_quorum(*host)) return Duration::zero();
+    const Guard& guard = *world_.host(*host).guard();
+    const bool is_away =
+        !guard.runs() || guard.hypervisor().is_blocked(world_.now()) || needs_unfencing(*host);
+    return is_away ? destination_awaited : Duration::zero();
+}
+
 Duration OutageCauses::longest_timeout() const {
     Duration longest{};
     for (const FenceDevice& device : state_.devices) longest = std::max(longest, device.timeout);
@@ -314,7 +328,7 @@ Duration OutageCauses::longest_timeout() const {
 Duration OutageCauses::bound(const GuardedVm& vm, Moment since) const {
     const Duration starting = starting_takes + open_orders_time() + unfencing_time();
     const auto owner = owner_of(world_, state_, vm);
-    if (!owner) return starting;
+    if (!owner) return starting + destination_time(vm);
     const AgreedMember& member = *state_.member(vm.owner->member);
     if (truth_.is_in_quorum(*owner) && !member.condemnation) return starting;
     const auto own = own_reset_time(member);
