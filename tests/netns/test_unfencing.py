@@ -119,6 +119,17 @@ def test_unfencing_a_node_that_was_cut_off_is_let_in_by_its_next_boot(lab: Lab) 
     expect_no_twins(lab)
 
 
+@needs(nodes=3, vms=1, members="ledger", bound=300.0)
+def test_remove_warns_of_a_node_that_is_only_cut_off(lab: Lab) -> None:
+    start_guarded(lab, "n1", "vm1")
+    cut_off_by_the_switch(lab)
+    move_to_n3(lab)
+    lab.kill("n3")
+    await_boot(lab, "vm1", 3)
+    removed = lab.must("n1", "inquest", "remove", "n3")
+    expect("n3 is only cut off from its storage" in removed.err, f"it warns: {removed}")
+
+
 @needs(nodes=3, vms=2, members="ledger")
 def test_a_storage_cut_frees_only_what_it_covers(lab: Lab) -> None:
     start_guarded(lab, "n3", "vm1")

@@ -6,9 +6,11 @@
 #include "heartbeat/cli/client/agreeing.hpp"
 #include "heartbeat/cli/client/asking.hpp"
 #include "heartbeat/cli/client/catching_up.hpp"
+#include "heartbeat/cli/client/confirming.hpp"
 #include "heartbeat/cli/client/key_change.hpp"
 #include "heartbeat/cli/commands/bad_disks.hpp"
 #include "heartbeat/cli/commands/life.hpp"
+#include "heartbeat/core/settings/receipt.hpp"
 
 #include <algorithm>
 #include <optional>
@@ -59,6 +61,27 @@ std::optional<wire::ErrorReply> in_the_way(const Command& command, const std::st
         wire::Exit::failed};
 }
 
+/// The removal ends the cluster's care for a storage cut, and a new node with the same addresses
+/// lifts it.
+std::optional<wire::ErrorReply> ask_about_storage_cut(const Command& command,
+                                                      const std::string& node,
+                                                      const std::string& what) {
+    const Or<Json> status = ask(command, {.verb = wire::Verb::status});
+    if (!status) return status.error();
+    const bool is_only_cut = std::ranges::any_of(list_of(*status, "peers"), [&](const Json& peer) {
+        const Json& condemned = object_of(peer, "condemned");
+        return text_of(peer, "name") == node && text_of(condemned, "person").empty() &&
+               text_of(condemned, "receipt") == word(Receipt::storage_cut);
+    });
+    if (!is_only_cut) return std::nullopt;
+    say("warning: " + node +
+        " is only cut off from its storage, and may still run VMs. The cut does not outlast its "
+        "removal: switch that machine off, or it may corrupt their disks\n");
+    if (may_go_on("Is " + node + " switched off?")) return std::nullopt;
+    return wire::ErrorReply{{what, "it may still run VMs", "switch it off, and remove it then"},
+                            wire::Exit::failed};
+}
+
 wire::Exit has_left(const Command& command) {
     if (command.json)
         print(line({{"left", true}}) + "\n");
@@ -85,6 +108,8 @@ wire::Exit run_remove(const Command& command) {
     }
     if (const auto obstacle = in_the_way(command, node, what)) return refused(*obstacle);
     if (const auto declined = ask_about_bad_disks(command, node, what)) return refused(*declined);
+    if (const auto declined = ask_about_storage_cut(command, node, what)) return refused(*declined);
+    waiting.renew();  // the time at a prompt does not count
     const Or<Agreed> agreed = agree(command, wire::RemoveChange{node}, what, waiting);
     if (!agreed) return refused(agreed.error());
     return wait_for_key_without(command, node, waiting);
