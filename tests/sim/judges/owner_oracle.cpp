@@ -117,9 +117,11 @@ void OwnerOracle::take_proofs(const World& world, const ClusterState& before,
         const bool is_same_machine =
             member->machine == MachineId{} || member->machine == begun->machine;
         if (!has_former_machine(world, begun->member)) std::erase(lied_about_, begun->member);
-        // Below level 3 the cluster trusts `confirm-machine` that the old machine is off.
+        // A new machine lifts the cut because a person says that the old one is off: with
+        // `confirm-off`, or below level 3 with `confirm-machine`.
         const bool was_cut = member->condemnation && !member->condemnation->fenced_storages.empty();
-        if (before.level < 3 && was_cut && has_former_machine(world, begun->member))
+        if (was_cut && (before.level < 3 || !member->condemnation->user.empty()) &&
+            has_former_machine(world, begun->member))
             lied_about_.push_back(begun->member);
         // Also a boot that ended before it was agreed on.
         if (is_same_machine && member->boot_tag != begun->boot_tag)
@@ -130,11 +132,9 @@ void OwnerOracle::take_proofs(const World& world, const ClusterState& before,
     const std::uint64_t condemnation = proven_by(entry, state_.index);
     const AgreedMember* member = condemnation == 0 ? nullptr : proven(state_, condemnation);
     if (member == nullptr) return;
+    if (member->condemnation->receipt == Receipt::storage_cut) return;
+    proofs_.push_back({member->id, member->condemnation->incarnation, condemnation});
     const bool by_word = !member->condemnation->user.empty();
-    if (member->condemnation->receipt != Receipt::storage_cut)
-        proofs_.push_back({member->id, member->condemnation->incarnation, condemnation});
-    else if (!by_word)
-        return;
     const auto place = world.place(member->id);
     const bool by_device = std::holds_alternative<FenceResultRecorded>(entry.body);
     const bool has_power = (place && world.host(*place).power() != Host::Power::off) ||
