@@ -74,6 +74,27 @@ void FenceOracle::judge_answer(const World& world, const FenceResultRecorded& an
         broken(world, "receipt-is-true", what);
 }
 
+FenceOracle::Cut FenceOracle::cut_now(const World& world, std::uint64_t condemnation) {
+    Cut cut{.condemnation = condemnation, .when = world.now()};
+    if (const auto coordinator = world.coordinator())
+        cut.time_of_day = world.host(*coordinator).clock().realtime(world.now());
+    for (std::size_t host = 0; host < world.size(); ++host)
+        cut.runs.push_back(world.host(host).run());
+    return cut;
+}
+
+/// A coordinator that has started after a fencing knows only its time of day, as the manual says.
+bool FenceOracle::is_in_window(const World& world, const Cut& cut) {
+    const Duration window = world.cluster().storm.window;
+    if (world.now() - cut.when >= window) return false;
+    const auto coordinator = world.coordinator();
+    if (!coordinator || !cut.time_of_day) return true;
+    const Host& machine = world.host(*coordinator);
+    const bool has_seen_it =
+        *coordinator < cut.runs.size() && cut.runs[*coordinator] == machine.run();
+    return has_seen_it || machine.clock().realtime(world.now()) - *cut.time_of_day < window;
+}
+
 void FenceOracle::fencing(const World& world, const FenceWork& work) {
     const std::uint64_t attempt = work.order.id.attempt;
     const auto known =
@@ -98,11 +119,11 @@ void FenceOracle::fencing(const World& world, const FenceWork& work) {
         !machine.runs_vms())
         return;
     const bool hold_lifted = known != condemned_.end() && known->hold_lifted;
-    cuts_.push_back({condemnation, world.now()});
+    cuts_.push_back(cut_now(world, condemnation));
     std::vector<std::uint64_t> lately;
     for (const Cut& cut : cuts_) {
         const bool counted =
-            world.now() - cut.when < world.cluster().storm.window &&
+            is_in_window(world, cut) &&
             std::find(lately.begin(), lately.end(), cut.condemnation) == lately.end();
         if (counted) lately.push_back(cut.condemnation);
     }

@@ -7,6 +7,7 @@
 #include "tests/sim/world/watcher.hpp"
 
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -38,8 +39,12 @@ class FenceOracle : public Watcher {
     struct Cut {
         std::uint64_t condemnation = 0;
         Moment when{};
+        std::optional<Duration> time_of_day{};  ///< on the coordinator's clock
+        std::vector<std::uint64_t> runs{};      ///< of each host's daemon
     };
 
+    static Cut cut_now(const World& world, std::uint64_t condemnation);
+    static bool is_in_window(const World& world, const Cut& cut);
     Standing* standing(std::uint64_t condemnation);
     void judge_answer(const World& world, const FenceResultRecorded& answered);
     void broken(const World& world, std::string rule, std::string what);
