@@ -3,14 +3,16 @@ other hardware is accepted when the old one is proven off."""
 
 from __future__ import annotations
 
+import contextlib
 import shutil
 from pathlib import Path as FilePath
 from typing import Any
 
 import power
-from check import eventually, events, expect, needs, stays, status
-from guests import expect_no_twins, hosts, start_guarded
+from check import await_all, eventually, events, expect, needs, stays, status
+from guests import await_boot, expect_no_twins, hosts, start_guarded
 from laboratory import Lab
+from shell import LabError
 
 CLUSTER: dict[str, Any] = {"nodes": 4, "vms": 1, "members": "ledger"}
 
@@ -69,3 +71,26 @@ def test_a_member_on_other_hardware_starts_on_a_persons_word(lab: Lab) -> None:
         lambda: status(lab, "n3")["quorate"] and not status(lab, "n3")["trouble"],
         "n3 is a member as before",
     )
+
+
+@needs(nodes=3, vms=1, members="ledger", bound=420.0)
+def test_a_disarmed_cluster_admits_other_hardware_as_its_advice_says(lab: Lab) -> None:
+    start_guarded(lab, "n3", "vm1")
+    lab.must("n1", "inquest", "disarm")
+    lab.kill("n3")
+    (folder(lab, "n3", "etc") / "machine-marks").write_text("another-mainboard\n")
+    with contextlib.suppress(LabError):  # the machine boots, and inquestd refuses to start
+        lab.start("n3")
+    lab.must("n3", "inquest", "confirm-machine", "--yes")
+    lab.start("n3")
+    confirm = ("inquest", "confirm-off", "n3", "--confirm", "n3")
+    advice = "inquest maintenance on n3 --keep-vms"
+    refused = lab.run("n1", *confirm)
+    expect(refused.code == 1 and advice in refused.err, f"it names the way: {refused}")
+    lab.must("n1", *advice.split())
+    lab.must("n1", *confirm)
+    await_all(lab, "alive")
+    lab.must("n1", "inquest", "maintenance", "off", "n3")
+    lab.must("n1", "inquest", "arm")
+    await_boot(lab, "vm1", 2)
+    expect_no_twins(lab)

@@ -36,6 +36,9 @@ Or<Json> condemned_peer(const Command& command, const std::string& what,
         const auto condemned = peer.find("condemned");
         if (condemned != peer.end() && condemned->is_object()) return peer;
         if (or_in_maintenance && flag_of(peer, "maintenance")) return peer;
+        if (or_in_maintenance && !flag_of(*status, "armed"))
+            return none(name + " is not condemned, because the cluster is disarmed",
+                        "run `inquest maintenance on " + name + " --keep-vms`, and confirm again");
         return none(
             name + " is not condemned",
             "only an armed cluster condemns a lost node: see `inquest explain " + name + "`");

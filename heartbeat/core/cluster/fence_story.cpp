@@ -162,6 +162,7 @@ std::optional<Explanation> explain_fence(const ClusterState& state, const Agreed
 std::optional<Explanation> explain_maintenance(const ClusterState& state,
                                                const AgreedMember& member) {
     if (member.maintenance == Maintenance::off) return std::nullopt;
+    if (member.condemnation) return Explanation{.claim = "it is in maintenance"};
     if (!is_exempt_from_fencing(state, member))
         return Explanation{.claim =
                                "it is in maintenance and still owns VMs, so the cluster fences it "

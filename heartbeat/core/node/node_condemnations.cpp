@@ -198,7 +198,7 @@ Explanation Node::explain_condemnation(std::size_t index, Instant now) const {
     }
     if (awaits_receipt(known.stage)) {
         const std::optional<Duration> left = self_fence_left(known, now);
-        leaf.rule = !left ? "it has registered no watchdog, so waiting does not fence it"
+        leaf.rule = !left ? "self-fencing does not count for it, so waiting does not fence it"
                           : fmt::format(
                                 "its lease and its watchdog run out at most {} after its "
                                 "condemnation is known ({} left on this node's clock)",

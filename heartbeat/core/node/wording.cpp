@@ -81,8 +81,8 @@ std::string rule_of(const PeerAssessment& assessment, Verdict verdict, const Tim
                 "a lost node is hung when its memory, read over RDMA, has not changed for {}",
                 format_duration(std::max(timing.path_limit, timing.pulse_limit)));
         case Verdict::held:
-            return "fencing is on hold while several nodes are missing, because that points to a "
-                   "shared cause";
+            return "fencing is on hold while several nodes are missing or fence.limit is reached, "
+                   "because that points to a shared cause";
         case Verdict::fenced:
             return "a node is fenced when a receipt proves that its condemned boot can run no VM";
     }

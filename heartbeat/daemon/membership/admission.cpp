@@ -52,8 +52,8 @@ void Admission::take(const agreement::Answered& answered) {
         if (used_before) {
             refused_invitation_ = outcome;
             fail(
-                "the token was used before, and this node has lost its state since: remove this "
-                "node on a member, run `inquest reset-node` here, and invite it again");
+                "the token was used before, and this node has lost its state since: run "
+                "`inquest reset-node` here, remove this node on a member, and invite it again");
         } else if (!done && outcome != EntryRefusal::none &&
                    outcome != EntryRefusal::joined_already) {
             refused_invitation_ = outcome;
