@@ -147,7 +147,11 @@ void Reconciler::assign(const wire::DesiredVm& desired, const Clocks& now) {
     }
     if (!vm.desired || !is_same_goal(*vm.desired, desired)) {
         vm.desired_since = now.now;
-        vm.apply(event::DesiredChanged{desired.goal == wire::VmGoal::run && !shutdown_began_});
+        // A move overrides a stop, as a start does.
+        const bool overrides_stop = vm.desired && vm.desired->goal == wire::VmGoal::stop &&
+                                    desired.goal == wire::VmGoal::leave;
+        const bool shall_run = desired.goal == wire::VmGoal::run || overrides_stop;
+        vm.apply(event::DesiredChanged{shall_run && !shutdown_began_});
         if (desired.goal == wire::VmGoal::arrive) entry.permit = {};
         if (desired.goal == wire::VmGoal::leave) needs_listing_ = true;
     }
