@@ -9,9 +9,9 @@ namespace inquest::placement {
 namespace {
 
 /// A guest that has migrated stays paused until its destination owns it. A start elsewhere costs
-/// its memory, so the planner waits this long for a destination that it does not hear,
+/// its memory, so the planner waits this long for the destination.
 constexpr Duration destination_timeout = std::chrono::seconds(10);
-/// and this long for one whose guard or hypervisor is away.
+/// It waits longer for a destination that it hears, and whose guard or hypervisor is away.
 constexpr Duration destination_recovery_timeout = std::chrono::seconds(60);
 
 /// The VMs that should run and match `is_chosen`, the highest priority first.
@@ -61,8 +61,9 @@ bool awaits_destination(const GuardedVm& vm, const Hosts& hosts) {
     const bool is_away =
         destination != hosts.end() && !(destination->is_heard() && destination->resources.ready);
     if (!is_away) return false;
-    const bool may_recover =
-        destination->age < destination_timeout && !destination->resources.evacuates;
+    const bool is_restart_requested = vm.is_started_by_hand && !vm.move.is_live_only;
+    const bool may_recover = destination->age < destination_timeout &&
+                             !destination->resources.evacuates && !is_restart_requested;
     return destination->since_ready <
            (may_recover ? destination_recovery_timeout : destination_timeout);
 }

@@ -2,6 +2,7 @@
 
 #include "heartbeat/core/cluster/condemnation_rules.hpp"
 #include "heartbeat/core/cluster/fence_rules.hpp"
+#include "heartbeat/core/cluster/move_rules.hpp"
 #include "heartbeat/core/cluster/unfencing_rules.hpp"
 #include "heartbeat/core/cluster/vm_rules.hpp"
 
@@ -44,6 +45,8 @@ EntryRefusal begin_incarnation(ClusterState& state, const IncarnationBegun& begu
     if (!is_fenced) return Refusal::same_kernel;
     clear_fenced_ownerships(state, begun.member);
     if (state.level >= 3) keep_open_orders(state, *member);
+    if (state.level >= 3 && begun.boot_tag != member->boot_tag)
+        forget_migrations_to(state, begun.member);
     member->condemnation.reset();
     member->self_fencing.reset();
     member->enforcement = Enforcement::on;

@@ -44,10 +44,16 @@ EntryRefusal fail_move(ClusterState& state, const VmMoveFailed& entry) {
     return EntryRefusal::none;
 }
 
-void end_moves_to(ClusterState& state, const AgreedMember& member) {
+void forget_migrations_to(ClusterState& state, MemberId member) {
     for (GuardedVm& vm : state.vms.list) {
-        if (vm.last_migration && vm.last_migration->member == member.id && !vm.owner)
+        if (vm.last_migration && vm.last_migration->member == member && !vm.owner)
             vm.last_migration.reset();
+    }
+}
+
+void end_moves_to(ClusterState& state, const AgreedMember& member) {
+    forget_migrations_to(state, member.id);
+    for (GuardedVm& vm : state.vms.list) {
         if (vm.destination != member.id) continue;
         if (state.level >= 3 && vm.owner)
             end_move(vm, FailedMove::Cause::error, member.name + " was lost");

@@ -13,6 +13,8 @@ bool is_move_under_way(const ClusterState& state, const GuardedVm& vm);
 /// Applies a new request to the running move. Pre: is_move_under_way().
 EntryRefusal change_move(GuardedVm& vm, const VmTargetSet& entry);
 EntryRefusal fail_move(ClusterState& state, const VmMoveFailed& entry);
+/// The member has lost the copies that had migrated to it, so no VM waits for it.
+void forget_migrations_to(ClusterState& state, MemberId member);
 /// Cancels all moves to a condemned member. Their VMs stay where they are.
 void end_moves_to(ClusterState& state, const AgreedMember& member);
 

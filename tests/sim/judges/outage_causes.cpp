@@ -314,6 +314,9 @@ Duration OutageCauses::destination_time(const GuardedVm& vm) const {
                           : std::nullopt;
     if (!host || !truth_.is_in_quorum(*host)) return Duration::zero();
     const Guard& guard = *world_.host(*host).guard();
+    const auto copy = guard.hypervisor().domains().find(vm.uuid);
+    if (copy == guard.hypervisor().domains().end() || !is_active(copy->second.seen.run_state))
+        return Duration::zero();
     const bool is_away =
         !guard.runs() || guard.hypervisor().is_blocked(world_.now()) || needs_unfencing(*host);
     return is_away ? destination_awaited : Duration::zero();
