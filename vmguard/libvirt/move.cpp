@@ -21,7 +21,7 @@ using Cause = FailedMove::Cause;
 constexpr Duration job_poll_interval = std::chrono::milliseconds(200);
 /// An aborted job lasts until libvirtd gives up on a lost destination, by default after 30 s.
 constexpr Duration abort_timeout = std::chrono::seconds(90);
-/// An abort resumes a guest that its migration has paused well within this time.
+/// A guest that is still paused this long after an abort is stuck.
 constexpr Duration resume_timeout = std::chrono::seconds(2);
 
 /// Marks only the live domain, so the mark ends with its QEMU.

@@ -194,7 +194,7 @@ void describe_ledger(CLI::App& app, Command& command) {
         *ledger, command, "restore", Verb::ledger_restore,
         "start a new generation from a backup after losing every ledger",
         "Use this if the ledger is lost or damaged and no other member survives. If one survives,\n"
-        "remove, reset and invite this node again instead: a backup lacks the node's later votes,\n"
+        "reset, remove and invite this node again instead: a backup lacks the node's later votes,\n"
         "so it cannot continue the old generation. Restores the backup with this node as the only\n"
         "member, as after `inquest recover-quorum`. Without --for-real, only shows the plan.\n"
         "Never replaces an existing ledger.db: move a damaged one aside first.");

@@ -5,6 +5,7 @@
 
 #include <algorithm>
 #include <array>
+#include <cstdint>
 #include <string_view>
 
 namespace inquest::cli {
@@ -13,7 +14,7 @@ namespace {
 constexpr std::array<std::string_view, 6> silent_verdicts{"suspect", "lost",   "hung",
                                                           "held",    "fenced", "left"};
 /// A node that only its peers hear sends no heartbeat here, and never becomes suspect.
-constexpr std::chrono::seconds verdict_awaited{15};
+constexpr const char* verdict_awaited = "15s";
 
 }  // namespace
 
@@ -39,23 +40,22 @@ bool Liveness::is_silent(const std::string& node) const {
 
 /// The disk path does not count: the daemon may read a slot long after its last write.
 bool Liveness::has_new_heartbeat(const Json& peer) const {
-    const std::chrono::duration<double, std::milli> waited = asked_ - made_;
+    const auto waited = std::chrono::floor<std::chrono::milliseconds>(asked_ - made_);
     return std::ranges::any_of(list_of(peer, "paths"), [&](const Json& path) {
         const auto age = path.find("age_ms");
         return text_of(path, "kind") != "disk" && age != path.end() && age->is_number() &&
-               age->get<double>() + 1 < waited.count();
+               age->get<std::int64_t>() < waited.count();
     });
 }
 
 bool Liveness::turns_out_silent(const std::string& node) {
-    Waiting waiting(std::to_string(verdict_awaited.count()) + "s");
+    Waiting waiting(verdict_awaited);
     for (;; refresh()) {
         if (is_silent(node)) return true;
         const Json* found = peer(node);
         const bool is_heard =
             found == nullptr || list_of(*found, "paths").empty() || has_new_heartbeat(*found);
-        if (is_heard || asked_ - made_ >= verdict_awaited) return false;
-        if (!waiting.goes_on("a heartbeat of " + node)) return false;
+        if (is_heard || !waiting.goes_on("a heartbeat of " + node)) return false;
     }
 }
 

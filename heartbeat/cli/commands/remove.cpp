@@ -61,8 +61,8 @@ std::optional<wire::ErrorReply> in_the_way(const Command& command, const std::st
         wire::Exit::failed};
 }
 
-/// The removal ends the cluster's care for a storage cut, and a new node with the same addresses
-/// lifts it.
+/// The cluster does not renew the storage cut of a removed node, and a new node with the same
+/// addresses lifts it.
 std::optional<wire::ErrorReply> ask_about_storage_cut(const Command& command,
                                                       const std::string& node,
                                                       const std::string& what) {
