@@ -64,8 +64,10 @@ bool awaits_destination(const GuardedVm& vm, const Hosts& hosts) {
     const bool is_restart_requested = vm.is_started_by_hand && !vm.move.is_live_only;
     const bool may_recover = destination->age < destination_timeout &&
                              !destination->resources.evacuates && !is_restart_requested;
-    return destination->since_ready <
-           (may_recover ? destination_recovery_timeout : destination_timeout);
+    if (!may_recover) return destination->since_ready < destination_timeout;
+    // A daemon that has started since then never saw the destination ready.
+    return std::min(destination->since_ready, destination->known_for) <
+           destination_recovery_timeout;
 }
 
 VmBlocker blocker_of(const Obstacle& obstacle) {

@@ -307,8 +307,9 @@ Duration OutageCauses::unfencing_time() const {
     return longest;
 }
 
-/// A migrated guest waits for a destination whose guard or hypervisor is away.
-Duration OutageCauses::destination_time(const GuardedVm& vm) const {
+/// A migrated guest waits for a destination whose guard or hypervisor is away. A daemon that starts
+/// meanwhile counts from its start.
+Duration OutageCauses::destination_time(const GuardedVm& vm, Moment since) const {
     const auto host = vm.last_migration && vm.last_migration->epoch == vm.epoch
                           ? world_.place(vm.last_migration->member)
                           : std::nullopt;
@@ -319,7 +320,13 @@ Duration OutageCauses::destination_time(const GuardedVm& vm) const {
         return Duration::zero();
     const bool is_away =
         !guard.runs() || guard.hypervisor().is_blocked(world_.now()) || needs_unfencing(*host);
-    return is_away ? destination_awaited : Duration::zero();
+    if (!is_away) return Duration::zero();
+    Duration restarted{};
+    for (std::size_t other = 0; other < world_.size(); ++other) {
+        if (truth_.is_in_quorum(other))
+            restarted = std::max(restarted, truth_.daemon_started(other) - since);
+    }
+    return restarted + destination_awaited;
 }
 
 Duration OutageCauses::longest_timeout() const {
@@ -331,7 +338,7 @@ Duration OutageCauses::longest_timeout() const {
 Duration OutageCauses::bound(const GuardedVm& vm, Moment since) const {
     const Duration starting = starting_takes + open_orders_time() + unfencing_time();
     const auto owner = owner_of(world_, state_, vm);
-    if (!owner) return starting + destination_time(vm);
+    if (!owner) return starting + destination_time(vm, since);
     const AgreedMember& member = *state_.member(vm.owner->member);
     if (truth_.is_in_quorum(*owner) && !member.condemnation) return starting;
     const auto own = own_reset_time(member);

@@ -53,7 +53,7 @@ class OutageCauses {
     Duration detection_time(std::size_t owner, Moment since) const;
     Duration open_orders_time() const;
     Duration unfencing_time() const;
-    Duration destination_time(const GuardedVm& vm) const;
+    Duration destination_time(const GuardedVm& vm, Moment since) const;
     Duration longest_timeout() const;
 
     const World& world_;
