@@ -366,7 +366,10 @@ EntryRefusal set_target(ClusterState& state, const VmTargetSet& entry) {
                           (!vm->failures.empty() || (entry.discard_drift && had_drifted));
     const bool is_by_hand =
         state.level >= 3 && entry.target_role == TargetRole::running && !is_owned(state, *vm);
-    const bool is_same = vm->target_role == entry.target_role && vm->destination == destination;
+    const bool changes_method = state.level >= 3 && destination != no_member_id &&
+                                vm->move.is_live_only != entry.is_live_only;
+    const bool is_same =
+        vm->target_role == entry.target_role && vm->destination == destination && !changes_method;
     if (is_same && !is_retry && vm->is_started_by_hand == is_by_hand) return Refusal::already;
     vm->is_started_by_hand = is_by_hand;
     vm->failed_move.reset();
