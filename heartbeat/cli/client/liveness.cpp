@@ -1,7 +1,6 @@
 #include "heartbeat/cli/client/liveness.hpp"
 
 #include "heartbeat/cli/client/asking.hpp"
-#include "heartbeat/cli/client/waiting.hpp"
 
 #include <algorithm>
 #include <array>
@@ -18,7 +17,9 @@ constexpr const char* verdict_awaited = "15s";
 
 }  // namespace
 
-Liveness::Liveness(const Command& command) : command_(command) { refresh(); }
+Liveness::Liveness(const Command& command) : command_(command), waiting_(verdict_awaited) {
+    refresh();
+}
 
 void Liveness::refresh() {
     asked_ = std::chrono::steady_clock::now();
@@ -49,13 +50,12 @@ bool Liveness::has_new_heartbeat(const Json& peer) const {
 }
 
 bool Liveness::turns_out_silent(const std::string& node) {
-    Waiting waiting(verdict_awaited);
     for (;; refresh()) {
         if (is_silent(node)) return true;
         const Json* found = peer(node);
         const bool is_heard =
             found == nullptr || list_of(*found, "paths").empty() || has_new_heartbeat(*found);
-        if (is_heard || !waiting.goes_on("a heartbeat of " + node)) return false;
+        if (is_heard || !waiting_.goes_on("a heartbeat of " + node)) return false;
     }
 }
 

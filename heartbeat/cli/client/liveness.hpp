@@ -3,6 +3,7 @@
 
 #include "heartbeat/cli/arguments/command_line.hpp"
 #include "heartbeat/cli/client/conversation.hpp"
+#include "heartbeat/cli/client/waiting.hpp"
 
 #include <chrono>
 #include <string>
@@ -28,6 +29,7 @@ class Liveness {
     const Command& command_;
     std::chrono::steady_clock::time_point made_ = std::chrono::steady_clock::now();
     std::chrono::steady_clock::time_point asked_;
+    Waiting waiting_;  ///< one deadline for all nodes
     Json status_;
 };
 
