@@ -262,7 +262,12 @@ Decision leave(const LocalVm& vm, const HostContext& host, const VmContext& cont
         vm.is_recorded(RecordedState::arrived_paused) && vm.actual->run_state == RunState::running;
     const bool is_unsettled =
         down != nullptr || vm.in<phase::PoweringOff>() || vm.actual->run_state == RunState::crashed;
-    if (awaits_resume(vm) || has_run_again || is_unsettled) return keep_running(vm, host);
+    if (awaits_resume(vm) || has_run_again || is_unsettled) {
+        Decision decision = keep_running(vm, host);
+        if (down != nullptr && decision.why.empty())
+            decision.why = "its move waits, because the guest may still obey the earlier stop";
+        return decision;
+    }
     if (vm.pending.may_change_state()) return no_action(vm, "");
     if (!vm.blockers.release.empty()) return no_action(vm, vm.blockers.release);
     const auto* failed = vm.in<phase::MoveFailed>();
