@@ -65,7 +65,7 @@ bool awaits_destination(const GuardedVm& vm, const Hosts& hosts) {
     const bool may_recover = destination->age < destination_timeout &&
                              !destination->resources.evacuates && !is_restart_requested;
     if (!may_recover) return destination->since_ready < destination_timeout;
-    // A daemon that has started since then never saw the destination ready.
+    // A new daemon may never have seen the destination ready: it counts from the first report.
     return std::min(destination->since_ready, destination->known_for) <
            destination_recovery_timeout;
 }

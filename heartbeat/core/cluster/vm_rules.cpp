@@ -366,6 +366,7 @@ EntryRefusal set_target(ClusterState& state, const VmTargetSet& entry) {
                           (!vm->failures.empty() || (entry.discard_drift && had_drifted));
     const bool is_by_hand =
         state.level >= 3 && entry.target_role == TargetRole::running && !is_owned(state, *vm);
+    // `vm move --restart` may follow a live move to the same node.
     const bool changes_method = state.level >= 3 && destination != no_member_id &&
                                 vm->move.is_live_only != entry.is_live_only;
     const bool is_same =
