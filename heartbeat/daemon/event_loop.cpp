@@ -138,6 +138,7 @@ void EventLoop::stop_heartbeats() {
     systemd_.show_removed();
     keeper_.withdraw();
     lease_.close_watchdog_if_safe(is_silent_, guard_.client().has_guard());
+    if (is_shutting_down_) return io_.stop();
     // No wake follows that would serve the clients which wait for one.
     boost::asio::post(io_, [this] {
         while (control_.serve_waiting()) continue;

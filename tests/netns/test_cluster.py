@@ -3,6 +3,10 @@ reset, and never without a word."""
 
 from __future__ import annotations
 
+import os
+import signal
+
+import power
 from agreed import coordinator, ledger, member_of, names, refused, voters
 from check import await_all, await_verdict, events, eventually, expect, needs, nobody_lost, status
 from laboratory import Lab
@@ -214,3 +218,17 @@ def test_token_of_a_number_that_was_removed(lab: Lab) -> None:
     lab.must("n2", "inquest", "reset-node", "--yes")
     lab.must("n2", "inquest", "join", "-", text=new)
     await_all(lab, "alive")
+
+
+@needs(**MEMBERS)
+def test_daemon_stops_if_it_learns_of_its_removal_while_stopping(lab: Lab) -> None:
+    """`inquest reset-node` right after `inquest leave` can stop the daemon at that moment."""
+    await_all(lab, "alive")
+    leader = coordinator(lab, ["n1", "n2", "n3"])
+    node = "n3" if leader != "n3" else "n2"
+    (daemon,) = power.daemon_ids(lab.record(), node)
+    os.kill(daemon, signal.SIGSTOP)
+    lab.must(leader, "inquest", "remove", node)
+    os.kill(daemon, signal.SIGTERM)
+    os.kill(daemon, signal.SIGCONT)
+    eventually(lambda: not power.daemon_ids(lab.record(), node), f"the daemon of {node} stops")
