@@ -189,6 +189,8 @@ void Circumstances::sampled(const World& world) {
         if (member != nullptr && member->votes == Vote::yes) voters_.push_back(host);
     }
     find_quorum(world);
+    if (const auto coordinator = world.coordinator())
+        coordinator_started_ = std::max(coordinator_started_, daemon_started(*coordinator));
     for (std::size_t host = 0; host < hosts_.size(); ++host) {
         if (unheard_since_goodbye_.contains(host) && !has_left(host) && is_heard(world, host))
             unheard_since_goodbye_.erase(host);

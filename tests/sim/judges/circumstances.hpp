@@ -52,6 +52,8 @@ class Circumstances : public Watcher {
         return unheard_since_goodbye_.contains(host);
     }
     Moment daemon_started(std::size_t host) const { return at(host).daemon_started; }
+    /// The start of the newest daemon that has been the coordinator.
+    Moment coordinator_started() const { return coordinator_started_; }
     /// Until when the host's daemon waits for the first direct heartbeat of the peer's boot.
     Moment first_beat_awaited(std::size_t host, std::size_t peer) const;
     Moment booted(std::size_t host) const { return at(host).booted; }
@@ -128,6 +130,7 @@ class Circumstances : public Watcher {
     Nodes voters_;             ///< those whose machines are still these members
     bool has_quorum_ = false;
     Moment disarmed_at_{};
+    Moment coordinator_started_{};
     std::uint64_t entry_seen_ = 0;
     std::set<MemberId> toggled_by_clients_;
     std::set<std::size_t> unheard_since_goodbye_;

@@ -307,8 +307,8 @@ Duration OutageCauses::unfencing_time() const {
     return longest;
 }
 
-/// A migrated guest waits for a destination whose guard or hypervisor is away. A daemon that starts
-/// meanwhile counts from its start.
+/// A migrated guest waits for a destination whose guard or hypervisor is away. A coordinator whose
+/// daemon has started meanwhile counts from that start.
 Duration OutageCauses::destination_time(const GuardedVm& vm, Moment since) const {
     const auto host = vm.last_migration && vm.last_migration->epoch == vm.epoch
                           ? world_.place(vm.last_migration->member)
@@ -321,12 +321,7 @@ Duration OutageCauses::destination_time(const GuardedVm& vm, Moment since) const
     const bool is_away =
         !guard.runs() || guard.hypervisor().is_blocked(world_.now()) || needs_unfencing(*host);
     if (!is_away) return Duration::zero();
-    Duration restarted{};
-    for (std::size_t other = 0; other < world_.size(); ++other) {
-        if (truth_.is_in_quorum(other))
-            restarted = std::max(restarted, truth_.daemon_started(other) - since);
-    }
-    return restarted + destination_awaited;
+    return std::max(Duration::zero(), truth_.coordinator_started() - since) + destination_awaited;
 }
 
 Duration OutageCauses::longest_timeout() const {
