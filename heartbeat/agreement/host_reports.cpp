@@ -31,7 +31,6 @@ void HostReports::complete(Known& known) {
 
 void HostReports::take(MemberId from, const ResourceReport& report, Instant now) {
     Known& known = known_[from];
-    if (!known.report) known.first_heard = now;
     known.report = report;
     known.heard = now;
     if (report.resources.ready) known.ready = now;
@@ -59,8 +58,7 @@ placement::Hosts HostReports::hosts(Instant now) const {
                        .resources = known.report->resources,
                        .age = now - known.heard,
                        .findings = known.findings,
-                       .since_ready = known.ready ? now - *known.ready : Duration::max(),
-                       .known_for = now - known.first_heard});
+                       .since_ready = known.ready ? now - *known.ready : Duration::max()});
     }
     return all;
 }

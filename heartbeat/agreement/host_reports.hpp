@@ -45,7 +45,6 @@ class HostReports {
  private:
     struct Known {
         std::optional<ResourceReport> report;
-        Instant first_heard;
         Instant heard;
         std::optional<Instant> ready;  ///< the last report that said so
         Instant had_coordinator;       ///< the same

@@ -47,6 +47,20 @@ void send_to_all(Step& step, const Request& report) {
     }
 }
 
+/// A migrated guest waits for its destination, also if this daemon has no report from it yet.
+void add_silent_destinations(placement::Hosts& hosts, const ClusterState& state, Duration uptime) {
+    for (const GuardedVm& vm : state.vms.list) {
+        if (!vm.last_migration || vm.last_migration->epoch != vm.epoch) continue;
+        const MemberId member = vm.last_migration->member;
+        const auto place = std::ranges::lower_bound(hosts, member, {}, &placement::Host::member);
+        const bool has_reported = place != hosts.end() && place->member == member;
+        if (has_reported || state.member(member) == nullptr) continue;
+        hosts.insert(
+            place,
+            {.member = member, .resources = {}, .age = uptime, .since_ready = Duration::max()});
+    }
+}
+
 }  // namespace
 
 void VmOwnership::take(const placement::HypervisorStatus& seen, Instant now) {
@@ -103,7 +117,10 @@ std::optional<Instant> VmOwnership::silent_since(const Replica& replica, MemberI
 
 placement::Hosts VmOwnership::hosts(const Replica& replica) const {
     placement::Hosts all = reports_.hosts(replica.now);
+    const Duration uptime = replica.now - replica.started;
+    add_silent_destinations(all, replica.state, uptime);
     for (placement::Host& host : all) {
+        host.watched_for = uptime;
         const std::optional<Instant> since = silent_since(replica, host.member);
         host.is_responsive = !since;
         if (host.is_responsive) continue;

@@ -85,9 +85,9 @@ struct Host {
     HostResources resources;
     Duration age{};
     std::shared_ptr<const Findings> findings{};  ///< null: none
-    bool is_responsive = true;             ///< false: it has not answered this coordinator lately
-    Duration since_ready{};                ///< since its last report that said `ready`
-    Duration known_for = Duration::max();  ///< since its first report to this daemon
+    bool is_responsive = true;               ///< false: it has not answered this coordinator lately
+    Duration since_ready{};                  ///< since its last report that said `ready`
+    Duration watched_for = Duration::max();  ///< since this daemon started
 
     bool is_heard() const { return is_responsive && age <= report_age_max; }
 };

@@ -64,10 +64,9 @@ bool awaits_destination(const GuardedVm& vm, const Hosts& hosts) {
     const bool is_restart_requested = vm.is_started_by_hand && !vm.move.is_live_only;
     const bool may_recover = destination->age < destination_timeout &&
                              !destination->resources.evacuates && !is_restart_requested;
-    if (!may_recover) return destination->since_ready < destination_timeout;
-    // A new daemon may never have seen the destination ready: it counts from the first report.
-    return std::min(destination->since_ready, destination->known_for) <
-           destination_recovery_timeout;
+    // A new daemon may never have seen the destination ready: it counts from its own start.
+    return std::min(destination->since_ready, destination->watched_for) <
+           (may_recover ? destination_recovery_timeout : destination_timeout);
 }
 
 VmBlocker blocker_of(const Obstacle& obstacle) {

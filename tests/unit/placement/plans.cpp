@@ -387,9 +387,17 @@ TEST_CASE("placement: a copy that has arrived is never refused") {
     CHECK(next_of(guests, {host(1), destination}) == "vm1 awaits-target");
     destination.since_ready = 60s;
     CHECK(next_of(guests, {host(1), destination}) == "vm1->n1");
-    destination.known_for = 59s;
+    destination.watched_for = 59s;
     CHECK(next_of(guests, {host(1), destination}) == "vm1 awaits-target");
     destination.since_ready = destination.age = 10s;
+    CHECK(next_of(guests, {host(1), destination}) == "vm1->n1");
+    destination = host(2);
+    destination.resources.ready = false;
+    destination.resources.evacuates = true;
+    destination.since_ready = Duration::max();
+    destination.watched_for = 9s;
+    CHECK(next_of(guests, {host(1), destination}) == "vm1 awaits-target");
+    destination.watched_for = 10s;
     CHECK(next_of(guests, {host(1), destination}) == "vm1->n1");
 }
 
