@@ -60,6 +60,7 @@ FEW = ("LEASE=1", "DRIFT=0", "TERMS=1", "CRASHES=0")
 LEADERS_DIE = ("LEASE=1", "DRIFT=0", "TERMS=2", "CRASHES=1")
 GROW = ("CHANGES_VOTERS", "OLD_VOTERS=3", "NEW_VOTERS=7")
 SHRINK = ("NODES=4", "CHANGES_VOTERS", "OLD_VOTERS=15", "NEW_VOTERS=7", "LEADERS=2")
+FROM_GRANT = ("FROM_GRANT", "GRANTS_LOST", "JUDGES_RECEIPTS", "X_LASTS", "DRIFT=0", "TERMS=1")
 
 CONFIGURATIONS = (
     Configuration(
@@ -207,6 +208,21 @@ CONFIGURATIONS = (
         (*FEW, *SHRINK, "JUDGES_RECEIPTS", "X_LASTS", "ENTRIES=4"),
     ),
     Configuration(
+        "last-grant",
+        "the wait counts from the last grants, which come or do not; a voter crashes; X lasts",
+        (*FROM_GRANT, "LEASE=2", "CRASHES=1", "LEADERS=2", "ENTRIES=2"),
+    ),
+    Configuration(
+        "last-grant-terms",
+        "as last-grant without the crash, and X makes its lease shorter or longer",
+        (*FROM_GRANT, "LEASE=2", "CRASHES=0", "TWO_TERMS", "LEADERS=2", "ENTRIES=3"),
+    ),
+    Configuration(
+        "last-grant-shrink",
+        "as last-grant without the crash, and voters 4 -> 3",
+        (*FROM_GRANT, "LEASE=2", "CRASHES=0", *SHRINK, "ENTRIES=4"),
+    ),
+    Configuration(
         "voters-large",
         "as voters, with drift and a lease of 2 ticks",
         ("LEASE=2", "DRIFT=1", "TERMS=2", "CRASHES=1", "ENTRIES=3"),
@@ -265,6 +281,16 @@ DROPPED = (
             "voters", "DROP_WATCH_ANEW", ONE_GUEST),
     Dropped("wait-whole", "the wait is one tick short",
             "voters", "DROP_WAIT_WHOLE", ONE_GUEST),
+    Dropped("age-of-a-majority", "the coordinator's own last grant is enough",
+            "last-grant", "DROP_AGE_OF_A_MAJORITY", "receipt_true"),
+    Dropped("age-after-commit", "a voter states its age before it knows of the commit",
+            "last-grant", "DROP_AGE_AFTER_COMMIT", "receipt_true"),
+    Dropped("age-anew", "a restarted voter takes it that it has never granted",
+            "last-grant", "DROP_AGE_ANEW", "receipt_true"),
+    Dropped("reset-after-commit", "the watchdog's time may lie before the commit too",
+            "last-grant-terms", "DROP_RESET_AFTER_COMMIT", "receipt_true"),
+    Dropped("age-since-settled", "the wait may begin before the last change of voters",
+            "last-grant-shrink", "DROP_AGE_SINCE_SETTLED", "receipt_true"),
     Dropped("timeout-twice", "the wait has the watchdog's timeout once",
             "timeout", "DROP_TIMEOUT_TWICE", ONE_GUEST),
     Dropped("drift-in-wait", "the wait allows for no drift",

@@ -14,6 +14,27 @@
 #else
 #define WAITED(c) (watch_of[leader] == (c) && watch[leader] >= WAIT(leader))
 #endif
+/* The wait from the last grant: the coordinator and a majority have stated it. The watchdog's part of the wait
+ * still follows the commit, because X may have fed it by longer terms until then. */
+#define STATED(v, c) ((v) < NODES && ((NOW.stage -> NEW_VOTERS : OLD_VOTERS) & BIT(v)) && stated[(v) % NODES] == (c))
+#define VOTES(v) (((NOW.stage -> NEW_VOTERS : OLD_VOTERS) & BIT(v)) != 0)
+#ifdef DROP_AGE_OF_A_MAJORITY
+#define ENOUGH_STATED(c) true
+#else
+#define ENOUGH_STATED(c) (2 * (STATED(1, c) + STATED(2, c) + STATED(3, c)) > VOTES(0) + VOTES(1) + VOTES(2) + VOTES(3))
+#endif
+#ifdef DROP_AGE_SINCE_SETTLED
+#define VOTERS_ARE_OLD true
+#else
+#define VOTERS_ARE_OLD (NOW.stage != 1 && settled_age >= WAIT(leader))
+#endif
+#ifdef DROP_RESET_AFTER_COMMIT
+#define RESET_WAITED(c) true
+#else
+/* T_wd from a look at the lease in the very tick of the commit. */
+#define RESET_WAITED(c) (watch_of[leader] == (c) && watch[leader] >= 1 + DOG_MAX + WAIT_DRIFT)
+#endif
+#define WAITED_FROM_GRANT(c) (stated[leader] == (c) && ENOUGH_STATED(c) && VOTERS_ARE_OLD && RESET_WAITED(c))
 #ifdef DROP_TIMEOUT_IS_UNKNOWN
 #define SAYS_OFF(i) (asked || seen_off >= (i))
 #elif defined(DROP_STATUS_IS_NO_RECEIPT)
@@ -76,7 +97,10 @@ proctype coordinator() {
 	:: d_step { LEADS && NOW.owner == 1 && NOW.condemned[1] && !HAS_RECEIPT(1) && ACQUITTABLE &&
 		up[0] && incarnation == 1 -> propose(ACQUIT) }
 #endif
-#ifndef NO_SELF_FENCE
+#ifdef FROM_GRANT
+	:: d_step { LEADS && IN_FORCE && !HAS_RECEIPT(NOW.owner) && WAITED_FROM_GRANT(NOW.condemned[NOW.owner]) ->
+		propose(RECEIPT - 1 + NOW.owner) }
+#elif !defined(NO_SELF_FENCE)
 	:: d_step { LEADS && IN_FORCE && !HAS_RECEIPT(NOW.owner) && WAITED(NOW.condemned[NOW.owner]) ->
 		propose(RECEIPT - 1 + NOW.owner) }
 #endif

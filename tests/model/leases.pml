@@ -56,6 +56,9 @@ inline drop_grants() {
 inline give(v) {
 	grant[v] = LEASE_X;
 	names[v] = in_new[v];
+#ifdef FROM_GRANT
+	age[v] = 0;
+#endif
 #ifdef DROP_SESSION
 	stray[v] = 1
 #endif

@@ -153,6 +153,9 @@ inline apply(e) {
 	:: e == RELEASE -> NOW.owner = FREE
 	:: e == CHANGE -> NOW.stage = 1
 	:: e == SETTLED -> NOW.stage = 2
+#ifdef FROM_GRANT
+		; settled_age = 0
+#endif
 	:: e == TIGHTEN -> NOW.long_terms = 0
 	:: e == RELAX -> NOW.long_terms = 1
 	fi

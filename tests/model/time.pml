@@ -7,9 +7,15 @@ inline stopwatch_ticks() {
 		:: up[i_] && watch_of[i_] && watch[i_] < WAIT_MAX && NOW.owner != OWNER_Y -> watch[i_]++
 		:: else
 		fi;
+#ifdef FROM_GRANT
+		if :: i_ != 0 && up[i_] && age[i_] < WAIT_MAX -> age[i_]++ :: else fi;
+#endif
 		i_++
 	:: else -> break
 	od;
+#ifdef FROM_GRANT
+	if :: settled_age < WAIT_MAX -> settled_age++ :: else fi;
+#endif
 	i_ = 0
 }
 

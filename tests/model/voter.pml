@@ -1,4 +1,10 @@
 /* A node of the ledger: it appends, learns, leads, commits, crashes and boots. */
+#ifdef DROP_AGE_AFTER_COMMIT
+#define TO_STATE(v) (NEWEST(v) -> NEWEST(v) : entries + 1)
+#else
+#define TO_STATE(v) NEWEST(v)
+#endif
+
 proctype voter(byte v) {
 	do
 	:: d_step { FOLLOWS(v) && tail[leader] && held[v] == entries && !mute[v] &&
@@ -23,6 +29,11 @@ proctype voter(byte v) {
 	:: d_step { v != 0 && up[v] && crashes_left ->
 		crashes_left--; up[v] = 0; crash_of(v);
 		if :: (v) == 1 -> copy = GONE :: else fi;
+#ifdef DROP_AGE_ANEW
+		age[v] = WAIT_MAX;
+#elif defined(FROM_GRANT)
+		age[v] = 0;
+#endif
 #ifdef DROP_WATCH_ANEW
 		if :: watch_of[v] -> watch[v] = WAIT_MAX :: else fi
 #else
@@ -31,6 +42,11 @@ proctype voter(byte v) {
 		}
 	:: d_step { v != 0 && !up[v] -> up[v] = 1 }
 	:: d_step { up[v] && !loaded[v] && (v != 0 || X_ACTS) -> loaded[v] = 1 }
+#ifdef FROM_GRANT
+	/* The statement may reach the coordinator at any later time. */
+	:: d_step { v != 0 && ALIVE(v) && TO_STATE(v) && stated[v] != TO_STATE(v) && age[v] >= WAIT(v) ->
+		stated[v] = TO_STATE(v) }
+#endif
 #ifdef DISK_FAILS
 	/* The disk fails, between two writes or in one. The voter stops leading, and goes on granting by the log
 	 * in its memory. */
