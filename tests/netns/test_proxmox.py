@@ -18,6 +18,10 @@ from test_setup import PASSWORD, at_terminal, bmcs
 
 HOLD = "/run/hold-before-rename"
 BY_HAND = "qm start 101 --skiplock 1 --migratedfrom n1"
+DROP_MEMORY = """add table inet lose
+add chain inet lose in { type filter hook input priority 0; }
+add rule inet lose in tcp dport 60100-60999 meta length > 200 drop
+"""
 
 
 def said(lab: Lab, node: str, command: str) -> str:
@@ -209,6 +213,18 @@ def test_moves_that_break_off(lab):
     half_way(lab, "n1", "n3")
     await_words(lab, "n2", "inquest vm list", "paused for the hand-over")
     lab.kill("n1")
+    settled(lab, 2)
+
+
+@needs(nodes=2, vms=1, proxmox=True, members="ledger")
+def test_a_guest_boots_again_if_its_memory_never_arrives(lab: Lab) -> None:
+    """QEMU reports a migration as complete when its own kernel has all data."""
+    guard(lab, "n1")
+    await_fit(lab, "n2")
+    lab.must("n1", "sh", "-c", "echo 4096 16777216 16777216 >/proc/sys/net/ipv4/tcp_wmem")
+    lab.must("n2", "nft", DROP_MEMORY)
+    lab.run("n1", "inquest", "vm", "move", "101", "n2", "--live", "--timeout", "5s")
+    await_words(lab, "n2", "cat /var/log/inquest-guardd.log", "memory has not arrived yet")
     settled(lab, 2)
 
 

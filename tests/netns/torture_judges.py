@@ -34,6 +34,8 @@ SWITCHING_TAKES = 1.0
 PAUSE_AFTER_FAILED_FENCE = 10.0
 #: The manual's wait for the guard or hypervisor of a node that a guest has migrated to.
 TARGET_AWAITED = 60.0
+#: The manual's wait, on Proxmox VE, for the last of a migrated guest's memory.
+MEMORY_AWAITED = 30.0
 #: A listing counts for 3 s and a member's report for 5 s; each is made once a second.
 MAY_LAG = 10.0
 #: The torture knows the time of a fault or of a last tick no better than this.
@@ -60,6 +62,7 @@ class Reason(Enum):
     LEASE_ENDED = "the host's lease had to end"
     HOST_STOOD_STILL = "the host stood still"
     TARGET_UNFIT = "the target of its migration could not resume it for a minute"
+    MEMORY_LOST = "a fault cut off the last of its migration"
     NONE = "without a reason"
 
 
@@ -130,6 +133,7 @@ def judge_gap(truth: Circumstances, gap: Gap, report: Report) -> None:
         if booked or any(time - STEP < deed <= time for deed in deeds):
             since, bound, is_late = time, 0.0, False
         pause = restart_pause(truth, gap, time) + target_wait(truth, gap.guest, owner, time)
+        pause += MEMORY_AWAITED if is_memory_cut_off(truth, gap, owner) else 0.0
         bound = max(bound, pause + outage_bound(truth, owner, since, time))
         if not is_late and time - since > bound:
             is_late = True
@@ -179,6 +183,17 @@ def target_wait(truth: Circumstances, guest: str, owner: str, time: float) -> fl
 def ledger_claim(truth: Circumstances, guest: str, time: float) -> Claim | None:
     answer = truth.last_answer(time)
     return next((one for one in answer.claims if one.guest == guest), None) if answer else None
+
+
+def is_memory_cut_off(truth: Circumstances, gap: Gap, target: str) -> bool:
+    """On Proxmox VE the source ends its copy before the target has all of the guest's memory."""
+    history = truth.history
+    if not history.corosync_switch or target not in targets_reached(truth, gap):
+        return False
+    kinds = (Kind.OFF, Kind.UNHEARD, Kind.DEAF, Kind.LOSSY, Kind.SWITCH_DEAD)
+    subjects = [gap.host, target, history.corosync_switch]
+    faults = truth.between(subjects, gap.begin - PRECISION, gap.begin + STARTING_TAKES)
+    return any(fault.kind in kinds for fault in faults)
 
 
 def cause(truth: Circumstances, guest: str, owner: str, time: float) -> Downtime | None:
@@ -248,6 +263,9 @@ def judge_boots(truth: Circumstances, gap: Gap, report: Report) -> None:
     reasons = [reason for host in hosts for reason in reasons_to_end(truth, host, gap)]
     if not reasons and any(was_given_up(truth, node, gap) for node in targets_reached(truth, gap)):
         reasons = [Reason.TARGET_UNFIT]
+    has_waited = gap.end - gap.begin >= MEMORY_AWAITED
+    if not reasons and has_waited and any(is_memory_cut_off(truth, gap, node) for node in hosts):
+        reasons = [Reason.MEMORY_LOST]
     report.boots.update((reasons + boots * [Reason.NONE])[:boots])
     if len(reasons) < boots:
         report.violations.append(

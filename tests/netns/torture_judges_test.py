@@ -191,6 +191,21 @@ class NoHarm(unittest.TestCase):
         self.assertEqual(broken(restarted_after(65)), [])
         self.assertEqual(broken(restarted_after(100)), ["runs"])
 
+    def test_on_proxmox_a_network_fault_may_cut_off_the_end_of_a_migration(self):
+        def restarted_after(seconds: int, *faults: Fault, switch: str = "sw-a") -> History:
+            history = replace(with_faults(failover(seconds), *faults), corosync_switch=switch)
+            looks = history.looks["vm1"]
+            looks[90:101] = [replace(look, copies=("n1", "n2")) for look in looks[90:101]]
+            return answered(history, 101, Claim("vm1", "unknown", "n2"))
+
+        loss = Fault(Kind.LOSSY, "n2", 99, 103)
+        self.assertEqual(judge(restarted_after(35, loss)).boots, {Reason.MEMORY_LOST: 1})
+        self.assertEqual(broken(restarted_after(35, loss)), [])
+        self.assertEqual(broken(restarted_after(12, loss)), ["no-harm"])
+        self.assertEqual(broken(restarted_after(70, loss)), ["runs"])
+        self.assertEqual(broken(restarted_after(35)), ["runs", "no-harm"])
+        self.assertEqual(broken(restarted_after(35, loss, switch="")), ["runs", "no-harm"])
+
     def test_a_revert_is_no_reason(self):
         history = with_faults(failover(5), Fault(Kind.REVERT, "vm1", 95, 105))
         self.assertEqual(broken(history), ["no-harm"])

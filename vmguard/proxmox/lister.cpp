@@ -23,6 +23,10 @@ constexpr Duration survey_lasts = 12s;
 
 constexpr Duration mark_lags = 3s;
 
+/// The source ends its copy once its kernel has the last of the guest's memory. If that is lost
+/// with the network or the host, the target's QEMU would wait for ever.
+constexpr Duration memory_arrives = 30s;
+
 /// qmeventd ends the QEMU of a guest that has powered off, unless a backup still reads from it.
 constexpr Duration qmeventd_takes = 3s;
 
@@ -152,6 +156,10 @@ vmguard::ListedVm VmLister::listed(const Context& context, const Context::View& 
             known.unowned_at = boot_now();
         vm.handover->is_up_to_date =
             vm.handover->complete || view.read > known.unowned_at + mark_lags;
+        if (known.status == "inmigrate" && boot_now() - known.unowned_at >= memory_arrives) {
+            context.log("vm=" + id + " migration=failed why=\"the last of its memory is lost\"");
+            vm.run_state = RunState::crashed;
+        }
     }
     const bool departs = departures.has(id);
     if (departs) {
