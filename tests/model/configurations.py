@@ -218,9 +218,9 @@ CONFIGURATIONS = (
         (*FROM_GRANT, "LEASE=2", "CRASHES=0", "TWO_TERMS", "LEADERS=2", "ENTRIES=3"),
     ),
     Configuration(
-        "last-grant-shrink",
-        "as last-grant without the crash, and voters 4 -> 3",
-        (*FROM_GRANT, "LEASE=2", "CRASHES=0", *SHRINK, "ENTRIES=4"),
+        "last-grant-grow",
+        "as last-grant without the crash, and voters 2 -> 3",
+        (*FROM_GRANT, "LEASE=2", "CRASHES=0", *GROW, "LEADERS=2", "ENTRIES=4"),
     ),
     Configuration(
         "voters-large",
@@ -290,7 +290,7 @@ DROPPED = (
     Dropped("reset-after-commit", "the watchdog's time may lie before the commit too",
             "last-grant-terms", "DROP_RESET_AFTER_COMMIT", "receipt_true"),
     Dropped("age-since-settled", "the wait may begin before the last change of voters",
-            "last-grant-shrink", "DROP_AGE_SINCE_SETTLED", "receipt_true"),
+            "last-grant-grow", "DROP_AGE_SINCE_SETTLED", "receipt_true"),
     Dropped("timeout-twice", "the wait has the watchdog's timeout once",
             "timeout", "DROP_TIMEOUT_TWICE", ONE_GUEST),
     Dropped("drift-in-wait", "the wait allows for no drift",
