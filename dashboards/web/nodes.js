@@ -38,7 +38,7 @@ function condemned_text({ condemned, self_fence_left_ms: left_ms }) {
     }
     return (
         `condemned${condemned.fencing ? `: ${condemned.fencing}` : ''}` +
-        (left_ms > 0 ? `; its lease and watchdog run out in ${length(left_ms)}` : '')
+        (left_ms > 0 ? `; its lease and watchdog run out within ${length(left_ms)}` : '')
     );
 }
 

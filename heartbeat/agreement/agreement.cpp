@@ -168,9 +168,10 @@ void Agreement::on(Step& step, const Ask& ask) {
 }
 
 void Agreement::on(Step& step, const Proposals& proposals) {
-    if (!coordinates() || !replica_.has_committed_own_term()) return;
+    if (!coordinates()) return grant_ages_.report(step, proposals);
+    if (!replica_.has_committed_own_term()) return;
     condemnations_.propose(
-        {{step, proposals, power_, orders_}, attempts_, tail_, vms_, followers_});
+        {{step, proposals, power_, orders_}, attempts_, tail_, vms_, followers_, grant_ages_});
 }
 
 void Agreement::on(Step& step, const Reachability& reachability) {
@@ -249,6 +250,8 @@ void Agreement::receive(Step& step, MemberId from, const Request& request) {
         return vms_.take(from, *resources, step.now());
     if (const auto* finding = std::get_if<FindingReport>(&request); finding != nullptr && is_member)
         return vms_.take(from, *finding);
+    if (const auto* age = std::get_if<GrantAgeReport>(&request); age != nullptr && is_member)
+        return grant_ages_.take(state(), from, *age);
     if (const auto* report = std::get_if<ProgressReport>(&request); report != nullptr && is_for_us)
         return followers_.take(step, from, *report);
     const auto* entry = std::get_if<ClusterEntry>(&request);

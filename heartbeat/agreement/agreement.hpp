@@ -134,6 +134,7 @@ class Agreement {
     InFlight in_flight_;
     KeysAndVotes keys_;
     Condemnations condemnations_;
+    GrantAges grant_ages_;
     PowerEvidence power_;
     FenceAttempts attempts_;
     FenceOrders orders_;

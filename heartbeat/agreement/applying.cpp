@@ -128,6 +128,7 @@ void Agreement::install(Step& step, const ledger::Snapshot& snapshot) {
 
 void Agreement::forget_removed() {
     followers_.forget_removed(state());
+    grant_ages_.forget_removed(state());
     condemnations_.forget_removed(state());
     vms_.forget_removed(state());
     attempts_.forget_removed(state());

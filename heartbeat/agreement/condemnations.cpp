@@ -46,7 +46,10 @@ void acquit_heard_members(const Condemnations::Context& context) {
 /// uncommitted entry may be that acquittal.
 void record_expired_watchdogs(const Condemnations::Context& context) {
     Step& step = context.fencing.step;
-    for (const ElapsedProposal& proposal : context.fencing.proposals.elapsed) {
+    const Proposals& proposals = context.fencing.proposals;
+    std::vector<ElapsedProposal> elapsed = context.grant_ages.elapsed(step.replica(), proposals);
+    elapsed.insert(elapsed.end(), proposals.elapsed.begin(), proposals.elapsed.end());
+    for (const ElapsedProposal& proposal : elapsed) {
         const bool is_heard = heard_again(context, proposal.member) != nullptr;
         if (is_heard && has_applied_revocations(context, proposal.member)) continue;
         if (!step.replica().is_all_committed()) continue;

@@ -6,6 +6,7 @@
 #pragma once
 
 #include "heartbeat/agreement/fence_attempts.hpp"
+#include "heartbeat/agreement/grant_ages.hpp"
 #include "heartbeat/agreement/log_tail.hpp"
 #include "heartbeat/agreement/vm_ownership.hpp"
 
@@ -22,6 +23,7 @@ class Condemnations {
         LogTail& tail;
         const VmOwnership& vms;
         const Followers& followers;
+        const GrantAges& grant_ages;
     };
 
     explicit Condemnations(Instant start) : older_boots_known_(start) {}

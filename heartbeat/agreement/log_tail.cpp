@@ -3,6 +3,7 @@
 #include "heartbeat/agreement/levels.hpp"
 #include "heartbeat/core/cluster/cluster_rules.hpp"
 #include "heartbeat/core/cluster/fence_rules.hpp"
+#include "heartbeat/core/cluster/self_fencing_rules.hpp"
 #include "heartbeat/wire/bus/cluster_codec.hpp"
 
 #include <algorithm>
@@ -24,8 +25,9 @@ KnownCondemnation condemnation_of(const AgreedMember& member, Duration margin) {
                             .stage = stage_of(condemnation),
                             .receipt = condemnation.receipt,
                             .cause = condemnation.cause};
-    if (can_self_fence(member))
-        known.self_fence_wait = self_fence_wait(*member.self_fencing, margin);
+    if (!can_self_fence(member)) return known;
+    known.self_fence_wait = self_fence_wait(*member.self_fencing, margin);
+    known.reset_wait = reset_wait(*member.self_fencing, margin);
     return known;
 }
 
@@ -79,6 +81,7 @@ LedgerView LogTail::view(const Replica& replica) const {
     // majority that condemns.
     view.grants =
         replica.status == Replica::Status::member && ledger::contains(view.voters, replica.self());
+    view.voters_settled = replica.voters_settled();
     view.may_send_beats = !replica.is_on_another_machine();
     for (const AgreedMember& member : state.members) {
         if (member.condemnation)

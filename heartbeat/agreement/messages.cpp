@@ -14,6 +14,7 @@ constexpr std::uint8_t a_level = 4;
 constexpr std::uint8_t a_power_off_report = 5;
 constexpr std::uint8_t a_detailed_resource_report = 6;
 constexpr std::uint8_t a_finding = 7;
+constexpr std::uint8_t a_grant_age = 8;
 constexpr std::uint8_t a_reply = 1;
 constexpr std::uint8_t a_clock = 2;
 
@@ -61,6 +62,13 @@ void fields(Pack& pack, typename Pack::template Of<PowerOffReport>& seen) {
     pack.number(seen.member);
     pack.number(seen.incarnation);
     pack.text(seen.device, fence_name_bytes_max);
+}
+
+template <typename Pack>
+void fields(Pack& pack, typename Pack::template Of<GrantAgeReport>& report) {
+    pack.number(report.member);
+    pack.number(report.condemnation);
+    pack.length(report.age);
 }
 
 template <typename Pack>
@@ -112,6 +120,9 @@ wire::Bytes encode(const Request& request) {
     } else if (const auto* seen = std::get_if<PowerOffReport>(&request)) {
         writer.number(a_power_off_report);
         fields(writer, *seen);
+    } else if (const auto* age = std::get_if<GrantAgeReport>(&request)) {
+        writer.number(a_grant_age);
+        fields(writer, *age);
     } else {
         writer.number(a_level);
         fields(writer, std::get<LevelReport>(request));
@@ -128,6 +139,7 @@ std::optional<Request> decode_request(std::span<const std::byte> bytes) {
     if (kind == a_finding) return decode_as<FindingReport, Request>(bytes.subspan(2));
     if (kind == a_level) return decode_as<LevelReport, Request>(bytes.subspan(2));
     if (kind == a_power_off_report) return decode_as<PowerOffReport, Request>(bytes.subspan(2));
+    if (kind == a_grant_age) return decode_as<GrantAgeReport, Request>(bytes.subspan(2));
     if (kind != an_entry) return std::nullopt;
     const auto entry = wire::decode_entry(bytes.subspan(2));
     return entry ? std::optional<Request>(*entry) : std::nullopt;

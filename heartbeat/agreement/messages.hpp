@@ -42,10 +42,20 @@ struct PowerOffReport {
     friend bool operator==(const PowerOffReport&, const PowerOffReport&) = default;
 };
 
+/// The sender's disk has this committed condemnation, and its last grant to the member is at least
+/// so old. From level 3 on.
+struct GrantAgeReport {
+    MemberId member;
+    std::uint64_t condemnation = 0;  ///< its index
+    Duration age{};
+
+    friend bool operator==(const GrantAgeReport&, const GrantAgeReport&) = default;
+};
+
 /// ResourceReport, FindingReport and PowerOffReport go to all members; the others go to the
 /// coordinator.
 using Request = std::variant<ClusterEntry, ProgressReport, ResourceReport, LevelReport,
-                             PowerOffReport, FindingReport>;
+                             PowerOffReport, FindingReport, GrantAgeReport>;
 
 /// The coordinator's reply to a request that is not applied yet: it is refused, or waits.
 struct Reply {

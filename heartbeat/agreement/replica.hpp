@@ -37,6 +37,12 @@ struct Replica {
     bool has_applied_own_term() const;
     /// Every requested write has completed, so no crash loses an applied entry.
     bool is_durable() const { return last_write_done == last_write_requested; }
+    /// The index of the committed entry that has settled the voters. Nothing during a change.
+    std::optional<std::uint64_t> voters_settled() const {
+        const ledger::Membership& members = raft.membership();
+        if (!members.settled_by(raft.committed())) return std::nullopt;
+        return members.settled.value;
+    }
     /// The state includes the whole log that was restored at the start.
     bool is_caught_up() const { return state.index >= restored_last; }
 

@@ -76,7 +76,7 @@ std::string proof_text(const Json& peer, const Json& stands) {
     else if (flag_of(stands, "held"))
         text = ", held";
     if (const auto left = age_of(peer, "self_fence_left_ms"))
-        text += "; safe at " + text_of(peer, "safe_at") + " (in " + format_duration(*left) + ")";
+        text += "; safe by " + text_of(peer, "safe_at") + " (in " + format_duration(*left) + ")";
     return text;
 }
 

@@ -203,7 +203,7 @@ struct SelfFencingSet {
     friend bool operator==(const SelfFencingSet&, const SelfFencingSet&) = default;
 };
 
-/// The self-fencing wait is over: the coordinator has known of the condemnation for `waited`.
+/// The self-fencing wait is over: a majority of the voters has not renewed the lease for `waited`.
 struct SelfFenceElapsed {
     MemberId member;
     std::uint64_t condemnation = 0;  ///< its index

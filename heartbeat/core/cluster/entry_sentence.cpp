@@ -154,7 +154,7 @@ class Teller {
     }
     std::string operator()(const SelfFenceElapsed& elapsed) const {
         return fmt::format(
-            "{} has self-fenced: condemned for {}, its lease and its watchdog have run out",
+            "{} has self-fenced: not renewed for {}, its lease and its watchdog have run out",
             name(elapsed.member), format_duration(elapsed.waited));
     }
     std::string operator()(const NoVmsDeclared& declared) const {

@@ -69,4 +69,15 @@ void lengthen_self_fencing(ClusterState& state) {
     }
 }
 
+Duration reset_wait(const SelfFencing& terms, Duration margin) {
+    return self_fence_wait({terms.watchdog, Duration::zero()}, margin);
+}
+
+Duration self_fence_time(const ClusterState& state, const SelfFencing& terms) {
+    const Timing& timing = state.timing;
+    const Duration wait = self_fence_wait(terms, timing.margin);
+    if (state.level < 3) return timing.condemn_after + wait;
+    return std::max(wait, timing.condemn_after + reset_wait(terms, timing.margin));
+}
+
 }  // namespace inquest

@@ -31,4 +31,10 @@ void follow_arming(ClusterState& state);
 bool may_run_vms(const AgreedMember& member, Incarnation incarnation,
                  const std::optional<Watchdog>& open);
 
+/// The watchdog's part of the self-fencing wait.
+Duration reset_wait(const SelfFencing& terms, Duration margin);
+
+/// The time from a node's last heartbeat until its self-fencing counts, if the other voters work.
+Duration self_fence_time(const ClusterState& state, const SelfFencing& terms);
+
 }  // namespace inquest

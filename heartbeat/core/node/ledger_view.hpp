@@ -35,6 +35,7 @@ struct KnownCondemnation {
     std::optional<Duration> self_fence_wait{};
     Receipt receipt = Receipt::none;  ///< only when `fenced`
     Cause cause = Cause::silence;
+    Duration reset_wait{};  ///< the watchdog's part of self_fence_wait
 
     friend bool operator==(const KnownCondemnation&, const KnownCondemnation&) = default;
 };
@@ -67,6 +68,8 @@ struct LedgerView {
     /// False: the members know this node by another machine, on which its VMs may still run. It
     /// sends no beat before they have accepted this one.
     bool may_send_beats = true;
+    /// The index of the committed entry that has settled `voters`. Nothing during a change.
+    std::optional<std::uint64_t> voters_settled{};
 
     friend bool operator==(const LedgerView&, const LedgerView&) = default;
 };

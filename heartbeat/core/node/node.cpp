@@ -46,7 +46,7 @@ void Node::step(Instant now, const Event& event, Actions& out) {
 void Node::on(const Wake& wake, Instant now, Actions& out) {
     raw_ = wake.raw;
     woke_ = now;
-    stopwatches_.read(clock_sample(now));
+    read_stopwatches(now);
     if (const Duration stall = gate_.woke(now, next_wake_); stall > Duration::zero()) {
         stalled(stall, now, out);
     }

@@ -113,7 +113,9 @@ class Node {
         std::optional<Instant> partitioned_since;  ///< found partitioned, without a break
         std::optional<Instant> fenced_at;          ///< when its receipt was committed
         VoterReachability voter_reachability{};
-        bool discards_grants = false;  ///< it uses other voters or another key
+        bool discards_grants = false;       ///< it uses other voters or another key
+        std::optional<Grant> last_grant{};  ///< the newest that this daemon has sent
+        Stopwatch since_grant{};            ///< since it first left, or since `met`
     };
 
     // Events.
@@ -179,7 +181,14 @@ class Node {
     void propose_condemnation(std::size_t index, Instant now, Proposals& proposals) const;
     void emit_proposals(Instant now, Actions& out) const;
     Explanation explain_condemnation(std::size_t index, Instant now) const;
+
+    // The self-fencing wait.
+    void read_stopwatches(Instant now);
+    void note_grant(std::size_t index, const std::optional<Grant>& grant);
     std::optional<Duration> self_fence_left(const KnownCondemnation& known, Instant now) const;
+    std::optional<Duration> waited_since_grant(std::size_t index, const KnownCondemnation& known,
+                                               Instant now) const;
+    void propose_elapsed(const KnownCondemnation& known, Instant now, Proposals& proposals) const;
 
     // The leases of peers.
     bool is_agreed_boot(std::size_t index, Incarnation heard) const;
@@ -257,6 +266,7 @@ class Node {
     std::uint64_t lease_ended_by_ = 0;       ///< a condemnation read from a disk; 0: it expired
     PoisonPillTimer poison_pill_;
     Stopwatches stopwatches_;
+    Stopwatch since_voters_settled_;
     std::optional<OpenWatchdog> watchdog_;
     RunningVms guests_ = RunningVms::unknown;
     bool vms_outlive_lease_ = false;

@@ -149,20 +149,9 @@ void Node::emit_proposals(Instant now, Actions& out) const {
     }
     for (const KnownCondemnation& known : ledger_.condemned) {
         proposals.awaits_receipt = proposals.awaits_receipt || awaits_receipt(known.stage);
-        const auto index = roster_.index_of(known.member);
-        const std::optional<Duration> left = self_fence_left(known, now);
-        if (!index || *index == roster_.self() || left != Duration::zero()) continue;
-        proposals.elapsed.push_back(
-            {known.member, known.index, *stopwatches_.elapsed(known.index, clock_sample(now))});
+        propose_elapsed(known, now, proposals);
     }
     if (!proposals.empty()) out.emplace_back(proposals);
-}
-
-/// The remaining self-fencing wait by this node's clocks; nullopt if waiting proves nothing.
-std::optional<Duration> Node::self_fence_left(const KnownCondemnation& known, Instant now) const {
-    if (!awaits_receipt(known.stage) || !known.self_fence_wait) return std::nullopt;
-    const std::optional<Duration> waited = stopwatches_.elapsed(known.index, clock_sample(now));
-    return std::max(Duration::zero(), *known.self_fence_wait - waited.value_or(Duration::zero()));
 }
 
 /// Explains the condemnation of a member, and what would end it.

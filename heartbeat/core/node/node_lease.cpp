@@ -29,8 +29,10 @@ std::string describe_poison_pill(std::uint64_t condemnation) {
 ClockSample Node::clock_sample(Instant now) const { return {now, raw_}; }
 
 void Node::on(const LedgerView& update, Instant now, Actions&) {
-    // A new boot alone needs no new verdict: the member's beats announce it too.
     LedgerView before = std::exchange(ledger_, update);
+    if (std::exchange(before.voters_settled, update.voters_settled) != update.voters_settled)
+        since_voters_settled_.restart();
+    // A new boot alone needs no new verdict: the member's beats announce it too.
     before.boots = update.boots;
     const bool must_rejudge = apply_committed_boots(now) || before != update;
     const bool grants_itself =

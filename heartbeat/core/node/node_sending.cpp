@@ -52,7 +52,9 @@ void Node::send(Schedule::Slot slot, Instant now, Actions& out) {
     beat.stalled = gate_.is_stalled(now);
     beat.paths = static_cast<std::uint8_t>(roster_.path_count());
     for (std::size_t index = 0; index < roster_.size(); ++index) {
-        if (index != roster_.self()) beat.row.push_back(row(index, slot.path.value, now));
+        if (index == roster_.self()) continue;
+        beat.row.push_back(row(index, slot.path.value, now));
+        note_grant(index, beat.row.back().grant);
     }
     answer_in_turn(beat, slot.sequence);
     if (ledger_.grants) beat.voter_set = ledger_.voters;

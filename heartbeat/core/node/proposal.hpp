@@ -59,6 +59,11 @@ struct Proposals {
     FixedVector<CondemnProposal, members_max> condemn_if_owner{};
     /// Members that have said goodbye. Their absence suggests no common cause.
     FixedVector<MemberId, members_max> left{};
+    /// Condemned members to which this node has given no grant for a whole self-fencing wait. The
+    /// wait is over once a majority of the voters says so.
+    FixedVector<ElapsedProposal, members_max> elapsed_since_grant{};
+    /// The LedgerView::voters_settled that has stood for all that time.
+    std::uint64_t voters_settled = 0;
 
     bool empty() const {
         return condemn.empty() && acquit.empty() && elapsed.empty() && !awaits_receipt &&

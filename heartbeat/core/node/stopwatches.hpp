@@ -1,7 +1,7 @@
-// How long this node has known that each condemnation is committed, by its own clocks.
+// The stopwatches of the self-fencing wait, by this node's own clocks.
 //
 // Every member keeps them, so that a new coordinator need not restart the wait. A restarted daemon
-// starts from zero. A stopwatch belongs to one condemnation, so no time carries over an acquittal.
+// starts from zero.
 #pragma once
 
 #include "heartbeat/base/fixed_vector.hpp"
@@ -13,6 +13,22 @@
 
 namespace inquest {
 
+/// It starts at the first reading of the clocks after its event, so it never shows too much.
+class Stopwatch {
+ public:
+    void restart() { from_.reset(); }
+    void read(const ClockSample& now) { from_ = from_.value_or(now); }
+    /// Nothing before the first reading.
+    std::optional<Duration> elapsed(const ClockSample& now) const {
+        return from_ ? std::optional(at_least_between(*from_, now)) : std::nullopt;
+    }
+
+ private:
+    std::optional<ClockSample> from_;
+};
+
+/// How long this node has known that each condemnation is committed. A stopwatch belongs to one
+/// condemnation, so no time carries over an acquittal.
 class Stopwatches {
  public:
     /// Keeps one for each committed condemnation that waits for a receipt, and drops the others.
@@ -24,13 +40,13 @@ class Stopwatches {
     std::optional<Duration> elapsed(std::uint64_t condemnation, const ClockSample& now) const;
 
  private:
-    struct Stopwatch {
+    struct Running {
         std::uint64_t condemnation = 0;  ///< its index
-        std::optional<ClockSample> from;
+        Stopwatch stopwatch;
     };
-    const Stopwatch* find(std::uint64_t condemnation) const;
+    const Running* find(std::uint64_t condemnation) const;
 
-    FixedVector<Stopwatch, members_max> running_;
+    FixedVector<Running, members_max> running_;
 };
 
 }  // namespace inquest

@@ -1,6 +1,7 @@
 #include "heartbeat/daemon/control/doctor_reply.hpp"
 
 #include "heartbeat/core/cluster/fence_story.hpp"
+#include "heartbeat/core/cluster/self_fencing_rules.hpp"
 #include "heartbeat/core/node/lease.hpp"
 #include "heartbeat/core/settings/text_format.hpp"
 #include "heartbeat/daemon/control/bus_findings.hpp"
@@ -232,8 +233,7 @@ void check_takeover(const ReplyContext& k, ordered_json& checks) {
                           "give it a fence device, or a trusted watchdog and the level `self`"));
             continue;
         }
-        const Duration wait =
-            state.timing.condemn_after + self_fence_wait(*member.self_fencing, state.timing.margin);
+        const Duration wait = self_fence_time(state, *member.self_fencing);
         waits.push_back(fmt::format("{} {}", member.name, format_duration(wait)));
     }
     if (waits.empty()) return;

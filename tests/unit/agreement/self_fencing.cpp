@@ -79,6 +79,18 @@ class CondemnedWorld : public ArmedWorld {
         proposals.elapsed.push_back({lost, condemnation(lost).index, waited});
         return proposals;
     }
+    Proposals since_grant(Duration age) const {
+        Proposals proposals;
+        proposals.elapsed_since_grant = elapsed(age).elapsed;
+        proposals.voters_settled = member(leader.value).ledger_view().voters_settled.value();
+        return proposals;
+    }
+    /// The coordinator proposes that, after the reports under way have arrived.
+    bool makes_receipt(const Proposals& proposals) {
+        run(1s);
+        move(leader, proposals);
+        return soon_told(lost, Stage::fenced);
+    }
     /// Entries in the leader's log, whether they are agreed on or not.
     std::uint64_t written() const { return member(leader.value).ledger().log().last().value; }
     /// Entries of this kind that the leader has applied.
@@ -374,6 +386,40 @@ TEST_CASE("agreement: the coordinator makes a receipt of the wait, once and not 
     world.move(world.leader, proposals);
     CHECK(world.applied<SelfFenceElapsed>() == 1);
     CHECK(world.fault() == "");
+}
+
+TEST_CASE("agreement: the wait counts from the youngest last grant of a majority") {
+    CondemnedWorld world;
+    const Proposals own = world.since_grant(1h);
+    CHECK_FALSE_MESSAGE(world.makes_receipt(own), "the coordinator alone is no majority");
+    world.move(world.lost, own);
+    CHECK_FALSE_MESSAGE(world.makes_receipt(own), "the condemned member does not count");
+    Proposals stale = own;
+    --stale.elapsed_since_grant[0].condemnation;
+    world.move(world.other, stale);
+    CHECK_FALSE_MESSAGE(world.makes_receipt(own), "that report names another condemnation");
+    world.move(world.other, world.since_grant(world.wait() - 1ns));
+    CHECK_FALSE_MESSAGE(world.makes_receipt(own), "the other voter has granted later");
+
+    world.move(world.other, world.since_grant(world.wait()));
+    CHECK_FALSE(world.makes_receipt(world.since_grant(world.wait() - 1ns)));
+    Proposals among_other_voters = own;
+    --among_other_voters.voters_settled;
+    CHECK_FALSE(world.makes_receipt(among_other_voters));
+    CHECK(world.makes_receipt(own));
+    CHECK(world.fault() == "");
+}
+
+TEST_CASE("agreement: a voter reports no last grant while its disk is behind") {
+    CondemnedWorld world;
+    const Proposals proposals = world.since_grant(1h);
+    world.weather.write_max = 200ms;
+    world.ask(world.leader, with_lease(world.state(world.leader.value), 29s));
+    REQUIRE(world.run_until(5s, [&] { return !world.member(world.other.value).is_durable(); }));
+    world.move(world.other, proposals);
+    CHECK_FALSE(world.makes_receipt(proposals));
+    world.move(world.other, proposals);
+    CHECK(world.makes_receipt(proposals));
 }
 
 TEST_CASE("agreement: no receipt is made where waiting proves nothing") {

@@ -163,12 +163,12 @@ TEST_SUITE("cli condemned text") {
 
     TEST_CASE("when its own reset will be a proof") {
         CHECK(remark("{}", waiting) ==
-              "condemned at 2026-11-22T09:59:53Z; safe at 2026-11-22T10:00:32.500000Z (in 32.5s)");
+              "condemned at 2026-11-22T09:59:53Z; safe by 2026-11-22T10:00:32.500000Z (in 32.5s)");
         CHECK(remark(R"({"held":true})", waiting) ==
-              "condemned at 2026-11-22T09:59:53Z, held; safe at 2026-11-22T10:00:32.500000Z (in "
+              "condemned at 2026-11-22T09:59:53Z, held; safe by 2026-11-22T10:00:32.500000Z (in "
               "32.5s)");
         CHECK(remark(R"({"receipt":"prayer"})", waiting) ==
-              "condemned at 2026-11-22T09:59:53Z; safe at 2026-11-22T10:00:32.500000Z (in 32.5s)");
+              "condemned at 2026-11-22T09:59:53Z; safe by 2026-11-22T10:00:32.500000Z (in 32.5s)");
     }
 
     TEST_CASE("nobody waits for what has been proven") {

@@ -423,7 +423,7 @@ TEST_CASE("sentences: what is said of terms and receipts") {
           "n3 resets itself within 4.5s of its last lease (software watchdog, not trusted as a "
           "proof)");
     CHECK(sentence(entry(SelfFenceElapsed{id(3), 1, 39600ms}), told.state) ==
-          "n3 has self-fenced: condemned for 39.6s, its lease and its watchdog have run out");
+          "n3 has self-fenced: not renewed for 39.6s, its lease and its watchdog have run out");
     CHECK(sentence(entry(NoVmsDeclared{id(3), 1}), told.state) == "n3 reports that it runs no VMs");
 }
 

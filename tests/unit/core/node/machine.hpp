@@ -106,6 +106,7 @@ class Machine {
     FixedVector<ElapsedProposal, members_max> elapsed() const {
         return moved_ ? moved_->elapsed : FixedVector<ElapsedProposal, members_max>{};
     }
+    bool proposes_since_grant() const { return moved_ && !moved_->elapsed_since_grant.empty(); }
     /// When the newest beat left that somebody has granted.
     ClockSample granted() const { return granted_; }
 

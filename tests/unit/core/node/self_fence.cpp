@@ -50,6 +50,45 @@ TEST_SUITE("core: self-fence") {
         }
     }
 
+    TEST_CASE("the wait from the last grant") {
+        Machine machine = leased();
+        LedgerView view = armed();
+        view.voters_settled = 3;
+        machine.tell(view);
+        machine.run(10s);
+        machine.third_speaks = machine.n2_hears_third = false;
+        const auto condemn = [&] {
+            view.condemned.push_back(third(Stage::committed, 8s));
+            view.condemned[0].reset_wait = 2s;
+            machine.tell(view);
+        };
+        Duration left{};
+        SUBCASE("it began before the condemnation") {
+            machine.run(3s);
+            condemn();
+            left = 5s;
+        }
+        SUBCASE("the watchdog's part follows the commit") {
+            machine.run(20s);
+            condemn();
+            left = 2s;
+        }
+        SUBCASE("a change of voters begins it anew") {
+            machine.run(3s);
+            view.voters_settled.reset();
+            condemn();
+            machine.run(6s);
+            CHECK_FALSE(machine.proposes_since_grant());
+            view.voters_settled = 20;
+            machine.tell(view);
+            left = 8s;
+        }
+        machine.run(left - 150ms);
+        CHECK_FALSE(machine.proposes_since_grant());
+        machine.run(450ms);
+        CHECK(machine.proposes_since_grant());
+    }
+
     TEST_CASE("the wait is by the slower clock") {
         struct Row {
             const char* why;
