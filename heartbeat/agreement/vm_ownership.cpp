@@ -79,7 +79,8 @@ void VmOwnership::report_if_due(Step& step, const ProgressReporter& reporter) {
     if (!std::exchange(had_coordinator_, has_coordinator) && has_coordinator) report_due_ = now;
     if (!hypervisor_ || now < report_due_) return;
     report_due_ = now + replica.settings.report_interval;
-    if (replica.status != Replica::Status::member) return;
+    // Its report would pass for one of the old machine, where a migrated guest may wait.
+    if (replica.status != Replica::Status::member || replica.is_on_another_machine()) return;
     if (now - hypervisor_updated_ > placement::report_age_max) hypervisor_->ready = false;
     const MemberId self = replica.self();
     const bool is_member = replica.state.member(self) != nullptr;
