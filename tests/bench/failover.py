@@ -81,7 +81,7 @@ def rely_on_watchdogs(lab: Lab) -> float:
     lab.write("n1", "wanted.toml", shown.replace('["strip"]', '["self"]'))
     lab.must("n1", "inquest", "config", "push", "/etc/inquest/wanted.toml")
     timing = tomllib.loads(shown)["timing"]
-    agreed = (seconds(timing[name]) for name in ("condemn_after", "lease", "watchdog"))
+    agreed = (seconds(timing[name]) for name in ("lease", "watchdog"))
     return sum(agreed) + START_SECONDS
 
 

@@ -59,6 +59,18 @@ TEST_CASE("moves: the progress says when the guest is paused for the last pages"
     CHECK(node.seen().why.ends_with("; the guest is paused for the last pages"));
 }
 
+TEST_CASE("moves: a move waits while the guest may still obey a stop, and says so") {
+    Source node;
+    node.say(Goal::stop, 4, 1h);
+    node.settle();
+    node.finish(VmAction::shut_down);
+    node.say(Goal::run, 4, 1h);
+    node.settle();
+    node.leave();
+    CHECK_FALSE(node.was(VmAction::move));
+    CHECK(node.seen().why == "its move waits, because the guest may still obey the earlier stop");
+}
+
 TEST_CASE("moves: a guest that was paused since the last listing stays paused") {
     Source node;
     node.move.request.is_live_only = true;
