@@ -1,3 +1,3 @@
 inquest_module(inquest_watchdog
-               USES inquest_config inquest_service inquest_threads inquest_wire
+               USES inquest_config inquest_files inquest_service inquest_threads inquest_wire
                LIBS fmt::fmt)

@@ -54,7 +54,7 @@ MAY_INCLUDE = {
     "service": ["base"],
     "store": ["ledger", "threads"],
     "threads": ["base"],
-    "watchdog": ["config", "service", "threads", "wire"],
+    "watchdog": ["config", "files", "service", "threads", "wire"],
     "web": ["config", "incidents", "service", "wire"],
     "wire": ["wire_beats", "wire_local"],  # a group without files of its own
     "wire_beats": ["core_node", "wire_bytes"],

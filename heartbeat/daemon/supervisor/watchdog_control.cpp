@@ -4,11 +4,11 @@
 #include "heartbeat/core/settings/text_format.hpp"
 #include "heartbeat/core/settings/watchdog_timing.hpp"
 #include "heartbeat/daemon/supervisor/holder.hpp"
-#include "heartbeat/daemon/supervisor/machine.hpp"
 #include "heartbeat/files/own_file.hpp"
 #include "heartbeat/service/local_socket.hpp"
 #include "heartbeat/watchdog/device.hpp"
 #include "heartbeat/watchdog/drivers.hpp"
+#include "heartbeat/watchdog/trust.hpp"
 #include "heartbeat/wire/local/guard_line.hpp"
 
 #include <fmt/format.h>
@@ -150,7 +150,7 @@ void WatchdogControl::accept(const wire::WatchdogIsOpen& open) {
     doubt_ = open.kind == WatchdogKind::software
                  ? "softdog depends on the kernel that it must reset"
              : shared ? "watchdog-mux times its clients by the wall clock"
-                      : why_no_reset_is_certain();
+                      : watchdog::why_no_reset_is_certain();
     const bool is_trusted = !doubt_ || !open.trusted_because.empty();
     watchdog_ = Watchdog{.kind = open.kind,
                          .trusted = is_trusted ? Trusted::yes : Trusted::no,

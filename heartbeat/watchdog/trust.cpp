@@ -1,4 +1,4 @@
-#include "heartbeat/daemon/supervisor/machine.hpp"
+#include "heartbeat/watchdog/trust.hpp"
 
 #include "heartbeat/files/reading.hpp"
 
@@ -6,7 +6,7 @@
 
 #include <system_error>
 
-namespace inquest::daemon {
+namespace inquest::watchdog {
 namespace {
 
 constexpr std::size_t cpuinfo_bytes = 64 * 1024;  ///< the first processor is enough
@@ -56,4 +56,4 @@ std::optional<std::string> why_no_reset_is_certain(const std::filesystem::path& 
     return why_suspendable(root);
 }
 
-}  // namespace inquest::daemon
+}  // namespace inquest::watchdog

@@ -1,5 +1,5 @@
 // Whether other nodes may rely on this machine's reset.
-#include "heartbeat/daemon/supervisor/machine.hpp"
+#include "heartbeat/watchdog/trust.hpp"
 
 #include "tests/unit/reboot_reason/files.hpp"
 
@@ -9,7 +9,7 @@
 #include <fstream>
 #include <string>
 
-namespace inquest::daemon::machine_test {
+namespace inquest::watchdog::trust_test {
 namespace {
 
 /// A physical machine whose kernel cannot suspend it.
@@ -56,4 +56,4 @@ TEST_SUITE("certain reset") {
     }
 }
 
-}  // namespace inquest::daemon::machine_test
+}  // namespace inquest::watchdog::trust_test
