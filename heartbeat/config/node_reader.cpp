@@ -235,7 +235,8 @@ class NodeReader {
         }
     }
 
-    /// Only within the cluster's timings does a watchdog prove anything.
+    /// A device is set by the cluster's timings. watchdog-mux cannot be set: its node commits the
+    /// longer time, and the others wait that long for this node only.
     void check_watchdog(const Section& section, const WatchdogConfig& read) {
         if (cluster_ == Cluster::absent) return;
         const Duration allowed = config_.cluster.timing.watchdog;
@@ -251,9 +252,13 @@ class NodeReader {
                                  "): it would reset a node whose daemon is excused",
                              is_mux ? "set restart_grace in cluster.toml lower"
                                     : "set `watchdog` in cluster.toml higher, or reset_time lower");
-        if (within && *within <= allowed) return;
-        const std::string least =
-            duration_text(within ? *within : inquest::reset_within(1s, read.reset_time));
+        if (within && *within > reset_within_max)
+            section.complain(*section.value().find("device"), "device",
+                             "resets this node only after " + text(*within) +
+                                 ", and the limit is " + text(reset_within_max),
+                             "check client_timeout, device_timeout and reset_time");
+        if (within) return;
+        const std::string least = duration_text(inquest::reset_within(1s, read.reset_time));
         section.complain(*section.value().find("device"), "device",
                          "cannot reset this node within " + text(allowed) +
                              " of its last lease, as `watchdog` of cluster.toml asks: it needs " +

@@ -190,7 +190,16 @@ TEST_SUITE("config watchdog") {
         }
     }
 
-    TEST_CASE("a watchdog that is later than the cluster allows is refused") {
+    TEST_CASE("watchdog-mux may be later than the cluster's devices, up to an hour") {
+        const std::string cluster = cluster_toml("watchdog = \"10s\"\n");
+        CHECK(complaints(node_toml(mux), cluster) == "");
+        const std::string slow = mux + "client_timeout = \"1789s\"\nreset_time = ";
+        CHECK(complaints(node_toml(slow + "\"2s\"\n"), cluster) == "");
+        CHECK(complaints(node_toml(slow + "\"3s\"\n"), cluster)
+                  .starts_with("node.toml:3: watchdog.device: resets this node only after 1h"));
+    }
+
+    TEST_CASE("a device that is later than the cluster allows is refused") {
         struct Row {
             std::string why;
             std::string written;
@@ -198,11 +207,6 @@ TEST_SUITE("config watchdog") {
             Duration least;        ///< that would do
         };
         const Row rows[] = {
-            {"watchdog-mux feeds on for a minute", mux, "10s", 141s},
-            {"a second short", mux, "140s", 141s},
-            {"half of one, twice", mux + "client_timeout = \"60.5s\"\n", "141s", 142s},
-            {"slower to reset", mux + "reset_time = \"1.5s\"\n", "141s", 141500ms},
-            {"its device counts longer", mux + "device_timeout = \"11s\"\n", "141s", 143s},
             {"no whole second is left to a device", device + "reset_time = \"4s\"\n", "5s", 6s},
             {"almost one is", device + "reset_time = \"3001ms\"\n", "5s", 5001ms},
             {"the reset takes it all", device + "reset_time = \"10s\"\n", "10s", 12s},
