@@ -25,9 +25,6 @@ namespace {
 
 using namespace std::chrono_literals;
 
-/// What softdog calls itself: a timer of the kernel that it is to reset.
-constexpr std::string_view software_identity = "Software Watchdog";
-
 tl::unexpected<std::string> device_failure(const std::string& path, const char* what,
                                            std::string_view remedy) {
     return tl::unexpected(fmt::format("{}: {}: {}: {}", path, what, std::strerror(errno), remedy));
@@ -109,7 +106,7 @@ tl::expected<WatchdogDevice, std::string> open_device(const wire::OpenWatchdog& 
         return failure;
     }
     const WatchdogKind kind =
-        identity == software_identity ? WatchdogKind::software : WatchdogKind::hardware;
+        identity == softdog_identity ? WatchdogKind::software : WatchdogKind::hardware;
     return WatchdogDevice{std::move(fd), news(order, kind, timeout, identity)};
 }
 

@@ -11,6 +11,8 @@ namespace inquest::watchdog {
 
 /// ipmi_watchdog starts its timer at the first feed, and each feed waits for the BMC.
 inline constexpr std::string_view ipmi_identity = "IPMI";
+/// A timer of the kernel that it is to reset.
+inline constexpr std::string_view softdog_identity = "Software Watchdog";
 
 /// Returns the reason and the remedy, or an empty text for a fit driver. `options`: its WDIOF_
 /// flags. `ipmi_action`: the parameter `action` of the module ipmi_watchdog.

@@ -1,6 +1,7 @@
 #include "heartbeat/watchdog/trust.hpp"
 
 #include "heartbeat/files/reading.hpp"
+#include "heartbeat/watchdog/drivers.hpp"
 
 #include <fmt/format.h>
 
@@ -54,6 +55,29 @@ std::optional<std::string> why_suspendable(const std::filesystem::path& root) {
 std::optional<std::string> why_no_reset_is_certain(const std::filesystem::path& root) {
     if (auto pausable = why_pausable(root)) return pausable;
     return why_suspendable(root);
+}
+
+std::optional<std::string> doubt_about(WatchdogKind kind, const std::filesystem::path& root) {
+    switch (kind) {
+        case WatchdogKind::software: return "softdog depends on the kernel that it must reset";
+        case WatchdogKind::shared: return "watchdog-mux times its clients by the wall clock";
+        case WatchdogKind::hardware: break;
+    }
+    return why_no_reset_is_certain(root);
+}
+
+bool can_be_paused(const std::filesystem::path& root) { return why_pausable(root).has_value(); }
+
+WatchdogKind expected_kind(const config::WatchdogConfig& watchdog) {
+    if (watchdog.door == WatchdogDoor::mux) return WatchdogKind::shared;
+    return watchdog.path.ends_with(softdog_identity) ? WatchdogKind::software
+                                                     : WatchdogKind::hardware;
+}
+
+Trusted expected_trust(const config::WatchdogConfig& watchdog, const std::filesystem::path& root) {
+    const bool is_trusted =
+        !watchdog.trusted_because.empty() || !doubt_about(expected_kind(watchdog), root);
+    return is_trusted ? Trusted::yes : Trusted::no;
 }
 
 }  // namespace inquest::watchdog

@@ -1,5 +1,9 @@
-// What this machine is, as far as it matters to a watchdog.
+// Whether other nodes may rely on this machine's reset. Tests put `root` in front of /proc, /sys
+// and /etc.
 #pragma once
+
+#include "heartbeat/config/host_config.hpp"
+#include "heartbeat/core/settings/self_fencing.hpp"
 
 #include <filesystem>
 #include <optional>
@@ -7,9 +11,21 @@
 
 namespace inquest::watchdog {
 
-/// Why other nodes must not rely on this machine to reset itself, as a phrase; nothing if they may.
-/// If the machine can be paused together with its watchdog, its guests run on afterwards.
-/// A file that cannot be read is such a reason. Tests put `root` in front of /proc, /sys and /etc.
+/// Why they must not, as a phrase; nothing if they may. If the machine can be paused together with
+/// its watchdog, its guests run on afterwards. A file that cannot be read is such a reason.
 std::optional<std::string> why_no_reset_is_certain(const std::filesystem::path& root = "/");
+
+/// The same for a watchdog of this kind on this machine. `trusted_because` overrules it.
+std::optional<std::string> doubt_about(WatchdogKind kind, const std::filesystem::path& root = "/");
+
+/// True for a virtual machine, and for one that may be.
+bool can_be_paused(const std::filesystem::path& root = "/");
+
+/// By its name alone, without opening it: softdog behind a device file passes for hardware.
+WatchdogKind expected_kind(const config::WatchdogConfig& watchdog);
+
+/// What the node will commit once it has opened that watchdog.
+Trusted expected_trust(const config::WatchdogConfig& watchdog,
+                       const std::filesystem::path& root = "/");
 
 }  // namespace inquest::watchdog

@@ -146,11 +146,7 @@ std::optional<WatchdogOpened> WatchdogControl::take_opened() {
 void WatchdogControl::accept(const wire::WatchdogIsOpen& open) {
     opened_ = open;
     if (open.identity == watchdog::ipmi_identity && !feeder_) start_feeder();
-    const bool shared = open.kind == WatchdogKind::shared;
-    doubt_ = open.kind == WatchdogKind::software
-                 ? "softdog depends on the kernel that it must reset"
-             : shared ? "watchdog-mux times its clients by the wall clock"
-                      : watchdog::why_no_reset_is_certain();
+    doubt_ = watchdog::doubt_about(open.kind);
     const bool is_trusted = !doubt_ || !open.trusted_because.empty();
     watchdog_ = Watchdog{.kind = open.kind,
                          .trusted = is_trusted ? Trusted::yes : Trusted::no,

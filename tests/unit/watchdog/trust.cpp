@@ -45,7 +45,21 @@ TEST_SUITE("certain reset") {
         CHECK(root.doubts("is a virtual machine"));
     }
 
-    TEST_CASE("nor is one whose files cannot be read") {
+    TEST_CASE("node.toml tells whether a watchdog will be trusted") {
+        const Root root;
+        const auto is_trusted = [&](const config::WatchdogConfig& watchdog) {
+            return expected_trust(watchdog, root.folder.path()) == Trusted::yes;
+        };
+        CHECK(is_trusted({.path = "identity:iTCO_wdt"}));
+        CHECK_FALSE(is_trusted({.path = "identity:Software Watchdog"}));
+        CHECK_FALSE(is_trusted({.door = WatchdogDoor::mux}));
+        CHECK(is_trusted({.door = WatchdogDoor::mux, .trusted_because = "tested"}));
+        root.write("sys/power/state", "freeze mem\n");
+        CHECK_FALSE(is_trusted({.path = "identity:iTCO_wdt"}));
+        CHECK_FALSE(can_be_paused(root.folder.path()));
+    }
+
+    TEST_CASE("a machine is not trusted if its files cannot be read") {
         const Root root;
         root.link("sys/power/state", "state");
         CHECK(root.doubts("sys/power/state cannot be read"));
