@@ -5,6 +5,7 @@
 #include "heartbeat/cli/client/conversation.hpp"
 #include "heartbeat/cli/client/event_reading.hpp"
 #include "heartbeat/cli/client/terminal.hpp"
+#include "heartbeat/cli/commands/bmc_loss.hpp"
 #include "heartbeat/cli/commands/bmc_port.hpp"
 #include "heartbeat/cli/commands/ceph_host.hpp"
 #include "heartbeat/cli/commands/host_checks.hpp"
@@ -172,13 +173,15 @@ void add_subnet_managers(const Command& command, Json& checks) {
     for (const Json& check : subnet_manager_checks(*paths, saquery)) checks.push_back(check);
 }
 
-void add_false_power_offs(const Command& command, Json& checks) {
+void add_fence_device_checks(const Command& command, Json& checks) {
     const auto host = config::read_folder(command.etc);
     if (!host || host->cluster.devices.empty()) return;
     const Or<Json> status = ask(command, {.verb = wire::Verb::status});
     if (!status) return;
     for (const FalsePowerOff& one : false_power_offs(*status, host->cluster.devices))
         checks.push_back(doctor_check("fencing of " + one.node, "warning", one.what, one.remedy));
+    for (const BmcLossWarning& one : bmc_loss_warnings(*host, *status))
+        checks.push_back(doctor_check("power cut", "warning", one.what, one.remedy));
 }
 
 /// The local checks, then the daemon's; where it cannot be asked, that is a check that failed.
@@ -193,7 +196,7 @@ wire::Exit run_doctor(const Command& command) {
     if (reply) {
         for (const Json& check : list_of(*reply, "checks")) report["checks"].push_back(check);
         for (const char* counts : {"refused", "bus"}) report[counts] = object_of(*reply, counts);
-        add_false_power_offs(command, report["checks"]);
+        add_fence_device_checks(command, report["checks"]);
         add_switches(command, report["checks"]);
         add_subnet_managers(command, report["checks"]);
         add_ceph_checks(command, report["checks"]);

@@ -6,6 +6,7 @@
 #include "heartbeat/cli/client/catching_up.hpp"
 #include "heartbeat/cli/client/confirming.hpp"
 #include "heartbeat/cli/client/terminal.hpp"
+#include "heartbeat/cli/commands/bmc_loss.hpp"
 #include "heartbeat/cli/commands/fence_retry.hpp"
 #include "heartbeat/cli/commands/life.hpp"
 #include "heartbeat/cli/commands/vm_drain.hpp"
@@ -13,6 +14,7 @@
 #include "heartbeat/cli/text/move_text.hpp"
 #include "heartbeat/cli/text/status_text.hpp"
 #include "heartbeat/config/fence_objections.hpp"
+#include "heartbeat/config/files.hpp"
 #include "heartbeat/files/own_file.hpp"
 
 #include <fmt/format.h>
@@ -58,6 +60,20 @@ std::optional<std::string> unfenceable(const Or<ClusterState>& state, const Json
         say("warning: " + why + "\n");
     }
     return std::nullopt;
+}
+
+/// Follows the arming, because only then do the other nodes open and report their watchdogs.
+void warn_of_bmc_loss(const Command& command) {
+    const auto host = config::read_folder(command.etc);
+    if (!host || host->cluster.devices.empty()) return;
+    Waiting patience("3s");
+    Or<Json> status = ask(command, {.verb = wire::Verb::status});
+    while (status && awaits_watchdogs(*host, *status) &&
+           patience.goes_on("the nodes to open their watchdogs"))
+        status = ask(command, {.verb = wire::Verb::status});
+    if (!status) return;
+    for (const BmcLossWarning& one : bmc_loss_warnings(*host, *status))
+        say(paragraph("warning: ", one.what + "; " + one.remedy, screen_here().width));
 }
 
 /// The nodes that would still stop their VMs without a lease, by this node's state.
@@ -136,9 +152,12 @@ wire::Exit run_armed(const Command& command) {
         if (list_of(*status, "fence").empty())
             say("Note: there is no fence device, so only a trusted watchdog or a person proves a "
                 "lost node off.\n");
-        return report(command, agree(command, wire::ArmChange{Armed::yes}, what, waiting), state,
-                      ": it fences a lost node, and starts its VMs elsewhere.\n"
-                      "Each node opens its watchdog with its next lease; see `inquest doctor`.");
+        const wire::Exit exit =
+            report(command, agree(command, wire::ArmChange{Armed::yes}, what, waiting), state,
+                   ": it fences a lost node, and starts its VMs elsewhere.\n"
+                   "Each node opens its watchdog with its next lease; see `inquest doctor`.");
+        if (exit == wire::Exit::healthy) warn_of_bmc_loss(command);
+        return exit;
     }
     const Or<Agreed> agreed = agree(command, wire::ArmChange{Armed::no}, what, waiting);
     return agreed ? report_disarmed(command, *agreed) : refused(agreed.error());
