@@ -40,6 +40,7 @@
               bmc.address = "{{ bmc_address }}"
               bmc.user = {{ bmc_user | to_json }}
               bmc.password = {{ bmc_password | to_json }}
+              forbid_sleep = true
               arm = true
           no_log: true
 

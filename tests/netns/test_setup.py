@@ -67,7 +67,7 @@ def bmcs(lab: Lab) -> Iterator[dict[str, str]]:
         all_bmcs = {}
         for port, node in enumerate(record.plan.node_names(), start=9601):
             power.launch(record, node, "inquest-fenced", "/var/log/fenced.log")
-            # The lab's nodes share this machine's watchdogs, and must not be offered one.
+            # Otherwise the wizard would load softdog into this machine's kernel.
             lab.must(node, "touch", "/run/watchdog-mux.sock")
             all_bmcs[node] = stack.enter_context(Bmc(address(lab, "n1"), port, enter=enter))
         yield {node: f"{bmc.address}:{bmc.port}" for node, bmc in all_bmcs.items()}

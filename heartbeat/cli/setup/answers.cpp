@@ -72,6 +72,8 @@ constexpr Key keys[] = {
     {"timing",
      {[](Text text) { return text == "default" || text == "slow"; }, "answer default or slow"}},
     {"watchdog", any_text},
+    {"trust_watchdog", yes_or_no},
+    {"forbid_sleep", yes_or_no},
     {"bmc.address", {is_bmc_address, "give HOST, HOST:PORT, or none"}},
     {"bmc.user", any_text},
     {"bmc.password", any_text},

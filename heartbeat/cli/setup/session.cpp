@@ -44,6 +44,14 @@ config::HostConfig Session::host() const {
     return std::move(*read);
 }
 
+std::string Session::node_text() const { return config::read_texts(command.etc).node.value_or(""); }
+
+config::HostConfig Session::host_with(const std::string& node_toml) const {
+    auto read = config::read({node_toml, config::render(state())});
+    if (!read) stop(to_string(read.error().front()), "");
+    return std::move(*read);
+}
+
 void write(const std::filesystem::path& file, const std::string& text, files::Readers readers) {
     if (const auto problem = files::write_own_file(file, text, readers)) stop(problem->message, "");
     tell("Wrote " + file.string() + ".");

@@ -33,6 +33,9 @@ class Session : public Dialogue {
     ClusterState state() const;
     /// The node's files.
     config::HostConfig host() const;
+    std::string node_text() const;
+    /// The agreed state, which cluster.toml follows a moment later, with this text of node.toml.
+    config::HostConfig host_with(const std::string& node_toml) const;
 
     Command command;
 

@@ -1,5 +1,6 @@
 // Lists what the cluster lacks for a failover, arms it, and guards the first VMs.
 #include "heartbeat/cli/client/waiting.hpp"
+#include "heartbeat/cli/commands/bmc_loss.hpp"
 #include "heartbeat/cli/commands/fence_retry.hpp"
 #include "heartbeat/cli/setup/proxmox_hints.hpp"
 #include "heartbeat/cli/setup/steps.hpp"
@@ -36,7 +37,7 @@ Gaps design_gaps(const ClusterState& state, const config::HostConfig& host) {
         else if (member.role != Role::witness &&
                  std::none_of(levels.begin(), levels.end(), has_device))
             gaps.push_back("a fence device for " + member.name +
-                           ": without one, failover needs its hardware watchdog");
+                           ": without one, failover needs a trusted watchdog");
         else if (lacks_ceph_key(state, member.id))
             gaps.push_back("Ceph's key on " + member.name + ": run `inquest setup` there");
     }
@@ -73,6 +74,15 @@ Gaps health_gaps(const Session& session) {
                            text_of(room, "trouble"));
     }
     return gaps;
+}
+
+/// These are no gaps: an armed cluster still survives all other faults. Returns whether it warned.
+bool warn_of_power_cuts(const Session& session) {
+    const auto warnings = bmc_loss_warnings(session.host_with(session.node_text()),
+                                            session.report(wire::Verb::status));
+    for (const BmcLossWarning& one : warnings)
+        tell("Warning: " + one.what + "; " + one.remedy + ".");
+    return !warnings.empty();
 }
 
 bool may_own_vms(const Session& session) {
@@ -131,6 +141,7 @@ bool offer_arming(const Session& session) {
     while (!passing.empty() && waiting.goes_on(passing.front())) passing = health_gaps(session);
     gaps.insert(gaps.end(), passing.begin(), passing.end());
     for (const std::string& gap : gaps) tell("Missing: " + gap + ".");
+    const bool has_warned = warn_of_power_cuts(session);
     if (state.armed == Armed::yes) {
         tell("The cluster is armed.");
         return true;
@@ -140,7 +151,7 @@ bool offer_arming(const Session& session) {
         return false;
     }
     set_up_placement(session);
-    tell(std::string(gaps.empty() ? "Nothing is missing. " : "") +
+    tell(std::string(gaps.empty() && !has_warned ? "Nothing is missing. " : "") +
          "An armed cluster fences a lost node, and restarts its guarded VMs elsewhere.");
     if (!session.confirms({"arm", "Arm the cluster now?",
                            gaps.empty() && !session.is_scripted() ? "yes" : "no"})) {

@@ -1,4 +1,5 @@
 // Makes this node's BMC a fence device, and tests the BMCs. It only asks for the power state.
+#include "heartbeat/cli/commands/bmc_loss.hpp"
 #include "heartbeat/cli/commands/bmc_port.hpp"
 #include "heartbeat/cli/setup/bmc_login.hpp"
 #include "heartbeat/cli/setup/hardware.hpp"
@@ -10,6 +11,7 @@
 #include "heartbeat/core/cluster/vm_rules.hpp"
 #include "heartbeat/core/settings/fence_text.hpp"
 #include "heartbeat/files/own_file.hpp"
+#include "heartbeat/watchdog/trust.hpp"
 
 #include <tl/expected.hpp>
 
@@ -376,6 +378,43 @@ std::vector<FenceLevel> recommended_levels(const ClusterState& state, const Agre
     return levels;
 }
 
+/// For a node that has only its BMC, although its watchdog counts by now.
+bool adds_self(const Session& session, const ClusterState& state, const AgreedMember& self,
+               const FenceTopology& plan) {
+    if (!depends_on_bmc(plan, state.devices, Trusted::yes) ||
+        plan.levels.size() >= fence_levels_max || owns_one_that_keeps_running(state, self.id))
+        return false;
+    tell("Every fencing level of this node needs its BMC, which a power cut takes away too.");
+    return session.confirms({"trust_watchdog", "Rely on the watchdog as the last level?",
+                             session.is_scripted() ? "no" : "yes"});
+}
+
+/// Nothing: the node has no watchdog, or is another one and has not opened it.
+std::optional<Trusted> known_trust(const Session& session, const AgreedMember& member) {
+    if (member.self_fencing) return member.self_fencing->watchdog.trusted;
+    const config::HostConfig host = session.host();
+    if (member.id != host.self || !host.watchdog) return std::nullopt;
+    return watchdog::expected_trust(*host.watchdog);
+}
+
+void set_levels_of(const Session& session, const ClusterState& state, const AgreedMember& member) {
+    const std::optional<Trusted> trust = known_trust(session, member);
+    FenceTopology plan = member.fence;
+    plan.levels = recommended_levels(state, member);
+    if (member.id == session.host().self && trust == Trusted::yes &&
+        adds_self(session, state, member, plan))
+        plan.levels.push_back({{.kind = FenceMethod::Kind::self_fencing}});
+    if (plan == member.fence) return;
+    // The ledger refuses `self` once an untrusted watchdog is open. Until then the level stays, and
+    // counts as soon as the watchdog is trusted.
+    if (trust == Trusted::no && (member.self_fencing || state.armed == Armed::yes))
+        std::erase_if(plan.levels, has_self_fencing);
+    session.change(FencePlanSet{member.id, plan});
+    const bool is_void = trust == Trusted::no && std::ranges::any_of(plan.levels, has_self_fencing);
+    tell("The other nodes fence " + member.name + " by " + describe(plan) + "." +
+         (is_void ? " The level self does not count while its watchdog is not trusted." : ""));
+}
+
 }  // namespace
 
 std::vector<MemberId> all_but_witnesses(const ClusterState& state) {
@@ -426,13 +465,9 @@ void set_fence_levels(const Session& session) {
     const ClusterState state = session.state();
     if (state.members.size() < 2) return;
     for (const AgreedMember& member : state.members) {
-        FenceTopology plan = member.fence;
-        plan.levels = recommended_levels(state, member);
         // The first node's wizard may have ended before it had another node.
-        if (plan == member.fence || (member.id != session.host().self && state.armed == Armed::yes))
-            continue;
-        session.change(FencePlanSet{member.id, plan});
-        tell("The other nodes fence " + member.name + " by " + describe(plan) + ".");
+        if (member.id == session.host().self || state.armed == Armed::no)
+            set_levels_of(session, state, member);
     }
 }
 

@@ -3,60 +3,120 @@
 #include "heartbeat/cli/client/daemon_process.hpp"
 #include "heartbeat/cli/setup/hardware.hpp"
 #include "heartbeat/cli/setup/steps.hpp"
+#include "heartbeat/cli/setup/watchdog_choice.hpp"
 #include "heartbeat/config/files.hpp"
 #include "heartbeat/core/settings/text_format.hpp"
 #include "heartbeat/service/program_output.hpp"
-#include "heartbeat/watchdog/listing.hpp"
+#include "heartbeat/watchdog/trust.hpp"
 
 #include <algorithm>
-#include <filesystem>
 #include <string>
-#include <vector>
 
 namespace inquest::cli::setup {
 namespace {
 
 using namespace std::chrono_literals;
 
-constexpr const char* softdog_identity = "Software Watchdog";
-/// watchdog-mux waits 60 s for a client and then 10 s for its device; each may pass twice.
-constexpr Duration mux_reset_within = 141s;
+constexpr const char* trust_line =
+    "trusted_because = \"accepted in inquest setup; Proxmox VE's HA relies on it too\"\n";
+/// What the wizard of release 0.3 set `timing.watchdog` to, for watchdog-mux.
+constexpr Duration raised_for_mux = 141s;
 
-struct WatchdogChoice {
-    std::string name;
-    std::string device;    ///< for node.toml
-    std::string module{};  ///< that has to be loaded
-};
-
-/// The best one comes first.
-std::vector<WatchdogChoice> watchdog_choices() {
-    if (std::filesystem::exists("/run/watchdog-mux.sock"))
-        return {{"watchdog-mux", "watchdog-mux"}};
-    const std::string prefix(config::identity_prefix);
-    const std::vector<watchdog::Listed> listed = watchdog::listed();
-    std::vector<WatchdogChoice> choices;
-    for (const watchdog::Listed& one : listed) {
-        if (one.identity != softdog_identity)
-            choices.push_back({one.identity, prefix + one.identity});
+/// inquestd stops first: a wizard that is interrupted leaves none running with the old file.
+void restart_with(const Session& session, const std::string& text) {
+    Waiting waiting(session.command.life.timeout);
+    must(stop_daemon(folders(session.command), waiting, AtBoot::starts));
+    write(session.command.etc / "node.toml", text, files::Readers::everybody);
+    must(start_daemon(folders(session.command), waiting));
+    while (text_of(session.report(wire::Verb::status), "coordinator").empty()) {
+        if (!waiting.goes_on("a coordinator"))
+            stop("the cluster has no coordinator", "see `inquest status`");
     }
-    // This driver takes /dev/watchdog, which is free only where no other driver is loaded.
-    if (listed.empty() && std::filesystem::exists("/dev/ipmi0"))
-        choices.push_back({"IPMI", "/dev/watchdog", "ipmi_watchdog"});
-    choices.push_back({"softdog", prefix + softdog_identity, "softdog"});
-    return choices;
 }
 
-void prepare_watchdog(const Session& session, const WatchdogChoice& choice) {
-    if (!choice.module.empty()) {
-        if (!service::succeeds({"modprobe", choice.module}))
-            stop("the driver " + choice.module + " does not load", "choose another watchdog");
-        write("/etc/modules-load.d/inquest.conf", choice.module + "\n", files::Readers::everybody);
-    }
-    Timing timing = session.state().timing;
-    if (choice.device != "watchdog-mux" || timing.watchdog >= mux_reset_within) return;
-    timing.watchdog = mux_reset_within;
-    tell("Setting timing.watchdog to 141s, which watchdog-mux needs.");
-    session.change(TimingSet{timing});
+bool is_untrusted_mux(const config::WatchdogConfig& chosen) {
+    return chosen.door == WatchdogDoor::mux && chosen.trusted_because.empty();
+}
+
+/// True if only the machine's ability to sleep keeps its watchdog from counting.
+bool may_oversleep(const config::WatchdogConfig& chosen) {
+    return watchdog::expected_kind(chosen) == WatchdogKind::hardware &&
+           watchdog::expected_trust(chosen) == Trusted::no && !watchdog::can_be_paused();
+}
+
+bool trusts_mux(const Session& session, const config::HostConfig& host) {
+    const Timing& timing = host.cluster.timing;
+    const Duration wait = timing.lease + *config::reset_within(*host.watchdog, timing);
+    tell("If you trust watchdog-mux, the other nodes take this node for reset after about " +
+         format_duration(wait) +
+         " of silence, and start its VMs even if no BMC answers. Proxmox VE's own HA relies on it "
+         "in the same way.");
+    tell(
+        "The risk is a late reset. The mux counts by the wall clock, and usually feeds softdog, "
+        "which stands still with the kernel. If the clock is set back, or the host freezes and "
+        "resumes, a VM may run twice and damage its disks.");
+    if (session.confirms(
+            {"trust_watchdog", "Trust watchdog-mux?", session.is_scripted() ? "no" : "yes"}))
+        return true;
+    tell("Only a fence device or `inquest confirm-off` lets the VMs of this node fail over.");
+    return false;
+}
+
+bool forbids_sleep(const Session& session) {
+    tell(
+        "This machine can be suspended, which stops its watchdog too. The other nodes rely on the "
+        "watchdog only after `systemctl mask sleep.target`.");
+    if (!session.confirms(
+            {"forbid_sleep", "Mask sleep.target now?", session.is_scripted() ? "no" : "yes"}))
+        return false;
+    if (!service::succeeds({"systemctl", "mask", "sleep.target"}))
+        stop("sleep.target cannot be masked", "see the message of systemctl above");
+    return true;
+}
+
+void add_watchdog(const Session& session) {
+    heading("Watchdog");
+    tell(
+        "A watchdog resets this node if it runs guarded VMs and loses the cluster. It stays off "
+        "until the cluster is armed. Without one, no guarded VM runs here.");
+    const std::string device = ask_watchdog_device(session);
+    if (device.empty()) return;
+    std::string text = session.node_text() + "\n[watchdog]\ndevice = " + line(device) + "\n";
+    const config::HostConfig host = session.host_with(text);
+    if (is_untrusted_mux(*host.watchdog) && trusts_mux(session, host)) text += trust_line;
+    if (may_oversleep(*host.watchdog)) forbids_sleep(session);
+    if (host.watchdog->door != WatchdogDoor::mux && host.cluster.timing.watchdog == raised_for_mux)
+        tell(
+            "This cluster has timing.watchdog = 141s, which slows this watchdog down and which "
+            "watchdog-mux no longer needs. See docs/guides/proxmox.md for how to lower it.");
+    restart_with(session, text);
+}
+
+/// node.toml with the reason below its line `[watchdog]`.
+std::string with_trust(const Session& session) {
+    const std::string header = "\n[watchdog]";
+    std::string text = session.node_text();
+    const std::size_t line_end = text.find('\n', std::min(text.find(header), text.size()) + 1);
+    if (line_end != std::string::npos) text.insert(line_end + 1, trust_line);
+    const auto read = config::read({text, config::render(session.state())});
+    if (!read || is_untrusted_mux(*read->watchdog))
+        stop("the wizard cannot edit this node.toml", "set `watchdog.trusted_because` there");
+    return text;
+}
+
+/// For a watchdog that node.toml names already, and that does not count.
+void offer_trust(const Session& session, const config::HostConfig& host) {
+    const bool is_mux = is_untrusted_mux(*host.watchdog);
+    if (!is_mux && !may_oversleep(*host.watchdog)) return;
+    heading("Watchdog");
+    if (!(is_mux ? trusts_mux(session, host) : forbids_sleep(session))) return;
+    const std::string text = is_mux ? with_trust(session) : session.node_text();
+    if (!flag_of(object_of(session.report(wire::Verb::status), "watchdog"), "open"))
+        return restart_with(session, text);
+    if (is_mux) write(session.command.etc / "node.toml", text, files::Readers::everybody);
+    tell(
+        "The watchdog is open, so it counts only from the next boot. Reboot this node in "
+        "maintenance mode, then run `inquest setup` again.");
 }
 
 }  // namespace
@@ -82,41 +142,11 @@ void choose_timing(const Session& session) {
 }
 
 void choose_watchdog(const Session& session) {
-    if (session.host().watchdog) return;
-    heading("Watchdog");
-    tell(
-        "A watchdog resets this node if it runs guarded VMs and loses the cluster. It stays off "
-        "until the cluster is armed. Without one, no guarded VM runs here.");
-    std::vector<WatchdogChoice> choices = watchdog_choices();
-    choices.push_back({"none", ""});
-    std::vector<std::string> names;
-    for (const WatchdogChoice& choice : choices) names.push_back(choice.name);
-    const auto place_of = [&](const std::string& name) {
-        return static_cast<std::size_t>(std::find(names.begin(), names.end(), name) -
-                                        names.begin());
-    };
-    tell("Choices: " + join(names, ", "));
-    const WatchdogChoice& choice =
-        choices[place_of(session.ask({"watchdog", "Watchdog", names.front(),
-                                      [&](const std::string& name) -> std::optional<Error> {
-                                          if (place_of(name) < names.size()) return std::nullopt;
-                                          return Error{"choose from " + join(names, ", ")};
-                                      }}))];
-    if (choice.device.empty()) return;
-    prepare_watchdog(session, choice);
-    const std::string text = config::read_texts(session.command.etc).node.value_or("") +
-                             "\n[watchdog]\ndevice = " + line(choice.device) + "\n";
-    if (const auto read = config::read({text, config::render(session.state())}); !read)
-        stop(to_string(read.error().front()), "");
-    // inquestd stops first: a wizard that is interrupted leaves none running with the old file.
-    Waiting waiting(session.command.life.timeout);
-    must(stop_daemon(folders(session.command), waiting, AtBoot::starts));
-    write(session.command.etc / "node.toml", text, files::Readers::everybody);
-    must(start_daemon(folders(session.command), waiting));
-    while (text_of(session.report(wire::Verb::status), "coordinator").empty()) {
-        if (!waiting.goes_on("a coordinator"))
-            stop("the cluster has no coordinator", "see `inquest status`");
-    }
+    const config::HostConfig host = session.host();
+    if (host.watchdog)
+        offer_trust(session, host);
+    else
+        add_watchdog(session);
 }
 
 }  // namespace inquest::cli::setup

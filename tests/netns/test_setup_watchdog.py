@@ -1,0 +1,131 @@
+"""The watchdog that `inquest setup` chooses beside watchdog-mux, and whether it counts."""
+
+from __future__ import annotations
+
+import contextlib
+import tomllib
+
+import power
+from check import ask, eventually, expect, needs, status
+from laboratory import Lab
+from test_setup import PASSWORD, at_terminal, bmcs, scripted
+from watchdog import Mux
+
+DROP_IN = "/etc/systemd/system/inquestd.service.d/watchdog.conf"
+# Not a virtual machine, for which the wizard proposes other timings and watchdogs.
+SERVER = """
+mount -t tmpfs tmpfs /usr/local/sbin; ln -s /bin/true /usr/local/sbin/systemd-detect-virt
+echo 'flags : fpu' >/run/cpuinfo; mount --bind /run/cpuinfo /proc/cpuinfo
+"""
+# An Intel board that can sleep. Its driver finds the timer once /run/enabled exists.
+BOARD = """
+for folder in power class bus; do mount -t tmpfs tmpfs /sys/$folder; done
+echo 'freeze mem' >/sys/power/state; touch /run/watchdog-mux.sock
+mkdir -p /sys/class/watchdog/watchdog0 /sys/bus/platform/devices/tco /etc/systemd/system
+echo 'Software Watchdog' >/sys/class/watchdog/watchdog0/identity
+echo platform:iTCO_wdt >/sys/bus/platform/devices/tco/modalias
+cd /usr/local/sbin
+cat >modprobe <<'END'
+#!/bin/sh
+[ -e /run/enabled ] || exit 0
+mkdir /sys/class/watchdog/watchdog1; echo $1 >/sys/class/watchdog/watchdog1/identity
+END
+cat >systemctl <<'END'
+#!/bin/sh
+[ $1 != mask ] || ln -s /dev/null /etc/systemd/system/$2
+END
+chmod +x modprobe systemctl
+"""
+
+
+def watchdog_of(lab: Lab, node: str) -> dict[str, str]:
+    return dict(tomllib.loads(lab.must(node, "cat", "/etc/inquest/node.toml").out)["watchdog"])
+
+
+def levels_of(lab: Lab, node: str) -> list[str]:
+    agreed = tomllib.loads(lab.must(node, "inquest", "config", "show").out)
+    return list(next(one for one in agreed["node"] if one["name"] == node)["fence"]["levels"])
+
+
+def terms_of(lab: Lab, node: str) -> tuple[bool, int]:
+    terms = eventually(lambda: status(lab, node)["terms"], f"{node} commits its times")
+    return terms["trusted"], terms["reset_within_ms"]
+
+
+def power_cut_warnings(lab: Lab, node: str) -> str:
+    checks = ask(lab, node, "doctor")["checks"]
+    return " ".join(check["what"] for check in checks if check["name"] == "power cut")
+
+
+def set_up(lab: Lab, node: str, answers: str) -> str:
+    said = scripted(lab, node, answers)
+    expect(said.code == 0, f"the wizard of {node} ends well: {said}")
+    return " ".join(said.out.split())
+
+
+def join(lab: Lab, node: str, bmc: str, more: str = "") -> str:
+    token = lab.must("n1", "inquest", "invite", node, *lab.record().plan.placed(node)).out.strip()
+    login = f"[bmc]\naddress = '{bmc}'\npassword = '{PASSWORD}'\n"
+    return set_up(lab, node, f"token = '{token}'\n{more}\n{login}")
+
+
+@needs(nodes=4, paths=1, members="nobody")
+def test_the_mux_counts_where_it_is_trusted(lab: Lab) -> None:
+    lab.must("n1", "sh", "-ec", SERVER)
+    with bmcs(lab) as bmc, contextlib.ExitStack() as muxes:
+        for node in bmc:
+            lab.must(node, "rm", Mux.SOCKET)
+            muxes.enter_context(Mux(lab, node, 60, 10))
+        screen = at_terminal(lab, "n1", {
+            "Create": "create", "node's BMC": bmc["n1"], "IPMI user": "inquest",
+            "Password": PASSWORD,
+        })
+        expect("a VM may run twice" in screen and "END=0" in screen, "it names the risk")
+        expect("trusted_because" in watchdog_of(lab, "n1"), "Enter trusts the mux")
+
+        screen = join(lab, "n2", bmc["n2"])
+        expect("trusted_because" not in watchdog_of(lab, "n2"), "a file must say so")
+        expect("Warning: if n2 loses power together with its BMC" in screen, screen)
+        armed = lab.run("n1", "inquest", "arm")
+        expect(armed.code == 0 and "warning: if n2 loses power" in armed.err, f"arm warns: {armed}")
+        expect(terms_of(lab, "n1") == (True, 141000), "n1 commits the time of its mux")
+        timing = tomllib.loads(lab.must("n1", "inquest", "config", "show").out)["timing"]
+        expect(timing["watchdog"] == "10s", f"for itself only: {timing}")
+
+        join(lab, "n3", bmc["n3"])
+        expect(levels_of(lab, "n3") == ["bmc-n3"], "an untrusted mux joins without `self`")
+        join(lab, "n4", bmc["n4"], "trust_watchdog = true")
+        expect(levels_of(lab, "n4") == ["bmc-n4", "self"], "a trusted one joins with it")
+        expect(power_cut_warnings(lab, "n4").startswith("if n2 or n3 loses"), "doctor names both")
+
+        screen = set_up(lab, "n3", "trust_watchdog = true")
+        expect("counts only from the next boot" in screen, screen)
+        lab.kill("n3")
+        lab.start("n3")
+        power.launch(lab.record(), "n3", "inquest-fenced", "/var/log/fenced.log")
+        muxes.enter_context(Mux(lab, "n3", 60, 10))
+        lab.stop_daemon("n3")
+        set_up(lab, "n3", "trust_watchdog = true")
+        expect(levels_of(lab, "n3") == ["bmc-n3", "self"], "the next run adds `self`")
+        expect(terms_of(lab, "n3") == (True, 141000), "and it counts")
+        expect(power_cut_warnings(lab, "n3").startswith("if n2 loses"), "only n2 is left")
+
+
+@needs(nodes=3, paths=1, members="nobody")
+def test_the_boards_watchdog_beside_the_mux(lab: Lab) -> None:
+    for node in ("n1", "n2", "n3"):
+        lab.must(node, "sh", "-ec", SERVER + BOARD)
+    screen = at_terminal(lab, "n1", {"Create": "create", "of the cluster": "one"})
+    expect("Watchdog [iTCO_wdt]" in screen and "finds no watchdog" in screen, "it is switched off")
+    expect(watchdog_of(lab, "n1")["device"] == "watchdog-mux", "so the mux is proposed next")
+    expect(lab.run("n1", "test", "-e", DROP_IN).code == 1, "and no driver loads at a boot")
+
+    lab.must("n2", "touch", "/run/enabled")
+    at_terminal(lab, "n2", {"Create": "create", "of the cluster": "two"})
+    expect(watchdog_of(lab, "n2") == {"device": "identity:iTCO_wdt"}, "Enter takes the board's")
+    expect("} iTCO_wdt" in lab.must("n2", "cat", DROP_IN).out, "it loads after the mux's driver")
+    lab.must("n2", "test", "-L", "/etc/systemd/system/sleep.target")
+
+    lab.must("n3", "touch", "/run/enabled")
+    set_up(lab, "n3", "cluster = 'three'")
+    expect(watchdog_of(lab, "n3") == {"device": "watchdog-mux"}, "an old file gets what it got")
