@@ -173,11 +173,11 @@ def test_a_daemon_told_to_stop_leaves_no_guest_behind(lab: Lab) -> None:
 
 @needs(**MEMBERS)
 def test_whose_watchdog_cannot_keep_the_time(lab: Lab) -> None:
-    """What the files say must hold together; what is open must not be overtaken by a push."""
+    """A slow mux concerns its own node only; what is open must not be overtaken by a push."""
     await_all(lab, "alive")
     name_watchdog(lab, "n3", "60s", "10s")
     answer = lab.run("n3", "inquest", "config", "check")
-    expect(answer.code == 1 and "141s" in answer.err + answer.out, f"what it needs: {answer}")
+    expect(answer.code == 0, f"the cluster's timing may be shorter: {answer}")
     lab.must("n3", "sed", "-i", "/^.watchdog/,$d", "/etc/inquest/node.toml")
     with enforcing(lab, "n3"):
         lab.must("n1", "sh", "-c", "inquest config show > /etc/inquest/wanted.toml")
@@ -189,6 +189,11 @@ def test_whose_watchdog_cannot_keep_the_time(lab: Lab) -> None:
         expect("n3 " in checks["self-fence"]["what"], f"and what it is worth: {checks}")
     told = [entry for entry in agreed(lab, "n1") if "resets itself within" in entry]
     expect(told, f"it was told to people: {told}")
+    lab.must("n1", "inquest", "disarm")
+    lab.kill("n3")
+    lab.start("n3")
+    eventually(lambda: not terms(lab, "n1", "n3"), "its new boot has opened no watchdog")
+    lab.must("n1", "inquest", "config", "push", "/etc/inquest/wanted.toml")
 
 
 @needs(**MEMBERS)
