@@ -3,12 +3,22 @@
 from __future__ import annotations
 
 import time
+from pathlib import Path
 
 from check import expect
 from debian_node import PROMPT, Node
 from installing import (
-    arm, await_trouble, await_watchdog, doctor, found, let_guests_be_unknown,
+    arm, await_trouble, await_watchdog, doctor, found, let_guests_be_unknown, wizard,
 )
+
+# Like the real one it loads its driver, here only after inquestd has begun to start.
+LATE_MUX = """[Service]
+EnvironmentFile=/etc/default/pve-ha-manager
+ExecStartPre=/sbin/modprobe lpc_ich
+ExecStart=/bin/sh -c 'sleep 20; modprobe $WATCHDOG_MODULE; exec python3 /root/mux.py'
+[Install]
+WantedBy=multi-user.target
+"""
 
 
 def expect_refusal(node: Node, command: str, words: str) -> None:
@@ -40,6 +50,27 @@ def measure(node: Node, promised: float, timer: float) -> None:
     print(f"  reset after {took:.1f} s, noted: {noted:.1f} s")
     expect(abs(noted - timer) < 1.5, "the record has the real time")
     node.must("systemctl is-active inquestd")
+
+
+def test_the_wizard_takes_itco_beside_the_mux(node):
+    def await_mux() -> None:
+        node.must("until [ -S /run/watchdog-mux.sock ]; do sleep 1; done")
+
+    found(node)
+    node.must("sed -i '/^.watchdog.$/,$d' /etc/inquest/node.toml")
+    node.write("mux.py", Path(__file__).with_name("mux.py").read_text())
+    node.write("/etc/default/pve-ha-manager", "WATCHDOG_MODULE=i6300esb\n")
+    node.write("/etc/systemd/system/watchdog-mux.service", LATE_MUX)
+    node.must("systemctl enable --now watchdog-mux")
+    await_mux()
+    wizard(node, {"Watchdog": "iTCO_wdt"})
+    arm(node)
+    expect(await_watchdog(node) == 41, "inquestd opens iTCO_wdt")
+    node.reboot()
+    await_mux()
+    identities = node.must("cat /sys/class/watchdog/watchdog[01]/identity").split()
+    expect(identities == ["i6300ESB", "timer", "iTCO_wdt"], f"the mux keeps its own: {identities}")
+    expect(await_watchdog(node) == 41, "and inquestd has iTCO_wdt again, despite the blacklist")
 
 
 def test_itco_counts_twice(node):

@@ -82,7 +82,8 @@ std::vector<BmcLossWarning> bmc_loss_warnings(const config::HostConfig& host, co
     std::vector<BmcLossWarning> warnings;
     if (!untrusted.empty())
         warnings.push_back({stay_down(untrusted, "its watchdog is not trusted"),
-                            "run `inquest setup` there, or add a switched power strip as a level"});
+                            "trust it there with `inquest setup` or `trusted_because`, or add a "
+                            "switched power strip as a level"});
     if (!without_level.empty())
         warnings.push_back({stay_down(without_level, "no fencing level works without the BMC"),
                             "add the level `self`, or a switched power strip"});

@@ -114,6 +114,8 @@ Dialogue::Dialogue(std::string file) : file_(std::move(file)) {
     }
 }
 
+bool Dialogue::is_at_terminal() const { return !is_scripted() && ::isatty(STDIN_FILENO) != 0; }
+
 std::string Dialogue::ask(const Question& question) const {
     while (!is_scripted()) {
         std::string answer = typed_answer(question);

@@ -35,6 +35,8 @@ class Dialogue {
     explicit Dialogue(std::string file);
 
     bool is_scripted() const { return !file_.empty(); }
+    /// False also for answers that come through a pipe.
+    bool is_at_terminal() const;
     bool has_answer(const std::string& key) const { return answers_.contains(key); }
 
     /// Asks again after a wrong answer. A wrong answer of the file ends the wizard.

@@ -386,7 +386,7 @@ bool adds_self(const Session& session, const ClusterState& state, const AgreedMe
         return false;
     tell("Every fencing level of this node needs its BMC, which a power cut takes away too.");
     return session.confirms({"trust_watchdog", "Rely on the watchdog as the last level?",
-                             session.is_scripted() ? "no" : "yes"});
+                             session.is_at_terminal() ? "yes" : "no"});
 }
 
 /// Nothing: the node has no watchdog, or is another one and has not opened it.

@@ -56,7 +56,7 @@ bool trusts_mux(const Session& session, const config::HostConfig& host) {
         "which stands still with the kernel. If the clock is set back, or the host freezes and "
         "resumes, a VM may run twice and damage its disks.");
     if (session.confirms(
-            {"trust_watchdog", "Trust watchdog-mux?", session.is_scripted() ? "no" : "yes"}))
+            {"trust_watchdog", "Trust watchdog-mux?", session.is_at_terminal() ? "yes" : "no"}))
         return true;
     tell("Only a fence device or `inquest confirm-off` lets the VMs of this node fail over.");
     return false;
@@ -67,7 +67,7 @@ bool forbids_sleep(const Session& session) {
         "This machine can be suspended, which stops its watchdog too. The other nodes rely on the "
         "watchdog only after `systemctl mask sleep.target`.");
     if (!session.confirms(
-            {"forbid_sleep", "Mask sleep.target now?", session.is_scripted() ? "no" : "yes"}))
+            {"forbid_sleep", "Mask sleep.target now?", session.is_at_terminal() ? "yes" : "no"}))
         return false;
     if (!service::succeeds({"systemctl", "mask", "sleep.target"}))
         stop("sleep.target cannot be masked", "see the message of systemctl above");

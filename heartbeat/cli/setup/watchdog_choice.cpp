@@ -41,7 +41,7 @@ WatchdogChoices choices_without_mux() {
     return choices;
 }
 
-/// An answer file loads a blacklisted driver only by naming it. In a virtual machine the board's
+/// A script loads a blacklisted driver only by naming it. In a virtual machine the board's
 /// watchdog would not be trusted.
 WatchdogChoices choices_beside_mux(const Dialogue& dialogue) {
     WatchdogChoices choices;
@@ -51,7 +51,7 @@ WatchdogChoices choices_beside_mux(const Dialogue& dialogue) {
         tell(
             "The board has a watchdog that watchdog-mux does not use. With it, a failover after a "
             "power cut is about two minutes faster than with the mux.");
-    const bool prefers_mux = dialogue.is_scripted() || watchdog::can_be_paused();
+    const bool prefers_mux = !dialogue.is_at_terminal() || watchdog::can_be_paused();
     choices.insert(prefers_mux ? choices.begin() : choices.end(), {"watchdog-mux", "watchdog-mux"});
     return choices;
 }
