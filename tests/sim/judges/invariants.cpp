@@ -186,6 +186,13 @@ void Oracle::told(const World& world, std::size_t host, const Transition& transi
     }
 }
 
+void Oracle::agreed(const World& world, std::size_t, const agreement::Action& action) {
+    const auto* applied = std::get_if<agreement::Applied>(&action);
+    if (applied == nullptr || applied->outcome != EntryRefusal::none) return;
+    if (const auto* acquitted = std::get_if<Acquitted>(&applied->entry.body))
+        memory_->acquitted[acquitted->member] = world.now();
+}
+
 void Oracle::followed(const World& world, std::size_t host) {
     memory_->facts.followed(world, host);
 }

@@ -30,6 +30,7 @@ class Oracle : public Watcher {
                Moment arrived) override;
     void told(const World& world, std::size_t host, const Transition& transition) override;
     void woke(const World& world, std::size_t host) override;
+    void agreed(const World& world, std::size_t host, const agreement::Action& action) override;
     void followed(const World& world, std::size_t host) override;
     void removed(const World& world, std::size_t host, const std::string& word) override;
     /// What the post has counted until now; looked at in each wake.

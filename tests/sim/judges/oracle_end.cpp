@@ -115,6 +115,9 @@ void Oracle::Memory::judge_lease(const World& world, std::size_t host,
     const Host& machine = world.host(host);
     const LedgerView known = machine.scribe().agreement().ledger_view();
     if (known.voters.empty()) return;
+    // An open fence order delays an acquittal, and the grants need heartbeats after it.
+    const auto acquittal = acquitted.find(machine.self());
+    if (acquittal != acquitted.end() && world.now() - acquittal->second < settling(timing)) return;
     const auto grants_to_it = [&](std::size_t peer) {
         const LedgerView of_peer = world.host(peer).scribe().agreement().ledger_view();
         // Without a majority nobody can be acquitted.

@@ -4,6 +4,7 @@
 #include "tests/sim/judges/invariants.hpp"
 #include "tests/sim/judges/oracle_facts.hpp"
 
+#include <map>
 #include <string>
 #include <vector>
 
@@ -77,7 +78,8 @@ struct Oracle::Memory {
     Timing timing;
     Facts facts;
     std::vector<Violation> violations;
-    std::vector<bool> seen;  ///< [rule]
+    std::vector<bool> seen;                ///< [rule]
+    std::map<MemberId, Moment> acquitted;  ///< when a node last applied each member's acquittal
 };
 
 }  // namespace inquest::sim
