@@ -63,6 +63,7 @@ class Comparison {
         compare_paths();
         if (wanted_.cluster.timing != state_.timing)
             result_.changes.emplace_back(TimingSet{wanted_.cluster.timing});
+        warn_of_old_muxes();
         // The reader may have raised this value, so the change is not what the file says.
         for (const Complaint& warning : wanted_.warnings) {
             if (warning.key == "timing.boot_grace") result_.complaints.push_back(warning);
@@ -168,6 +169,14 @@ class Comparison {
     void complain(std::string where, std::string what, std::string remedy) {
         result_.complaints.push_back({Severity::error, cluster_file, 0, std::move(where),
                                       std::move(what), std::move(remedy)});
+    }
+    void warn_of_old_muxes() {
+        constexpr Duration needed = std::chrono::seconds(141);
+        if (state_.level < 3 && state_.timing.watchdog >= needed &&
+            wanted_.cluster.timing.watchdog < needed)
+            warn("timing.watchdog",
+                 "a node with watchdog-mux that still runs release 0.3 does not start below 141s",
+                 "upgrade all nodes first");
     }
     void warn(std::string where, std::string what, std::string remedy) {
         result_.complaints.push_back({Severity::warning, cluster_file, 0, std::move(where),

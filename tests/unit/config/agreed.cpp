@@ -7,6 +7,7 @@
 
 #include <doctest/doctest.h>
 
+#include <algorithm>
 #include <string>
 
 namespace inquest::config::agreed_test {
@@ -60,6 +61,19 @@ TEST_CASE("also with odd timings, a path that is off, and a member that is on on
     state.paths.push_back({.name = "ib", .fate = "ibsw", .port = 7740, .admin = Switched::off});
     state.members[1].addresses.pop_back();
     check_reads_back(state);
+}
+
+TEST_CASE("a lower watchdog time gets a warning while release 0.3 may still use the mux") {
+    ClusterState state = agreed_cluster();
+    const HostConfig lower = read_back(state);
+    state.timing.watchdog = 141s;
+    const auto warns = [&](Level level) {
+        state.level = level;
+        return std::ranges::count(changes_between(state, lower).complaints, "timing.watchdog",
+                                  &Complaint::key) == 1;
+    };
+    CHECK(warns(2));
+    CHECK_FALSE(warns(3));
 }
 
 TEST_CASE("the rendered file says who wrote it and how to change it") {
