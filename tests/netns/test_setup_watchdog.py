@@ -129,5 +129,6 @@ def test_the_boards_watchdog_beside_the_mux(lab: Lab) -> None:
     lab.must("n3", "touch", "/run/enabled")
     set_up(lab, "n3", "cluster = 'three'")
     expect(watchdog_of(lab, "n3") == {"device": "watchdog-mux"}, "a file gets the mux, untrusted")
-    piped = lab.run("n3", "inquest", "setup", text=20 * "\n", timeout=180)
-    expect("Trust watchdog-mux? [no]" in piped.out, f"nor does a pipe trust the mux: {piped}")
+    piped = lab.run("n3", "inquest", "setup", text="yes\n" + 20 * "\n", timeout=180)
+    expect("Trust watchdog-mux? No" in piped.out, f"a pipe is not asked: {piped}")
+    expect(watchdog_of(lab, "n3") == {"device": "watchdog-mux"}, "so its yes trusts nothing")

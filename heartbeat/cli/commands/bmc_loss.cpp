@@ -85,8 +85,9 @@ std::vector<BmcLossWarning> bmc_loss_warnings(const config::HostConfig& host, co
                             "trust it there with `inquest setup` or `trusted_because`, or add a "
                             "switched power strip as a level"});
     if (!without_level.empty())
-        warnings.push_back({stay_down(without_level, "no fencing level works without the BMC"),
-                            "add the level `self`, or a switched power strip"});
+        warnings.push_back(
+            {stay_down(without_level, "no fencing level works without the BMC"),
+             "add a switched power strip, or the level `self` if no VM has `keep-running`"});
     return warnings;
 }
 

@@ -142,4 +142,11 @@ bool Dialogue::confirms(const Question& question) const {
     return first == 'y' || first == 'Y';
 }
 
+bool Dialogue::offers(const std::string& key, const std::string& prompt) const {
+    if (is_scripted() || is_at_terminal())
+        return confirms({key, prompt, is_scripted() ? "no" : "yes"});
+    tell(prompt + " No; to say yes, use a terminal or an answer file.");
+    return false;
+}
+
 }  // namespace inquest::cli::setup

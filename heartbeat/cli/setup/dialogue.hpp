@@ -42,6 +42,9 @@ class Dialogue {
     /// Asks again after a wrong answer. A wrong answer of the file ends the wizard.
     std::string ask(const Question& question) const;
     bool confirms(const Question& question) const;
+    /// Proposes yes at a terminal, and no to an answer file. A pipe is not asked: its lines may be
+    /// written for a release without this question.
+    bool offers(const std::string& key, const std::string& prompt) const;
 
  private:
     std::string file_;

@@ -378,15 +378,23 @@ std::vector<FenceLevel> recommended_levels(const ClusterState& state, const Agre
     return levels;
 }
 
+/// A VM with `keep-running` can run only on nodes without the level `self`.
+bool may_get_one_that_keeps_running(const ClusterState& state, MemberId member) {
+    return owns_one_that_keeps_running(state, member) ||
+           std::ranges::any_of(state.vms.list, [&](const GuardedVm& vm) {
+               return vm.settings.on_isolation == OnIsolation::keep_running &&
+                      is_allowed_on(vm, member);
+           });
+}
+
 /// For a node that has only its BMC, although its watchdog counts by now.
 bool adds_self(const Session& session, const ClusterState& state, const AgreedMember& self,
                const FenceTopology& plan) {
     if (!depends_on_bmc(plan, state.devices, Trusted::yes) ||
-        plan.levels.size() >= fence_levels_max || owns_one_that_keeps_running(state, self.id))
+        plan.levels.size() >= fence_levels_max || may_get_one_that_keeps_running(state, self.id))
         return false;
     tell("Every fencing level of this node needs its BMC, which a power cut takes away too.");
-    return session.confirms({"trust_watchdog", "Rely on the watchdog as the last level?",
-                             session.is_at_terminal() ? "yes" : "no"});
+    return session.offers("trust_watchdog", "Rely on the watchdog as the last level?");
 }
 
 /// Nothing: the node has no watchdog, or is another one and has not opened it.

@@ -55,9 +55,7 @@ bool trusts_mux(const Session& session, const config::HostConfig& host) {
         "The risk is a late reset. The mux counts by the wall clock, and usually feeds softdog, "
         "which stands still with the kernel. If the clock is set back, or the host freezes and "
         "resumes, a VM may run twice and damage its disks.");
-    if (session.confirms(
-            {"trust_watchdog", "Trust watchdog-mux?", session.is_at_terminal() ? "yes" : "no"}))
-        return true;
+    if (session.offers("trust_watchdog", "Trust watchdog-mux?")) return true;
     tell("Only a fence device or `inquest confirm-off` lets the VMs of this node fail over.");
     return false;
 }
@@ -66,9 +64,7 @@ bool forbids_sleep(const Session& session) {
     tell(
         "This machine can be suspended, which stops its watchdog too. The other nodes rely on the "
         "watchdog only after `systemctl mask sleep.target`.");
-    if (!session.confirms(
-            {"forbid_sleep", "Mask sleep.target now?", session.is_at_terminal() ? "yes" : "no"}))
-        return false;
+    if (!session.offers("forbid_sleep", "Mask sleep.target now?")) return false;
     if (!service::succeeds({"systemctl", "mask", "sleep.target"}))
         stop("sleep.target cannot be masked", "see the message of systemctl above");
     return true;
@@ -88,7 +84,8 @@ void add_watchdog(const Session& session) {
     if (host.watchdog->door != WatchdogDoor::mux && host.cluster.timing.watchdog == raised_for_mux)
         tell(
             "This cluster has timing.watchdog = 141s, which slows this watchdog down and which "
-            "watchdog-mux no longer needs. See docs/guides/proxmox.md for how to lower it.");
+            "watchdog-mux no longer needs. Once all nodes are upgraded, lower it by "
+            "docs/guides/proxmox.md.");
     restart_with(session, text);
 }
 
