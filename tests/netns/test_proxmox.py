@@ -18,6 +18,10 @@ from test_setup import PASSWORD, at_terminal, bmcs
 
 HOLD = "/run/hold-before-rename"
 BY_HAND = "qm start 101 --skiplock 1 --migratedfrom n1"
+DROP_SSH = """add table inet lose
+add chain inet lose in { type filter hook input priority 0; }
+add rule inet lose in tcp dport 22 drop
+"""
 DROP_MEMORY = """add table inet lose
 add chain inet lose in { type filter hook input priority 0; }
 add rule inet lose in tcp dport 60100-60999 meta length > 200 drop
@@ -214,6 +218,20 @@ def test_moves_that_break_off(lab):
     await_words(lab, "n2", "inquest vm list", "paused for the hand-over")
     lab.kill("n1")
     settled(lab, 2)
+
+
+@needs(nodes=3, vms=1, proxmox=True, members="ledger")
+def test_a_guest_fails_over_to_a_source_whose_qm_still_waits(lab: Lab) -> None:
+    guard(lab, "n3", "--nodes", "n1,n3")
+    await_fit(lab, "n1")
+    half_way(lab, "n3", "n1")
+    (task,) = lab.must("n3", "pgrep", "-f", "^task UPID").out.split()
+    lab.must("n1", "nft", DROP_SSH)
+    lab.must("n3", "rm", HOLD)
+    eventually(lambda: hosts(lab, "vm1") == ["n1"] and ticks(lab, "vm1"), "vm1 runs on n1")
+    lab.kill("n1")
+    expect(lab.run("n3", "test", "-d", f"/proc/{task}").code == 0, "qm still holds the lock")
+    expect(settled(lab, 2) == "n3", "vm1 starts on its source")
 
 
 @needs(nodes=2, vms=1, proxmox=True, members="ledger")

@@ -37,17 +37,6 @@ bool is_filed_at(const std::string& node, const std::string& id) {
     return ::access(vm_file(node, id).c_str(), F_OK) == 0;
 }
 
-/// qm forks a task, which leads a process group with ssh in it.
-void kill_migration(const std::string& id) {
-    for (const auto& [pid, words] : all_command_lines()) {
-        if (!words.empty() && words[0].starts_with("task UPID:") &&
-            words[0].find(":qmigrate:" + id + ":") != std::string::npos)
-            ::kill(::getpgid(pid) == pid ? -pid : pid, SIGKILL);
-        const std::vector<std::string> call = qm_arguments(words);
-        if (call.size() >= 2 && call[0] == "migrate" && call[1] == id) ::kill(pid, SIGKILL);
-    }
-}
-
 /// False: qm has not moved the guest yet, or its QEMU does not end.
 bool hand_over(const Context& context, const std::string& id, const std::optional<Qemu>& qemu) {
     const std::string mark = departures.text(id);
@@ -273,6 +262,17 @@ vmguard::ActionResult abort_move(const vmguard::ActionRequest& request,
     }
     return vmguard::result_of(request, Error{"its migration has not ended yet"},
                               vmguard::ActionError::Kind::unanswered);
+}
+
+/// qm forks a task, which leads a process group with ssh in it.
+void kill_migration(const std::string& id) {
+    for (const auto& [pid, words] : all_command_lines()) {
+        if (!words.empty() && words[0].starts_with("task UPID:") &&
+            words[0].find(":qmigrate:" + id + ":") != std::string::npos)
+            ::kill(::getpgid(pid) == pid ? -pid : pid, SIGKILL);
+        const std::vector<std::string> call = qm_arguments(words);
+        if (call.size() >= 2 && call[0] == "migrate" && call[1] == id) ::kill(pid, SIGKILL);
+    }
 }
 
 void break_off(Context& context, const std::string& id) {

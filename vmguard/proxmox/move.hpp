@@ -23,6 +23,10 @@ vmguard::ActionResult move_live(Context& context, const vmguard::ActionRequest& 
 /// VM, and is already marked as aborted; null: there was none.
 vmguard::ActionResult abort_move(const vmguard::ActionRequest& request, const MoveControl* control);
 
+/// Kills `qm migrate`. It outlives a hand-over, and holds the VM's lock on this node for as long as
+/// its ssh waits for a lost target.
+void kill_migration(const std::string& id);
+
 /// Ends a move that has failed, or whose guard has died. It resumes nothing: the rules do that,
 /// and the Sweeper unlocks the VM.
 void break_off(Context& context, const std::string& id);

@@ -3,6 +3,7 @@
 #include "heartbeat/files/reading.hpp"
 #include "vmguard/proxmox/config/assessment.hpp"
 #include "vmguard/proxmox/format.hpp"
+#include "vmguard/proxmox/move.hpp"
 #include "vmguard/proxmox/qemu.hpp"
 #include "vmguard/proxmox/task.hpp"
 #include "vmguard/proxmox/without_quorum.hpp"
@@ -63,6 +64,7 @@ class Start {
         if (departures.has(id_) || !drops_mark(*cluster))
             return later("its last move is not cleared up");
         if (Qemu::of(id_)) return later("a QEMU of it is still there");
+        if (departed.has(id_)) kill_migration(id_);
         if (const auto why = add_assertion(id_)) return finished(why);
         switch (way_to_start(*cluster, context_.desired()->off, allowed_here(*cluster))) {
             case StartWay::none: return later("corosync has no quorum");

@@ -2,6 +2,7 @@
 
 #include "heartbeat/service/clocks.hpp"
 #include "vmguard/proxmox/config/assessment.hpp"
+#include "vmguard/proxmox/move.hpp"
 #include "vmguard/proxmox/qemu.hpp"
 #include "vmguard/proxmox/start.hpp"
 #include "vmguard/proxmox/task.hpp"
@@ -67,6 +68,9 @@ void Sweeper::sweep(Context& context) {
     for (const std::string& id : asserted_ids()) {
         if (lasts("unguarded " + id, context.has_lease() && !context.desired_of(id), 5s))
             unmark(context, id);
+        // qm's clean-up takes seconds. One that hangs would block a move back to this node.
+        const bool has_left = departed.has(id) && cluster.guest(id).node != cluster.self;
+        if (lasts("departed " + id, has_left && !departures.has(id), 2min)) kill_migration(id);
         const bool is_locked = cluster.guest(id).node == cluster.self &&
                                value_of(cluster.guest(id).settings, "lock") == "migrate";
         const bool is_pending = (is_locked || unfiled.has(id)) && cluster.is_quorate &&
