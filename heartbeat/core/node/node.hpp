@@ -116,6 +116,10 @@ class Node {
         bool discards_grants = false;       ///< it uses other voters or another key
         std::optional<Grant> last_grant{};  ///< the newest that this daemon has sent
         Stopwatch since_grant{};            ///< since it first left, or since `met`
+
+        Instant shown_since() const {
+            return shown_verdict == Verdict::fenced ? fenced_at.value_or(since) : since;
+        }
     };
 
     // Events.

@@ -217,8 +217,8 @@ Explanation Node::explain_peer(std::size_t index, Instant now) const {
         root.claim = fmt::format(
             "{} is hung: its RDMA adapter answers, but its software has made no progress for {}.",
             name, format_duration(now - *since));
-    root.instant = peer.since;
-    root.age = now - peer.since;
+    root.instant = peer.shown_since();
+    root.age = now - peer.shown_since();
     root.rule = rule_of(peer.assessment, peer.shown_verdict, timing_);
     if (restarting) {
         root.rule = fmt::format(

@@ -80,7 +80,7 @@ NodeReport Node::report(Instant now) const {
         PeerReport& entry = report.peers.emplace_back();
         entry.name = roster_.name(index);
         entry.verdict = peer.shown_verdict;
-        entry.since = peer.since;
+        entry.since = peer.shown_since();
         entry.reason = verdict_reason(index, now);
         entry.incarnation = peer.evidence.incarnation();
         entry.session = peer.evidence.session();

@@ -173,7 +173,9 @@ TEST_SUITE("core: self-fence") {
         KnownCondemnation proven = third(Stage::fenced, 5s);
         proven.receipt = Receipt::self_fence_elapsed;
         machine.tell(condemned(proven));
+        const Instant fenced = machine.now().now;
         machine.run(1s);
+        CHECK(machine.report().peers[1].since == fenced);
         CHECK_FALSE(left().has_value());
         CHECK(machine.explain("n3").find("its lease and its watchdog have run out") !=
               std::string::npos);
