@@ -216,8 +216,8 @@ std::optional<std::string> vm_blocker(const Json& vm, const Awaited& awaited) {
         return name + " to give no sign of life elsewhere: " + why +
                " (`inquest vm start --override-veto`, if you have seen that it runs nowhere)";
     if (state == "failed") return "another attempt on " + owner + ": " + why;
-    if (state == "paused") return name + " to resume on " + owner + progress;
-    return name + " to start" + (owner.empty() ? "" : " on " + owner);
+    const std::string place = owner.empty() ? "" : " on " + owner;
+    return state == "paused" ? name + " to resume" + place + progress : name + " to start" + place;
 }
 
 std::string capacity_text(const Screen& screen, const Json& reply) {
