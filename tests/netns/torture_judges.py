@@ -330,7 +330,13 @@ def targets_reached(truth: Circumstances, gap: Gap) -> list[str]:
     after its target was lost has not."""
     begin = gap.begin - PRECISION
     looks = truth.history.looks_between(gap.guest, begin, gap.begin + PRECISION)
-    targets = {node for look in looks if gap.host in look.copies for node in look.copies}
+    # Both copies may have existed only between two looks.
+    targets = {
+        node
+        for look, following in zip(looks, [*looks[1:], looks[-1]], strict=True)
+        if gap.host in look.copies
+        for node in look.copies + following.copies
+    }
     return [node for node in sorted(targets - {gap.host}) if truth.is_connected(node, begin)]
 
 

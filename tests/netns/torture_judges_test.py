@@ -178,6 +178,16 @@ class NoHarm(unittest.TestCase):
         self.assertEqual(judge(target_lost_at(101)).boots, {Reason.HOST_LOST_POWER: 1})
         self.assertEqual(broken(target_lost_at(97)), ["no-harm"])
 
+    def test_a_migration_may_fall_between_two_looks(self):
+        def first_seen_on_target_at(time: int) -> History:
+            history = replace(failover(5), power_losses=[PowerLoss(103, "n3", By.TORTURE)])
+            looks = history.looks["vm1"]
+            looks[time] = replace(looks[time], copies=("n3",))
+            return history
+
+        self.assertEqual(judge(first_seen_on_target_at(101)).boots, {Reason.HOST_LOST_POWER: 1})
+        self.assertEqual(broken(first_seen_on_target_at(102)), ["no-harm"])
+
     def test_a_target_without_a_guard_is_awaited_for_a_minute(self):
         def restarted_after(seconds: int) -> History:
             history = with_faults(failover(seconds), Fault(Kind.NO_GUARD, "n3", 100, 400))
