@@ -1,6 +1,6 @@
-// The voters' last grants to a condemned member. Each voter tells the coordinator when its own is a
-// whole self-fencing wait old. A majority shares a voter with every lease quorum, so its youngest
-// grant bounds the member's lease (docs/internals/safety.md).
+// The voters' last grants to a condemned member. Each voter tells the coordinator when its own is
+// older than the self-fencing wait. A majority shares a voter with every lease quorum, so its
+// youngest grant bounds the member's lease (docs/internals/safety.md).
 //
 // A report stays true while its condemnation stands. It is repeated, so a new coordinator gets it.
 #pragma once

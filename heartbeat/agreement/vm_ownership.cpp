@@ -79,7 +79,7 @@ void VmOwnership::report_if_due(Step& step, const ProgressReporter& reporter) {
     if (!std::exchange(had_coordinator_, has_coordinator) && has_coordinator) report_due_ = now;
     if (!hypervisor_ || now < report_due_) return;
     report_due_ = now + replica.settings.report_interval;
-    // Its report would pass for one of the old machine, where a migrated guest may wait.
+    // The coordinator would mistake a clone's report for one of the old machine.
     if (replica.status != Replica::Status::member || replica.is_on_another_machine()) return;
     if (now - hypervisor_updated_ > placement::report_age_max) hypervisor_->ready = false;
     const MemberId self = replica.self();

@@ -29,7 +29,7 @@ proctype voter(byte v) {
 	:: d_step { v != 0 && up[v] && crashes_left ->
 		crashes_left--; up[v] = 0; crash_of(v);
 		if :: (v) == 1 -> copy = GONE :: else fi;
-#ifdef DROP_AGE_ANEW
+#ifdef DROP_AGE_FROM_RESTART
 		age[v] = WAIT_MAX;
 #elif defined(FROM_GRANT)
 		age[v] = 0;

@@ -124,7 +124,7 @@ byte watch[NODES];      /* stopwatch, ticks ... */
 byte watch_of[NODES];   /* ... of the condemnation with this index */
 #ifdef FROM_GRANT
 byte age[NODES];        /* ticks since its last grant, or since its start */
-byte stated[NODES];     /* it has said of the condemnation with this index that its age is a whole wait */
+byte stated[NODES];     /* for this condemnation it has reported a last grant older than the wait */
 byte settled_age = 9;   /* ticks since the last change of voters was settled */
 #endif
 bool stopped[NODES];    /* derived: it does not grant */

@@ -39,18 +39,20 @@ bool is_untrusted_mux(const config::WatchdogConfig& chosen) {
 }
 
 /// True if only the machine's ability to sleep keeps its watchdog from counting.
-bool may_oversleep(const config::WatchdogConfig& chosen) {
+bool is_untrusted_for_sleep(const config::WatchdogConfig& chosen) {
     return watchdog::expected_kind(chosen) == WatchdogKind::hardware &&
            watchdog::expected_trust(chosen) == Trusted::no && !watchdog::can_be_paused();
 }
 
-bool trusts_mux(const Session& session, const config::HostConfig& host) {
+bool offer_to_trust_mux(const Session& session, const config::HostConfig& host) {
     const Timing& timing = host.cluster.timing;
     const Duration wait = timing.lease + *config::reset_within(*host.watchdog, timing);
-    tell("If you trust watchdog-mux, the other nodes take this node for reset after about " +
-         format_duration(wait) +
-         " of silence, and start its VMs even if no BMC answers. Proxmox VE's own HA relies on it "
-         "in the same way.");
+    tell(
+        "If you trust watchdog-mux, the other nodes assume that it has reset this node after "
+        "about " +
+        format_duration(wait) +
+        " of silence, and start its VMs even if no BMC answers. Proxmox VE's own HA relies on it "
+        "in the same way.");
     tell(
         "The risk is a late reset. The mux counts by the wall clock, and usually feeds softdog, "
         "which stands still with the kernel. If the clock is set back, or the host freezes and "
@@ -60,7 +62,7 @@ bool trusts_mux(const Session& session, const config::HostConfig& host) {
     return false;
 }
 
-bool forbids_sleep(const Session& session) {
+bool offer_to_mask_sleep(const Session& session) {
     tell(
         "This machine can be suspended, which stops its watchdog too. The other nodes rely on the "
         "watchdog only after `systemctl mask sleep.target`.");
@@ -79,8 +81,8 @@ void add_watchdog(const Session& session) {
     if (device.empty()) return;
     std::string text = session.node_text() + "\n[watchdog]\ndevice = " + line(device) + "\n";
     const config::HostConfig host = session.host_with(text);
-    if (is_untrusted_mux(*host.watchdog) && trusts_mux(session, host)) text += trust_line;
-    if (may_oversleep(*host.watchdog)) forbids_sleep(session);
+    if (is_untrusted_mux(*host.watchdog) && offer_to_trust_mux(session, host)) text += trust_line;
+    if (is_untrusted_for_sleep(*host.watchdog)) offer_to_mask_sleep(session);
     if (host.watchdog->door != WatchdogDoor::mux && host.cluster.timing.watchdog == raised_for_mux)
         tell(
             "This cluster has timing.watchdog = 141s, which slows this watchdog down and which "
@@ -104,9 +106,9 @@ std::string with_trust(const Session& session) {
 /// For a watchdog that node.toml names already, and that does not count.
 void offer_trust(const Session& session, const config::HostConfig& host) {
     const bool is_mux = is_untrusted_mux(*host.watchdog);
-    if (!is_mux && !may_oversleep(*host.watchdog)) return;
+    if (!is_mux && !is_untrusted_for_sleep(*host.watchdog)) return;
     heading("Watchdog");
-    if (!(is_mux ? trusts_mux(session, host) : forbids_sleep(session))) return;
+    if (!(is_mux ? offer_to_trust_mux(session, host) : offer_to_mask_sleep(session))) return;
     const std::string text = is_mux ? with_trust(session) : session.node_text();
     if (!flag_of(object_of(session.report(wire::Verb::status), "watchdog"), "open"))
         return restart_with(session, text);

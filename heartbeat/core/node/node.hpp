@@ -115,7 +115,7 @@ class Node {
         VoterReachability voter_reachability{};
         bool discards_grants = false;       ///< it uses other voters or another key
         std::optional<Grant> last_grant{};  ///< the newest that this daemon has sent
-        Stopwatch since_grant{};            ///< since it first left, or since `met`
+        Stopwatch since_grant{};            ///< since it sent that grant, or since `met`
 
         Instant shown_since() const {
             return shown_verdict == Verdict::fenced ? fenced_at.value_or(since) : since;

@@ -28,7 +28,7 @@ std::optional<Duration> Node::self_fence_left(const KnownCondemnation& known, In
     return std::max(Duration::zero(), *known.self_fence_wait - waited.value_or(Duration::zero()));
 }
 
-/// The age of this node's last grant, once it covers a whole wait. Earlier voters may have granted
+/// The age of this node's last grant, once it exceeds the wait. Earlier voters may have granted
 /// until the present ones were settled. The peer may have fed its watchdog by longer terms until
 /// the commit, so the watchdog's part of the wait follows the commit.
 std::optional<Duration> Node::waited_since_grant(std::size_t index, const KnownCondemnation& known,

@@ -63,7 +63,7 @@ TEST_SUITE("core: self-fence") {
             machine.tell(view);
         };
         Duration left{};
-        SUBCASE("it began before the condemnation") {
+        SUBCASE("the node counts the time before the condemnation") {
             machine.run(3s);
             condemn();
             left = 5s;
@@ -73,7 +73,7 @@ TEST_SUITE("core: self-fence") {
             condemn();
             left = 2s;
         }
-        SUBCASE("a change of voters begins it anew") {
+        SUBCASE("the node restarts the wait when the voters change") {
             machine.run(3s);
             view.voters_settled.reset();
             condemn();
