@@ -1,5 +1,7 @@
 #include "heartbeat/agreement/grant_ages.hpp"
 
+#include "heartbeat/core/settings/quorum.hpp"
+
 #include <algorithm>
 #include <functional>
 
@@ -40,7 +42,7 @@ std::vector<ElapsedProposal> GrantAges::elapsed(const Replica& replica,
     if (!may_state_age(replica) || replica.voters_settled() != proposals.voters_settled)
         return shared;
     const ledger::Voters& voters = replica.raft.membership().now.voters;
-    const std::size_t majority = voters.size() / 2 + 1;
+    const auto majority = static_cast<std::size_t>(votes_needed(static_cast<int>(voters.size())));
     for (const ElapsedProposal& own : proposals.elapsed_since_grant) {
         if (is_manual(replica.state, own.member)) continue;
         std::vector<Duration> ages;

@@ -171,9 +171,8 @@ class Comparison {
                                       std::move(what), std::move(remedy)});
     }
     void warn_of_old_muxes() {
-        constexpr Duration needed = std::chrono::seconds(141);
-        if (state_.level < 3 && state_.timing.watchdog >= needed &&
-            wanted_.cluster.timing.watchdog < needed)
+        if (state_.level < 3 && state_.timing.watchdog >= old_mux_watchdog &&
+            wanted_.cluster.timing.watchdog < old_mux_watchdog)
             warn("timing.watchdog",
                  "a node with watchdog-mux that still runs release 0.3 does not start below 141s",
                  "upgrade all nodes first");

@@ -8,11 +8,15 @@
 #include "heartbeat/core/cluster/cluster_entry.hpp"
 #include "heartbeat/core/cluster/cluster_state.hpp"
 
+#include <chrono>
 #include <string>
 #include <variant>
 #include <vector>
 
 namespace inquest::config {
+
+/// The `timing.watchdog` that release 0.3 needs for watchdog-mux, and that its wizard has set.
+inline constexpr Duration old_mux_watchdog = std::chrono::seconds(141);
 
 /// cluster.toml as inquestd writes it: read_cluster_alone() gives the same configuration back.
 /// Votes are as they will be when everybody who is invited has joined: the rules see to it that

@@ -4,6 +4,7 @@
 #include "heartbeat/cli/setup/hardware.hpp"
 #include "heartbeat/cli/setup/steps.hpp"
 #include "heartbeat/cli/setup/watchdog_choice.hpp"
+#include "heartbeat/config/agreed.hpp"
 #include "heartbeat/config/files.hpp"
 #include "heartbeat/core/settings/text_format.hpp"
 #include "heartbeat/service/program_output.hpp"
@@ -19,8 +20,6 @@ using namespace std::chrono_literals;
 
 constexpr const char* trust_line =
     "trusted_because = \"accepted in inquest setup; Proxmox VE's HA relies on it too\"\n";
-/// What the wizard of release 0.3 set `timing.watchdog` to, for watchdog-mux.
-constexpr Duration raised_for_mux = 141s;
 
 /// inquestd stops first: a wizard that is interrupted leaves none running with the old file.
 void restart_with(const Session& session, const std::string& text) {
@@ -83,7 +82,8 @@ void add_watchdog(const Session& session) {
     const config::HostConfig host = session.host_with(text);
     if (is_untrusted_mux(*host.watchdog) && offer_to_trust_mux(session, host)) text += trust_line;
     if (is_untrusted_for_sleep(*host.watchdog)) offer_to_mask_sleep(session);
-    if (host.watchdog->door != WatchdogDoor::mux && host.cluster.timing.watchdog == raised_for_mux)
+    if (host.watchdog->door != WatchdogDoor::mux &&
+        host.cluster.timing.watchdog == config::old_mux_watchdog)
         tell(
             "This cluster has timing.watchdog = 141s, which slows this watchdog down and which "
             "watchdog-mux no longer needs. Once all nodes are upgraded, lower it by "

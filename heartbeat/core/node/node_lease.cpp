@@ -30,9 +30,9 @@ ClockSample Node::clock_sample(Instant now) const { return {now, raw_}; }
 
 void Node::on(const LedgerView& update, Instant now, Actions&) {
     LedgerView before = std::exchange(ledger_, update);
-    if (std::exchange(before.voters_settled, update.voters_settled) != update.voters_settled)
-        since_voters_settled_.restart();
-    // A new boot alone needs no new verdict: the member's beats announce it too.
+    if (before.voters_settled != update.voters_settled) since_voters_settled_.restart();
+    // Neither settled voters nor a new boot need a new verdict: the member's beats announce a boot.
+    before.voters_settled = update.voters_settled;
     before.boots = update.boots;
     const bool must_rejudge = apply_committed_boots(now) || before != update;
     const bool grants_itself =
