@@ -1,5 +1,4 @@
 // Makes this node's BMC a fence device, and tests the BMCs. It only asks for the power state.
-#include "heartbeat/cli/commands/bmc_loss.hpp"
 #include "heartbeat/cli/commands/bmc_port.hpp"
 #include "heartbeat/cli/setup/bmc_login.hpp"
 #include "heartbeat/cli/setup/hardware.hpp"
@@ -8,10 +7,8 @@
 #include "heartbeat/config/fence_objections.hpp"
 #include "heartbeat/core/cluster/fence_planning.hpp"
 #include "heartbeat/core/cluster/fence_rules.hpp"
-#include "heartbeat/core/cluster/vm_rules.hpp"
 #include "heartbeat/core/settings/fence_text.hpp"
 #include "heartbeat/files/own_file.hpp"
-#include "heartbeat/watchdog/trust.hpp"
 
 #include <tl/expected.hpp>
 
@@ -37,11 +34,6 @@ bool has_agent(const std::string& agent) {
 
 std::filesystem::path secrets_file(const Session& session, const FenceDevice& device) {
     return session.command.etc / "fence" / device.secrets;
-}
-
-std::string bmc_name(const AgreedMember& member) {
-    const std::string name = "bmc-" + member.name;
-    return name.size() <= fence_name_bytes_max ? name : "bmc-" + std::to_string(member.id.value);
 }
 
 std::string password_key(const FenceDevice& device) {
@@ -355,75 +347,12 @@ void excuse_witness(const Session& session) {
     }
 }
 
-/// Ceph joins a first level that switches the power, and is the last device to be tried alone.
-std::vector<FenceLevel> recommended_levels(const ClusterState& state, const AgreedMember& member) {
-    const FenceMethod ceph{.device = ceph_device}, itself{.kind = FenceMethod::Kind::self_fencing};
-    const bool adds_ceph =
-        has_ceph_plug(state, member.id) && !config::names_device(member.fence, ceph_device);
-    std::vector<FenceLevel> levels = member.fence.levels;
-    if (levels.empty()) {
-        if (state.device(bmc_name(member)) != nullptr)
-            levels.push_back({{.device = bmc_name(member)}});
-        if (!levels.empty() || adds_ceph) levels.push_back({itself});
-    }
-    if (!adds_ceph) return levels;
-    if (levels.size() < fence_levels_max && has_device(levels.front()) &&
-        levels.front().size() < fence_parts_max) {
-        levels.insert(levels.begin(), FenceLevel(levels.front()));
-        levels.front().push_back(ceph);
-    }
-    // keep-running needs a power device in each level.
-    if (levels.size() < fence_levels_max && !owns_one_that_keeps_running(state, member.id))
-        levels.insert(std::find_if_not(levels.begin(), levels.end(), has_device), FenceLevel{ceph});
-    return levels;
-}
-
-/// A VM with `keep-running` can run only on nodes without the level `self`.
-bool may_get_one_that_keeps_running(const ClusterState& state, MemberId member) {
-    return owns_one_that_keeps_running(state, member) ||
-           std::ranges::any_of(state.vms.list, [&](const GuardedVm& vm) {
-               return vm.settings.on_isolation == OnIsolation::keep_running &&
-                      is_allowed_on(vm, member);
-           });
-}
-
-/// For a node that has only its BMC, although its watchdog counts by now.
-bool adds_self(const Session& session, const ClusterState& state, const AgreedMember& self,
-               const FenceTopology& plan) {
-    if (!depends_on_bmc(plan, state.devices, Trusted::yes) ||
-        plan.levels.size() >= fence_levels_max || may_get_one_that_keeps_running(state, self.id))
-        return false;
-    tell("Every fencing level of this node needs its BMC, which a power cut takes away too.");
-    return session.offers("trust_watchdog", "Rely on the watchdog as the last level?");
-}
-
-/// Nothing: the node has no watchdog, or is another one and has not opened it.
-std::optional<Trusted> known_trust(const Session& session, const AgreedMember& member) {
-    if (member.self_fencing) return member.self_fencing->watchdog.trusted;
-    const config::HostConfig host = session.host();
-    if (member.id != host.self || !host.watchdog) return std::nullopt;
-    return watchdog::expected_trust(*host.watchdog);
-}
-
-void set_levels_of(const Session& session, const ClusterState& state, const AgreedMember& member) {
-    const std::optional<Trusted> trust = known_trust(session, member);
-    FenceTopology plan = member.fence;
-    plan.levels = recommended_levels(state, member);
-    if (member.id == session.host().self && trust == Trusted::yes &&
-        adds_self(session, state, member, plan))
-        plan.levels.push_back({{.kind = FenceMethod::Kind::self_fencing}});
-    if (plan == member.fence) return;
-    // The ledger refuses `self` once an untrusted watchdog is open. Until then the level stays, and
-    // counts as soon as the watchdog is trusted.
-    if (trust == Trusted::no && (member.self_fencing || state.armed == Armed::yes))
-        std::erase_if(plan.levels, has_self_fencing);
-    session.change(FencePlanSet{member.id, plan});
-    const bool is_void = trust == Trusted::no && std::ranges::any_of(plan.levels, has_self_fencing);
-    tell("The other nodes fence " + member.name + " by " + describe(plan) + "." +
-         (is_void ? " The level self does not count while its watchdog is not trusted." : ""));
-}
-
 }  // namespace
+
+std::string bmc_name(const AgreedMember& member) {
+    const std::string name = "bmc-" + member.name;
+    return name.size() <= fence_name_bytes_max ? name : "bmc-" + std::to_string(member.id.value);
+}
 
 std::vector<MemberId> all_but_witnesses(const ClusterState& state) {
     std::vector<MemberId> members;
@@ -467,16 +396,6 @@ void set_up_fencing(const Session& session) {
     tell("The other nodes power this node off through its BMC before they start its VMs.");
     if (const auto device = ask_own_bmc(session, state, self))
         session.change(FenceDeviceSet{*device});
-}
-
-void set_fence_levels(const Session& session) {
-    const ClusterState state = session.state();
-    if (state.members.size() < 2) return;
-    for (const AgreedMember& member : state.members) {
-        // The first node's wizard may have ended before it had another node.
-        if (member.id == session.host().self || state.armed == Armed::no)
-            set_levels_of(session, state, member);
-    }
 }
 
 }  // namespace inquest::cli::setup

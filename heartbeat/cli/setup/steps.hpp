@@ -20,6 +20,7 @@ void choose_watchdog(const Session& session);
 /// Passwords never travel, so each node asks for those of the other nodes' BMCs.
 void ask_fence_passwords(const Session& session);
 void set_up_fencing(const Session& session);
+std::string bmc_name(const AgreedMember& member);
 void write_secrets(const Session& session, const FenceDevice& device, const std::string& text);
 /// Empty, which lets every node ask, where the cluster has no witness or only one other node.
 std::vector<MemberId> all_but_witnesses(const ClusterState& state);
@@ -30,6 +31,8 @@ bool has_ceph_plug(const ClusterState& state, MemberId member);
 /// It is to run the wizard's device, and its own wizard has not come to Ceph yet.
 bool lacks_ceph_key(const ClusterState& state, MemberId member);
 
+/// Ceph joins a first level that switches the power, and is the last device to be tried alone.
+std::vector<FenceLevel> recommended_levels(const ClusterState& state, const AgreedMember& member);
 /// A level needs another node to run it, so this follows the invitations.
 void set_fence_levels(const Session& session);
 
