@@ -4,7 +4,8 @@ import { capital, listed, sentence } from './phrases.js';
 
 /**
  * @typedef {{fault: string, seconds: number | null, why: string}} Outage
- * @typedef {{node: string, down?: boolean, faults: Outage[]}} NodeForecast
+ * @typedef {{node: string, down?: boolean, faults: Outage[],
+ *     service_faults?: Outage[]}} NodeForecast
  * @typedef {{what: string, nodes: string[], fault: string, seconds_before: number | null,
  *     seconds_after: number}} Advice
  */
@@ -14,6 +15,12 @@ const titles = new Map([
     ['panic', 'kernel panic'],
     ['hang', 'hang'],
     ['power-and-bmc', 'power and BMC gone'],
+]);
+const service_titles = new Map([
+    ['storage-fails', 'disk reads fail'],
+    ['storage-hangs', 'disk reads hang'],
+    ['uplink-lost', 'uplink lost'],
+    ['guest-hangs', 'guest hangs'],
 ]);
 const advice_max = 3;
 
@@ -95,6 +102,26 @@ function reasons(nodes) {
 }
 
 /**
+ * Only the faults for which a VM has an action.
+ * @param {NodeForecast[]} nodes
+ */
+function service_outages(nodes) {
+    const entries = [...service_titles].flatMap(([fault, title]) => {
+        /** @param {NodeForecast} node */
+        const text_of = (node) => {
+            const outage = node.service_faults?.find((one) => one.fault === fault);
+            return outage ? `${time(outage.seconds)}; ${outage.why}` : '';
+        };
+        const rows = grouped(nodes.filter(text_of), text_of).map(([text, names]) =>
+            element('dd', {}, names.length === nodes.length ? '' : `${listed(names)}: `, prose(text)),
+        );
+        return rows.length > 0 ? [element('dt', {}, title), rows] : [];
+    });
+    const heading = element('h3', {}, 'If a node lives, and its VMs serve nobody');
+    return entries.length > 0 && [heading, element('dl', {}, entries)];
+}
+
+/**
  * @param {Advice} one
  * @param {NodeForecast[]} nodes
  */
@@ -124,6 +151,7 @@ export function show_forecast(section, { forecast, advice }) {
     rebuild(section.querySelector('div'), [forecast, best], () => [
         times(forecast),
         reasons(up),
+        service_outages(up),
         best.length > 0 && [
             element('h3', {}, 'What would help most'),
             element(

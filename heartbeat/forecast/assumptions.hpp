@@ -15,6 +15,10 @@ inline constexpr Duration slow_query = std::chrono::seconds(1);
 inline constexpr Duration start_time = std::chrono::milliseconds(500);
 /// Beside storage_timeout: the rounds until the VM's own disk is read, and the report of its node.
 inline constexpr Duration storage_noticed_within = std::chrono::seconds(4);
+/// The time for which an uplink must stay down, and the reports of two nodes.
+inline constexpr Duration uplink_noticed_within = std::chrono::seconds(7);
+/// Beside --health-timeout: the interval of the checks, and the last one that fails.
+inline constexpr Duration failed_check_noticed_within = std::chrono::seconds(7);
 
 // Ceph at its default timers, counted from the fault (docs/guides/ceph.md).
 

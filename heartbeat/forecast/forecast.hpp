@@ -10,6 +10,7 @@
 #include <array>
 #include <cstddef>
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -36,6 +37,19 @@ constexpr std::string_view word(Fault fault) {
 inline constexpr std::array all_faults{Fault::power_off, Fault::panic, Fault::hang,
                                        Fault::power_and_bmc};
 static_assert(all_faults.size() == word_count<Fault>());
+
+/// The host lives, and a service is down.
+enum class ServiceFault : std::uint8_t { storage_fails, storage_hangs, uplink_lost, guest_hangs };
+
+constexpr std::string_view word(ServiceFault fault) {
+    switch (fault) {
+        case ServiceFault::storage_fails: return "storage-fails";
+        case ServiceFault::storage_hangs: return "storage-hangs";
+        case ServiceFault::uplink_lost: return "uplink-lost";
+        case ServiceFault::guest_hangs: return "guest-hangs";
+    }
+    return "?";
+}
 
 struct NodeInput {
     MemberId member;
@@ -82,9 +96,8 @@ struct NodeForecast {
     std::size_t vms = 0;   ///< 0: the times are those of a VM that its fencing levels cover
     bool is_down = false;  ///< condemned or fenced: the times are those of its next boot
     std::array<Outage, all_faults.size()> outages{};  ///< in the order of all_faults
-    /// The host lives, and reads of its storage fail or hang. Nothing: no VM of it has `recover`.
-    std::optional<Outage> storage_fails{};
-    std::optional<Outage> storage_hangs{};
+    /// Only the faults for which a VM of the node has an action.
+    std::map<ServiceFault, Outage> service_outages{};
 
     const Outage& after(Fault fault) const { return outages[static_cast<std::size_t>(fault)]; }
 };

@@ -8,6 +8,7 @@
 #include "heartbeat/core/cluster/vm_rules.hpp"
 #include "heartbeat/core/settings/digest.hpp"
 #include "heartbeat/core/settings/quorum.hpp"
+#include "heartbeat/core/settings/text_format.hpp"
 
 #include <algorithm>
 
@@ -122,12 +123,12 @@ void add_vms(const ClusterState& state, const Index& index, NodeModel& model) {
         copy.settings.disks = vm.settings.disks;
         copy.settings.on_isolation = vm.settings.on_isolation;
         copy.drift.what = vm.drift.what;
-        if (on_storage_loss(state, vm) == OnStorageLoss::report)
-            model.only_reported.push_back(vm.name);
+        set_service_options(copy.settings, service_options(vm.settings));
         const auto input = index.vms.find(vm.uuid);
         add_vm(std::move(copy), input == index.vms.end() ? VmInput{} : input->second, model);
     }
     model.has_own_vms = !model.vms.empty();
+    model.order = order_wait(state, model.node().id);
     if (model.has_own_vms) return;
     GuardedVm made_up{.name = "a VM"};
     for (const FenceDevice& device : model.state.devices) {
@@ -186,6 +187,20 @@ std::vector<NodeModel> node_models(const ClusterState& state, const Inputs& inpu
             all.push_back(model_of(state, member, index));
     }
     return all;
+}
+
+std::string vm_names(const NodeModel& model, const std::function<bool(std::size_t)>& is_chosen) {
+    constexpr std::size_t named_max = 3;
+    std::vector<std::string> names;
+    for (std::size_t vm = 0; vm < model.vms.size(); ++vm) {
+        if (is_chosen(vm)) names.push_back(model.state.vms.list[vm].name);
+    }
+    if (names.size() > named_max) {
+        const std::size_t more = names.size() - (named_max - 1);
+        names.resize(named_max - 1);
+        names.push_back(std::to_string(more) + " more VMs");
+    }
+    return names.empty() ? "" : listing(names);
 }
 
 bool is_bmc(const FenceDevice& device) {

@@ -4,7 +4,9 @@
 #include "heartbeat/core/cluster/cluster_state.hpp"
 #include "heartbeat/forecast/assumptions.hpp"
 #include "heartbeat/forecast/forecast.hpp"
+#include "heartbeat/forecast/order_wait.hpp"
 
+#include <functional>
 #include <map>
 #include <string>
 #include <vector>
@@ -23,12 +25,12 @@ struct NodeModel {
     /// devices, and the node's VMs that should run.
     ClusterState state;
     std::map<std::string, DeviceModel> devices{};
-    std::vector<VmInput> vms{};                ///< in the order of the state's
-    bool has_own_vms = true;                   ///< false: the one VM is made up
-    bool is_down = false;                      ///< it is condemned or fenced already
-    bool is_exempt = false;                    ///< from fencing, by maintenance mode
-    std::vector<std::string> only_reported{};  ///< the VMs without `--on-storage-loss recover`
-    int votes_left = 0;                        ///< of the other voters that are up
+    std::vector<VmInput> vms{};  ///< in the order of the state's
+    bool has_own_vms = true;     ///< false: the one VM is made up
+    bool is_down = false;        ///< it is condemned or fenced already
+    bool is_exempt = false;      ///< from fencing, by maintenance mode
+    OrderWait order{};
+    int votes_left = 0;  ///< of the other voters that are up
     int votes_needed = 0;
     bool announces_panic = false;
     bool has_ceph_monitor = false;
@@ -40,6 +42,9 @@ struct NodeModel {
 };
 
 std::vector<NodeModel> node_models(const ClusterState& state, const Inputs& inputs);
+
+/// The VMs at the positions that `is_chosen`; of many only the first. Empty: there are none.
+std::string vm_names(const NodeModel& model, const std::function<bool(std::size_t)>& is_chosen);
 
 bool is_bmc(const FenceDevice& device);
 bool is_ceph(const FenceDevice& device);

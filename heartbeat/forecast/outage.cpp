@@ -1,7 +1,6 @@
 #include "heartbeat/forecast/outage.hpp"
 
 #include "heartbeat/core/cluster/fence_planning.hpp"
-#include "heartbeat/core/cluster/service_options.hpp"
 #include "heartbeat/core/cluster/vm_rules.hpp"
 #include "heartbeat/core/settings/duration_text.hpp"
 #include "heartbeat/core/settings/text_format.hpp"
@@ -19,22 +18,6 @@ using Phrases = std::vector<std::string>;
 /// Each node has its own BMC. Without its name, equal nodes get equal reasons.
 std::string device_name(const FenceDevice& device) {
     return is_bmc(device) ? "its BMC" : device.name;
-}
-
-/// The VMs at the positions that `is_chosen`; of many only the first. Empty: there are none.
-template <typename IsChosen>
-std::string vm_names(const NodeModel& model, IsChosen is_chosen) {
-    constexpr std::size_t named_max = 3;
-    Phrases names;
-    for (std::size_t vm = 0; vm < model.vms.size(); ++vm) {
-        if (is_chosen(vm)) names.push_back(model.state.vms.list[vm].name);
-    }
-    if (names.size() > named_max) {
-        const std::size_t more = names.size() - (named_max - 1);
-        names.resize(named_max - 1);
-        names.push_back(fmt::format("{} more VMs", more));
-    }
-    return names.empty() ? "" : listing(names);
 }
 
 // ---- Never --------------------------------------------------------------------------------------
@@ -179,26 +162,6 @@ StartWait start_wait(const NodeModel& model, const VmInput& vm, const FencingRep
     return longest;
 }
 
-bool is_only_reported(const NodeModel& model, std::size_t vm) {
-    return std::ranges::count(model.only_reported, model.state.vms.list[vm].name) > 0;
-}
-
-/// Empty: each VM with `recover` would be recovered.
-std::string why_not_recovered(const NodeModel& model) {
-    if (model.state.armed == Armed::no) return "the cluster is not armed";
-    const std::string vms = vm_names(model, [&](std::size_t vm) {
-        return !is_only_reported(model, vm) && !model.vms[vm].has_room;
-    });
-    return vms.empty() ? "" : "no other node can take " + vms;
-}
-
-/// `lead` and the VMs without `recover`; empty if there are none.
-std::string name_only_reported(const NodeModel& model, const char* lead) {
-    const std::string vms =
-        vm_names(model, [&](std::size_t vm) { return is_only_reported(model, vm); });
-    return vms.empty() ? "" : lead + vms + " (`--on-storage-loss report`)";
-}
-
 }  // namespace
 
 Outage outage_of(const NodeModel& model, Fault fault) {
@@ -213,32 +176,10 @@ Outage outage_of(const NodeModel& model, Fault fault) {
         const StartWait own = start_wait(model, model.vms[vm], replay);
         if (own.until > longest.until) longest = own;
     }
-    if (longest.until > last->at) return {longest.until + start_time, longest.why};
-    return {last->at + start_time, describe_proof(model, fault, replay, *last)};
-}
-
-Outage outage_of_failed_storage(const NodeModel& model) {
-    if (std::string why = why_not_recovered(model); !why.empty()) return {{}, std::move(why)};
-    const Duration timeout = recovery_policy(model.state).storage_timeout;
-    return {timeout + storage_noticed_within + start_time,
-            "its VMs are powered off after " + text(timeout) + " of errors" +
-                name_only_reported(model, ", except ")};
-}
-
-/// The fence devices take as long as for a host that hangs. Its watchdog is fed, and proves
-/// nothing.
-Outage outage_of_hung_storage(const NodeModel& model) {
-    if (std::string why = why_not_recovered(model); !why.empty()) return {{}, std::move(why)};
-    NodeModel alive = model;
-    alive.state.timing.condemn_after = Duration::zero();
-    std::erase_if(alive.node().fence.levels, [](const auto& level) { return !has_device(level); });
-    if (alive.node().fence.levels.empty()) return {{}, "it has no fence device"};
-    const Outage fenced = outage_of(alive, Fault::hang);
-    if (!fenced.length) return fenced;
-    const Duration timeout = recovery_policy(model.state).storage_timeout;
-    return {timeout + storage_noticed_within + *fenced.length,
-            "it is fenced after " + text(timeout) + ", and after its healthy VMs have migrated" +
-                name_only_reported(model, ", unless the storage also holds ")};
+    const std::string why =
+        longest.until > last->at ? longest.why : describe_proof(model, fault, replay, *last);
+    return {std::max(longest.until, last->at) + model.order.length + start_time,
+            why + (model.order.why.empty() ? "" : "; then " + model.order.why)};
 }
 
 }  // namespace inquest::forecast

@@ -20,6 +20,9 @@ struct FaultTitle {
 constexpr std::array fault_titles{FaultTitle{"power-off", "host off"},
                                   FaultTitle{"panic", "kernel panic"}, FaultTitle{"hang", "hang"},
                                   FaultTitle{"power-and-bmc", "power and BMC gone"}};
+constexpr std::array service_titles{
+    FaultTitle{"storage-fails", "disk reads fail"}, FaultTitle{"storage-hangs", "disk reads hang"},
+    FaultTitle{"uplink-lost", "uplink lost"}, FaultTitle{"guest-hangs", "guest hangs"}};
 
 constexpr std::size_t title_width = 20;
 
@@ -109,14 +112,13 @@ std::string reasons_text(const Screen& screen, const Json& nodes) {
     return text;
 }
 
-/// One line for each different outage. Empty if no VM recovers from lost storage.
-std::string storage_outages_text(const Screen& screen, const Json& nodes) {
+/// One line for each different outage. Empty if no VM has an action for such a fault.
+std::string service_outages_text(const Screen& screen, const Json& nodes) {
     std::string text;
-    for (const FaultTitle& row :
-         {FaultTitle{"storage-fails", "reads fail"}, FaultTitle{"storage-hangs", "reads hang"}}) {
+    for (const FaultTitle& row : service_titles) {
         std::map<std::string, std::vector<std::string>> groups;
         for (const Json& node : nodes) {
-            for (const Json& outage : list_of(node, "storage_faults")) {
+            for (const Json& outage : list_of(node, "service_faults")) {
                 if (text_of(outage, "fault") == row.fault)
                     groups[outage_length(outage, "seconds") + "; " + text_of(outage, "why")]
                         .push_back(text_of(node, "node"));
@@ -126,7 +128,7 @@ std::string storage_outages_text(const Screen& screen, const Json& nodes) {
             text += paragraph(padded(row.title, title_width), some_nodes(names) + ": " + outage,
                               screen.width);
     }
-    return text.empty() ? "" : "\nIf a node alone loses its storage:\n" + text;
+    return text.empty() ? "" : "\nIf a node lives, and its VMs serve nobody:\n" + text;
 }
 
 std::string advice_text(const Screen& screen, const Json& reply, std::size_t nodes_up) {
@@ -162,7 +164,7 @@ std::string forecast_text(const Screen& screen, const Json& reply) {
     return "\n" +
            paragraph("", "If a node fails, its VMs are started elsewhere after:", screen.width) +
            outage_table(screen, nodes) + "\n" + reasons_text(screen, up) +
-           storage_outages_text(screen, up) + advice_text(screen, reply, up.size());
+           service_outages_text(screen, up) + advice_text(screen, reply, up.size());
 }
 
 }  // namespace inquest::cli

@@ -108,20 +108,16 @@ ordered_json node_forecast(const forecast::NodeForecast& node) {
         faults.push_back({{"fault", word(fault)},
                           {"seconds", forecast_seconds(node.after(fault).length)},
                           {"why", node.after(fault).why}});
-    ordered_json storage = ordered_json::array();
-    const auto add = [&](const char* fault, const std::optional<forecast::Outage>& outage) {
-        if (outage)
-            storage.push_back({{"fault", fault},
-                               {"seconds", forecast_seconds(outage->length)},
-                               {"why", outage->why}});
-    };
-    add("storage-fails", node.storage_fails);
-    add("storage-hangs", node.storage_hangs);
+    ordered_json service = ordered_json::array();
+    for (const auto& [fault, outage] : node.service_outages)
+        service.push_back({{"fault", word(fault)},
+                           {"seconds", forecast_seconds(outage.length)},
+                           {"why", outage.why}});
     return {{"node", node.node},
             {"vms", node.vms},
             {"down", node.is_down},
             {"faults", std::move(faults)},
-            {"storage_faults", std::move(storage)}};
+            {"service_faults", std::move(service)}};
 }
 
 }  // namespace

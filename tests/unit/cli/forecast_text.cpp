@@ -69,6 +69,16 @@ What would help most:
         CHECK(text.ends_with("power and BMC gone  it waits\n"));
     }
 
+    TEST_CASE("nodes with the same outage of a service share a line") {
+        Json reply;
+        reply["forecast"] = {node("n1", 40.1, "it waits"), node("n2", 40.1, "it waits")};
+        for (Json& one : reply["forecast"])
+            one["service_faults"] =
+                Json::parse(R"([{"fault":"uplink-lost","seconds":7,"why":"x"}])");
+        CHECK(forecast_text(narrow, reply)
+                  .ends_with("serve nobody:\nuplink lost         n1 and n2: 7.0 s; x\n"));
+    }
+
     TEST_CASE("an older daemon has none, and a damaged one does no harm") {
         CHECK(forecast_text(narrow, Json::object()).empty());
         const Json damaged = Json::parse(R"({"forecast":[{"node":"n1","faults":3}],"advice":[7]})");

@@ -65,9 +65,27 @@ struct Rack {
         set_levels({"bmc-n1+ceph", "bmc-n1", "ceph", "self"});
     }
 
-    /// In whole seconds, rounded.
+    /// Another VM of n1.
+    VmUuid add_vm(const char* name, const ServiceOptions& options) {
+        GuardedVm vm = state.vms.list.front();
+        vm.name = name;
+        vm.uuid[0] = static_cast<std::byte>(state.vms.list.size());
+        set_service_options(vm.settings, options);
+        return state.vms.list.emplace_back(vm).uuid;
+    }
+
     std::string after(Fault fault) const {
-        const Outage outage = forecast_of(state, inputs).nodes.front().after(fault);
+        return brief(forecast_of(state, inputs).nodes.front().after(fault));
+    }
+
+    /// Empty: it has no forecast.
+    std::string after(ServiceFault fault) const {
+        const auto outages = forecast_of(state, inputs).nodes.front().service_outages;
+        return outages.contains(fault) ? brief(outages.at(fault)) : "";
+    }
+
+    /// In whole seconds, rounded.
+    static std::string brief(const Outage& outage) {
         if (!outage.length) return "never: " + outage.why;
         return fmt::format("{}: {}", (*outage.length + 500ms) / 1s, outage.why);
     }
@@ -288,20 +306,44 @@ TEST_SUITE("forecast") {
     }
 
     TEST_CASE_FIXTURE(Rack, "lost storage has a forecast once a VM recovers from it") {
-        const auto own = [&] { return forecast_of(state, inputs).nodes.front(); };
-        CHECK_FALSE(own().storage_fails);
+        CHECK(after(ServiceFault::storage_fails).empty());
         state.recovery = {.on_storage_loss = OnStorageLoss::recover};
-        CHECK(own().storage_fails.value().length == 24500ms);
-        CHECK(own().storage_hangs.value().length.value() > 25s);
-        CHECK(own().storage_hangs.value().length.value() < 30s);
-        state.vms.list.push_back(state.vms.list[0]);
-        state.vms.list[1].name = "mail";
-        set_service_options(state.vms.list[1].settings, {.on_storage_loss = OnStorageLoss::report});
-        CHECK(own().storage_fails.value().length == 24500ms);
-        CHECK(
-            own().storage_fails.value().why.ends_with("except mail (`--on-storage-loss report`)"));
+        CHECK(after(ServiceFault::storage_fails).starts_with("25: its VMs are powered off"));
+        CHECK(after(ServiceFault::storage_hangs).starts_with("28: it is fenced after 20s"));
+        add_vm("mail", {.on_storage_loss = OnStorageLoss::report});
+        CHECK(after(ServiceFault::storage_fails) ==
+              "25: its VMs are powered off after 20s of errors, except mail (`--on-storage-loss "
+              "report`)");
         set_levels({"self"});
-        CHECK(own().storage_hangs.value().why == "it has no fence device");
+        CHECK(after(ServiceFault::storage_hangs) == "never: it has no fence device");
+    }
+
+    TEST_CASE_FIXTURE(Rack, "a lost uplink and a hung guest have one once a VM has the action") {
+        CHECK(after(ServiceFault::uplink_lost).empty());
+        CHECK(after(ServiceFault::guest_hangs).empty());
+        add_vm("mail", {.on_network_loss = OnNetworkLoss::migrate, .health = "agent"});
+        add_vm("web", {.health = "tcp:80", .health_timeout = 2min});
+        CHECK(after(ServiceFault::uplink_lost).starts_with("7: its VMs then migrate live"));
+        CHECK(
+            after(ServiceFault::uplink_lost).ends_with("db and web (`--on-network-loss report`)"));
+        CHECK(after(ServiceFault::guest_hangs) ==
+              "128: web restarts after 2m of failed health checks");
+        inputs.vms.push_back({.vm = state.vms.list[1].uuid, .has_room = false});
+        CHECK(after(ServiceFault::uplink_lost) == "never: no other node can take mail");
+        state.armed = Armed::no;
+        CHECK(after(ServiceFault::guest_hangs) == "never: the cluster is not armed");
+    }
+
+    TEST_CASE_FIXTURE(Rack, "the order of starts lengthens a failover") {
+        const VmUuid app = add_vm("app", {.after = {state.vms.list[0].uuid}, .after_delay = 20s});
+        add_vm("web", {.after = {app}, .after_delay = 10s, .after_timeout = 1min});
+        CHECK(after(Fault::power_off) ==
+              "33: its BMC reports it off; then web waits until app has run for 10s");
+        state.vms.list[1].owner->member = n2;
+        CHECK(after(Fault::power_off) == "2: its BMC reports it off");
+        state.vms.list[1].target_role = TargetRole::stopped;
+        CHECK(after(Fault::power_off) ==
+              "62: its BMC reports it off; then web waits 1m for app, which does not run");
     }
 
     TEST_CASE_FIXTURE(Rack, "a witness and an invited node have no forecast") {

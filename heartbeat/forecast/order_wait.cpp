@@ -1,0 +1,75 @@
+#include "heartbeat/forecast/order_wait.hpp"
+
+#include "heartbeat/core/cluster/service_options.hpp"
+#include "heartbeat/core/cluster/vm_rules.hpp"
+#include "heartbeat/core/settings/duration_text.hpp"
+#include "heartbeat/forecast/assumptions.hpp"
+
+#include <fmt/format.h>
+
+#include <map>
+
+namespace inquest::forecast {
+namespace {
+
+void keep_longer(OrderWait& longest, OrderWait other) {
+    if (other.length > longest.length) longest = std::move(other);
+}
+
+class OrderWaits {
+ public:
+    OrderWaits(const ClusterState& state, MemberId member) : state_(state), member_(member) {}
+
+    bool fails_over(const GuardedVm& vm) const { return is_up(vm) && vm.owner->member == member_; }
+
+    OrderWait of(const GuardedVm& vm) {
+        if (const auto [known, is_new] = waits_.try_emplace(vm.uuid); !is_new) return known->second;
+        const ServiceOptions options = service_options(vm.settings);
+        OrderWait longest;
+        for (const VmUuid& uuid : options.after) {
+            if (const GuardedVm* other = state_.vms.vm(uuid))
+                keep_longer(longest, wait_for(*other, vm.name, options));
+        }
+        longest.length = std::min(longest.length, options.after_timeout);
+        return waits_[vm.uuid] = longest;
+    }
+
+ private:
+    bool is_up(const GuardedVm& vm) const {
+        return is_owned(state_, vm) && vm.target_role == TargetRole::running;
+    }
+
+    OrderWait wait_for(const GuardedVm& other, const std::string& name,
+                       const ServiceOptions& options) {
+        if (!is_up(other))
+            return {options.after_timeout,
+                    fmt::format("{} waits {} for {}, which does not run", name,
+                                text(options.after_timeout), other.name)};
+        if (!fails_over(other)) return {};
+        const Duration started = of(other).length + start_time;
+        if (options.after_delay)
+            return {started + *options.after_delay,
+                    fmt::format("{} waits until {} has run for {}", name, other.name,
+                                text(*options.after_delay))};
+        const bool has_check = !service_options(other.settings).health.empty();
+        return {started, fmt::format("{} waits until {} {}", name, other.name,
+                                     has_check ? "is healthy, which adds its boot" : "runs")};
+    }
+
+    const ClusterState& state_;
+    MemberId member_;
+    std::map<VmUuid, OrderWait> waits_;
+};
+
+}  // namespace
+
+OrderWait order_wait(const ClusterState& state, MemberId member) {
+    OrderWaits waits(state, member);
+    OrderWait longest;
+    for (const GuardedVm& vm : state.vms.list) {
+        if (waits.fails_over(vm)) keep_longer(longest, waits.of(vm));
+    }
+    return longest;
+}
+
+}  // namespace inquest::forecast

@@ -1,0 +1,101 @@
+#include "heartbeat/forecast/service_outage.hpp"
+
+#include "heartbeat/core/cluster/fence_planning.hpp"
+#include "heartbeat/core/cluster/service_options.hpp"
+#include "heartbeat/core/settings/duration_text.hpp"
+#include "heartbeat/forecast/outage.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+namespace inquest::forecast {
+namespace {
+
+/// Takes the position of a VM in the model.
+using HasAction = std::function<bool(std::size_t)>;
+
+/// Empty: each VM that has the action would move.
+std::string why_no_move(const NodeModel& model, const HasAction& has_action) {
+    if (model.state.armed == Armed::no) return "the cluster is not armed";
+    if (model.is_exempt) return "maintenance mode keeps its VMs";
+    const std::string vms =
+        vm_names(model, [&](std::size_t vm) { return has_action(vm) && !model.vms[vm].has_room; });
+    return vms.empty() ? "" : "no other node can take " + vms;
+}
+
+/// `lead` and the VMs without the action; empty if there are none.
+std::string exceptions(const NodeModel& model, const HasAction& has_action, const char* lead,
+                       const char* option) {
+    const std::string vms = vm_names(model, std::not_fn(has_action));
+    return vms.empty() ? "" : fmt::format("{}{} (`{} report`)", lead, vms, option);
+}
+
+Outage after_failed_storage(const NodeModel& model, const HasAction& recovers) {
+    if (std::string why = why_no_move(model, recovers); !why.empty()) return {{}, std::move(why)};
+    const Duration timeout = recovery_policy(model.state).storage_timeout;
+    return {timeout + storage_noticed_within + model.order.length + start_time,
+            "its VMs are powered off after " + text(timeout) + " of errors" +
+                exceptions(model, recovers, ", except ", "--on-storage-loss")};
+}
+
+/// The fence devices take as long as for a host that hangs. Its watchdog is fed, and proves
+/// nothing.
+Outage after_hung_storage(const NodeModel& model, const HasAction& recovers) {
+    if (std::string why = why_no_move(model, recovers); !why.empty()) return {{}, std::move(why)};
+    NodeModel alive = model;
+    alive.state.timing.condemn_after = Duration::zero();
+    std::erase_if(alive.node().fence.levels, [](const auto& level) { return !has_device(level); });
+    if (alive.node().fence.levels.empty()) return {{}, "it has no fence device"};
+    const Outage fenced = outage_of(alive, Fault::hang);
+    if (!fenced.length) return fenced;
+    const Duration timeout = recovery_policy(model.state).storage_timeout;
+    return {
+        timeout + storage_noticed_within + *fenced.length,
+        "it is fenced after " + text(timeout) + ", and after its healthy VMs have migrated" +
+            exceptions(model, recovers, ", unless the storage also holds ", "--on-storage-loss")};
+}
+
+Outage after_lost_uplink(const NodeModel& model, const HasAction& migrates) {
+    if (std::string why = why_no_move(model, migrates); !why.empty()) return {{}, std::move(why)};
+    return {uplink_noticed_within,
+            "its VMs then migrate live, which adds the copy of their memory" +
+                exceptions(model, migrates, ", except ", "--on-network-loss")};
+}
+
+/// Of the VM with the longest timeout. Nothing: no VM has a health check.
+std::optional<Outage> after_hung_guest(const NodeModel& model) {
+    std::optional<Outage> longest;
+    for (const GuardedVm& vm : model.state.vms.list) {
+        const ServiceOptions options = service_options(vm.settings);
+        const Duration length = options.health_timeout + failed_check_noticed_within + start_time;
+        if (options.health.empty() || (longest && longest->length >= length)) continue;
+        longest = {length, fmt::format("{} restarts after {} of failed health checks", vm.name,
+                                       text(options.health_timeout))};
+    }
+    if (longest && model.state.armed == Armed::no) return Outage{{}, "the cluster is not armed"};
+    return longest;
+}
+
+}  // namespace
+
+std::map<ServiceFault, Outage> service_outages_of(const NodeModel& model) {
+    const ClusterState& state = model.state;
+    const HasAction recovers = [&](std::size_t vm) {
+        return on_storage_loss(state, state.vms.list[vm]) == OnStorageLoss::recover;
+    };
+    const HasAction migrates = [&](std::size_t vm) {
+        return on_network_loss(state, state.vms.list[vm]) == OnNetworkLoss::migrate;
+    };
+    std::map<ServiceFault, Outage> all;
+    if (!vm_names(model, recovers).empty()) {
+        all[ServiceFault::storage_fails] = after_failed_storage(model, recovers);
+        all[ServiceFault::storage_hangs] = after_hung_storage(model, recovers);
+    }
+    if (!vm_names(model, migrates).empty())
+        all[ServiceFault::uplink_lost] = after_lost_uplink(model, migrates);
+    if (const auto outage = after_hung_guest(model)) all[ServiceFault::guest_hangs] = *outage;
+    return all;
+}
+
+}  // namespace inquest::forecast
