@@ -1,6 +1,7 @@
 #include "heartbeat/core/cluster/cluster_entry.hpp"
 #include "heartbeat/core/cluster/fence_planning.hpp"
 #include "heartbeat/core/cluster/move_rules.hpp"
+#include "heartbeat/core/cluster/vm_rules.hpp"
 #include "heartbeat/core/settings/duration_text.hpp"
 #include "heartbeat/core/settings/fence_text.hpp"
 #include "heartbeat/core/settings/text_format.hpp"
@@ -209,7 +210,7 @@ class Teller {
         const bool is_new = before_.vms.vm(guarded.uuid) == nullptr;
         if (!is_new && !guarded.keeps_definition && name(guarded.uuid) != guarded.name)
             return fmt::format("{} is renamed to {}", name(guarded.uuid), guarded.name);
-        if (guarded.running)
+        if (guarded.running && (is_new || !is_owned(before_, *before_.vms.vm(guarded.uuid))))
             return fmt::format("{} is now guarded, running on {}", guarded.name,
                                name(guarded.running->member));
         return is_new ? fmt::format("{} is now guarded, stopped", guarded.name)
