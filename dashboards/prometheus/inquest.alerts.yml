@@ -609,17 +609,34 @@ groups:
             them, with the cause and what to do.
           runbook_url: docs/reference/alerts.md#inquestvmsdown
 
-      - alert: InquestVmsAtRisk
+      - alert: InquestServiceDown
         expr: |
-          count by (cluster) (max by (cluster, vm) (
-            inquest_vm_findings * on (instance) group_left (cluster) inquest_node_info) > 0)
+          count by (cluster, kind) (max by (cluster, vm, kind) (
+            inquest_vm_finding_info{kind=~"storage-lost|no-uplink|qemu-silent|unhealthy|started-early"}
+              * on (instance) group_left (cluster) inquest_node_info))
         for: 1m
         labels: {severity: page}
         annotations:
-          summary: "{{ $value }} guarded VM(s) may lose data, serve nobody, or cannot fail over"
+          summary: "{{ $value }} guarded VM(s) on living nodes may serve nobody: {{ $labels.kind }}"
           description: >-
-            Another domain writes a disk of theirs, their node lacks their storage or uplink, or only one node
-            reaches their disks. `inquest vm list` has the finding and the remedy of each.
+            Inquest has not recovered them within a minute. `inquest vm list` says what each lacks, and what
+            the cluster does or why it does nothing.
+          runbook_url: docs/reference/alerts.md#inquestservicedown
+
+      - alert: InquestVmsAtRisk
+        expr: |
+          count by (cluster) (max by (cluster, vm) (
+            (inquest_vm_findings > 0 unless on (instance, vm)
+              inquest_vm_findings <= on (instance, vm) count by (instance, vm) (
+                inquest_vm_finding_info{kind=~"storage-lost|no-uplink|qemu-silent|unhealthy|started-early"}))
+              * on (instance) group_left (cluster) inquest_node_info))
+        for: 1m
+        labels: {severity: page}
+        annotations:
+          summary: "{{ $value }} guarded VM(s) may lose data, or cannot fail over"
+          description: >-
+            Another domain writes a disk of theirs, or only one node reaches their disks.
+            `inquest vm list` has the finding and the remedy of each.
           runbook_url: docs/reference/alerts.md#inquestvmsatrisk
 
       - alert: InquestVmsWaiting

@@ -37,6 +37,35 @@ tests:
         eval_time: 2m
         exp_samples: []
 
+  - name: "InquestServiceDown fires: once for two VMs without their storage"
+    interval: 15s
+    input_series:
+      - {series: 'up{job="inquest",instance="n1"}', values: '1x10'}
+      - {series: 'inquest_node_info{cluster="c",node="n1",instance="n1"}', values: '1x10'}
+      - {series: 'inquest_quorate{instance="n1"}', values: '1x10'}
+      - {series: 'inquest_vm_findings{instance="n1",vm="web"}', values: '1x10'}
+      - {series: 'inquest_vm_finding_info{instance="n1",vm="web",kind="storage-lost"}', values: '1x10'}
+      - {series: 'inquest_vm_findings{instance="n1",vm="db"}', values: '1x10'}
+      - {series: 'inquest_vm_finding_info{instance="n1",vm="db",kind="storage-lost"}', values: '1x10'}
+    promql_expr_test:
+      - expr: count without (alertstate, severity, leg, device, port, link, reason, verdict) (ALERTS{alertstate="firing"})
+        eval_time: 2m
+        exp_samples:
+          - {labels: '{alertname="InquestServiceDown",cluster="c",kind="storage-lost"}', value: 1}
+
+  - name: "InquestServiceDown is silent: the VM is recovered within a minute"
+    interval: 15s
+    input_series:
+      - {series: 'up{job="inquest",instance="n1"}', values: '1x10'}
+      - {series: 'inquest_node_info{cluster="c",node="n1",instance="n1"}', values: '1x10'}
+      - {series: 'inquest_quorate{instance="n1"}', values: '1x10'}
+      - {series: 'inquest_vm_findings{instance="n1",vm="web"}', values: '0x3 1x2 0x4'}
+      - {series: 'inquest_vm_finding_info{instance="n1",vm="web",kind="storage-lost"}', values: '_x4 1x2 stale'}
+    promql_expr_test:
+      - expr: count without (alertstate, severity, leg, device, port, link, reason, verdict) (ALERTS{alertstate="firing"})
+        eval_time: 2m
+        exp_samples: []
+
   - name: "InquestVmsAtRisk fires: a finding lasts"
     interval: 15s
     input_series:
