@@ -161,6 +161,8 @@ void describe_running(CLI::App& vm, Command& command) {
         "data\n"
         "written to them is lost. To keep it, bring the VM's node back, or see "
         "docs/guides/vms.md.");
+    start->add_option("--on", typed.to, "start it on this node; refused if it does not fit there")
+        ->check(is_named);
     start->add_flag("--override-veto", typed.override_veto,
                     "start despite signs that the VM runs elsewhere; asks for its name");
     start->add_flag("--from-agreed", typed.discard_drift,

@@ -8,6 +8,7 @@
 #include "vmguard/proxmox/config/survey.hpp"
 
 #include <algorithm>
+#include <cctype>
 #include <filesystem>
 #include <sstream>
 #include <vector>
@@ -94,6 +95,14 @@ std::string proxmox_id(const std::string& name) {
         if (proxmox::value_of(guest.settings, "name") == name) ids.push_back(id);
     }
     return ids.size() == 1 ? ids.front() : name;
+}
+
+std::string proxmox_node_of(const std::string& id) {
+    if (!proxmox::is_installed()) return "";
+    std::string node = proxmox::survey_in_time().value_or(proxmox::Survey{}).guest(id).node;
+    for (char& letter : node)
+        letter = static_cast<char>(std::tolower(static_cast<unsigned char>(letter)));
+    return node;
 }
 
 }  // namespace inquest::cli

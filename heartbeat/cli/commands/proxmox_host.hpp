@@ -17,4 +17,7 @@ std::string storage_warning(const service::ProgramOutput& status);
 /// The ID of the one VM with that name; else `name` itself.
 std::string proxmox_id(const std::string& name);
 
+/// The node that has the file of the VM with that ID, in lower case; empty: there is none.
+std::string proxmox_node_of(const std::string& id);
+
 }  // namespace inquest::cli

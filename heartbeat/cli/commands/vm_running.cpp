@@ -5,6 +5,7 @@
 #include "heartbeat/cli/client/catching_up.hpp"
 #include "heartbeat/cli/client/confirming.hpp"
 #include "heartbeat/cli/commands/life.hpp"
+#include "heartbeat/cli/commands/proxmox_host.hpp"
 #include "heartbeat/cli/commands/vm_mover.hpp"
 #include "heartbeat/cli/text/vm_text.hpp"
 
@@ -224,6 +225,40 @@ Or<std::string> node_of_edit(const Command& command, const std::string& what) {
     return node;
 }
 
+/// Refuses `--on` for a node that cannot take the VM, and for a VM that runs elsewhere.
+Or<std::string> requested_node(const Command& command, const Json& vm, const std::string& what) {
+    const std::string &node = command.vm.to, name = shell_word(command.vm.name);
+    const auto refusal = [&](const std::string& why, const std::string& remedy) {
+        return tl::unexpected(wire::ErrorReply{{what, why, remedy}, wire::Exit::failed});
+    };
+    const std::string owner = text_of(vm, "owner");
+    if (owner == node) return node;
+    if (!owner.empty())
+        return refusal(owner + " owns it", "use `inquest vm move " + name + " " + node + "`");
+    const Or<Json> fit = fit_of(command, vm, node);
+    if (!fit) return refusal(fit.error().error.why, fit.error().error.remedy);
+    if (const std::string obstacle = text_of(*fit, "obstacle"); !obstacle.empty())
+        return refusal(node + " could not take it now: " + obstacle,
+                       "`inquest vm start " + name + "` chooses another node");
+    return node;
+}
+
+/// Empty: the cluster chooses. On Proxmox VE a stopped VM starts where the web page shows it.
+Or<std::string> node_to_start_on(const Command& command, const std::string& what) {
+    Or<std::string> edited = command.vm.discard_drift ? "" : node_of_edit(command, what);
+    if (!edited || !edited->empty()) return edited;
+    const Or<Json> vm = guarded_vm(command, what);
+    if (!vm) return tl::unexpected(vm.error());
+    if (!command.vm.to.empty()) return requested_node(command, *vm, what);
+    const Json service = vm->value("service", Json::object());
+    const bool has_wish = !list_of(service, "prefer").empty() ||
+                          !text_of(service, "together").empty() ||
+                          !text_of(service, "spread").empty();
+    if (text_of(*vm, "state") != "stopped" || has_wish) return "";
+    const std::string node = proxmox_node_of(command.vm.name);
+    return std::ranges::count(list_of(*vm, "fits"), Json(node)) > 0 ? node : "";
+}
+
 }  // namespace
 
 wire::Exit run_vm_start(const Command& command) {
@@ -235,7 +270,7 @@ wire::Exit run_vm_start(const Command& command) {
         if (const auto ended = override_veto(command, what)) return *ended;
         waiting = Waiting(command.vm.timeout);  // the time at the prompt does not count
     }
-    const Or<std::string> node = command.vm.discard_drift ? "" : node_of_edit(command, what);
+    const Or<std::string> node = node_to_start_on(command, what);
     if (!node) return refused(node.error());
     auto warnings = overcommit_warnings(command, *node);
     const Or<Json> vm = have(command, {name, TargetRole::running, *node, command.vm.discard_drift},
