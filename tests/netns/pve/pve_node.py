@@ -39,27 +39,44 @@ def conf_file(vm: str, node: str = NODE) -> Path:
     return PVE / f"nodes/{node}/qemu-server/{vm}.conf"
 
 
-def load(vm: str, node: str = NODE) -> dict[str, str]:
+def sections(vm: str, node: str = NODE) -> dict[str, dict[str, str]]:
+    """The current settings under the empty name, and the snapshots."""
     try:
-        return dict(line.split(": ", 1) for line in conf_file(vm, node).read_text().splitlines())
+        text = "[]\n" + conf_file(vm, node).read_text()
     except FileNotFoundError:
         name = conf_file(vm, node).relative_to(PVE)
         raise Refused(f"Configuration file '{name}' does not exist") from None
+    parts = (part.partition("]\n") for part in f"\n{text}".split("\n[")[1:])
+    return {
+        name: dict(line.split(": ", 1) for line in keys.splitlines() if line)
+        for name, _, keys in parts
+    }
 
 
-def change(vm: str, **keys: str) -> None:
+def load(vm: str, node: str = NODE) -> dict[str, str]:
+    return sections(vm, node)[""]
+
+
+def save(vm: str, all_sections: dict[str, dict[str, str]]) -> None:
     """An empty value deletes its key."""
-    lines = [f"{key}: {value}\n" for key, value in sorted((load(vm) | keys).items()) if value]
+    lines = []
+    for name, keys in sorted(all_sections.items()):
+        lines += [f"\n[{name}]\n"] if name else []
+        lines += [f"{key}: {value}\n" for key, value in sorted(keys.items()) if value]
     draft = conf_file(vm).with_suffix(f".conf.tmp.{os.getpid()}")
     draft.write_text("".join(lines))
     draft.rename(conf_file(vm))
 
 
+def change(vm: str, **keys: str) -> None:
+    save(vm, sections(vm) | {"": load(vm) | keys})
+
+
 @contextlib.contextmanager
-def locked(vm: str) -> Iterator[None]:
+def locked(vm: str, seconds: int = 10) -> Iterator[None]:
     name = f"/run/lock/qemu-server/lock-{vm}.conf"
     with open(name, "a") as file:
-        for tries in range(500):
+        for tries in range(50 * seconds):
             with contextlib.suppress(BlockingIOError):
                 fcntl.flock(file, fcntl.LOCK_EX | fcntl.LOCK_NB)
                 break

@@ -1,0 +1,214 @@
+"""The starts and stops of the stand-in's VMs, with their hooks, as in QemuServer.pm."""
+
+from __future__ import annotations
+
+import contextlib
+import os
+import re
+import subprocess
+import sys
+import time
+from pathlib import Path
+
+from pve_node import (
+    NODE, PVE, RUN, Refused, change, conf_file, is_quorate, load, locked, pid_of, qmp, save,
+    sections,
+)
+
+Options = dict[str, str]
+KEYRING = "/etc/pve/priv/ceph/pool.keyring"
+
+
+def need_quorum() -> None:
+    if not is_quorate():
+        raise Refused("cluster not ready - no quorum?")
+
+
+def unlocked(vm: str, options: Options) -> Options:
+    conf = load(vm, options.get("migratedfrom", NODE))
+    if "lock" in conf and "skiplock" not in options:
+        raise Refused(f"VM is locked ({conf['lock']})")
+    return conf
+
+
+def storage_section(name: str) -> str:
+    sections = (PVE / "storage.cfg").read_text().split("\n\n")
+    return next((one for one in sections if f": {name}\n" in one), "")
+
+
+def need_storage(conf: Options, node: str) -> None:
+    name = conf["virtio0"].partition(":")[0]
+    section = storage_section(name)
+    nodes = re.search(r"\tnodes (\S+)", section)
+    if "\tdisable" in section:
+        raise Refused(f"storage '{name}' is disabled")
+    if nodes and node not in nodes[1].split(","):
+        raise Refused(f"storage '{name}' is not available on node '{node}'")
+
+
+def run_hook(vm: str, conf: Options, phase: str) -> None:
+    """Only `pre-start` can refuse."""
+    script = conf.get("hookscript", "").replace("local:", "/var/lib/vz/")
+    call = [script, vm, phase]
+    if not script or (os.access(script, os.X_OK) and subprocess.call(call, stderr=sys.stdout) == 0):
+        return
+    if phase == "pre-start":
+        raise Refused(f"hookscript error for {vm} on {phase}")
+    print(f"hookscript error for {vm} on {phase}", file=sys.stderr)
+
+
+def pass_assertion(vm: str) -> None:
+    time.sleep(0.3)  # it builds QEMU's command line, and activates the volumes
+    for drop_in in Path(f"/etc/systemd/system/{vm}.scope.d").glob("*.conf"):
+        asserted = drop_in.read_text().partition("AssertPathExists=")[2].strip()
+        if not Path(asserted.replace("%N", vm)).exists():
+            raise Refused("start failed: systemd job failed")
+
+
+def devices(vm: str, conf: Options) -> str:
+    """As config_to_command in QemuServer.pm, except that a display is there only on request."""
+    words = " -device VGA" if conf.get("vga") == "std" else ""
+    if conf.get("agent") == "1":
+        words += f""" -chardev socket,path={RUN}/{vm}.qga,server=on,wait=off,id=qga0
+            -device virtio-serial -device virtserialport,chardev=qga0,name=org.qemu.guest_agent.0"""
+    if "watchdog" in conf:
+        watchdog = dict(part.split("=") for part in conf["watchdog"].split(","))
+        words += f" -device {watchdog.get('model', 'i6300esb')}"
+        words += f" -watchdog-action {watchdog['action']}" if "action" in watchdog else ""
+    return f"{words} {conf.get('args', '')}"
+
+
+def launch(vm: str, conf: Options, options: Options) -> None:
+    storage, _, volume = conf["virtio0"].split(",")[0].partition(":")
+    disk = f"/run/lab/disks/vm{int(volume.split('-')[1]) - 100}"
+    if folder := re.search(r"\tpath (\S+)", storage_section(storage)):
+        disk = f"{folder[1]}/images/{volume}"
+    if storage == "pool":
+        disk = f"rbd:vms/{volume}:conf=/etc/pve/ceph.conf:keyring={KEYRING}"
+    disk += "".join(f",{one}" for one in conf["virtio0"].split(",") if one.startswith("aio="))
+    words = f"""qemu-system-x86_64 -name guest={conf["name"]},debug-threads=on -nodefaults
+        -display none -m {options.get("memory", conf["memory"])} -no-shutdown -daemonize
+        -pidfile /var{RUN}/{vm}.pid -drive if=virtio,format=raw,cache=none,file={disk}
+        -qmp unix:{RUN}/{vm}.qmp,server=on,wait=off
+        -chardev socket,id=events,path=/run/qmeventd.sock,reconnect=1
+        -mon events,mode=control"""
+    words += f" -S -incoming {options['stateuri']}" if "stateuri" in options else ""
+    words += " -S" if "paused" in options else ""
+    words += devices(vm, conf)
+    if subprocess.call(words.split()) != 0:
+        raise Refused("start failed: QEMU exited with code 1")
+
+
+def start_under_lock(vm: str, options: Options) -> None:
+    is_hibernated = load(vm, options.get("migratedfrom", NODE)).get("lock") == "suspended"
+    conf = unlocked(vm, options | ({"skiplock": "1"} if is_hibernated else {}))
+    if pid_of(vm):
+        raise Refused(f"VM {vm} already running")
+    (RUN / f"{vm}.reboot").unlink(missing_ok=True)
+    need_storage(conf, NODE)
+    os.environ["PVE_MIGRATED_FROM"] = options.get("migratedfrom", "")
+    run_hook(vm, conf, "pre-start")
+    pass_assertion(vm)
+    launch(vm, conf, options)
+    if is_hibernated:
+        change(vm, lock="", vmstate="")
+    run_hook(vm, conf, "post-start")
+
+
+def vm_start(vm: str, options: Options) -> None:
+    with locked(vm):
+        start_under_lock(vm, options)
+
+
+def end(vm: str, command: str, seconds: float) -> None:
+    with contextlib.suppress(Refused):
+        qmp(vm, command)
+    deadline = time.monotonic() + seconds
+    while pid_of(vm):
+        if time.monotonic() > deadline:
+            raise Refused("VM quit/powerdown failed - got timeout")
+        time.sleep(0.02)
+
+
+def stop_under_lock(vm: str, options: Options, command: str) -> None:
+    conf = unlocked(vm, options)
+    if not pid_of(vm):
+        return
+    if "migratedfrom" not in options:
+        run_hook(vm, conf, "pre-stop")
+    end(vm, command, float(options.get("timeout", 60)))
+    time.sleep(0.5)  # it looks once a second, and then cleans up
+
+
+def stop(vm: str, options: Options, command: str = "quit") -> None:
+    with locked(vm):
+        stop_under_lock(vm, options, command)
+
+
+def shutdown(vm: str, options: Options) -> None:
+    stop(vm, options, "system_powerdown")
+
+
+def reboot(vm: str, options: Options) -> None:
+    """`qm cleanup` starts it again."""
+    with locked(vm):
+        if not pid_of(vm):
+            raise Refused(f"VM {vm} not running")
+        (RUN / f"{vm}.reboot").touch()
+        try:
+            stop_under_lock(vm, options, "system_powerdown")
+        except Refused:
+            (RUN / f"{vm}.reboot").unlink()
+            raise
+
+
+def cleanup(vm: str) -> bool:
+    """As in Proxmox VE 8, which calls `post-stop` here. Returns whether a reboot is requested."""
+    if not conf_file(vm).exists():
+        return False
+    with locked(vm, 60):
+        if pid_of(vm):
+            raise Refused("vm still running")
+        (RUN / f"{vm}.pid").unlink(missing_ok=True)
+        run_hook(vm, load(vm), "post-stop")
+        is_reboot = (RUN / f"{vm}.reboot").exists()
+        (RUN / f"{vm}.reboot").unlink(missing_ok=True)
+    return is_reboot
+
+
+def suspend(vm: str, options: Options) -> None:
+    """Hibernation calls no hook. Debian's QEMU saves no memory, so the guest boots afterwards."""
+    with locked(vm):
+        unlocked(vm, options)
+        qmp(vm, "stop")
+        if "todisk" not in options:
+            return
+        change(vm, lock="suspending", vmstate=f"san:vm-{vm}-state-suspend")
+    time.sleep(1)
+    with locked(vm):
+        with contextlib.suppress(Refused):
+            qmp(vm, "quit")
+        change(vm, lock="suspended")
+
+
+def snapshot(vm: str, options: Options) -> None:
+    """Of the settings only. It has every key, also `hookscript`."""
+    with locked(vm):
+        save(vm, sections(vm) | {options["target"]: unlocked(vm, options)})
+
+
+def rollback(vm: str, options: Options) -> None:
+    with locked(vm):
+        stop_under_lock(vm, {"timeout": "5"}, "quit")
+        change(vm, lock="rollback")
+    time.sleep(1)  # it rolls the volumes back
+    with locked(vm):
+        save(vm, sections(vm) | {"": sections(vm)[options["target"]]})
+    if "start" in options:
+        vm_start(vm, {})
+
+
+def clone(vm: str, options: Options) -> None:
+    """The new ID must have a disk in the lab. The clone inherits every other key."""
+    new = options["target"]
+    save(new, {"": load(vm) | {"virtio0": load(vm)["virtio0"].replace(vm, new), "name": "clone"}})
