@@ -280,7 +280,7 @@ endif()
 install(PROGRAMS $<TARGET_FILE:inquest-hook> DESTINATION /etc/libvirt/hooks/qemu.d RENAME inquest)
 install(FILES packaging/systemd/inquestd.service packaging/systemd/inquest-fenced.service
               packaging/systemd/inquest-guardd.service packaging/systemd/inquest-webd.service
-              packaging/systemd/inquest-netconsole.service
+              packaging/systemd/inquest-netconsole.service packaging/systemd/inquest-evacuate.service
         DESTINATION lib/systemd/system)
 install(FILES packaging/systemd/system.conf.d/inquest.conf DESTINATION lib/systemd/system.conf.d)
 install(FILES packaging/needrestart/inquest.conf DESTINATION /etc/needrestart/conf.d)
