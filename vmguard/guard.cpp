@@ -3,6 +3,7 @@
 #include "heartbeat/service/clocks.hpp"
 #include "vmguard/definition_files.hpp"
 #include "vmguard/proxmox/containers.hpp"
+#include "vmguard/rules/hook_question.hpp"
 #include "vmguard/rules/overflow.hpp"
 
 #include <boost/asio/post.hpp>
@@ -67,7 +68,7 @@ Guard::Guard(boost::asio::io_context& io, const Settings& settings, const Driver
                 auto refusal = hypervisor_->answer(question, [this](const HookRequest& asked) {
                     return reconciler_.answer(asked, read_clocks());
                 });
-                if (refusal)
+                if (refusal && !is_provisional(refusal->message))
                     log_(fmt::format("vm={} hook=refused why=\"{}\"", uuid_text(question.uuid),
                                      refusal->message));
                 return refusal;
@@ -78,6 +79,7 @@ Guard::Guard(boost::asio::io_context& io, const Settings& settings, const Driver
 }
 
 void Guard::shut_down() {
+    hypervisor_->begin_shutdown();
     reconciler_.shut_down(read_clocks());
     act_soon();
 }

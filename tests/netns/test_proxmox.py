@@ -99,13 +99,15 @@ def test_unfit_vms_and_a_backup(lab):
     lab.must("n1", "qm", "set", "101", "--onboot", "1", "--net0", "virtio,bridge=vmbr7")
     lab.must("n1", "inquest", "vm", "guard", "vm1")
     await_words(lab, "n1", "cat /etc/pve/qemu-server/101.conf", "onboot: 0")
-    stale_lock = "qm set 101 --lock backup; qm start 101 --skiplock 1; qm unlock 101"
-    expect("no node owns it" in said(lab, "n1", stale_lock), "a lock alone is no backup")
+    lab.must("n1", "sh", "-ec", "qm set 101 --lock backup; qm start 101 --skiplock 1")
+    expect(ask(lab, "n2", "vm", "show", "101")["owner"] == "n1", "a lock alone is no backup")
+    await_boot(lab, "vm1", 1)
+    lab.must("n1", "sh", "-ec", "qm unlock 101; inquest vm stop 101")
     power.launch(lab.record(), "n1", "sh -c 'vzdump 101; echo ended $?'", "/tmp/backup")
     eventually(lambda: hosts(lab, "vm1"), "the backup of the stopped VM runs")
     lab.must("n2", "inquest", "vm", "start", "101")
     await_words(lab, "n1", "cat /tmp/backup", "ended 0")
-    settled(lab, 1)
+    settled(lab, 2)
     await_words(lab, "n2", "inquest doctor", "vmbr7")
 
 
@@ -312,7 +314,7 @@ def test_the_page_for_proxmox_users(lab):
     await_boot(lab, "vm1", 1)
     with bmcs(lab) as bmc:
         for command in manual.commands("docs/guides/proxmox.md"):
-            if command.text.startswith("qm"):
+            if command.text.startswith("ha-manager add"):
                 lab.must(command.node, "sleep", "10")
             if command.text != "inquest setup":
                 done = lab.run(command.node, *command.text.split(), timeout=180)

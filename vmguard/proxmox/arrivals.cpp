@@ -1,7 +1,7 @@
 #include "vmguard/proxmox/arrivals.hpp"
 
 #include "heartbeat/service/clocks.hpp"
-#include "vmguard/proxmox/config/assessment.hpp"
+#include "vmguard/proxmox/config/protection.hpp"
 #include "vmguard/proxmox/qemu.hpp"
 #include "vmguard/proxmox/task.hpp"
 
@@ -35,7 +35,7 @@ std::map<std::string, std::uint64_t> awaited_without_hook(const Context& context
         const std::string id = vm.goal == wire::VmGoal::arrive ? id_of(vm.uuid) : "";
         if (id.empty() || !context.has_goal(id, wire::VmGoal::arrive)) continue;
         if (!cluster) cluster = context.view({}, {}).cluster;
-        if (value_of(cluster->guest(id).settings, "hookscript") != our_hook_script)
+        if (!chained_script(value_of(cluster->guest(id).settings, "hookscript")))
             epochs[id] = vm.epoch;
     }
     return epochs;

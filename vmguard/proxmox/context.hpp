@@ -6,6 +6,7 @@
 #include "vmguard/proxmox/refusals.hpp"
 #include "vmguard/rules/hypervisor.hpp"
 
+#include <atomic>
 #include <condition_variable>
 #include <functional>
 #include <memory>
@@ -29,6 +30,9 @@ inline constexpr Flags arrivals("/run/inquest/proxmox/arrivals/");
 inline constexpr Flags orphans("/run/inquest/proxmox/orphans/");
 /// It was started without a quorum, so its file has yet to follow.
 inline constexpr Flags unfiled("/run/inquest/proxmox/unfiled/");
+
+/// Its QEMU belongs to a backup in stop mode, which resumes the guest.
+inline constexpr Flags restarting_backups("/run/inquest/proxmox/restarting-backups/");
 
 /// The source of a move writes "EPOCH TARGET" there, once its own QEMU has ended.
 std::string mark_file(const std::string& id);
@@ -61,8 +65,15 @@ class Context {
     Surveyed fresh() const;
     /// Waits at most that long for a reading that began after `since`.
     View view(Instant since, Duration patience) const;
+    /// Looks at the last reading without a copy. `look` must not block.
+    template <typename Look>
+    auto with_survey(Look look) const {
+        const std::lock_guard lock(mutex_);
+        return look(view_.cluster);
+    }
 
     const Log log;
+    std::atomic<bool> is_shutting_down = false;  ///< the machine
 
  private:
     mutable std::mutex mutex_;

@@ -1,7 +1,9 @@
 #include "vmguard/proxmox/examination.hpp"
 
 #include "vmguard/proxmox/config/assessment.hpp"
+#include "vmguard/proxmox/config/protection.hpp"
 #include "vmguard/proxmox/guest_links.hpp"
+#include "vmguard/proxmox/originals.hpp"
 #include "vmguard/proxmox/qemu.hpp"
 #include "vmguard/storage/disk_read.hpp"
 #include "vmguard/storage/identify.hpp"
@@ -139,6 +141,8 @@ vmguard::Candidate candidate(Context& context, const std::string& id) {
     if (!vm.local_resources.empty())
         vm.notes.push_back("Proxmox VE does not migrate a VM with " + vm.local_resources +
                            "; only a restart can move it");
+    // Otherwise the VM that is being guarded would count as a stranger under a guarded ID.
+    if (is_other_vm(original_of(id), guest.settings)) remove_original(id);
     const std::string text = to_text(vm.summary);
     const bool runs = Qemu::of(id).has_value();
     return {.name = id,

@@ -3,6 +3,7 @@
 #include "heartbeat/service/clocks.hpp"
 #include "heartbeat/service/local_socket.hpp"
 #include "vmguard/proxmox/qemu.hpp"
+#include "vmguard/proxmox/user_tasks.hpp"
 
 #include <fmt/format.h>
 #include <nlohmann/json.hpp>
@@ -66,7 +67,8 @@ vmguard::GuestState guest_state(const Context& context, const std::string& id) {
     using namespace std::chrono_literals;
     const Surveyed cluster = context.fresh();
     if (!cluster) return {.error = Error{cluster.error()}};
-    if (cluster->guest(id).settings.contains("lock")) return {.is_busy = true};
+    if (cluster->guest(id).settings.contains("lock") || announced_stops.has(id))
+        return {.is_busy = true};
     const auto agent = ask_agent(qemu_folder + id + ".qga", 5s);
     const std::optional<std::uint64_t> requests = disk_requests(id);
     if (!requests) return {.is_busy = true};

@@ -11,6 +11,7 @@
 #include "vmguard/proxmox/start.hpp"
 #include "vmguard/proxmox/task.hpp"
 #include "vmguard/proxmox/upkeep.hpp"
+#include "vmguard/proxmox/user_tasks.hpp"
 
 #include <map>
 #include <optional>
@@ -112,6 +113,8 @@ class ProxmoxHypervisor final : public vmguard::Hypervisor {
         once("arrivals", [](Context& context) { watch_arrivals(context); });
     }
 
+    void begin_shutdown() override { context_->is_shutting_down = true; }
+
     std::optional<Error> answer(const vmguard::HookRequest& question, const Rules& rules) override {
         using Operation = vmguard::HookRequest::Operation;
         const std::string id = id_of(question.uuid);
@@ -119,22 +122,27 @@ class ProxmoxHypervisor final : public vmguard::Hypervisor {
         // A start without a quorum looks like a migration.
         if (permits.text(id) == own_start) {
             asked.operation = Operation::prepare;
-            return rules(asked);
+            std::optional<Error> why = rules(asked);
+            if (!why && question.operation == Operation::backup) restarting_backups.set(id);
+            return why;
         }
         asked.precedes_own_start = true;
         if (question.operation == Operation::migrate) return admit_migration(asked, rules);
         std::optional<Error> why = rules(asked);
-        if (!why && question.operation == Operation::backup && permits.set(id, backup_start))
+        if (why) return defer(*context_, question, *why);
+        restarting_backups.clear(id);
+        if (question.operation == Operation::backup && permits.set(id, backup_start))
             revoke_after_start(id, backup_start);
-        return why;
+        return std::nullopt;
     }
 
     /// Without the VM's file any device may be one of its disks.
     std::vector<domain::Disk> host_disks(const VmUuid& uuid) const override {
-        const Survey cluster = context_->view(Instant(), Duration::zero()).cluster;
-        const std::string id = id_of(uuid);
-        if (!cluster.guest(id).settings.empty()) return assess(cluster, id).host_disks;
-        return {{.source = {.kind = domain::Source::Kind::block}}};
+        return context_->with_survey(
+            [id = id_of(uuid)](const Survey& cluster) -> std::vector<domain::Disk> {
+                if (!cluster.guest(id).settings.empty()) return assess(cluster, id).host_disks;
+                return {{.source = {.kind = domain::Source::Kind::block}}};
+            });
     }
 
     void look() override {

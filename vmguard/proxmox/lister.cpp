@@ -2,7 +2,9 @@
 
 #include "heartbeat/service/clocks.hpp"
 #include "vmguard/proxmox/config/assessment.hpp"
+#include "vmguard/proxmox/config/protection.hpp"
 #include "vmguard/proxmox/task.hpp"
+#include "vmguard/proxmox/user_tasks.hpp"
 #include "vmguard/proxmox/without_quorum.hpp"
 #include "vmguard/rules/local_vm.hpp"
 #include "vmguard/storage/host_memory.hpp"
@@ -135,6 +137,9 @@ vmguard::ListedVm VmLister::listed(const Context& context, const Context::View& 
         orphans.clear(id);
     if (!known.qemu) {
         if (!desired || !vmguard::is_ours(*desired)) known.may_have_migrated = false;
+        if (desired && !vmguard::is_ours(*desired)) announced_stops.clear(id);
+        add_announced_end(guest.settings, vm);
+        vm.is_start_waiting = desired && waiting_start(id);
         if (known.may_have_migrated && !is_filed) vm.run_state = RunState::migrated;
         // The survey may be older than the move, so only the move tells a hand-over from a crash.
         if (orphans.has(id) || departures.has(id))
@@ -148,14 +153,19 @@ vmguard::ListedVm VmLister::listed(const Context& context, const Context::View& 
         known.status == "prelaunch" ||
         (known.status.empty() && known.qemu->has_option("-S") &&
          !known.qemu->has_option("-incoming") && desired && desired->goal == wire::VmGoal::unowned);
-    if (is_held && value_of(guest.settings, "lock") == "backup") return vm;
+    const bool is_backed_up = value_of(guest.settings, "lock") == "backup";
+    if (is_held && is_backed_up && !restarting_backups.has(id)) return vm;
+    forget_failed_stop(id);
 
     const bool awaits_qmeventd = known.powered_off && known.end == End::unknown;
     vm.run_state = awaits_qmeventd ? RunState::running : is_of(known.status);
     vm.pid = known.qemu->pid();
     vm.live = vm.defined;
     if (vm.run_state == RunState::io_error) vm.storage = "a disk";
-    if (known.status == "running") arrivals.clear(id);
+    if (known.status == "running") {
+        arrivals.clear(id);
+        restarting_backups.clear(id);
+    }
     const std::string epoch = known.qemu->has_option("-incoming") ? arrivals.text(id) : "";
     if (!epoch.empty()) {
         vm.run_state = RunState::paused;
@@ -207,8 +217,8 @@ vmguard::Listing VmLister::take(const Context& context, Instant asked) {
     for (const auto& [id, known] : known_) {
         vmguard::ListedVm vm = listed(context, view, id);
         const Guest& guest = view.cluster.guest(id);
-        vm.marked = guarded.contains(id) &&
-                    (guest.node != view.cluster.self || guest.settings.contains("hookscript"));
+        vm.marked = guarded.contains(id) && (guest.node != view.cluster.self ||
+                                             protecting_arguments(guest.settings).empty());
         if (vm.run_state != RunState::off || !vm.defined.empty())
             listing.vms.push_back(std::move(vm));
     }

@@ -168,13 +168,23 @@ class Move {
         return aborted();
     }
 
+    Failure pause() const {
+        if (qmp(id_, "stop") && status() == "paused") return std::nullopt;
+        return MoveFailure{.why = "QEMU does not pause"};
+    }
+
+    /// Without the guard qm would get the lock, find the guest running, and resume its copy. So qm
+    /// ends with the guard. systemd binds nothing to a unit that stops: then the guest pauses
+    /// first.
     Failure migrate() {
-        // Without the guard qm would get the lock, find the guest running, and resume its copy.
-        Task task({"--property=BindsTo=inquest-guardd.service", "qm", "migrate", id_, target_,
-                   "--online"});
+        std::vector<std::string> words{"qm", "migrate", id_, target_, "--online"};
+        if (!context_.is_shutting_down)
+            words.insert(words.begin(), "--property=BindsTo=inquest-guardd.service");
+        else if (Failure failure = pause())
+            return failure;
+        Task task(words);
         Failure failure = await(task, "trying to acquire lock", 30s);
-        if (!failure && !(qmp(id_, "stop") && status() == "paused"))
-            failure = MoveFailure{.why = "QEMU does not pause"};
+        if (!failure) failure = pause();
         // qm must not get the lock while the guest runs.
         if (failure) kill_migration(id_);
         lock_.close();

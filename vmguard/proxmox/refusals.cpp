@@ -2,8 +2,13 @@
 
 #include "heartbeat/files/own_file.hpp"
 #include "vmguard/domain/summary.hpp"
+#include "vmguard/proxmox/config/protection.hpp"
+#include "vmguard/proxmox/config/task_record.hpp"
+
+#include <fmt/format.h>
 
 #include <filesystem>
+#include <mutex>
 #include <sys/stat.h>
 #include <unistd.h>
 
@@ -17,23 +22,40 @@ fs::path assertion_file(const std::string& id) {
 }
 
 std::optional<Error> keep_file(const fs::path& file, const std::string& text) {
+    // Two threads that write one file would share its temporary name.
+    static std::mutex writing;
+    const std::lock_guard lock(writing);
     if (files::read_private(file) == text) return std::nullopt;
     std::error_code ignored;
     fs::create_directories(file.parent_path(), ignored);
     return files::write_own_file(file, text, files::Readers::everybody);
 }
 
+std::optional<Error> keep_script(const std::string& hookscript, const std::string& text) {
+    const fs::path file = "/var/lib/vz/snippets" / fs::path(hookscript).filename();
+    auto error = keep_file(file, "#!/bin/sh\n" + text);
+    if (::access(file.c_str(), X_OK) != 0) ::chmod(file.c_str(), 0755);
+    return error;
+}
+
 }  // namespace
 
 std::optional<Error> install_hook_script() {
-    constexpr const char* script = "/var/lib/vz/snippets/inquest";
     static const std::string hook =
         fs::read_symlink("/proc/self/exe").replace_filename("inquest-hook");
     if (::access(hook.c_str(), X_OK) != 0)
         return Error{hook + " is missing: reinstall inquest-guardd"};
-    auto error = keep_file(script, "#!/bin/sh\nexec '" + hook + "' \"$@\"\n");
-    if (::access(script, X_OK) != 0) ::chmod(script, 0755);
-    return error;
+    return keep_script(our_hook_script, "exec '" + hook + "' \"$@\"\n");
+}
+
+/// The guard is asked first, so the user's script prepares no start that is then refused.
+std::optional<Error> install_chain(const std::string& hookscript) {
+    const std::string script = chained_script(hookscript).value_or("");
+    if (script.empty()) return std::nullopt;
+    return keep_script(hookscript, fmt::format("/var/lib/vz/snippets/inquest \"$@\" || exit\n"
+                                               "script=$(pvesm path {}) || exit\n"
+                                               "{}=\"$1 $2\" exec \"$script\" \"$@\"\n",
+                                               script, asked_variable));
 }
 
 std::optional<Error> add_assertion(const std::string& id) {

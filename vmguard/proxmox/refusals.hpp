@@ -13,8 +13,10 @@
 
 namespace inquest::proxmox {
 
-/// Both return the error, if any.
+/// These return the error, if any.
 std::optional<Error> install_hook_script();
+/// Writes the script that `hookscript` names, if that chains a user's script (protection.hpp).
+std::optional<Error> install_chain(const std::string& hookscript);
 std::optional<Error> add_assertion(const std::string& id);
 
 void remove_assertion(const std::string& id);

@@ -6,6 +6,7 @@
 #include "vmguard/proxmox/move.hpp"
 #include "vmguard/proxmox/qemu.hpp"
 #include "vmguard/proxmox/task.hpp"
+#include "vmguard/proxmox/user_tasks.hpp"
 #include "vmguard/proxmox/without_quorum.hpp"
 #include "vmguard/storage/identify.hpp"
 
@@ -15,6 +16,8 @@
 
 namespace inquest::proxmox {
 namespace {
+
+using namespace std::chrono_literals;
 
 /// An internal interface of Proxmox VE: `migratedfrom` reads another node's file, and writes none.
 /// systemd-run would expand a dollar sign.
@@ -40,6 +43,12 @@ std::optional<Error> obstacle(const Survey& cluster, const vmguard::ActionReques
     return Error{vm.ties.front()};
 }
 
+/// `qm start` resumes a hibernated VM in spite of its lock, and needs that lock to do so.
+bool is_locked(const Guest& guest) {
+    const std::string lock = value_of(guest.settings, "lock");
+    return !lock.empty() && lock != "suspended";
+}
+
 /// A task that holds a lock word may live as long as its node does. A migration has ended with its
 /// ownership.
 bool is_stale(const std::string& lock, const Survey& cluster, const Guest& guest) {
@@ -52,12 +61,15 @@ class Start {
         : context_(context), request_(request), id_(id_of(request.uuid)) {}
 
     vmguard::ActionResult run() const {
+        await_cleanup(id_);
         const Surveyed cluster = context_.fresh();
         if (!cluster) return later(cluster.error());
         if (const auto why = obstacle(*cluster, request_, id_)) return finished(why);
         const Guest& guest = cluster->guest(id_);
         const std::string lock = value_of(guest.settings, "lock");
-        if (!lock.empty() && !is_stale(lock, *cluster, guest))
+        // Proxmox VE has judged the lock for a start that waits.
+        const auto task = guest.node == cluster->self ? waiting_start(id_) : std::nullopt;
+        if (!task && is_locked(guest) && !is_stale(lock, *cluster, guest))
             return in_use("locked (" + lock + "); if no task runs, `qm unlock " + id_ + "` on " +
                           guest.node);
         if (!is_wanted()) return later("it is no longer this node's to start");
@@ -66,6 +78,9 @@ class Start {
         if (Qemu::of(id_)) return later("a QEMU of it is still there");
         if (departed.has(id_)) kill_migration(id_);
         if (const auto why = add_assertion(id_)) return finished(why);
+        if (const auto why = install_chain(value_of(guest.settings, "hookscript")))
+            return finished(why);
+        if (task) return admit(*task);
         switch (way_to_start(*cluster, context_.desired()->off, allowed_here(*cluster))) {
             case StartWay::none: return later("corosync has no quorum");
             case StartWay::lower_votes: return lower_votes(*cluster);
@@ -126,10 +141,34 @@ class Start {
         return permitted({"perl", "-e", start_in_perl, id_, cluster.guest(id_).node});
     }
 
-    vmguard::ActionResult permitted(const std::vector<std::string>& words) const {
-        if (!is_wanted() || !permits.set(id_, own_start)) return later("it has no permit to start");
-        interruptions.clear(id_);
-        departed.clear(id_);
+    bool give_permit() const {
+        if (!is_wanted()) return false;
+        for (const Flags& flags : {announced_stops, restarting_backups}) flags.clear(id_);
+        if (!permits.set(id_, own_start)) return false;
+        for (const Flags& flags : {interruptions, departed}) flags.clear(id_);
+        return true;
+    }
+
+    /// The task holds the VM's lock from the hook until QEMU runs, or until it has given up.
+    vmguard::ActionResult admit(const TaskRecord& task) const {
+        if (!give_permit()) return later("it has no permit to start");
+        // The next task may get the lock first. If that is a stop, the guest may have ended again.
+        const auto is_stopping = [&] { return announced_stops.has(id_); };
+        while (!lock_vm(id_, 200ms).is_open() && !is_stopping() && !qmp(id_, "query-status", 200ms))
+            continue;
+        permits.clear(id_);
+        const bool has_started = Qemu::of(id_) || is_stopping();
+        vmguard::ActionResult result =
+            finished(has_started ? std::nullopt
+                                 : std::optional(Error{task.text + " has failed; see its log"}));
+        result.defined = request_.definition;
+        if (task.kind == TaskRecord::Kind::by_user) result.started_by = task.text;
+        return result;
+    }
+
+    vmguard::ActionResult permitted(std::vector<std::string> words) const {
+        if (!give_permit()) return later("it has no permit to start");
+        words.insert(words.begin(), {"env", own_start_variable + ("=" + id_)});
         Task task(words);
         vmguard::ActionResult result = finished(task.finish());
         permits.clear(id_);
@@ -166,7 +205,7 @@ std::optional<Error> fetch_file(const Context& context, const Survey& cluster,
         if (error) return Error{"cannot move its file from " + guest.node + ": " + error.message()};
         context.log("vm=" + id + " file=moved from=" + guest.node);
     }
-    if (guest.settings.contains("lock")) return Task({"qm", "unlock", id}).finish();
+    if (is_locked(guest)) return Task({"qm", "unlock", id}).finish();
     return std::nullopt;
 }
 

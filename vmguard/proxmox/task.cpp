@@ -16,7 +16,9 @@
 namespace inquest::proxmox {
 
 Task::Task(const std::vector<std::string>& words) {
-    std::vector<const char*> call{"systemd-run", "--quiet", "--pipe", "--wait", "--collect"};
+    // With its default dependencies systemd starts no unit while the machine shuts down.
+    std::vector<const char*> call{"systemd-run", "--quiet",   "--pipe",
+                                  "--wait",      "--collect", "--property=DefaultDependencies=no"};
     for (const std::string& word : words) call.push_back(word.c_str());
     std::array<int, 2> ends{};
     if (::pipe2(ends.data(), O_CLOEXEC) != 0) return;

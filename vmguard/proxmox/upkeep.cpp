@@ -1,24 +1,76 @@
 #include "vmguard/proxmox/upkeep.hpp"
 
 #include "heartbeat/service/clocks.hpp"
-#include "vmguard/proxmox/config/assessment.hpp"
+#include "vmguard/proxmox/config/protection.hpp"
 #include "vmguard/proxmox/move.hpp"
+#include "vmguard/proxmox/originals.hpp"
 #include "vmguard/proxmox/qemu.hpp"
 #include "vmguard/proxmox/start.hpp"
 #include "vmguard/proxmox/task.hpp"
+#include "vmguard/proxmox/user_tasks.hpp"
 
 #include <filesystem>
 #include <set>
 #include <vector>
 
 namespace inquest::proxmox {
+namespace {
+
+/// True if the guarded VM is stopped and Proxmox VE has no such VM any more, or has
+/// given its ID to a new one.
+bool is_destroyed(const Context& context, const Survey& cluster, const std::string& id) {
+    const auto desired = context.desired_of(id);
+    if (!desired || !desired->is_stopped || !context.has_goal(id, wire::VmGoal::unowned) ||
+        !cluster.is_quorate)
+        return false;
+    const Guest& guest = cluster.guest(id);
+    if (guest.node.empty()) return true;
+    return guest.node == cluster.self &&
+           (guest.is_container || is_other_vm(original_of(id), guest.settings));
+}
+
+void unguard_destroyed(const Context& context, const std::string& id) {
+    const auto error = Task({"inquest", "vm", "unguard", id, "--timeout", "10s"}).finish();
+    context.log("vm=" + id + " destroyed=yes unguard=" +
+                (error ? "failed why=\"" + error->message + "\"" : "done"));
+}
+
+std::optional<Error> set_keys(const Survey& cluster, const std::string& id,
+                              std::vector<std::string> arguments) {
+    if (arguments.empty()) return std::nullopt;
+    // A hibernated VM keeps its lock for as long as it sleeps.
+    const std::string lock = value_of(cluster.guest(id).settings, "lock");
+    if (!cluster.is_quorate || (!lock.empty() && lock != "suspended"))
+        return Error{"its file cannot be changed now"};
+    if (!lock.empty()) arguments.insert(arguments.end(), {"--skiplock", "1"});
+    arguments.insert(arguments.begin(), {"qm", "set", id});
+    return Task(arguments).finish();
+}
+
+/// The assertions of this node, and its VMs that have inherited the hook script: clones, restored
+/// backups and rollbacks.
+std::set<std::string> protected_ids(const Survey& cluster) {
+    std::set<std::string> ids = asserted_ids();
+    for (const auto& [id, guest] : cluster.guests) {
+        if (guest.node == cluster.self && chained_script(value_of(guest.settings, "hookscript")))
+            ids.insert(id);
+    }
+    return ids;
+}
+
+}  // namespace
 
 vmguard::HookState keep_refusals(const Context& context) {
     std::optional<Error> error = install_hook_script();
-    if (const auto desired = context.desired()) {
-        for (const wire::DesiredVm& vm : desired->vms) {
-            if (!error && !id_of(vm.uuid).empty()) error = add_assertion(id_of(vm.uuid));
-        }
+    const auto desired = context.desired();
+    for (std::size_t place = 0; desired && !error && place < desired->vms.size(); ++place) {
+        const std::string id = id_of(desired->vms[place].uuid);
+        if (id.empty()) continue;
+        error = add_assertion(id);
+        const auto hook_of = [&](const Survey& cluster) {
+            return value_of(cluster.guest(id).settings, "hookscript");
+        };
+        if (!error) error = install_chain(context.with_survey(hook_of));
     }
     if (!error) return {};
     return {vmguard::HookState::Status::failed, error->message};
@@ -29,15 +81,12 @@ std::optional<Error> secure(Context& context, const std::string& id) {
     if (!cluster) return Error{cluster.error()};
     if (auto error = add_assertion(id)) return error;
     const Guest& guest = cluster->guest(id);
-    std::vector<std::string> words{"qm", "set", id, "--onboot", "0"};
     if (guest.node != cluster->self) return std::nullopt;
-    if (!guest.settings.contains("hookscript"))
-        words.insert(words.end(), {"--hookscript", our_hook_script});
-    else if (!is_on(guest.settings, "onboot"))
-        return std::nullopt;
-    if (!cluster->is_quorate || guest.settings.contains("lock"))
-        return Error{"its file cannot be changed now"};
-    return Task(words).finish();
+    if (auto error = install_chain(hook_with(value_of(guest.settings, "hookscript")).value_or("")))
+        return error;
+    if (is_destroyed(context, *cluster, id)) return Error{"a new VM has taken its ID"};
+    if (auto error = save_original(id, guest.settings)) return error;
+    return set_keys(*cluster, id, protecting_arguments(guest.settings));
 }
 
 std::optional<Error> unmark(Context& context, const std::string& id) {
@@ -45,12 +94,17 @@ std::optional<Error> unmark(Context& context, const std::string& id) {
     if (!cluster) return Error{cluster.error()};
     if (context.desired_of(id)) return Error{"it is guarded again"};
     const Guest& guest = cluster->guest(id);
-    if (guest.node == cluster->self && value_of(guest.settings, "hookscript") == our_hook_script) {
-        if (auto why = Task({"qm", "set", id, "--delete", "hookscript"}).finish()) return why;
-    }
     std::error_code ignored;
+    if (guest.node == cluster->self) {
+        const Keys original = original_of(id);
+        const bool had_onboot = is_on(original, "onboot") && !is_other_vm(original, guest.settings);
+        if (auto why = set_keys(*cluster, id, restoring_arguments(guest.settings, had_onboot)))
+            return why;
+    }
+    if (guest.node == cluster->self || guest.node.empty()) remove_original(id);
     std::filesystem::remove(mark_file(id), ignored);
-    for (const Flags& flags : {arrivals, departed, unfiled, interruptions}) flags.clear(id);
+    for (const Flags& flags : {arrivals, departed, unfiled, interruptions, announced_stops})
+        flags.clear(id);
     remove_assertion(id);
     return std::nullopt;
 }
@@ -64,10 +118,15 @@ bool Sweeper::lasts(const std::string& name, bool holds, Duration span) {
 
 void Sweeper::sweep(Context& context) {
     using namespace std::chrono_literals;
-    const Survey cluster = context.view({}, {}).cluster;
-    for (const std::string& id : asserted_ids()) {
+    const Context::View view = context.view({}, {});
+    const Survey& cluster = view.cluster;
+    // An old reading may lack a VM that has been created and guarded since.
+    const bool is_current = !view.error && boot_now() - view.read < 3s;
+    for (const std::string& id : protected_ids(cluster)) {
         if (lasts("unguarded " + id, context.has_lease() && !context.desired_of(id), 5s))
             unmark(context, id);
+        if (lasts("destroyed " + id, is_current && is_destroyed(context, cluster, id), 3s))
+            unguard_destroyed(context, id);
         // qm's clean-up takes seconds. One that hangs would block a move back to this node.
         const bool has_left = departed.has(id) && cluster.guest(id).node != cluster.self;
         if (lasts("departed " + id, has_left && !departures.has(id), 2min)) kill_migration(id);

@@ -130,12 +130,15 @@ Decision start(const LocalVm& vm, const HostContext& host, const VmContext& cont
     return decision;
 }
 
-Decision wait(const phase::Waiting& waiting, const HostContext& host, const VmContext& context) {
+Decision wait(const LocalVm& vm, const phase::Waiting& waiting, const HostContext& host,
+              const VmContext& context) {
     using Reason = phase::Waiting::Reason;
     // A committed failure ends this ownership, and would shut down a guest that has started since.
     if (waiting.reason == Reason::failure && context.has_uncommitted_failure)
         return {.state = State::failed, .why = waiting.why};
-    if (host.now >= waiting.until)
+    const bool is_awaited =
+        waiting.reason != Reason::failure && vm.actual && vm.actual->is_start_waiting;
+    if (host.now >= waiting.until || is_awaited)
         return {.why = "it is about to start", .event = event::TimedOut{}};
     const State state = waiting.reason == Reason::failure       ? State::failed
                         : waiting.reason == Reason::locked_disk ? State::vetoed
@@ -201,7 +204,7 @@ Decision run(const LocalVm& vm, const HostContext& host, const VmContext& contex
     const bool is_reverting =
         waiting != nullptr && waiting->reason == phase::Waiting::Reason::revert;
     if (!vm.desired->is_allowed && !is_reverting) return release(vm);
-    return waiting != nullptr ? wait(*waiting, host, context) : start(vm, host, context);
+    return waiting != nullptr ? wait(vm, *waiting, host, context) : start(vm, host, context);
 }
 
 }  // namespace inquest::vmguard::rule

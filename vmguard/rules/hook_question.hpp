@@ -4,6 +4,8 @@
 //   migrate 2f1c9d4e-0b6a-4c55-9a57-3f0d8f6b7a10 marked 4 817  with a migration's epoch and nonce
 //   yes
 //   no n2 owns it
+//   no wait it is about to start                               only on Proxmox VE: ask again
+//   no request n1                                              first ask the cluster for this node
 //
 // This header uses only the standard library: the hook runs at every start of every domain, and
 // must exit within a few milliseconds.
@@ -18,6 +20,12 @@ namespace inquest::vmguard {
 
 inline constexpr const char* hook_socket = "/run/inquest/guard-hook.sock";
 inline constexpr std::size_t hook_message_bytes_max = 512;
+
+inline constexpr std::string_view wait_lead = "wait ";
+inline constexpr std::string_view request_lead = "request ";
+inline bool is_provisional(std::string_view refusal) {
+    return refusal.starts_with(wait_lead) || refusal.starts_with(request_lead);
+}
 
 /// The uuids of the guarded VMs, one a line. inquestd writes the list, and it outlives the boot. It
 /// identifies a guarded VM without the mark until the guard has a DesiredState. A VM that is

@@ -67,6 +67,8 @@ struct ListedVm {
         destroyed,  ///< through the hypervisor
         saved,      ///< its memory was saved
         reverted,   ///< for the revert to a snapshot
+        stopped,    ///< a user of the hypervisor wants it to stay off
+        rebooted,   ///< the hypervisor is about to start it again, as after a backup in stop mode
     };
     /// A failure that the guest's own devices have reported.
     enum class Fault : std::uint8_t { none, panic, watchdog };
@@ -90,6 +92,8 @@ struct ListedVm {
     bool is_halted = false;     ///< that migration has stopped the guest, in any `run_state`
     bool is_silent = false;     ///< its QEMU does not answer, so `run_state` is only the last known
     Fault fault = Fault::none;  ///< that has just stopped, ended or reset the guest
+    std::string ended_by{};     ///< with `stopped` and `rebooted`: the task and its user
+    bool is_start_waiting = false;  ///< a start by the hypervisor waits in the hook for its permit
 
     friend bool operator==(const ListedVm&, const ListedVm&) = default;
 };
@@ -174,6 +178,7 @@ struct ActionResult {
     VmUuid uuid{};
     std::optional<ActionError> error{};
     std::string defined{};  ///< of a start: the inactive definition as the hypervisor has stored it
+    std::string started_by{};  ///< the task and its user, if a waiting start has used the permit
 
     bool has_error(ActionError::Kind kind) const { return error && error->kind == kind; }
 };
@@ -270,6 +275,9 @@ class Hypervisor {
 
     /// For a hypervisor whose refusals and clean-ups depend on the ledger.
     virtual void update_from(const wire::DesiredState& /*desired*/) {}
+
+    /// The machine shuts down, and the guard hands its VMs over.
+    virtual void begin_shutdown() {}
 
     /// Returns the reason for a refusal, or nothing to admit the operation. `rules` decide.
     using Rules = std::function<std::optional<Error>(const HookRequest&)>;

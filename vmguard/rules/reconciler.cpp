@@ -216,7 +216,8 @@ Decision Reconciler::decide_on(const Entry& entry, const HostContext& host) cons
         using What = VmFailure::What;
         const bool is_off = report.what == What::shut_down || report.what == What::destroyed;
         return report.uuid == vm.uuid &&
-               (report.what == What::saved || (is_off && vm.desired->stays_off));
+               (report.what == What::saved || report.what == What::stopped ||
+                (is_off && vm.desired->stays_off));
     };
     const auto is_its_failed_start = [&](const wire::VmFailureReport& report) {
         return report.uuid == vm.uuid && is_failed_start(report.what);

@@ -25,6 +25,8 @@ constexpr Duration lock_asked_again = 5s;
 constexpr Duration lack_tried_again = 10s;
 /// From the end of the old QEMU to the hook's question about the new one.
 constexpr Duration revert_takes = 5s;
+/// The same for a reboot. After that the guard starts the VM by itself.
+constexpr Duration reboot_takes = 30s;
 /// A VM that has run for this long begins with the shortest retry again.
 constexpr Duration failures_forgotten = 5min;
 
@@ -81,6 +83,11 @@ bool is_by_person(const LocalVm& vm) {
 
 std::string fault_text(ListedVm::Fault fault) {
     return fault == ListedVm::Fault::panic ? "its guest panicked" : "its watchdog expired";
+}
+
+phase::Waiting await_reboot(const ListedVm& vm, Instant now) {
+    if (vm.end != End::rebooted) return {};
+    return {Reason::revert, "it is off for " + vm.ended_by, after(now, reboot_takes)};
 }
 
 constexpr const char* unguard_hint = "Inquest still guards it; `inquest vm unguard` ends that";
@@ -170,7 +177,13 @@ void Reconciler::observe_end(Entry& entry, End end, const Clocks& now) {
     const bool is_by_fault =
         fault != ListedVm::Fault::none && (end == End::unknown || end == End::shut_down);
     phase::Waiting next;
-    if (is_unexpected && shall_run && !unhealthy.empty())
+    // An announced end comes first: a guest that shuts down fails its health check.
+    const bool is_announced = vm.actual && (end == End::stopped || end == End::rebooted);
+    if (is_unexpected && shall_run && is_announced)
+        report(vm, end == End::stopped ? What::stopped : What::rebooted, vm.actual->ended_by, now);
+    if (is_announced)
+        next = is_unexpected && shall_run ? await_reboot(*vm.actual, now.now) : phase::Waiting{};
+    else if (is_unexpected && shall_run && !unhealthy.empty())
         next = fail(entry, What::unhealthy, unhealthy, now);
     else if (is_unexpected && shall_run && is_by_fault)
         next = fail(entry, What::crashed, fault_text(fault), now);
@@ -217,6 +230,7 @@ void Reconciler::finish_start(Entry& entry, const ActionResult& result, const Cl
     const bool has_permit_left = std::exchange(entry.permit, {}).is_unused();
     if (!result.error) {
         examinations_.forget_rests(vm.uuid);
+        if (!result.started_by.empty()) report(vm, What::started, result.started_by, now);
         return vm.apply(event::Started{has_permit_left});
     }
     // An absent hypervisor is no failure of the VM; the next listing shows its state.

@@ -41,7 +41,7 @@ struct Waiting {
     enum class Reason : std::uint8_t {
         failure,
         locked_disk,
-        revert,  ///< the hypervisor has ended it for a revert, and may start it by itself
+        revert,  ///< the hypervisor has ended it for a revert or a reboot, and may start it
     };
     Reason reason = Reason::failure;
     std::string why{};

@@ -442,7 +442,8 @@ EntryRefusal record_failure(ClusterState& state, const VmFailed& entry) {
     record(vm->failures,
            {entry.what, entry.member, entry.epoch, entry.wall_seconds, entry.why, uses_restart});
     const bool is_switched_off = entry.what == What::shut_down || entry.what == What::destroyed;
-    if (is_switched_off && on_shutdown(vm->settings) == OnShutdown::stay_off) {
+    if (entry.what == What::stopped ||
+        (is_switched_off && on_shutdown(vm->settings) == OnShutdown::stay_off)) {
         vm->target_role = TargetRole::stopped;
         vm->destination = no_member_id;
     }

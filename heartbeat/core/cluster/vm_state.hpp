@@ -145,6 +145,8 @@ struct VmFailure {
         undefined,
         watchdog_reset,  ///< its own watchdog has reset it, and its process goes on
         unhealthy,       ///< the guard has powered it off for its failed health check
+        stopped,         ///< a user of the hypervisor has stopped it, so it stays off
+        started,         ///< a user of the hypervisor has started it
     };
     What what = What::start_failed;
     MemberId member;                ///< where
@@ -169,6 +171,8 @@ constexpr std::string_view word(VmFailure::What what) {
         case VmFailure::What::undefined: return "undefined";
         case VmFailure::What::watchdog_reset: return "watchdog-reset";
         case VmFailure::What::unhealthy: return "unhealthy";
+        case VmFailure::What::stopped: return "stopped";
+        case VmFailure::What::started: return "started";
     }
     return "?";
 }
@@ -187,6 +191,8 @@ constexpr std::string_view predicate(VmFailure::What what) {
         case VmFailure::What::undefined: return "was undefined by hand";
         case VmFailure::What::watchdog_reset: return "was reset by its watchdog";
         case VmFailure::What::unhealthy: return "failed its health check";
+        case VmFailure::What::stopped: return "was stopped";
+        case VmFailure::What::started: return "was started";
     }
     return "?";
 }

@@ -46,6 +46,29 @@ TEST_CASE("no crash: each end is reported as what it is, and the VM starts again
     }
 }
 
+TEST_CASE("no crash: a VM that a user of the hypervisor has stopped does not start again") {
+    Owner node;
+    node.is_start_waiting = true;
+    node.ends(End::stopped);
+    node.wait(2min);
+    CHECK(node.reports() == std::vector{What::stopped});
+    CHECK(node.done.empty());
+}
+
+TEST_CASE("no crash: a reboot by the hypervisor gets its start, and one that fails is finished") {
+    Owner node;
+    node.ends(End::rebooted);
+    node.wait(10s);
+    CHECK(node.reports() == std::vector{What::rebooted});
+    CHECK(node.done.empty());
+    SUBCASE("its start waits in the hook") {
+        node.is_start_waiting = true;
+        node.settle();
+    }
+    SUBCASE("its start never comes") { node.wait(25s); }
+    CHECK(node.done == std::vector{VmAction::start});
+}
+
 TEST_CASE("no crash: a guest that the guard ends after its panic has crashed") {
     Owner node;
     node.end = End::destroyed;

@@ -63,6 +63,7 @@ class GuardWorld {
         if (run_state) listing.vms[0].has_saved_memory = end == ListedVm::End::saved;
         if (run_state) listing.vms[0].is_silent = is_silent;
         if (run_state) listing.vms[0].fault = fault;
+        if (run_state) listing.vms[0].is_start_waiting = is_start_waiting;
         reconciler.receive_listing(listing, now());
     }
 
@@ -160,6 +161,7 @@ class GuardWorld {
     std::optional<ListedVm::RunState> run_state;
     bool marked = true;
     bool is_silent = false;
+    bool is_start_waiting = false;
     ListedVm::Fault fault = ListedVm::Fault::none;
     HealthCheck checked;  ///< last
     HealthResult health;

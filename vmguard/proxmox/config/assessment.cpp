@@ -1,5 +1,7 @@
 #include "vmguard/proxmox/config/assessment.hpp"
 
+#include "vmguard/proxmox/config/protection.hpp"
+
 #include <algorithm>
 #include <string_view>
 #include <strings.h>
@@ -152,10 +154,11 @@ Assessment assess(const Survey& cluster, const std::string& id) {
     if (cluster.in_ha.contains(id)) vm.problems.push_back(ha_conflict(id));
     if (is_on(settings, "template"))
         vm.problems.emplace_back("it is a template; guard a clone of it");
-    if (settings.contains("hookscript") && settings.at("hookscript") != our_hook_script)
+    const std::string script = value_of(settings, "hookscript");
+    if (!chained_script(script) && !hook_with(script))
         vm.notes.emplace_back(
-            "it has its own hook script; let that run /var/lib/vz/snippets/inquest, or backups of "
-            "the stopped VM fail");
+            "its own hook script has a name that Inquest cannot chain, so Proxmox's buttons and "
+            "backups may fail; use only letters, digits, `.`, `_` and `-`");
     return vm;
 }
 

@@ -12,8 +12,6 @@
 
 namespace inquest::proxmox {
 
-inline constexpr const char* our_hook_script = "local:snippets/inquest";
-
 /// Each finding has `; ` in front of its remedy.
 struct Assessment {
     domain::Summary summary;

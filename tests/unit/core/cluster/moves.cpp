@@ -80,6 +80,15 @@ TEST_CASE("restarts: a missing thing and a person's action use none, and push no
     CHECK(recent_failures(old.vm(1)) == 1);
 }
 
+TEST_CASE("restarts: a stop by a user of the hypervisor keeps the VM off, whatever its options") {
+    Owned cluster;
+    cluster.accept(failed(1, 1, 1, What::started));
+    CHECK(cluster.vm(1).target_role == TargetRole::running);
+    cluster.accept(failed(1, 1, 2, What::stopped));
+    CHECK(cluster.vm(1).target_role == TargetRole::stopped);
+    CHECK(recent_failures(cluster.vm(1)) == 0);
+}
+
 TEST_CASE(
     "options: they change without the definition, and stay-off stops a VM that was shut down") {
     Owned cluster;

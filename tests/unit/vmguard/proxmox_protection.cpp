@@ -1,0 +1,67 @@
+// The keys that the guard sets in a VM's file, and what the hook records of Proxmox's tasks.
+#include "vmguard/proxmox/config/protection.hpp"
+#include "vmguard/proxmox/config/task_record.hpp"
+
+#include <doctest/doctest.h>
+
+namespace inquest::proxmox::protection_test {
+namespace {
+
+using Words = std::vector<std::string>;
+
+TEST_CASE("proxmox: a user's hook script is chained, and found again by the name alone") {
+    CHECK(hook_with("nas:snippets/gpu.pl") == "local:snippets/inquest+nas+gpu.pl");
+    CHECK(chained_script("local:snippets/inquest+nas+gpu.pl") == "nas:snippets/gpu.pl");
+    CHECK(chained_script(our_hook_script) == "");
+    for (const char* odd : {"nas:snippets/a b", "nas:snippets/$(x)", "nas:snippets/a+b", "/bin/x"})
+        CHECK_FALSE(hook_with(odd));
+    for (const char* other : {"", "local:snippets/inquest2", "local:snippets/inquest+",
+                              "local:snippets/inquest+nas", "local:snippets/inquest+nas+../x"})
+        CHECK_FALSE(chained_script(other));
+}
+
+TEST_CASE("proxmox: unguarding takes back what guarding has set") {
+    CHECK(protecting_arguments({}) == Words{"--hookscript", our_hook_script, "--tags", "inquest"});
+    const Keys plain{{"hookscript", our_hook_script}, {"tags", "inquest"}};
+    CHECK(protecting_arguments(plain).empty());
+    CHECK(restoring_arguments(plain, false) == Words{"--delete", "hookscript,tags"});
+
+    const Keys own{{"hookscript", "nas:snippets/a"}, {"tags", "db, web"}, {"onboot", "1"}};
+    CHECK(protecting_arguments(own) == Words{"--onboot", "0", "--hookscript",
+                                             "local:snippets/inquest+nas+a", "--tags",
+                                             "db;web;inquest"});
+    const Keys guarded{{"hookscript", "local:snippets/inquest+nas+a"}, {"tags", "db;inquest;web"}};
+    CHECK(protecting_arguments(guarded).empty());
+    CHECK(restoring_arguments(guarded, true) ==
+          Words{"--onboot", "1", "--hookscript", "nas:snippets/a", "--tags", "db;web"});
+    CHECK(restoring_arguments(own, true).empty());
+}
+
+TEST_CASE("proxmox: a new VM under a guarded ID is told from an edit") {
+    const Keys before{{"smbios1", "uuid=1"}, {"meta", "ctime=5"}};
+    const auto is_other = [&](const char* smbios, const char* meta, bool has_hook) {
+        Keys now{{"smbios1", smbios}, {"meta", meta}};
+        if (has_hook) now["hookscript"] = our_hook_script;
+        return is_other_vm(before, now);
+    };
+    CHECK_FALSE(is_other("uuid=2", "ctime=5", true));
+    CHECK_FALSE(is_other("uuid=1,serial=7", "ctime=5", false));
+    CHECK(is_other("uuid=2", "ctime=9", true));
+    CHECK(is_other("uuid=2", "ctime=5", false));
+    CHECK_FALSE(is_other_vm({}, before));
+}
+
+TEST_CASE("proxmox: a task's title names its type and its user, unless it was cut") {
+    const auto task = parse_task_title("task UPID:n1:0A:0B:0C:qmstop:101:ann@pve!deploy:");
+    CHECK(task.value().type == "qmstop");
+    CHECK(task.value().user == "ann@pve!deploy");
+    CHECK(parse_task_title("task UPID:n1:0A:0B:0C:qmstop:101:an").value().user.empty());
+    CHECK_FALSE(parse_task_title("task UPID:n1:0A"));
+    CHECK_FALSE(parse_task_title("pvedaemon worker"));
+    const TaskRecord record{TaskRecord::Kind::by_user, "the task qmstop"};
+    CHECK(parse_task_record(to_text(record)) == record);
+    CHECK_FALSE(parse_task_record(""));
+}
+
+}  // namespace
+}  // namespace inquest::proxmox::protection_test

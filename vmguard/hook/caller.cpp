@@ -1,0 +1,84 @@
+#include "vmguard/hook/caller.hpp"
+
+#include "vmguard/hook/asking.hpp"
+
+#include <algorithm>
+#include <cstdlib>
+#include <unistd.h>
+#include <vector>
+
+namespace inquest::hook {
+namespace {
+
+using namespace std::string_literals;
+using proxmox::TaskRecord;
+
+/// The command lines of the calling processes, the nearest first. Each word ends with a zero byte.
+std::vector<std::string> ancestors() {
+    constexpr std::size_t ancestors_max = 8;
+    std::vector<std::string> lines;
+    for (long pid = ::getppid(); lines.size() < ancestors_max && pid > 1;) {
+        const std::string process = "/proc/" + std::to_string(pid);
+        lines.push_back(text_in(process + "/cmdline").value_or(""));
+        const std::string status = text_in(process + "/status").value_or("");
+        const std::size_t place = status.find("\nPPid:");
+        if (place == std::string::npos) break;
+        pid = std::strtol(status.c_str() + status.find(':', place) + 1, nullptr, 10);
+    }
+    return lines;
+}
+
+bool is_called_by(const std::string& text) {
+    return std::ranges::any_of(
+        ancestors(), [&](const std::string& line) { return line.find(text) != std::string::npos; });
+}
+
+/// That service starts and stops all guests with their node.
+bool is_called_by_pve_guests() {
+    return text_in("/proc/self/cgroup").value_or("").find("/pve-guests.service") !=
+           std::string::npos;
+}
+
+TaskRecord record_of(bool is_automatic) {
+    const auto kind = is_automatic ? TaskRecord::Kind::automatic : TaskRecord::Kind::by_user;
+    for (const std::string& line : ancestors()) {
+        const auto title = proxmox::parse_task_title(line);
+        if (!title) continue;
+        return {kind,
+                "the task " + title->type + (title->user.empty() ? "" : " of " + title->user)};
+    }
+    return {kind, "a call to Proxmox VE"};
+}
+
+}  // namespace
+
+/// Proxmox VE leaves the variable empty for any other start.
+bool is_from_other_node() {
+    const char* const node = std::getenv("PVE_MIGRATED_FROM");
+    return node != nullptr && *node != '\0';
+}
+
+/// `qm start --migratedfrom` alone would boot the guest. Only with --stateuri does QEMU wait for
+/// its memory, and only the command line of the calling qm shows that.
+bool is_incoming_migration() { return is_from_other_node() && is_called_by("\0--stateuri\0"s); }
+
+/// The lock outlives a backup that has died, and `qm start --skiplock` would then boot the guest.
+/// So the caller must be vzdump, or its task: `task UPID:n1:...:vzdump:101:root@pam:`.
+bool is_backup(const std::string& id) {
+    const std::string file = "\n" + text_in("/etc/pve/qemu-server/" + id + ".conf").value_or("");
+    return file.find("\nlock: backup\n") < file.find("\n[") &&
+           (is_called_by(":vzdump:") || is_called_by("/vzdump\0"s));
+}
+
+/// `qm cleanup` makes the second half of a reboot.
+TaskRecord starting_task(const std::string& id) {
+    return record_of(is_backup(id) || is_called_by("\0cleanup\0"s + id + '\0') ||
+                     is_called_by_pve_guests());
+}
+
+TaskRecord stopping_task(const std::string& id) {
+    const bool is_reboot = ::access(("/run/qemu-server/" + id + ".reboot").c_str(), F_OK) == 0;
+    return record_of(is_reboot || is_backup(id) || is_called_by_pve_guests());
+}
+
+}  // namespace inquest::hook

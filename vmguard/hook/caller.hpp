@@ -1,0 +1,18 @@
+// Who has called the hook script on Proxmox VE, and for what.
+#pragma once
+
+#include "vmguard/proxmox/config/task_record.hpp"
+
+#include <string>
+
+namespace inquest::hook {
+
+/// The start has `--migratedfrom`, so the VM's file lies on another node.
+bool is_from_other_node();
+bool is_incoming_migration();
+bool is_backup(const std::string& id);
+
+proxmox::TaskRecord starting_task(const std::string& id);
+proxmox::TaskRecord stopping_task(const std::string& id);
+
+}  // namespace inquest::hook

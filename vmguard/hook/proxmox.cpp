@@ -1,0 +1,147 @@
+#include "vmguard/hook/proxmox.hpp"
+
+#include "heartbeat/base/descriptor.hpp"
+#include "vmguard/domain/summary.hpp"
+#include "vmguard/hook/asking.hpp"
+#include "vmguard/hook/caller.hpp"
+#include "vmguard/rules/hook_question.hpp"
+
+#include <array>
+#include <chrono>
+#include <csignal>
+#include <cstdio>
+#include <cstdlib>
+#include <fcntl.h>
+#include <filesystem>
+#include <spawn.h>
+#include <sys/file.h>
+#include <sys/wait.h>
+#include <thread>
+#include <unistd.h>
+#include <utility>
+
+namespace inquest::hook {
+namespace {
+
+using namespace std::chrono_literals;
+using Clock = std::chrono::steady_clock;
+
+/// Longer than the request's timeout, whose message says more.
+constexpr auto permit_awaited = 100s;
+constexpr const char* request_timeout = "90s";
+/// A shorter wait prints nothing.
+constexpr auto quiet_for = 5s;
+
+bool has_value(const char* variable, const std::string& value) {
+    const char* const found = std::getenv(variable);
+    return found != nullptr && found == value;
+}
+
+/// The file appears complete and locked. Not open: it cannot be written.
+Descriptor write_record(const std::string& folder, const std::string& id,
+                        const proxmox::TaskRecord& record) {
+    std::error_code ignored;
+    std::filesystem::create_directories(folder, ignored);
+    const std::string draft = folder + id + ".new", text = to_text(record);
+    Descriptor file(::open(draft.c_str(), O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0600));
+    const bool is_written = file.is_open() && ::flock(file.get(), LOCK_EX | LOCK_NB) == 0 &&
+                            ::write(file.get(), text.data(), text.size()) == std::ssize(text) &&
+                            ::rename(draft.c_str(), (folder + id).c_str()) == 0;
+    return is_written ? std::move(file) : Descriptor();
+}
+
+/// `inquest vm start`, beside the hook's own questions: it ends only when the VM runs. Its errors
+/// go to the task's log.
+class StartRequest {
+ public:
+    StartRequest() = default;
+    StartRequest(const StartRequest&) = delete;
+    StartRequest& operator=(const StartRequest&) = delete;
+    ~StartRequest() {
+        if (child_ <= 0) return;
+        ::kill(child_, SIGKILL);
+        ::waitpid(child_, nullptr, 0);
+    }
+
+    void make_once(const std::string& id, const std::string& node) {
+        if (child_ != 0) return;
+        const std::array<const char*, 9> words{
+            "inquest",    "vm",        "start",         id.c_str(), "--on",
+            node.c_str(), "--timeout", request_timeout, nullptr};
+        posix_spawn_file_actions_t streams;
+        ::posix_spawn_file_actions_init(&streams);
+        ::posix_spawn_file_actions_addopen(&streams, STDIN_FILENO, "/dev/null", O_RDONLY, 0);
+        if (::posix_spawnp(&child_, words[0], &streams, nullptr,
+                           const_cast<char* const*>(words.data()), environ) != 0)
+            child_ = ended;
+        ::posix_spawn_file_actions_destroy(&streams);
+    }
+
+    bool has_ended() {
+        if (child_ > 0 && ::waitpid(child_, nullptr, WNOHANG) != 0) child_ = ended;
+        return child_ == ended;
+    }
+
+ private:
+    static constexpr pid_t ended = -1;
+    pid_t child_ = 0;
+};
+
+/// Returns the guard's last refusal; empty: the VM may start.
+std::string await_permit(const std::string& id, const std::string& question) {
+    using vmguard::request_lead, vmguard::wait_lead;
+    StartRequest request;
+    std::string printed;
+    for (const auto began = Clock::now();; std::this_thread::sleep_for(100ms)) {
+        const bool is_last = request.has_ended() || Clock::now() - began >= permit_awaited;
+        const std::string answer = asked(question);
+        if (answer == "yes") return "";
+        if (!answer.starts_with("no "))
+            return "inquest-guardd does not answer: systemctl start inquest-guardd";
+        std::string why = answer.substr(3);
+        if (!vmguard::is_provisional(why)) return why;
+        if (why.starts_with(request_lead)) {
+            if (is_last) return "the cluster has not given it to this node";
+            request.make_once(id, why.substr(request_lead.size()));
+            continue;
+        }
+        why.erase(0, wait_lead.size());
+        if (is_last) return why;
+        if (Clock::now() - began >= quiet_for && std::exchange(printed, why) != why)
+            std::fprintf(stderr, "waiting: %s\n", why.c_str());
+    }
+}
+
+/// Proxmox VE calls it only for a VM that names it. A clone names it too, so the guard decides
+/// whether the VM is guarded.
+int before_start(const std::string& id) {
+    const bool is_migration = is_incoming_migration();
+    ::dup2(STDOUT_FILENO, STDERR_FILENO);
+    const bool may_wait = !is_from_other_node() && !has_value(proxmox::own_start_variable, id);
+    const Descriptor waits =
+        may_wait ? write_record(proxmox::start_records, id, starting_task(id)) : Descriptor();
+    const std::string operation = is_migration ? "migrate" : is_backup(id) ? "backup" : "prepare";
+    const std::string why = await_permit(id, operation + " " + domain::uuid_of_id(id) + " listed");
+    if (why.empty()) return 0;
+    // The source of a migration copies only such lines of the target's task into its own log.
+    if (is_migration) std::fputs("QEMU: ", stderr);
+    return refuse(id.c_str(), why);
+}
+
+/// Proxmox VE stops the VM whatever this returns.
+int before_stop(const std::string& id) {
+    if (write_record(proxmox::stop_records, id, stopping_task(id)).is_open()) return 0;
+    std::fprintf(stderr, "inquest: %s is not writable, so Inquest starts %s again\n",
+                 proxmox::stop_records, id.c_str());
+    return 1;
+}
+
+}  // namespace
+
+int run_proxmox_phase(const std::string& id, const std::string& phase) {
+    if (!domain::is_vm_id(id)) return 1;
+    if (has_value(proxmox::asked_variable, id + " " + phase)) return 0;
+    return phase == "pre-start" ? before_start(id) : before_stop(id);
+}
+
+}  // namespace inquest::hook

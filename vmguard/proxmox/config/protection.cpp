@@ -1,0 +1,103 @@
+#include "vmguard/proxmox/config/protection.hpp"
+
+#include <algorithm>
+#include <cctype>
+#include <sstream>
+#include <string_view>
+
+namespace inquest::proxmox {
+namespace {
+
+using Words = std::vector<std::string>;
+
+constexpr std::string_view snippets = ":snippets/";
+/// The chained name must fit a file name.
+constexpr std::size_t script_bytes_max = 200;
+
+/// The name goes into a shell script, and `+` separates its parts.
+bool is_plain(std::string_view name) {
+    return !name.empty() && std::ranges::all_of(name, [](unsigned char letter) {
+        return std::isalnum(letter) != 0 || letter == '.' || letter == '_' || letter == '-';
+    });
+}
+
+/// Proxmox VE takes three separators.
+Words tags_of(const Keys& settings) {
+    std::string text = value_of(settings, "tags");
+    std::ranges::replace(text, ';', ' ');
+    std::ranges::replace(text, ',', ' ');
+    std::istringstream words(text);
+    Words tags;
+    for (std::string tag; words >> tag;) tags.push_back(tag);
+    return tags;
+}
+
+std::string joined(const Words& words, char separator) {
+    std::string text;
+    for (const std::string& word : words)
+        text += (text.empty() ? "" : std::string(1, separator)) + word;
+    return text;
+}
+
+}  // namespace
+
+std::optional<std::string> hook_with(const std::string& script) {
+    if (script.empty()) return our_hook_script;
+    const std::size_t place = script.find(snippets);
+    if (place == std::string::npos || script.size() > script_bytes_max) return std::nullopt;
+    const std::string storage = script.substr(0, place);
+    const std::string name = script.substr(place + snippets.size());
+    if (!is_plain(storage) || !is_plain(name)) return std::nullopt;
+    return our_hook_script + ("+" + storage + "+" + name);
+}
+
+std::optional<std::string> chained_script(const std::string& hookscript) {
+    const std::string lead = our_hook_script + std::string("+");
+    if (hookscript == our_hook_script) return "";
+    if (!hookscript.starts_with(lead)) return std::nullopt;
+    std::string script = hookscript.substr(lead.size());
+    if (const std::size_t plus = script.find('+'); plus != std::string::npos)
+        script.replace(plus, 1, snippets);
+    return hook_with(script) == hookscript ? std::optional(script) : std::nullopt;
+}
+
+Words protecting_arguments(const Keys& settings) {
+    Words words;
+    if (is_on(settings, "onboot")) words = {"--onboot", "0"};
+    const std::string script = value_of(settings, "hookscript");
+    if (const auto hook = hook_with(script); hook && !chained_script(script))
+        words.insert(words.end(), {"--hookscript", *hook});
+    if (Words tags = tags_of(settings); std::ranges::count(tags, our_tag) == 0) {
+        tags.emplace_back(our_tag);
+        words.insert(words.end(), {"--tags", joined(tags, ';')});
+    }
+    return words;
+}
+
+Words restoring_arguments(const Keys& settings, bool had_onboot) {
+    Words words, deleted;
+    const auto set_or_delete = [&](const std::string& key, const std::string& value) {
+        if (value.empty())
+            deleted.push_back(key);
+        else
+            words.insert(words.end(), {"--" + key, value});
+    };
+    if (had_onboot && !is_on(settings, "onboot")) set_or_delete("onboot", "1");
+    if (const auto script = chained_script(value_of(settings, "hookscript")))
+        set_or_delete("hookscript", *script);
+    if (Words tags = tags_of(settings); std::erase(tags, our_tag) > 0)
+        set_or_delete("tags", joined(tags, ';'));
+    if (!deleted.empty()) words.insert(words.end(), {"--delete", joined(deleted, ',')});
+    return words;
+}
+
+/// `meta` has the time of creation. The clones of one template share it, but have no hook script.
+bool is_other_vm(const Keys& before, const Keys& now) {
+    const auto uuid_of = [](const Keys& settings) {
+        return value_of(parse_options(value_of(settings, "smbios1"), ""), "uuid");
+    };
+    if (uuid_of(before).empty() || uuid_of(before) == uuid_of(now)) return false;
+    return value_of(before, "meta") != value_of(now, "meta") || !now.contains("hookscript");
+}
+
+}  // namespace inquest::proxmox

@@ -1,0 +1,32 @@
+// The keys that the guard sets in a guarded VM's file, and how it takes them back. Pure.
+//
+// A VM has one hook script. The guard replaces a user's script by one that runs both, and whose
+// name contains the user's. So a clone, a snapshot or a backup still knows which script was its
+// own.
+#pragma once
+
+#include "vmguard/proxmox/config/syntax.hpp"
+
+#include <optional>
+#include <string>
+#include <vector>
+
+namespace inquest::proxmox {
+
+inline constexpr const char* our_hook_script = "local:snippets/inquest";
+inline constexpr const char* our_tag = "inquest";
+
+/// The value of `hookscript` that asks the guard, and runs `script` too unless that is empty.
+/// Nothing: the name of `script` cannot be chained.
+std::optional<std::string> hook_with(const std::string& script);
+/// The user's script in a value of hook_with(), or empty. Nothing: the value is not the guard's.
+std::optional<std::string> chained_script(const std::string& hookscript);
+
+/// Both return the arguments for `qm set`; empty: nothing is to change.
+std::vector<std::string> protecting_arguments(const Keys& settings);
+std::vector<std::string> restoring_arguments(const Keys& settings, bool had_onboot);
+
+/// Has another VM taken the ID of the one that had `before`? A new uuid alone is an edit.
+bool is_other_vm(const Keys& before, const Keys& now);
+
+}  // namespace inquest::proxmox

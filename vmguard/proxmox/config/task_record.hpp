@@ -1,0 +1,67 @@
+// What the hook script tells the guard about the task of Proxmox VE that has called it: one file
+// below /run for each VM, such as `user the task qmshutdown of root@pam`.
+//
+// This header uses only the standard library, as the hook does.
+#pragma once
+
+#include <array>
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+
+namespace inquest::proxmox {
+
+/// Written at `pre-stop`, so that it counts even if no guard runs.
+inline constexpr const char* stop_records = "/run/inquest/proxmox/stops/";
+/// Written at `pre-start`. The hook holds a lock on the file while it waits for its permit.
+inline constexpr const char* start_records = "/run/inquest/proxmox/waiting-starts/";
+/// The guard sets it to the VM's ID for its own `qm start`, which never waits.
+inline constexpr const char* own_start_variable = "INQUEST_OWN_START";
+/// A chained script gets it as `ID PHASE`, and may call the hook once more without effect.
+inline constexpr const char* asked_variable = "INQUEST_HOOK_ASKED";
+
+struct TaskRecord {
+    enum class Kind : std::uint8_t {
+        by_user,    ///< it changes whether the VM is to run
+        automatic,  ///< half of a reboot or of a backup, or the node's own boot or shutdown
+    };
+    Kind kind = Kind::automatic;
+    std::string text;  ///< for people: `the task qmshutdown of root@pam`
+
+    friend bool operator==(const TaskRecord&, const TaskRecord&) = default;
+};
+
+inline std::string to_text(const TaskRecord& record) {
+    return (record.kind == TaskRecord::Kind::by_user ? "user " : "auto ") + record.text;
+}
+
+inline std::optional<TaskRecord> parse_task_record(std::string_view text) {
+    const bool is_by_user = text.starts_with("user ");
+    if (!is_by_user && !text.starts_with("auto ")) return std::nullopt;
+    return TaskRecord{is_by_user ? TaskRecord::Kind::by_user : TaskRecord::Kind::automatic,
+                      std::string(text.substr(text.find(' ') + 1))};
+}
+
+struct TaskTitle {
+    std::string type;
+    std::string user;  ///< empty: the title was cut
+};
+
+/// A task's process calls itself `task UPID:NODE:PID:PSTART:TIME:TYPE:ID:USER:`.
+inline std::optional<TaskTitle> parse_task_title(std::string_view title) {
+    constexpr std::size_t type = 5, user = 7, user_bytes_max = 128;
+    if (!title.starts_with("task UPID:")) return std::nullopt;
+    std::array<std::string_view, user + 1> fields{};
+    for (std::string_view& field : fields) {
+        const std::size_t colon = title.find(':');
+        if (colon == std::string_view::npos) break;
+        field = title.substr(0, colon);
+        title.remove_prefix(colon + 1);
+    }
+    if (fields[type].empty()) return std::nullopt;
+    return TaskTitle{std::string(fields[type]),
+                     std::string(fields[user].substr(0, user_bytes_max))};
+}
+
+}  // namespace inquest::proxmox

@@ -1,0 +1,44 @@
+#include "vmguard/proxmox/originals.hpp"
+
+#include "heartbeat/files/reading.hpp"
+#include "vmguard/proxmox/config/protection.hpp"
+#include "vmguard/proxmox/context.hpp"
+
+#include <filesystem>
+#include <fstream>
+
+namespace inquest::proxmox {
+namespace {
+
+std::filesystem::path original_file(const std::string& id) { return mark_file(id) + ".original"; }
+
+}  // namespace
+
+Keys original_of(const std::string& id) {
+    return parse_vm_file(files::read_start(original_file(id)).value_or(""));
+}
+
+std::optional<Error> save_original(const std::string& id, const Keys& settings) {
+    const Keys saved = original_of(id);
+    const bool had_onboot =
+        is_on(settings, "onboot") || (is_on(saved, "onboot") && !is_other_vm(saved, settings));
+    std::string text = had_onboot ? "onboot: 1\n" : "onboot: 0\n";
+    for (const std::string key : {"meta", "smbios1"}) {
+        if (settings.contains(key)) text += key + ": " + settings.at(key) + "\n";
+    }
+    if (parse_vm_file(text) == saved) return std::nullopt;
+    std::error_code ignored;
+    std::filesystem::create_directory(original_file(id).parent_path(), ignored);
+    std::ofstream file(original_file(id));
+    file << text;
+    file.close();
+    if (file) return std::nullopt;
+    return Error{original_file(id).string() + " cannot be written"};
+}
+
+void remove_original(const std::string& id) {
+    std::error_code ignored;
+    std::filesystem::remove(original_file(id), ignored);
+}
+
+}  // namespace inquest::proxmox
