@@ -6,6 +6,7 @@ import signal
 
 import guarding
 import hypervisor
+import power
 import proxmox
 from check import ask, eventually, expect, needs, stays
 from guests import await_boot, hosts, start_guarded
@@ -72,7 +73,7 @@ def test_start_stop_and_reboot(lab: Lab) -> None:
 @needs(nodes=2, vms=1, proxmox=True, members="ledger", bound=420)
 def test_a_backup_a_rollback_and_hibernation(lab: Lab) -> None:
     guard(lab, "n1")
-    lab.must("n1", "vzdump", "101", timeout=120)
+    expect(said(lab, "n1", "vzdump 101; echo ended $?").endswith("ended 0"), "the backup succeeds")
     expect(settled(lab, 2) == "n1", "the backup's QEMU goes on as the guest")
 
     lab.must("n1", "sh", "-ec", "qm snapshot 101 before; qm rollback 101 before --start 1")
@@ -89,6 +90,12 @@ def test_a_backup_a_rollback_and_hibernation(lab: Lab) -> None:
         settled(lab, boot)
         expect("vmstate" not in said(lab, "n1", FILE.format(101)), "it has resumed from its state")
     expect_no_failure(lab)
+
+    power.launch(lab.record(), "n1", "sh -c 'vzdump 101; echo ended $?'", "/tmp/backup")
+    eventually(lambda: not hosts(lab, "vm1"), "the backup has shut the guest down")
+    lab.must("n2", "inquest", "vm", "stop", "101")
+    await_words(lab, "n1", "cat /tmp/backup", "ended")
+    expect(not hosts(lab, "vm1"), "the backup has not resumed a guest without an owner")
 
 
 @needs(nodes=2, vms=2, proxmox=True, members="ledger")

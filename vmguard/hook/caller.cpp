@@ -13,24 +13,30 @@ namespace {
 using namespace std::string_literals;
 using proxmox::TaskRecord;
 
-/// The command lines of the calling processes, the nearest first. Each word ends with a zero byte.
-std::vector<std::string> ancestors() {
+struct Process {
+    long pid = 0;
+    std::string words;  ///< each ends with a zero byte
+};
+
+/// The nearest first.
+std::vector<Process> ancestors() {
     constexpr std::size_t ancestors_max = 8;
-    std::vector<std::string> lines;
-    for (long pid = ::getppid(); lines.size() < ancestors_max && pid > 1;) {
+    std::vector<Process> all;
+    for (long pid = ::getppid(); all.size() < ancestors_max && pid > 1;) {
         const std::string process = "/proc/" + std::to_string(pid);
-        lines.push_back(text_in(process + "/cmdline").value_or(""));
+        all.push_back({pid, text_in(process + "/cmdline").value_or("")});
         const std::string status = text_in(process + "/status").value_or("");
         const std::size_t place = status.find("\nPPid:");
         if (place == std::string::npos) break;
         pid = std::strtol(status.c_str() + status.find(':', place) + 1, nullptr, 10);
     }
-    return lines;
+    return all;
 }
 
 bool is_called_by(const std::string& text) {
-    return std::ranges::any_of(
-        ancestors(), [&](const std::string& line) { return line.find(text) != std::string::npos; });
+    return std::ranges::any_of(ancestors(), [&](const Process& process) {
+        return process.words.find(text) != std::string::npos;
+    });
 }
 
 /// That service starts and stops all guests with their node.
@@ -41,8 +47,8 @@ bool is_called_by_pve_guests() {
 
 TaskRecord record_of(bool is_automatic) {
     const auto kind = is_automatic ? TaskRecord::Kind::automatic : TaskRecord::Kind::by_user;
-    for (const std::string& line : ancestors()) {
-        const auto title = proxmox::parse_task_title(line);
+    for (const Process& process : ancestors()) {
+        const auto title = proxmox::parse_task_title(process.words);
         if (!title) continue;
         return {kind,
                 "the task " + title->type + (title->user.empty() ? "" : " of " + title->user)};
@@ -66,8 +72,16 @@ bool is_incoming_migration() { return is_from_other_node() && is_called_by("\0--
 /// So the caller must be vzdump, or its task: `task UPID:n1:...:vzdump:101:root@pam:`.
 bool is_backup(const std::string& id) {
     const std::string file = "\n" + text_in("/etc/pve/qemu-server/" + id + ".conf").value_or("");
-    return file.find("\nlock: backup\n") < file.find("\n[") &&
-           (is_called_by(":vzdump:") || is_called_by("/vzdump\0"s));
+    return file.find("\nlock: backup\n") < file.find("\n[") && !backup_name().empty();
+}
+
+std::string backup_name() {
+    for (const auto& [pid, words] : ancestors()) {
+        if (words.find(":vzdump:") != std::string::npos ||
+            words.find("/vzdump\0"s) != std::string::npos)
+            return std::to_string(pid) + " " + words.substr(0, words.find('\0'));
+    }
+    return "";
 }
 
 /// `qm cleanup` makes the second half of a reboot.

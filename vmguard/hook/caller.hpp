@@ -11,6 +11,8 @@ namespace inquest::hook {
 bool is_from_other_node();
 bool is_incoming_migration();
 bool is_backup(const std::string& id);
+/// Tells the calling backup from every other one. Empty: no backup calls.
+std::string backup_name();
 
 proxmox::TaskRecord starting_task(const std::string& id);
 proxmox::TaskRecord stopping_task(const std::string& id);

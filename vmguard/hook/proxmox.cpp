@@ -13,6 +13,7 @@
 #include <cstdlib>
 #include <fcntl.h>
 #include <filesystem>
+#include <optional>
 #include <spawn.h>
 #include <sys/file.h>
 #include <sys/wait.h>
@@ -31,6 +32,10 @@ constexpr auto permit_awaited = 100s;
 constexpr const char* request_timeout = "90s";
 /// A shorter wait prints nothing.
 constexpr auto quiet_for = 5s;
+/// A start that waits outlasts a restart of the guard.
+constexpr auto guard_awaited = 15s;
+/// The backup that has stopped the VM last.
+constexpr const char* stopping_backups = "/run/inquest/proxmox/stopping-backups/";
 
 bool has_value(const char* variable, const std::string& value) {
     const char* const found = std::getenv(variable);
@@ -38,11 +43,10 @@ bool has_value(const char* variable, const std::string& value) {
 }
 
 /// The file appears complete and locked. Not open: it cannot be written.
-Descriptor write_record(const std::string& folder, const std::string& id,
-                        const proxmox::TaskRecord& record) {
+Descriptor write_record(const std::string& folder, const std::string& id, const std::string& text) {
     std::error_code ignored;
     std::filesystem::create_directories(folder, ignored);
-    const std::string draft = folder + id + ".new", text = to_text(record);
+    const std::string draft = folder + id + ".new";
     Descriptor file(::open(draft.c_str(), O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0600));
     const bool is_written = file.is_open() && ::flock(file.get(), LOCK_EX | LOCK_NB) == 0 &&
                             ::write(file.get(), text.data(), text.size()) == std::ssize(text) &&
@@ -92,12 +96,15 @@ std::string await_permit(const std::string& id, const std::string& question) {
     using vmguard::request_lead, vmguard::wait_lead;
     StartRequest request;
     std::string printed;
+    std::optional<Clock::time_point> answered;
     for (const auto began = Clock::now();; std::this_thread::sleep_for(100ms)) {
         const bool is_last = request.has_ended() || Clock::now() - began >= permit_awaited;
         const std::string answer = asked(question);
         if (answer == "yes") return "";
+        if (answer.empty() && answered && Clock::now() - *answered < guard_awaited) continue;
         if (!answer.starts_with("no "))
             return "inquest-guardd does not answer: systemctl start inquest-guardd";
+        answered = Clock::now();
         std::string why = answer.substr(3);
         if (!vmguard::is_provisional(why)) return why;
         if (why.starts_with(request_lead)) {
@@ -119,8 +126,11 @@ int before_start(const std::string& id) {
     ::dup2(STDOUT_FILENO, STDERR_FILENO);
     const bool may_wait = !is_from_other_node() && !has_value(proxmox::own_start_variable, id);
     const Descriptor waits =
-        may_wait ? write_record(proxmox::start_records, id, starting_task(id)) : Descriptor();
-    const std::string operation = is_migration ? "migrate" : is_backup(id) ? "backup" : "prepare";
+        may_wait ? write_record(proxmox::start_records, id, to_text(starting_task(id)))
+                 : Descriptor();
+    // A backup that has stopped the guest resumes it, so it needs the permit of a real start.
+    const bool only_reads = is_backup(id) && text_in(stopping_backups + id) != backup_name();
+    const std::string operation = is_migration ? "migrate" : only_reads ? "backup" : "prepare";
     const std::string why = await_permit(id, operation + " " + domain::uuid_of_id(id) + " listed");
     if (why.empty()) return 0;
     // The source of a migration copies only such lines of the target's task into its own log.
@@ -130,7 +140,8 @@ int before_start(const std::string& id) {
 
 /// Proxmox VE stops the VM whatever this returns.
 int before_stop(const std::string& id) {
-    if (write_record(proxmox::stop_records, id, stopping_task(id)).is_open()) return 0;
+    if (is_backup(id)) write_record(stopping_backups, id, backup_name());
+    if (write_record(proxmox::stop_records, id, to_text(stopping_task(id))).is_open()) return 0;
     std::fprintf(stderr, "inquest: %s is not writable, so Inquest starts %s again\n",
                  proxmox::stop_records, id.c_str());
     return 1;

@@ -4,6 +4,7 @@
 #include "heartbeat/service/clocks.hpp"
 #include "heartbeat/wire/bytes/binary_text.hpp"
 #include "vmguard/domain/summary.hpp"
+#include "vmguard/rules/cluster_level.hpp"
 
 namespace inquest::proxmox {
 
@@ -33,6 +34,11 @@ std::optional<wire::DesiredVm> Context::desired_of(const std::string& id) const 
 bool Context::has_lease() const {
     const auto all = desired();
     return all && wire::remaining(all->lease, read_clocks().reading()) > Duration::zero();
+}
+
+bool Context::is_cluster_upgraded() const {
+    const auto all = desired();
+    return all && vmguard::is_cluster_upgraded(*all);
 }
 
 bool Context::has_goal(const std::string& id, wire::VmGoal goal) const {

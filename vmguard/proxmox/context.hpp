@@ -56,6 +56,7 @@ class Context {
     std::shared_ptr<const wire::DesiredState> desired() const;
     std::optional<wire::DesiredVm> desired_of(const std::string& id) const;
     bool has_lease() const;
+    bool is_cluster_upgraded() const;
     /// True if that is this node's goal for the VM, and the node holds a lease.
     bool has_goal(const std::string& id, wire::VmGoal goal) const;
 

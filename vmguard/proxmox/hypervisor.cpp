@@ -123,7 +123,12 @@ class ProxmoxHypervisor final : public vmguard::Hypervisor {
         if (permits.text(id) == own_start) {
             asked.operation = Operation::prepare;
             std::optional<Error> why = rules(asked);
-            if (!why && question.operation == Operation::backup) restarting_backups.set(id);
+            const auto is_backed_up = [&](const Survey& cluster) {
+                return value_of(cluster.guest(id).settings, "lock") == "backup";
+            };
+            if (!why &&
+                (question.operation == Operation::backup || context_->with_survey(is_backed_up)))
+                restarting_backups.set(id);
             return why;
         }
         asked.precedes_own_start = true;

@@ -214,11 +214,13 @@ vmguard::Listing VmLister::take(const Context& context, Instant asked) {
     for (const Flags& flags : {orphans, departures, departed}) {
         for (const std::string& id : flags.ids()) known_.try_emplace(id);
     }
+    const auto may_chain = MayChain(context.is_cluster_upgraded());
     for (const auto& [id, known] : known_) {
         vmguard::ListedVm vm = listed(context, view, id);
         const Guest& guest = view.cluster.guest(id);
-        vm.marked = guarded.contains(id) && (guest.node != view.cluster.self ||
-                                             protecting_arguments(guest.settings).empty());
+        vm.marked =
+            guarded.contains(id) && (guest.node != view.cluster.self ||
+                                     protecting_arguments(guest.settings, may_chain).empty());
         if (vm.run_state != RunState::off || !vm.defined.empty())
             listing.vms.push_back(std::move(vm));
     }

@@ -6,6 +6,7 @@
 
 #include <filesystem>
 #include <fstream>
+#include <mutex>
 
 namespace inquest::proxmox {
 namespace {
@@ -19,6 +20,8 @@ Keys original_of(const std::string& id) {
 }
 
 std::optional<Error> save_original(const std::string& id, const Keys& settings) {
+    static std::mutex saving;
+    const std::lock_guard lock(saving);
     const Keys saved = original_of(id);
     const bool had_onboot =
         is_on(settings, "onboot") || (is_on(saved, "onboot") && !is_other_vm(saved, settings));

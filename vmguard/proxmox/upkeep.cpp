@@ -16,13 +16,9 @@
 namespace inquest::proxmox {
 namespace {
 
-/// True if the guarded VM is stopped and Proxmox VE has no such VM any more, or has
-/// given its ID to a new one.
+/// True if the guarded VM has no owner, and Proxmox VE has removed it or given its ID to a new one.
 bool is_destroyed(const Context& context, const Survey& cluster, const std::string& id) {
-    const auto desired = context.desired_of(id);
-    if (!desired || !desired->is_stopped || !context.has_goal(id, wire::VmGoal::unowned) ||
-        !cluster.is_quorate)
-        return false;
+    if (!context.has_goal(id, wire::VmGoal::unowned) || !cluster.is_quorate) return false;
     const Guest& guest = cluster.guest(id);
     if (guest.node.empty()) return true;
     return guest.node == cluster.self &&
@@ -86,7 +82,8 @@ std::optional<Error> secure(Context& context, const std::string& id) {
         return error;
     if (is_destroyed(context, *cluster, id)) return Error{"a new VM has taken its ID"};
     if (auto error = save_original(id, guest.settings)) return error;
-    return set_keys(*cluster, id, protecting_arguments(guest.settings));
+    return set_keys(*cluster, id,
+                    protecting_arguments(guest.settings, MayChain(context.is_cluster_upgraded())));
 }
 
 std::optional<Error> unmark(Context& context, const std::string& id) {
@@ -116,6 +113,18 @@ bool Sweeper::lasts(const std::string& name, bool holds, Duration span) {
     return is_due;
 }
 
+/// An outdated uuid would make the VM a stranger as soon as it lost the guard's keys.
+void Sweeper::follow_uuid(const Context& context, const Survey& cluster, const std::string& id) {
+    const Guest& guest = cluster.guest(id);
+    if (guest.node != cluster.self || !context.desired_of(id)) {
+        smbios_.erase(id);
+        return;
+    }
+    const std::string smbios = value_of(guest.settings, "smbios1");
+    if (value_of(smbios_, id) == smbios || is_other_vm(original_of(id), guest.settings)) return;
+    if (!save_original(id, guest.settings)) smbios_[id] = smbios;
+}
+
 void Sweeper::sweep(Context& context) {
     using namespace std::chrono_literals;
     const Context::View view = context.view({}, {});
@@ -127,6 +136,7 @@ void Sweeper::sweep(Context& context) {
             unmark(context, id);
         if (lasts("destroyed " + id, is_current && is_destroyed(context, cluster, id), 3s))
             unguard_destroyed(context, id);
+        if (is_current) follow_uuid(context, cluster, id);
         // qm's clean-up takes seconds. One that hangs would block a move back to this node.
         const bool has_left = departed.has(id) && cluster.guest(id).node != cluster.self;
         if (lasts("departed " + id, has_left && !departures.has(id), 2min)) kill_migration(id);

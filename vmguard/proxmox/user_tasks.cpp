@@ -59,7 +59,10 @@ Error defer(const Context& context, const vmguard::HookRequest& question, Error 
     const std::string id = id_of(question.uuid);
     const auto desired = context.desired_of(id);
     const auto task = waiting_start(id);
-    if (!desired || !task || context.is_shutting_down) return refusal;
+    if (!task || context.is_shutting_down) return refusal;
+    // A guard that has just started knows no owners yet.
+    if (!context.desired()) return Error{std::string(vmguard::wait_lead) + refusal.message};
+    if (!desired) return refusal;
     const bool is_off = desired->goal == Goal::stop || desired->goal == Goal::unowned;
     if (!is_off && desired->goal != Goal::run) return refusal;
     if (context.with_survey([&](const Survey& cluster) { return cluster.in_ha.contains(id); }))

@@ -226,7 +226,10 @@ Decision leave_failed_storage(const LocalVm& vm, const HostContext& host) {
 }
 
 /// A stopped VM moves by being released, which would lose its managed save image.
-Decision leave_while_off(const LocalVm& vm, const HostContext& host) {
+Decision leave_while_off(const LocalVm& vm, const HostContext& host, const VmContext& context) {
+    // The release would overtake the report of a user's stop, and the destination would start it.
+    if (context.awaits_ledger && vm.actual && vm.actual->end == ListedVm::End::stopped)
+        return {.state = State::absent, .why = "it waits for inquestd"};
     const VmMove& move = vm.desired->move.request;
     const bool keeps_memory =
         vm.in<phase::Saved>() && (move.is_live_only || move.is_cancelled) && !host.shutdown_began;
@@ -272,7 +275,7 @@ Decision leave(const LocalVm& vm, const HostContext& host, const VmContext& cont
     }
     // After a migration that has failed the last listing may still show the guest as paused.
     if (vm.pending.has(VmAction::start) || !vm.is_state_fresh()) return not_listed_yet(vm, host);
-    if (!vm.is_active()) return leave_while_off(vm, host);
+    if (!vm.is_active()) return leave_while_off(vm, host, context);
     const auto* down = vm.in<phase::ShuttingDown>();
     const bool is_cancelled = vm.desired->move.request.is_cancelled;
     if (is_cancelled && !vm.pending.may_change_state())

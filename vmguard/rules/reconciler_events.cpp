@@ -1,6 +1,7 @@
 // Turns the hypervisor's listings and results into the events of a VM's state machine, and reports
 // the failures and the actions of people among them.
 #include "heartbeat/wire/bus/lock_veto.hpp"
+#include "vmguard/rules/cluster_level.hpp"
 #include "vmguard/rules/lock_reason.hpp"
 #include "vmguard/rules/reconciler.hpp"
 
@@ -164,6 +165,8 @@ void Reconciler::observe(Entry& entry, const Listing& listing, const Clocks& now
 
 void Reconciler::observe_end(Entry& entry, End end, const Clocks& now) {
     LocalVm& vm = entry.vm;
+    // An older ledger has no entry for a stop, so that report would wait for ever.
+    if (end == End::stopped && !is_cluster_upgraded(*desired_)) end = End::unknown;
     const bool is_unexpected = is_expected_to_run(vm.phase) && !shutdown_began_;
     if (is_unexpected && is_saved_here(vm, end)) {
         report(vm, What::saved, "", now);
@@ -208,7 +211,11 @@ void Reconciler::observe_end(Entry& entry, End end, const Clocks& now) {
 void Reconciler::report(const LocalVm& vm, What what, const std::string& why, const Clocks& now) {
     if (!vm.desired || !is_ours(*vm.desired)) return;
     const auto wall = std::chrono::duration_cast<std::chrono::seconds>(now.realtime).count();
-    if (failures_.size() >= wire::reported_failures_max) failures_.erase(failures_.begin());
+    // Without its report a stopped VM would start again. Each VM has at most one.
+    const auto spare =
+        std::ranges::find_if(failures_, [](const auto& one) { return one.what != What::stopped; });
+    if (failures_.size() >= wire::reported_failures_max && spare != failures_.end())
+        failures_.erase(spare);
     failures_.push_back({++last_failure_, vm.uuid, vm.desired->epoch, what, wall, why});
 }
 

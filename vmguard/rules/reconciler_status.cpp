@@ -87,6 +87,7 @@ wire::GuardStatus Reconciler::status(const Clocks& now) const {
         status.error =
             wire::hook_unproven + (listing_.hook.why.empty() ? "" : ": " + listing_.hook.why);
     status.failures = failures_;
+    status.failures.resize(std::min(failures_.size(), wire::reported_failures_max));
     add_storage_status(status, now.now);
     status.disk_report = disk_report_;
     status.shuts_down = shutdown_busy_at_.has_value();

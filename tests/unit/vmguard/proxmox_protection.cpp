@@ -21,17 +21,20 @@ TEST_CASE("proxmox: a user's hook script is chained, and found again by the name
 }
 
 TEST_CASE("proxmox: unguarding takes back what guarding has set") {
-    CHECK(protecting_arguments({}) == Words{"--hookscript", our_hook_script, "--tags", "inquest"});
+    CHECK(protecting_arguments({}, MayChain::yes) ==
+          Words{"--hookscript", our_hook_script, "--tags", "inquest"});
     const Keys plain{{"hookscript", our_hook_script}, {"tags", "inquest"}};
-    CHECK(protecting_arguments(plain).empty());
+    CHECK(protecting_arguments(plain, MayChain::yes).empty());
     CHECK(restoring_arguments(plain, false) == Words{"--delete", "hookscript,tags"});
 
     const Keys own{{"hookscript", "nas:snippets/a"}, {"tags", "db, web"}, {"onboot", "1"}};
-    CHECK(protecting_arguments(own) == Words{"--onboot", "0", "--hookscript",
-                                             "local:snippets/inquest+nas+a", "--tags",
-                                             "db;web;inquest"});
+    CHECK(protecting_arguments(own, MayChain::yes) == Words{"--onboot", "0", "--hookscript",
+                                                            "local:snippets/inquest+nas+a",
+                                                            "--tags", "db;web;inquest"});
+    CHECK(protecting_arguments(own, MayChain::no) ==
+          Words{"--onboot", "0", "--tags", "db;web;inquest"});
     const Keys guarded{{"hookscript", "local:snippets/inquest+nas+a"}, {"tags", "db;inquest;web"}};
-    CHECK(protecting_arguments(guarded).empty());
+    CHECK(protecting_arguments(guarded, MayChain::yes).empty());
     CHECK(restoring_arguments(guarded, true) ==
           Words{"--onboot", "1", "--hookscript", "nas:snippets/a", "--tags", "db;web"});
     CHECK(restoring_arguments(own, true).empty());
@@ -41,7 +44,7 @@ TEST_CASE("proxmox: a new VM under a guarded ID is told from an edit") {
     const Keys before{{"smbios1", "uuid=1"}, {"meta", "ctime=5"}};
     const auto is_other = [&](const char* smbios, const char* meta, bool has_hook) {
         Keys now{{"smbios1", smbios}, {"meta", meta}};
-        if (has_hook) now["hookscript"] = our_hook_script;
+        now["hookscript"] = has_hook ? our_hook_script : "nas:snippets/of-the-template";
         return is_other_vm(before, now);
     };
     CHECK_FALSE(is_other("uuid=2", "ctime=5", true));

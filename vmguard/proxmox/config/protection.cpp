@@ -61,11 +61,12 @@ std::optional<std::string> chained_script(const std::string& hookscript) {
     return hook_with(script) == hookscript ? std::optional(script) : std::nullopt;
 }
 
-Words protecting_arguments(const Keys& settings) {
+Words protecting_arguments(const Keys& settings, MayChain may_chain) {
     Words words;
     if (is_on(settings, "onboot")) words = {"--onboot", "0"};
     const std::string script = value_of(settings, "hookscript");
-    if (const auto hook = hook_with(script); hook && !chained_script(script))
+    const bool may_replace = script.empty() || may_chain == MayChain::yes;
+    if (const auto hook = hook_with(script); hook && may_replace && !chained_script(script))
         words.insert(words.end(), {"--hookscript", *hook});
     if (Words tags = tags_of(settings); std::ranges::count(tags, our_tag) == 0) {
         tags.emplace_back(our_tag);
@@ -91,13 +92,14 @@ Words restoring_arguments(const Keys& settings, bool had_onboot) {
     return words;
 }
 
-/// `meta` has the time of creation. The clones of one template share it, but have no hook script.
+/// `meta` has the time of creation. The clones of one template share it, but lack the guard's keys.
 bool is_other_vm(const Keys& before, const Keys& now) {
     const auto uuid_of = [](const Keys& settings) {
         return value_of(parse_options(value_of(settings, "smbios1"), ""), "uuid");
     };
     if (uuid_of(before).empty() || uuid_of(before) == uuid_of(now)) return false;
-    return value_of(before, "meta") != value_of(now, "meta") || !now.contains("hookscript");
+    const bool is_marked = !restoring_arguments(now, false).empty();
+    return value_of(before, "meta") != value_of(now, "meta") || !is_marked;
 }
 
 }  // namespace inquest::proxmox
