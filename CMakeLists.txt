@@ -278,6 +278,9 @@ endif()
 # libvirt runs every program of this folder; an administrator's own hook is another file.
 # libvirt looks nowhere else, so the prefix does not apply. DESTDIR does.
 install(PROGRAMS $<TARGET_FILE:inquest-hook> DESTINATION /etc/libvirt/hooks/qemu.d RENAME inquest)
+install(PROGRAMS packaging/proxmox/inquest-notify-proxmox DESTINATION ${CMAKE_INSTALL_SBINDIR})
+# The prefix does not apply to Proxmox VE's folder either.
+install(DIRECTORY packaging/proxmox/templates/ DESTINATION /usr/share/pve-manager/templates/default)
 install(FILES packaging/systemd/inquestd.service packaging/systemd/inquest-fenced.service
               packaging/systemd/inquest-guardd.service packaging/systemd/inquest-webd.service
               packaging/systemd/inquest-netconsole.service packaging/systemd/inquest-evacuate.service

@@ -23,6 +23,10 @@ PAGES = {
     "inquestd.8": ("Inquest cluster daemon", ""),
     "inquest-fenced.8": ("Inquest fencing daemon", ""),
     "inquest-guardd.8": ("Inquest VM guard", ""),
+    "inquest-notify-proxmox.8": (
+        "send alerts through Proxmox VE",
+        "packaging/manual/inquest-notify-proxmox.md",
+    ),
     "inquest-hook.8": ("refuse a second start of a guarded VM", "packaging/manual/hook.md"),
     "inquest-netconsole.8": ("announce a kernel panic to the other nodes", ""),
     "inquest-webd.8": ("Inquest status page and metrics", ""),
