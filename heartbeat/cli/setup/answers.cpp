@@ -80,6 +80,7 @@ constexpr Key keys[] = {
     {"watchdog", any_text},
     {"trust_watchdog", yes_or_no},
     {"forbid_sleep", yes_or_no},
+    {"notify_proxmox", yes_or_no},
     {"announce_panics", yes_or_no},
     {"panic_delay", {is_panic_delay, "give a time from 0s to 30m"}},
     {"bmc.address", {is_bmc_address, "give HOST, HOST:PORT, or none"}},

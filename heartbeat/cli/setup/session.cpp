@@ -1,6 +1,8 @@
 #include "heartbeat/cli/setup/session.hpp"
 
 #include "heartbeat/cli/client/agreeing.hpp"
+#include "heartbeat/cli/client/becoming_member.hpp"
+#include "heartbeat/cli/client/daemon_process.hpp"
 #include "heartbeat/config/files.hpp"
 #include "heartbeat/core/settings/text_format.hpp"
 #include "heartbeat/files/own_file.hpp"
@@ -50,6 +52,17 @@ config::HostConfig Session::host_with(const std::string& node_toml) const {
     auto read = config::read({node_toml, config::render(state())});
     if (!read) stop(to_string(read.error().front()), "");
     return std::move(*read);
+}
+
+bool Session::is_daemon_running() const { return daemon_pid(folders(command)) != 0; }
+
+void Session::add_to_node_file(const std::string& table) const {
+    // Where the file cannot be written, inquestd must keep running.
+    write(command.etc / "node.toml", node_text() + "\n" + table, files::Readers::everybody);
+    if (!is_daemon_running()) return;
+    Waiting waiting(command.life.timeout);
+    must(stop_daemon(folders(command), waiting, AtBoot::starts));
+    must(start_daemon(folders(command), waiting));
 }
 
 void write(const std::filesystem::path& file, const std::string& text, files::Readers readers) {

@@ -36,6 +36,9 @@ class Session : public Dialogue {
     std::string node_text() const;
     /// The agreed state, which cluster.toml follows a moment later, with this text of node.toml.
     config::HostConfig host_with(const std::string& node_toml) const;
+    bool is_daemon_running() const;
+    /// Appends a table to node.toml, and restarts inquestd if it runs.
+    void add_to_node_file(const std::string& table) const;
 
     Command command;
 

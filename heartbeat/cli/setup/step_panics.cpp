@@ -1,7 +1,5 @@
 // Turns on the panic messages, and offers a delay for crash dumps.
 #include "heartbeat/cli/client/agreed_config.hpp"
-#include "heartbeat/cli/client/becoming_member.hpp"
-#include "heartbeat/cli/client/daemon_process.hpp"
 #include "heartbeat/cli/setup/steps.hpp"
 #include "heartbeat/config/duration.hpp"
 #include "heartbeat/config/netconsole_reader.hpp"
@@ -37,7 +35,7 @@ void explain_panic_messages(const config::HostConfig& host, const std::string& p
 void offer_panic_messages(const Session& session) {
     if (config::netconsole_port(session.command.etc)) return;
     const std::string port = std::to_string(config::netconsole_port_default);
-    const bool is_running = daemon_pid(folders(session.command)) != 0;
+    const bool is_running = session.is_daemon_running();
     // Release 0.3 rejects the table, and a node may go back to it until the level has risen.
     if (is_running) {
         const auto state = agreed_state(session.command);
@@ -47,14 +45,8 @@ void offer_panic_messages(const Session& session) {
     heading("Kernel panics");
     explain_panic_messages(session.host(), port);
     if (is_running) tell("inquestd restarts for this. The VMs keep running.");
-    if (!session.offers("announce_panics", "Use netconsole for kernel panics?")) return;
-    // Where the file cannot be written, inquestd must keep running.
-    write(session.command.etc / "node.toml",
-          session.node_text() + "\n[netconsole]\nport = " + port + "\n", files::Readers::everybody);
-    if (!is_running) return;
-    Waiting waiting(session.command.life.timeout);
-    must(stop_daemon(folders(session.command), waiting, AtBoot::starts));
-    must(start_daemon(folders(session.command), waiting));
+    if (session.offers("announce_panics", "Use netconsole for kernel panics?"))
+        session.add_to_node_file("[netconsole]\nport = " + port + "\n");
 }
 
 void offer_panic_delay(const Session& session) {
