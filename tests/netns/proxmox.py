@@ -59,8 +59,10 @@ def boot_script(record: Record, node: str) -> str:
         mount --bind {home}/units /etc/systemd/system
         mount --bind {home}/vz /var/lib/vz
         ln -s {INSIDE}/qm {INSIDE}/qmeventd {INSIDE}/pmxcfs /usr/sbin
+        ln -s {INSIDE}/ha-manager /usr/sbin
+        ln -s {INSIDE}/ha-manager /usr/sbin/pve-ha-lrm
         ln -s {INSIDE}/QemuServer.pm /etc/perl/PVE
-        for tool in systemd-run pvecm pvesm ha-manager vzdump; do
+        for tool in systemd-run pvecm pvesm vzdump; do
             ln -s {INSIDE}/tools /usr/sbin/$tool
         done
     """
@@ -78,5 +80,7 @@ def start(record: Record, node: str) -> None:
         power.launch(record, node, f"pmxcfs {store(record.name)}", "/var/log/pmxcfs.log")
     if not power.program_ids(record, node, "qmeventd"):
         power.launch(record, node, "qmeventd", "/var/log/qmeventd.log")
+    if not power.program_ids(record, node, "pve-ha-lrm"):
+        power.launch(record, node, "pve-ha-lrm", "/var/log/pve-ha-lrm.log")
     if shell("until [ -e /etc/pve/.members ]; do sleep 0.05; done") != 0:
         raise LabError(f"{node}: /etc/pve does not answer: see its /var/log/pmxcfs.log")

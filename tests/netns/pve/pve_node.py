@@ -31,8 +31,20 @@ def is_quorate() -> bool:
     return bool(os.lstat(PVE / "local").st_mode & 0o200)
 
 
+def ha_resources() -> dict[str, dict[str, str]]:
+    """The sections of resources.cfg, by names such as `vm:101`."""
+    resources: dict[str, dict[str, str]] = {}
+    for line in (PVE / "ha/resources.cfg").read_text().splitlines():
+        key, _, value = line.strip().partition(" ")
+        if key in ("vm:", "ct:"):
+            keys = resources[key + value] = {}
+        elif key and not key.startswith("#"):
+            keys[key] = value
+    return resources
+
+
 def in_ha() -> list[str]:
-    return (PVE / "ha/resources.cfg").read_text().split()[1::2]
+    return [sid[3:] for sid, keys in ha_resources().items() if keys.get("state") != "ignored"]
 
 
 def conf_file(vm: str, node: str = NODE) -> Path:
