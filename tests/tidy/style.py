@@ -49,7 +49,8 @@ def tree(root: Path) -> list[Path]:
 
 
 def name_faults(path: Path) -> Iterator[str]:
-    words = set(re.split(r"[_.\-]", path.name.lower()))
+    # ha-manager is the name of a program of Proxmox VE.
+    words = set(re.split(r"[_.\-]", path.name.lower().replace("ha-manager", "")))
     for word in sorted(words & BANNED_NAMES):
         yield f"{path}: a file named after no concept (`{word}`): say what it decides"
 
