@@ -18,6 +18,7 @@
 #include "heartbeat/cli/commands/watching.hpp"
 #include "heartbeat/cli/commands/why_rebooted.hpp"
 #include "heartbeat/cli/drill/drill.hpp"
+#include "heartbeat/cli/import/import.hpp"
 #include "heartbeat/cli/panic_check.hpp"
 #include "heartbeat/cli/setup/wizard.hpp"
 #include "heartbeat/cli/text/doctor_text.hpp"
@@ -203,6 +204,7 @@ wire::Exit run_doctor(const Command& command) {
         add_switches(command, report["checks"]);
         add_subnet_managers(command, report["checks"]);
         add_ceph_checks(command, report["checks"]);
+        importing::add_unfinished_check(command, report["checks"]);
         if (const std::string shared = bmc_port_here(command); !shared.empty())
             report["checks"].push_back(doctor_check("BMC port", "ok", shared));
     } else {
@@ -232,6 +234,7 @@ wire::Exit dispatch(const Command& command) {
         case Verb::doctor: return run_doctor(command);
         case Verb::setup: return setup::run_wizard(command, run);
         case Verb::drill: return drill::run_drill(command);
+        case Verb::import_proxmox: return importing::run_proxmox(command);
         case Verb::upgrade: return run_upgrade(command);
         case Verb::bundle: return run_bundle(command);
         case Verb::init: return run_init(command);

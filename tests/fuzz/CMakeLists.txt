@@ -14,6 +14,7 @@ foreach(source ${sources})
     target_link_options(fuzz_${stem} PRIVATE -fsanitize=fuzzer)
     list(APPEND targets fuzz_${stem})
 endforeach()
+target_link_libraries(fuzz_ha_files PRIVATE inquest_cli_import_plan)
 
 file(GLOB sources CONFIGURE_DEPENDS seeds/*.cpp)
 foreach(source ${sources})

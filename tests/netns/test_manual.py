@@ -19,6 +19,7 @@ from plan import DISK_INSIDE
 # holds each command, or imports `manual` and names the place in double quotes.
 ELSEWHERE = {
     "docs/guides/proxmox.md": "tests/netns/test_proxmox.py",
+    "docs/guides/from-ha-manager.md": "tests/netns/test_import.py",
     "docs/guides/ceph.md": "tests/netns/test_ceph.py",
     "README.md": "tests/nodes/test_packages.py",
     "docs/getting-started.md": "tests/nodes/test_packages.py",

@@ -1,6 +1,7 @@
 #include "heartbeat/cli/arguments/command_line.hpp"
 
 #include "heartbeat/cli/arguments/host_command_line.hpp"
+#include "heartbeat/cli/arguments/import_command_line.hpp"
 #include "heartbeat/cli/arguments/life_command_line.hpp"
 #include "heartbeat/cli/arguments/vm_command_line.hpp"
 #include "heartbeat/config/suggestion.hpp"
@@ -142,6 +143,7 @@ void describe(CLI::App& app, Command& command) {
     describe_life(app, *config, command);
     describe_rdma(app, command);
     describe_vms(app, command);
+    describe_import(app, command);
     describe_upkeep(app, command);
 
     CLI::App* doctor = app.add_subcommand("doctor", "check this node's health and suggest fixes");

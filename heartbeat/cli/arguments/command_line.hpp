@@ -1,6 +1,7 @@
 // What was typed: the verb and its options, or why it is no command.
 #pragma once
 
+#include "heartbeat/cli/arguments/import_options.hpp"
 #include "heartbeat/cli/arguments/life_options.hpp"
 #include "heartbeat/cli/arguments/vm_options.hpp"
 
@@ -71,6 +72,7 @@ enum class Verb : std::uint8_t {
     upgrade,
     bundle,
     drill,
+    import_proxmox,
 };
 
 struct Command {
@@ -92,6 +94,7 @@ struct Command {
     std::vector<std::string> parts;     ///< drill: the kinds of tests to run; none: all
     LifeOptions life;
     VmOptions vm;
+    ImportOptions importing;
 };
 
 /// There is nothing to run: print `text` and exit.

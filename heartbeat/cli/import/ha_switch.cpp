@@ -1,0 +1,323 @@
+#include "heartbeat/cli/import/ha_switch.hpp"
+
+#include "heartbeat/cli/client/conversation.hpp"
+#include "heartbeat/cli/client/waiting.hpp"
+#include "heartbeat/cli/import/ha_host.hpp"
+#include "heartbeat/cli/import/inquest_side.hpp"
+#include "heartbeat/cli/import/plan/ha_plan.hpp"
+#include "heartbeat/core/settings/text_format.hpp"
+#include "vmguard/proxmox/config/assessment.hpp"
+
+#include <algorithm>
+#include <csignal>
+
+namespace inquest::cli::importing {
+namespace {
+
+using Items = std::vector<Item*>;
+using Step = Record::Step;
+
+void block(Item& item, std::string why) {
+    item.action = Action::blocked;
+    item.why = std::move(why);
+}
+
+void finish(Item& item, Manager manager) {
+    item.action = Action::done;
+    item.manager = manager;
+    item.why.clear();
+}
+
+Words resources_of(const Items& items) {
+    Words names;
+    for (const Item* item : items) names.push_back(item->resource);
+    return names;
+}
+
+Done as_done(const tl::expected<void, Failure>& result) {
+    if (result) return {};
+    return tl::unexpected(result.error().why);
+}
+
+class Switch {
+ public:
+    Switch(const Command& command, Situation& now) : command_(command), ha_(now.ha) {}
+
+    void take_over(const Items& items) {
+        Items released;
+        for (Item* item : items) {
+            if (item->action == Action::give_back)
+                abandon(*item, item->why);
+            else if (item->manager == Manager::inquest)
+                complete(*item);
+            else if (const Done asked = ask_release(*item); asked)
+                released.push_back(item);
+            else
+                abandon(*item, asked.error());
+        }
+        const Done awaited = await_release(released);
+        for (Item* item : released) {
+            if (awaited)
+                guard(*item);
+            else
+                abandon(*item, awaited.error());
+        }
+    }
+
+    /// All VMs are unguarded first, since the guard needs some seconds for any number of them.
+    void give_back(const Items& items) {
+        Items unguarded;
+        for (Item* item : items) {
+            if (const Done done = unguard(*item); done)
+                unguarded.push_back(item);
+            else
+                block(*item, done.error());
+        }
+        Items returned;
+        Waiting waiting(command_.life.timeout);
+        for (Item* item : unguarded) {
+            Done done = await_refusals(*item, waiting);
+            if (done) done = hand_over(*item);
+            if (!done) {
+                block(*item, done.error());
+                continue;
+            }
+            returned.push_back(item);
+            waiting.renew();
+        }
+        await_crm(returned);
+    }
+
+ private:
+    Done run(const Words& words) const {
+        return as_done(run_program(words, command_.life.timeout));
+    }
+
+    Done save(const std::string& id, const Record& record) {
+        const Done written = write_record(id, record);
+        if (written) ha_.records[id] = record;
+        return written;
+    }
+
+    Done ask_release(Item& item) {
+        if (item.manager == Manager::nobody) {
+            Record record = *ha_.record(item.vm);
+            record.step = Step::importing;
+            return save(item.vm, record);
+        }
+        // With many VMs the plan is a minute old by now.
+        if (const Done read = refresh_resources(ha_); !read) return read;
+        if (!ha_.manages(item.vm))
+            return tl::unexpected<std::string>("its resource was changed meanwhile");
+        if (const std::string why = service_obstacle(ha_, item); !why.empty())
+            return tl::unexpected(why);
+        const Record record{Step::importing, ha_.requested_state(item.vm),
+                            proxmox::is_on(ha_.survey.guest(item.vm).settings, "onboot")};
+        if (const Done saved = save(item.vm, record); !saved) return saved;
+        item.manager = Manager::nobody;
+        return run({"ha-manager", "set", item.resource, "--state", "ignored"});
+    }
+
+    /// Takes the items out whose resources somebody has set to another state meanwhile.
+    Done await_release(Items& items) {
+        ReleaseWatch watch;
+        for (Waiting waiting(command_.life.timeout);;) {
+            const Done read = refresh_resources(ha_);
+            std::erase_if(items, [&](Item* item) {
+                if (!read || !ha_.manages(item->vm)) return false;
+                abandon(*item, "ha-manager was asked to manage it again meanwhile");
+                return true;
+            });
+            if (items.empty()) return {};
+            const auto blocker = read ? watch.blocker(sample_release(ha_, resources_of(items)))
+                                      : std::optional(read.error());
+            if (!blocker) return {};
+            if (!waiting.goes_on(*blocker))
+                return tl::unexpected("the switch has waited " + command_.life.timeout + " for " +
+                                      *blocker);
+        }
+    }
+
+    void guard(Item& item) {
+        const auto guarded = run_vm_command(command_, "guard", item.vm, item.options);
+        if (guarded) return complete(item);
+        if (!guarded.error().may_take_effect) return abandon(item, guarded.error().why);
+        block(item, guarded.error().why);
+    }
+
+    /// The steps after the VM is guarded, but for its `--after`.
+    void complete(Item& item) {
+        finish(item, Manager::inquest);
+        Record record = *ha_.record(item.vm);
+        if (record.step != Step::importing) return;
+        // A guest that has ended while nobody managed it is guarded as stopped.
+        if (record.state == "started" && !qemu_runs(item.vm)) {
+            say("starting " + item.vm + ", which has stopped during the switch\n");
+            if (const auto started = run_vm_command(command_, "start", item.vm); !started)
+                return block(item, started.error().why);
+        }
+        record.step = item.order.after.empty() ? Step::imported : Step::ordering;
+        if (const Done saved = save(item.vm, record); !saved) block(item, saved.error());
+    }
+
+    /// Leaves a VM that was not guarded with ha-manager.
+    void abandon(Item& item, const std::string& why) {
+        const Done back = item.manager == Manager::nobody ? hand_over(item) : Done();
+        block(item, back ? why : why + "; it is not given back: " + back.error());
+    }
+
+    Done unguard(Item& item) {
+        const InquestCluster inquest = read_inquest(command_);
+        if (!inquest.view.is_known) return tl::unexpected(inquest.obstacles.front());
+        const InquestView::Vm* guarded = inquest.view.vm(item.vm);
+        if (guarded == nullptr) return {};
+        Record record = *ha_.record(item.vm);
+        record.state = state_for_return(record, guarded, qemu_runs(item.vm));
+        record.step = Step::returning;
+        if (const Done saved = save(item.vm, record); !saved) return saved;
+        const auto done = run_vm_command(command_, "unguard", item.vm);
+        if (done || done.error().may_take_effect)
+            item.manager = item.manager == Manager::both ? Manager::other : Manager::nobody;
+        return as_done(done);
+    }
+
+    static Done await_refusals(const Item& item, Waiting& waiting) {
+        while (refuses_start(item.node, item.vm)) {
+            if (!waiting.goes_on("inquest-guardd to allow starts of " + item.vm + " again"))
+                return tl::unexpected<std::string>(
+                    "the guard still refuses its starts; see `journalctl -u inquest-guardd`");
+        }
+        return {};
+    }
+
+    /// The only way by which ha-manager gets a VM. It asks both managers again first.
+    Done hand_over(Item& item) {
+        const InquestCluster inquest = read_inquest(command_);
+        const auto now = read_ha_cluster();
+        if (!now) return tl::unexpected(now.error());
+        item.manager = manager_of(*now, inquest.view, item.vm);
+        if (const std::string why = return_obstacle(*now, inquest.view, item); !why.empty())
+            return tl::unexpected(why);
+        const Record& record = *ha_.record(item.vm);
+        if (item.manager != Manager::other) {
+            const Done set =
+                run({"ha-manager", now->resource(item.vm) == nullptr ? "add" : "set", item.resource,
+                     "--state", state_for_return(record, nullptr, qemu_runs(item.vm))});
+            if (!set) return set;
+            item.manager = Manager::other;
+        }
+        if (record.onboot && !proxmox::is_on(now->survey.guest(item.vm).settings, "onboot")) {
+            if (const Done set = run({"qm", "set", item.vm, "--onboot", "1"}); !set) return set;
+        }
+        return remove_record(item.vm);
+    }
+
+    void await_crm(const Items& items) {
+        Waiting waiting(command_.life.timeout);
+        for (Item* item : items) {
+            finish(*item, Manager::other);
+            while (!refresh_resources(ha_) || !ha_.status.services.contains(item->resource)) {
+                if (waiting.goes_on("pve-ha-crm to take " + item->resource)) continue;
+                block(*item, "pve-ha-crm has not taken it up yet; see `ha-manager status`");
+                break;
+            }
+        }
+    }
+
+    const Command& command_;
+    HaCluster& ha_;
+};
+
+/// Sets `--after` for the VMs of all nodes, as far as the VMs that they wait for are guarded.
+void set_start_orders(const Command& command, Plan& results) {
+    const auto now = read_situation(command);
+    for (Item& result : results.items) {
+        if (!now) {
+            if (result.action == Action::done && !result.order.after.empty())
+                block(result, "its --after is not set: " + now.error());
+            continue;
+        }
+        const auto item = std::ranges::find(now->plan.items, result.resource, &Item::resource);
+        const Record* found = now->ha.record(result.vm);
+        if (item == now->plan.items.end() || item->action != Action::guard ||
+            item->manager != Manager::inquest || found == nullptr || found->step != Step::ordering)
+            continue;
+        const StartOrder known{now->inquest.guarded_among(item->order.after),
+                               item->order.delay_seconds};
+        Done done;
+        if (!known.after.empty())
+            done = as_done(run_vm_command(command, "guard", item->vm, options_of(known)));
+        if (done && known.after == item->order.after)
+            done = write_record(item->vm, {Step::imported, found->state, found->onboot});
+        if (done) continue;
+        result.is_selected = true;
+        block(result, "its --after is not set: " + done.error());
+    }
+}
+
+Items work_of(Plan& plan, const std::string& node) {
+    Items items;
+    for (Item& item : plan.items) {
+        if (item.has_work() && item.node == node) items.push_back(&item);
+    }
+    return items;
+}
+
+}  // namespace
+
+tl::expected<Situation, std::string> read_situation(const Command& command) {
+    InquestCluster inquest = read_inquest(command);
+    auto ha = read_ha_cluster();
+    if (!ha) return tl::unexpected(ha.error());
+    // So the plan can be read before `inquest setup` has run.
+    if (!inquest.view.is_known) {
+        for (const auto& [node, keys] : ha->survey.nodes) inquest.view.hosts[lower_case(node)];
+    }
+    Plan plan = (command.importing.undo ? plan_undo : plan_import)(*ha, inquest.view);
+    plan.obstacles.insert(plan.obstacles.end(), inquest.obstacles.begin(), inquest.obstacles.end());
+    return Situation{std::move(*ha), std::move(inquest.view), std::move(plan)};
+}
+
+void check_here(const Command& command, Situation& situation) {
+    for (Item* item : work_of(situation.plan, situation.ha.survey.self)) {
+        if (command.importing.undo) {
+            if (!lrm_runs())
+                block(*item, "pve-ha-lrm does not run on " + item->node + "; start it there");
+        } else if (item->manager == Manager::other) {
+            Words objections = guard_objections(command, item->vm);
+            std::erase(objections, proxmox::ha_conflict(item->vm));
+            if (!objections.empty()) block(*item, join(objections, "; "));
+        }
+    }
+}
+
+void switch_here(const Command& command, const std::string& self, Plan& plan) {
+    Items items = work_of(plan, self);
+    const auto lock = lock_switching(command);
+    auto now = lock ? read_situation(command) : tl::unexpected(lock.error());
+    if (!now || !now->plan.obstacles.empty()) {
+        for (Item* item : items) block(*item, now ? now->plan.obstacles.front() : now.error());
+        return;
+    }
+    // Another run may have held the lock.
+    for (Item* item : items) {
+        const auto fresh = std::ranges::find(now->plan.items, item->resource, &Item::resource);
+        if (fresh != now->plan.items.end())
+            *item = *fresh;
+        else if (command.importing.undo)
+            finish(*item, manager_of(now->ha, now->inquest, item->vm));
+        else
+            block(*item, "its resource was removed meanwhile");
+        if (item->has_work() && item->node != self) block(*item, "it has moved meanwhile");
+    }
+    std::erase_if(items, [](const Item* item) { return !item->has_work(); });
+    // A lost terminal or ssh connection must not end a switch half way.
+    std::signal(SIGHUP, SIG_IGN);
+    std::signal(SIGPIPE, SIG_IGN);
+    if (!items.empty()) say(self + ": switching " + listing(resources_of(items)) + "\n");
+    if (command.importing.undo) return Switch(command, *now).give_back(items);
+    Switch(command, *now).take_over(items);
+    set_start_orders(command, plan);
+}
+
+}  // namespace inquest::cli::importing

@@ -1,0 +1,148 @@
+#include "heartbeat/cli/import/inquest_side.hpp"
+
+#include "heartbeat/cli/client/agreeing.hpp"
+#include "heartbeat/cli/client/asking.hpp"
+#include "heartbeat/cli/client/catching_up.hpp"
+#include "heartbeat/cli/commands/bmc_loss.hpp"
+#include "heartbeat/config/files.hpp"
+#include "heartbeat/service/program_output.hpp"
+
+#include <algorithm>
+#include <cerrno>
+#include <fcntl.h>
+#include <filesystem>
+#include <sys/file.h>
+
+namespace inquest::cli::importing {
+namespace {
+
+/// For a question that the cluster answers within a commit's time.
+constexpr const char* answer_awaited = "15s";
+
+std::string sentence_of(const wire::ErrorReply& refusal) {
+    return refusal.error.what + ": " + refusal.error.why + "; " + refusal.error.remedy;
+}
+
+Words strings_of(const Json& object, const char* name) {
+    Words all;
+    for (const Json& one : list_of(object, name)) {
+        if (one.is_string()) all.push_back(one.get<std::string>());
+    }
+    return all;
+}
+
+/// To give a VM up, a node needs only its guard.
+std::string room_obstacle(const Json& room, bool is_undo) {
+    if (!flag_of(room, "ready")) {
+        const std::string trouble = text_of(room, "trouble");
+        return trouble.empty() ? "its guard does not report" : trouble;
+    }
+    if (is_undo) return "";
+    return flag_of(room, "enforces") ? text_of(room, "obstacle") : "it has no watchdog open";
+}
+
+Or<Json> current_vms(const Command& command) {
+    if (const Or<Json> here = ledger(command); !here) return here;
+    Waiting waiting(answer_awaited);
+    if (const auto behind = catch_up(command, "the cluster does not answer", waiting))
+        return tl::unexpected(*behind);
+    return ask(command, {.verb = wire::Verb::vms});
+}
+
+}  // namespace
+
+InquestCluster read_inquest(const Command& command) {
+    const Or<Json> reply = current_vms(command);
+    if (!reply) return {.obstacles = {sentence_of(reply.error())}};
+    InquestCluster cluster{{.is_known = true}};
+    for (const Json& room : list_of(*reply, "rooms")) {
+        if (text_of(room, "role") != "witness")
+            cluster.view.hosts[text_of(room, "node")] = room_obstacle(room, command.importing.undo);
+    }
+    for (const Json& vm : list_of(*reply, "vms"))
+        cluster.view.vms[text_of(vm, "name")] = {
+            text_of(vm, "owner"), text_of(vm, "state"), text_of(vm, "wanted") == "running",
+            !text_of(vm, "moving_to").empty(), strings_of(object_of(vm, "service"), "after")};
+    if (cluster_level(command) < 3)
+        cluster.obstacles.emplace_back(
+            "an import needs release 0.4 on all nodes; `inquest status` shows the versions");
+    if (command.importing.undo) return cluster;
+    const auto is_ready = [](const auto& host) { return host.second.empty(); };
+    if (!flag_of(*reply, "armed"))
+        cluster.obstacles.emplace_back("the cluster only observes; run `inquest arm`");
+    else if (std::ranges::count_if(cluster.view.hosts, is_ready) < 2)
+        cluster.obstacles.emplace_back(
+            "fewer than two nodes can take a VM, so none could fail over; see `inquest capacity`");
+    return cluster;
+}
+
+Words fencing_warnings(const Command& command) {
+    const auto host = config::read_folder(command.etc);
+    const Or<Json> status = ask(command, {.verb = wire::Verb::status});
+    if (!host || !status) return {};
+    Words warnings;
+    for (const BmcLossWarning& one : bmc_loss_warnings(*host, *status))
+        warnings.push_back(one.what + "; " + one.remedy);
+    return warnings;
+}
+
+Words guard_objections(const Command& command, const std::string& vm) {
+    wire::Request request{.verb = wire::Verb::domain};
+    request.vm = vm;
+    for (Waiting waiting(answer_awaited); waiting.goes_on("inquest-guardd to examine " + vm);) {
+        const Or<Json> reply = ask(command, request);
+        if (!reply) return {sentence_of(reply.error())};
+        if (flag_of(*reply, "whole")) return strings_of(*reply, "problems");
+    }
+    return {"inquest-guardd does not answer; see `journalctl -u inquest-guardd`"};
+}
+
+tl::expected<void, Failure> run_program(const Words& words, const std::string& timeout) {
+    // Ctrl-C must not reach it: a killed `ha-manager` holds the cluster's HA lock for two minutes.
+    std::vector<const char*> arguments{"setsid"};
+    for (const std::string& one : words) arguments.push_back(one.c_str());
+    const Waiting waiting(timeout);
+    // A command with a timeout of its own gets the time to say what it has waited for.
+    service::ProgramOutput output = service::output_of(
+        arguments, waiting.left() + std::chrono::seconds(30), service::Errors::kept);
+    if (!output.has_failed && !output.is_late) return {};
+    output.text.erase(output.text.find_last_not_of(" \n") + 1);
+    std::string why = output.text.substr(output.text.rfind('\n') + 1);
+    if (why.starts_with("inquest: ")) why.erase(0, why.find(' ') + 1);
+    // A program that was killed has said nothing, or only what it waited for.
+    const bool is_cut_off = output.is_late || why.empty() || why.starts_with("waiting for ");
+    if (is_cut_off) why = words.front() + (output.is_late ? " does not answer" : " has failed");
+    return tl::unexpected(Failure{why, is_cut_off || waiting.left() == Duration::zero()});
+}
+
+tl::expected<void, Failure> run_vm_command(const Command& command, const std::string& verb,
+                                           const std::string& vm, const Words& options) {
+    Words words = own_program(command);
+    words.insert(words.end(), {"--json", "vm", verb, vm, "--timeout", command.life.timeout});
+    words.insert(words.end(), options.begin(), options.end());
+    return run_program(words, command.life.timeout);
+}
+
+Words own_program(const Command& command) {
+    static const std::string path = [] {
+        std::error_code error;
+        const std::filesystem::path found = std::filesystem::read_symlink("/proc/self/exe", error);
+        return error ? std::string("inquest") : found.string();
+    }();
+    return {path, "--etc", command.etc, "--state", command.state, "--run", command.run};
+}
+
+tl::expected<Descriptor, std::string> lock_switching(const Command& command) {
+    constexpr const char* name = "/run/lock/inquest-import";
+    Descriptor file(::open(name, O_RDWR | O_CREAT | O_NOFOLLOW, 0600));
+    if (!file.is_open())
+        return tl::unexpected(name + (": " + std::generic_category().message(errno)));
+    Waiting waiting(command.life.timeout);
+    while (::flock(file.get(), LOCK_EX | LOCK_NB) != 0) {
+        if (!waiting.goes_on("another import on this node to end"))
+            return tl::unexpected<std::string>("another import is running on its node");
+    }
+    return file;
+}
+
+}  // namespace inquest::cli::importing

@@ -1,0 +1,33 @@
+#include "heartbeat/cli/import/plan/ha_cluster.hpp"
+
+#include <algorithm>
+
+namespace inquest::cli::importing {
+
+const Section* HaCluster::resource(const std::string& id) const {
+    const auto found = std::ranges::find(resources.sections, id, &Section::name);
+    return found == resources.sections.end() ? nullptr : &*found;
+}
+
+const Record* HaCluster::record(const std::string& id) const {
+    const auto found = records.find(id);
+    return found == records.end() || !found->second ? nullptr : &*found->second;
+}
+
+std::string HaCluster::requested_state(const std::string& id) const {
+    const Section* section = resource(id);
+    if (section == nullptr) return "";
+    const std::string state = proxmox::value_of(section->keys, "state");
+    return state.empty() || state == "enabled" ? "started" : state;
+}
+
+bool HaCluster::manages(const std::string& id) const {
+    const std::string state = requested_state(id);
+    return !state.empty() && state != "ignored";
+}
+
+std::string HaCluster::original_state(const std::string& id) const {
+    return manages(id) || record(id) == nullptr ? requested_state(id) : record(id)->state;
+}
+
+}  // namespace inquest::cli::importing

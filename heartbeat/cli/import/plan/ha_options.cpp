@@ -1,0 +1,196 @@
+#include "heartbeat/cli/import/plan/ha_options.hpp"
+
+#include "heartbeat/core/cluster/service_options.hpp"
+#include "heartbeat/core/settings/text_format.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <functional>
+#include <set>
+
+namespace inquest::cli::importing {
+namespace {
+
+constexpr std::uint64_t day_seconds = 24 * 60 * 60;
+/// Order 0 gets this priority. A VM without an order keeps priority 0, and starts last in both.
+constexpr std::uint64_t first_priority = 1000;
+constexpr std::uint64_t default_restarts = 3;
+
+void add_option(Item& item, const std::string& flag, const std::string& value) {
+    item.options.insert(item.options.end(), {flag, value});
+}
+
+std::optional<Startup> startup_of(const HaCluster& ha, const std::string& id) {
+    return parse_startup(proxmox::value_of(ha.survey.guest(id).settings, "startup"));
+}
+
+/// ha-manager counts only failed starts. Inquest counts crashes too, so it never gets a lower
+/// limit than its own default.
+void map_restarts(const Section& resource, Item& item) {
+    const auto tries = [&](const char* key) {
+        const auto retries = whole_number(proxmox::value_of(resource.keys, key)).value_or(1);
+        return std::min<std::uint64_t>(retries, 1000) + 1;
+    };
+    const std::uint64_t retries = tries("max_restart") * tries("max_relocate") - 1;
+    const auto restarts = std::clamp<std::uint64_t>(retries, default_restarts, vm_failures_max - 1);
+    if (restarts != default_restarts)
+        add_option(item, "--max-restarts", fmt::format("{}/1h", restarts));
+    if (restarts != retries)
+        item.notes.push_back(fmt::format(
+            "max_restart and max_relocate allow {} retries of a start; Inquest allows {} failures "
+            "an hour, crashes included",
+            retries, restarts));
+}
+
+/// A group's setting overrides that of its resources.
+bool fails_back(const HaCluster& ha, const Section& resource) {
+    const auto group = std::ranges::find(ha.groups.sections,
+                                         proxmox::value_of(resource.keys, "group"), &Section::name);
+    if (group != ha.groups.sections.end()) return !proxmox::is_on(group->keys, "nofailback");
+    return proxmox::value_of(resource.keys, "failback") != "0";
+}
+
+using Tiers = std::map<std::uint64_t, Words, std::greater<>>;
+
+/// The VM's own node leads its tier, so that the import moves nothing.
+void map_preference(Tiers tiers, bool has_failback, Item& item) {
+    Words preferred;
+    bool has_ties = false;
+    for (auto& [priority, nodes] : tiers) {
+        std::ranges::stable_partition(
+            nodes, [&](const std::string& node) { return node == lower_case(item.node); });
+        has_ties = has_ties || nodes.size() > 1;
+        preferred.insert(preferred.end(), nodes.begin(), nodes.end());
+    }
+    if (preferred.empty()) return;
+    if (preferred.size() > preferred_nodes_max) {
+        item.notes.push_back(fmt::format("only {} nodes can be preferred", preferred_nodes_max));
+        preferred.resize(preferred_nodes_max);
+    }
+    add_option(item, "--prefer", join(preferred, ","));
+    if (has_failback) add_option(item, "--failback", "on");
+    if (has_ties && has_failback)
+        item.notes.emplace_back(
+            "equal priorities have no counterpart: it also fails back among those nodes");
+}
+
+}  // namespace
+
+OptionMapper::OptionMapper(const HaCluster& ha, const InquestView& inquest, Words& warnings)
+    : ha_(ha), inquest_(inquest), rules_(effective_rules(ha, warnings)) {
+    // A VM has one group of each kind, and a rule needs the same kind in all of its VMs.
+    std::map<std::string, std::set<std::string>> taken;
+    for (const Rule& rule : rules_) {
+        std::string& flag =
+            flags_.emplace_back(rule.kind == Rule::Kind::together ? "--together" : "");
+        if (rule.kind != Rule::Kind::apart) continue;
+        for (const char* candidate : {"--group", "--spread"}) {
+            std::set<std::string>& members = taken[candidate];
+            const auto is_taken = [&](const std::string& one) { return members.contains(one); };
+            if (std::ranges::any_of(rule.resources, is_taken)) continue;
+            flag = candidate;
+            for (const std::string& one : rule.resources) {
+                if (one.starts_with("vm:")) members.insert(one);
+            }
+            break;
+        }
+    }
+    for (const Section& resource : ha.resources.sections) {
+        const auto startup = startup_of(ha, resource.name);
+        if (resource.type == "vm" && ha.original_state(resource.name) == "started" && startup &&
+            startup->order && startup->up_seconds > 0)
+            delaying_[resource.name] = *startup;
+    }
+}
+
+std::string OptionMapper::map(const Section& resource, Item& item) const {
+    std::string obstacle;
+    for (std::size_t index = 0; index < rules_.size(); ++index) {
+        if (!rules_[index].resources.contains(item.resource)) continue;
+        if (rules_[index].kind == Rule::Kind::nodes)
+            obstacle = map_nodes(rules_[index], resource, item);
+        else
+            map_affinity(index, item);
+    }
+    const std::string group = proxmox::value_of(resource.keys, "group");
+    if (!group.empty() && std::ranges::count(ha_.groups.sections, group, &Section::name) == 0)
+        item.notes.push_back("its group " + group + " does not exist");
+    map_restarts(resource, item);
+    map_startup(item);
+    if (!resource.unknown_keys.empty())
+        item.notes.push_back("no counterpart for " + listing(resource.unknown_keys));
+    return obstacle;
+}
+
+std::string OptionMapper::map_nodes(const Rule& rule, const Section& resource, Item& item) const {
+    Tiers tiers;
+    Words allowed;
+    for (const auto& [node, priority] : rule.nodes) {
+        if (!inquest_.hosts.contains(node)) {
+            item.notes.push_back(node + " of " + rule.title() +
+                                 " is left out: it is no host of Inquest");
+            continue;
+        }
+        tiers[priority].push_back(node);
+        allowed.push_back(node);
+    }
+    if (rule.is_strict && !allowed.empty()) add_option(item, "--nodes", join(allowed, ","));
+    // Where no other node is possible, the lowest tier needs no mention.
+    if (!tiers.empty() && (rule.is_strict || allowed.size() == inquest_.hosts.size()))
+        tiers.erase(std::prev(tiers.end()));
+    map_preference(std::move(tiers), fails_back(ha_, resource), item);
+    if (!rule.is_strict || rule.nodes.contains(lower_case(item.node))) return "";
+    return rule.title() + " does not allow it on " + item.node + "; migrate it first";
+}
+
+void OptionMapper::map_affinity(std::size_t index, Item& item) const {
+    const Rule& rule = rules_[index];
+    const std::string& flag = flags_[index];
+    if (flag.empty())
+        return item.notes.push_back(rule.title() +
+                                    " has no counterpart: a VM has one --group and one --spread");
+    // The prefix keeps a rule named `none` from clearing the option.
+    const std::string name = "ha-" + rule.name;
+    add_option(item, flag, name.size() <= name_bytes_max ? name : fmt::format("ha.{}", index));
+    if (flag != "--group")
+        item.notes.push_back(rule.title() + " becomes a wish, which never keeps the VM down");
+    Words left;
+    for (const std::string& other : rule.resources) {
+        if (!other.starts_with("vm:") || ha_.original_state(other.substr(3)) == "ignored")
+            left.push_back(other);
+    }
+    if (!left.empty())
+        item.notes.push_back(rule.title() + " no longer ties it to " + listing(left));
+}
+
+void OptionMapper::map_startup(Item& item) const {
+    const auto startup = startup_of(ha_, item.vm);
+    if (!startup) return item.notes.push_back("its `startup` is invalid, and is left out");
+    if (startup->down_seconds > 0)
+        add_option(item, "--shutdown-timeout",
+                   fmt::format("{}s", std::min(startup->down_seconds, day_seconds)));
+    if (!startup->order) {
+        if (startup->up_seconds > 0)
+            item.notes.emplace_back("a startup delay without an order has no counterpart");
+        return;
+    }
+    add_option(item, "--priority",
+               std::to_string(first_priority - std::min(*startup->order, first_priority - 1)));
+    // Only the nearest earlier order with a delay counts: its VMs wait for the ones before.
+    std::optional<std::uint64_t> nearest;
+    for (const auto& [id, other] : delaying_) {
+        if (*other.order < *startup->order) nearest = std::max(nearest, other.order);
+    }
+    for (const auto& [id, other] : delaying_) {
+        if (other.order != nearest) continue;
+        if (item.order.after.size() == start_dependencies_max)
+            return item.notes.push_back(
+                fmt::format("it can wait for only {} VMs", start_dependencies_max));
+        item.order.after.push_back(id);
+        item.order.delay_seconds =
+            std::max(item.order.delay_seconds, std::min(other.up_seconds, day_seconds - 60));
+    }
+}
+
+}  // namespace inquest::cli::importing
