@@ -36,8 +36,7 @@ _start:
     movw $0x210, %cx
     rep stosw                   # both sectors and the packet
     movb %dl, drive
-    movb $16, packet            # its length; one sector
-    movb $1, packet + 2
+    movb $16, packet            # its length
 
     movb $0x34, %al             # the timer: 1193182 Hz / 59659 = 20 Hz
     outb %al, $0x43
@@ -116,6 +115,7 @@ read:                           # the last tick, whoever's it is
     movb $1, packet + 8
     movb $0x42, %ah
 disk:                           # the BIOS reads (0x42) or writes (0x43); carry: it failed
+    movb $1, packet + 2         # one sector; after an error the BIOS has put 0 here
     movb $0, %al
     movb drive, %dl
     movw $packet, %si
