@@ -55,10 +55,23 @@ def freeze(lab: str, node: str, init: Process) -> None:
         stop_by_signals(init)
     elif (place / "cgroup.freeze").exists():
         (place / "cgroup.freeze").write_text("1")
-        wait_for(lambda: "frozen 1" in (place / "cgroup.events").read_text(), node)
+        wait_for(lambda: is_frozen(place), node)
     else:
         (place / "freezer.state").write_text("FROZEN")
         wait_for(lambda: (place / "freezer.state").read_text().strip() == "FROZEN", node)
+
+
+def is_frozen(place: FilePath) -> bool:
+    """A thread that waits for a frozen FUSE server never counts as frozen, but it cannot return
+    from the kernel either."""
+    if "frozen 1" in (place / "cgroup.events").read_text():
+        return True
+    waits, states = set(), set()
+    for thread in (place / "cgroup.threads").read_text().split():
+        with contextlib.suppress(OSError):
+            waits.add(FilePath(f"/proc/{thread}/wchan").read_text())
+            states.add(FilePath(f"/proc/{thread}/stat").read_text().rpartition(") ")[2][:1])
+    return "request_wait_answer" in waits and "R" not in states
 
 
 def thaw(lab: str, node: str, init: Process | None) -> None:

@@ -8,11 +8,10 @@
 //
 //     ACTION WHEN CALL PART [COUNT]
 //
-//     ACTION   kill (SIGKILL to itself, and first to a supervisor that would start it again), EIO
-//     (this call and all like it fail from now on), hold (such calls wait, as long as the file is
-//     there
-//              and says so), up or
-//              down (another version, as long as the file is there)
+//     ACTION   kill (SIGKILL to itself, and first to a supervisor that would start it again),
+//              EIO or ESTALE (this call and all like it fail, until the file has another text),
+//              hold (such calls wait, as long as the file is there and says so),
+//              up or down (another version, as long as the file is there)
 //     WHEN     before or after; all but kill want before
 //     CALL     rename link unlink sync connect send signal read write (these two at a place of a
 //              file, as of a disk), or message with up and down
@@ -127,7 +126,7 @@ bool at(const char* when, const char* call, std::string_view about) {
                        std::strcmp(call, armed.call.data()) == 0 &&
                        about.find(armed.part.data()) != std::string_view::npos;
     if (meant && !broken && ++met == armed.count) fire();
-    errno = meant && broken ? EIO : error;
+    errno = !(meant && broken) ? error : is_action("ESTALE") ? ESTALE : EIO;
     return meant && broken;
 }
 

@@ -9,6 +9,7 @@ from pathlib import Path as FilePath
 import power
 from check import eventually, expect
 from laboratory import Lab, Output
+from shell import LabError
 
 LIBRARY = f"{power.BIN_INSIDE}/inquest-fault-point.so"
 ENDED_BY_KILL = -9
@@ -42,7 +43,8 @@ class Point:
 
     def _file(self) -> FilePath:
         init = self.lab.record().nodes[self.node].init
-        assert init, f"{self.node} is off"
+        if not init:
+            raise LabError(f"{self.node} is off")
         return FilePath(f"/proc/{init.pid}/root/run/fault-point-{self.program}")
 
 

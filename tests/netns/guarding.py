@@ -61,6 +61,11 @@ def resets(lab: str) -> list[tuple[float, str]]:
     return noted(lab, "reset")
 
 
+def powered_on(lab: str) -> list[tuple[float, str]]:
+    """When the daemons of a node answered that the power strip had switched on."""
+    return noted(lab, "powered")
+
+
 def noted(lab: str, file: str) -> list[tuple[float, str]]:
     try:
         lines = (strip(lab) / file).read_text().splitlines()

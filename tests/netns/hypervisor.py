@@ -115,14 +115,24 @@ def boot_script(record: Record, node: str) -> str:
         "echo libvirt-qemu:x:64055: >>/etc/group",
         f"[ ! -e /var/log/meminfo ] || mount --bind /var/log/meminfo /proc/meminfo",
         f"mkdir $stage{DISKS_INSIDE}",
-        f"mount -t tmpfs empty {SHARED_INSIDE}",  # FUSE 2 refuses a folder with content
-        f"bindfs -o attr_timeout=0,entry_timeout=0 {ticker.shared_folder(record.name)} "
-        + SHARED_INSIDE,
+        share_script(record),
     ]
     for guest, device in sorted(ticker.devices(record.name).items()):
         at = os.stat(device).st_rdev
         lines.append(f"mknod $stage{DISKS_INSIDE}/{guest} b {os.major(at)} {os.minor(at)}")
     return "\n".join(lines)
+
+
+def share_script(record: Record) -> str:
+    """FUSE 2 refuses a folder with content, which this machine's /srv may have."""
+    bindfs = f"bindfs -o attr_timeout=0,entry_timeout=0 {ticker.shared_folder(record.name)}"
+    if not record.plan.nas:
+        return f"mount -t tmpfs empty {SHARED_INSIDE}\n{bindfs} {SHARED_INSIDE}"
+    # libvirt migrates a guest on FUSE only if the first mount there has a subtype that it knows.
+    library = f"$stage{power.BIN_INSIDE}/inquest-fault-point.so"
+    return f"""mkdir $stage/nas
+        LD_PRELOAD={library} {bindfs} -o subtype=quobyte $stage/nas
+        mount --move $stage/nas {SHARED_INSIDE}"""
 
 
 def daemon(record: Record) -> str:

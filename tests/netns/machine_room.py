@@ -47,6 +47,7 @@ class Room:
             case "on":
                 if not self.has_power(node):
                     self.lab.start(node)
+                    note(self.lab.name, "powered", node)
                 return "done"
             case "booted":
                 self.outlets_off.discard(node)

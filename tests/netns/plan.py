@@ -88,6 +88,7 @@ class Plan:
     proxmox: bool = False  # that hypervisor is the stand-in for Proxmox VE
     live_moves: bool = False  # the libvirt daemons answer each other, also after a restart
     ceph: str = ""  # the layout of a Ceph that holds the guests' disks; see ceph_lab.py
+    nas: bool = False  # guests on the shared folder can migrate, and its reads can be made to fail
     strip: bool = False  # a power strip even where the nodes guard no VMs
     off_seconds: float = 0.0  # how long the power strip needs to switch a node off
     status_seconds: float = 0.0  # how long it needs to tell whether a node has power

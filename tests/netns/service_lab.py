@@ -9,6 +9,7 @@ import proxmox
 import ticker
 import wires
 from chores import on_source
+from fault_points import Point
 from guests import start_guarded
 from laboratory import Lab
 from record import Process
@@ -19,7 +20,7 @@ CARD = (
 )
 
 
-def guard_on_share(lab: Lab, node: str, guest: str) -> None:
+def put_on_share(lab: Lab, node: str, guest: str) -> None:
     """Its disk is a file of the shared folder, which each node mounts by its own process."""
     number = proxmox.vm_id(guest)
     volume = f"{number}/vm-{number}-disk-0.raw"
@@ -27,13 +28,18 @@ def guard_on_share(lab: Lab, node: str, guest: str) -> None:
     image.parent.mkdir(parents=True)
     os.link(ticker.disk_file(lab.name, guest), image)
     if lab.record().plan.proxmox:
-        with (proxmox.store(lab.name) / "storage.cfg").open("a") as storages:
-            storages.write(f"\ndir: nas\n\tpath {hypervisor.SHARED_INSIDE}\n\tshared 1\n")
+        nas = f"\ndir: nas\n\tpath {hypervisor.SHARED_INSIDE}\n\tshared 1\n"
+        storages = proxmox.store(lab.name) / "storage.cfg"
+        storages.write_text(storages.read_text().removesuffix(nas) + nas)
         file = proxmox.file_of(lab.name, guest)
         file.write_text(file.read_text().replace(f"san:vm-{number}-disk-0", f"nas:{volume}"))
     else:
         xml = on_source(guest, "file", f"file='{hypervisor.SHARED_INSIDE}/images/{volume}'")
         lab.must(node, "tee", f"/etc/libvirt/{guest}.xml", text=xml)
+
+
+def guard_on_share(lab: Lab, node: str, guest: str) -> None:
+    put_on_share(lab, node, guest)
     start_guarded(lab, node, guest)
 
 
@@ -61,9 +67,18 @@ def add_guest_network(lab: Lab) -> None:
         wires.ip_batch(anchor, ["link add br0 up type bridge", "link set uplink master br0 up"])
 
 
+def add_card(lab: Lab, node: str, guest: str) -> None:
+    """On br0, before the guest's first start on that node."""
+    if lab.record().plan.proxmox:
+        with proxmox.file_of(lab.name, guest).open("a") as file:
+            file.write(f"net0: virtio=02:00:00:00:00:{int(proxmox.vm_id(guest)):02x},bridge=br0\n")
+    else:
+        lab.must(node, "sed", "-i", f"s#</devices>#{CARD}&#", f"/etc/libvirt/{guest}.xml")
+
+
 def start_on_bridge(lab: Lab, *terms: str) -> None:
     add_guest_network(lab)
-    lab.must("n1", "sed", "-i", f"s#</devices>#{CARD}&#", "/etc/libvirt/vm1.xml")
+    add_card(lab, "n1", "vm1")
     start_guarded(lab, "n1", "vm1", *terms)
 
 
@@ -71,3 +86,12 @@ def set_recovery(lab: Lab, settings: str) -> None:
     shown = lab.must("n1", "inquest", "config", "show").out
     lab.write("n1", "wanted.toml", f"{shown}\n[recovery]\n{settings}\n")
     lab.must("n1", "inquest", "config", "push", "/etc/inquest/wanted.toml")
+
+
+def fail_reads(lab: Lab, node: str, error: str) -> None:
+    """Of the shared folder, with EIO or ESTALE. The lab needs Plan.nas."""
+    Point(lab, node, "bindfs", f"{error} before read /").set()
+
+
+def mend_reads(lab: Lab, node: str) -> None:
+    Point(lab, node, "bindfs", "EIO before nothing /").set()
