@@ -19,7 +19,7 @@ from check import events, eventually, expect, needs, stays, verdicts
 from chores import findings, shown
 from guests import await_boot, expect_no_twins, hosts, start_guarded, ticks
 from laboratory import Lab
-from service_lab import guard_on_share, set_recovery
+from service_lab import fail_reads, guard_on_share, mend_reads, set_recovery
 
 CLUSTER: dict[str, Any] = {"nodes": 3, "members": "ledger"}
 TIMEOUT = 10  # the shortest storage_timeout
@@ -105,6 +105,19 @@ def test_a_vm_leaves_a_storage_that_fails(lab: Lab) -> None:
 @needs(**CLUSTER, vms=1, proxmox=True)
 def test_a_vm_leaves_a_storage_that_fails_on_proxmox(lab: Lab) -> None:
     recover_from_errors(lab, "101")
+
+
+@needs(**CLUSTER, vms=1, nas=True)
+def test_io_errors_cost_no_boot_while_the_host_cannot_be_fenced(lab: Lab) -> None:
+    """After an I/O error on a shared file nothing proves that its writes have ended."""
+    guard_on_share(lab, "n1", "vm1")
+    set_recovery(lab, f'on_storage_loss = "recover"\nstorage_timeout = "{TIMEOUT}s"')
+    lab.kill("n3")
+    fail_reads(lab, "n1", "EIO")
+    await_remedy(lab, "vm1", "the cluster needs the vote of n1")
+    mend_reads(lab, "n1")
+    eventually(lambda: ticks(lab, "vm1"), "the guest goes on")
+    await_boot(lab, "vm1", 1)
 
 
 @needs(**CLUSTER, vms=1, ceph="apart", bound=420.0)

@@ -23,6 +23,8 @@ struct DiskRead {
     };
     Outcome outcome = Outcome::untested;
     std::string why{};  ///< of `missing` and `failed`
+    /// Of `failed`: the check of a dead QEMU's writes would get this error too, and prove nothing.
+    bool hides_writes = false;
 };
 
 }  // namespace inquest::domain

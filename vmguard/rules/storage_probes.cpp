@@ -167,12 +167,14 @@ std::optional<wire::DiskFault> StorageProbes::fault_of(const LocalVm& vm, Durati
         const bool fails = disk->bad_since && counts &&
                            disk->asked.value_or(now) - disk->answered < good_read_lifetime;
         if (!fails && open < storage_probe_interval) continue;
-        const Fault state = open >= timeout ? Fault::hung
-                            : fails && disk->answered - *disk->bad_since >= timeout
-                                ? Fault::failed
-                                : Fault::doubtful;
+        const bool has_failed = fails && disk->answered - *disk->bad_since >= timeout;
+        // A power-off that cannot free the VM would only cost the guest its memory.
+        const bool needs_fence = open >= timeout || (has_failed && disk->last.hides_writes);
+        const Fault state = needs_fence  ? Fault::hung
+                            : has_failed ? Fault::failed
+                                         : Fault::doubtful;
         if (worst && worst->state >= state) continue;
-        const std::string why = fails && state != Fault::hung ? disk->last.why : "reads hang";
+        const std::string why = fails && open < timeout ? disk->last.why : "reads hang";
         worst = {vm.uuid, state, wire::sanitize(place.storage, wire::storage_name_bytes_max),
                  wire::sanitize(why, wire::guard_why_bytes_max)};
     }

@@ -4,6 +4,7 @@
 #include "vmguard/storage/identify.hpp"
 #include "vmguard/storage/pool_volume.hpp"
 
+#include <algorithm>
 #include <array>
 #include <cerrno>
 #include <fcntl.h>
@@ -14,10 +15,9 @@
 namespace inquest::storage {
 namespace {
 
-/// Returns the errno, or 0; nothing if the source is not to be opened.
-std::optional<int> read_first_block(const domain::Source& source) {
+/// Returns the errno, or 0; nothing if the source is not to be opened. Fills in `found`.
+std::optional<int> read_first_block(const domain::Source& source, struct stat& found) {
     using Found = domain::Identity::Kind;
-    struct stat found {};
     if (::stat(source.path.c_str(), &found) != 0) return errno;
     const Found kind = identify(source).kind;
     const bool is_read = S_ISBLK(found.st_mode) ? kind == Found::lun || kind == Found::shared
@@ -47,22 +47,31 @@ bool is_storage_failure(int error) {
     }
 }
 
+bool is_refusal(int error) {
+    constexpr std::array refusals{ENOENT, ENOTDIR,  ESTALE, EACCES,    EPERM,
+                                  ENXIO,  ENOTCONN, ENODEV, ENOMEDIUM, ECONNABORTED};
+    return std::ranges::count(refusals, error) > 0;
+}
+
 std::optional<Error> read_error(const domain::Source& source) {
     using Named = domain::Source::Kind;
     if (source.kind == Named::volume) return read_error(behind_volume("/", source));
     if (source.kind != Named::file && source.kind != Named::block) return std::nullopt;
-    const int error = read_first_block(source).value_or(0);
+    struct stat found {};
+    const int error = read_first_block(source, found).value_or(0);
     if (is_storage_failure(error)) return Error{std::generic_category().message(error)};
     return std::nullopt;
 }
 
 domain::DiskRead read_disk(const std::string& path) {
     using Outcome = domain::DiskRead::Outcome;
-    const auto error = read_first_block({.kind = domain::Source::Kind::file, .path = path});
+    struct stat found {};
+    const auto error = read_first_block({.kind = domain::Source::Kind::file, .path = path}, found);
     if (error == 0) return {Outcome::good};
     if (!error || (*error != ENOENT && !is_storage_failure(*error))) return {};
     return {*error == ENOENT ? Outcome::missing : Outcome::failed,
-            std::generic_category().message(*error)};
+            std::generic_category().message(*error),
+            !S_ISBLK(found.st_mode) && !is_refusal(*error)};
 }
 
 }  // namespace inquest::storage

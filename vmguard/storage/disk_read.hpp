@@ -21,4 +21,8 @@ domain::DiskRead read_disk(const std::string& path);
 /// False for an errno that a healthy storage gives too: a missing file, a reservation, a lock.
 bool is_storage_failure(int error);
 
+/// A storage that no longer has the disk, or refuses it to this node, refuses the writes too. After
+/// a timeout or an I/O error nothing is known.
+bool is_refusal(int error);
+
 }  // namespace inquest::storage

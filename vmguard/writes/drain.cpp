@@ -1,6 +1,7 @@
 #include "vmguard/writes/drain.hpp"
 
 #include "heartbeat/base/descriptor.hpp"
+#include "vmguard/storage/disk_read.hpp"
 #include "vmguard/storage/pool_volume.hpp"
 #include "vmguard/storage/shared_file.hpp"
 #include "vmguard/writes/as_owner.hpp"
@@ -34,12 +35,8 @@ std::string still_writing(const std::string& path) {
     return "the kernel still has writes for " + path;
 }
 
-/// A storage that no longer has the disk, or refuses it to this node, refuses the writes too. After
-/// a timeout or an I/O error nothing is known.
 std::optional<Error> after_error(const std::string& path, int error) {
-    constexpr std::array refusals{ENOENT, ENOTDIR,  ESTALE, EACCES,    EPERM,
-                                  ENXIO,  ENOTCONN, ENODEV, ENOMEDIUM, ECONNABORTED};
-    if (std::count(refusals.begin(), refusals.end(), error) > 0) return std::nullopt;
+    if (storage::is_refusal(error)) return std::nullopt;
     return Error{path + " cannot be checked (" + std::generic_category().message(error) + ")"};
 }
 

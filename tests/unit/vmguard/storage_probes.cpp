@@ -38,7 +38,7 @@ struct Node {
             open.insert(open.end(), tasks.disk_reads.begin(), tasks.disk_reads.end());
             std::erase_if(open, [&](const domain::ProbedDisk& disk) {
                 const std::optional<Outcome> outcome = answers.at(disk.name);
-                if (outcome) probes.take(disk, {*outcome, "an error"}, now);
+                if (outcome) probes.take(disk, {*outcome, "an error", hides_writes}, now);
                 return outcome.has_value();
             });
         }
@@ -60,6 +60,7 @@ struct Node {
     /// Nothing: reads hang.
     std::map<std::string, std::optional<Outcome>> answers{{"own", Outcome::good},
                                                           {"other", Outcome::good}};
+    bool hides_writes = false;
     StorageProbes probes;
     std::vector<domain::ProbedDisk> open;
     std::size_t reads = 0;
@@ -90,6 +91,17 @@ TEST_CASE("storage probes: a disk is lost after the timeout, and not before") {
         node.run(2s);
         CHECK(node.fault().empty());
     }
+}
+
+TEST_CASE("storage probes: an error that hides the guest's writes counts as a hang") {
+    Node node;
+    node.hides_writes = true;
+    node.set_all(Outcome::failed);
+    node.run(20s);
+    CHECK(node.fault() == "doubtful");
+    node.run(4s);
+    REQUIRE(node.fault() == "hung");
+    CHECK(node.probes.fault_of(node.vms.front(), 20s, node.now)->why == "an error");
 }
 
 TEST_CASE("storage probes: one good read begins the timeout again") {
