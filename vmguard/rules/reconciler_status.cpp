@@ -19,6 +19,15 @@ std::string silent_storage(const LocalVm& vm, Instant now) {
     return is_stuck || is_tried ? vm.storage.disks : "";
 }
 
+/// Such a moment must not end the VM's outage, or its alert would never be due.
+Decision as_reported(Decision decision, const LocalVm& vm, Instant now) {
+    if (decision.state != wire::VmState::running || silent_storage(vm, now).empty())
+        return decision;
+    decision.state = wire::VmState::paused;
+    if (decision.why.empty()) decision.why = "its storage did not answer";
+    return decision;
+}
+
 wire::VmStatus vm_report(const LocalVm& vm, const Decision& decision, Instant now) {
     const bool is_owned = vm.desired && !vm.is_desired_stale() && is_ours(*vm.desired);
     return {.uuid = vm.uuid,
@@ -67,7 +76,7 @@ wire::GuardStatus Reconciler::status(const Clocks& now) const {
         if (entry.vm.is_guarded() && entry.vm.might_be_active()) status.guests = RunningVms::some;
         const bool has_room = status.vms.size() < guarded_vms_max;
         if (!has_room || !is_reportable(entry.vm)) continue;
-        const Decision decision = decide_on(entry, host);
+        const Decision decision = as_reported(decide_on(entry, host), entry.vm, now.now);
         status.vms.push_back(vm_report(entry.vm, decision, now.now));
         if (auto end = move_end(entry.vm, decision)) status.moves.push_back(std::move(*end));
         if (status.vms.back().epoch != 0)

@@ -364,8 +364,10 @@ TEST_CASE("a guest whose storage did not answer is told, and tried again") {
     world.run_state = RunState::running;
     world.settle();
     CHECK(world.seen().storage == "vda");
+    CHECK(world.seen().state == State::paused);
     world.clock += storage_recovery_time;
     world.settle();
+    CHECK(world.seen().state == State::running);
     CHECK(world.seen().storage.empty());
 }
 
