@@ -62,7 +62,7 @@ tier_tidy() {
     for name in style_is_checked style_holds walls_hold purity_is_checked core_is_pure \
         scripts_are_checked scripts_are_clean hook_is_installed units_start_in_one_order \
         names_keep_their_meaning results_are_stored benches_judge_rightly \
-        torture_judges_see ceph_agents_read_maps docs_name_real_files; do
+        torture_judges_see torture_judges_services ceph_agents_read_maps docs_name_real_files; do
         count "$name" ctest_one "$name"
     done
     count "files compile alone" \

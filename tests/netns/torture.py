@@ -2,7 +2,7 @@
 """./dev torture: real guests, and one fault after the other, drawn from a seed. At no time may a
 disk see two tickers, no boot may miss a write of the one before, and after each fault every guest
 has to run again. Before the faults a guest is moved live, backed up, reverted, pivoted, edited or
-copied, or its node is drained; memory is tight. After each round the judges Runs, No harm and Truth
+copied, or its node is drained; memory is tight. After each round the judges
 read the whole history.
 
 Some faults are mended after seconds; the others stay until the cluster has recovered the guests, or
@@ -13,110 +13,41 @@ node, boots a node, and starts a daemon that systemd would start.
 from __future__ import annotations
 
 import argparse
-import math
+import itertools
+import pickle
 import random
 import signal
 import sys
 import time
-from collections.abc import Callable, Iterator
-from contextlib import contextmanager, nullcontext
-from dataclasses import dataclass
+from collections import Counter
+from collections.abc import Iterator
+from pathlib import Path
 
-import guarding
-import hypervisor
-import power
-from check import Failed, await_all, eventually, expect, verdicts
-from guests import expect_no_twins, hosts, start_guarded, ticks
+from check import Failed, eventually, expect, verdicts
+from guests import expect_no_twins, hosts, ticks
 from laboratory import Lab
 from plan import Plan
+from power import BINARIES
 from shell import LabError
 from ticker import Tick, last_tick, last_ticks, lost_writes
+from torture_blows import BLOWS, Blow, Hits, mend, note_ended, strike, unless_off, wake_guests
+from torture_bounds import CHECKING_TAKES, PRECISION, alert_bound
 from torture_chores import LibvirtChores, ProxmoxChores
-from torture_history import By, Circumstances, Fault, Kind, PowerLoss
-from torture_judges import alert_bound, judge
-from torture_observer import RESTART_WINDOW, Observer
+from torture_circumstances import Circumstances
+from torture_helps import power_on_due
+from torture_history import NO_STORAGE, Kind
+from torture_judges import judge
+from torture_observer import Observer
+from torture_remedies import is_uplink_move_due
+from torture_runs import cause
+from torture_stage import guests_on_share, start_guests
 
 NAME = "torture"
 RECOVERED_BOUND = 180.0
 #: From a hold until the person whom the torture plays types `inquest release`.
 PERSON_TAKES = 10.0
-
-
-@dataclass(frozen=True)
-class Blow:
-    """`begin` gets a node, or a switch for Kind.SWITCH_DEAD; `mend` ends all of them."""
-
-    name: str
-    kind: Kind
-    begin: Callable[[Lab, str], object]
-
-
-def killed(program: str, sign: int = signal.SIGKILL) -> Callable[[Lab, str], None]:
-    def begin(lab: Lab, node: str) -> None:
-        def running() -> set[int]:
-            return set(power.program_ids(lab.record(), node, program))
-
-        victims = running()
-        hypervisor.send(lab.record(), node, program, sign)
-        # `mend` would take a dying daemon for a live one. A stopped libvirtd reaps no guest.
-        if sign == signal.SIGKILL and program != hypervisor.QEMU:
-            eventually(lambda: not victims & running(), f"{program} has ended")
-
-    return begin
-
-
-def hypervisor_gets(sign: int) -> Callable[[Lab, str], None]:
-    return lambda lab, node: killed(hypervisor.daemon(lab.record()), sign)(lab, node)
-
-
-# Guests are killed again and again here: none is given up for that.
-OFTEN_RESTARTED = ("--max-restarts", f"15/{RESTART_WINDOW}s")
-
-BLOWS = (
-    Blow("loses power", Kind.OFF, Lab.kill),
-    Blow("is cut off", Kind.UNHEARD, lambda lab, node: lab.cut(node, "lan-*")),
-    Blow("is deaf", Kind.DEAF, lambda lab, node: lab.cut(node, "lan-*", "in")),
-    Blow("is mute", Kind.UNHEARD, lambda lab, node: lab.cut(node, "lan-*", "out")),
-    Blow("loses half of what it sends", Kind.LOSSY, lambda lab, n: lab.loss(n, "lan-*", 50, "out")),
-    Blow("stands still", Kind.PAUSED, Lab.pause),
-    Blow("dies", Kind.SWITCH_DEAD, Lab.cut_switch),
-    Blow("hangs", Kind.SWITCH_DEAD, lambda lab, switch: lab.cut_switch(switch, silent=True)),
-    Blow("loses its inquestd", Kind.DAEMON_KILLED, killed("inquestd")),
-    Blow("loses its inquest-guardd", Kind.NO_GUARD, killed("inquest-guardd")),
-    Blow("loses its libvirtd or pmxcfs", Kind.NO_HYPERVISOR, hypervisor_gets(signal.SIGKILL)),
-    Blow("has a hanging libvirtd or pmxcfs", Kind.NO_HYPERVISOR, hypervisor_gets(signal.SIGSTOP)),
-    Blow("loses its guests", Kind.GUESTS_KILLED, killed(hypervisor.QEMU)),
-)
-
-
-@contextmanager
-def unless_off(lab: Lab, node: str) -> Iterator[None]:
-    """A node may be switched off at any time, for what befell it before: then whatever is done to
-    it fails, and is no longer needed."""
-    try:
-        yield
-    except (LabError, OSError):
-        eventually(lambda: not lab.record().nodes[node].running(), f"{node} is off", bound=5.0)
-
-
-def mend(lab: Lab) -> None:
-    """All is whole again, and every daemon is there. A node that is off is booted when all is
-    looked at."""
-    lab.heal_all()
-    for node, entry in lab.record().nodes.items():
-        with unless_off(lab, node):
-            if entry.paused and entry.running():
-                lab.resume(node)
-            if lab.record().nodes[node].running():
-                start_all(lab, node)
-
-
-def start_all(lab: Lab, node: str) -> None:
-    record = lab.record()
-    hypervisor.send(record, node, hypervisor.daemon(record), signal.SIGCONT)
-    if not power.program_ids(record, node, hypervisor.daemon(record)):
-        hypervisor.start(record, node)
-    guarding.start_services(record, node)
+#: These faults leave the host alive, and have timeouts of their own.
+OF_SERVICES = (*NO_STORAGE, Kind.NO_UPLINK, Kind.GUEST_HUNG, Kind.QEMU_STOPPED)
 
 
 def well(lab: Lab, guests: list[str], observer: Observer) -> bool:
@@ -128,6 +59,7 @@ def well(lab: Lab, guests: list[str], observer: Observer) -> bool:
         observer.history.boots.append((observer.now(), node))
     if off:
         return False
+    wake_guests(lab, observer)
     heard = all(word == "alive" for node in nodes for word in verdicts(lab, node).values())
     return heard and all(len(hosts(lab, guest)) == 1 and ticks(lab, guest) for guest in guests)
 
@@ -154,32 +86,83 @@ def recovered(lab: Lab, observer: Observer) -> None:
     )
 
 
-def strike(lab: Lab, blow: Blow, subject: str, observer: Observer) -> None:
-    entry = lab.record().nodes.get(subject)
-    if entry and (entry.paused or not entry.running()):
-        return
-    fault = Fault(blow.kind, subject, observer.now())
-    if blow.kind is Kind.OFF:
-        observer.history.power_losses.append(PowerLoss(fault.begin, subject, By.TORTURE))
-    else:
-        observer.history.faults.append(fault)
-    with unless_off(lab, subject) if entry else nullcontext():
-        blow.begin(lab, subject)
-    if blow.kind in (Kind.DAEMON_KILLED, Kind.GUESTS_KILLED):
-        fault.end = observer.now()
+class Dealer:
+    """Draws the faults. A round's first one comes from a shuffled deck, so that a short run meets
+    each; a second one can be any."""
+
+    def __init__(self, chance: random.Random, focus: list[str]) -> None:
+        self.chance = chance
+        self.drawn: Counter[str] = Counter()
+        self._deck = self._shuffled([blow for name in focus for blow in BLOWS[name]])
+
+    def _shuffled(self, blows: list[Blow]) -> Iterator[Blow]:
+        while True:
+            yield from self.chance.sample(blows, len(blows))
+
+    def draw(self) -> list[Blow]:
+        """A chore without a fault must not cost a boot either."""
+        count = self.chance.choice((0, 1, 1, 1, 2, 2))
+        second = self.chance.choice([*itertools.chain(*BLOWS.values())])
+        return [next(self._deck), second][:count] if count else []
+
+    def subjects(self, lab: Lab, blow: Blow, guest: str) -> list[str]:
+        """At least every other fault hits the guest of the round's chore, or its node."""
+        plan, choice = lab.record().plan, self.chance.choice
+        nodes = plan.node_names()
+        if blow.hits is Hits.ALL_NODES:
+            return nodes
+        if blow.hits is Hits.SWITCH:
+            return [choice(plan.switch_names())]
+        if blow.hits is Hits.GUEST:
+            return [choice((guest, choice(plan.guest_names())))]
+        # An idle node would hardly notice these.
+        if blow.kind in OF_SERVICES:
+            users = guests_on_share(plan) if blow.kind in NO_STORAGE else plan.guest_names()
+            nodes = hosts(lab, choice(users)) or nodes
+        return [choice((choice(hosts(lab, guest) or nodes), choice(nodes)))]
 
 
-def strike_some(lab: Lab, chance: random.Random, busy: str, observer: Observer) -> None:
-    """One or two faults that overlap. Every other fault of a node hits the node `busy`."""
-    history = observer.history
-    for _ in range(chance.choice((1, 1, 2))):
-        node = chance.choice((busy, chance.choice(history.nodes)))
-        blow = chance.choice(BLOWS)
-        subject = chance.choice(history.switches) if blow.kind is Kind.SWITCH_DEAD else node
-        print(f"; {subject} {blow.name} at {observer.now():.0f} s", end="", flush=True)
-        strike(lab, blow, subject, observer)
-        time.sleep(chance.uniform(0, 8))
+def strike_all(lab: Lab, dealer: Dealer, blows: list[Blow], guest: str, observer: Observer) -> None:
+    """The faults overlap."""
+    for blow in blows:
+        # A guest that has never passed its check is not restarted.
+        if blow.kind is Kind.GUEST_HUNG and blow is blows[0]:
+            time.sleep(dealer.chance.choice((0, CHECKING_TAKES, CHECKING_TAKES)))
+        subjects = dealer.subjects(lab, blow, guest)
+        is_everywhere = blow.hits is Hits.ALL_NODES
+        who = "each node" if is_everywhere else subjects[0]
+        print(f"; {who} {blow.name} at {observer.now():.0f} s", end="", flush=True)
+        dealer.drawn[f"{'each node' if is_everywhere else blow.hits.name.lower()} {blow.name}"] += 1
+        strike(lab, blow, subjects, observer)
+        time.sleep(dealer.chance.uniform(0, 8))
         expect_no_twins(lab)
+
+
+def is_cluster_at_work(lab: Lab, observer: Observer) -> bool:
+    """A guest is down or has to migrate. Under a fault of a service, a guest for which the manual
+    has no remedy does not count: its finding is due long before its alert."""
+    truth, now = Circumstances(observer.snapshot()), observer.now()
+    is_of_service = any(f.kind in OF_SERVICES and f.end > now for f in truth.faults)
+    for guest in truth.history.looks:
+        claim = truth.ledger_claim(guest, now)
+        owner = claim.owner if claim else ""
+        why = cause(truth, guest, owner, now)
+        is_left_alone = is_of_service and why and not truth.is_rightly_held(owner, now)
+        if is_uplink_move_due(truth, guest, now) or not (is_left_alone or ticks(lab, guest)):
+            return True
+    return False
+
+
+def await_power_on(lab: Lab, observer: Observer) -> None:
+    """A person who boots a fenced host at once would hide that the cluster does not."""
+    truth = Circumstances(observer.snapshot())
+    for loss in truth.history.power_losses:
+        due = power_on_due(truth, loss)
+        while due and observer.now() < due + PRECISION:
+            if any(at > loss.time and n == loss.node for at, n in observer.snapshot().boots):
+                break
+            expect_no_twins(lab)
+            time.sleep(1)
 
 
 def leave_unrepaired(lab: Lab, seconds: float, observer: Observer) -> None:
@@ -190,7 +173,7 @@ def leave_unrepaired(lab: Lab, seconds: float, observer: Observer) -> None:
     patience = seconds + alert_bound(history.settings) + 2 * len(history.nodes)
     held_since: dict[str, float] = {}
     while observer.now() - begun < patience:
-        if observer.now() - begun > seconds and all(ticks(lab, g) for g in history.looks):
+        if observer.now() - begun > seconds and not is_cluster_at_work(lab, observer):
             return
         release_held_nodes(lab, held_since, observer)
         expect_no_twins(lab)
@@ -211,12 +194,6 @@ def release_held_nodes(lab: Lab, held_since: dict[str, float], observer: Observe
                     print(f"; {node} is released at {now:.0f} s", end="", flush=True)
 
 
-def note_ended(observer: Observer, *but: Kind) -> None:
-    for fault in observer.history.faults:
-        if fault.end == math.inf and fault.kind not in but:
-            fault.end = observer.now()
-
-
 def expect_no_violation(observer: Observer) -> None:
     violations = judge(observer.snapshot()).violations
     more = [f"and {len(violations) - 5} more"] if len(violations) > 5 else []
@@ -231,19 +208,14 @@ def expect_nothing_lost(lab: Lab, written: dict[str, list[Tick]]) -> None:
         expect(not lost, f"{guest} has lost writes: {lost}")
 
 
-def start_guests(lab: Lab) -> None:
-    nodes = lab.record().plan.node_names()
-    await_all(lab, "alive")
-    for place, guest in enumerate(lab.record().plan.guest_names()):
-        start_guarded(lab, nodes[place % len(nodes)], guest, *OFTEN_RESTARTED)
-
-
-def torture(lab: Lab, minutes: float, chance: random.Random, observer: Observer) -> int:
+def torture(lab: Lab, minutes: float, dealer: Dealer, observer: Observer) -> int:
     """Returns how many rounds there were."""
-    guests = lab.record().plan.guest_names()
+    guests, chance = lab.record().plan.guest_names(), dealer.chance
     settings = observer.history.settings
     # No time at all; beyond a condemnation; beyond the end of a lease.
     stays = (0, 0, settings.condemn_after + 5, settings.condemn_after + 5, settings.lease + 10)
+    # Shorter than the timeouts of storage and health; beyond them all.
+    service_stays = (0, *3 * [settings.storage_timeout + 15])
     rounds = 0
     chores = (ProxmoxChores if lab.record().plan.proxmox else LibvirtChores)(lab, chance, observer)
     written: dict[str, list[Tick]] = {guest: [] for guest in guests}
@@ -251,21 +223,19 @@ def torture(lab: Lab, minutes: float, chance: random.Random, observer: Observer)
         rounds += 1
         begun = observer.now()
         guest = chance.choice(guests)
-        busy = hosts(lab, guest)[0]
         chore = chores.do_one(guest)
         print(f"{time.strftime('%H:%M:%S')} {rounds}. {chore}", end="", flush=True)
-        # A chore without a fault must not cost a boot either.
-        if chance.random() < 0.75:
-            strike_some(lab, chance, chance.choice(hosts(lab, guest) or [busy]), observer)
-            if stay := chance.choice(stays):
+        if blows := dealer.draw():
+            strike_all(lab, dealer, blows, guest, observer)
+            if stay := chance.choice(service_stays if blows[0].kind in OF_SERVICES else stays):
                 leave_unrepaired(lab, stay, observer)
         expect_nothing_lost(lab, written)
         print(f"; mended at {observer.now():.0f} s", end=" ", flush=True)
-        mend(lab)
-        note_ended(observer, Kind.DISK_WORK, Kind.MAINTENANCE)
+        mend(lab, observer)
+        await_power_on(lab, observer)
         recovered(lab, observer)
         chores.finish_all()
-        note_ended(observer)
+        note_ended(observer, *Kind)
         expect_no_twins(lab)
         expect_nothing_lost(lab, written)
         expect_no_violation(observer)
@@ -282,20 +252,35 @@ def main() -> int:
     parser.add_argument("--bin", default="", metavar="DIR", help="binaries (default build/bin)")
     parser.add_argument("--keep", action="store_true", help="leave a lab that has failed")
     parser.add_argument("--proxmox", action="store_true", help="on the stand-in for Proxmox VE")
+    parser.add_argument(
+        "--focus", nargs="+", choices=BLOWS, default=[*BLOWS], help="each round's first fault"
+    )
+    parser.add_argument("--name", default="", help="of the lab, for several runs at once")
+    parser.add_argument("--history", type=Path, metavar="FILE", help="keep it there, as a pickle")
     args = parser.parse_args()
     signal.signal(signal.SIGTERM, lambda *_: sys.exit(143))
-    lab = Lab(f"{NAME}pve" if args.proxmox else NAME)
+    lab = Lab(args.name or (f"{NAME}pve" if args.proxmox else NAME))
+    dealer = Dealer(random.Random(args.seed), args.focus)
     keep = False
     try:
+        # Without it the errors of a storage would silently stay away.
+        library = Path(args.bin or BINARIES) / "inquest-fault-point.so"
+        expect(library.exists(), f"{library} is missing: run './dev build'")
         shape = {"nodes": args.nodes, "vms": args.vms, "proxmox": args.proxmox}
-        lab.up(Plan(**shape, live_moves=not args.proxmox, members="ledger", binaries=args.bin))
+        shape |= {"live_moves": not args.proxmox, "nas": True}
+        lab.up(Plan(**shape, members="ledger", binaries=args.bin))
         print(f"seed {args.seed}: {args.nodes} nodes, {args.vms} guests, {args.minutes:g} minutes")
         start_guests(lab)
         with Observer(lab) as observer:
             try:
-                rounds = torture(lab, args.minutes, random.Random(args.seed), observer)
+                rounds = torture(lab, args.minutes, dealer, observer)
             finally:
-                print(f"\n{judge(observer.snapshot()).text()}", flush=True)
+                if args.history:
+                    args.history.write_bytes(pickle.dumps(observer.snapshot()))
+                print(f"\ndrew {dealer.drawn.total()} faults")
+                for name, count in dealer.drawn.most_common():
+                    print(f"  {count:7}    {name}")
+                print(judge(observer.snapshot()).text(), flush=True)
         boots = {g: looks[-1].boot for g, looks in observer.history.looks.items()}
         print(f"{rounds} rounds; no disk has seen two tickers, no write is lost; boots: {boots}")
         return 0

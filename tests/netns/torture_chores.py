@@ -5,6 +5,7 @@ from __future__ import annotations
 import random
 import time
 from collections.abc import Callable
+from functools import partial
 from typing import Any
 
 import chores
@@ -16,6 +17,7 @@ from guests import ticks, virsh
 from laboratory import Lab
 from torture_history import Fault, Kind
 from torture_observer import GUEST_MIB, Observer
+from torture_stage import guests_on_share
 
 #: Takes a guest, and returns what it has done.
 Chore = Callable[[str], str]
@@ -79,6 +81,7 @@ class Chores:
     def move(self, guest: str) -> str:
         """A target that is full refuses it."""
         node, target = chores.host_of(self.lab, guest), self.other_node(guest)
+        self.note(Kind.MOVE, guest).target = target
         self.begin_migration(node, f"inquest vm move {self.name(guest)} {target}")
         return f"{guest} moves from {node} to {target}"
 
@@ -129,6 +132,21 @@ def new_image(guest: str, kind: str) -> str:
 class LibvirtChores(Chores):
     def own_chores(self) -> list[Chore]:
         return [self.back_up, self.move_disk, self.edit, self.start_copy, self.revert, self.revert]
+
+    def finish_all(self) -> None:
+        """A guest with a device returns to it, so that some guests outlive the shared folder."""
+        super().finish_all()
+        lab, plan = self.lab, self.lab.record().plan
+        for guest in sorted({*plan.guest_names()} - {*guests_on_share(plan)}):
+            device = f"{hypervisor.DISKS_INSIDE}/{guest}"
+            while (disk := chores.disks_of(lab, guest)["vda"]) != device:
+                self.note(Kind.DISK_WORK, guest)
+                if disk.endswith(".qcow2"):
+                    self.change(guest, partial(chores.commit, lab, guest), "is committed")
+                else:
+                    back = (device, "--blockdev", "--reuse-external", "--pivot")
+                    self.change(guest, partial(chores.copy_disk, lab, guest, *back), "returns")
+                self.await_settled()
 
     def change(self, guest: str, work: Callable[[], object], told: str) -> str:
         """Returns at the first sign that the cluster knows of it: docs/internals/safety.md names

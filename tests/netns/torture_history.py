@@ -1,4 +1,4 @@
-"""What happened in one run of `./dev torture`, and what follows from it at a given moment.
+"""What happened in one run of `./dev torture`.
 
 Pure. All times are seconds of one clock. The faults are the torture's own deeds and the looks come
 from the guests' disks; only the answers come from Inquest.
@@ -9,7 +9,6 @@ from __future__ import annotations
 import bisect
 import itertools
 import math
-from collections.abc import Callable, Iterable
 from dataclasses import dataclass, field, replace
 from enum import Enum, auto
 
@@ -32,6 +31,9 @@ class Settings:
     fence_window: float
     restart_window: float  # of the guests' --max-restarts
     feed_limit: float  # the watchdog resets a host that does not feed it for so long
+    storage_timeout: float
+    health_timeout: float  # of the guests' --health
+    after_timeout: float  # of the guests' --after
 
 
 class Kind(Enum):
@@ -47,9 +49,19 @@ class Kind(Enum):
     NO_GUARD = auto()
     NO_HYPERVISOR = auto()
     GUESTS_KILLED = auto()
+    STORAGE_FAILS = auto()  # the shared folder refuses its reads
+    STORAGE_HANGS = auto()  # or they end with I/O errors: only fencing ends the guests' writes
+    NO_UPLINK = auto()  # of the guests' bridge
+    GUEST_HUNG = auto()  # a guest: its QEMU runs
+    QEMU_STOPPED = auto()  # a guest
+    MOVE = auto()  # a guest: `vm move`, which is no fault
     DISK_WORK = auto()  # a guest: a snapshot or a block job, which is no fault
     REVERT = auto()  # a guest: from an internal snapshot until the revert to it; no fault either
     MAINTENANCE = auto()
+
+
+NO_STORAGE = (Kind.STORAGE_FAILS, Kind.STORAGE_HANGS)
+ENDED_BY_NEXT_BOOT = (Kind.PAUSED, Kind.NO_GUARD, Kind.NO_HYPERVISOR, *NO_STORAGE)
 
 
 @dataclass
@@ -58,6 +70,7 @@ class Fault:
     subject: str
     begin: float
     end: float = math.inf
+    target: str = ""  # of a Kind.MOVE
 
 
 class By(Enum):
@@ -82,6 +95,18 @@ class Look:
     count: int
     host: str  # empty: no node has one
     copies: tuple[str, ...] = ()  # all nodes that have one
+    uses_share: bool = False  # its newest QEMU has an image of the shared folder open
+
+
+@dataclass(frozen=True)
+class Migration:
+    """A boot has gone on on another node. The target has had a QEMU since `begin`."""
+
+    guest: str
+    begin: float
+    end: float
+    source: str
+    target: str
 
 
 @dataclass(frozen=True)
@@ -104,7 +129,11 @@ class Claim:
     state: str
     owner: str = ""
     has_alerted: bool = False
-    has_unsettled_disks: bool = False
+    findings: frozenset[str] | None = None  # None: this output has no findings
+
+    @property
+    def has_unsettled_disks(self) -> bool:
+        return "changing" in (self.findings or ())
 
 
 @dataclass(frozen=True)
@@ -129,9 +158,12 @@ class History:
     faults: list[Fault] = field(default_factory=list)
     power_losses: list[PowerLoss] = field(default_factory=list)
     boots: list[tuple[float, str]] = field(default_factory=list)  # when its daemons answered
+    power_ons: list[tuple[float, str]] = field(default_factory=list)  # the cluster's among those
     releases: list[tuple[float, str]] = field(default_factory=list)
     places: float = math.inf  # so many guests fit into the memory of one node
     corosync_switch: str = ""  # carries the only link of Proxmox VE; empty: the nodes run libvirt
+    after: dict[str, str] = field(default_factory=dict)  # the guest that a guest starts after
+    prefer: dict[str, str] = field(default_factory=dict)  # the node that a guest prefers
 
     def is_reverted(self, guest: str, begin: float, end: float) -> bool:
         reverts = (f for f in self.faults if f.kind is Kind.REVERT and f.subject == guest)
@@ -162,110 +194,28 @@ class History:
             found.append(Gap(guest, last.time, newest.time, host, last, None))
         return found
 
+    def migrations(self, guest: str) -> list[Migration]:
+        """A new QEMU shows as one only when the same boot has ticked in it."""
+        found: list[Migration] = []
+        arrived: dict[str, float] = {}
+        changes: list[Migration] = []
+        for before, look in itertools.pairwise(self.looks[guest]):
+            arrived = {node: arrived.get(node, look.time) for node in look.copies}
+            if look.boot != before.boot:
+                changes = []
+            elif look.count > before.count:
+                found, changes = found + changes, []
+            if before.host and look.host not in ("", before.host) and look.boot == before.boot:
+                begin = arrived.get(look.host, look.time)
+                changes.append(Migration(guest, begin, look.time, before.host, look.host))
+        return found
+
+    def look_at(self, guest: str, time: float) -> Look:
+        return self.looks_between(guest, time, time)[0]
+
     def looks_between(self, guest: str, begin: float, end: float) -> list[Look]:
         """With the nearest look on either side."""
         looks = self.looks[guest]
         first = max(bisect.bisect_right(looks, begin, key=lambda look: look.time) - 1, 0)
         after = bisect.bisect_left(looks, end, key=lambda look: look.time) + 1
         return looks[first:after]
-
-
-class Circumstances:
-    """The true state of the lab at any moment of a history."""
-
-    def __init__(self, history: History) -> None:
-        self.history = history
-        self.faults = [*history.faults, *map(self._time_off, history.power_losses)]
-        edges = {time for fault in self.faults for time in (fault.begin, fault.end)}
-        self._edges = sorted(edges | {-math.inf, math.inf})
-        self._active = [
-            {(fault.kind, fault.subject) for fault in self.faults if fault.begin <= at < fault.end}
-            for at in self._edges
-        ]
-
-    def _time_off(self, loss: PowerLoss) -> Fault:
-        boots = (at for at, node in self.history.boots if node == loss.node and at > loss.time)
-        return Fault(Kind.OFF, loss.node, loss.time, min(boots, default=math.inf))
-
-    def has(self, subject: str, time: float, *kinds: Kind) -> bool:
-        active = self._active[bisect.bisect_right(self._edges, time) - 1]
-        return any((kind, subject) in active for kind in kinds)
-
-    def between(self, subjects: Iterable[str], begin: float, end: float) -> list[Fault]:
-        chosen = set(subjects)
-        return [f for f in self.faults if f.subject in chosen and f.begin <= end and f.end >= begin]
-
-    def is_silent(self, node: str, time: float) -> bool:
-        return self.has(node, time, Kind.OFF, Kind.PAUSED, Kind.UNHEARD) or all(
-            self.has(switch, time, Kind.SWITCH_DEAD) for switch in self.history.switches
-        )
-
-    def is_connected(self, node: str, time: float) -> bool:
-        return not self.is_silent(node, time) and not self.has(node, time, Kind.DEAF)
-
-    def can_renew_lease(self, node: str, time: float) -> bool:
-        """Enough heartbeats pass a lossy link."""
-        connected = [one for one in self.history.nodes if self.is_connected(one, time)]
-        return node in connected and 2 * len(connected) > len(self.history.nodes)
-
-    def quorum(self, time: float) -> list[str]:
-        """The nodes that can keep a ledger together; empty if they are no majority."""
-        nodes = self.history.nodes
-        able = [n for n in nodes if self.is_connected(n, time)]
-        able = [n for n in able if not self.has(n, time, Kind.LOSSY)]
-        return able if 2 * len(able) > len(nodes) else []
-
-    def copies(self, guest: str, time: float) -> tuple[str, ...]:
-        looks = self.history.looks_between(guest, time, time)
-        return looks[0].copies if looks else ()
-
-    def is_full(self, node: str, guest: str, time: float) -> bool:
-        """The QEMUs of the other guests leave too little memory for this one."""
-        others = [one for one in self.history.looks if one != guest]
-        return sum(node in self.copies(one, time) for one in others) >= self.history.places
-
-    def can_start_guests(self, node: str, time: float) -> bool:
-        """Proxmox VE also needs corosync's quorum."""
-        if self.has(node, time, Kind.NO_GUARD, Kind.NO_HYPERVISOR):
-            return False
-        switch, nodes = self.history.corosync_switch, self.history.nodes
-        if not switch:
-            return True
-        voters = [n for n in self.quorum(time) if not self.has(n, time, Kind.NO_HYPERVISOR)]
-        return 2 * len(voters) > len(nodes) and not self.has(switch, time, Kind.SWITCH_DEAD)
-
-    def lasted(
-        self, is_so: Callable[[float], bool], length: float, begin: float, end: float
-    ) -> bool:
-        """Had it been so for `length` seconds without a break, at a moment from begin to end?"""
-        since = math.inf
-        for at, until in itertools.pairwise(self._edges):
-            since = min(since, at) if is_so(at) else math.inf
-            if max(since + length, begin) <= min(until, end):
-                return True
-        return False
-
-    def last_answer(self, time: float) -> Answer | None:
-        """Of a node in the quorum. It stands in for the committed ledger."""
-        answers = self.history.answers
-        known = bisect.bisect_right(answers, time, key=lambda answer: answer.time)
-        earlier = (answers[place] for place in reversed(range(known)))
-        return next((one for one in earlier if one.node in self.quorum(one.time)), None)
-
-    def is_rightly_held(self, node: str, time: float) -> bool:
-        """The cluster shows a hold, and one of the manual's conditions is true. Nodes that the
-        power strip sees off do not count."""
-        answer, settings = self.last_answer(time), self.history.settings
-        if not answer or node not in answer.held or self.has(node, time, Kind.OFF):
-            return False
-        fenced = [
-            loss
-            for loss in self.history.power_losses
-            if loss.by is By.FENCE and 0 <= time - loss.time <= settings.fence_window
-        ]
-        missing = [
-            one
-            for one in self.history.nodes
-            if not self.is_connected(one, time) and not self.has(one, time, Kind.OFF)
-        ]
-        return len(fenced) >= settings.fence_limit or len(missing) > settings.fence_limit

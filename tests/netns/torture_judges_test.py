@@ -9,7 +9,8 @@ from dataclasses import replace
 from typing import Any
 
 from torture_history import Answer, By, Claim, Fault, History, Kind, Look, PowerLoss, Settings
-from torture_judges import Downtime, Reason, judge
+from torture_judges import judge
+from torture_report import Downtime, Reason
 
 SETTINGS = Settings(
     condemn_after=10,
@@ -22,6 +23,9 @@ SETTINGS = Settings(
     fence_window=300,
     restart_window=60,
     feed_limit=20,
+    storage_timeout=20,
+    health_timeout=15,
+    after_timeout=40,
 )
 LENGTH = 600
 UNKNOWN = Claim("vm1", "unknown", "n1")
@@ -104,7 +108,7 @@ class Runs(unittest.TestCase):
             history = history_of(("n1", 0, 400), ("n2", 500, math.inf))
             history.faults = [Fault(Kind.PAUSED, "n1", 400), Fault(Kind.PAUSED, "n2", 0, time)]
             history.power_losses = [PowerLoss(time, "n2", By.FENCE), PowerLoss(499, "n1", By.FENCE)]
-            history.boots = [(time + 5, "n2")]
+            history.boots = [(time + 5, "n2"), (505, "n1")]
             return answered(history, 411, UNKNOWN, held=frozenset({"n1"}))
 
         report = judge(held_after_a_fence_at(300))

@@ -1,11 +1,13 @@
-"""Keeps the history of a torture: one thread reads the guests' disks and keeps the nodes' memory
-figures, another asks the nodes."""
+"""Keeps the history of a torture: one thread reads the guests' disks, and keeps the nodes' memory
+figures and the results of the health checks; another asks the nodes."""
 
 from __future__ import annotations
 
+import contextlib
 import itertools
 import json
 import math
+import os
 import subprocess
 import threading
 import time
@@ -17,16 +19,19 @@ from typing import Any
 
 import guarding
 import hypervisor
-import proxmox
+import power
+import torture_stage as stage
 from laboratory import Lab
 from plan import WATCHDOG_CLIENT, seconds
+from record import Record
 from ticker import last_tick
 from torture_history import Answer, By, Claim, History, Look, PowerLoss, Settings
 
 LOOK_EVERY = 0.4
 ASK_EVERY = 1.0
 ANSWER_LIMIT = 5.0
-RESTART_WINDOW = 60
+#: A guest fails its health check when so many looks have found the same tick.
+STILL_LOOKS = 4
 #: Each QEMU takes this from its node. The guests ask for 16 to 19 MiB, so the last one that fits
 #: takes over half of what is free.
 GUEST_MIB = 20
@@ -46,9 +51,28 @@ def agreed_settings(lab: Lab) -> Settings:
         device_timeout=seconds(device["timeout"]),
         fence_limit=fence["limit"],
         fence_window=seconds(fence["window"]),
-        restart_window=RESTART_WINDOW,
+        restart_window=stage.RESTART_WINDOW,
         feed_limit=WATCHDOG_CLIENT,
+        storage_timeout=seconds(config["recovery"]["storage_timeout"]),
+        health_timeout=stage.HEALTH_TIMEOUT,
+        after_timeout=stage.AFTER_TIMEOUT,
     )
+
+
+def qemu_ids(record: Record, node: str, guest: str) -> list[int]:
+    pids = power.program_ids(record, node, hypervisor.QEMU)
+    return [pid for pid in pids if f"guest={guest}," in hypervisor.words(pid)]
+
+
+def uses_share(record: Record, node: str, guest: str) -> bool | None:
+    """None: its QEMU has no disk open."""
+    files: list[str] = []
+    for pid in qemu_ids(record, node, guest):
+        with contextlib.suppress(OSError):
+            files += [os.readlink(entry.path) for entry in os.scandir(f"/proc/{pid}/fd")]
+    if any(file.startswith(f"{hypervisor.SHARED_INSIDE}/") for file in files):
+        return True
+    return False if any(file.startswith(hypervisor.DISKS_INSIDE) for file in files) else None
 
 
 class Observer:
@@ -63,7 +87,8 @@ class Observer:
         self._places = max(2, math.ceil(plan.vms / (plan.nodes - 1)))
         self.history.places = self._places
         self.history.corosync_switch = plan.switch_names()[0] if plan.proxmox else ""
-        self._guests = {proxmox.vm_id(guest) if plan.proxmox else guest: guest for guest in looks}
+        self.history.after, self.history.prefer = stage.start_order(plan), stage.preferences(plan)
+        self._guests = {stage.vm_name(plan, guest): guest for guest in looks}
         self._turns = itertools.cycle(plan.node_names())
         self.origin = time.time()  # the machine room's notes go by the clock of day too
         self._ends = threading.Event()
@@ -95,7 +120,9 @@ class Observer:
         losses = list(self.history.power_losses)
         for by, noted in ((By.FENCE, guarding.switched_off), (By.WATCHDOG, guarding.resets)):
             losses += [PowerLoss(at - self.origin, node, by) for at, node in noted(self.lab.name)]
-        return replace(self.history, answers=answers, looks=looks, power_losses=losses)
+        ons = [(at - self.origin, node) for at, node in guarding.powered_on(self.lab.name)]
+        copy = replace(self.history, answers=answers, looks=looks, power_losses=losses)
+        return replace(copy, power_ons=ons, boots=self.history.boots + ons)
 
     def _repeat(self, work: Callable[[], None], pause: float) -> None:
         while not self._ends.is_set():
@@ -114,8 +141,22 @@ class Observer:
             tick, found = newest[guest], copies[guest]
             # A migration's target has a QEMU long before it runs the guest.
             host = looks[-1].host if looks and looks[-1].host in found else "".join(found[:1])
-            if tick:
-                looks.append(Look(at, tick.boot, tick.count, host, found))
+            if not tick:
+                continue
+            has_ticked = not looks or (tick.boot, tick.count) != (looks[-1].boot, looks[-1].count)
+            # A QEMU that starts or ends has only some of its images open.
+            shares = uses_share(record, host, guest) if host and has_ticked else None
+            shares = bool(looks and looks[-1].uses_share) if shares is None else shares
+            looks.append(Look(at, tick.boot, tick.count, host, found, shares))
+            self._note_health(stage.vm_name(record.plan, guest), looks)
+
+    def _note_health(self, name: str, looks: list[Look]) -> None:
+        recent = {(look.boot, look.count) for look in looks[-STILL_LOOKS:]}
+        file = stage.stillness_file(self.lab.name, name)
+        if len(looks) > STILL_LOOKS and len(recent) == 1:
+            file.touch()
+        else:
+            file.unlink(missing_ok=True)
 
     def _ask_next(self) -> None:
         node, asked = next(self._turns), self.now()
@@ -131,13 +172,13 @@ class Observer:
         self.history.answers.append(answer)
 
     def _claim(self, vm: dict[str, Any]) -> Claim:
-        findings = {finding["kind"] for finding in vm.get("findings", [])}
+        findings = frozenset(finding["kind"] for finding in vm.get("findings", []))
         return Claim(
             self._guests[vm["name"]],
             vm["state"],
             vm["owner"] or "",
             has_alerted=vm.get("down_ms") is not None,
-            has_unsettled_disks="changing" in findings,
+            findings=findings if "findings" in vm else None,
         )
 
     def _ask(self, node: str, *words: str) -> tuple[int, Any] | None:

@@ -1,0 +1,245 @@
+"""The faults that `./dev torture` draws: how each begins, and how all are repaired."""
+
+from __future__ import annotations
+
+import contextlib
+import math
+import os
+import signal
+import time
+from collections.abc import Callable, Iterator
+from contextlib import contextmanager, nullcontext
+from dataclasses import dataclass
+from enum import Enum, auto
+from functools import partial
+
+import guarding
+import hypervisor
+import power
+import proxmox
+from check import eventually
+from guests import hosts, ticks
+from laboratory import Lab
+from service_lab import fail_reads, mend_reads, on_switch
+from shell import LabError
+from torture_history import NO_STORAGE, By, Fault, Kind, PowerLoss
+from torture_observer import Observer, qemu_ids
+
+# The guest sleeps until its timer's interrupt, which the mask of the first controller holds back.
+MASK_INTERRUPTS = "o /b 0x21 0xff"
+UNMASK_INTERRUPTS = "o /b 0x21 0xb8"
+MONITOR_LIMIT = 10.0
+
+
+class Hits(Enum):
+    NODE = auto()
+    ALL_NODES = auto()
+    SWITCH = auto()
+    GUEST = auto()
+
+
+@dataclass(frozen=True)
+class Blow:
+    """`begin` gets the name of a node, a switch or a guest; `mend` ends all of them."""
+
+    name: str
+    kind: Kind
+    begin: Callable[[Lab, str], object]
+    hits: Hits = Hits.NODE
+
+
+def killed(program: str, sign: int = signal.SIGKILL) -> Callable[[Lab, str], None]:
+    def begin(lab: Lab, node: str) -> None:
+        def running() -> set[int]:
+            return set(power.program_ids(lab.record(), node, program))
+
+        victims = running()
+        hypervisor.send(lab.record(), node, program, sign)
+        # `mend` would take a dying daemon for a live one. A stopped libvirtd reaps no guest.
+        if sign == signal.SIGKILL and program != hypervisor.QEMU:
+            eventually(lambda: not victims & running(), f"{program} has ended")
+
+    return begin
+
+
+def hypervisor_gets(sign: int) -> Callable[[Lab, str], None]:
+    return lambda lab, node: killed(hypervisor.daemon(lab.record()), sign)(lab, node)
+
+
+def lose_half(lab: Lab, node: str) -> None:
+    lab.loss(node, "lan-*", 50, "out")
+
+
+def cut_uplink(lab: Lab, node: str) -> None:
+    on_switch(lab, f"link set to-{node} down")
+
+
+def tell_monitor(lab: Lab, guest: str, command: str) -> None:
+    """Each QEMU of the guest gets it, if its hypervisor answers."""
+    if lab.record().plan.proxmox:
+        argv = ["qm", "monitor", proxmox.vm_id(guest)]
+    else:
+        argv = ["virsh", "qemu-monitor-command", guest, "--hmp", command]
+    for node in hosts(lab, guest):
+        with contextlib.suppress(LabError):
+            lab.run(node, *argv, text=command, timeout=MONITOR_LIMIT)
+
+
+def hang_guest(lab: Lab, guest: str) -> None:
+    tell_monitor(lab, guest, MASK_INTERRUPTS)
+
+
+def stop_qemu(lab: Lab, guest: str) -> None:
+    for node in hosts(lab, guest):
+        for pid in qemu_ids(lab.record(), node, guest):
+            with contextlib.suppress(ProcessLookupError):
+                os.kill(pid, signal.SIGSTOP)
+
+
+hang_share = killed("bindfs", signal.SIGSTOP)
+refuse_share = partial(fail_reads, error="ESTALE")
+break_share = partial(fail_reads, error="EIO")
+
+#: By the names that --focus takes.
+BLOWS = {
+    "host": (
+        Blow("loses power", Kind.OFF, Lab.kill),
+        Blow("stands still", Kind.PAUSED, Lab.pause),
+    ),
+    "network": (
+        Blow("is cut off", Kind.UNHEARD, lambda lab, node: lab.cut(node, "lan-*")),
+        Blow("is deaf", Kind.DEAF, lambda lab, node: lab.cut(node, "lan-*", "in")),
+        Blow("is mute", Kind.UNHEARD, lambda lab, node: lab.cut(node, "lan-*", "out")),
+        Blow("loses half of what it sends", Kind.LOSSY, lose_half),
+        Blow("dies", Kind.SWITCH_DEAD, Lab.cut_switch, Hits.SWITCH),
+        Blow("hangs", Kind.SWITCH_DEAD, partial(Lab.cut_switch, silent=True), Hits.SWITCH),
+    ),
+    "daemons": (
+        Blow("loses its inquestd", Kind.DAEMON_KILLED, killed("inquestd")),
+        Blow("loses its inquest-guardd", Kind.NO_GUARD, killed("inquest-guardd")),
+        Blow("loses its libvirtd or pmxcfs", Kind.NO_HYPERVISOR, hypervisor_gets(signal.SIGKILL)),
+        Blow("has a hung libvirtd or pmxcfs", Kind.NO_HYPERVISOR, hypervisor_gets(signal.SIGSTOP)),
+        Blow("loses its guests", Kind.GUESTS_KILLED, killed(hypervisor.QEMU)),
+    ),
+    "storage": (
+        Blow("is refused by its storage", Kind.STORAGE_FAILS, refuse_share),
+        Blow("is refused by its storage", Kind.STORAGE_FAILS, refuse_share, Hits.ALL_NODES),
+        Blow("gets I/O errors from its storage", Kind.STORAGE_HANGS, break_share),
+        Blow("has a hung storage", Kind.STORAGE_HANGS, hang_share),
+        Blow("has a hung storage", Kind.STORAGE_HANGS, hang_share, Hits.ALL_NODES),
+    ),
+    "uplink": (
+        Blow("loses its uplink", Kind.NO_UPLINK, cut_uplink),
+        Blow("loses its uplink", Kind.NO_UPLINK, cut_uplink, Hits.ALL_NODES),
+    ),
+    "guest": (
+        Blow("hangs", Kind.GUEST_HUNG, hang_guest, Hits.GUEST),
+        Blow("has a QEMU that stands still", Kind.QEMU_STOPPED, stop_qemu, Hits.GUEST),
+    ),
+}
+
+
+def strike(lab: Lab, blow: Blow, subjects: list[str], observer: Observer) -> None:
+    begin = observer.now()
+    for subject in subjects:
+        if blow.hits is Hits.GUEST:
+            strike_guest(lab, blow, subject, observer)
+            continue
+        entry = lab.record().nodes.get(subject)
+        is_idle = entry and (entry.paused or not entry.running())
+        # A storage or a switch port fails also for a node that does not notice it now.
+        if is_idle and blow.kind is not Kind.NO_UPLINK:
+            if blow.kind not in NO_STORAGE or not (entry and entry.running()):
+                continue
+        fault = Fault(blow.kind, subject, begin)
+        if blow.kind is Kind.OFF:
+            observer.history.power_losses.append(PowerLoss(begin, subject, By.TORTURE))
+        else:
+            observer.history.faults.append(fault)
+        with unless_off(lab, subject) if entry else nullcontext():
+            blow.begin(lab, subject)
+        if blow.kind in (Kind.DAEMON_KILLED, Kind.GUESTS_KILLED):
+            fault.end = observer.now()
+
+
+def strike_guest(lab: Lab, blow: Blow, guest: str, observer: Observer) -> None:
+    """A monitor command may be refused, so the fault counts only if it has ended the ticks. It
+    begins with the last of them."""
+    if not ticks(lab, guest):
+        return
+    asked = observer.now()
+    blow.begin(lab, guest)
+    time.sleep(0.3)
+    if not ticks(lab, guest):
+        looks = observer.history.looks_between(guest, asked, math.inf)
+        last = next(look for look in looks if look.count == looks[-1].count)
+        observer.history.faults.append(Fault(blow.kind, guest, last.time))
+
+
+def note_ended(observer: Observer, *kinds: Kind) -> None:
+    now = observer.now()
+    for fault in observer.history.faults:
+        if fault.end == math.inf and fault.kind in kinds:
+            fault.end = now
+
+
+@contextmanager
+def unless_off(lab: Lab, node: str) -> Iterator[None]:
+    """A node may be switched off at any time, for what befell it before: then whatever is done to
+    it fails, and is no longer needed."""
+    try:
+        yield
+    except (LabError, OSError):
+        eventually(lambda: not lab.record().nodes[node].running(), f"{node} is off", bound=5.0)
+
+
+def mend(lab: Lab, observer: Observer) -> None:
+    """All is whole again, and every daemon is there. A node that is off is booted when all is
+    looked at."""
+    mend_services(lab, observer)
+    lab.heal_all()
+    for node, entry in lab.record().nodes.items():
+        with unless_off(lab, node):
+            if entry.paused and entry.running():
+                lab.resume(node)
+            if lab.record().nodes[node].running():
+                start_all(lab, node)
+    note_ended(observer, *{*Kind} - {Kind.GUEST_HUNG, Kind.MOVE, Kind.DISK_WORK, Kind.MAINTENANCE})
+
+
+def mend_services(lab: Lab, observer: Observer) -> None:
+    """On all nodes at once, so that none is better off than another meanwhile."""
+    record = lab.record()
+    on_switch(lab, *(f"link set to-{node} up" for node in record.nodes))
+    note_ended(observer, Kind.NO_UPLINK)
+    stopped = [
+        pid
+        for program in ("bindfs", hypervisor.QEMU)
+        for node in record.nodes
+        for pid in power.program_ids(record, node, program)
+    ]
+    for node in record.nodes:
+        with unless_off(lab, node):
+            mend_reads(lab, node)
+    for pid in stopped:
+        with contextlib.suppress(ProcessLookupError):
+            os.kill(pid, signal.SIGCONT)
+    note_ended(observer, Kind.QEMU_STOPPED, *NO_STORAGE)
+
+
+def wake_guests(lab: Lab, observer: Observer) -> None:
+    """Needs the hypervisor, and may have to wait for a migration: call it until the guests tick."""
+    for fault in observer.history.faults:
+        if fault.kind is Kind.GUEST_HUNG and fault.end == math.inf:
+            if not ticks(lab, fault.subject):
+                tell_monitor(lab, fault.subject, UNMASK_INTERRUPTS)
+            if ticks(lab, fault.subject):
+                fault.end = observer.now()
+
+
+def start_all(lab: Lab, node: str) -> None:
+    record = lab.record()
+    hypervisor.send(record, node, hypervisor.daemon(record), signal.SIGCONT)
+    if not power.program_ids(record, node, hypervisor.daemon(record)):
+        hypervisor.start(record, node)
+    guarding.start_services(record, node)

@@ -1,0 +1,46 @@
+"""The times, in seconds, that the judges of the torture grant."""
+
+from __future__ import annotations
+
+from torture_history import Settings
+
+STEP = 0.25
+#: An election, a guard's restart, two rounds of reports, and the start itself.
+STARTING_TAKES = 15.0
+#: The manual grants this beyond a device's timeout, and to a node that reports on itself.
+ANSWERING_TAKES = 5.0
+SWITCHING_TAKES = 1.0
+PAUSE_AFTER_FAILED_FENCE = 10.0
+#: The manual's wait for the guard or hypervisor of a node that a guest has migrated to.
+TARGET_AWAITED = 60.0
+#: The manual's wait, on Proxmox VE, for the last of a migrated guest's memory.
+MEMORY_AWAITED = 30.0
+#: A listing counts for 3 s and a member's report for 5 s; each is made once a second.
+MAY_LAG = 10.0
+#: The torture knows the time of a fault or of a last tick no better than this.
+PRECISION = 2.0
+#: An order that was given for a good reason may take effect so long after the reason has ended.
+ORDER_TAKES = 15.0
+#: From the start of a QEMU to its guest's first tick.
+BIOS_TAKES = 10.0
+#: A slowed migration of a lab's guest, with the reports before it.
+MIGRATION_TAKES = 20.0
+#: A node reads its storages every 2 s, and a read is late after 2 s more.
+PROBING_TAKES = 4.0
+#: A passed health check is repeated after 5 s, and a failed one after 2 s.
+CHECKING_TAKES = 7.0
+SCREENSHOT_TAKES = 5.0
+# The rest is from docs/guides/service.md.
+UPLINK_TIMEOUT = 5.0
+QEMU_SILENT_AFTER = 15.0
+MOVES_MAX = 3
+MOVE_WINDOW = 3600.0
+MOVE_PAUSE = 30.0
+STORAGE_FENCE_PAUSE = 600.0
+POWER_ON_PAUSE = 15.0
+
+
+def alert_bound(settings: Settings) -> float:
+    """The manual's bound for one fence device, and the time in which a node learns of an outage."""
+    detection = settings.condemn_after + max(settings.boot_grace, settings.lease + ANSWERING_TAKES)
+    return detection + settings.device_timeout + ANSWERING_TAKES + 60 + MAY_LAG + PRECISION

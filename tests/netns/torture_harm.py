@@ -1,0 +1,170 @@
+"""The judge `no-harm`: each new boot, fence and reset has a reason in the torture's deeds."""
+
+from __future__ import annotations
+
+from torture_bounds import (
+    MEMORY_AWAITED,
+    ORDER_TAKES,
+    PRECISION,
+    STARTING_TAKES,
+    STEP,
+    TARGET_AWAITED,
+)
+from torture_circumstances import Circumstances
+from torture_history import By, Gap, Kind, PowerLoss
+from torture_remedies import health_restarts, lost_storage_alone
+from torture_report import Reason, Report
+
+
+def judge_boots(truth: Circumstances, gap: Gap, report: Report) -> None:
+    """Each boot needs a reason of its own, also one that ended between two looks."""
+    if not gap.after or gap.after.boot == gap.before.boot:
+        return
+    boots = gap.after.boot - gap.before.boot
+    hosts = [gap.host, *targets_reached(truth, gap)] if boots == 1 else truth.history.nodes
+    reasons = [reason for host in hosts for reason in reasons_to_end(truth, host, gap)]
+    reasons += [Reason.UNHEALTHY for _ in health_restarts(truth, gap.guest, gap.begin, gap.end)]
+    if not reasons and any(was_given_up(truth, node, gap) for node in targets_reached(truth, gap)):
+        reasons = [Reason.TARGET_UNFIT]
+    has_waited = gap.end - gap.begin >= MEMORY_AWAITED
+    if not reasons and has_waited and any(is_memory_cut_off(truth, gap, node) for node in hosts):
+        reasons = [Reason.MEMORY_LOST]
+    report.boots.update((reasons + boots * [Reason.NONE])[:boots])
+    if len(reasons) < boots:
+        report.violations.append(
+            f"no-harm: {gap.guest} ended on {gap.host} at {gap.begin:.0f} s, and its boot "
+            f"{gap.after.boot} has no reason"
+        )
+
+
+def was_given_up(truth: Circumstances, target: str, gap: Gap) -> bool:
+    def is_unfit(time: float) -> bool:
+        return not truth.can_start_guests(target, time)
+
+    return truth.lasted(is_unfit, TARGET_AWAITED - PRECISION, gap.begin, gap.end)
+
+
+def reasons_to_end(truth: Circumstances, host: str, gap: Gap) -> list[Reason]:
+    assert gap.after
+    begin, end = gap.begin - PRECISION, gap.after.time
+    reasons = [
+        Reason.GUEST_KILLED
+        for fault in truth.between([host], begin, end)
+        if fault.kind is Kind.GUESTS_KILLED
+    ]
+    uses_share = gap.before.uses_share
+    # judge_power_loss() judges the fence or the reset itself. A healthy guest leaves a host live
+    # before that is fenced for its storage.
+    reasons += [
+        Reason.HOST_LOST_POWER if loss.by is By.TORTURE else Reason.HOST_ENDED
+        for loss in truth.history.power_losses
+        if loss.node == host and begin <= loss.time <= end
+        if uses_share or not is_fenced_for_storage(truth, loss)
+    ]
+    if reasons:
+        return reasons
+    # The QEMU of a failed disk may have ended long after its last tick.
+    if uses_share and lost_storage_alone(truth, host, Kind.STORAGE_FAILS, gap.begin, gap.end):
+        return [Reason.STORAGE_FAILED]
+    # A paused host ends its guests only when it goes on, so any moment of the gap counts.
+    lost = reason_to_lose_lease(truth, host, gap.begin - ORDER_TAKES, end)
+    return [lost] if lost else []
+
+
+def reason_to_lose_lease(
+    truth: Circumstances, node: str, begin: float, end: float
+) -> Reason | None:
+    settings = truth.history.settings
+
+    def has_no_grants(time: float) -> bool:
+        return not truth.can_renew_lease(node, time)
+
+    def is_silent(time: float) -> bool:
+        return truth.is_silent(node, time)
+
+    def can_be_condemned(time: float) -> bool:
+        return is_silent(time) and any(truth.can_renew_lease(n, time) for n in truth.history.nodes)
+
+    if truth.lasted(can_be_condemned, 0, begin, end) and truth.lasted(
+        is_silent, settings.condemn_after - PRECISION, begin, end
+    ):
+        return Reason.CONDEMNED
+    if truth.lasted(has_no_grants, settings.lease - PRECISION, begin, end):
+        return Reason.LEASE_ENDED
+    return None
+
+
+def targets_reached(truth: Circumstances, gap: Gap) -> list[str]:
+    """The nodes to which the guest may have migrated with its last tick. A guest that has ticked on
+    after its target was lost has not."""
+    begin = gap.begin - PRECISION
+    looks = truth.history.looks_between(gap.guest, begin, gap.begin + PRECISION)
+    # Both copies may have existed only between two looks.
+    targets = {
+        node
+        for look, following in zip(looks, [*looks[1:], looks[-1]], strict=True)
+        if gap.host in look.copies
+        for node in look.copies + following.copies
+    }
+    return [node for node in sorted(targets - {gap.host}) if truth.is_connected(node, begin)]
+
+
+def judge_power_loss(truth: Circumstances, loss: PowerLoss, report: Report) -> None:
+    is_fence = loss.by is By.FENCE
+    reason = reason_to_fence(truth, loss) if is_fence else reason_to_reset(truth, loss)
+    report.hosts_ended[reason or Reason.NONE] += 1
+    if not reason:
+        deed = "was switched off" if is_fence else "was reset by its watchdog"
+        report.violations.append(
+            f"no-harm: {loss.node} {deed} at {loss.time:.0f} s without a reason"
+        )
+
+
+def reason_to_fence(truth: Circumstances, loss: PowerLoss) -> Reason | None:
+    begin, end = loss.time - ORDER_TAKES, loss.time - STEP
+    # The order against a boot that was seen off may hit the next boot before that is heard.
+    if any(fault.kind is Kind.OFF for fault in truth.between([loss.node], begin, end)):
+        return Reason.HOST_LOST_POWER
+    if reason := reason_to_lose_lease(truth, loss.node, begin, end):
+        return reason
+    has_hung = lost_storage_alone(truth, loss.node, Kind.STORAGE_HANGS, begin, end)
+    guests = guests_of(truth, loss.node, begin, end)
+    needs_it = any(truth.history.look_at(guest, end).uses_share for guest in guests)
+    return Reason.STORAGE_HUNG if has_hung and needs_it else None
+
+
+def is_fenced_for_storage(truth: Circumstances, loss: PowerLoss) -> bool:
+    return loss.by is By.FENCE and reason_to_fence(truth, loss) is Reason.STORAGE_HUNG
+
+
+def guests_of(truth: Circumstances, node: str, begin: float, end: float) -> set[str]:
+    """Those that it ran or owned."""
+    history = truth.history
+    ran = {
+        guest
+        for guest in history.looks
+        if any(look.host == node for look in history.looks_between(guest, begin, end))
+    }
+    answers = (answer for answer in history.answers if begin <= answer.time <= end)
+    return ran | {claim.guest for one in answers for claim in one.claims if claim.owner == node}
+
+
+def reason_to_reset(truth: Circumstances, loss: PowerLoss) -> Reason | None:
+    history, node = truth.history, loss.node
+    begin, end = loss.time - history.settings.watchdog, loss.time - STEP
+    feed_limit = history.settings.feed_limit - PRECISION
+    if truth.lasted(lambda time: truth.has(node, time, Kind.PAUSED), feed_limit, begin, end):
+        return Reason.HOST_STOOD_STILL
+    had_vm = guests_of(truth, node, begin, end)
+    return reason_to_lose_lease(truth, node, begin, end) if had_vm else None
+
+
+def is_memory_cut_off(truth: Circumstances, gap: Gap, target: str) -> bool:
+    """On Proxmox VE the source ends its copy before the target has all of the guest's memory."""
+    history = truth.history
+    if not history.corosync_switch or target not in targets_reached(truth, gap):
+        return False
+    kinds = (Kind.OFF, Kind.UNHEARD, Kind.DEAF, Kind.LOSSY, Kind.SWITCH_DEAD)
+    subjects = [gap.host, target, history.corosync_switch]
+    faults = truth.between(subjects, gap.begin - PRECISION, gap.begin + STARTING_TAKES)
+    return any(fault.kind in kinds for fault in faults)

@@ -1,0 +1,116 @@
+"""The judge `acts-where-it-helps`: live migrations and power-ons have a reason, and those that the
+manual promises happen."""
+
+from __future__ import annotations
+
+from torture_bounds import (
+    MAY_LAG,
+    MIGRATION_TAKES,
+    MOVE_PAUSE,
+    MOVE_WINDOW,
+    MOVES_MAX,
+    ORDER_TAKES,
+    POWER_ON_PAUSE,
+    PRECISION,
+    STARTING_TAKES,
+    UPLINK_TIMEOUT,
+)
+from torture_circumstances import Circumstances
+from torture_harm import is_fenced_for_storage, reason_to_fence
+from torture_history import By, Kind, Migration, PowerLoss
+from torture_remedies import is_uplink_move_due, lost_storage_alone
+from torture_report import Reason, Report
+
+JUDGE = "acts-where-it-helps"
+
+
+def judge_migrations(truth: Circumstances, guest: str, report: Report) -> None:
+    automatic: list[tuple[Reason, float]] = []
+    for move in truth.history.migrations(guest):
+        reason = reason_to_migrate(truth, move)
+        report.migrations[reason] += 1
+        fact = f"{guest} migrated from {move.source} to {move.target} at {move.end:.0f} s"
+        if reason is Reason.NONE:
+            report.violations.append(f"{JUDGE}: {fact} without a reason")
+        elif reason is not Reason.REQUESTED:
+            automatic.append((reason, move.end))
+            recent = sum(why is reason and move.end - at < MOVE_WINDOW for why, at in automatic)
+            if recent > MOVES_MAX:
+                report.violations.append(f"{JUDGE}: {fact}, beyond its {MOVES_MAX} moves an hour")
+
+
+def reason_to_migrate(truth: Circumstances, move: Migration) -> Reason:
+    begin, end = move.begin - ORDER_TAKES, move.begin
+    # The end of maintenance mode brings the guests back.
+    is_drained = any(truth.has(node, end, Kind.MAINTENANCE) for node in (move.source, move.target))
+    asked = truth.between([move.guest], end, end)
+    if is_drained or any(one.kind is Kind.MOVE and one.target == move.target for one in asked):
+        return Reason.REQUESTED
+
+    def lacks_uplink(time: float) -> bool:
+        return truth.has(move.source, time, Kind.NO_UPLINK)
+
+    def target_is_better(time: float) -> bool:
+        return lacks_uplink(time) and not truth.has(move.target, time, Kind.NO_UPLINK)
+
+    has_lasted = truth.lasted(lacks_uplink, UPLINK_TIMEOUT - PRECISION, begin, end)
+    if has_lasted and truth.lasted(target_is_better, 0, begin, end):
+        return Reason.UPLINK_LOST
+    if lost_storage_alone(truth, move.source, Kind.STORAGE_HANGS, begin, end):
+        return Reason.STORAGE_HUNG
+    return Reason.NONE
+
+
+def judge_lost_uplinks(truth: Circumstances, guest: str, report: Report) -> None:
+    """Another fault or a cancel can make the first try fail, and the second one waits."""
+    history = truth.history
+    for loss in (fault for fault in truth.faults if fault.kind is Kind.NO_UPLINK):
+        others = truth.between([*history.nodes, guest], loss.begin, loss.end)
+        bound = UPLINK_TIMEOUT + MAY_LAG + MIGRATION_TAKES
+        bound += MOVE_PAUSE if any(fault.kind is not Kind.NO_UPLINK for fault in others) else 0
+        since = loss.begin
+        for look in history.looks_between(guest, loss.begin, loss.end):
+            if look.host != loss.subject or not is_uplink_move_due(truth, guest, look.time):
+                since = look.time
+            elif look.time - since > bound:
+                report.violations.append(
+                    f"{JUDGE}: {guest} stayed on {look.host} without an uplink for over "
+                    f"{bound:.0f} s, from {since:.0f} s on"
+                )
+                break
+
+
+def judge_power_ons(truth: Circumstances, report: Report) -> None:
+    history = truth.history
+    for time, node in history.power_ons:
+        report.power_ons += 1
+        losses = [loss for loss in history.power_losses if loss.node == node and loss.time < time]
+        last = max(losses, key=lambda loss: loss.time, default=None)
+        if not last or not may_return(truth, last) or time - last.time < POWER_ON_PAUSE:
+            report.violations.append(f"{JUDGE}: {node} was powered on at {time:.0f} s unduly")
+    now = max((looks[-1].time for looks in history.looks.values() if looks), default=0.0)
+    for loss in history.power_losses:
+        due = power_on_due(truth, loss)
+        if due is not None and due < now and truth.has(loss.node, due, Kind.OFF):
+            report.violations.append(f"{JUDGE}: {loss.node} was still off at {due:.0f} s")
+
+
+def may_return(truth: Circumstances, loss: PowerLoss) -> bool:
+    """It is the host's first fence, and not for its storage. No run lasts a day."""
+    fences = [p for p in truth.history.power_losses if p.node == loss.node and p.by is By.FENCE]
+    is_first = loss in fences and loss.time == min(fence.time for fence in fences)
+    return is_first and not is_fenced_for_storage(truth, loss)
+
+
+def power_on_due(truth: Circumstances, loss: PowerLoss) -> float | None:
+    """When the cluster must have booted the host again. None: the manual does not promise that."""
+    history = truth.history
+    if not may_return(truth, loss) or reason_to_fence(truth, loss) is not Reason.CONDEMNED:
+        return None
+    due = loss.time + history.settings.restart_grace + POWER_ON_PAUSE + MAY_LAG + STARTING_TAKES
+    has_failed = any(p.node == loss.node and p.time < loss.time for p in history.power_losses)
+    others = [node for node in history.nodes if node != loss.node]
+    begin = loss.time - history.settings.condemn_after
+    is_calm = not truth.between(others, begin, due) and truth.quorum(loss.time)
+    is_closed = truth.has(loss.node, loss.time, Kind.MAINTENANCE)
+    return due if is_calm and not has_failed and not is_closed else None

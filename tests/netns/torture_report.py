@@ -1,0 +1,74 @@
+"""What the judges of the torture have found and counted."""
+
+from __future__ import annotations
+
+from collections import Counter, defaultdict
+from dataclasses import dataclass, field
+from enum import Enum
+
+
+class Downtime(Enum):
+    WITHIN_BOUND = "within the bound"
+    NO_QUORUM = "no quorum"
+    NO_NODE_FITS = "no node fits"
+    NO_BETTER_NODE = "no other node has the storage"
+    LIMIT = "a limit of the manual forbids the recovery"
+    PERSONS_TURN = "a person's turn"
+    NO_CAUSE = "without a cause"
+
+
+class Reason(Enum):
+    GUEST_KILLED = "the torture killed the guest"
+    HOST_LOST_POWER = "its host lost power"
+    HOST_ENDED = "its host was fenced or reset"
+    CONDEMNED = "the host was silent for condemn_after"
+    LEASE_ENDED = "the host's lease had to end"
+    HOST_STOOD_STILL = "the host stood still"
+    TARGET_UNFIT = "the target of its migration could not resume it for a minute"
+    MEMORY_LOST = "a fault cut off the last of its migration"
+    STORAGE_FAILED = "its storage failed on its host, and not on another"
+    STORAGE_HUNG = "the storage hung on the host, and not on another"
+    UNHEALTHY = "the guest hung for its health timeout"
+    REQUESTED = "the torture moved it, or drained its host"
+    UPLINK_LOST = "its host lost the uplink, and the target had it"
+    NONE = "without a reason"
+
+
+@dataclass
+class Report:
+    violations: list[str] = field(default_factory=list)
+    downtime: dict[Downtime, float] = field(default_factory=lambda: defaultdict(float))
+    gaps: int = 0
+    boots: Counter[Reason] = field(default_factory=Counter)
+    hosts_ended: Counter[Reason] = field(default_factory=Counter)
+    migrations: Counter[Reason] = field(default_factory=Counter)
+    power_ons: int = 0
+    ordered_starts: int = 0
+    preferred_starts: int = 0
+    findings_due: Counter[str] = field(default_factory=Counter)
+    claims: int = 0
+    unknown: int = 0
+    alerts_due: int = 0
+
+    def text(self) -> str:
+        def rows(counts: Counter[Reason]) -> list[str]:
+            return [f"  {count:7}    {reason.value}" for reason, count in counts.most_common()]
+
+        return "\n".join(
+            [
+                f"runs: judged {self.gaps} gaps; downtime by cause:",
+                *(f"  {self.downtime[cause]:7.1f} s  {cause.value}" for cause in Downtime),
+                f"no-harm: judged {self.boots.total()} new boots of guests",
+                *rows(self.boots),
+                f"no-harm: judged {self.hosts_ended.total()} hosts that were fenced or reset",
+                *rows(self.hosts_ended),
+                f"acts-where-it-helps: judged {self.power_ons} power-ons and "
+                f"{self.migrations.total()} live migrations",
+                *rows(self.migrations),
+                f"wishes: judged {self.ordered_starts} failovers with --after and "
+                f"{self.preferred_starts} with --prefer",
+                f"truth: judged {self.claims} claims and {self.alerts_due} due alerts; "
+                f"{self.unknown} more said unknown or stopping",
+                *(f"  {n:7}    were due to show {kind}" for kind, n in self.findings_due.items()),
+            ]
+        )

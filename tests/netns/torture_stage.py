@@ -1,0 +1,73 @@
+"""The cluster of a torture: its [recovery] table, and its guests with their options."""
+
+from __future__ import annotations
+
+from pathlib import Path
+
+import guarding
+import proxmox
+from check import await_all
+from guests import start_guarded
+from laboratory import Lab
+from plan import Plan
+from service_lab import add_card, add_guest_network, put_on_share, set_recovery
+
+RESTART_WINDOW = 60
+HEALTH_TIMEOUT = 15
+AFTER_TIMEOUT = 40
+#: What `inquest setup` proposes.
+RECOVERY = 'on_storage_loss = "recover"\non_network_loss = "migrate"\npower_on = true'
+CHECK = "/etc/inquest/check"
+#: It fails whenever the guest does not tick, so Inquest has to find out whose fault that is.
+CHECK_TEXT = f'#!/bin/sh\ntest ! -e "{guarding.STRIP_INSIDE}/$INQUEST_VM.still"\n'
+
+
+def vm_name(plan: Plan, guest: str) -> str:
+    return proxmox.vm_id(guest) if plan.proxmox else guest
+
+
+def stillness_file(lab: str, name: str) -> Path:
+    """The VM of that name fails its health check while this exists."""
+    return guarding.strip(lab) / f"{name}.still"
+
+
+def guests_on_share(plan: Plan) -> list[str]:
+    """The others have a device, and stay healthy when the shared folder is lost."""
+    return plan.guest_names()[::2]
+
+
+def start_order(plan: Plan) -> dict[str, str]:
+    return {"vm2": "vm1"} if plan.vms > 1 else {}
+
+
+def preferences(plan: Plan) -> dict[str, str]:
+    """Both prefer one node, so that they often share a host and its faults."""
+    return dict.fromkeys(plan.guest_names()[:2], plan.node_names()[-1])
+
+
+def options(plan: Plan, guest: str) -> list[str]:
+    # Guests are killed again and again here: none is given up for that.
+    words = ["--max-restarts", f"15/{RESTART_WINDOW}s"]
+    words += ["--health", CHECK, "--health-timeout", f"{HEALTH_TIMEOUT}s"]
+    if needed := start_order(plan).get(guest):
+        words += ["--after", vm_name(plan, needed), "--after-timeout", f"{AFTER_TIMEOUT}s"]
+    if node := preferences(plan).get(guest):
+        words += ["--prefer", node]
+    return words
+
+
+def start_guests(lab: Lab) -> None:
+    plan = lab.record().plan
+    nodes = plan.node_names()
+    await_all(lab, "alive")
+    add_guest_network(lab)
+    set_recovery(lab, RECOVERY)
+    for node in nodes:
+        lab.write(node, "check", CHECK_TEXT)
+        lab.must(node, "chmod", "700", CHECK)
+    for place, guest in enumerate(plan.guest_names()):
+        node = nodes[place // 2 % len(nodes)]
+        if guest in guests_on_share(plan):
+            put_on_share(lab, node, guest)
+        add_card(lab, node, guest)
+        start_guarded(lab, node, guest, *options(plan, guest))

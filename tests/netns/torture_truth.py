@@ -1,0 +1,181 @@
+"""The judge `truth`: the nodes' answers agree with the disks, and due alerts are raised."""
+
+from __future__ import annotations
+
+import bisect
+import itertools
+
+from torture_bounds import (
+    BIOS_TAKES,
+    MAY_LAG,
+    PRECISION,
+    PROBING_TAKES,
+    QEMU_SILENT_AFTER,
+    UPLINK_TIMEOUT,
+    alert_bound,
+)
+from torture_circumstances import Circumstances
+from torture_history import NO_STORAGE, Answer, Claim, Gap, Kind, Look
+from torture_report import Report
+
+
+def last_gap(gaps: list[Gap], time: float) -> Gap | None:
+    begun = bisect.bisect_right(gaps, time, key=lambda gap: gap.begin)
+    return gaps[begun - 1] if begun else None
+
+
+def judge_claim(
+    truth: Circumstances, answer: Answer, claim: Claim, gap: Gap | None, report: Report
+) -> None:
+    history = truth.history
+    # A guest that is stopping may or may not tick.
+    if claim.state in ("unknown", "stopping"):
+        report.unknown += 1
+        return
+    since = answer.asked - MAY_LAG
+    looks = history.looks_between(claim.guest, since, answer.time)
+    if not looks or looks[0].time > since or looks[-1].time < answer.time:
+        return  # the looks do not cover it yet, or began too late
+    report.claims += 1
+    ticked = [
+        (before.host, after.host)
+        for before, after in itertools.pairwise(looks)
+        if (after.boot, after.count) > (before.boot, before.count)
+    ]
+    is_reverted = history.is_reverted(claim.guest, since, answer.time)
+    if claim.state == "running":
+        is_true = any(claim.owner in hosts or not claim.owner for hosts in ticked)
+        is_true = is_true or (gap is not None and is_booting(claim, gap, looks[-1]))
+        # The guard shows no pause that libvirt makes and ends by itself.
+        is_true = is_true or (is_reverted and any(claim.owner in look.copies for look in looks))
+        is_true = is_true or runs_without_ticks(truth, answer, claim)
+    else:
+        was_down = is_reverted or (gap is not None and gap.end >= since)
+        # The new owner of a migrated guest is `starting` until it has looked.
+        is_true = was_down or len({look.host for look in looks}) > 1
+    if not is_true:
+        report.violations.append(
+            f"truth: {answer.node} showed {claim.guest} as {claim.state} on "
+            f"{claim.owner or 'no node'} at {answer.time:.0f} s, and the disk has contradicted "
+            f"that for {MAY_LAG:.0f} s"
+        )
+
+
+def runs_without_ticks(truth: Circumstances, answer: Answer, claim: Claim) -> bool:
+    """A QEMU is `running` while its guest hangs or waits for its disk; judge_findings() asks for
+    the finding. A QEMU that stands still is `running` only until it counts as silent."""
+    since = answer.asked - MAY_LAG
+    looks = truth.history.looks_between(claim.guest, since, answer.time)
+    hosts = {look.host for look in looks if look.host and claim.owner in ("", *look.copies)}
+    own = truth.between([claim.guest], since, answer.time)
+    stops = [fault for fault in own if fault.kind is Kind.QEMU_STOPPED]
+    is_silent = any(f.begin + QEMU_SILENT_AFTER < since and f.end > answer.time for f in stops)
+    if is_silent and not is_monitor_busy(truth, claim.guest, since):
+        return False
+    lacks_disk = any(truth.lacks_disk(n, claim.guest, look.time) for n in hosts for look in looks)
+    lacks_disk = lacks_disk and not is_paused_by_errors(truth, answer, claim)
+    is_hung = any(fault.kind is Kind.GUEST_HUNG for fault in own)
+    return bool(hosts) and (bool(stops) or is_hung or lacks_disk)
+
+
+def is_monitor_busy(truth: Circumstances, guest: str, time: float) -> bool:
+    """By a migration or a block job. The manual calls no QEMU silent during those."""
+    host = truth.history.look_at(guest, time).host
+    moves = truth.between([guest], time, time)
+    return (
+        any(move.kind is Kind.MOVE and move.target != host for move in moves)
+        or truth.has(host, time, Kind.MAINTENANCE, Kind.NO_UPLINK, Kind.STORAGE_HANGS)
+        or truth.has_unsettled_disks(guest, time)
+    )
+
+
+def is_paused_by_errors(truth: Circumstances, answer: Answer, claim: Claim) -> bool:
+    """It was `paused` under the same storage fault. A try to resume it does not make it run."""
+    since = answer.asked - MAY_LAG
+    faults = truth.between([claim.owner], answer.time, answer.time)
+    begin = min((fault.begin for fault in faults if fault.kind in NO_STORAGE), default=since)
+    if truth.has(claim.guest, begin, Kind.MOVE) or truth.has(claim.owner, begin, Kind.MAINTENANCE):
+        return False  # the end of a migration pauses it too
+    earlier = (one for one in truth.history.answers if begin + MAY_LAG < one.time < answer.asked)
+    states = {(c.guest, c.owner, c.state) for one in earlier for c in one.claims}
+    return (claim.guest, claim.owner, "paused") in states
+
+
+def judge_findings(truth: Circumstances, answer: Answer, claim: Claim, report: Report) -> None:
+    """Reports are always on: also a fault of all nodes has its finding."""
+    storage_timeout = truth.history.settings.storage_timeout + PROBING_TAKES
+    for finding, subject, kinds, timeout in (
+        ("storage-lost", claim.owner, NO_STORAGE, storage_timeout),
+        ("no-uplink", claim.owner, (Kind.NO_UPLINK,), UPLINK_TIMEOUT),
+        ("qemu-silent", claim.guest, (Kind.QEMU_STOPPED,), QEMU_SILENT_AFTER),
+    ):
+        since = answer.asked - timeout - MAY_LAG
+        faults = truth.between([subject], since, answer.time)
+        until = answer.time + PRECISION
+        lasts = any(f.kind in kinds and f.begin <= since and f.end > until for f in faults)
+        if not lasts or claim.findings is None or not can_tell(truth, answer, claim, since):
+            continue
+        looks = truth.history.looks_between(claim.guest, since, answer.time)
+        if finding == "storage-lost" and not all(look.uses_share for look in looks):
+            continue
+        if finding == "qemu-silent" and is_monitor_busy(truth, claim.guest, answer.time):
+            continue
+        report.findings_due[finding] += 1
+        # A VM without its disk cannot migrate, so that finding takes the place of the other.
+        others = {"storage-lost"} if finding == "no-uplink" else set()
+        if not claim.findings & {finding, *others}:
+            report.violations.append(
+                f"truth: {answer.node} showed {claim.guest} on {claim.owner} without the finding "
+                f"{finding} at {answer.time:.0f} s"
+            )
+
+
+def can_tell(truth: Circumstances, answer: Answer, claim: Claim, since: float) -> bool:
+    """The guest has stayed on its owner with agreed disks, and both nodes have worked meanwhile."""
+    looks = truth.history.looks_between(claim.guest, since, answer.time)
+    nodes = {claim.owner, answer.node}
+    faults = truth.between(nodes, since, answer.time)
+    return (
+        all(look.copies == (claim.owner,) and nodes <= {*truth.quorum(look.time)} for look in looks)
+        and all(fault.kind in (*NO_STORAGE, Kind.NO_UPLINK, Kind.MAINTENANCE) for fault in faults)
+        and not claim.has_unsettled_disks
+    )
+
+
+def is_booting(claim: Claim, gap: Gap, look: Look) -> bool:
+    """The owner has a QEMU, and the guest's next boot ticks soon, or may still do so."""
+    is_new = gap.after is None or gap.after.boot > gap.before.boot
+    # The gap's end is computed from a later count, and may lie before a look that saw no tick.
+    is_open = gap.after is None or look.time <= gap.after.time
+    return is_new and is_open and claim.owner in look.copies and gap.end - look.time <= BIOS_TAKES
+
+
+def is_alert_due(truth: Circumstances, answer: Answer, gap: Gap) -> bool:
+    """A daemon measures from its own start, and not while it stands still."""
+    bound = alert_bound(truth.history.settings)
+    if answer.time > gap.end or answer.asked - gap.begin <= bound:
+        return False
+    faults = truth.between([answer.node], answer.asked - bound, answer.time)
+    if any(fault.kind in (Kind.OFF, Kind.PAUSED, Kind.DAEMON_KILLED) for fault in faults):
+        return False
+    # The outage counts from the last report of a QEMU that runs, even without ticks.
+    looks = truth.history.looks_between(gap.guest, answer.asked - bound, answer.time)
+    return not any(seems_to_run(truth, gap.guest, look) for look in looks)
+
+
+def seems_to_run(truth: Circumstances, guest: str, look: Look) -> bool:
+    if not look.host or not truth.is_connected(look.host, look.time):
+        return False
+    if truth.has(guest, look.time, Kind.QEMU_STOPPED):
+        is_new = not truth.has(guest, look.time - QEMU_SILENT_AFTER, Kind.QEMU_STOPPED)
+        return is_new or is_monitor_busy(truth, guest, look.time)
+    is_hung = truth.has(guest, look.time, Kind.GUEST_HUNG)
+    return is_hung or truth.lacks_disk(look.host, guest, look.time)
+
+
+def judge_alert(answer: Answer, claim: Claim, gap: Gap, report: Report) -> None:
+    fact = f"truth: {gap.guest} had been down for {answer.asked - gap.begin:.0f} s"
+    if not claim.has_alerted:
+        report.violations.append(f"{fact}, and {answer.node} had raised no alert")
+    elif answer.is_well:
+        report.violations.append(f"{fact}, and `inquest status` on {answer.node} exited with 0")
