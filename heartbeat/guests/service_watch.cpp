@@ -23,6 +23,11 @@ std::string_view kind_of_trouble(Trouble::Kind kind) {
     return kind == Trouble::Kind::storage ? "storage-lost" : "no-uplink";
 }
 
+bool is_storage_loss(const placement::Finding& finding) {
+    return finding.kind == placement::Finding::Kind::storage_failed ||
+           finding.kind == placement::Finding::Kind::storage_hung;
+}
+
 /// "n1 and n2 cannot read /srv/vms (reads hang)"
 std::string lack_text(const Trouble& trouble, const std::vector<std::string>& nodes) {
     const char* const lacks = trouble.kind == Trouble::Kind::storage ? "cannot read"
@@ -41,6 +46,27 @@ std::string alert_text(const ClusterState& state, const Troubles& all, const Tro
         all.size() > 1 ? fmt::format(", {} VMs in all", all.size()) : std::string();
     return fmt::format("{}. That affects {}{}; {}", lack_text(example, nodes),
                        state.vms.vm(example.vm)->name, others, placement::describe(state, example));
+}
+
+/// A host whose reports are late has not said that it has the thing again.
+bool is_lacked_by_silent_host(const ClusterState& state, const placement::Hosts& hosts,
+                              Trouble::Kind kind, std::string_view subject) {
+    for (const placement::Host& host : hosts) {
+        if (host.is_heard() || !host.findings) continue;
+        const auto is_owned_there = [&](const VmUuid& uuid) {
+            const GuardedVm* vm = state.vms.vm(uuid);
+            return vm != nullptr && is_owned(state, *vm) && vm->owner->member == host.member;
+        };
+        for (const placement::Finding& finding : *host.findings) {
+            const bool is_of_kind = kind == Trouble::Kind::storage
+                                        ? is_storage_loss(finding)
+                                        : finding.kind == placement::Finding::Kind::no_uplink;
+            if (is_of_kind && finding.subject() == subject &&
+                std::ranges::any_of(finding.vms, is_owned_there))
+                return true;
+        }
+    }
+    return false;
 }
 
 std::optional<VmFinding> of_early_start(const ClusterState& state,
@@ -98,12 +124,9 @@ std::vector<VmFinding> all_findings(const VmOverview& overview, const GuardedVm&
 }
 
 bool has_lost_storage(const placement::Hosts& hosts, MemberId member) {
-    using Kind = placement::Finding::Kind;
     const auto host = std::ranges::find(hosts, member, &placement::Host::member);
-    return host != hosts.end() && host->is_heard() && host->findings &&
-           std::ranges::any_of(*host->findings, [](const placement::Finding& finding) {
-               return finding.kind == Kind::storage_failed || finding.kind == Kind::storage_hung;
-           });
+    return host != hosts.end() && host->findings &&
+           std::ranges::any_of(*host->findings, is_storage_loss);
 }
 
 /// An alert is repeated only when the cluster's answer changes to one that it has not named yet.
@@ -118,7 +141,8 @@ std::vector<ServiceWatch::Change> ServiceWatch::update_from(const ClusterState& 
     std::vector<Change> changes;
     std::erase_if(alerts_, [&](const auto& entry) {
         const auto& [key, alert] = entry;
-        if (subjects.contains(key)) return false;
+        if (subjects.contains(key) || is_lacked_by_silent_host(state, hosts, key.first, key.second))
+            return false;
         if (!alert.told.empty())
             changes.push_back({kind_of_trouble(key.first), key.second, alert.node, true,
                                "no guarded VM lacks " + key.second + " any more"});
