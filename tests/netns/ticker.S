@@ -94,8 +94,8 @@ write:
     movb $0x43, %ah
     call disk
 
-wait:                           # two interrupts of the timer: 100 ms
-    movw $2, %cx
+wait:                           # ticker.py sets how many interrupts of the timer, 50 ms each
+    movw $pause, %cx
 1:  movl bios_clock, %ebx
 2:  hlt
     cmpl bios_clock, %ebx
@@ -115,7 +115,7 @@ read:                           # the last tick, whoever's it is
     movb $1, packet + 8
     movb $0x42, %ah
 disk:                           # the BIOS reads (0x42) or writes (0x43); carry: it failed
-    movb $1, packet + 2         # one sector; after an error the BIOS has put 0 here
+    movb $1, packet + 2         # one sector; after an error the BIOS leaves 0 here
     movb $0, %al
     movb drive, %dl
     movw $packet, %si

@@ -51,10 +51,11 @@ def disk_files(lab: str) -> list[FilePath]:
     return sorted(FilePath("/var/tmp").glob(f"inquest-lab-{lab}.vm*"))
 
 
-def assemble() -> bytes:
+def assemble(ticks_per_second: int = 10) -> bytes:
     """The boot sector, made of its source by the machine's own assembler."""
     with tempfile.TemporaryDirectory(prefix="inquest-ticker-") as place:
-        run(["as", "--32", "-o", f"{place}/o", str(SOURCE)])
+        pause = f"--defsym=pause={20 // ticks_per_second}"
+        run(["as", "--32", pause, "-o", f"{place}/o", str(SOURCE)])
         link = ["ld", "-m", "elf_i386", "-Ttext", "0x7c00", "--oformat", "binary"]
         run([*link, "-o", f"{place}/bin", f"{place}/o"])
         sector = FilePath(place, "bin").read_bytes()
