@@ -29,7 +29,7 @@ from layout import (
 from record import MARK, Process
 from shell import LabError, run
 
-MEMORY_MB = 384
+MEMORY_MB = 768  # for libvirtd and two guests; only what a machine touches is allocated
 DISK_BYTES = 1 << 30  # sparse; a ledger stops where its disk is nearly full
 BOOT_LIMIT = 600.0
 MONITOR_LIMIT = 30.0
@@ -83,10 +83,11 @@ class Machine:
     def command_line(self, kernel: FilePath, first_files: FilePath, programs: str) -> list[str]:
         # The check of the timer counts interrupts, and panics where a busy host delays them.
         # A machine that panics boots again at once, as servers are set up to.
-        kernel_words = "console=ttyS0 quiet panic=-1 mitigations=off no_timer_check"
+        # QEMU translates a program anew for each address that it is loaded at, hence norandmaps.
+        kernel_words = "console=ttyS0 quiet panic=-1 mitigations=off no_timer_check norandmaps"
         return [
             *"qemu-system-x86_64 -nodefaults -no-user-config -display none".split(),
-            *"-machine q35 -accel tcg,tb-size=64 -cpu max -smp 1".split(),
+            *"-machine q35 -accel tcg,tb-size=512 -cpu max -smp 1".split(),
             *("-name", self.node, "-m", str(MEMORY_MB)),
             *("-kernel", str(kernel), "-initrd", str(first_files)),
             *("-append", f"{kernel_words} rack.node={self.node}"),
