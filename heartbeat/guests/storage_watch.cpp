@@ -15,6 +15,9 @@ std::string complaint(const ClusterState& state, const VmView& view, MemberId me
     for (const GuardedVm& vm : state.vms.list) {
         const wire::VmStatus* seen = view.vm(member, vm.uuid, now);
         if (seen == nullptr || seen->storage.empty()) continue;
+        // The member's last report outlasts the VM's recovery by some seconds.
+        if (seen->state == wire::VmState::gone || (seen->epoch != 0 && seen->epoch < vm.epoch))
+            continue;
         if (first.empty())
             first = fmt::format("disk {} of {}", seen->storage, vm.name);
         else

@@ -60,6 +60,16 @@ TEST_CASE("storage: what is said of a node names the disk and what to do") {
     CHECK(scene.trouble(3, 1min).empty());
 }
 
+TEST_CASE("storage: a VM that has left is no fault of its old node") {
+    Scene scene;
+    scene.told.accept(given(1, 3));
+    scene.tell(3, "vda");
+    CHECK_FALSE(scene.trouble(3).empty());
+    scene.told.accept(released(1, 3, 1));
+    scene.told.accept(given(1, 2, 2));
+    CHECK(scene.trouble(3).empty());
+}
+
 TEST_CASE("storage: each change is told once") {
     Scene scene;
     StorageWatch watch;
