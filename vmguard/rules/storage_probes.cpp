@@ -21,6 +21,13 @@ constexpr std::size_t disk_searches_at_once = 16;
 constexpr Duration probe_step_gap_max = std::chrono::seconds(4);
 /// A round begins with the first step after its time, and its read may take as long as a round.
 constexpr Duration good_read_lifetime = 2 * storage_probe_interval + std::chrono::seconds(1);
+/// TCP doubles the pause between its retransmissions up to this time (TCP_RTO_MAX).
+constexpr Duration retransmission_pause_max = std::chrono::minutes(2);
+
+/// Evidence that begins later is not affected.
+void interrupt_evidence(std::optional<Instant>& good_since, Instant now) {
+    if (good_since <= now) good_since.reset();
+}
 
 /// A missing disk alone is no fault: QEMU may still have it open.
 bool has_io_error(const LocalVm& vm) {
@@ -87,7 +94,7 @@ void StorageProbes::follow_disks() {
 
 void StorageProbes::forget_evidence(Instant now) {
     for (auto& [name, storage] : storages_) {
-        storage.good_since.reset();
+        interrupt_evidence(storage.good_since, now);
         for (auto& [place, disk] : storage.disks) {
             if (disk.asked) disk.asked = now;
             if (disk.bad_since) disk.bad_since = now;
@@ -110,7 +117,7 @@ void StorageProbes::read_round(const std::vector<const LocalVm*>& vms, Instant n
     std::set<std::string> failing;
     for (auto& [name, storage] : storages_) {
         const bool is_late = storage.has_late_read(now);
-        if (is_late) storage.good_since.reset();
+        if (is_late) interrupt_evidence(storage.good_since, now);
         if (is_late || storage.has_failed_read()) failing.insert(name);
         read_in_turn(storage, now, tasks);
     }
@@ -140,9 +147,17 @@ void StorageProbes::take(const domain::ProbedDisk& place, const domain::DiskRead
     disk.bad_since = !is_bad ? std::nullopt : goes_on ? disk.bad_since : asked;
     disk.last = result;
     disk.answered = now;
-    if (result.outcome == ReadOutcome::failed || now - asked >= storage_probe_interval)
-        storage.good_since.reset();
-    else if (result.outcome == ReadOutcome::good && !storage.good_since)
+    const Duration waited = now - asked;
+    const bool is_late = waited >= storage_probe_interval;
+    if (is_late || result.outcome == ReadOutcome::failed)
+        interrupt_evidence(storage.good_since, now);
+    if (result.outcome != ReadOutcome::good) return;
+    // When a server returns, another node's next retransmission may be as far off as the outage
+    // was long. That node must not be fenced for it.
+    if (is_late)
+        storage.good_since = std::max(storage.good_since.value_or(now),
+                                      after(now, std::min(waited, retransmission_pause_max)));
+    else if (!storage.good_since)
         storage.good_since = asked;
 }
 

@@ -148,12 +148,30 @@ TEST_CASE("storage probes: another node's disk is readable after a whole timeout
         node.set_all(Outcome::good);
         node.run(18s);
         CHECK_FALSE(node.reads_other());
-        node.run(5s);
+        node.run(outcome ? 5s : 9s);
         CHECK(node.reads_other());
     }
     node.answers["other"] = Outcome::untested;
     node.run(2s);
     CHECK_FALSE(node.reads_other());
+}
+
+TEST_CASE("storage probes: after a hang, the other nodes get as long again to reconnect") {
+    for (const auto& [hang, grace] : {std::pair(60s, 60s), std::pair(3600s, 120s)}) {
+        Node node;
+        node.vms.back().desired->is_disk_doubted = true;
+        node.set_all(std::nullopt);
+        node.run(hang);
+        node.set_all(Outcome::good);
+        node.run(10s);
+        node.set_all(std::nullopt);  // a short hang does not shorten the wait
+        node.run(4s);
+        node.set_all(Outcome::good);
+        node.run(grace);
+        CHECK_FALSE(node.reads_other());
+        node.run(10s);
+        CHECK(node.reads_other());
+    }
 }
 
 TEST_CASE("storage probes: the name of a storage") {
