@@ -10,9 +10,9 @@ import json
 import time
 from collections.abc import Callable
 from dataclasses import dataclass, field
-from typing import Any
+from typing import Any, Protocol
 
-from laboratory import Lab
+from laboratory import Lab, Output
 from plan import Plan
 
 BOUND = 60.0
@@ -64,6 +64,7 @@ def eventually(
     why: str,
     bound: float = BOUND,
     seen: Callable[[], Any] | None = None,
+    pause: float = 0.05,
 ) -> Any:
     """Polls until the predicate holds and returns its value; else fails with what was `seen`."""
     deadline = time.monotonic() + bound
@@ -74,13 +75,19 @@ def eventually(
         if time.monotonic() > deadline:
             now = f"; seen: {seen()}" if seen else ""
             raise Failed(f"not within {bound:g} s: {why}{now}")
-        time.sleep(0.05)
+        time.sleep(pause)
 
 
 # -- what a node says
 
 
-def ask(lab: Lab, node: str, *words: str) -> Any:
+class Nodes(Protocol):
+    """A lab, or a rack."""
+
+    def run(self, node: str, *argv: str) -> Output: ...
+
+
+def ask(lab: Nodes, node: str, *words: str) -> Any:
     """`inquest WORDS --json` on a node. Degraded (3) and no quorum (4) are answers too."""
     answer = lab.run(node, "inquest", *words, "--json")
     expect(
@@ -110,7 +117,7 @@ def path_states(lab: Lab, node: str, peer: str) -> dict[str, str]:
     return {path["name"]: path["state"] for path in row["paths"]}
 
 
-def events(lab: Lab, node: str) -> list[dict]:
+def events(lab: Nodes, node: str) -> list[dict]:
     answer = lab.run(node, "inquest", "events", "--json")
     expect(answer.code in (0, 3, 4), f"{node}: inquest events: {answer.err.strip()}")
     return [json.loads(line) for line in answer.out.splitlines() if line.strip()]

@@ -9,7 +9,7 @@ from pathlib import Path as FilePath
 
 import bmcs
 import daemons
-from check import await_all, ask, eventually, status
+from check import await_all, eventually, status
 from laboratory import each
 from layout import BOND_PATH, CABLES, IB, LEGS, TIMING, WATCHDOG, address, ib_address
 from machine import Machine
@@ -27,6 +27,14 @@ RESTART_TIMING = TIMING | {
     "restart_grace": "25s",
     "watchdog": "55s",
 }
+# What `inquest setup` proposes on virtual machines, as these are.
+SETUP_TIMING = {
+    "beat_interval": "1s",
+    "path_limit": "5s",
+    "condemn_after": "30s",
+    "lease": "60s",
+    "watchdog": "41s",
+}
 WATCHDOG_TOML = f"""
 [watchdog]
 device = "{WATCHDOG}"
@@ -37,6 +45,17 @@ GUARD = (
     "from guard_line import *; guard = Guard('/run/inquest/guard.sock', '{}'); "
     "guard.domains['web'] = Domain('<domain/>', running=True); guard.join()"
 )
+
+Paths = dict[str, str]  # a node's NAME=ADDRESS on each path, and what that path depends on
+
+
+def over_bond(node: str) -> Paths:
+    legs = {f"{leg}=dev:{card}": CABLES[leg] for leg, card in LEGS.items()}
+    return {f"{BOND_PATH}={address(node)}": "switches"} | legs
+
+
+def over_bond_and_ib(node: str) -> Paths:
+    return over_bond(node) | {f"{IB}=rdma:{ib_address(node)}": CABLES[IB]}
 
 
 def begin(rack: Rack) -> None:
@@ -51,11 +70,12 @@ def begin_for_restarts(rack: Rack) -> None:
 
 def begin_with_ib(rack: Rack) -> None:
     """The same, with a path over RDMA beside the bond."""
-    found(rack, ports={}, with_ib=True)
+    found(rack, ports={}, paths=over_bond_and_ib)
 
 
 def begin_with_bmcs(rack: Rack, timing: dict[str, str] = ARMED_TIMING, node_toml: str = "") -> None:
     """The same, and n3 owns a VM, so its BMC switches it off when it is lost."""
+    daemons.make_bare(rack)
     # An emulated processor needs longer for an agent's first run than `config push` waits.
     nodes = rack.state().node_names()
     rack.must(nodes[0], "fence_ipmilan", "-o", "metadata", timeout=180)
@@ -67,7 +87,7 @@ def begin_with_bmcs(rack: Rack, timing: dict[str, str] = ARMED_TIMING, node_toml
 def found(
     rack: Rack,
     ports: dict[str, int],
-    with_ib: bool = False,
+    paths: Callable[[str], Paths] = over_bond,
     timing: dict[str, str] = ARMED_TIMING,
     node_toml: str = "",
 ) -> None:
@@ -75,14 +95,14 @@ def found(
     nodes = rack.state().node_names()
     daemons.make_bare(rack)
     first, *others = nodes
-    named = [first, *fated(first, with_ib)]
+    named = [first, *fated(paths(first))]
     rack.must(first, *"inquest init --no-start --cluster rack --node".split(), *named)
     begin_node(rack, first, node_toml)
     eventually(lambda: status(rack, first)["coordinator"], f"{first} is a cluster of one")
     # The limits come first, so that a busy machine finds no peer lost.
     agree_on(rack, first, lambda shown: with_timing(shown, timing))
     tokens = {
-        node: rack.must(first, "inquest", "invite", node, *placed(node, with_ib)).out
+        node: rack.must(first, "inquest", "invite", node, *placed(paths(node))).out
         for node in others
     }
 
@@ -111,18 +131,14 @@ def is_ready(rack: Rack, node: str) -> bool:
     return told["armed"] and told["watchdog"]["open"] and told["lease_remaining_ms"] > 0
 
 
-def placed(node: str, with_ib: bool) -> list[str]:
-    """The node's addresses as `inquest invite` takes them."""
-    words = [f"{BOND_PATH}={address(node)}"] + [f"{leg}=dev:{card}" for leg, card in LEGS.items()]
-    words += [f"{IB}=rdma:{ib_address(node)}"] if with_ib else []
-    return [part for word in words for part in ("--address", word)]
+def placed(paths: Paths) -> list[str]:
+    """As `inquest invite` takes them."""
+    return [part for place in paths for part in ("--address", place)]
 
 
-def fated(node: str, with_ib: bool) -> list[str]:
+def fated(paths: Paths) -> list[str]:
     """The same with what each path depends on, for the founding."""
-    fates = ["switches", *CABLES.values()]
-    words = placed(node, with_ib)
-    return [f"{word}@{fates[i // 2]}" if i % 2 else word for i, word in enumerate(words)]
+    return [part for place, fate in paths.items() for part in ("--address", f"{place}@{fate}")]
 
 
 # -- what is agreed on

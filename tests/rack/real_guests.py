@@ -1,5 +1,5 @@
 """Guests on the machines of a rack: a real libvirtd and QEMU, the guard beside them, and in each
-guest nothing but its firmware: a machine that is emulated itself has time for no more."""
+guest only its firmware or a boot sector: a machine that is emulated itself has time for no more."""
 
 from __future__ import annotations
 
@@ -25,10 +25,10 @@ grep -q libvirt-qemu /etc/passwd || {
     echo libvirt-qemu:x:64055:64055::/:/usr/sbin/nologin >>/etc/passwd
     echo libvirt-qemu:x:64055: >>/etc/group
 }
-setsid libvirtd </dev/null >/share/libvirtd.log 2>&1 &
-setsid inquest-guardd </dev/null >/share/inquest-guardd.log 2>&1 &
+setsid libvirtd --listen </dev/null >/share/libvirtd.log 2>&1 &
+setsid inquest-guardd --move 'qemu+tcp://{}/system' </dev/null >>/share/inquest-guardd.log 2>&1 &
 """
-PATIENCE = 300
+PATIENCE = 600
 
 
 def begin(rack: Rack, node: str, guest: str) -> None:
@@ -44,7 +44,8 @@ def start_hypervisor(rack: Rack, node: str) -> None:
     if hypervisor.CACHE.exists():
         shutil.copytree(hypervisor.CACHE, place / "cache")
     host_uuid = f"00000000-0000-4000-9000-{number(node):012x}"
-    (place / "libvirtd.conf").write_text(hypervisor.LIBVIRTD_CONF.format(uuid=host_uuid))
+    conf = hypervisor.LIBVIRTD_CONF.format(uuid=host_uuid) + hypervisor.LISTENING
+    (place / "libvirtd.conf").write_text(conf)
     (place / "qemu.conf").write_text(hypervisor.QEMU_CONF)
     rack.must(node, "sh", "-ec", BEGIN)
     eventually(lambda: virsh(rack, node, "version"), f"{node}: libvirtd answers", PATIENCE)
@@ -54,10 +55,15 @@ def start_guarded(rack: Rack, node: str, guest: str, disk: str = "") -> None:
     xml = hypervisor.domain_xml(guest).replace(f"{hypervisor.DISKS_INSIDE}/{guest}", disk)
     if not disk:
         xml = re.sub("<disk .*?</disk>", "", xml, flags=re.DOTALL)
+    start_defined(rack, node, guest, xml)
+
+
+def start_defined(rack: Rack, node: str, guest: str, xml: str, *options: str) -> None:
+    """`options` are those of `vm guard`."""
     rack.must(node, "sh", "-ec", f"cat >/etc/libvirt/{guest}.xml", text=xml)
     for words in (("define", f"/etc/libvirt/{guest}.xml"), ("start", guest)):
         expect(virsh(rack, node, *words), f"{node}: virsh {' '.join(words)}")
-    rack.must(node, "inquest", "vm", "guard", guest, timeout=PATIENCE)
+    rack.must(node, "inquest", "vm", "guard", guest, *options, timeout=PATIENCE)
     eventually(lambda: runs_on(rack, guest) == node, f"{guest} runs, and is guarded", PATIENCE)
 
 

@@ -21,7 +21,7 @@ from state import FOLDER
 def begin_with_everything(rack: Rack) -> None:
     """Only n3 has a BMC, because each probe takes an emulated processor many seconds."""
     rack.must("n1", "fence_ipmilan", "-o", "metadata", timeout=180)
-    founding.found(rack, {"n3": rack.state().bmcs["n3"].port}, with_ib=True)
+    founding.found(rack, {"n3": rack.state().bmcs["n3"].port}, founding.over_bond_and_ib)
     rack.must("n1", "inquest", "disarm")
 
 

@@ -1,0 +1,228 @@
+"""Living hosts lose their storage: a hard NFS mount, and multipath maps of iSCSI LUNs.
+
+n1 serves the storage and votes. n2 and n3 are the hosts. Each test is a series of scenes on one
+cluster, and prints the times that it has measured.
+"""
+
+from __future__ import annotations
+
+import time
+from contextlib import AbstractContextManager
+
+import multipath
+import nfs
+import real_guests
+import service_cluster
+from check import ask, eventually, expect
+from chores import on_source
+from evidence import explained
+from laboratory import each
+from layout import SHARED_DISK, address, ib_address
+from packet_filter import unreachable
+from rack import Rack
+from real_guests import PATIENCE
+from service_cluster import Scene, await_running, powered_off_afterwards, start_hosts, vms
+from stage import on
+from tickers import Disk
+
+HOSTS = ["n2", "n3"]
+RECOVER = 'on_storage_loss = "recover"'
+TIMEOUT = 20  # the default storage_timeout
+NFS_PORT = 2049
+NFS_LEASE = 90  # the default of Linux
+
+Disks = dict[str, Disk]  # by the name of the guest
+Outage = AbstractContextManager[None]
+
+
+def start_guest(rack: Rack, node: str, guest: str, kind: str, path: str) -> None:
+    source = f"file='{path}'" if kind == "file" else f"dev='{path}'"
+    real_guests.start_defined(rack, node, guest, on_source(guest, kind, source))
+
+
+def await_evidence(hung: float = 0) -> None:
+    """A host counts once it has read the storage for a whole timeout, and later after a hang."""
+    time.sleep(min(hung, 120) + TIMEOUT)
+
+
+def forecast(rack: Rack, node: str, fault: str) -> float:
+    (row,) = (one for one in ask(rack, "n1", "capacity")["forecast"] if one["node"] == node)
+    return next(one["seconds"] for one in row["service_faults"] if one["fault"] == fault)
+
+
+def expect_answers(rack: Rack, node: str) -> None:
+    """No command of Inquest waits for the storage."""
+    for command in ("status", "doctor", "vm list", "vm show vm1", "explain vm1", "capacity"):
+        done = rack.run(node, "inquest", *command.split(), timeout=120)
+        expect(done.code != 124 and done.out, f"{node}: `inquest {command}` answers: {done}")
+
+
+def lose_everywhere(
+    rack: Rack, title: str, outage: Outage, disks: Disks, node: str, boot: int, storages: int
+) -> float:
+    """The guests are in this boot on the node. Returns the seconds until they wrote again."""
+    scene = Scene(rack, title)
+    with outage:
+        scene.begin()
+        scene.await_alert("storage-lost")
+        expect_answers(rack, node)
+        time.sleep(TIMEOUT / 2)
+        alerts = scene.alerts("storage-lost")
+    expect(len(alerts) == storages, f"one alert for each storage: {alerts}")
+    expect(all("no other node reads" in one for one in alerts), f"it says why: {alerts}")
+    scene.expect_nothing_moved(disks, node, boot)
+    scene.report(f"alert after {scene.seconds_until('cannot read'):.0f} s, nothing has moved")
+    return scene.seconds()
+
+
+def hang_on_n3(rack: Rack, title: str, outage: Outage, disks: Disks, boot: int) -> None:
+    """The guests of `disks` are in this boot on n3."""
+    expected = forecast(rack, "n3", "storage-hangs")
+    scene = Scene(rack, title)
+    with outage:
+        scene.begin()
+        eventually(lambda: not rack.state().is_on("n3"), "n3 is fenced", PATIENCE,
+                   lambda: vms(rack), pause=0.2)
+        for disk in disks.values():
+            disk.await_boot(boot + 1)
+        took = scene.seconds()
+    await_running(rack, "n2", *disks)
+    for disk in disks.values():
+        disk.expect_running(boot + 1)
+    condemned = scene.seconds_until("condemned n3")
+    off = scene.seconds_until("has switched n3 off")
+    expect(TIMEOUT - 5 < condemned, f"the storage has had its time to return: {condemned:.0f} s")
+    freed = min(scene.seconds_until(f"{guest} belongs to n2") for guest in disks)
+    expect(off <= freed, "the VMs are freed after the power-off")
+    said = explained(rack, "n1", "n3")
+    expect("it was fenced for its storage" in said, f"explain says why n3 is off: {said}")
+    scene.report(
+        f"condemned after {condemned:.0f} s, off after {off:.0f} s, "
+        f"the guests write again after {took:.0f} s; forecast {expected:.0f} s"
+    )
+
+
+# -- NFS
+
+
+def start_on_nfs(rack: Rack) -> Disks:
+    """vm1 is on the export. vm2 is on a disk that stays."""
+    disks = {"vm1": Disk(rack, f"{nfs.EXPORTS}/v4/disk"), "vm2": Disk(rack, SHARED_DISK)}
+    image = [nfs.mount(rack, node, "v4") for node in HOSTS][0]
+    for disk in disks.values():
+        disk.install()
+    start_guest(rack, "n3", "vm1", "file", image)
+    start_guest(rack, "n3", "vm2", "block", SHARED_DISK)
+    for disk in disks.values():
+        disk.expect_running(1)
+    return disks
+
+
+def without_nfs(rack: Rack, *nodes: str) -> Outage:
+    return unreachable(rack, nfs.SERVER, NFS_PORT, [address(node) for node in nodes])
+
+
+@on(service_cluster.begin)
+def test_a_hard_nfs_mount_hangs(rack):
+    with powered_off_afterwards(rack), nfs.served(rack, NFS_LEASE):
+        start_hosts(rack, HOSTS, RECOVER)
+        disks = start_on_nfs(rack)
+        await_evidence()
+        hung = lose_everywhere(rack, "all hosts", without_nfs(rack, *HOSTS), disks, "n3", 1, 1)
+        await_evidence(hung)
+        hang_on_n3(rack, "one host", without_nfs(rack, "n3"), {"vm1": disks["vm1"]}, 1)
+        await_running(rack, "n2", "vm2")
+        disks["vm2"].expect_running(1)
+
+
+# -- multipath
+
+
+def start_on_maps(rack: Rack, maps: list[str]) -> Disks:
+    """vm1 is on the first map. vm2 is on a logical volume of the second."""
+    create = f"vgcreate -s 1M vms {maps[1]}; lvcreate -L 1M -n vm2 vms"
+    rack.must("n2", "sh", "-ec", create, timeout=PATIENCE)
+    rack.must("n3", "vgchange", "-ay", "vms", timeout=PATIENCE)
+    first_sector = rack.must("n3", "dmsetup", "table", "vms-vm2").out.split()[-1]
+    disks = {
+        "vm1": Disk(rack, f"{multipath.BACKING}/0"),
+        "vm2": Disk(rack, f"{multipath.BACKING}/1", 512 * int(first_sector)),
+    }
+    for disk in disks.values():
+        disk.install()
+    start_guest(rack, "n2", "vm1", "block", maps[0])
+    start_guest(rack, "n2", "vm2", "block", "/dev/vms/vm2")
+    for disk in disks.values():
+        disk.expect_running(1)
+    return disks
+
+
+def expect_known_by_wwn(rack: Rack, maps: list[str]) -> None:
+    def storages() -> list[list[str]]:
+        return [vm["storages"] for node in HOSTS for vm in ask(rack, node, "vm", "list")["vms"]]
+
+    wwns = [[f"wwn:0x{name.removeprefix('/dev/mapper/3')}"] for name in maps] * len(HOSTS)
+    eventually(lambda: storages() == wwns, f"the VMs lie on {wwns}", PATIENCE, storages, pause=1)
+
+
+def without_paths(rack: Rack, *nodes: str) -> Outage:
+    sources = [source(node) for node in nodes for source in (address, ib_address)]
+    return unreachable(rack, multipath.SERVER, multipath.PORT, sources)
+
+
+def await_all_paths(rack: Rack) -> None:
+    each(HOSTS, lambda node: multipath.await_paths(rack, node, 2))
+
+
+def lose_one_path(rack: Rack, disks: Disks) -> None:
+    scene = Scene(rack, "one path")
+    with unreachable(rack, multipath.SERVER, multipath.PORT, [address("n2")]):
+        scene.begin()
+        multipath.await_paths(rack, "n2", 1)
+        failed = scene.seconds()
+        time.sleep(TIMEOUT)
+        scene.expect_nothing_moved(disks, "n2", 1)
+    expect(not scene.alerts("storage-lost"), f"no alert: {scene.alerts('storage-lost')}")
+    await_all_paths(rack)
+    scene.report(f"multipath has failed it after {failed:.0f} s, nothing has moved")
+
+
+def fail_on_n2(rack: Rack, disks: Disks) -> None:
+    await_evidence()
+    expected = forecast(rack, "n2", "storage-fails")
+    scene = Scene(rack, "errors on one host")
+    with without_paths(rack, "n2"):
+        scene.begin()
+        for disk in disks.values():
+            disk.await_boot(2)
+        took = scene.seconds()
+    await_all_paths(rack)
+    await_running(rack, "n3", *disks)
+    for disk in disks.values():
+        disk.expect_running(2)
+    expect(not any("condemned" in one for one in scene.entries()), "no host is fenced")
+    freed = max(scene.seconds_until(f"{guest} belongs to n3") for guest in disks)
+    scene.report(
+        f"the VMs belong to n3 after {freed:.0f} s, "
+        f"the guests write again after {took:.0f} s; forecast {expected:.0f} s"
+    )
+
+
+@on(service_cluster.begin)
+def test_multipath_loses_its_paths(rack):
+    with powered_off_afterwards(rack):
+        maps = multipath.attach(rack, HOSTS)
+        start_hosts(rack, HOSTS, RECOVER)
+        disks = start_on_maps(rack, maps)
+        expect_known_by_wwn(rack, maps)
+        lose_one_path(rack, disks)
+        lose_everywhere(rack, "errors on all hosts", without_paths(rack, *HOSTS), disks, "n2", 1, 2)
+        await_all_paths(rack)
+        fail_on_n2(rack, disks)
+
+        each(HOSTS, lambda node: multipath.queue_without_paths(rack, node))
+        outage = without_paths(rack, *HOSTS)
+        hung = lose_everywhere(rack, "queued on all hosts", outage, disks, "n3", 2, 2)
+        await_all_paths(rack)
+        await_evidence(hung)
+        hang_on_n3(rack, "queued on one host", without_paths(rack, "n3"), disks, 2)
