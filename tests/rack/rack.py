@@ -168,6 +168,12 @@ class Rack:
         with cabling() as state:
             state.deaf.add(port_of(state, node, leg))
 
+    def prune(self, node: str, vlan: int) -> None:
+        """The node's ports on all switches lack the VLAN."""
+        with cabling() as state:
+            check_node(state, node)
+            state.pruned.add((node, vlan))
+
     def roughen(
         self, node: str, leg: str, loss: float = 0, delay: float = 0, ways: tuple[str, ...] = WAYS
     ) -> None:
@@ -206,6 +212,7 @@ class Rack:
             state.unplugged.clear()
             state.swapped.clear()
             state.deaf.clear()
+            state.pruned.clear()
             state.rough.clear()
             power_bmcs(state)
 
@@ -298,7 +305,8 @@ def cabling() -> Iterator[State]:
         state.save()
         # The switches first: a frame must not pass where the carrier is already gone.
         closed, swapped = sorted(state.closed_ports()), sorted(state.swapped)
-        tell_switches({"close": closed, "rough": state.rough_ways(), "swapped": swapped})
+        rough, pruned = state.rough_ways(), sorted(state.pruned)
+        tell_switches({"close": closed, "rough": rough, "swapped": swapped, "pruned": pruned})
         for node in state.node_names():
             if state.is_on(node) and not state.is_frozen(node):
                 set_carriers(state, node)

@@ -45,6 +45,7 @@ class State:
     unplugged: set[Port] = field(default_factory=set)
     swapped: set[str] = field(default_factory=set)  # nodes with leg-a at sw-b, and leg-b at sw-a
     deaf: set[Port] = field(default_factory=set)  # these drop everything, and keep the carrier
+    pruned: set[tuple[str, int]] = field(default_factory=set)  # the node's ports lack the VLAN
     # (switch, node, "in" or "out"): percent that is lost there, and milliseconds of delay
     rough: dict[tuple[str, str, str], tuple[float, float]] = field(default_factory=dict)
 
@@ -95,6 +96,7 @@ class State:
                     "unplugged": sorted(self.unplugged),
                     "swapped": sorted(self.swapped),
                     "deaf": sorted(self.deaf),
+                    "pruned": sorted(self.pruned),
                     "rough": self.rough_ways(),
                 }
             )
@@ -116,6 +118,7 @@ class State:
             unplugged={(switch, node) for switch, node in raw["unplugged"]},
             swapped=set(raw["swapped"]),
             deaf={(switch, node) for switch, node in raw["deaf"]},
+            pruned={(node, vlan) for node, vlan in raw["pruned"]},
             rough={tuple(where): (loss, delay) for *where, loss, delay in raw["rough"]},
         )
 

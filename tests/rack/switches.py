@@ -7,6 +7,7 @@ ports when that is not known. Orders come over the socket `control`, a line of J
 
     {"close": [["sw-a", "n1"], ...],   these ports are closed, all others open
      "swapped": ["n2", ...],           the legs of these nodes lead to each other's switch
+     "pruned": [["n1", 20], ...],      the ports of n1 lack VLAN 20
      "rough": [["sw-a", "n1", "in", 20, 50], ...]}
                                        of what goes into n1 there a fifth is lost, and the rest
                                        comes 50 ms late; "out" is what comes from n1
@@ -35,6 +36,12 @@ from layout import socket_of_card, socket_of_port  # noqa: E402
 
 CONTROL = "control"
 FRAME_MAX = 1 << 16
+
+
+def vlan_of(frame: bytes) -> int:
+    """0: it has no tag."""
+    is_tagged = frame[12:14] == b"\x81\x00"
+    return int.from_bytes(frame[14:16], "big") & 0xFFF if is_tagged else 0
 
 
 class Weather:
@@ -104,6 +111,7 @@ class Pair:
         }
         self.send = send
         self.swapped: set[str] = set()
+        self.pruned: set[tuple[str, int]] = set()
 
     def swap(self, nodes: set[str]) -> None:
         """Moved cables make the switches forget where they have heard whom."""
@@ -126,7 +134,12 @@ class Pair:
         return told
 
     def take(self, at: str, port: str, frame: bytes) -> None:
+        vlan = vlan_of(frame)
+        if (port, vlan) in self.pruned:
+            return
         for way in self.switches[at].ways(frame, port):
+            if (way, vlan) in self.pruned:
+                continue
             if way != TRUNK:
                 self.send((at, way), frame)
             else:
@@ -189,6 +202,7 @@ def obey(control: socket.socket, pair: Pair, weather: Weather) -> None:
         if "close" in order:
             pair.close((switch, port) for switch, port in order["close"])
             pair.swap(set(order["swapped"]))
+            pair.pruned = {(node, vlan) for node, vlan in order["pruned"]}
             weather.change(order["rough"])
         line.write(json.dumps(pair.learnt() if "learnt" in order else {}) + "\n")
 
