@@ -46,7 +46,8 @@ def await_evidence(hung: float = 0) -> None:
 
 
 def forecast(rack: Rack, node: str, fault: str) -> float:
-    (row,) = (one for one in ask(rack, "n1", "capacity")["forecast"] if one["node"] == node)
+    """The host itself is asked, because it knows the lease of its NFS server."""
+    (row,) = (one for one in ask(rack, node, "capacity")["forecast"] if one["node"] == node)
     return next(one["seconds"] for one in row["service_faults"] if one["fault"] == fault)
 
 
