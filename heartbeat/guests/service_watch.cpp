@@ -43,9 +43,11 @@ std::string alert_text(const ClusterState& state, const Troubles& all, const Tro
         if (std::ranges::count(nodes, node) == 0) nodes.push_back(node);
     }
     const std::string others =
-        all.size() > 1 ? fmt::format(", {} VMs in all", all.size()) : std::string();
-    return fmt::format("{}. That affects {}{}; {}", lack_text(example, nodes),
-                       state.vms.vm(example.vm)->name, others, placement::describe(state, example));
+        all.size() > 1 ? fmt::format(" and {} more", all.size() - 1) : std::string();
+    const std::string& name = state.vms.vm(example.vm)->name;
+    return fmt::format("{}. That affects {}{}; {}{}", lack_text(example, nodes), name, others,
+                       others.empty() ? "" : "as for " + name + ", ",
+                       placement::describe(state, example));
 }
 
 /// A host whose reports are late has not said that it has the thing again.

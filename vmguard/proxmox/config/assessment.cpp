@@ -176,7 +176,8 @@ std::string mount_point(const Keys& storage) {
 }
 
 std::string ha_conflict(const std::string& id) {
-    return "Proxmox's HA manages it; run `ha-manager remove vm:" + id + "`";
+    return "Proxmox's HA manages it; see `inquest import proxmox`, or run `ha-manager remove vm:" +
+           id + "`";
 }
 
 }  // namespace inquest::proxmox
