@@ -2,6 +2,7 @@
 #include "heartbeat/service/clocks.hpp"
 #include "vmguard/guard.hpp"
 #include "vmguard/health_probe.hpp"
+#include "vmguard/rules/guest_state.hpp"
 #include "vmguard/screenshots.hpp"
 
 #include <fmt/format.h>

@@ -14,7 +14,4 @@ inline constexpr Duration health_probe_timeout = std::chrono::seconds(5);
 /// hypervisor asks the guest agent, so that kind yields `silent`.
 HealthResult probe_health(const Tasks::HealthProbe& probe, Duration timeout = health_probe_timeout);
 
-/// Completes the result of a check that has not passed with what the hypervisor knows.
-HealthResult with_guest_state(HealthResult result, HealthCheck::Kind kind, const GuestState& guest);
-
 }  // namespace inquest::vmguard

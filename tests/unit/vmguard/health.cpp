@@ -4,6 +4,7 @@
 #include "tests/unit/vmguard/worlds.hpp"
 #include "vmguard/health_probe.hpp"
 #include "vmguard/proxmox/guest.hpp"
+#include "vmguard/rules/guest_state.hpp"
 #include "vmguard/screenshots.hpp"
 
 #include <doctest/doctest.h>

@@ -1,0 +1,19 @@
+#include "vmguard/rules/guest_state.hpp"
+
+namespace inquest::vmguard {
+
+HealthResult with_guest_state(HealthResult result, HealthCheck::Kind kind,
+                              const GuestState& guest) {
+    using Agent = GuestState::Agent;
+    using Outcome = HealthResult::Outcome;
+    const bool asks_agent = kind == HealthCheck::Kind::agent;
+    if (guest.is_busy || guest.agent == Agent::frozen) return {Outcome::excused};
+    if (guest.error) return {Outcome::unusable, guest.error->message};
+    if (asks_agent && guest.agent == Agent::answers) return {Outcome::passed};
+    if (asks_agent && guest.agent == Agent::absent)
+        return {Outcome::unusable, "the VM has no channel for a guest agent"};
+    result.activity = guest.activity;
+    return result;
+}
+
+}  // namespace inquest::vmguard
