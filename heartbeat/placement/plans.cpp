@@ -35,7 +35,9 @@ std::optional<VmBlocker> own_blocker_of(const ClusterState& state, const Guarded
     if (!may_be_placed(state, vm)) return VmBlocker::not_armed;
     if (has_given_up(vm)) return VmBlocker::given_up;
     const VmFailure* last = last_counted_failure(vm);
-    if (last == nullptr) return std::nullopt;
+    // A guest that has migrated needs no start, and stays paused until it has its owner.
+    const bool has_migrated = vm.last_migration && vm.last_migration->epoch == vm.epoch;
+    if (last == nullptr || has_migrated) return std::nullopt;
     // A clock that was set back does not prolong the pause.
     const std::int64_t elapsed = wall_seconds - last->wall_seconds;
     const std::int64_t pause = restart_backoff(recent_failures(vm)) / std::chrono::seconds(1);
