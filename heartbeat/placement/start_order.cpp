@@ -18,8 +18,8 @@ bool is_dependency_up(const ClusterState& state, const Scheduler& scheduler, con
     if (host == nullptr || host->resources.as_of < vm.owner->index ||
         state.member(owner)->condemnation)
         return false;
-    if (scheduler.finding(owner, vm, Finding::Kind::is_healthy) != nullptr) return true;
-    if (!delay && !service_options(vm.settings).health.empty()) return false;
+    if (!delay && !service_options(vm.settings).health.empty())
+        return scheduler.finding(owner, vm, Finding::Kind::is_healthy) != nullptr;
     const Finding* runs = scheduler.finding(owner, vm, Finding::Kind::is_running);
     return runs != nullptr && std::chrono::seconds(runs->number) >= delay.value_or(Duration());
 }
