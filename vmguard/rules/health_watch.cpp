@@ -15,13 +15,13 @@ constexpr Duration check_overdue_after = std::chrono::seconds(30);
 
 void HealthWatch::reset() {
     excuse();
-    is_healthy_ = false;
     last_pass_.reset();
     next_check_ = {};
 }
 
 void HealthWatch::excuse() {
     is_pending_void_ = true;
+    is_healthy_ = false;
     last_ = {};
     not_passed_since_.reset();
     failure_.reset();
@@ -44,10 +44,13 @@ bool HealthWatch::counts(const HealthResult& result) const {
 void HealthWatch::take(HealthResult result, Instant now) {
     const std::optional<Instant> began = std::exchange(pending_since_, std::nullopt);
     if (!began || is_pending_void_) return;
-    is_healthy_ = result.outcome == Outcome::passed;
-    next_check_ = after(now, is_healthy_ ? healthy_check_interval : failing_check_interval);
-    if (is_healthy_) last_pass_ = result;
-    if (is_healthy_ || result.outcome == Outcome::excused) return excuse();
+    const bool has_passed = result.outcome == Outcome::passed;
+    const bool is_settled = has_passed || result.outcome == Outcome::excused;
+    next_check_ = after(now, has_passed ? healthy_check_interval : failing_check_interval);
+    if (has_passed) last_pass_ = result;
+    if (is_settled) excuse();
+    is_healthy_ = has_passed;
+    if (is_settled) return;
     if (now >= after(*began, check_overdue_after))
         result = {Outcome::unusable, "it takes too long on this host"};
     else if (result.outcome != Outcome::unusable && last_pass_ &&
