@@ -51,7 +51,9 @@ void Reconciler::watch_health(Entry& entry, const HostContext& host, Tasks& task
     if (wanted.empty()) return;
     auto check = parse_health_check(wanted);
     if (!check) return;
-    const bool lacks_network = vm.desired->lacks_uplink && check->kind != HealthCheck::Kind::agent;
+    // Only inquestd watches the uplinks, and a new one needs some seconds to report a loss.
+    const bool may_lack_uplink = vm.desired->lacks_uplink || !host.has_daemon;
+    const bool lacks_network = may_lack_uplink && check->kind != HealthCheck::Kind::agent;
     // A guest that has panicked may be writing its crash dump.
     if (vm.actual->fault != ListedVm::Fault::none) return health.reset();
     if (lacks_network || !can_answer_checks(vm, host)) return health.excuse();
