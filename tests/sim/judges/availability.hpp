@@ -10,7 +10,7 @@
 
 namespace inquest::sim {
 
-/// What a second of downtime is booked as. The middle five are the closed list of causes.
+/// What a second of downtime is booked as. The middle six are the closed list of causes.
 enum class Downtime : std::uint8_t {
     within_bound,
     no_quorum,
@@ -18,6 +18,7 @@ enum class Downtime : std::uint8_t {
     no_node_fits,
     disarmed,
     persons_turn,
+    start_order,
     no_cause,
 };
 
@@ -29,6 +30,7 @@ constexpr std::string_view word(Downtime downtime) {
         case Downtime::no_node_fits: return "no node fits";
         case Downtime::disarmed: return "disarmed";
         case Downtime::persons_turn: return "a person's turn";
+        case Downtime::start_order: return "it starts after another VM";
         case Downtime::no_cause: return "NO CAUSE";
     }
     return "?";
@@ -43,6 +45,7 @@ enum class HarmReason : std::uint8_t {
     misplaced,
     host_stood_still,
     lost_storage,
+    guest_failed,
     no_reason,
 };
 
@@ -55,6 +58,7 @@ constexpr std::string_view word(HarmReason reason) {
         case HarmReason::misplaced: return "it runs where it must not";
         case HarmReason::host_stood_still: return "the host has stood still";
         case HarmReason::lost_storage: return "the host has lost its storage";
+        case HarmReason::guest_failed: return "the guest is unhealthy, or has crashed too often";
         case HarmReason::no_reason: return "NO REASON";
     }
     return "?";
@@ -66,9 +70,13 @@ struct Availability {
     std::uint64_t outages = 0;
     std::uint64_t undecided = 0;  ///< outages that were within their bound when the run ended
     std::array<std::uint64_t, word_count<HarmReason>()> harms{};
-    std::uint64_t claims = 0;   ///< states of `vm list` that were compared with a hypervisor
-    std::uint64_t unknown = 0;  ///< states that claimed nothing
-    std::uint64_t alerts = 0;   ///< alerts that were due on a node, one for each outage
+    std::uint64_t claims = 0;          ///< states of `vm list` that were compared with a hypervisor
+    std::uint64_t unknown = 0;         ///< states that claimed nothing
+    std::uint64_t alerts = 0;          ///< alerts that were due on a node, one for each outage
+    std::uint64_t ordered_starts = 0;  ///< of VMs with --after
+    std::uint64_t wished_starts = 0;   ///< of VMs with a wish for placement
+    std::uint64_t failbacks = 0;
+    std::uint64_t affinity_moves = 0;
 
     Duration& of(Downtime kind) { return downtime[static_cast<std::size_t>(kind)]; }
     std::uint64_t& of(HarmReason reason) { return harms[static_cast<std::size_t>(reason)]; }
@@ -82,6 +90,10 @@ struct Availability {
         claims += other.claims;
         unknown += other.unknown;
         alerts += other.alerts;
+        ordered_starts += other.ordered_starts;
+        wished_starts += other.wished_starts;
+        failbacks += other.failbacks;
+        affinity_moves += other.affinity_moves;
     }
 };
 

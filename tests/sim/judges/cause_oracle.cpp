@@ -82,6 +82,7 @@ void CauseOracle::judge(const World& world, const ClusterState& state, const Fen
 }
 
 void CauseOracle::judge(const World& world, const ClusterState& state, const AutomaticMove& move) {
+    if (move.cause == MoveCause::failback || move.cause == MoveCause::affinity) return;
     const std::size_t from = world.place(move.from).value(), to = world.place(move.to).value();
     const bool helps =
         move.cause == MoveCause::network

@@ -126,9 +126,10 @@ HarmReason HarmJudge::reason_for(const World& world, std::size_t host, const Har
     // A guest whose storage stalls obeys the power button late, or has its power cut.
     const Moment allowed = guests_[{host, harm.vm}].restart_allowed;
     if (allowed != Moment{} && harm.first_ordered - allowed <= reporting_takes + ordering_takes) {
-        if (guests_[{host, harm.vm}].move_cause != MoveCause::storage)
-            return HarmReason::person_asked;
-        if (has_lost_storage(world, truth_.state(), host, harm.ordered))
+        const MoveCause cause = guests_[{host, harm.vm}].move_cause;
+        if (cause == MoveCause::request) return HarmReason::person_asked;
+        if (cause == MoveCause::storage &&
+            has_lost_storage(world, truth_.state(), host, harm.ordered))
             return HarmReason::lost_storage;
     }
     if (machine.shutdown() != Host::Shutdown::none) return HarmReason::shutdown;
@@ -150,6 +151,9 @@ HarmReason HarmJudge::reason_for(const World& world, std::size_t host, const Har
                           !truth_.is_in_quorum(host);
     const bool is_superseded = is_taken || !world.executing(harm.vm).empty();
     if (harm.had_migrated ? is_superseded : !is_its_own) return HarmReason::misplaced;
+    // The guard starts a crashed guest at once, before the ledger has counted that crash.
+    if (health_.has_panicked_too_often(vm) || health_.judge_restart(world, host, harm))
+        return HarmReason::guest_failed;
     return HarmReason::no_reason;
 }
 

@@ -7,6 +7,7 @@
 
 #include "tests/sim/judges/circumstances.hpp"
 #include "tests/sim/judges/findings.hpp"
+#include "tests/sim/judges/health_judge.hpp"
 
 #include <map>
 #include <optional>
@@ -17,9 +18,9 @@ namespace inquest::sim {
 
 class HarmJudge : public Watcher {
  public:
-    /// Both must outlive it.
-    HarmJudge(const Circumstances& circumstances, Findings& findings)
-        : truth_(circumstances), findings_(findings) {}
+    /// All must outlive it.
+    HarmJudge(const Circumstances& circumstances, HealthJudge& health, Findings& findings)
+        : truth_(circumstances), health_(health), findings_(findings) {}
 
     void sampled(const World& world) override;
     void applied(const World& world, std::size_t host) override;
@@ -56,6 +57,7 @@ class HarmJudge : public Watcher {
     void book(const World& world, HarmReason reason, const std::string& fault);
 
     const Circumstances& truth_;
+    HealthJudge& health_;
     Findings& findings_;
     std::optional<std::size_t> coordinator_;  ///< at the last sample
     std::map<std::size_t, OfHost> hosts_;

@@ -128,6 +128,26 @@ const std::vector<Invariant> list{
      "... and where all are there, whoever was invited has joined, boots are known, votes are as "
      "they are to be, and no key waits",
      ""},
+    {"acts-where-it-helps",
+     "a VM leaves a living host for lost storage or a lost uplink only if another host has had it",
+     ""},
+    {"health-restarts",
+     "an armed cluster restarts a guest for its health when, and only when, it has passed in this "
+     "boot, has then failed by its own fault for the timeout, and has a restart left",
+     ""},
+    {"start-order",
+     "a VM starts only when those of its --after are up or its timeout has passed, and not before "
+     "one of a higher priority",
+     ""},
+    {"wishes",
+     "a VM starts where its wish says if it can, and fails back or joins its group in time, and "
+     "not "
+     "before the waits have passed",
+     ""},
+    {"move-budget",
+     "automatic moves need an armed cluster, keep their budget, and no wish undoes one within ten "
+     "minutes",
+     ""},
 };
 
 }  // namespace

@@ -29,6 +29,14 @@ Duration pause_after(int rounds) {
     return rounds > 5 ? Duration(5min) : Duration(10s) * (1 << std::max(rounds - 1, 0));
 }
 
+/// The manual's time for which a start holds lower priorities back.
+constexpr Duration priority_holds_back = 10s;
+
+/// A failed health check must never use the last restart, so it is no reason to stay down.
+bool has_crashed_too_often(const GuardedVm& vm) {
+    return has_given_up(vm) && last_counted_failure(vm)->what == VmFailure::What::crashed;
+}
+
 Images agreed_images(const GuardedVm& vm) { return images_of(vm.settings.definition.text()); }
 
 }  // namespace
@@ -39,6 +47,7 @@ std::optional<Downtime> OutageCauses::cause(const GuardedVm& vm) const {
     if (!truth_.has_quorum()) return Downtime::no_quorum;
     // Only a person can tell which disks are whole after an interrupted block job.
     if (vm.drift.what == VmDrift::What::changing) return Downtime::persons_turn;
+    if (has_crashed_too_often(vm)) return Downtime::persons_turn;
     const auto owner = owner_of(world_, state_, vm);
     if (!owner) return cause_without_owner(vm);
     if (truth_.is_in_quorum(*owner)) return cause_at_owner(vm, *owner);
@@ -56,6 +65,8 @@ std::optional<Downtime> OutageCauses::cause(const GuardedVm& vm) const {
 /// Only a release or a receipt takes a VM from an owner that has its lease.
 std::optional<Downtime> OutageCauses::cause_at_owner(const GuardedVm& vm, std::size_t owner) const {
     const Guard& guard = *world_.host(owner).guard();
+    const Hypervisor::Domain* domain = guard.hypervisor().active_domain(vm.uuid);
+    if (domain != nullptr && domain->guest.is_paused_by_hand()) return Downtime::persons_turn;
     if (is_recoverable(vm, owner)) return std::nullopt;
     if (guard.hypervisor().is_blocked(world_.now())) return Downtime::persons_turn;
     const AgreedMember& member = *state_.member(vm.owner->member);
@@ -339,6 +350,28 @@ Duration OutageCauses::destination_time(const GuardedVm& vm, Moment since) const
     return std::max(Duration::zero(), truth_.coordinator_started() - since) + destination_awaited;
 }
 
+/// The manual's delay of the next start, from the second failure on. A migration is no start.
+Duration OutageCauses::restart_delay_time(const GuardedVm& vm) const {
+    const auto failures = std::ranges::count(vm.failures, true, &VmFailure::uses_restart);
+    if (failures < 2) return Duration::zero();
+    const auto host = vm.last_migration && vm.last_migration->epoch == vm.epoch
+                          ? world_.place(vm.last_migration->member)
+                          : std::nullopt;
+    if (host && truth_.is_in_quorum(*host) &&
+        world_.host(*host).guard()->hypervisor().active_domain(vm.uuid) != nullptr)
+        return Duration::zero();
+    return std::min<Duration>(30s * (1 << (failures - 2)), 5min);
+}
+
+Duration OutageCauses::priority_time(const GuardedVm& vm) const {
+    return priority_holds_back *
+           std::ranges::count_if(state_.vms.list, [&](const GuardedVm& other) {
+               return other.settings.priority > vm.settings.priority &&
+                      other.target_role == TargetRole::running &&
+                      world_.executing(other.uuid).empty();
+           });
+}
+
 Duration OutageCauses::longest_timeout() const {
     Duration longest{};
     for (const FenceDevice& device : state_.devices) longest = std::max(longest, device.timeout);
@@ -346,9 +379,10 @@ Duration OutageCauses::longest_timeout() const {
 }
 
 Duration OutageCauses::bound(const GuardedVm& vm, Moment since) const {
-    const Duration starting = starting_takes + open_orders_time() + unfencing_time();
+    const Duration starting =
+        starting_takes + open_orders_time() + unfencing_time() + priority_time(vm);
     const auto owner = owner_of(world_, state_, vm);
-    if (!owner) return starting + destination_time(vm, since);
+    if (!owner) return starting + destination_time(vm, since) + restart_delay_time(vm);
     const AgreedMember& member = *state_.member(vm.owner->member);
     if (truth_.is_in_quorum(*owner) && is_recoverable(vm, *owner))
         return recovery_policy(state_).storage_timeout + starting +

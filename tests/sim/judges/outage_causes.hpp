@@ -55,6 +55,8 @@ class OutageCauses {
     Duration open_orders_time() const;
     Duration unfencing_time() const;
     Duration destination_time(const GuardedVm& vm, Moment since) const;
+    Duration restart_delay_time(const GuardedVm& vm) const;
+    Duration priority_time(const GuardedVm& vm) const;
     Duration longest_timeout() const;
 
     const World& world_;

@@ -15,6 +15,7 @@
 #include "tests/sim/judges/truth_judge.hpp"
 #include "tests/sim/judges/vm_oracle.hpp"
 #include "tests/sim/judges/vm_state.hpp"
+#include "tests/sim/judges/wish_judge.hpp"
 #include "tests/sim/world/world.hpp"
 
 #include <algorithm>
@@ -51,10 +52,16 @@ Outcome run(const Scenario& scenario, Authentication authentication,
                                    &orders, &owners, &disks,   &causes, &expectations};
     Circumstances circumstances;
     Findings findings;
-    RunsJudge runs(circumstances, findings);
-    HarmJudge harm(circumstances, findings);
+    SteadyHosts steady(circumstances);
+    HealthJudge health(circumstances, steady, findings);
+    StartOrderJudge order(circumstances, steady, findings);
+    MoveBudgetJudge moves(findings);
+    WishJudge wishes(circumstances, steady, moves, findings);
+    RunsJudge runs(circumstances, order, findings);
+    HarmJudge harm(circumstances, health, findings);
     TruthJudge truth(circumstances, findings);
-    watchers.insert(watchers.end(), {&circumstances, &runs, &harm, &truth});
+    watchers.insert(watchers.end(), {&circumstances, &steady, &health, &order, &moves, &wishes,
+                                     &runs, &harm, &truth});
     watchers.insert(watchers.end(), more.begin(), more.end());
 
     World world({scenario.cluster, scenario.outside, scenario.furniture.vms, scenario.seed,

@@ -1,5 +1,6 @@
 #include "tests/sim/judges/runs_judge.hpp"
 
+#include "heartbeat/core/cluster/service_options.hpp"
 #include "heartbeat/core/cluster/vm_rules.hpp"
 #include "tests/sim/world/guard.hpp"
 
@@ -92,6 +93,7 @@ void RunsJudge::judge(const World& world, const GuardedVm& vm, Outage& outage) {
         outage = {.counts_from = world.now(), .booked = *cause};
         return;
     }
+    if (awaits_order(world, vm, outage)) return;
     std::vector<std::uint32_t> situation = situation_of(world, vm);
     if (was_disturbed_ && situation != outage.situation) outage = {.counts_from = world.now()};
     outage.situation = std::move(situation);
@@ -103,6 +105,17 @@ void RunsJudge::judge(const World& world, const GuardedVm& vm, Outage& outage) {
     findings_.note({world.now(), "runs",
                     fmt::format("{} has been down for {} s without a cause: {}", vm.name,
                                 outage.bound / std::chrono::seconds(1), describe(world, vm))});
+}
+
+/// Only until its `--after-timeout`, and a tenth more for clocks that drift.
+bool RunsJudge::awaits_order(const World& world, const GuardedVm& vm, Outage& outage) const {
+    if (!order_.may_wait(world, vm)) return false;
+    const Moment since =
+        std::max(std::min(outage.awaits_order_since, world.now()), order_.timeout_restarted());
+    if (world.now() - since > service_options(vm.settings).after_timeout * 11 / 10) return false;
+    outage = {
+        .counts_from = world.now(), .booked = Downtime::start_order, .awaits_order_since = since};
+    return true;
 }
 
 /// A fault that changes none of this is no reason for a recovery to begin anew.

@@ -7,6 +7,7 @@
 
 #include "tests/sim/judges/findings.hpp"
 #include "tests/sim/judges/outage_causes.hpp"
+#include "tests/sim/judges/start_order_judge.hpp"
 
 #include <map>
 #include <set>
@@ -17,9 +18,9 @@ namespace inquest::sim {
 
 class RunsJudge : public Watcher {
  public:
-    /// Both must outlive it.
-    RunsJudge(const Circumstances& circumstances, Findings& findings)
-        : truth_(circumstances), findings_(findings) {}
+    /// All must outlive it.
+    RunsJudge(const Circumstances& circumstances, const StartOrderJudge& order, Findings& findings)
+        : truth_(circumstances), order_(order), findings_(findings) {}
 
     void sampled(const World& world) override;
     void planned(const World&, const Event& event) override;
@@ -35,13 +36,16 @@ class RunsJudge : public Watcher {
         Duration bound{};  ///< the longest since then
         std::vector<std::uint32_t> situation{};
         Downtime booked = Downtime::within_bound;
+        Moment awaits_order_since = end_of_time;
     };
 
     void judge(const World& world, const GuardedVm& vm, Outage& outage);
+    bool awaits_order(const World& world, const GuardedVm& vm, Outage& outage) const;
     std::vector<std::uint32_t> situation_of(const World& world, const GuardedVm& vm) const;
     std::string describe(const World& world, const GuardedVm& vm) const;
 
     const Circumstances& truth_;
+    const StartOrderJudge& order_;
     Findings& findings_;
     std::map<VmUuid, Outage> outages_;
     std::set<VmUuid> have_run_;

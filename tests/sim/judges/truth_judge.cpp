@@ -55,7 +55,10 @@ void TruthJudge::follow_vms(const World& world) {
     for (const GuardedVm& vm : truth_.state().vms.list) {
         History& history = vms_[vm.uuid];
         const Nodes where = world.executing(vm.uuid);
-        for (const std::size_t host : where) history.executed[host] = world.now();
+        for (const std::size_t host : where) {
+            if (!world.host(host).guard()->hypervisor().is_qemu_silent(vm.uuid, world.now()))
+                history.executed[host] = world.now();
+        }
         for (std::size_t host = 0; host < world.size(); ++host) {
             if (!world.host(host).executes(vm.uuid, world.now()))
                 history.absent[host] = world.now();

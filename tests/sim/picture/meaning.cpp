@@ -117,6 +117,21 @@ std::string meaning(const Event& event, const ClusterConfig& cluster) {
         case Verb::vm_move_restart:
         case Verb::vm_move: return vms_of(event) + " shall run on " + who;
         case Verb::vm_start_from_agreed: return vms_of(event) + " shall run from the agreed disks";
+        case Verb::vm_guard: return "a person changes the options of " + vms_of(event);
+        case Verb::guest_hang: return "the guest of " + vms_of(event) + " hangs";
+        case Verb::guest_panic: return "the guest of " + vms_of(event) + " panics";
+        case Verb::guest_overload:
+            return vms_of(event) + " is overloaded for " + span(event.length);
+        case Verb::service_fail:
+            return "the service of " + vms_of(event) + " fails for " + span(event.length);
+        case Verb::qemu_hang:
+            return "the QEMU of " + vms_of(event) + " hangs for " + span(event.length);
+        case Verb::backup:
+            return "a backup freezes " + vms_of(event) + " for " + span(event.length);
+        case Verb::virsh_suspend:
+            return "a person pauses " + vms_of(event) + " for " + span(event.length);
+        case Verb::migration_slow:
+            return "migrations from " + who + " take " + span(event.length) + " longer";
         case Verb::virsh_start: return "a person starts " + vms_of(event) + " on " + who;
         case Verb::snapshot: return vms_of(event) + " goes on in an overlay";
         case Verb::pivot:

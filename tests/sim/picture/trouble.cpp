@@ -52,6 +52,7 @@ bool mends(const Event& event) {
         case Verb::storage_stall:
         case Verb::storage_errors:
         case Verb::uplink:
+        case Verb::migration_slow:
         case Verb::stop:
         case Verb::shutdown:
         case Verb::reboot:
@@ -86,6 +87,14 @@ bool mends(const Event& event) {
         case Verb::vm_move:
         case Verb::vm_move_restart:
         case Verb::vm_start_from_agreed:
+        case Verb::vm_guard:
+        case Verb::guest_hang:
+        case Verb::guest_panic:
+        case Verb::guest_overload:
+        case Verb::service_fail:
+        case Verb::qemu_hang:
+        case Verb::backup:
+        case Verb::virsh_suspend:
         case Verb::virsh_start:
         case Verb::snapshot:
         case Verb::pivot:
@@ -170,6 +179,7 @@ bool undoes(const Event& later, const Effect& effect) {
         case Verb::storage_stall:
         case Verb::storage_errors:
         case Verb::uplink:
+        case Verb::migration_slow:
         case Verb::stop:
         case Verb::shutdown:
         case Verb::reboot:
@@ -204,6 +214,14 @@ bool undoes(const Event& later, const Effect& effect) {
         case Verb::vm_move:
         case Verb::vm_move_restart:
         case Verb::vm_start_from_agreed:
+        case Verb::vm_guard:
+        case Verb::guest_hang:
+        case Verb::guest_panic:
+        case Verb::guest_overload:
+        case Verb::service_fail:
+        case Verb::qemu_hang:
+        case Verb::backup:
+        case Verb::virsh_suspend:
         case Verb::virsh_start:
         case Verb::snapshot:
         case Verb::pivot:
@@ -232,6 +250,7 @@ Trouble::Kind kind_of(const Event& event) {
                          event.verb == Verb::storage_cut || event.verb == Verb::storage_restore ||
                          event.verb == Verb::upgrade || event.verb == Verb::memory ||
                          event.verb == Verb::bridge || event.verb == Verb::uplink ||
+                         event.verb == Verb::migration_slow || is_of_guests(event.verb) ||
                          is_errand(event.verb) || is_of_virsh(event.verb) ||
                          is_of_clones(event.verb);
     return instant ? Trouble::Kind::instant : Trouble::Kind::lasting;

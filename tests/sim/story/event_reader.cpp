@@ -1,6 +1,7 @@
 #include "tests/sim/story/event_reader.hpp"
 
 #include "heartbeat/config/suggestion.hpp"
+#include "heartbeat/core/cluster/vm_state.hpp"
 #include "tests/sim/story/name_reader.hpp"
 #include "tests/sim/story/quantity.hpp"
 #include "tests/sim/story/question_reader.hpp"
@@ -9,6 +10,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <cstdint>
 
 namespace inquest::sim {
 namespace {
@@ -59,6 +61,14 @@ class Arguments {
                 break;
             case Shape::vms_storage:
                 if (has(2)) vms_storage();
+                break;
+            case Shape::vms_length:
+                if (!has(2)) break;
+                take(parse_length, event_.length);
+                read_vms(rest_, names_, event_);
+                break;
+            case Shape::vms_options:
+                if (has(3)) vms_options();
                 break;
             case Shape::fate:
                 if (has(1)) fate();
@@ -136,6 +146,34 @@ class Arguments {
         if (event_.word != "shared" && event_.word != "local")
             return names_.note(shown(rest_.back()) + " is neither shared nor local", form());
         read_vms(rest_.first(rest_.size() - 1), names_, event_);
+    }
+
+    void vms_options() {
+        const auto first = std::ranges::find_if(
+            rest_, [](std::string_view word) { return word.starts_with("--"); });
+        const auto count = static_cast<std::size_t>(first - rest_.begin());
+        if (count == 0 || first == rest_.end() || (rest_.size() - count) % 2 != 0)
+            return names_.note("is not complete", form());
+        read_vms(rest_.first(count), names_, event_);
+        for (std::size_t i = count; i < rest_.size(); i += 2) option(rest_[i], rest_[i + 1]);
+    }
+
+    /// The cluster judges the values when it gets the request, but for the two numbers.
+    void option(std::string_view name, std::string_view value) {
+        const Names::List known{"--health",         "--health-timeout", "--max-restarts",
+                                "--after",          "--after-delay",    "--after-timeout",
+                                "--priority",       "--prefer",         "--failback",
+                                "--spread",         "--together",       "--on-storage-loss",
+                                "--on-network-loss"};
+        if (std::ranges::count(known, name) == 0)
+            return names_.note("no option " + shown(name), config::suggestion(name, known));
+        if (name == "--priority" || name == "--max-restarts") {
+            const auto number =
+                parse_count(value, 0, name == "--priority" ? UINT16_MAX : vm_failures_max - 1);
+            if (!number) return names_.note(number.error().what, number.error().remedy);
+        }
+        if (!event_.options.emplace(name.substr(2), value).second)
+            names_.note(shown(name) + " stands twice", "remove one");
     }
 
     /// Two sides with an arrow, a path and the value are five words.

@@ -61,6 +61,12 @@ std::string vms_text(const std::vector<std::size_t>& vms) {
     return text;
 }
 
+std::string options_text(const Event& event) {
+    std::string text;
+    for (const auto& [name, value] : event.options) text += fmt::format(" --{} {}", name, value);
+    return text;
+}
+
 std::string question_text(const Event& event, const ClusterConfig& cluster) {
     if (!event.vms.empty()) return vms_text(event.vms) + " " + event.word;
     std::string nodes = nodes_text(event.nodes, cluster);
@@ -97,6 +103,8 @@ std::string arguments_text(const Event& event, const ClusterConfig& cluster) {
         case Shape::vms: return vms_text(event.vms);
         case Shape::vms_node: return vms_text(event.vms) + nodes();
         case Shape::vms_storage: return vms_text(event.vms) + " " + event.word;
+        case Shape::vms_length: return vms_text(event.vms) + " " + length_text(event.length);
+        case Shape::vms_options: return vms_text(event.vms) + options_text(event);
         case Shape::fate: return " " + event.fate;
         case Shape::expect:
         case Shape::never: return question_text(event, cluster);

@@ -29,6 +29,8 @@ enum class Shape : std::uint8_t {
     vms,                 ///< guarded VMs
     vms_node,            ///< the same, and a node
     vms_storage,         ///< the same, and `shared` or `local`
+    vms_length,          ///< the same, and a length of time
+    vms_options,         ///< the same, and options with their values
     fate,
     expect,
     never,

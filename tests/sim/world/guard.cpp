@@ -34,6 +34,7 @@ Clocks Guard::clocks(Moment now) const {
 void Guard::power_off() {
     hypervisor_.power_off();
     reconciler_.reset();
+    health_probes_ = {};
     notes_.clear();
     writers_.clear();
     idle_ = true;
@@ -46,6 +47,7 @@ void Guard::crash(Moment now) {
     if (acts_at_ == end_of_time) return;
     hypervisor_.lose_client();
     reconciler_.reset();
+    health_probes_ = {};
     reports_.clear();
     reported_.reset();
     acts_at_ = shuts_down_ ? end_of_time : now + guard_restart_delay;
@@ -90,7 +92,7 @@ void Guard::look_soon(Moment now) {
     if (reconciler_) acts_at_ = std::min(acts_at_, looks_at_);
 }
 
-Moment Guard::due() const { return std::min(acts_at_, hypervisor_.due()); }
+Moment Guard::due() const { return std::min({acts_at_, hypervisor_.due(), health_probes_.due()}); }
 
 void Guard::turn(Moment now, const Hypervisor::Peers& peers) {
     for (const vmguard::ActionResult& outcome : hypervisor_.work(now, peers)) {
@@ -100,6 +102,10 @@ void Guard::turn(Moment now, const Hypervisor::Peers& peers) {
     }
     for (const auto& [number, preflight] : hypervisor_.take_examined()) {
         reconciler_.value().examined(number, preflight, clocks(now));
+        acts_at_ = now;
+    }
+    for (const auto& [uuid, result] : health_probes_.work(hypervisor_, now)) {
+        reconciler_.value().checked_health(uuid, result, clocks(now));
         acts_at_ = now;
     }
     if (now < acts_at_) return;
@@ -141,6 +147,7 @@ void Guard::act(Moment now) {
     if (tasks.examination) hypervisor_.examine(std::move(*tasks.examination), now);
     store(tasks, here);
     check_writes(tasks, here);
+    check_guests(tasks, now);
     if (tasks.needs_listing) list_vms();
     if (now < connects_at_) return;
     if (tasks.preflight) reports_.emplace_back(std::move(*tasks.preflight));
@@ -162,6 +169,14 @@ void Guard::probe_storages(const vmguard::Tasks& tasks, Moment now) {
         if (result) reconciler_->read_disk(disk, *result, clocks(now));
         return result.has_value();
     });
+}
+
+void Guard::check_guests(const vmguard::Tasks& tasks, Moment now) {
+    for (const auto& probe : tasks.health_checks) health_probes_.begin(probe, now);
+    for (const auto& [uuid, name] : tasks.screenshots) {
+        if (hypervisor_.take_screenshot(uuid, now))
+            reconciler_->took_screenshot(uuid, name + ".ppm", clocks(now));
+    }
 }
 
 /// As vmguard/write_watch.cpp.

@@ -4,6 +4,7 @@
 // not a boot; its definitions outlive both.
 #pragma once
 
+#include "tests/sim/world/health_probes.hpp"
 #include "tests/sim/world/host_clock.hpp"
 #include "tests/sim/world/hypervisor.hpp"
 #include "vmguard/rules/reconciler.hpp"
@@ -58,6 +59,7 @@ class Guard {
     void store(vmguard::Tasks& tasks, const Clocks& here);
     void check_writes(const vmguard::Tasks& tasks, const Clocks& here);
     void probe_storages(const vmguard::Tasks& tasks, Moment now);
+    void check_guests(const vmguard::Tasks& tasks, Moment now);
     void report(Moment now);
 
     HostClock clock_;
@@ -69,6 +71,7 @@ class Guard {
     std::set<VmUuid> writers_;  ///< the VMs that have a record of open disks
     vmguard::Definitions definitions_;
     std::vector<domain::ProbedDisk> open_reads_;
+    HealthProbes health_probes_;
     Moment acts_at_ = end_of_time;  ///< or starts, while it does not run
     Moment looks_at_{};
     Moment connects_at_ = end_of_time;

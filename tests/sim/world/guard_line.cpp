@@ -1,5 +1,6 @@
 #include "tests/sim/world/guard_line.hpp"
 
+#include "heartbeat/guests/restart_budget.hpp"
 #include "heartbeat/guests/service_report.hpp"
 
 #include <algorithm>
@@ -14,7 +15,8 @@ GuardLine::GuardLine(guests::ThisBoot here, guests::VmReports::Requests requests
     : here_(here), reports_(here, std::move(requests)), silent_until_(silent_until) {}
 
 void GuardLine::exchange(Moment now, Guard& guard, const agreement::Agreement& agreement,
-                         const Leases& leases, const std::string& storage_error) {
+                         const Leases& leases, const std::string& storage_error,
+                         Duration realtime) {
     const wire::LeaseUpdate& lease = leases.for_duty;
     const ClusterState& state = agreement.state();
     if (guard.has_ended() && presence_) guard_left();
@@ -55,7 +57,8 @@ void GuardLine::exchange(Moment now, Guard& guard, const agreement::Agreement& a
     told_enforced_ = lease.is_enforced;
     if (agreement.is_caught_up() && lease.left > Duration::zero()) silent_until_ = {};
     const bool may_tell = lease.read.now >= silent_until_;
-    if (agreement.is_caught_up() && may_tell) return send_duty(now, guard, agreement, lease);
+    if (agreement.is_caught_up() && may_tell)
+        return send_duty(now, guard, agreement, lease, realtime);
     if (may_tell || leases.bare.left > Duration::zero() || !lease.is_enforced)
         guard.hear(leases.bare, now);
 }
@@ -68,7 +71,7 @@ void GuardLine::observe_uplink(const Hypervisor& hypervisor, Moment now, Instant
 }
 
 void GuardLine::send_duty(Moment now, Guard& guard, const agreement::Agreement& agreement,
-                          const wire::LeaseUpdate& lease) {
+                          const wire::LeaseUpdate& lease, Duration realtime) {
     wire::DesiredState duty =
         guests::desired_state_of(agreement.state(), here_, digests_, agreement.vm_hosts());
     if (std::ranges::count(duty.vms, wire::VmGoal::leave, &wire::DesiredVm::goal) > 0)
@@ -77,6 +80,8 @@ void GuardLine::send_duty(Moment now, Guard& guard, const agreement::Agreement& 
     duty.disk_report = view_.disk_report_for(here_.self, lease.read.now);
     duty.vote_needed = view_.is_another_stopping(here_.self, lease.read.now);
     reports_.acknowledge_failures(duty);
+    guests::mark_spent_restarts(agreement.state().vms, realtime / 1s, duty);
+    guests::mark_lost_uplinks(preflight_, uplinks_, duty);
     guard.hear(duty, now);
 }
 

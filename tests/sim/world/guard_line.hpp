@@ -27,7 +27,7 @@ class GuardLine {
     };
     /// Reads the guard's reports, and sends it a duty or the bare lease if one is due.
     void exchange(Moment now, Guard& guard, const agreement::Agreement& agreement,
-                  const Leases& leases, const std::string& storage_error);
+                  const Leases& leases, const std::string& storage_error, Duration realtime);
     bool has_only_own_vms(const ClusterState& state) const {
         return reports_.has_only_own_vms(state);
     }
@@ -53,7 +53,7 @@ class GuardLine {
  private:
     void observe_uplink(const Hypervisor& hypervisor, Moment now, Instant local);
     void send_duty(Moment now, Guard& guard, const agreement::Agreement& agreement,
-                   const wire::LeaseUpdate& lease);
+                   const wire::LeaseUpdate& lease, Duration realtime);
 
     guests::ThisBoot here_;
     guests::VmReports reports_;

@@ -93,7 +93,7 @@ void Host::tick_vms(Moment now, Actions& out) {
         storage_->own_access().holds_starts())
         lease.left = {};
     guard_line_->exchange(now, *guard_, scribe_.agreement(), {lease, bare},
-                          storage_->own_access().error());
+                          storage_->own_access().error(), clock_.realtime(now));
     const auto& presence = guard_line_->presence();
     RunningVms guests = presence ? presence->guests : RunningVms::unknown;
     if (guests == RunningVms::unknown && guard_->is_idle()) guests = RunningVms::none;

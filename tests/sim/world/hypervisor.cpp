@@ -37,6 +37,8 @@ void end(Hypervisor::Domain& domain, RunState as = RunState::off) {
     domain.button_pressed.reset();
     domain.seen.handover.reset();
     domain.has_migrated = false;
+    domain.guest = {};
+    domain.qemu_hang = {};
     end_block_job(domain);
 }
 
@@ -60,6 +62,7 @@ void Hypervisor::take(vmguard::ActionRequest order, Moment now) {
 
 void Hypervisor::lose_client() {
     for (Job& job : jobs_) job.has_client = false;
+    for (auto& [uuid, domain] : domains_) domain.checks = {};
     examinations_.clear();
 }
 
@@ -86,7 +89,8 @@ wire::Preflight Hypervisor::faults_of(const vmguard::Tasks::Examination& examina
 Moment Hypervisor::due() const {
     Moment first = end_of_time;
     for (const Job& job : jobs_) first = std::min(first, job.due);
-    for (const auto& [uuid, domain] : domains_) first = std::min(first, domain.pivots_at);
+    for (const auto& [uuid, domain] : domains_)
+        first = std::min({first, domain.pivots_at, domain.guest.resumes_at});
     for (const auto& [examination, ends] : examinations_)
         first = std::min(first, std::max(ends, stalls_until_));
     first = std::max(first, hangs_until_);
@@ -98,6 +102,7 @@ std::vector<vmguard::ActionResult> Hypervisor::work(Moment now, const Peers& pee
     if (now >= stalls_until_) late_writers_.clear();
     if (hangs(now)) return outcomes;
     for (auto& [uuid, domain] : domains_) {
+        if (now >= domain.guest.resumes_at) run(domain, storage_fails(now));
         if (now < domain.pivots_at) continue;
         if (domain.seen.run_state == RunState::running && reaches(domain.mirror))
             switch_image(domain, domain.mirror);
@@ -159,7 +164,7 @@ std::optional<std::string> Hypervisor::advance(Job& job, Moment now, const Peers
             if (!domain.button_pressed ||
                 job.ordered - *domain.button_pressed > vmguard::shutdown_grace_default)
                 domain.button_pressed = job.ordered;
-            if (now < stalls_until_) break;
+            if (now < stalls_until_ || domain.guest.hung_since || domain.qemu_hang.has(now)) break;
             note_harm(job, domain);
             end(domain);
             domain.seen.end = vmguard::ListedVm::End::shut_down;
@@ -180,7 +185,7 @@ std::optional<std::string> Hypervisor::advance(Job& job, Moment now, const Peers
 /// An incomplete copy of a guest that runs elsewhere is no guest.
 void Hypervisor::note_harm(const Job& job, const Domain& domain) {
     if (domain.seen.run_state == RunState::running || domain.seen.run_state == RunState::io_error ||
-        domain.has_migrated)
+        domain.has_migrated || domain.guest.is_paused_by_hand())
         harms_.push_back({job.order.uuid, job.order.action, job.ordered, domain.has_migrated,
                           domain.button_pressed.value_or(job.ordered),
                           domain.seen.handover ? domain.seen.handover->epoch : 0});
@@ -210,8 +215,16 @@ std::string Hypervisor::start(const VmUuid& uuid, const std::string& xml, Moment
     if (const auto refusal = admit(Operation::prepare, domain, now)) return refusal->message;
     if (std::string error = lack(uuid); !error.empty()) return error;
     domain.seen.live = xml;
+    domain.guest.booted = now;
+    launch(domain, now);
     run(domain);
     return "";
+}
+
+void Hypervisor::launch(Domain& domain, Moment now) {
+    domain.seen.pid = ++last_pid_;
+    domain.launched = now;
+    domain.checks = {};
 }
 
 std::optional<Error> Hypervisor::admit(Operation operation, const Domain& domain, Moment now,
@@ -231,6 +244,7 @@ void Hypervisor::run(Domain& domain, bool storage_fails) const {
     const bool is_stuck = storage_fails || all_lie_on(cut_, domain.images);
     domain.seen.run_state = is_stuck ? RunState::io_error : RunState::running;
     domain.has_migrated = false;
+    domain.guest.resumes_at = end_of_time;
     domain.seen.storage = is_stuck ? "vda" : "";
 }
 
@@ -249,10 +263,12 @@ std::optional<std::string> Hypervisor::migrate(Job& job, Domain& domain, Moment 
     if (job.is_aborted && !job.is_copying) return "operation aborted";
     if (!job.is_copying) {
         std::string error = why_busy(uuid);
+        if (domain.qemu_hang.has(now) || domain.guest.backup.has(now))
+            error = "cannot acquire state change lock";
         if (error.empty()) error = peer->receive(domain, job.order.epoch, now);
         if (!error.empty()) return error;
         job.is_copying = true;
-        job.due = now + migration_time;
+        job.due = now + migration_time + migration_delay_;
         return std::nullopt;
     }
     const auto copy = peer->domains_.find(uuid);
@@ -263,10 +279,11 @@ std::optional<std::string> Hypervisor::migrate(Job& job, Domain& domain, Moment 
         end(copy->second);
         return job.is_aborted ? "operation aborted" : "its disks cannot be flushed";
     }
-    if (domain.seen.run_state != RunState::running) {
+    if (domain.seen.run_state != RunState::running || domain.qemu_hang.has(now)) {
         end(copy->second);
         return "domain is not running";
     }
+    copy->second.guest = domain.guest;
     end(domain, RunState::migrated);
     copy->second.has_migrated = true;
     copy->second.has_partial_memory = false;
@@ -279,6 +296,7 @@ std::optional<std::string> Hypervisor::abort_move(Job& job, Moment now) {
     for (Job& other : jobs_) {
         if (other.order.action != VmAction::move || other.order.uuid != job.order.uuid) continue;
         other.is_aborted = is_moving = true;
+        other.due = std::min(other.due, now + migration_time);
     }
     job.due = now + slow_order_time;
     return is_moving ? std::nullopt : std::optional<std::string>("");
@@ -295,6 +313,7 @@ std::string Hypervisor::receive(const Domain& source, std::uint64_t epoch, Momen
     Domain& copy = domains_[source.seen.uuid] = source;
     copy.seen.run_state = RunState::paused;
     copy.has_partial_memory = true;
+    launch(copy, now);
     copy.seen.handover = vmguard::Handover{epoch, false};
     return "";
 }
@@ -305,10 +324,12 @@ std::string Hypervisor::receive(const Domain& source, std::uint64_t epoch, Momen
 std::string Hypervisor::why_busy(const VmUuid& uuid) const {
     if (!executes(uuid)) return "domain is not running";
     if (!domains_.at(uuid).mirror.empty()) return "domain has an active block job";
-    const bool migrates = std::any_of(jobs_.begin(), jobs_.end(), [&](const Job& job) {
-        return job.order.uuid == uuid && job.is_copying;
-    });
-    return migrates ? "domain is being migrated" : "";
+    return is_migrating(uuid) ? "domain is being migrated" : "";
+}
+
+bool Hypervisor::is_migrating(const VmUuid& uuid) const {
+    return std::ranges::any_of(
+        jobs_, [&](const Job& job) { return job.order.uuid == uuid && job.is_copying; });
 }
 
 std::string Hypervisor::snapshot(const VmUuid& uuid, const std::string& name) {
@@ -404,7 +425,8 @@ vmguard::Listing Hypervisor::list(Instant asked, Moment now) const {
     vmguard::Listing listing{.asked = asked,
                              .memory = {memory_mib_.value_or(ample_mib), memory_free_mib()},
                              .vcpus = vcpus};
-    for (const auto& [uuid, domain] : domains_) listing.vms.push_back(domain.seen);
+    for (const auto& [uuid, domain] : domains_)
+        listing.vms.emplace_back(domain.seen).is_silent = is_qemu_silent(uuid, now);
     if (now >= no_quorum_known_ && now < no_quorum_until_) listing.start_blocker = no_quorum;
     return listing;
 }

@@ -6,6 +6,7 @@
 
 #include "tests/sim/world/images.hpp"
 #include "tests/sim/world/moment.hpp"
+#include "tests/sim/world/timeline.hpp"
 #include "vmguard/rules/reconciler.hpp"
 
 #include <functional>
@@ -35,6 +36,26 @@ struct Period {
     bool has(Moment when) const { return when >= begin && when < end; }
 };
 
+/// The operating system in a domain. It migrates with the domain, and a start makes a new one.
+struct GuestSystem {
+    Moment booted{};
+    std::optional<Moment> hung_since{};
+    Period overload{};
+    Period backup{};
+    Moment resumes_at = end_of_time;  ///< a person has paused it until then
+
+    bool is_paused_by_hand() const { return resumes_at != end_of_time; }
+};
+
+/// The health checks that have reached one QEMU process, from the guard that runs now.
+struct CheckRecord {
+    std::size_t passes = 0;
+    Moment last_pass{};
+    Moment last_screenshot{};
+};
+
+enum class ServiceAnswer : std::uint8_t { accepts, refuses, none };
+
 class Hypervisor {
  public:
     struct Domain {
@@ -44,7 +65,11 @@ class Hypervisor {
         Moment pivots_at = end_of_time;          ///< the end of that job
         bool has_migrated = false;               ///< it is paused, and is the guest's only copy
         bool has_partial_memory = false;         ///< of a migration that has not finished
-        std::optional<Moment> button_pressed{};  ///< first, while its storage stalled
+        std::optional<Moment> button_pressed{};  ///< first, while the guest could not obey it
+        GuestSystem guest{};
+        Moment launched{};  ///< its process, by a start or a migration
+        Period qemu_hang{};
+        CheckRecord checks{};
     };
     /// Returns why the operation is refused; empty: it may go on.
     using Hook = std::function<std::optional<Error>(const vmguard::HookRequest&, Moment)>;
@@ -62,6 +87,13 @@ class Hypervisor {
     }
     /// Nothing while the storage stalls.
     std::optional<domain::DiskRead> read(const std::string& path, Moment now) const;
+    /// What a connection to the guest's service meets now.
+    ServiceAnswer ask_service(const VmUuid& uuid, Moment now) const;
+    /// As vmguard/libvirt/guest.cpp.
+    vmguard::GuestState inspect(const VmUuid& uuid, Moment now) const;
+    void note_pass(const VmUuid& uuid, Moment now);
+    /// False: the hypervisor or the QEMU does not answer.
+    bool take_screenshot(const VmUuid& uuid, Moment now);
     /// The guard has died: its orders go on, and their outcomes are lost.
     void lose_client();
     /// Does everything that is due.
@@ -87,6 +119,12 @@ class Hypervisor {
     void unfence() { cut_.clear(); }
     const std::vector<std::string>& cut() const { return cut_; }
 
+    void slow_migrations(Duration by) { migration_delay_ = by; }
+    /// The cause lies outside the guest, so no restart ends it.
+    void fail_service(const VmUuid& uuid, Moment until) { service_fails_until_[uuid] = until; }
+    /// A verb of is_of_guests(). Pre: the VM executes here.
+    void befall_guest(const VmUuid& uuid, const Event& event, Moment now);
+
     /// So many MiB for guests. Until then every VM of a world fits.
     void set_memory(std::size_t mib) { memory_mib_ = static_cast<std::uint32_t>(mib); }
     bool has_bridge = true;
@@ -99,7 +137,14 @@ class Hypervisor {
     std::string copy_disk(const VmUuid& uuid, const std::string& path, Moment now);
 
     const std::map<VmUuid, Domain>& domains() const { return domains_; }
+    /// nullptr: the VM has no process here.
+    const Domain* active_domain(const VmUuid& uuid) const;
+    /// A QEMU that stands still counts, since it may go on at any moment.
     bool executes(const VmUuid& uuid) const;
+    bool is_migrating(const VmUuid& uuid) const;
+    /// Has its QEMU stood still for so long that the back end reports it?
+    bool is_qemu_silent(const VmUuid& uuid, Moment now) const;
+    bool service_fails(const VmUuid& uuid, Moment now) const;
     /// Its process is gone, and a write of it has yet to land.
     bool has_late_writes(const VmUuid& uuid) const { return late_writers_.contains(uuid); }
     bool has_late_writes() const { return !late_writers_.empty(); }
@@ -149,6 +194,8 @@ class Hypervisor {
     void note_harm(const Job& job, const Domain& domain);
     void run(Domain& domain, bool storage_fails = false) const;
     void note_storage_outage(Moment now);
+    void launch(Domain& domain, Moment now);
+    bool is_responsive(const Domain& domain, Moment now) const;
 
     Hook hook_;
     std::map<VmUuid, Domain> domains_;
@@ -160,6 +207,9 @@ class Hypervisor {
     std::vector<std::pair<vmguard::Tasks::Examination, Moment>> examinations_;  ///< with their ends
     std::vector<std::pair<std::uint64_t, wire::Preflight>> examined_;
     std::optional<std::uint32_t> memory_mib_;
+    std::map<VmUuid, Moment> service_fails_until_;
+    int last_pid_ = 0;
+    Duration migration_delay_{};
     Moment stalls_until_{};
     Moment fails_until_{};
     Period storage_outage_;

@@ -5,6 +5,7 @@
 #include "heartbeat/base/time.hpp"
 
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <string>
 #include <vector>
@@ -32,6 +33,7 @@ enum class Verb : std::uint8_t {
     storage_stall,   ///< its storage holds writes for a while, also those of a QEMU that ends
     storage_errors,  ///< its storage fails each read and write for a while
     uplink,          ///< whether the bridge of its guests leads out of the machine
+    migration_slow,  ///< each live migration from it takes so much longer
     invite,          ///< a machine is known as a member that may join
     join,            ///< a machine is made bare, invited where it is not, and begins to take part
     leave,           ///< a member asks for its own removal
@@ -52,6 +54,14 @@ enum class Verb : std::uint8_t {
     vm_move,               ///< ... to run on another node
     vm_move_restart,       ///< ... even if it has to restart for that
     vm_start_from_agreed,  ///< ... to run, from the disks that were agreed on last
+    vm_guard,              ///< a person changes the options of a guarded VM
+    guest_hang,            ///< the kernel of a guest freezes until the guest boots again
+    guest_panic,           ///< it panics, and its panic device reports that
+    guest_overload,        ///< it answers nobody for a while, and uses its disks
+    service_fail,          ///< its service refuses connections for a while, also after a restart
+    qemu_hang,             ///< its QEMU stands still for a while
+    backup,                ///< a backup freezes its file systems for a while
+    virsh_suspend,         ///< a person pauses it for a while
     virsh_start,           ///< a person starts a VM on a node, past Inquest
     snapshot,              ///< a running VM goes on in an overlay
     pivot,                 ///< a block job moves a disk of a running VM
@@ -116,6 +126,8 @@ struct Event {
     std::string word;  ///< of expect and never: what is said; of maintenance: on, off; of a fence:
                        ///< the device, empty: all; of pivot: shared, local
     std::optional<std::size_t> observer;  ///< of expect; nothing: everybody else
+    /// Of vm-guard: each value as a person types it, by the option's name without its dashes.
+    std::map<std::string, std::string> options{};
 
     friend bool operator==(const Event&, const Event&) = default;
 };
@@ -132,7 +144,15 @@ constexpr bool is_of_link(Verb verb) {
 
 constexpr bool is_of_vms(Verb verb) {
     return verb == Verb::vm_start || verb == Verb::vm_stop || verb == Verb::vm_move ||
-           verb == Verb::vm_move_restart || verb == Verb::vm_start_from_agreed;
+           verb == Verb::vm_move_restart || verb == Verb::vm_start_from_agreed ||
+           verb == Verb::vm_guard;
+}
+
+/// Does it befall a guest, wherever that runs?
+constexpr bool is_of_guests(Verb verb) {
+    return verb == Verb::guest_hang || verb == Verb::guest_panic || verb == Verb::guest_overload ||
+           verb == Verb::service_fail || verb == Verb::qemu_hang || verb == Verb::backup ||
+           verb == Verb::virsh_suspend;
 }
 
 /// Does a person do it with libvirt, without asking the cluster?

@@ -188,6 +188,7 @@ class World {
     void turn_guard(std::size_t host);
     Hypervisor* connect(std::size_t from, const std::string& address);
     RequestId ask_for_guard(std::size_t host, ClusterEntry::Body body);
+    void befall_guests(const Event& event);
     void use_virsh(const Event& event);
     std::string use_virsh(const Event& event, std::size_t vm, std::size_t host);
 

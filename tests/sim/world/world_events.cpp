@@ -53,6 +53,7 @@ void World::carry_out(const Event& event) {
     }
     for (Watcher* watcher : watchers_) watcher->happened(*this, event);
     if (is_errand(event.verb)) begin_errand(event);
+    if (is_of_guests(event.verb)) befall_guests(event);
     if (is_of_virsh(event.verb)) use_virsh(event);
     if (!is_of_clones(event.verb)) return;
     for (const std::size_t host : event.nodes) boot_clone(host, event.verb);
@@ -136,6 +137,9 @@ void World::apply_to(const Event& event, std::size_t place) {
             if (Guard* guard = host.guard())
                 guard->hypervisor().set_uplink(event.word == "on", now_);
             break;
+        case Verb::migration_slow:
+            if (Guard* guard = host.guard()) guard->hypervisor().slow_migrations(event.length);
+            break;
         case Verb::libvirt_hang:
             if (Guard* guard = host.guard()) guard->hypervisor().hang(now_ + event.length);
             break;
@@ -184,6 +188,14 @@ void World::apply_to(const Event& event, std::size_t place) {
         case Verb::vm_move:
         case Verb::vm_move_restart:
         case Verb::vm_start_from_agreed:
+        case Verb::vm_guard:
+        case Verb::guest_hang:
+        case Verb::guest_panic:
+        case Verb::guest_overload:
+        case Verb::service_fail:
+        case Verb::qemu_hang:
+        case Verb::backup:
+        case Verb::virsh_suspend:
         case Verb::virsh_start:
         case Verb::snapshot:
         case Verb::pivot:

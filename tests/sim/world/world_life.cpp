@@ -1,5 +1,6 @@
 // How members come and go: what people do with `inquest invite`, `join`, `remove` and the rest, and
 // what a node that was removed learns of it.
+#include "heartbeat/guests/vm_requests.hpp"
 #include "heartbeat/wire/bus/cluster_codec.hpp"
 #include "tests/sim/world/founding.hpp"
 #include "tests/sim/world/vms.hpp"
@@ -18,6 +19,25 @@ constexpr Duration errand_time = 60s;
 constexpr Duration look_every = 500ms;
 /// A member tells a removed one what it is once in so long, whoever beats to it.
 constexpr Duration strangers_every = 1s;
+
+/// The next entry of `inquest vm guard`. An option that the event does not name stays as it is.
+std::optional<ClusterEntry::Body> options_entry(const Event& event, const ClusterState& state,
+                                                std::string& why_not) {
+    wire::VmGuardChange change{
+        .vm = vm_name(event.vms.front()), .keeps_definition = true, .service = event.options};
+    if (const GuardedVm* vm = state.vms.vm(vm_uuid(event.vms.front()))) {
+        change.priority = vm->settings.priority;
+        change.restarts = vm->settings.restarts;
+    }
+    if (const auto priority = change.service.extract("priority"))
+        change.priority = static_cast<std::uint16_t>(std::stoi(priority.mapped()));
+    if (const auto restarts = change.service.extract("max-restarts"))
+        change.restarts.most = static_cast<std::uint8_t>(std::stoi(restarts.mapped()));
+    guests::VmAnswer answer = guests::entry_for(change, state, {}, nullptr);
+    if (answer) return std::move(answer->body);
+    why_not = answer.error().why;
+    return std::nullopt;
+}
 
 }  // namespace
 
@@ -123,6 +143,7 @@ std::optional<ClusterEntry::Body> World::body_of(const Errand& errand, std::size
     if (verb == Verb::vm_start || verb == Verb::vm_stop)
         return VmTargetSet{vm_uuid(errand.event.vms.front()),
                            verb == Verb::vm_start ? TargetRole::running : TargetRole::stopped};
+    if (verb == Verb::vm_guard) return options_entry(errand.event, state, why_not);
     if (verb == Verb::vm_start_from_agreed)
         return VmTargetSet{.uuid = vm_uuid(errand.event.vms.front()), .discard_drift = true};
     const std::string& name = setup_.cluster.members[errand.node()].name;
@@ -194,6 +215,10 @@ void World::answered(Errand& errand, const agreement::RequestStatus& handling) {
     if (handling.stage == Stage::expired) return;
     // Somebody else was invited meanwhile, or this one was: look again.
     if (handling.outcome == EntryRefusal::id_taken || handling.outcome == EntryRefusal::name_taken)
+        return errand.entry.reset();
+    // The options of a VM travel in parts, before the entry that sets them.
+    if (handling.outcome == EntryRefusal::no_definition ||
+        (errand.entry && std::holds_alternative<DefinitionPart>(errand.entry->body)))
         return errand.entry.reset();
     if (handling.outcome != EntryRefusal::none)
         fail(errand, std::string(word(handling.outcome)));

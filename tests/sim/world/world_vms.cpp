@@ -126,6 +126,30 @@ void World::go_on_stopping(std::size_t place) {
     put(Due::Kind::stopping, now_ + 200ms, place, host.boot_tag());
 }
 
+// ---- Guests -------------------------------------------------------------------------------------
+
+void World::befall_guests(const Event& event) {
+    for (const std::size_t vm : event.vms) {
+        const VmUuid uuid = vm_uuid(vm);
+        bool is_found = event.verb == Verb::service_fail;
+        for (std::size_t place = 0; place < hosts_.size(); ++place) {
+            Guard* guard = hosts_[place].guard();
+            if (guard == nullptr) continue;
+            if (event.verb == Verb::service_fail) {
+                guard->hypervisor().fail_service(uuid, now_ + event.length);
+            } else if (hosts_[place].executes(uuid, now_)) {
+                is_found = true;
+                guard->hypervisor().befall_guest(uuid, event, now_);
+                guard->look_soon(now_);
+                tell_of_hypervisor(place);
+                arm_guard(place);
+            }
+        }
+        if (is_found) continue;
+        for (Watcher* watcher : watchers_) watcher->failed(*this, event, "domain is not running");
+    }
+}
+
 // ---- virsh --------------------------------------------------------------------------------------
 
 void World::use_virsh(const Event& event) {

@@ -121,6 +121,9 @@ TEST_CASE("the judges book each second of downtime under its true cause") {
         {"fence bmc\n4s memory n1 n2 1024\n5s power-off n3\n", Downtime::no_node_fits},
         {"fence bmc\n4s disarm\n5s power-off n3\n", Downtime::disarmed},
         {"fence operator\n5s power-off n3\n", Downtime::persons_turn},
+        {"3s vm-guard vm1 --max-restarts 0\n5s guest-panic vm1\n", Downtime::persons_turn},
+        {"fence bmc\n3s vm-guard vm3 --after vm1\n4s vm-stop vm1\n5s power-off n3\n",
+         Downtime::start_order},
     };
     for (const Row& row : rows) {
         const std::string story = row.story;

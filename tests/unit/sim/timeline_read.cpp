@@ -226,4 +226,16 @@ TEST_SUITE("sim.timeline") {
 }
 
 }  // namespace
+TEST_CASE("timeline: vm-guard takes VMs, and then options with their values") {
+    const Event guard = event("1s vm-guard vm1 vm2 --prefer n1,n2 --priority 7");
+    CHECK(guard.vms == std::vector<std::size_t>{1, 2});
+    CHECK(guard.options == decltype(guard.options){{"prefer", "n1,n2"}, {"priority", "7"}});
+    for (const std::string line :
+         {"--after vm1 --priority 1", "vm1 vm2 vm3", "vm1 --after vm2 --health", "vm1 --afte vm2",
+          "vm1 --priority high", "vm1 --max-restarts 16", "vm1 --spread a --spread b"}) {
+        CAPTURE(line);
+        CHECK_FALSE(wrong("1s vm-guard " + line).empty());
+    }
+}
+
 }  // namespace inquest::sim::timeline_read_test

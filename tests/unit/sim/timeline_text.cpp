@@ -129,6 +129,14 @@ class Drawing {
                 event.vms = vms();
                 event.word = chance(2) ? "shared" : "local";
                 break;
+            case Shape::vms_length:
+                event.vms = vms();
+                event.length = length();
+                break;
+            case Shape::vms_options:
+                event.vms = vms();
+                event.options = {{"health", "agent"}, {"priority", chance(2) ? "0" : "65535"}};
+                break;
             case Shape::vms_node:
                 event.nodes = {random_.next() % cluster_.members.size()};
                 [[fallthrough]];

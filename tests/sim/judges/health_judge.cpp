@@ -1,0 +1,189 @@
+#include "tests/sim/judges/health_judge.hpp"
+
+#include "heartbeat/core/cluster/service_options.hpp"
+#include "tests/sim/world/guard.hpp"
+#include "tests/sim/world/vms.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+namespace inquest::sim {
+namespace {
+
+using namespace std::chrono_literals;
+
+/// From one result to the next: the pause, a connection and a question to the agent that time out.
+constexpr Duration check_round = 13s;
+/// The 5 s of the manual, and the way to the guard.
+constexpr Duration uplink_noticed_within = 8s;
+/// Beyond its timeout: the first failure, a second one to compare the activity, and the last one.
+constexpr Duration health_restart_takes = 5s + 4 * check_round;
+/// A guest may still obey its power button for this long, and is left alone meanwhile.
+constexpr Duration button_awaited = 2 * vmguard::shutdown_grace_default;
+
+}  // namespace
+
+// ---- What happens -------------------------------------------------------------------------------
+
+void HealthJudge::happened(const World&, const Event& event) {
+    has_clock_stepped_ = has_clock_stepped_ || event.verb == Verb::clock_step;
+    if (event.verb != Verb::guest_panic) return;
+    for (const std::size_t vm : event.vms) ++restarts_[vm_uuid(vm)].possible;
+}
+
+void HealthJudge::agreed(const World&, std::size_t, const agreement::Action& action) {
+    const auto* applied = std::get_if<agreement::Applied>(&action);
+    if (applied == nullptr || applied->index <= entry_seen_) return;
+    entry_seen_ = applied->index;
+    if (const auto* wanted = std::get_if<VmTargetSet>(&applied->entry.body))
+        restarts_[wanted->uuid].for_health = 0;
+    const auto* failed = std::get_if<VmFailed>(&applied->entry.body);
+    if (failed != nullptr && failed->what == VmFailure::What::start_failed)
+        ++restarts_[failed->uuid].possible;
+}
+
+void HealthJudge::harmed(const World&, std::size_t host, const Harm& harm) {
+    const auto watched = watched_.find({host, harm.vm});
+    if (watched != watched_.end() && watched->second.last_justified != Moment{})
+        ++restarts_[harm.vm].possible;
+}
+
+void HealthJudge::sampled(const World& world) {
+    for (const GuardedVm& vm : truth_.state().vms.list) {
+        if (vm.settings.options.empty()) continue;
+        for (std::size_t host = 0; host < world.size(); ++host) {
+            if (world.host(host).guard() == nullptr) continue;
+            if (const auto* domain = hypervisor_at(world, host).active_domain(vm.uuid))
+                watch(world, host, vm, *domain);
+        }
+    }
+}
+
+void HealthJudge::watch(const World& world, std::size_t host, const GuardedVm& vm,
+                        const Hypervisor::Domain& domain) {
+    const Moment now = world.now();
+    const ServiceOptions options = service_options(vm.settings);
+    Watched& watched = watched_[{host, vm.uuid}];
+    if (watched.pid != domain.seen.pid || watched.check != options.health)
+        watched = {.pid = domain.seen.pid,
+                   .check = options.health,
+                   .earlier_passes = domain.checks.passes,
+                   .restart_not_due = now};
+    if (options.health.empty()) return;
+    watched.earlier_passes = std::min(watched.earlier_passes, domain.checks.passes);
+    if (std::exchange(watched.last_pass, domain.checks.last_pass) != domain.checks.last_pass)
+        watched.failed_for = {};
+    const bool fails =
+        domain.guest.hung_since ||
+        (options.health != "agent" && hypervisor_at(world, host).service_fails(vm.uuid, now));
+    if (fails) {
+        watched.failed_for += sample_interval;
+        watched.last_failing = now;
+    }
+    const bool is_excused = follow_excuses(world, host, domain, watched);
+    watched.objection = objection(world, vm, domain, watched);
+    if (!truth_.is_disarmed(host)) watched.last_armed = now;
+    if (watched.objection.empty()) watched.last_justified = now;
+    if (!fails || is_excused || !must_count(world, host, vm, domain, watched))
+        watched.restart_not_due = now;
+    const Duration bound = options.health_timeout * 11 / 10 + health_restart_takes;
+    if (now - watched.restart_not_due > bound)
+        findings_.note({now, "health-restarts",
+                        fmt::format("{} has failed for {} s on {}, and is not restarted", vm.name,
+                                    bound / 1s, host_name(world, host))});
+}
+
+/// True if anything excuses a failed check now.
+bool HealthJudge::follow_excuses(const World& world, std::size_t host,
+                                 const Hypervisor::Domain& domain, Watched& watched) const {
+    const Moment now = world.now();
+    const Hypervisor& hypervisor = hypervisor_at(world, host);
+    const bool needs_uplink = watched.check != "agent";
+    const Excuse excuses[] = {
+        {"a migration", hypervisor.is_migrating(domain.seen.uuid), 0s},
+        {"a pause", !hypervisor.executes(domain.seen.uuid), 2s},
+        {"a lost uplink", needs_uplink && hypervisor.uplink_outage().has(now),
+         uplink_noticed_within},
+        {"trouble with its storage", hypervisor.storage_outage().has(now), 7s},
+        {"a backup", domain.guest.backup.has(now), check_round},
+        {"a silent QEMU", domain.qemu_hang.has(now), check_round}};
+    for (const Excuse& excuse : excuses) {
+        if (!excuse.is_true) {
+            watched.excused_since.erase(excuse.name);
+            continue;
+        }
+        Moment& since = watched.excused_since.try_emplace(excuse.name, now).first->second;
+        if (!world.host(host).is_up(now)) since = now;
+        if (now - since < excuse.noticed_within * 11 / 10) continue;
+        watched.last_excused = now;
+        watched.last_excuse = excuse.name;
+    }
+    return !watched.excused_since.empty();
+}
+
+// ---- Only when ----------------------------------------------------------------------------------
+
+/// A tenth of the timeout is for clocks that drift.
+std::string HealthJudge::objection(const World& world, const GuardedVm& vm,
+                                   const Hypervisor::Domain& domain, const Watched& watched) const {
+    const Moment now = world.now();
+    const Duration timeout = service_options(vm.settings).health_timeout * 9 / 10;
+    if (domain.checks.passes == 0) return "it has not passed its check in this boot";
+    if (now - domain.checks.last_pass < timeout) return "it has passed within its timeout";
+    if (watched.last_excused != Moment{} && now - watched.last_excused < timeout - 1s)
+        return watched.last_excuse + " excuses it";
+    if (now - watched.last_failing > check_round ||
+        watched.failed_for < timeout - uplink_noticed_within)
+        return "the guest itself has not failed for its timeout";
+    return "";
+}
+
+bool HealthJudge::has_panicked_too_often(const GuardedVm& vm) {
+    return has_given_up(vm) && last_counted_failure(vm)->what == VmFailure::What::crashed &&
+           restarts_[vm.uuid].possible > vm.settings.restarts.most;
+}
+
+bool HealthJudge::judge_restart(const World& world, std::size_t host, const Harm& harm) {
+    const auto found = watched_.find({host, harm.vm});
+    if (found == watched_.end() || found->second.check.empty() || harm.had_migrated ||
+        harm.action != vmguard::VmAction::destroy)
+        return false;
+    const Watched& watched = found->second;
+    const GuardedVm& vm = *truth_.state().vms.vm(harm.vm);
+    const CheckRecord& checks = hypervisor_at(world, host).domains().at(harm.vm).checks;
+    const bool is_justified =
+        watched.last_justified != Moment{} && watched.last_justified >= harm.ordered - 1s;
+    std::string why = is_justified ? "" : watched.objection;
+    if (truth_.state().armed == Armed::no && watched.last_armed < harm.ordered - 1s)
+        why = "the cluster is disarmed";
+    if (why.empty() && checks.passes > 0 && checks.last_screenshot <= checks.last_pass)
+        why = "nobody has asked for a screenshot";
+    // No run lasts the hour after which a restart is available again, unless a clock steps.
+    if (++restarts_[harm.vm].for_health > vm.settings.restarts.most && !has_clock_stepped_ &&
+        world.now() - dawn < vm.settings.restarts.window)
+        why = "it has no restart left";
+    if (!why.empty())
+        findings_.note({world.now(), "health-restarts",
+                        fmt::format("the guard of {} powers {} off, although {}",
+                                    host_name(world, host), vm.name, why)});
+    return true;
+}
+
+// ---- When ---------------------------------------------------------------------------------------
+
+/// It takes two passes, since the guard may rightly discard one that was under way.
+bool HealthJudge::must_count(const World& world, std::size_t host, const GuardedVm& vm,
+                             const Hypervisor::Domain& domain, const Watched& watched) {
+    const ClusterState& state = truth_.state();
+    const bool is_at_work = !domain.guest.hung_since && domain.guest.overload.has(world.now());
+    const bool may_shut_down =
+        domain.button_pressed && world.now() - *domain.button_pressed < button_awaited;
+    return domain.checks.passes >= watched.earlier_passes + 2 && !is_at_work && !may_shut_down &&
+           state.armed == Armed::yes && owner_of(world, state, vm) == host &&
+           vm.target_role == TargetRole::running && vm.destination == no_member_id &&
+           restarts_[vm.uuid].possible < vm.settings.restarts.most &&
+           steady_.steady_for(world, host) > 5s;
+}
+
+}  // namespace inquest::sim

@@ -1,0 +1,100 @@
+// The guests inside a hypervisor's domains: their faults, and their answers to health checks.
+#include "tests/sim/world/hypervisor.hpp"
+
+#include <algorithm>
+
+namespace inquest::sim {
+namespace {
+
+/// From a start until the guest's agent and its service answer.
+constexpr Duration guest_boot_time = std::chrono::seconds(4);
+
+void prolong(Period& period, Moment now, Duration length) {
+    period = {period.has(now) ? period.begin : now, std::max(period.end, now + length)};
+}
+
+}  // namespace
+
+void Hypervisor::befall_guest(const VmUuid& uuid, const Event& event, Moment now) {
+    using Listed = vmguard::ListedVm;
+    Domain& domain = domains_.at(uuid);
+    GuestSystem& guest = domain.guest;
+    if (event.verb == Verb::guest_hang) guest.hung_since = guest.hung_since.value_or(now);
+    if (event.verb == Verb::guest_overload) prolong(guest.overload, now, event.length);
+    if (event.verb == Verb::backup) prolong(guest.backup, now, event.length);
+    if (event.verb == Verb::qemu_hang) prolong(domain.qemu_hang, now, event.length);
+    if (event.verb == Verb::virsh_suspend) {
+        domain.seen.run_state = Listed::RunState::paused;
+        guest.resumes_at = now + event.length;
+    }
+    // libvirt keeps the domain, as with <on_crash>preserve</on_crash>.
+    if (event.verb == Verb::guest_panic) {
+        domain.seen.run_state = Listed::RunState::crashed;
+        domain.seen.fault = Listed::Fault::panic;
+    }
+}
+
+const Hypervisor::Domain* Hypervisor::active_domain(const VmUuid& uuid) const {
+    const auto found = domains_.find(uuid);
+    return found != domains_.end() && is_active(found->second.seen.run_state) ? &found->second
+                                                                              : nullptr;
+}
+
+bool Hypervisor::is_qemu_silent(const VmUuid& uuid, Moment now) const {
+    if (!executes(uuid)) return false;
+    const Period& hang = domains_.at(uuid).qemu_hang;
+    return hang.has(now) && now - hang.begin >= vmguard::qemu_silence_timeout;
+}
+
+bool Hypervisor::service_fails(const VmUuid& uuid, Moment now) const {
+    const auto found = service_fails_until_.find(uuid);
+    return found != service_fails_until_.end() && now < found->second;
+}
+
+/// A guest whose storage stalls blocks on its next disk request.
+bool Hypervisor::is_responsive(const Domain& domain, Moment now) const {
+    return executes(domain.seen.uuid) && !domain.qemu_hang.has(now) && !domain.guest.hung_since &&
+           !domain.guest.overload.has(now) && now >= stalls_until_;
+}
+
+/// The service needs its uplink, and file systems that are not frozen.
+ServiceAnswer Hypervisor::ask_service(const VmUuid& uuid, Moment now) const {
+    const Domain* domain = active_domain(uuid);
+    if (domain == nullptr || !is_responsive(*domain, now)) return ServiceAnswer::none;
+    const bool refuses = now < domain->guest.booted + guest_boot_time || service_fails(uuid, now) ||
+                         domain->guest.backup.has(now) || uplink_outage_.has(now);
+    return refuses ? ServiceAnswer::refuses : ServiceAnswer::accepts;
+}
+
+vmguard::GuestState Hypervisor::inspect(const VmUuid& uuid, Moment now) const {
+    using Agent = vmguard::GuestState::Agent;
+    const Domain* domain = active_domain(uuid);
+    if (domain == nullptr) return {.error = Error{"domain is not running"}};
+    const GuestSystem& guest = domain->guest;
+    const bool answers = is_responsive(*domain, now) && now >= guest.booted + guest_boot_time;
+    if (domain->qemu_hang.has(now) || is_migrating(uuid) || (guest.backup.has(now) && !answers))
+        return {.is_busy = true};
+    // The counters rise while the guest works, so the last moment of its work stands for them.
+    Moment worked = guest.hung_since.value_or(now);
+    if (storage_outage_.has(now)) worked = std::min(worked, storage_outage_.begin);
+    if (guest.is_paused_by_hand()) worked = guest.booted;
+    return {.agent = !answers                ? Agent::silent
+                     : guest.backup.has(now) ? Agent::frozen
+                                             : Agent::answers,
+            .activity = static_cast<std::uint64_t>(worked.time_since_epoch().count())};
+}
+
+void Hypervisor::note_pass(const VmUuid& uuid, Moment now) {
+    CheckRecord& checks = domains_.at(uuid).checks;
+    ++checks.passes;
+    checks.last_pass = now;
+}
+
+bool Hypervisor::take_screenshot(const VmUuid& uuid, Moment now) {
+    if (active_domain(uuid) == nullptr) return false;
+    Domain& domain = domains_.at(uuid);
+    domain.checks.last_screenshot = now;
+    return !hangs(now) && !domain.qemu_hang.has(now);
+}
+
+}  // namespace inquest::sim
