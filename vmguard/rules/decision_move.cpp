@@ -59,6 +59,10 @@ std::string progress_text(const std::string& lead, const MigrationProgress& prog
 /// At the switchover the hypervisor pauses the VM, sends the last pages and ends the process. A
 /// switchover that hangs is an outage, and must not show as `running`.
 void show_switchover(Decision& decision, const LocalVm& vm, const phase::Migrating& migrating) {
+    // No switchover has stopped such a guest, and its migration may go on for minutes.
+    if (vm.actual &&
+        (vm.actual->run_state == RunState::io_error || vm.actual->run_state == RunState::crashed))
+        return;
     decision.state = State::running;
     if (!vm.is_active() || (vm.actual->run_state != RunState::paused && !vm.actual->is_halted))
         return;
