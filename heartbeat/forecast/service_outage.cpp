@@ -70,8 +70,9 @@ std::optional<Outage> after_hung_guest(const NodeModel& model) {
         const ServiceOptions options = service_options(vm.settings);
         const Duration length = options.health_timeout + failed_check_noticed_within + start_time;
         if (options.health.empty() || (longest && longest->length >= length)) continue;
-        longest = {length, fmt::format("{} restarts after {} of failed health checks", vm.name,
-                                       text(options.health_timeout))};
+        longest = {length, fmt::format("{} restarts after {} of failed health checks; a guest that "
+                                       "answers nothing takes up to 50s longer",
+                                       vm.name, text(options.health_timeout))};
     }
     if (longest && model.state.armed == Armed::no) return Outage{{}, "the cluster is not armed"};
     return longest;

@@ -33,6 +33,8 @@ bool SteadyHosts::is_steady(const World& world, std::size_t host) const {
     const bool needs_unfencing =
         !truth_.is_unfenced(host) &&
         std::ranges::count(state.devices, FenceProof::storage, &FenceDevice::proves) > 0;
+    // A node that has booted in a disarmed cluster opens its watchdog only after `arm`.
+    if (member != nullptr && state.armed == Armed::yes && !member->self_fencing) return false;
     return member != nullptr && !member->condemnation && !member->pending_fence &&
            member->incarnation == machine.life().incarnation &&
            truth_.lease_lapsed(host) < world.now() && machine.shutdown() == Host::Shutdown::none &&

@@ -326,8 +326,7 @@ TEST_SUITE("forecast") {
         CHECK(after(ServiceFault::uplink_lost).starts_with("7: its VMs then migrate live"));
         CHECK(
             after(ServiceFault::uplink_lost).ends_with("db and web (`--on-network-loss report`)"));
-        CHECK(after(ServiceFault::guest_hangs) ==
-              "128: web restarts after 2m of failed health checks");
+        CHECK(after(ServiceFault::guest_hangs).starts_with("128: web restarts after 2m of failed"));
         inputs.vms.push_back({.vm = state.vms.list[1].uuid, .has_room = false});
         CHECK(after(ServiceFault::uplink_lost) == "never: no other node can take mail");
         state.armed = Armed::no;
