@@ -283,7 +283,8 @@ install(PROGRAMS packaging/proxmox/inquest-notify-proxmox DESTINATION ${CMAKE_IN
 install(DIRECTORY packaging/proxmox/templates/ DESTINATION /usr/share/pve-manager/templates/default)
 install(FILES packaging/systemd/inquestd.service packaging/systemd/inquest-fenced.service
               packaging/systemd/inquest-guardd.service packaging/systemd/inquest-webd.service
-              packaging/systemd/inquest-netconsole.service packaging/systemd/inquest-evacuate.service
+              packaging/systemd/inquest-netconsole.service
+              packaging/systemd/inquest-evacuate.service
         DESTINATION lib/systemd/system)
 install(FILES packaging/systemd/system.conf.d/inquest.conf DESTINATION lib/systemd/system.conf.d)
 install(FILES packaging/needrestart/inquest.conf DESTINATION /etc/needrestart/conf.d)
