@@ -93,6 +93,28 @@ def interrupt_import(lab: Lab) -> None:
     await_words(lab, "n2", "inquest doctor", "nobody restarts 101")
 
 
+def expect_lock_to_hold_up_no_other_vm(lab: Lab) -> None:
+    """The guard cannot take its hook script from the locked vm:101."""
+    lab.must("n1", "qm", "set", "101", "--lock", "snapshot")
+    lab.must("n1", "inquest", "vm", "unguard", "101")
+    command = "inquest import proxmox 101 103 --undo --for-real"
+    power.launch(lab.record(), "n1", command, "/tmp/undo")
+    await_words(lab, "n2", "cat /etc/pve/ha/resources.cfg", "vm: 103 state started")
+    expect(by_resource(plan(lab, "--undo"), "managed_by")["vm:101"] == "nobody", "vm:101 waits")
+    lab.must("n1", "qm", "unlock", "101")
+    await_words(lab, "n1", "cat /tmp/undo", "given back")
+    expect("blocked" not in (text := said(lab, "n1", "cat /tmp/undo")), text)
+
+
+def expect_crashed_guest_to_start(lab: Lab) -> None:
+    eventually(lambda: by_resource(plan(lab), "action")["vm:101"] == "guard", "it is at rest again")
+    begin_import(lab)
+    lab.must("n1", "qm", "stop", "101")
+    hypervisor.send(lab.record(), "n1", "pve-ha-lrm", signal.SIGCONT)
+    await_words(lab, "n1", "cat /tmp/import", "starting 101", "inquest guarded")
+    await_boot(lab, "vm1", 3)
+
+
 def follow(lab: Lab, section: str, *codes: int) -> None:
     for command, code in zip(manual.commands(f"{PAGE}#{section}"), codes, strict=True):
         done = lab.run(command.node, *command.text.split(), timeout=240)
@@ -130,6 +152,7 @@ def test_from_ha_manager_and_back(lab: Lab) -> None:
 
     await_words(lab, "n2", "cat /etc/pve/qemu-server/102.conf", "onboot: 0")
     lab.must("n1", "inquest", "vm", "start", "103")
+    expect_lock_to_hold_up_no_other_vm(lab)
     follow(lab, "go-back", 0, 0)
     expect(not ask(lab, "n1", "vm", "list")["vms"], "nothing is guarded")
     files = proxmox.store(lab.name)
@@ -141,4 +164,5 @@ def test_from_ha_manager_and_back(lab: Lab) -> None:
         expect(await_boot(lab, guest, 1) and ticks(lab, guest), f"{guest} has never stopped")
     lab.must("n1", "qm", "stop", "101")
     await_boot(lab, "vm1", 2)
+    expect_crashed_guest_to_start(lab)
     expect_no_twins(lab)

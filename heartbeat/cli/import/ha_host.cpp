@@ -54,15 +54,17 @@ std::string process_of(const std::string& pid_file, const std::string& sign) {
 
 std::string lrm_process() { return process_of("/run/pve-ha-lrm.pid", "pve-ha-lrm"); }
 
-bool has_children(const std::string& pid) {
+std::optional<std::set<std::string>> children_of(const std::string& pid) {
+    std::set<std::string> children;
     std::error_code error;
     for (fs::directory_iterator at("/proc", error), end; !error && at != end; at.increment(error)) {
         if (!whole_number(at->path().filename().string())) continue;
         const std::string fields = files::read_start(at->path() / "stat").value_or("");
         const Words after_name = split_list(fields.substr(fields.rfind(')') + 1));
-        if (after_name.size() > 1 && after_name[1] == pid) return true;
+        if (after_name.size() > 1 && after_name[1] == pid) children.insert(at->path().filename());
     }
-    return static_cast<bool>(error);
+    if (error) return std::nullopt;
+    return children;
 }
 
 }  // namespace
@@ -113,7 +115,7 @@ ReleaseSample sample_release(const HaCluster& ha, const Words& resources) {
         parse_lrm_status(PveReader().text("/etc/pve/nodes/" + ha.survey.self + "/lrm_status"));
     const std::string pid = lrm_process();
     sample.lrm_runs = !pid.empty();
-    sample.has_workers = sample.lrm_runs && has_children(pid);
+    if (sample.lrm_runs) sample.workers = children_of(pid);
     return sample;
 }
 
@@ -143,13 +145,16 @@ Done remove_record(const std::string& id) {
     return tl::unexpected(records_folder + id + ": " + error.message());
 }
 
-bool refuses_start(const std::string& node, const std::string& id) {
-    const auto file = files::read_start(proxmox::vm_file(node, id), pve_bytes_max);
+bool refuses_start(const HaCluster& ha, const std::string& id) {
     std::error_code error;
-    return !file ||
-           proxmox::chained_script(
-               proxmox::value_of(proxmox::parse_vm_file(*file), "hookscript")) ||
-           fs::exists("/etc/systemd/system/" + id + ".scope.d/inquest.conf", error);
+    if (fs::exists("/etc/systemd/system/" + id + ".scope.d/inquest.conf", error)) return true;
+    PveReader reader;
+    // The file may have moved to another node since `ha` was read.
+    for (const auto& [node, keys] : ha.survey.nodes) {
+        const proxmox::Keys file = proxmox::parse_vm_file(reader.text(proxmox::vm_file(node, id)));
+        if (proxmox::chained_script(proxmox::value_of(file, "hookscript"))) return true;
+    }
+    return !reader.result();
 }
 
 /// The options are those of PVE::SSHInfo. Since Proxmox VE 8.2 each node has its own list of keys.

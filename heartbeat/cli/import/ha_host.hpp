@@ -26,7 +26,7 @@ Done write_record(const std::string& id, const Record& record);
 Done remove_record(const std::string& id);
 
 /// Would this node still refuse a start by ha-manager?
-bool refuses_start(const std::string& node, const std::string& id);
+bool refuses_start(const HaCluster& ha, const std::string& id);
 
 /// The words that run a command on another node, as Proxmox's own tools do.
 Words ssh_command(const std::string& node);

@@ -17,6 +17,9 @@ namespace {
 using Items = std::vector<Item*>;
 using Step = Record::Step;
 
+/// Time for the cluster to commit a start. It then starts the VM without this command.
+constexpr const char* start_awaited = "15s";
+
 void block(Item& item, std::string why) {
     item.action = Action::blocked;
     item.why = std::move(why);
@@ -43,13 +46,14 @@ class Switch {
  public:
     Switch(const Command& command, Situation& now) : command_(command), ha_(now.ha) {}
 
+    /// All VMs are guarded before any is started, since a start may take long.
     void take_over(const Items& items) {
-        Items released;
+        Items released, guarded;
         for (Item* item : items) {
             if (item->action == Action::give_back)
                 abandon(*item, item->why);
             else if (item->manager == Manager::inquest)
-                complete(*item);
+                guarded.push_back(item);
             else if (const Done asked = ask_release(*item); asked)
                 released.push_back(item);
             else
@@ -57,10 +61,14 @@ class Switch {
         }
         const Done awaited = await_release(released);
         for (Item* item : released) {
-            if (awaited)
-                guard(*item);
-            else
+            if (!awaited)
                 abandon(*item, awaited.error());
+            else if (guard(*item))
+                guarded.push_back(item);
+        }
+        for (Item* item : guarded) {
+            finish(*item, Manager::inquest);
+            if (const Done done = complete(*item); !done) block(*item, done.error());
         }
     }
 
@@ -73,19 +81,7 @@ class Switch {
             else
                 block(*item, done.error());
         }
-        Items returned;
-        Waiting waiting(command_.life.timeout);
-        for (Item* item : unguarded) {
-            Done done = await_refusals(*item, waiting);
-            if (done) done = hand_over(*item);
-            if (!done) {
-                block(*item, done.error());
-                continue;
-            }
-            returned.push_back(item);
-            waiting.renew();
-        }
-        await_crm(returned);
+        await_crm(hand_over_when_startable(std::move(unguarded)));
     }
 
  private:
@@ -93,7 +89,9 @@ class Switch {
         return as_done(run_program(words, command_.life.timeout));
     }
 
-    Done save(const std::string& id, const Record& record) {
+    /// Renews the identity too: once the guard's keys are gone, an edited uuid means another VM.
+    Done save(const std::string& id, Record record) {
+        record.identity = identity_of(ha_.survey.guest(id).settings);
         const Done written = write_record(id, record);
         if (written) ha_.records[id] = record;
         return written;
@@ -111,8 +109,7 @@ class Switch {
             return tl::unexpected<std::string>("its resource was changed meanwhile");
         if (const std::string why = service_obstacle(ha_, item); !why.empty())
             return tl::unexpected(why);
-        const Record record{Step::importing, ha_.requested_state(item.vm),
-                            proxmox::is_on(ha_.survey.guest(item.vm).settings, "onboot")};
+        const Record record{Step::importing, ha_.requested_state(item.vm)};
         if (const Done saved = save(item.vm, record); !saved) return saved;
         item.manager = Manager::nobody;
         return run({"ha-manager", "set", item.resource, "--state", "ignored"});
@@ -120,7 +117,7 @@ class Switch {
 
     /// Takes the items out whose resources somebody has set to another state meanwhile.
     Done await_release(Items& items) {
-        ReleaseWatch watch;
+        ReleaseWatch watch(items.size());
         for (Waiting waiting(command_.life.timeout);;) {
             const Done read = refresh_resources(ha_);
             std::erase_if(items, [&](Item* item) {
@@ -138,26 +135,42 @@ class Switch {
         }
     }
 
-    void guard(Item& item) {
+    bool guard(Item& item) {
         const auto guarded = run_vm_command(command_, "guard", item.vm, item.options);
-        if (guarded) return complete(item);
-        if (!guarded.error().may_take_effect) return abandon(item, guarded.error().why);
-        block(item, guarded.error().why);
+        if (guarded) return true;
+        if (guarded.error().may_take_effect)
+            block(item, guarded.error().why);
+        else
+            abandon(item, guarded.error().why);
+        return false;
     }
 
     /// The steps after the VM is guarded, but for its `--after`.
-    void complete(Item& item) {
-        finish(item, Manager::inquest);
+    Done complete(Item& item) {
         Record record = *ha_.record(item.vm);
-        if (record.step != Step::importing) return;
-        // A guest that has ended while nobody managed it is guarded as stopped.
-        if (record.state == "started" && !qemu_runs(item.vm)) {
-            say("starting " + item.vm + ", which has stopped during the switch\n");
-            if (const auto started = run_vm_command(command_, "start", item.vm); !started)
-                return block(item, started.error().why);
+        if (record.step != Step::importing) return {};
+        const InquestCluster inquest = read_inquest(command_);
+        if (!inquest.view.is_known) return tl::unexpected(inquest.obstacles.front());
+        const InquestView::Vm* guarded = inquest.view.vm(item.vm);
+        if (guarded == nullptr) return tl::unexpected<std::string>("it was unguarded meanwhile");
+        if (needs_start(record, *guarded)) {
+            if (const Done started = start(item); !started) return started;
         }
         record.step = item.order.after.empty() ? Step::imported : Step::ordering;
-        if (const Done saved = save(item.vm, record); !saved) block(item, saved.error());
+        return save(item.vm, record);
+    }
+
+    Done start(Item& item) const {
+        say("starting " + item.vm + ", which has stopped during the switch\n");
+        Command briefly = command_;
+        briefly.life.timeout = start_awaited;
+        const auto started = run_vm_command(briefly, "start", item.vm);
+        if (started) return {};
+        const InquestView inquest = read_inquest(command_).view;
+        if (inquest.vm(item.vm) == nullptr || !inquest.vm(item.vm)->is_wanted)
+            return as_done(started);
+        item.notes.push_back("it does not run yet; see `inquest explain " + item.vm + "`");
+        return {};
     }
 
     /// Leaves a VM that was not guarded with ha-manager.
@@ -181,13 +194,31 @@ class Switch {
         return as_done(done);
     }
 
-    static Done await_refusals(const Item& item, Waiting& waiting) {
-        while (refuses_start(item.node, item.vm)) {
-            if (!waiting.goes_on("inquest-guardd to allow starts of " + item.vm + " again"))
-                return tl::unexpected<std::string>(
-                    "the guard still refuses its starts; see `journalctl -u inquest-guardd`");
+    /// Asks for the VMs in turn, so that a locked one holds up no other. Returns those handed over.
+    Items hand_over_when_startable(Items pending) {
+        Items returned;
+        for (Waiting waiting(command_.life.timeout);;) {
+            Items refused;
+            for (Item* item : pending) {
+                if (refuses_start(ha_, item->vm)) {
+                    refused.push_back(item);
+                } else if (const Done done = hand_over(*item); done) {
+                    returned.push_back(item);
+                    waiting.renew();
+                } else {
+                    block(*item, done.error());
+                }
+            }
+            pending = std::move(refused);
+            if (pending.empty() || !waiting.goes_on("inquest-guardd to allow starts of " +
+                                                    listing(resources_of(pending)) + " again"))
+                break;
         }
-        return {};
+        for (Item* item : pending)
+            block(*item,
+                  "the guard still refuses its starts; wait for any task that locks it, or see "
+                  "`journalctl -u inquest-guardd`");
+        return returned;
     }
 
     /// The only way by which ha-manager gets a VM. It asks both managers again first.
@@ -205,9 +236,6 @@ class Switch {
                      "--state", state_for_return(record, nullptr, qemu_runs(item.vm))});
             if (!set) return set;
             item.manager = Manager::other;
-        }
-        if (record.onboot && !proxmox::is_on(now->survey.guest(item.vm).settings, "onboot")) {
-            if (const Done set = run({"qm", "set", item.vm, "--onboot", "1"}); !set) return set;
         }
         return remove_record(item.vm);
     }
@@ -248,7 +276,7 @@ void set_start_orders(const Command& command, Plan& results) {
         if (!known.after.empty())
             done = as_done(run_vm_command(command, "guard", item->vm, options_of(known)));
         if (done && known.after == item->order.after)
-            done = write_record(item->vm, {Step::imported, found->state, found->onboot});
+            done = write_record(item->vm, {Step::imported, found->state, found->identity});
         if (done) continue;
         result.is_selected = true;
         block(result, "its --after is not set: " + done.error());

@@ -31,14 +31,15 @@ Words strings_of(const Json& object, const char* name) {
     return all;
 }
 
-/// To give a VM up, a node needs only its guard.
+/// To give a VM up, a node needs only its guard and a lease, which a condemned node lacks.
 std::string room_obstacle(const Json& room, bool is_undo) {
     if (!flag_of(room, "ready")) {
         const std::string trouble = text_of(room, "trouble");
         return trouble.empty() ? "its guard does not report" : trouble;
     }
-    if (is_undo) return "";
-    return flag_of(room, "enforces") ? text_of(room, "obstacle") : "it has no watchdog open";
+    std::string obstacle = text_of(room, "obstacle");
+    if (is_undo) return is_maintenance(obstacle) ? "" : obstacle;
+    return flag_of(room, "enforces") ? obstacle : "it has no watchdog open";
 }
 
 Or<Json> current_vms(const Command& command) {

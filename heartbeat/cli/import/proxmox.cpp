@@ -57,18 +57,19 @@ void run_on(const Command& command, const std::string& node, Purpose purpose, Pl
     remote.insert(remote.end(), typed.begin(), typed.end());
     remote.insert(remote.end(), {"--json", "--timeout", command.life.timeout});
     if (purpose == Purpose::switch_over) remote.emplace_back("--for-real");
-    const auto is_there = [&](const Item& item) { return item.has_work() && item.node == node; };
+    const std::size_t without_names = remote.size();
     for (const Item& item : plan.items) {
-        if (is_there(item)) remote.push_back(item.vm);
+        if (item.has_work() && item.node == node) remote.push_back(item.vm);
     }
+    // An earlier node may have blocked them all, and no name would mean every VM.
+    if (remote.size() == without_names) return;
     Words ssh = ssh_command(node);
     for (const std::string& one : remote) ssh.push_back(shell_word(one));
     const Json report = parse_reply(last_line_of(ssh)).value_or(Json());
-    for (Item& item : plan.items) {
-        if (!is_there(item) || update_from_json(report, item)) continue;
-        item.action = Action::blocked;
-        item.why = node + " gave no result over ssh; run `inquest " + join(typed, " ") + "` there";
-        if (purpose == Purpose::switch_over) item.manager = Manager::unknown;
+    for (Item* item : merge_report(report, node, plan)) {
+        item->action = Action::blocked;
+        item->why = node + " gave no result over ssh; run `inquest " + join(typed, " ") + "` there";
+        if (purpose == Purpose::switch_over) item->manager = Manager::unknown;
     }
 }
 
@@ -195,16 +196,9 @@ wire::Exit run_proxmox(const Command& command) {
 void add_unfinished_check(const Command& command, Json& checks) {
     if (!proxmox::is_installed()) return;
     const auto ha = read_ha_cluster();
-    if (!ha) return;
-    Words ids;
-    for (const auto& [id, record] : ha->records) {
-        if (record && record->is_unfinished() && !ha->manages(id) &&
-            !ha->survey.guest(id).node.empty())
-            ids.push_back(id);
-    }
-    if (ids.empty()) return;
-    const InquestView inquest = read_inquest(command).view;
-    std::erase_if(ids, [&](const std::string& id) { return inquest.vm(id) != nullptr; });
+    // Without an unfinished record, inquestd need not be asked.
+    if (!ha || unfinished_switches(*ha, {}).empty()) return;
+    const Words ids = unfinished_switches(*ha, read_inquest(command).view);
     if (!ids.empty())
         checks.push_back(doctor_check(
             "import", "warning", "a switch is not finished, so nobody restarts " + listing(ids),

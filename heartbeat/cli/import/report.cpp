@@ -92,6 +92,27 @@ std::string closing_text(const Report& report) {
     return join(sentences, " ");
 }
 
+/// False if the report does not have the item.
+bool update_from_json(const Json& report, Item& item) {
+    for (const Json& found : list_of(report, "resources")) {
+        if (text_of(found, "resource") != item.resource) continue;
+        item.manager = from_word<Manager>(text_of(found, "managed_by")).value_or(Manager::unknown);
+        item.action = from_word<Action>(text_of(found, "action")).value_or(Action::blocked);
+        item.why = text_of(found, "why");
+        for (const Json& note : list_of(found, "notes")) {
+            if (note.is_string() && std::ranges::count(item.notes, note.get<std::string>()) == 0)
+                item.notes.push_back(note.get<std::string>());
+        }
+        const Json& obstacles = list_of(report, "obstacles");
+        if (!obstacles.empty() && obstacles.front().is_string() && item.has_work()) {
+            item.action = Action::blocked;
+            item.why = "on " + item.node + ", " + obstacles.front().get<std::string>();
+        }
+        return true;
+    }
+    return false;
+}
+
 }  // namespace
 
 std::string report_text(const Screen& screen, const Report& report) {
@@ -132,24 +153,17 @@ wire::Exit report_exit(const Report& report) {
     return report.is_for_real ? wire::Exit::failed : wire::Exit::degraded;
 }
 
-bool update_from_json(const Json& report, Item& item) {
-    for (const Json& found : list_of(report, "resources")) {
-        if (text_of(found, "resource") != item.resource) continue;
-        item.manager = from_word<Manager>(text_of(found, "managed_by")).value_or(Manager::unknown);
-        item.action = from_word<Action>(text_of(found, "action")).value_or(Action::blocked);
-        item.why = text_of(found, "why");
-        for (const Json& note : list_of(found, "notes")) {
-            if (note.is_string() && std::ranges::count(item.notes, note.get<std::string>()) == 0)
-                item.notes.push_back(note.get<std::string>());
-        }
-        const Json& obstacles = list_of(report, "obstacles");
-        if (!obstacles.empty() && obstacles.front().is_string() && item.has_work()) {
-            item.action = Action::blocked;
-            item.why = "on " + item.node + ", " + obstacles.front().get<std::string>();
-        }
-        return true;
+std::vector<Item*> merge_report(const Json& report, const std::string& node, Plan& plan) {
+    std::vector<Item*> missing;
+    for (Item& item : plan.items) {
+        const bool is_expected = item.has_work() && item.node == node;
+        // A node also reports another node's VM whose --after it has failed to set.
+        if (update_from_json(report, item))
+            item.is_selected = true;
+        else if (is_expected)
+            missing.push_back(&item);
     }
-    return false;
+    return missing;
 }
 
 }  // namespace inquest::cli::importing

@@ -7,6 +7,7 @@
 #include "heartbeat/wire/local/control.hpp"
 
 #include <string>
+#include <vector>
 
 namespace inquest::cli::importing {
 
@@ -22,7 +23,7 @@ std::string report_text(const Screen& screen, const Report& report);
 Json report_json(const Report& report);
 wire::Exit report_exit(const Report& report);
 
-/// Takes what another node's report says of the item. False if it does not have the item.
-bool update_from_json(const Json& report, Item& item);
+/// Takes the results from the report of `node`. Returns its items with work that the report lacks.
+std::vector<Item*> merge_report(const Json& report, const std::string& node, Plan& plan);
 
 }  // namespace inquest::cli::importing

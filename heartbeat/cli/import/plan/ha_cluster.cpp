@@ -1,5 +1,7 @@
 #include "heartbeat/cli/import/plan/ha_cluster.hpp"
 
+#include "vmguard/proxmox/config/protection.hpp"
+
 #include <algorithm>
 
 namespace inquest::cli::importing {
@@ -11,7 +13,18 @@ const Section* HaCluster::resource(const std::string& id) const {
 
 const Record* HaCluster::record(const std::string& id) const {
     const auto found = records.find(id);
-    return found == records.end() || !found->second ? nullptr : &*found->second;
+    return found == records.end() || !found->second || is_replaced(id) ? nullptr : &*found->second;
+}
+
+bool HaCluster::has_damaged_record(const std::string& id) const {
+    return records.contains(id) && !records.at(id);
+}
+
+bool HaCluster::is_replaced(const std::string& id) const {
+    const auto found = records.find(id);
+    const proxmox::Guest& guest = survey.guest(id);
+    if (found == records.end() || !found->second || guest.node.empty()) return false;
+    return guest.is_container || proxmox::is_other_vm(found->second->identity, guest.settings);
 }
 
 std::string HaCluster::requested_state(const std::string& id) const {

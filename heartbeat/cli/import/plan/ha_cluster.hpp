@@ -24,7 +24,11 @@ struct HaCluster {
 
     /// nullptr where there is none.
     const Section* resource(const std::string& id) const;
+    /// nullptr where there is none, or it is damaged, or it belongs to an earlier VM.
     const Record* record(const std::string& id) const;
+    bool has_damaged_record(const std::string& id) const;
+    /// Has a new guest taken the ID of the VM in the record?
+    bool is_replaced(const std::string& id) const;
     /// The state that its resource asks for; empty: it has no resource.
     std::string requested_state(const std::string& id) const;
     bool manages(const std::string& id) const;

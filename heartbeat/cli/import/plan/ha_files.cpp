@@ -277,10 +277,19 @@ std::optional<LrmStatus> parse_lrm_status(const std::string& text) {
     return LrmStatus{timestamp_of(*parsed), *mode};
 }
 
+proxmox::Keys identity_of(const proxmox::Keys& settings) {
+    proxmox::Keys identity;
+    for (const char* key : {"meta", "smbios1"}) {
+        if (settings.contains(key)) identity[key] = settings.at(key);
+    }
+    return identity;
+}
+
 std::string to_text(const Record& record) {
-    return fmt::format(
-        "# For `inquest import proxmox --undo`.\nstep: {}\nstate: {}\nonboot: {:d}\n",
-        word(record.step), record.state, record.onboot);
+    std::string text = fmt::format("# For `inquest import proxmox --undo`.\nstep: {}\nstate: {}\n",
+                                   word(record.step), record.state);
+    for (const auto& [key, value] : record.identity) text += fmt::format("{}: {}\n", key, value);
+    return text;
 }
 
 std::optional<Record> parse_record(const std::string& text) {
@@ -289,7 +298,7 @@ std::optional<Record> parse_record(const std::string& text) {
     const auto step = from_word<Record::Step>(proxmox::value_of(keys, "step"));
     const std::string state = proxmox::value_of(keys, "state");
     if (!step || !is_among(state, "started stopped disabled")) return std::nullopt;
-    return Record{*step, state, proxmox::is_on(keys, "onboot")};
+    return Record{*step, state, identity_of(keys)};
 }
 
 }  // namespace inquest::cli::importing

@@ -53,8 +53,9 @@ bool fails_back(const HaCluster& ha, const Section& resource) {
 
 using Tiers = std::map<std::uint64_t, Words, std::greater<>>;
 
-/// The VM's own node leads its tier, so that the import moves nothing.
-void map_preference(Tiers tiers, bool has_failback, Item& item) {
+/// The VM's own node leads its tier, so that the import moves nothing. Returns the nodes to
+/// which the VM would fail back.
+Words map_preference(Tiers tiers, bool has_failback, Item& item) {
     Words preferred;
     bool has_ties = false;
     for (auto& [priority, nodes] : tiers) {
@@ -63,7 +64,7 @@ void map_preference(Tiers tiers, bool has_failback, Item& item) {
         has_ties = has_ties || nodes.size() > 1;
         preferred.insert(preferred.end(), nodes.begin(), nodes.end());
     }
-    if (preferred.empty()) return;
+    if (preferred.empty()) return {};
     if (preferred.size() > preferred_nodes_max) {
         item.notes.push_back(fmt::format("only {} nodes can be preferred", preferred_nodes_max));
         preferred.resize(preferred_nodes_max);
@@ -73,6 +74,24 @@ void map_preference(Tiers tiers, bool has_failback, Item& item) {
     if (has_ties && has_failback)
         item.notes.emplace_back(
             "equal priorities have no counterpart: it also fails back among those nodes");
+    if (!has_failback) return {};
+    return {preferred.begin(), std::ranges::find(preferred, lower_case(item.node))};
+}
+
+/// Inquest does not know ha-manager's maintenance mode, and would move the VM to the drained node.
+std::string failback_obstacle(const HaCluster& ha, const InquestView& inquest,
+                              const Words& targets) {
+    for (const auto& [node, state] : ha.status.nodes) {
+        const std::string host = lower_case(node);
+        if (state != "maintenance" || std::ranges::count(targets, host) == 0 ||
+            is_maintenance(inquest.hosts.at(host)))
+            continue;
+        return fmt::format(
+            "it would fail back to {}, which is in ha-manager's maintenance mode; end that, or run "
+            "`inquest maintenance on {}`",
+            node, host);
+    }
+    return "";
 }
 
 }  // namespace
@@ -139,8 +158,9 @@ std::string OptionMapper::map_nodes(const Rule& rule, const Section& resource, I
     // Where no other node is possible, the lowest tier needs no mention.
     if (!tiers.empty() && (rule.is_strict || allowed.size() == inquest_.hosts.size()))
         tiers.erase(std::prev(tiers.end()));
-    map_preference(std::move(tiers), fails_back(ha_, resource), item);
-    if (!rule.is_strict || rule.nodes.contains(lower_case(item.node))) return "";
+    const Words targets = map_preference(std::move(tiers), fails_back(ha_, resource), item);
+    if (!rule.is_strict || rule.nodes.contains(lower_case(item.node)))
+        return failback_obstacle(ha_, inquest_, targets);
     return rule.title() + " does not allow it on " + item.node + "; migrate it first";
 }
 

@@ -66,6 +66,7 @@ std::string host_obstacle(const InquestView& inquest, const std::string& node) {
 
 std::string lock_obstacle(const HaCluster& ha, const std::string& id) {
     const std::string lock = proxmox::value_of(ha.survey.guest(id).settings, "lock");
+    if (lock == "suspended") return "it is hibernated; resume it first";
     return lock.empty() ? "" : "it is locked (" + lock + "); wait for that task";
 }
 
@@ -107,8 +108,7 @@ Item plan_resource(const HaCluster& ha, const InquestView& inquest, const Option
     if (item.node.empty()) return decided(item, Action::stays, "no such guest exists");
     if (resource.type == "ct" || ha.survey.guest(id).is_container)
         return decided(item, Action::stays, "Inquest does not guard containers yet");
-    if (ha.records.contains(id) && record == nullptr)
-        return decided(item, Action::blocked, damaged_record(id));
+    if (ha.has_damaged_record(id)) return decided(item, Action::blocked, damaged_record(id));
     if (item.manager == Manager::both)
         return decided(
             item, Action::blocked,
@@ -144,6 +144,8 @@ Item plan_return(const HaCluster& ha, const InquestView& inquest, const std::str
     Item item = new_item(ha, inquest, "vm", id);
     const Record* record = ha.record(id);
     const bool is_guarded = inquest.vm(id) != nullptr;
+    if (ha.is_replaced(id))
+        return decided(item, Action::stays, "a new guest has taken the ID of the imported VM");
     if (record == nullptr) return decided(item, Action::blocked, damaged_record(id));
     if (item.node.empty() && is_guarded)
         return decided(item, Action::blocked,
@@ -156,7 +158,8 @@ Item plan_return(const HaCluster& ha, const InquestView& inquest, const std::str
         item.notes.emplace_back(
             "its resource was removed; it is added again, without its settings and rules");
     const std::string why = first_obstacle(
-        {offline_obstacle(ha, item), is_guarded ? guarded_obstacle(inquest, item) : "",
+        {offline_obstacle(ha, item),
+         is_guarded ? guarded_obstacle(inquest, item) : return_obstacle(ha, inquest, item),
          is_guarded ? lock_obstacle(ha, id) : "", is_guarded ? crm_obstacle(ha) : ""});
     return decided(item, why.empty() ? Action::give_back : Action::blocked, why);
 }
@@ -188,6 +191,17 @@ void warn_of_cluster_settings(const HaCluster& ha, Words& warnings) {
     }
 }
 
+/// Each guard removes its own node's refusals, and the way back waits only for the VM's node.
+void warn_of_refusals(const InquestView& inquest, Words& warnings) {
+    for (const auto& [node, obstacle] : inquest.hosts) {
+        if (obstacle.empty()) continue;
+        warnings.push_back(fmt::format(
+            "{} is not ready: {}. ha-manager cannot start these VMs there until its inquestd and "
+            "inquest-guardd run and have the quorum",
+            node, obstacle));
+    }
+}
+
 void sort_items(Plan& plan) {
     std::ranges::stable_sort(plan.items, {},
                              [](const Item& item) { return whole_number(item.vm); });
@@ -213,6 +227,7 @@ Plan plan_undo(const HaCluster& ha, const InquestView& inquest) {
             plan.items.push_back(
                 decided(new_item(ha, inquest, "vm", id), Action::stays, "it was not imported"));
     }
+    if (std::ranges::any_of(plan.items, &Item::has_work)) warn_of_refusals(inquest, plan.warnings);
     sort_items(plan);
     return plan;
 }
@@ -246,11 +261,35 @@ std::string return_obstacle(const HaCluster& ha, const InquestView& inquest, con
     if (!inquest.is_known) return unknown_manager;
     if (inquest.vm(item.vm) != nullptr) return "it is guarded";
     if (ha.manages(item.vm)) return "";
+    const Record* record = ha.record(item.vm);
+    if (node.empty() || record == nullptr) return "it was removed meanwhile";
     if (!ha.survey.online.contains(node)) return "its node is offline";
+    const std::string lock = proxmox::value_of(ha.survey.guest(item.vm).settings, "lock");
     // The CRM would look for it on the node that it is leaving, and end in its error state.
-    const bool is_migrating =
-        proxmox::value_of(ha.survey.guest(item.vm).settings, "lock") == "migrate";
-    return is_migrating ? "it is migrating" : "";
+    if (lock == "migrate") return "it is migrating";
+    if (state_for_return(*record, nullptr, false) == "started") return "";
+    // Its state now depends on whether it runs. Only its own node sees that, and a backup starts a
+    // QEMU for a stopped VM too.
+    if (node != item.node) return "it has moved to " + node + " meanwhile";
+    return lock == "backup" ? "it is being backed up; wait for that task" : "";
+}
+
+bool needs_start(const Record& record, const InquestView::Vm& guarded) {
+    return record.step == Record::Step::importing && record.state == "started" &&
+           !guarded.is_wanted;
+}
+
+Words unfinished_switches(const HaCluster& ha, const InquestView& inquest) {
+    Words ids;
+    for (const auto& [id, stored] : ha.records) {
+        const Record* record = ha.record(id);
+        if (record == nullptr || !record->is_unfinished() || ha.manages(id) ||
+            ha.survey.guest(id).node.empty())
+            continue;
+        const InquestView::Vm* guarded = inquest.vm(id);
+        if (guarded == nullptr || needs_start(*record, *guarded)) ids.push_back(id);
+    }
+    return ids;
 }
 
 Manager manager_of(const HaCluster& ha, const InquestView& inquest, const std::string& id) {

@@ -16,6 +16,11 @@ std::string service_obstacle(const HaCluster& ha, const Item& item);
 /// Why ha-manager must not get the VM at this moment; empty: it may.
 std::string return_obstacle(const HaCluster& ha, const InquestView& inquest, const Item& item);
 
+/// A guest that has ended while nobody managed it is guarded as stopped.
+bool needs_start(const Record& record, const InquestView::Vm& guarded);
+/// The VMs that an interrupted switch has left without a manager, or stopped.
+Words unfinished_switches(const HaCluster& ha, const InquestView& inquest);
+
 Manager manager_of(const HaCluster& ha, const InquestView& inquest, const std::string& id);
 
 /// Names the nodes on which ha-manager keeps its watchdog after the plan; empty: there is none.

@@ -94,6 +94,9 @@ struct InquestView {
     Words guarded_among(Words names) const;
 };
 
+/// Is this reason of `InquestView::hosts` the maintenance mode?
+inline bool is_maintenance(std::string_view obstacle) { return obstacle.ends_with("maintenance"); }
+
 /// The options of `inquest vm guard` for it.
 Words options_of(const StartOrder& order);
 

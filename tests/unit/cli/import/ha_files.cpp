@@ -100,9 +100,9 @@ TEST_CASE("a damaged status never reads as one without resources") {
 }
 
 TEST_CASE("a record is read back, also after an editor has saved it") {
-    const Record record{Record::Step::returning, "disabled", true};
+    const Record record{Record::Step::returning, "disabled", {{"meta", "ctime=1"}}};
     CHECK(parse_record(to_text(record)) == record);
-    CHECK(parse_record("\xEF\xBB\xBFstep: returning\r\nstate: disabled\r\nonboot: 1\r\n") ==
+    CHECK(parse_record("\xEF\xBB\xBFstep: returning\r\nstate: disabled\r\nmeta: ctime=1\r\n") ==
           record);
     CHECK(!parse_record(""));
     CHECK(!parse_record("step: imported\nstate: ignored\n"));

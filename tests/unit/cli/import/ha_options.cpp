@@ -49,6 +49,21 @@ TEST_CASE("a VM outside its restricted group is blocked") {
     CHECK(mentions(item.why, "group g does not allow it on n1"));
 }
 
+TEST_CASE("a VM that would fail back to a drained node is blocked") {
+    const auto drained = [](const char* keys) {
+        TestCluster cluster = in_group(keys);
+        cluster.ha.status.nodes["n2"] = "maintenance";
+        return cluster;
+    };
+    TestCluster cluster = drained("\tnodes n2\n");
+    CHECK(cluster.item("101").action == Action::blocked);
+    CHECK(mentions(cluster.item("101").why, "would fail back to n2"));
+    cluster.inquest.hosts["n2"] = "it is in maintenance";
+    CHECK(cluster.item("101").action == Action::guard);
+    for (const char* keys : {"\tnodes n2\n\tnofailback 1\n", "\tnodes n1,n2\n"})
+        CHECK(drained(keys).item("101").action == Action::guard);
+}
+
 TEST_CASE("a node affinity rule takes failback from the resource") {
     const TestCluster cluster("vm: 101\n\nvm: 102\n\tfailback 0\n", "",
                               "node-affinity: r\n\tnodes n1:2,n2\n\tresources vm:101,vm:102\n"

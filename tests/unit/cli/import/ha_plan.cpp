@@ -55,6 +55,7 @@ TEST_CASE("a resource that is not at rest is blocked") {
     blocks("silent", [](TestCluster& c) { c.ha.wall_seconds = 61; });
     blocks("n1 is offline", [](TestCluster& c) { c.ha.survey.online.erase("n1"); });
     blocks("locked (backup)", [](TestCluster& c) { c.settings("101")["lock"] = "backup"; });
+    blocks("resume it first", [](TestCluster& c) { c.settings("101")["lock"] = "suspended"; });
     blocks("not on shared storage", [](TestCluster& c) { c.settings("101")["scsi1"] = "local:a"; });
     blocks("no host of Inquest", [](TestCluster& c) { c.inquest.hosts.erase("n1"); });
     blocks("it has no watchdog open",
@@ -157,6 +158,60 @@ TEST_CASE("a removed resource is added again, but not for a new VM under the old
     cluster.guard("101");
     expect(cluster.undone("101"), Action::give_back, "");
     CHECK(mentions(cluster.undone("101").notes.at(0), "added again"));
+}
+
+TEST_CASE("a record does not apply to a new VM under the old ID") {
+    TestCluster cluster = ignored_at(Step::importing);
+    proxmox::Keys& settings = cluster.settings("101");
+    settings.insert({{"meta", "ctime=1"}, {"smbios1", "uuid=a"}, {"tags", "inquest"}});
+    cluster.ha.records["101"]->identity = identity_of(settings);
+    settings["smbios1"] = "uuid=b";
+    expect(cluster.undone("101"), Action::give_back, "");
+    settings["meta"] = "ctime=2";
+    expect(cluster.undone("101"), Action::stays, "a new guest");
+    expect(cluster.item("101"), Action::stays, "ignores it");
+    CHECK(unfinished_switches(cluster.ha, cluster.inquest).empty());
+    CHECK(return_obstacle(cluster.ha, cluster.inquest, {.vm = "101"}) != "");
+    cluster.guard("101");
+    expect(cluster.undone("101"), Action::stays, "a new guest");
+    expect(cluster.item("101"), Action::done, "");
+}
+
+TEST_CASE("the way back warns of each node that would keep its refusals") {
+    TestCluster cluster = ignored_at(Step::imported);
+    cluster.guard("101");
+    CHECK(plan_undo(cluster.ha, cluster.inquest).warnings.empty());
+    cluster.inquest.hosts["n2"] = cluster.inquest.hosts["n3"] = "its guard does not report";
+    const Words warnings = plan_undo(cluster.ha, cluster.inquest).warnings;
+    REQUIRE(warnings.size() == 2);
+    CHECK(mentions(warnings[1], "n3 is not ready"));
+    expect(cluster.undone("101"), Action::give_back, "");
+}
+
+TEST_CASE("a switch is unfinished until a guest that has crashed in it is started") {
+    TestCluster cluster = ignored_at(Step::importing);
+    const auto unfinished = [&] { return unfinished_switches(cluster.ha, cluster.inquest); };
+    CHECK(unfinished() == Words{"101"});
+    cluster.guard("101");
+    CHECK(unfinished().empty());
+    cluster.inquest.vms["101"] = {"", "stopped"};
+    CHECK(unfinished() == Words{"101"});
+    for (const Record& record : {Record{Step::importing, "stopped"}, Record{Step::imported}}) {
+        cluster.ha.records["101"] = record;
+        CHECK(unfinished().empty());
+    }
+}
+
+TEST_CASE("a stopped VM does not return while its QEMU may be a backup's, or is out of sight") {
+    TestCluster cluster = ignored_at(Step::returning);
+    cluster.settings("101")["lock"] = "backup";
+    expect(cluster.undone("101"), Action::give_back, "");
+    cluster.ha.records["101"]->state = "stopped";
+    expect(cluster.undone("101"), Action::blocked, "backed up");
+    cluster.settings("101").erase("lock");
+    expect(cluster.undone("101"), Action::give_back, "");
+    CHECK(mentions(return_obstacle(cluster.ha, cluster.inquest, {.vm = "101", .node = "n2"}),
+                   "moved to n1"));
 }
 
 TEST_CASE("the way back neither stops a guest, nor starts one that a person has stopped") {

@@ -42,18 +42,29 @@ TEST_CASE("a blocked VM degrades the result, and one without a manager fails it"
 TEST_CASE("another node's result replaces the plan's, and its obstacles block") {
     const Report here = report_of(TestCluster("vm: 101\n"));
     Report there = here;
-    Item item = here.plan.items[0];
-    CHECK(!update_from_json(Json(), item));
+    Plan plan = here.plan;
+    CHECK(merge_report(Json(), "n1", plan).size() == 1);
     there.plan.items[0] = {"vm:101", "101", "", "n1", Manager::inquest, Action::done};
-    CHECK(update_from_json(report_json(there), item));
-    CHECK(item.manager == Manager::inquest);
-    CHECK(item.action == Action::done);
+    CHECK(merge_report(report_json(there), "n1", plan).empty());
+    CHECK(plan.items[0].manager == Manager::inquest);
+    CHECK(plan.items[0].action == Action::done);
 
     there = here;
     there.plan.obstacles = {"inquestd is not running"};
-    CHECK(update_from_json(report_json(there), item));
-    CHECK(item.action == Action::blocked);
-    CHECK(item.why == "on n1, inquestd is not running");
+    CHECK(merge_report(report_json(there), "n1", plan).empty());
+    CHECK(plan.items[0].action == Action::blocked);
+    CHECK(plan.items[0].why == "on n1, inquestd is not running");
+}
+
+TEST_CASE("a start order that another node has failed to set degrades the result") {
+    Report here = report_of(TestCluster("vm: 101\n"));
+    Report there = here;
+    here.plan.items[0].is_selected = false;
+    there.plan.items[0].action = Action::blocked;
+    there.plan.items[0].why = "its --after is not set";
+    CHECK(merge_report(report_json(there), "n2", here.plan).empty());
+    CHECK(report_exit(here) == wire::Exit::degraded);
+    CHECK(mentions(report_text({}, here), "its --after is not set"));
 }
 
 }  // namespace
