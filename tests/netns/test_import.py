@@ -32,7 +32,7 @@ vm: 103
 ct: 200
 """
 GROUPS = "group: front\n\tnodes n1:2,n3\n\trestricted 1\n"
-RULES = "resource-affinity: apart\n\taffinity negative\n\tresources vm:101,vm:102\n"
+RULES = "resource-affinity: apart\n\taffinity negative\n\tresources vm:102,vm:103\n"
 
 
 def by_resource(report: Any, field: str) -> dict[str, Any]:
@@ -145,9 +145,10 @@ def test_from_ha_manager_and_back(lab: Lab) -> None:
     expect(by_resource(after, "managed_by") == managers, f"the fit VMs are guarded: {after}")
     expect("guard" not in by_resource(after, "action").values(), f"nothing is left to do: {after}")
     web = ask(lab, "n2", "vm", "show", "101")
-    options = [web[key] for key in ("nodes", "group", "priority", "restarts")]
+    options = [web[key] for key in ("nodes", "priority", "restarts")]
     options += [web["service"][key] for key in ("prefer", "failback", "after", "after_delay_ms")]
-    expect(options == [["n1", "n3"], "ha-apart", 998, 5, ["n1"], True, ["102"], 5000], f"{web}")
+    expect(options == [["n1", "n3"], 998, 5, ["n1"], True, ["102"], 5000], f"{web}")
+    expect(ask(lab, "n2", "vm", "show", "102")["group"] == "ha-apart", "the rule is a group")
     expect(not hosts(lab, "vm3"), "the disabled VM stays stopped")
 
     await_words(lab, "n2", "cat /etc/pve/qemu-server/102.conf", "onboot: 0")

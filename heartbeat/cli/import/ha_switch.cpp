@@ -19,6 +19,7 @@ using Step = Record::Step;
 
 /// Time for the cluster to commit a start. It then starts the VM without this command.
 constexpr const char* start_awaited = "15s";
+constexpr const char* objections_awaited = "5s";
 
 void block(Item& item, std::string why) {
     item.action = Action::blocked;
@@ -135,7 +136,16 @@ class Switch {
         }
     }
 
+    /// inquestd keeps the guard's answer about a VM for a second, so it may predate the release.
+    void await_current_objections(const std::string& id) const {
+        Waiting waiting(objections_awaited);
+        while (std::ranges::count(guard_objections(command_, id), proxmox::ha_conflict(id)) > 0) {
+            if (!waiting.goes_on("inquest-guardd to see that " + id + " is released")) return;
+        }
+    }
+
     bool guard(Item& item) {
+        await_current_objections(item.vm);
         const auto guarded = run_vm_command(command_, "guard", item.vm, item.options);
         if (guarded) return true;
         if (guarded.error().may_take_effect)
