@@ -81,7 +81,8 @@ Json proxmox_checks() {
         warn("Proxmox HA",
              "Proxmox HA resets " + listing(names) +
                  ", with all guarded VMs, after 60 s without corosync's quorum",
-             "remove every resource with `ha-manager remove`, and wait ten minutes");
+             "run `inquest import proxmox`, or set every resource to `ignored`; then wait ten "
+             "minutes");
     const auto status = service::output_of({"pvesm", "status"}, std::chrono::seconds(20));
     if (const std::string what = storage_warning(status); !what.empty())
         warn("storages", what, "see `pvesm status`");
