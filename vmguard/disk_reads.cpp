@@ -1,7 +1,6 @@
 #include "vmguard/disk_reads.hpp"
 
 #include "heartbeat/service/clocks.hpp"
-#include "vmguard/storage/disk_read.hpp"
 #include "vmguard/storage/pool_volume.hpp"
 #include "vmguard/storage/storage_name.hpp"
 
@@ -42,6 +41,10 @@ void DiskReads::carry_out(const Tasks& tasks, const Hypervisor& hypervisor) {
 void DiskReads::search(const VmUuid& vm, const std::string& definition,
                        const Hypervisor& hypervisor) {
     std::vector<domain::Disk> disks = hypervisor.host_disks(vm);
+    for (const domain::Disk& disk : disks) {
+        if (disk.source.kind == domain::Source::Kind::block)
+            activated_paths_.insert(disk.source.path);
+    }
     for (domain::Disk& disk : driver_.disks_of(definition)) disks.push_back(std::move(disk));
     lanes_.take("disk search", [this, vm, definition, disks, find = hypervisor.image_finder()] {
         const std::vector<domain::RbdImage> images = find(definition);
@@ -60,8 +63,10 @@ void DiskReads::read(const domain::ProbedDisk& disk) {
         if (!image_reader_) image_reader_ = std::make_shared<ImageReader>(io_);
         return image_reader_->read(images_.at(disk.name), done);
     }
-    lanes_.take("read " + disk.name, [done, path = disk.name] {
-        return [done, result = storage::read_disk(path)] { done(result); };
+    const auto groups = activated_paths_.contains(disk.name) ? groups_ : nullptr;
+    lanes_.take("read " + disk.name, [done, groups, path = disk.name] {
+        const auto result = groups ? groups->read(path, boot_now()) : storage::read_disk(path);
+        return [done, result] { done(result); };
     });
 }
 

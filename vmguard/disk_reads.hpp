@@ -5,11 +5,14 @@
 #include "vmguard/image_reader.hpp"
 #include "vmguard/lanes/storage_lanes.hpp"
 #include "vmguard/rules/reconciler.hpp"
+#include "vmguard/storage/disk_read.hpp"
+#include "vmguard/volume_groups.hpp"
 
 #include <boost/asio/io_context.hpp>
 
 #include <map>
 #include <memory>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -33,6 +36,9 @@ class DiskReads {
     Reconciler& reconciler_;
     std::map<std::string, domain::RbdImage> images_;  ///< by name
     std::shared_ptr<ImageReader> image_reader_;       ///< from the first RBD image on
+    std::set<std::string> activated_paths_;           ///< that exist only where their VM runs
+    std::shared_ptr<VolumeGroups> groups_ =
+        std::make_shared<VolumeGroups>(list_physical_volumes, storage::read_disk);
 };
 
 }  // namespace inquest::vmguard
