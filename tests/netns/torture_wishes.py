@@ -25,7 +25,7 @@ def order_wait(truth: Circumstances, guest: str, since: float, time: float) -> f
 
 
 def judge_wishes(truth: Circumstances, gap: Gap, report: Report) -> None:
-    """Only of a guest whose host has lost its power: the cluster then chooses anew."""
+    """Only of a guest whose host has lost its power: the cluster then chooses its node."""
     is_new = gap.after and gap.after.boot == gap.before.boot + 1
     faults = truth.between([gap.host], gap.begin - PRECISION, gap.end)
     if is_new and any(fault.kind is Kind.OFF for fault in faults):

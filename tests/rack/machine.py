@@ -83,7 +83,7 @@ class Machine:
     def command_line(self, kernel: FilePath, first_files: FilePath, programs: str) -> list[str]:
         # The check of the timer counts interrupts, and panics where a busy host delays them.
         # A machine that panics boots again at once, as servers are set up to.
-        # QEMU translates a program anew for each address that it is loaded at, hence norandmaps.
+        # QEMU translates a program again for each address it is loaded at, hence norandmaps.
         kernel_words = "console=ttyS0 quiet panic=-1 mitigations=off no_timer_check norandmaps"
         return [
             *"qemu-system-x86_64 -nodefaults -no-user-config -display none".split(),
