@@ -55,6 +55,16 @@ void DiskReads::search(const VmUuid& vm, const std::string& definition,
     });
 }
 
+/// On a lane of its own: a listing that hangs must not count as a read that hangs.
+void DiskReads::list_groups() {
+    if (boot_now() < next_listing_) return;
+    next_listing_ = never;
+    lanes_.take("physical volumes", [this, groups = groups_] {
+        groups->update_from(list_physical_volumes());
+        return [this] { next_listing_ = after(boot_now(), std::chrono::minutes(1)); };
+    });
+}
+
 void DiskReads::read(const domain::ProbedDisk& disk) {
     const auto done = [this, disk](const domain::DiskRead& result) {
         reconciler_.read_disk(disk, result, read_clocks());
@@ -64,8 +74,9 @@ void DiskReads::read(const domain::ProbedDisk& disk) {
         return image_reader_->read(images_.at(disk.name), done);
     }
     const auto groups = activated_paths_.contains(disk.name) ? groups_ : nullptr;
+    if (groups && !volume_group_of(disk.name).empty()) list_groups();
     lanes_.take("read " + disk.name, [done, groups, path = disk.name] {
-        const auto result = groups ? groups->read(path, boot_now()) : storage::read_disk(path);
+        const auto result = groups ? groups->read(path) : storage::read_disk(path);
         return [done, result] { done(result); };
     });
 }

@@ -29,6 +29,7 @@ class DiskReads {
  private:
     void search(const VmUuid& vm, const std::string& definition, const Hypervisor& hypervisor);
     void read(const domain::ProbedDisk& disk);
+    void list_groups();
 
     boost::asio::io_context& io_;
     StorageLanes& lanes_;
@@ -37,8 +38,8 @@ class DiskReads {
     std::map<std::string, domain::RbdImage> images_;  ///< by name
     std::shared_ptr<ImageReader> image_reader_;       ///< from the first RBD image on
     std::set<std::string> activated_paths_;           ///< that exist only where their VM runs
-    std::shared_ptr<VolumeGroups> groups_ =
-        std::make_shared<VolumeGroups>(list_physical_volumes, storage::read_disk);
+    std::shared_ptr<VolumeGroups> groups_ = std::make_shared<VolumeGroups>(storage::read_disk);
+    Instant next_listing_;  ///< of the physical volumes; `never` while one runs
 };
 
 }  // namespace inquest::vmguard

@@ -8,10 +8,7 @@
 namespace inquest::vmguard {
 namespace {
 
-/// `pvs` reads every block device of the node.
-constexpr Duration listing_interval = std::chrono::minutes(1);
-/// A longer wait would count as a read that hangs.
-constexpr Duration listing_timeout = std::chrono::milliseconds(1500);
+constexpr Duration listing_timeout = std::chrono::seconds(30);
 
 }  // namespace
 
@@ -26,26 +23,28 @@ std::string list_physical_volumes() {
     return output.is_late || output.has_failed ? "" : output.text;
 }
 
-std::vector<std::string> VolumeGroups::devices_of(const std::string& group, Instant now) {
-    const std::lock_guard lock(mutex_);
-    if (now < next_listing_) return devices_[group];
-    next_listing_ = after(now, listing_interval);
-    std::istringstream lines(list_());
-    // After a failure the last listing stays: the reads themselves are the evidence.
-    if (!lines.str().empty()) devices_.clear();
+void VolumeGroups::update_from(const std::string& listing) {
+    std::map<std::string, std::vector<std::string>> listed;
+    std::istringstream lines(listing);
     for (std::string line; std::getline(lines, line);) {
         std::string name, device;
-        if (std::istringstream(line) >> name >> device) devices_[name].push_back(device);
+        if (std::istringstream(line) >> name >> device) listed[name].push_back(device);
     }
+    const std::lock_guard lock(mutex_);
+    for (auto& [group, devices] : listed) devices_[group] = std::move(devices);
+}
+
+std::vector<std::string> VolumeGroups::devices_of(const std::string& group) {
+    const std::lock_guard lock(mutex_);
     return devices_[group];
 }
 
-domain::DiskRead VolumeGroups::read(const std::string& path, Instant now) {
+domain::DiskRead VolumeGroups::read(const std::string& path) {
     using Outcome = domain::DiskRead::Outcome;
     const domain::DiskRead direct = read_(path);
     const std::string group = volume_group_of(path);
     if (direct.outcome != Outcome::missing || group.empty()) return direct;
-    const std::vector<std::string> devices = devices_of(group, now);
+    const std::vector<std::string> devices = devices_of(group);
     domain::DiskRead result = direct;
     for (const std::string& device : devices) {
         // LVM calls a physical volume that it does not find `[unknown]`.

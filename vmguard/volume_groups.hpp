@@ -4,7 +4,6 @@
 // physical volumes of its group instead.
 #pragma once
 
-#include "heartbeat/base/time.hpp"
 #include "vmguard/domain/disk_read.hpp"
 
 #include <functional>
@@ -18,27 +17,27 @@ namespace inquest::vmguard {
 /// `san` for /dev/san/vm-101-disk-0; empty for any other path.
 std::string volume_group_of(const std::string& path);
 
-/// The output of `pvs`, with one name of a group and of a device in each line.
+/// The output of `pvs`, with one name of a group and of a device in each line. It reads every block
+/// device of the node, and may hang on one that no guarded VM uses.
 std::string list_physical_volumes();
 
 /// Any thread may use it.
 class VolumeGroups {
  public:
-    using List = std::function<std::string()>;
     using Read = std::function<domain::DiskRead(const std::string& path)>;
-    VolumeGroups(List list, Read read) : list_(std::move(list)), read_(std::move(read)) {}
+    explicit VolumeGroups(Read read) : read_(std::move(read)) {}
 
+    /// A group that the listing lacks keeps its devices, whose reads then fail.
+    void update_from(const std::string& listing);
     /// Reads the volume, or, if it is missing, each physical volume of its group.
-    domain::DiskRead read(const std::string& path, Instant now);
+    domain::DiskRead read(const std::string& path);
 
  private:
-    std::vector<std::string> devices_of(const std::string& group, Instant now);
+    std::vector<std::string> devices_of(const std::string& group);
 
-    const List list_;
     const Read read_;
     std::mutex mutex_;
     std::map<std::string, std::vector<std::string>> devices_;  ///< by group
-    Instant next_listing_;
 };
 
 }  // namespace inquest::vmguard

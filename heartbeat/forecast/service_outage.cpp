@@ -36,7 +36,8 @@ Outage after_failed_storage(const NodeModel& model, const HasAction& recovers) {
     const Duration timeout = recovery_policy(model.state).storage_timeout;
     return {timeout + storage_noticed_within + model.order.length + start_time,
             "its VMs are powered off after " + text(timeout) + " of errors" +
-                exceptions(model, recovers, ", except ", "--on-storage-loss")};
+                exceptions(model, recovers, ", except ", "--on-storage-loss") +
+                "; I/O errors of a shared file count as a hang"};
 }
 
 /// The fence devices take as long as for a host that hangs. Its watchdog is fed, and proves

@@ -72,7 +72,14 @@ void VmReports::submit_releases(const ClusterState& state) {
     std::erase_if(releasing_, [&](const auto& one) { return !is_waiting(one.second); });
     for (const wire::VmStatus& seen : guard_status_->vms) {
         if (releasing_.size() >= pending_requests_max) return;
-        if (releasing_.contains(seen.uuid)) continue;
+        // A release would void the report of a user's stop, and another node would start the VM.
+        const auto is_pending_stop = [&](const wire::VmFailureReport& report) {
+            return report.uuid == seen.uuid && report.what == VmFailure::What::stopped &&
+                   report.number > failures_acked_;
+        };
+        if (releasing_.contains(seen.uuid) ||
+            std::ranges::any_of(guard_status_->failures, is_pending_stop))
+            continue;
         auto release = release_of(state.vms, seen, here_);
         if (!release) continue;
         if (state.level >= 1) release->how = wire::sanitize(seen.why, last_stop_bytes_max);

@@ -147,16 +147,17 @@ void StorageProbes::take(const domain::ProbedDisk& place, const domain::DiskRead
     disk.bad_since = !is_bad ? std::nullopt : goes_on ? disk.bad_since : asked;
     disk.last = result;
     disk.answered = now;
-    const Duration waited = now - asked;
-    const bool is_late = waited >= storage_probe_interval;
+    const bool is_late = now - asked >= storage_probe_interval;
     if (is_late || result.outcome == ReadOutcome::failed)
         interrupt_evidence(storage.good_since, now);
+    // A soft mount reports a silent server by an error.
+    if ((is_late || result.hides_writes) && !storage.silent_since) storage.silent_since = asked;
     if (result.outcome != ReadOutcome::good) return;
     // When a server returns, another node's next retransmission may be as far off as the outage
     // was long. That node must not be fenced for it.
-    if (is_late)
+    if (const auto since = std::exchange(storage.silent_since, std::nullopt))
         storage.good_since = std::max(storage.good_since.value_or(now),
-                                      after(now, std::min(waited, retransmission_pause_max)));
+                                      after(now, std::min(now - *since, retransmission_pause_max)));
     else if (!storage.good_since)
         storage.good_since = asked;
 }

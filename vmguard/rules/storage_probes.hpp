@@ -50,8 +50,9 @@ class StorageProbes {
     };
     struct Storage {
         std::map<domain::ProbedDisk, Disk> disks;
-        domain::ProbedDisk turn{};            ///< the disk that was read for it last
-        std::optional<Instant> good_since{};  ///< no read has failed or been late since
+        domain::ProbedDisk turn{};              ///< the disk that was read for it last
+        std::optional<Instant> good_since{};    ///< no read has failed or been late since
+        std::optional<Instant> silent_since{};  ///< its server, until the next good read
 
         bool has_late_read(Instant now) const;
         bool has_failed_read() const;

@@ -313,7 +313,7 @@ TEST_SUITE("forecast") {
         add_vm("mail", {.on_storage_loss = OnStorageLoss::report});
         CHECK(after(ServiceFault::storage_fails) ==
               "25: its VMs are powered off after 20s of errors, except mail (`--on-storage-loss "
-              "report`)");
+              "report`); I/O errors of a shared file count as a hang");
         set_levels({"self"});
         CHECK(after(ServiceFault::storage_hangs) == "never: it has no fence device");
     }

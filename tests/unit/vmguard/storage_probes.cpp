@@ -174,6 +174,20 @@ TEST_CASE("storage probes: after a hang, the other nodes get as long again to re
     }
 }
 
+TEST_CASE("storage probes: the same after the errors of a soft mount") {
+    Node node;
+    node.vms.back().desired->is_disk_doubted = true;
+    node.hides_writes = true;
+    node.set_all(Outcome::failed);
+    node.run(60s);
+    node.hides_writes = false;
+    node.set_all(Outcome::good);
+    node.run(70s);
+    CHECK_FALSE(node.reads_other());
+    node.run(20s);
+    CHECK(node.reads_other());
+}
+
 TEST_CASE("storage probes: the name of a storage") {
     const auto name = [](const char* path) {
         std::istringstream mounts(
