@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <chrono>
 #include <string>
 #include <utility>
@@ -28,7 +29,12 @@ bool HealthMonitor::is_disk_hanging() const {
 /// A node whose VM storage does not respond is degraded, however good its heartbeats are.
 void HealthMonitor::report_storage(const Clocks& clocks) {
     const AgreementRunner* runner = membership_.runner();
-    if (runner == nullptr || clocks.now < storage_due_) return;
+    if (runner == nullptr) return;
+    // A host that has lost its storage may be condemned and fenced between two looks.
+    const auto condemned = std::ranges::count_if(
+        runner->agreement().state().members,
+        [](const AgreedMember& member) { return member.condemnation.has_value(); });
+    if (std::exchange(condemned_, condemned) == condemned && clocks.now < storage_due_) return;
     storage_due_ = clocks.now + std::chrono::seconds(1);
     report_findings(*runner, clocks);
     const placement::Hosts hosts = runner->agreement().vm_hosts();

@@ -51,6 +51,7 @@ class HealthMonitor {
     guests::StorageWatch storage_;
     Instant health_due_{};
     Instant storage_due_{};
+    std::ptrdiff_t condemned_ = 0;    ///< members, at the last look at the storage
     bool is_holder_missing_ = false;  ///< as reported last
 };
 
