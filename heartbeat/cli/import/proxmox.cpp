@@ -80,7 +80,8 @@ Words nodes_with_work(const Plan& plan, const std::string& self) {
         if (item.has_work()) nodes.insert(item.node);
     }
     Words ordered(nodes.begin(), nodes.end());
-    std::ranges::stable_partition(ordered, [&](const std::string& node) { return node == self; });
+    std::stable_partition(ordered.begin(), ordered.end(),
+                          [&](const std::string& node) { return node == self; });
     return ordered;
 }
 

@@ -59,8 +59,9 @@ Words map_preference(Tiers tiers, bool has_failback, Item& item) {
     Words preferred;
     bool has_ties = false;
     for (auto& [priority, nodes] : tiers) {
-        std::ranges::stable_partition(
-            nodes, [&](const std::string& node) { return node == lower_case(item.node); });
+        std::stable_partition(nodes.begin(), nodes.end(), [&](const std::string& node) {
+            return node == lower_case(item.node);
+        });
         has_ties = has_ties || nodes.size() > 1;
         preferred.insert(preferred.end(), nodes.begin(), nodes.end());
     }
