@@ -1,4 +1,4 @@
-// Who has called the hook script on Proxmox VE, and for what.
+// These functions find the task of Proxmox VE that has called the hook script.
 #pragma once
 
 #include "vmguard/proxmox/config/task_record.hpp"
