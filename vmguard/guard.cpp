@@ -2,7 +2,6 @@
 
 #include "heartbeat/service/clocks.hpp"
 #include "vmguard/definition_files.hpp"
-#include "vmguard/proxmox/containers.hpp"
 #include "vmguard/rules/hook_question.hpp"
 #include "vmguard/rules/overflow.hpp"
 
@@ -200,7 +199,6 @@ void Guard::report(wire::Preflight preflight) {
 void Guard::report() {
     const Clocks now = read_clocks();
     wire::GuardStatus status = reconciler_.status(now);
-    if (!status.disk_faults.empty()) status.unguarded_vms += proxmox::running_containers();
     if (reported_ == status && now.now < after(reported_at_, report_interval)) return;
     daemon_.send(status);
     reported_ = std::move(status);

@@ -40,7 +40,7 @@ void Guard::ask_storage(const Tasks& tasks) {
     for (const auto& check : tasks.write_checks) {
         std::vector<domain::Disk> disks = hypervisor_->host_disks(check.first);
         disks.insert(disks.end(), check.second.begin(), check.second.end());
-        writes_.check(check.first, disks,
+        writes_.check(check.first, disks, hypervisor_->mount_check(check.first),
                       [this, uuid = check.first](const std::optional<Error>& pending) {
                           reconciler_.checked_writes(uuid, pending, read_clocks());
                           act_soon();

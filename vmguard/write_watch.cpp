@@ -61,15 +61,17 @@ void WriteWatch::forget(const VmUuid& uuid) {
 }
 
 void WriteWatch::check(const VmUuid& uuid, const std::vector<domain::Disk>& disks,
-                       const Checked& done) {
-    lanes_.take(write_lane(uuid), [records = records_, vm = uuid_text(uuid), disks, done] {
-        const auto recorded = records.read(vm);
-        const std::optional<Error> pending =
-            recorded ? writes::pending_writes(*recorded, disks)
-                     : Error{"the record of its open disks cannot be read"};
-        if (!pending) records.remove(vm);
-        return [done, pending] { done(pending); };
-    });
+                       const Hypervisor::StorageJob& mount_check, const Checked& done) {
+    lanes_.take(write_lane(uuid),
+                [records = records_, vm = uuid_text(uuid), disks, mount_check, done] {
+                    const auto recorded = records.read(vm);
+                    std::optional<Error> pending = mount_check ? mount_check() : std::nullopt;
+                    if (!pending)
+                        pending = recorded ? writes::pending_writes(*recorded, disks)
+                                           : Error{"the record of its open disks cannot be read"};
+                    if (!pending) records.remove(vm);
+                    return [done, pending] { done(pending); };
+                });
 }
 
 }  // namespace inquest::vmguard

@@ -28,8 +28,9 @@ class WriteWatch {
     /// The VMs whose writes an earlier guard has not seen end.
     std::vector<VmUuid> recorded_vms() const;
     void update_from(const ListedVm& vm, Instant now);
-    /// Pre: the VM's QEMU has ended.
-    void check(const VmUuid& uuid, const std::vector<domain::Disk>& disks, const Checked& done);
+    /// Pre: the VM's processes have ended. `mount_check` is the hypervisor's, and may be empty.
+    void check(const VmUuid& uuid, const std::vector<domain::Disk>& disks,
+               const Hypervisor::StorageJob& mount_check, const Checked& done);
     /// Its writes have ended without a check.
     void forget(const VmUuid& uuid);
 

@@ -126,7 +126,7 @@ def grouped_processes(lab: str) -> list[Process]:
     """Everything that is in a group of this lab, also when its record is lost."""
     root = group_root()
     found = []
-    for listing in root.glob(f"inquest-lab-{lab}/*/cgroup.procs") if root else []:
+    for listing in root.glob(f"inquest-lab-{lab}/**/cgroup.procs") if root else []:
         with contextlib.suppress(OSError):
             for pid in map(int, listing.read_text().split()):
                 start = start_time(pid)
@@ -148,7 +148,7 @@ def remove_groups(lab: str) -> bool:
     if root is None:
         return True
     top = root / f"inquest-lab-{lab}"
-    for place in [*top.glob("*/"), top]:
+    for place in [FilePath(found[0]) for found in os.walk(top, topdown=False)]:
         with contextlib.suppress(OSError):
             place.rmdir()
     return not top.exists()

@@ -62,7 +62,7 @@ def start_guarded(lab: Lab, node: str, guest: str, *terms: str) -> None:
     terms."""
     if lab.record().plan.proxmox:
         proxmox.place(lab.name, guest, node)
-        lab.must(node, "qm", "start", proxmox.vm_id(guest))
+        lab.must(node, proxmox.tool(lab.name, guest), "start", proxmox.vm_id(guest))
     else:
         for words in (("define", f"/etc/libvirt/{guest}.xml"), ("start", guest)):
             done = virsh(lab, node, *words)

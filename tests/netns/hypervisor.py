@@ -192,12 +192,17 @@ def end(record: Record, node: str) -> None:
         time.sleep(0.02)
 
 
+def guest_processes(record: Record, node: str) -> list[int]:
+    """Each QEMU, and the init of each container."""
+    return power.program_ids(record, node, QEMU, proxmox.CONTAINER_INIT)
+
+
 def hosts(record: Record, guest: str) -> list[str]:
     """The nodes that have a QEMU of this guest, whatever libvirt says."""
     return [
         node
         for node in record.plan.node_names()
-        if any(f"guest={guest}," in words(pid) for pid in power.program_ids(record, node, QEMU))
+        if any(f"guest={guest}," in words(pid) for pid in guest_processes(record, node))
     ]
 
 
@@ -206,7 +211,7 @@ def copies(record: Record) -> dict[str, tuple[str, ...]]:
     found = [
         (node, words(pid))
         for node in record.plan.node_names()
-        for pid in power.program_ids(record, node, QEMU)
+        for pid in guest_processes(record, node)
     ]
     return {
         guest: tuple(dict.fromkeys(node for node, line in found if f"guest={guest}," in line))

@@ -252,13 +252,13 @@ def keeper_ids(record: Record, node: str) -> list[int]:
     return program_ids(record, node, "inquest-keeper")
 
 
-def program_ids(record: Record, node: str, name: str) -> list[int]:
+def program_ids(record: Record, node: str, *names: str) -> list[int]:
     """The same of any program; the kernel keeps the first 15 letters of a name."""
     init = record.nodes[node].init
     found = []
     for pid in cage.members(init) if init else []:
         try:
-            if FilePath(f"/proc/{pid}/comm").read_text().strip() == name:
+            if FilePath(f"/proc/{pid}/comm").read_text().strip() in names:
                 found.append(pid)
         except OSError:
             continue

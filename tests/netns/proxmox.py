@@ -5,6 +5,7 @@ from __future__ import annotations
 import subprocess
 from pathlib import Path
 
+import cage
 import power
 import ticker
 from plan import number
@@ -13,6 +14,8 @@ from shell import LabError
 
 INSIDE = f"{power.TOOLS_INSIDE}/pve"
 STORAGES = "dir: local\n\tpath /var/lib/vz\n\nlvm: san\n\tvgname san\n\tshared 1\n"
+VOLUMES = "\ndir: volumes\n\tpath /run/lab/volumes\n\tcontent rootdir\n\tshared 1\n"
+CONTAINER_INIT = "ct-init"
 NODE = "  node {{\n    name: {}\n    nodeid: {}\n    quorum_votes: 1\n    ring0_addr: {}\n  }}\n"
 
 
@@ -26,12 +29,46 @@ def store(lab: str) -> Path:
 
 
 def file_of(lab: str, guest: str) -> Path:
-    return next(store(lab).glob(f"nodes/*/qemu-server/{vm_id(guest)}.conf"))
+    return next(store(lab).glob(f"nodes/*/*/{vm_id(guest)}.conf"))
 
 
 def place(lab: str, guest: str, node: str) -> None:
     file = file_of(lab, guest)
-    file.rename(store(lab) / f"nodes/{node}/qemu-server" / file.name)
+    file.rename(store(lab) / "nodes" / node / file.parent.name / file.name)
+
+
+def tool(lab: str, guest: str) -> str:
+    return "pct" if file_of(lab, guest).parent.name == "lxc" else "qm"
+
+
+def make_container(lab: str, guest: str) -> None:
+    """Turns a guest that has not run yet into a container. It keeps its name, ID and disk."""
+    if not has_control_groups():
+        raise LabError("containers need control groups of version 2 on this machine")
+    file, storages, ct = file_of(lab, guest), store(lab) / "storage.cfg", vm_id(guest)
+    if VOLUMES not in storages.read_text():
+        with storages.open("a") as text:
+            text.write(VOLUMES)
+    volume = f"volumes:{ct}/vm-{ct}-disk-0.raw,size=1M"
+    file.write_text(f"hostname: {guest}\nmemory: 16\nrootfs: {volume}\n")
+    file.rename(file.parents[1] / "lxc" / file.name)
+
+
+def has_control_groups() -> bool:
+    root = cage.group_root()
+    return root is not None and (root / "cgroup.controllers").exists()
+
+
+def container_script(record: Record) -> str:
+    """The node sees its own control group as the root, and only its own loop devices."""
+    lines = ["mkdir -p $stage/run/lxc $stage/run/lock/lxc", "mount -t tmpfs tmpfs /sys/block"]
+    if has_control_groups():
+        lines.append("unshare --cgroup mount -t cgroup2 cgroup2 /sys/fs/cgroup")
+    for guest in record.plan.guest_names():
+        folder = f"$stage/run/lab/volumes/images/{vm_id(guest)}"
+        lines.append(f"mkdir -p {folder}")
+        lines.append(f"ln $stage/run/lab/disks/{guest} {folder}/vm-{vm_id(guest)}-disk-0.raw")
+    return "\n".join(lines)
 
 
 def found(record: Record) -> None:
@@ -59,12 +96,13 @@ def boot_script(record: Record, node: str) -> str:
         mount --bind {home}/units /etc/systemd/system
         mount --bind {home}/vz /var/lib/vz
         ln -s {INSIDE}/qm {INSIDE}/qmeventd {INSIDE}/pmxcfs /usr/sbin
-        ln -s {INSIDE}/ha-manager /usr/sbin
+        ln -s {INSIDE}/ha-manager {INSIDE}/pct /usr/sbin
         ln -s {INSIDE}/ha-manager /usr/sbin/pve-ha-lrm
         ln -s {INSIDE}/QemuServer.pm /etc/perl/PVE
-        for tool in systemd-run pvecm pvesm vzdump; do
+        for tool in systemd-run pvecm pvesm vzdump lxc-stop; do
             ln -s {INSIDE}/tools /usr/sbin/$tool
         done
+        {container_script(record)}
     """
 
 

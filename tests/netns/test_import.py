@@ -30,6 +30,7 @@ vm: 103
 \tstate disabled
 
 ct: 200
+\tstate stopped
 """
 GROUPS = "group: front\n\tnodes n1:2,n3\n\trestricted 1\n"
 RULES = "resource-affinity: apart\n\taffinity negative\n\tresources vm:102,vm:103\n"
@@ -53,7 +54,7 @@ def give_to_ha_manager(lab: Lab) -> None:
     for guest, keys in (("vm1", "startup: order=2\n"), ("vm2", "startup: 1,up=5\nonboot: 1\n")):
         with proxmox.file_of(lab.name, guest).open("a") as file:
             file.write(keys)
-    (files / "nodes/n3/lxc/200.conf").write_text("hostname: dns\n")
+    (files / "nodes/n3/lxc/200.conf").write_text("rootfs: local:200/a.raw\n")
     (files / "nodes/n3/qemu-server/201.conf").write_text("scsi0: local:201/a.raw\n")
     for name, text in (("groups", GROUPS), ("rules", RULES), ("resources", RESOURCES)):
         (files / f"ha/{name}.cfg").write_text(text)
@@ -128,7 +129,7 @@ def test_from_ha_manager_and_back(lab: Lab) -> None:
     start_ssh(lab, "n3")
     await_words(lab, "n1", "inquest import proxmox 102", "n2 gave no result over ssh")
     start_ssh(lab, "n2")
-    actions = {"vm:101": "guard", "vm:102": "guard", "vm:103": "guard", "ct:200": "stays",
+    actions = {"vm:101": "guard", "vm:102": "guard", "vm:103": "guard", "ct:200": "blocked",
                "vm:201": "blocked"}
     eventually(lambda: by_resource(plan(lab), "action") == actions, "ha-manager is at rest",
                seen=lambda: plan(lab))

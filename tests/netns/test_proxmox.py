@@ -91,9 +91,9 @@ def test_no_start_slips_past(lab):
 @needs(nodes=2, vms=1, proxmox=True, members="ledger")
 def test_unfit_vms_and_a_backup(lab):
     folder = proxmox.file_of(lab.name, "vm1").parent
-    (folder.parent / "lxc/200.conf").write_text("hostname: dns\n")
+    (folder.parent / "lxc/200.conf").write_text("rootfs: san:vm-200-disk-0\nmp0: /srv,mp=/srv\n")
     (folder / "201.conf").write_text("scsi0: local:201/a.raw\nscsi1: san:b,cache=writeback\n")
-    await_words(lab, "n1", "inquest vm guard 200", "containers yet")
+    await_words(lab, "n1", "inquest vm guard 200", "mp0 (/srv) is a folder of this node")
     await_words(lab, "n1", "inquest vm guard 201", "not on shared storage", "set cache=none")
     await_words(lab, "n2", "inquest vm guard vm1", "it is on n1")
     lab.must("n1", "qm", "set", "101", "--onboot", "1", "--net0", "virtio,bridge=vmbr7")

@@ -84,6 +84,13 @@ std::string backup_name() {
     return "";
 }
 
+std::string calling_task_type() {
+    for (const Process& process : ancestors()) {
+        if (const auto title = proxmox::parse_task_title(process.words)) return title->type;
+    }
+    return "";
+}
+
 /// `qm cleanup` makes the second half of a reboot.
 TaskRecord starting_task(const std::string& id) {
     return record_of(is_backup(id) || is_called_by("\0cleanup\0"s + id + '\0') ||

@@ -13,6 +13,8 @@ bool is_incoming_migration();
 bool is_backup(const std::string& id);
 /// Tells the calling backup from every other one. Empty: no backup calls.
 std::string backup_name();
+/// Such as `vzreboot`. Empty: no task calls.
+std::string calling_task_type();
 
 proxmox::TaskRecord starting_task(const std::string& id);
 proxmox::TaskRecord stopping_task(const std::string& id);

@@ -4,6 +4,7 @@
 #include "vmguard/domain/summary.hpp"
 #include "vmguard/hook/asking.hpp"
 #include "vmguard/hook/caller.hpp"
+#include "vmguard/hook/container.hpp"
 #include "vmguard/rules/hook_question.hpp"
 
 #include <array>
@@ -25,6 +26,7 @@ namespace inquest::hook {
 namespace {
 
 using namespace std::chrono_literals;
+using proxmox::stopping_backups;
 using Clock = std::chrono::steady_clock;
 
 /// Longer than the request's timeout, whose message says more.
@@ -34,8 +36,6 @@ constexpr const char* request_timeout = "90s";
 constexpr auto quiet_for = 5s;
 /// A start that waits outlasts a restart of the guard.
 constexpr auto guard_awaited = 15s;
-/// The backup that has stopped the VM last.
-constexpr const char* stopping_backups = "/run/inquest/proxmox/stopping-backups/";
 
 bool has_value(const char* variable, const std::string& value) {
     const char* const found = std::getenv(variable);
@@ -54,8 +54,8 @@ Descriptor write_record(const std::string& folder, const std::string& id, const 
     return is_written ? std::move(file) : Descriptor();
 }
 
-/// `inquest vm start`, beside the hook's own questions: it ends only when the VM runs. Its errors
-/// go to the task's log.
+/// `inquest vm start` or `move`, beside the hook's own questions: it ends only when the VM runs.
+/// Its errors go to the task's log.
 class StartRequest {
  public:
     StartRequest() = default;
@@ -67,11 +67,16 @@ class StartRequest {
         ::waitpid(child_, nullptr, 0);
     }
 
-    void make_once(const std::string& id, const std::string& node) {
+    /// `request`: the node, with move_lead in front where that applies.
+    void make_once(const std::string& id, const std::string& request) {
         if (child_ != 0) return;
+        const bool is_move = request.starts_with(proxmox::move_lead);
+        const std::string node = request.substr(is_move ? proxmox::move_lead.size() : 0);
+        const char* const verb = is_move ? "move" : "start";
+        const char* const option = is_move ? "--restart" : "--on";
         const std::array<const char*, 9> words{
-            "inquest",    "vm",        "start",         id.c_str(), "--on",
-            node.c_str(), "--timeout", request_timeout, nullptr};
+            "inquest",       "vm",   verb, id.c_str(), option, node.c_str(), "--timeout",
+            request_timeout, nullptr};
         posix_spawn_file_actions_t streams;
         ::posix_spawn_file_actions_init(&streams);
         ::posix_spawn_file_actions_addopen(&streams, STDIN_FILENO, "/dev/null", O_RDONLY, 0);
@@ -125,9 +130,9 @@ int before_start(const std::string& id) {
     const bool is_migration = is_incoming_migration();
     ::dup2(STDOUT_FILENO, STDERR_FILENO);
     const bool may_wait = !is_from_other_node() && !has_value(proxmox::own_start_variable, id);
+    const auto task = is_container(id) ? begin_container_start(id) : starting_task(id);
     const Descriptor waits =
-        may_wait ? write_record(proxmox::start_records, id, to_text(starting_task(id)))
-                 : Descriptor();
+        may_wait ? write_record(proxmox::start_records, id, to_text(task)) : Descriptor();
     // A backup that has stopped the guest resumes it, so it needs the permit of a real start.
     const bool only_reads = is_backup(id) && text_in(stopping_backups + id) != backup_name();
     const std::string operation = is_migration ? "migrate" : only_reads ? "backup" : "prepare";
@@ -140,8 +145,9 @@ int before_start(const std::string& id) {
 
 /// Proxmox VE stops the VM whatever this returns.
 int before_stop(const std::string& id) {
-    if (is_backup(id)) write_record(stopping_backups, id, backup_name());
-    if (write_record(proxmox::stop_records, id, to_text(stopping_task(id))).is_open()) return 0;
+    if (!backup_name().empty()) write_record(stopping_backups, id, backup_name());
+    const auto task = is_container(id) ? begin_container_stop(id) : stopping_task(id);
+    if (write_record(proxmox::stop_records, id, to_text(task)).is_open()) return 0;
     std::fprintf(stderr, "inquest: %s is not writable, so Inquest starts %s again\n",
                  proxmox::stop_records, id.c_str());
     return 1;

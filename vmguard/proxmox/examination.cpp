@@ -1,10 +1,12 @@
 #include "vmguard/proxmox/examination.hpp"
 
 #include "vmguard/proxmox/config/assessment.hpp"
+#include "vmguard/proxmox/config/container_group.hpp"
 #include "vmguard/proxmox/config/protection.hpp"
 #include "vmguard/proxmox/guest_links.hpp"
 #include "vmguard/proxmox/originals.hpp"
-#include "vmguard/proxmox/qemu.hpp"
+#include "vmguard/proxmox/runtime.hpp"
+#include "vmguard/proxmox/without_quorum.hpp"
 #include "vmguard/storage/disk_read.hpp"
 #include "vmguard/storage/identify.hpp"
 
@@ -83,6 +85,16 @@ void examine_storage(const Survey& cluster, const Assessment& vm, const VmUuid& 
     }
 }
 
+/// Why this node can start no container, though it can start VMs.
+std::optional<std::string> container_obstacle(const Survey& cluster) {
+    if (container_groups().empty())
+        return "this node has no control groups of version 2; boot it with the unified hierarchy";
+    const config::ProxmoxConfig allowed = allowed_here(cluster);
+    if (allowed.start_without_quorum && !allowed.lower_expected_votes)
+        return container_needs_quorum;
+    return std::nullopt;
+}
+
 void examine_one(const Survey& cluster, const vmguard::Examined& examined,
                  wire::Preflight& preflight) {
     const auto add = [&](What what, const std::string& about) {
@@ -101,8 +113,8 @@ void examine_one(const Survey& cluster, const vmguard::Examined& examined,
         }
     }
     for (const std::string& device : vm.devices) add(What::host_device, device);
-    for (const std::string& port : vm.ports) {
-        if (is_absent(port)) add(What::no_file, port);
+    for (const std::string& path : vm.host_paths) {
+        if (is_absent(path)) add(What::no_file, path);
     }
     for (const std::string& bridge : vm.bridges) {
         if (::if_nametoindex(bridge.c_str()) == 0) add(What::no_link, bridge);
@@ -112,6 +124,12 @@ void examine_one(const Survey& cluster, const vmguard::Examined& examined,
     examine_storage(cluster, vm, examined.uuid, preflight);
     if (!examined.live.empty() && !vm.local_resources.empty())
         add(What::needs_restart, "Proxmox VE does not migrate a VM with " + vm.local_resources);
+    const GuestKind& kind = cluster.guest(id).kind();
+    if (!examined.live.empty() && kind.restart_reason != nullptr)
+        add(What::needs_restart, kind.restart_reason);
+    if (const auto why =
+            cluster.guest(id).is_container ? container_obstacle(cluster) : std::nullopt)
+        add(What::unusable, *why);
     if (const auto kib = huge_page_kib(value_of(settings, "hugepages"), vm.summary.memory_mib))
         preflight.huge_pages.push_back({examined.uuid, kib});
     if (!settings.contains("hookscript"))
@@ -130,8 +148,11 @@ vmguard::Candidate candidate(Context& context, const std::string& id) {
         return {id, Error{"Proxmox VE has no VM with this ID, or not exactly one with this name"}};
     if (guest.node != cluster->self) return {id, Error{"it is on " + guest.node}};
     Assessment vm = assess(*cluster, id);
-    if (guest.is_container)
-        vm.problems = {"it is a container, and Inquest does not guard containers yet"};
+    if (guest.is_container && !context.is_cluster_upgraded())
+        vm.problems.emplace_back(
+            "a container needs release 0.4 on all nodes; finish the upgrade first");
+    if (const auto why = guest.is_container ? container_obstacle(*cluster) : std::nullopt)
+        vm.problems.push_back(*why);
     if (guest.settings.contains("lock"))
         vm.problems.push_back("it is locked (" + guest.settings.at("lock") +
                               "); wait for that task");
@@ -144,7 +165,7 @@ vmguard::Candidate candidate(Context& context, const std::string& id) {
     // Otherwise the VM that is being guarded would count as a stranger under a guarded ID.
     if (is_other_vm(original_of(id), guest.settings)) remove_original(id);
     const std::string text = to_text(vm.summary);
-    const bool runs = Qemu::of(id).has_value();
+    const bool runs = runtime_of(guest).has_process(id);
     return {.name = id,
             .definition = text,
             .running = runs,

@@ -3,6 +3,7 @@
 #include "heartbeat/service/clocks.hpp"
 #include "heartbeat/service/local_socket.hpp"
 #include "vmguard/proxmox/qemu.hpp"
+#include "vmguard/proxmox/runtime.hpp"
 #include "vmguard/proxmox/user_tasks.hpp"
 
 #include <fmt/format.h>
@@ -14,23 +15,19 @@
 #include <sys/socket.h>
 
 namespace inquest::proxmox {
-namespace {
 
-/// The cards of VM 101 are tap101i0, tap101i1 and so on. They receive what the guest sends.
-std::uint64_t sent_packets(const std::string& id) {
+std::uint64_t sent_packets(const std::string& stem) {
     std::uint64_t sum = 0;
     std::error_code error;
     for (std::filesystem::directory_iterator card("/sys/class/net", error), end;
          !error && card != end; card.increment(error)) {
-        if (!card->path().filename().string().starts_with("tap" + id + "i")) continue;
+        if (!card->path().filename().string().starts_with(stem + "i")) continue;
         std::uint64_t packets = 0;
         std::ifstream(card->path() / "statistics/rx_packets") >> packets;
         sum += packets;
     }
     return sum;
 }
-
-}  // namespace
 
 /// The channel may still hold answers to earlier clients, so guest-sync comes first. The guest
 /// writes what is read here, and is not trusted.
@@ -64,15 +61,11 @@ vmguard::GuestState::Agent ask_agent(const std::string& socket, Duration patienc
 
 /// Proxmox VE locks a VM for a backup, a snapshot, a clone and a migration.
 vmguard::GuestState guest_state(const Context& context, const std::string& id) {
-    using namespace std::chrono_literals;
     const Surveyed cluster = context.fresh();
     if (!cluster) return {.error = Error{cluster.error()}};
     if (cluster->guest(id).settings.contains("lock") || announced_stops.has(id))
         return {.is_busy = true};
-    const auto agent = ask_agent(qemu_folder + id + ".qga", 5s);
-    const std::optional<std::uint64_t> requests = disk_requests(id);
-    if (!requests) return {.is_busy = true};
-    return {.agent = agent, .activity = *requests + sent_packets(id)};
+    return runtime_of(id).inspect(id);
 }
 
 }  // namespace inquest::proxmox

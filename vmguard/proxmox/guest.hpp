@@ -1,4 +1,4 @@
-// Questions about the guest inside a VM, through the sockets of its QEMU. Each has a time limit.
+// Questions about the guest inside a VM or a container. Each has a time limit.
 #pragma once
 
 #include "vmguard/proxmox/context.hpp"
@@ -9,6 +9,9 @@
 namespace inquest::proxmox {
 
 vmguard::GuestState guest_state(const Context& context, const std::string& id);
+
+/// The cards of VM 101 are tap101i0, tap101i1 and so on; its `stem` is `tap101`.
+std::uint64_t sent_packets(const std::string& stem);
 
 /// Asks the guest agent behind that socket.
 vmguard::GuestState::Agent ask_agent(const std::string& socket, Duration patience);

@@ -8,6 +8,7 @@
 #include "vmguard/proxmox/guest.hpp"
 #include "vmguard/proxmox/lister.hpp"
 #include "vmguard/proxmox/move.hpp"
+#include "vmguard/proxmox/runtime.hpp"
 #include "vmguard/proxmox/start.hpp"
 #include "vmguard/proxmox/task.hpp"
 #include "vmguard/proxmox/upkeep.hpp"
@@ -29,34 +30,6 @@ constexpr const char* backup_start = "backup";
 /// Between the hook and the scope qm activates the VM's volumes.
 constexpr Duration permit_lasts = 2min;
 
-std::optional<Error> run_qmp(const std::string& id, const char* command) {
-    const auto done = qmp(id, command);
-    if (done) return std::nullopt;
-    return Error{done.error()};
-}
-
-std::optional<Error> destroy(const std::string& id) {
-    permits.clear(id);
-    if (const auto qemu = Qemu::of(id)) {
-        if (qemu->end()) return std::nullopt;
-        return Error{"its QEMU does not end"};
-    }
-    // The rules repeat this request while a start is under way, or a process exits.
-    std::this_thread::sleep_for(100ms);
-    return std::nullopt;
-}
-
-std::optional<Error> resume(const std::string& id) {
-    const std::string status = qmp(id, "query-status").value_or("");
-    // The source has finished when its kernel has the last bytes. `cont` would succeed too early.
-    if (status == "inmigrate") return Error{"the last of its memory has not arrived yet"};
-    std::optional<Error> error = run_qmp(id, status == "suspended" ? "system_wakeup" : "cont");
-    if (error) return error;
-    arrivals.clear(id);
-    interruptions.clear(id);
-    return std::nullopt;
-}
-
 /// The rules repeat a failed request after a second, and each qm takes as long.
 std::optional<Error> slowly(std::optional<Error> error) {
     std::this_thread::sleep_for(error ? 10s : 500ms);
@@ -70,12 +43,20 @@ vmguard::ActionResult perform(Context& context, const vmguard::ActionRequest& re
     const auto done = [&](const std::optional<Error>& error) {
         return vmguard::result_of(request, error);
     };
+    const Runtime& runtime = runtime_of(id);
+    if (const char* why = runtime.kind().restart_reason) {
+        using vmguard::ActionError;
+        if (request.action == VmAction::abort_move) return done(std::nullopt);
+        if (request.action == VmAction::move)
+            return {request.action, request.uuid,
+                    ActionError{.message = why, .cause = FailedMove::Cause::needs_restart}};
+    }
     switch (request.action) {
         case VmAction::start: break;
-        case VmAction::shut_down: return done(run_qmp(id, "system_powerdown"));
-        case VmAction::destroy: return done(destroy(id));
-        case VmAction::pause: interruptions.set(id); return done(run_qmp(id, "stop"));
-        case VmAction::resume: return done(resume(id));
+        case VmAction::shut_down: return done(runtime.shut_down(id));
+        case VmAction::destroy: permits.clear(id); return done(runtime.destroy(context, id));
+        case VmAction::pause: interruptions.set(id); return done(runtime.pause(id));
+        case VmAction::resume: return done(runtime.resume(id));
         case VmAction::move: return move_live(context, request, *move);
         case VmAction::abort_move: return abort_move(request, move);
         case VmAction::mark: return done(slowly(secure(context, id)));
@@ -150,6 +131,12 @@ class ProxmoxHypervisor final : public vmguard::Hypervisor {
             });
     }
 
+    StorageJob mount_check(const VmUuid& uuid) const override {
+        return [context = context_, id = id_of(uuid)] {
+            return runtime_of(id).check_mounts(*context, id);
+        };
+    }
+
     void look() override {
         if (std::exchange(looks_, true)) {
             looks_again_ = true;
@@ -157,6 +144,10 @@ class ProxmoxHypervisor final : public vmguard::Hypervisor {
         }
         const Instant asked = boot_now();
         once("survey", [](Context& context) { context.read(); });
+        once("systemd", [](Context& context) {
+            if (const auto error = slowly(load_assertions()))
+                context.log("systemd=not-reloaded why=\"" + error->message + "\"");
+        });
         once("sweep", [sweeper = sweeper_](Context& context) { sweeper->sweep(context); });
         run(
             "census",
@@ -217,7 +208,8 @@ class ProxmoxHypervisor final : public vmguard::Hypervisor {
                          std::function<void(const vmguard::Screenshot&)> done) override {
         const std::string id = id_of(uuid);
         run(
-            "screenshot " + id, [id, stem](Context&) { return screendump(id, stem); }, done);
+            "screenshot " + id,
+            [id, stem](Context&) { return runtime_of(id).screenshot(id, stem); }, done);
     }
 
     /// The EFI and TPM state are volumes, like disks.

@@ -50,9 +50,11 @@ vmguard::ListedVm::Fault fault_of(const std::string& status) {
                                       : Fault::none;
 }
 
-HostMemory memory_of(const Survey& cluster, const std::vector<vmguard::ListedVm>& vms) {
-    std::vector<storage::GuestMemory> guests;
+HostMemory memory_of(const Survey& cluster, const std::vector<vmguard::ListedVm>& vms,
+                     const ContainerLister::Result& lxc) {
+    std::vector<storage::GuestMemory> guests = lxc.promised;
     for (const vmguard::ListedVm& vm : vms) {
+        if (lxc.containers.contains(vm.name)) continue;
         // Huge pages are all taken at the start.
         if (vm.pid != 0 && !cluster.guest(vm.name).settings.contains("hugepages"))
             guests.push_back({vm.pid, domain::parse_summary(vm.defined).memory_mib});
@@ -215,8 +217,13 @@ vmguard::Listing VmLister::take(const Context& context, Instant asked) {
         for (const std::string& id : flags.ids()) known_.try_emplace(id);
     }
     const auto may_chain = MayChain(context.is_cluster_upgraded());
+    const ContainerLister::Result lxc = containers_.take(context, view, guarded);
+    if (lxc.error) return {.asked = asked, .error = lxc.error};
+    std::map<std::string, vmguard::ListedVm> all = lxc.containers;
     for (const auto& [id, known] : known_) {
-        vmguard::ListedVm vm = listed(context, view, id);
+        if (known.qemu || !all.contains(id)) all[id] = listed(context, view, id);
+    }
+    for (auto& [id, vm] : all) {
         const Guest& guest = view.cluster.guest(id);
         vm.marked =
             guarded.contains(id) && (guest.node != view.cluster.self ||
@@ -228,7 +235,7 @@ vmguard::Listing VmLister::take(const Context& context, Instant asked) {
               [](const auto& a, const auto& b) { return a.uuid < b.uuid; });
     const auto desired = context.desired();
     listing.start_blocker = hold_of(view, desired ? *desired : wire::DesiredState{}, asked);
-    listing.memory = memory_of(view.cluster, listing.vms);
+    listing.memory = memory_of(view.cluster, listing.vms, lxc);
     listing.vcpus = static_cast<std::uint16_t>(std::thread::hardware_concurrency());
     return listing;
 }

@@ -1,7 +1,8 @@
-// Lists this node's VMs. The processes say what runs, so a pmxcfs that hangs hides no guest.
+// Lists this node's guests. The processes say what runs, so a pmxcfs that hangs hides no guest.
 #pragma once
 
 #include "heartbeat/base/error.hpp"
+#include "vmguard/proxmox/container_lister.hpp"
 #include "vmguard/proxmox/context.hpp"
 #include "vmguard/proxmox/end_watch.hpp"
 #include "vmguard/proxmox/qemu.hpp"
@@ -37,6 +38,7 @@ class VmLister {
 
     std::map<std::string, Known> known_;
     EndWatch ends_;
+    ContainerLister containers_;
 };
 
 }  // namespace inquest::proxmox

@@ -96,7 +96,7 @@ std::optional<Error> hindrance(const Surveyed& cluster, const std::string& id,
     if (!cluster->online.contains(cluster->node_named(node)))
         return Error{"corosync does not reach " + node + "; see `pvecm status`"};
     if (guest.node != cluster->self) return Error{"its file is not on this node"};
-    if (cluster->in_ha.contains(id)) return Error{ha_conflict(id)};
+    if (cluster->in_ha.contains(id)) return Error{ha_conflict(*cluster, id)};
     if (guest.settings.contains("lock"))
         return Error{"it is locked (" + guest.settings.at("lock") + "); wait for that task"};
     std::error_code error;

@@ -26,9 +26,8 @@ std::optional<Error> save_original(const std::string& id, const Keys& settings) 
     const bool had_onboot =
         is_on(settings, "onboot") || (is_on(saved, "onboot") && !is_other_vm(saved, settings));
     std::string text = had_onboot ? "onboot: 1\n" : "onboot: 0\n";
-    for (const std::string key : {"meta", "smbios1"}) {
-        if (settings.contains(key)) text += key + ": " + settings.at(key) + "\n";
-    }
+    for (const auto& [key, value] : identity_of(settings))
+        text.append(key).append(": " + value + "\n");
     if (parse_vm_file(text) == saved) return std::nullopt;
     std::error_code ignored;
     std::filesystem::create_directory(original_file(id).parent_path(), ignored);

@@ -4,9 +4,12 @@
 #include "vmguard/domain/summary.hpp"
 #include "vmguard/proxmox/config/protection.hpp"
 #include "vmguard/proxmox/config/task_record.hpp"
+#include "vmguard/proxmox/task.hpp"
 
 #include <fmt/format.h>
 
+#include <algorithm>
+#include <array>
 #include <filesystem>
 #include <mutex>
 #include <sys/stat.h>
@@ -19,6 +22,25 @@ namespace fs = std::filesystem;
 
 fs::path assertion_file(const std::string& id) {
     return "/etc/systemd/system/" + id + ".scope.d/inquest.conf";
+}
+
+/// `pct start --debug` uses the second unit.
+std::array<fs::path, 2> container_assertion_files(const std::string& id) {
+    return {"/etc/systemd/system/pve-container@" + id + ".service.d/inquest.conf",
+            "/etc/systemd/system/pve-container-debug@" + id + ".service.d/inquest.conf"};
+}
+
+constexpr Flags unloaded_assertions("/run/inquest/proxmox/unloaded-assertions/");
+
+void remove_drop_in(const fs::path& file) {
+    files::remove_own_file(file);
+    ::rmdir(file.parent_path().c_str());
+}
+
+void remove_container_assertion(const std::string& id) {
+    if (!has_container_assertion(id)) return;
+    for (const fs::path& file : container_assertion_files(id)) remove_drop_in(file);
+    unloaded_assertions.set(id);
 }
 
 std::optional<Error> keep_file(const fs::path& file, const std::string& text) {
@@ -36,6 +58,16 @@ std::optional<Error> keep_script(const std::string& hookscript, const std::strin
     auto error = keep_file(file, "#!/bin/sh\n" + text);
     if (::access(file.c_str(), X_OK) != 0) ::chmod(file.c_str(), 0755);
     return error;
+}
+
+std::optional<Error> add_container_assertion(const std::string& id) {
+    const std::string text = "[Unit]\nAssertPathExists=/run/inquest/starts/%i\n";
+    for (const fs::path& file : container_assertion_files(id)) {
+        if (files::read_private(file) == text) continue;
+        if (auto error = keep_file(file, text)) return error;
+        unloaded_assertions.set(id);
+    }
+    return std::nullopt;
 }
 
 }  // namespace
@@ -58,13 +90,33 @@ std::optional<Error> install_chain(const std::string& hookscript) {
                                                script, asked_variable));
 }
 
-std::optional<Error> add_assertion(const std::string& id) {
-    return keep_file(assertion_file(id), "[Unit]\nAssertPathExists=/run/inquest/starts/%N\n");
+std::optional<Error> add_assertion(const std::string& id, const Guest& guest) {
+    if (auto error =
+            keep_file(assertion_file(id), "[Unit]\nAssertPathExists=/run/inquest/starts/%N\n"))
+        return error;
+    if (guest.is_container) return add_container_assertion(id);
+    if (!guest.node.empty()) remove_container_assertion(id);
+    return std::nullopt;
+}
+
+bool has_container_assertion(const std::string& id) {
+    return std::ranges::any_of(container_assertion_files(id), [](const fs::path& file) {
+        return ::access(file.c_str(), F_OK) == 0;
+    });
+}
+
+std::optional<Error> load_assertions() {
+    const std::vector<std::string> ids = unloaded_assertions.ids();
+    if (ids.empty()) return std::nullopt;
+    for (const std::string& id : ids) unloaded_assertions.clear(id);
+    std::optional<Error> error = Task({"systemctl", "daemon-reload"}).finish();
+    if (error) unloaded_assertions.set(ids.front());
+    return error;
 }
 
 void remove_assertion(const std::string& id) {
-    files::remove_own_file(assertion_file(id));
-    ::rmdir(assertion_file(id).parent_path().c_str());
+    remove_container_assertion(id);
+    remove_drop_in(assertion_file(id));
 }
 
 std::set<std::string> asserted_ids() {

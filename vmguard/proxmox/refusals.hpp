@@ -1,10 +1,11 @@
 // The two refusals of a start that the guard has not asked for. Both hold while no guard runs.
 //
 //   the hook script   a key in the VM's file names it, so it refuses on every node
-//   the assertion     systemd creates the VM's scope only while a permit exists
+//   the assertion     systemd starts a VM's scope or a container's unit only while a permit exists
 #pragma once
 
 #include "heartbeat/base/error.hpp"
+#include "vmguard/proxmox/config/survey.hpp"
 
 #include <optional>
 #include <set>
@@ -17,7 +18,13 @@ namespace inquest::proxmox {
 std::optional<Error> install_hook_script();
 /// Writes the script that `hookscript` names, if that chains a user's script (protection.hpp).
 std::optional<Error> install_chain(const std::string& hookscript);
-std::optional<Error> add_assertion(const std::string& id);
+/// Every guest gets the one for a scope, which also records that it is guarded. A `guest` that the
+/// survey lacks keeps what it has.
+std::optional<Error> add_assertion(const std::string& id, const Guest& guest);
+bool has_container_assertion(const std::string& id);
+/// systemd keeps the unit of a running or failed container loaded, and would miss a change of its
+/// assertion. This reloads systemd if one has changed. One thread at a time.
+std::optional<Error> load_assertions();
 
 void remove_assertion(const std::string& id);
 /// The IDs that have one.

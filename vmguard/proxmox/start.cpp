@@ -4,12 +4,13 @@
 #include "vmguard/proxmox/config/assessment.hpp"
 #include "vmguard/proxmox/format.hpp"
 #include "vmguard/proxmox/move.hpp"
-#include "vmguard/proxmox/qemu.hpp"
+#include "vmguard/proxmox/runtime.hpp"
 #include "vmguard/proxmox/task.hpp"
 #include "vmguard/proxmox/user_tasks.hpp"
 #include "vmguard/proxmox/without_quorum.hpp"
 #include "vmguard/storage/identify.hpp"
 
+#include <algorithm>
 #include <filesystem>
 #include <unistd.h>
 #include <vector>
@@ -32,7 +33,7 @@ std::optional<Error> obstacle(const Survey& cluster, const vmguard::ActionReques
     if (cluster.guest(id).settings.empty())
         return Error{"Proxmox VE has no VM " + id + " any more"};
     // `qm start` would only ask the HA, and report success.
-    if (cluster.in_ha.contains(id)) return Error{ha_conflict(id)};
+    if (cluster.in_ha.contains(id)) return Error{ha_conflict(cluster, id)};
     if (cluster.guest(id).node == cluster.self) return std::nullopt;
     const Assessment vm = assess(cluster, id);
     for (const domain::Disk& disk : vm.summary.disks) {
@@ -50,8 +51,13 @@ bool is_locked(const Guest& guest) {
 }
 
 /// A task that holds a lock word may live as long as its node does. A migration has ended with its
-/// ownership.
-bool is_stale(const std::string& lock, const Survey& cluster, const Guest& guest) {
+/// ownership. `pct mount` needs no owner, so only a node that is `off` has certainly unmounted.
+bool is_stale(const std::string& lock, const Survey& cluster, const Guest& guest,
+              const std::vector<std::string>& off) {
+    if (lock == "mounted")
+        return std::ranges::any_of(off, [&](const std::string& member) {
+            return cluster.node_named(member) == guest.node;
+        });
     return lock == "migrate" || (lock != "create" && !cluster.online.contains(guest.node));
 }
 
@@ -69,18 +75,21 @@ class Start {
         const std::string lock = value_of(guest.settings, "lock");
         // Proxmox VE has judged the lock for a start that waits.
         const auto task = guest.node == cluster->self ? waiting_start(id_) : std::nullopt;
-        if (!task && is_locked(guest) && !is_stale(lock, *cluster, guest))
-            return in_use("locked (" + lock + "); if no task runs, `qm unlock " + id_ + "` on " +
+        if (!task && is_locked(guest) && !is_stale(lock, *cluster, guest, context_.desired()->off))
+            return in_use("locked (" + lock + "); if no task runs, `" + guest.kind().tool +
+                          (lock == "mounted" ? " unmount " : " unlock ") + id_ + "` on " +
                           guest.node);
         if (!is_wanted()) return later("it is no longer this node's to start");
         if (departures.has(id_) || !drops_mark(*cluster))
             return later("its last move is not cleared up");
-        if (Qemu::of(id_)) return later("a QEMU of it is still there");
+        const Runtime& runtime = runtime_of(guest);
+        if (runtime.has_process(id_)) return later("a process of it is still there");
         if (departed.has(id_)) kill_migration(id_);
-        if (const auto why = add_assertion(id_)) return finished(why);
+        if (const auto why = add_assertion(id_, guest)) return finished(why);
         if (const auto why = install_chain(value_of(guest.settings, "hookscript")))
             return finished(why);
-        if (task) return admit(*task);
+        if (task) return admit(runtime, *task);
+        if (const auto why = runtime.start_blocker(id_)) return in_use(why->message);
         switch (way_to_start(*cluster, context_.desired()->off, allowed_here(*cluster))) {
             case StartWay::none: return later("corosync has no quorum");
             case StartWay::lower_votes: return lower_votes(*cluster);
@@ -88,7 +97,7 @@ class Start {
             case StartWay::ordinary: break;
         }
         if (const auto why = fetch_file(context_, *cluster, id_)) return later(why->message);
-        return permitted({"qm", "start", id_});
+        return permitted({guest.kind().tool, "start", id_});
     }
 
  private:
@@ -131,6 +140,7 @@ class Start {
 
     /// Without a quorum this node's copy of /etc/pve may be outdated. The ledger is not.
     vmguard::ActionResult start_unfiled(const Survey& cluster) const {
+        if (cluster.guest(id_).kind().needs_quorum) return finished(Error{container_needs_quorum});
         if (!summary_format()
                  .differing_disks(to_text(assess(cluster, id_).summary), request_.definition)
                  .empty())
@@ -149,20 +159,15 @@ class Start {
         return true;
     }
 
-    /// The task holds the VM's lock from the hook until QEMU runs, or until it has given up.
-    vmguard::ActionResult admit(const TaskRecord& task) const {
+    vmguard::ActionResult admit(const Runtime& runtime, const TaskRecord& task) const {
         if (!give_permit()) return later("it has no permit to start");
-        // The next task may get the lock first. If that is a stop, the guest may have ended again.
-        const auto is_stopping = [&] { return announced_stops.has(id_); };
-        while (!lock_vm(id_, 200ms).is_open() && !is_stopping() && !qmp(id_, "query-status", 200ms))
-            continue;
+        const bool has_started = runtime.await_start(id_);
         permits.clear(id_);
-        const bool has_started = Qemu::of(id_) || is_stopping();
         vmguard::ActionResult result =
             finished(has_started ? std::nullopt
                                  : std::optional(Error{task.text + " has failed; see its log"}));
         result.defined = request_.definition;
-        if (task.kind == TaskRecord::Kind::by_user) result.started_by = task.text;
+        if (task.kind != TaskRecord::Kind::automatic) result.started_by = task.text;
         return result;
     }
 
@@ -175,12 +180,12 @@ class Start {
         // The rules then take a file that differs from the ledger for an edit.
         result.defined = request_.definition;
         if (!result.error) return result;
-        if (task.has_printed("\"write\" lock") || task.has_printed("VM is locked") ||
+        if (task.has_printed("\"write\" lock") || task.has_printed(" is locked (") ||
             task.has_printed("can't lock file"))
             result.error->kind = Kind::locked;
         const Surveyed after = context_.fresh();
         if (!after || task.has_printed("no quorum") || task.has_printed("inquest: ") ||
-            Qemu::of(id_))
+            runtime_of(id_).has_started(id_))
             result.error->kind = Kind::unanswered;
         return result;
     }
@@ -201,11 +206,12 @@ std::optional<Error> fetch_file(const Context& context, const Survey& cluster,
     const Guest& guest = cluster.guest(id);
     if (guest.node != cluster.self) {
         std::error_code error;
-        std::filesystem::rename(vm_file(guest.node, id), vm_file(cluster.self, id), error);
+        std::filesystem::rename(vm_file(guest.node, id, guest.kind()),
+                                vm_file(cluster.self, id, guest.kind()), error);
         if (error) return Error{"cannot move its file from " + guest.node + ": " + error.message()};
         context.log("vm=" + id + " file=moved from=" + guest.node);
     }
-    if (is_locked(guest)) return Task({"qm", "unlock", id}).finish();
+    if (is_locked(guest)) return Task({guest.kind().tool, "unlock", id}).finish();
     return std::nullopt;
 }
 

@@ -3,6 +3,7 @@
 #include "heartbeat/service/clocks.hpp"
 #include "heartbeat/service/program_output.hpp"
 #include "vmguard/proxmox/qemu.hpp"
+#include "vmguard/proxmox/refusals.hpp"
 
 #include <array>
 #include <fcntl.h>
@@ -65,13 +66,15 @@ std::optional<Error> Task::finish() {
 }
 
 std::string lock_file(const std::string& id) {
-    return "/run/lock/qemu-server/lock-" + id + ".conf";
+    const GuestKind& kind = has_container_assertion(id) ? container_kind : vm_kind;
+    return kind.lock_prefix + id + kind.lock_suffix;
 }
 
 Descriptor lock_vm(const std::string& id, Duration patience) {
     std::error_code ignored;
-    std::filesystem::create_directories("/run/lock/qemu-server", ignored);
-    Descriptor lock(::open(lock_file(id).c_str(), O_RDWR | O_CREAT | O_CLOEXEC, 0600));
+    const std::filesystem::path file = lock_file(id);
+    std::filesystem::create_directories(file.parent_path(), ignored);
+    Descriptor lock(::open(file.c_str(), O_RDWR | O_CREAT | O_CLOEXEC, 0600));
     const Instant end = boot_now() + patience;
     while (::flock(lock.get(), LOCK_EX | LOCK_NB) != 0) {
         if (boot_now() >= end) return {};

@@ -39,7 +39,8 @@ class Task {
 };
 
 std::string lock_file(const std::string& id);
-/// The lock under which qm works on a VM of this node. Not open: it stayed taken for that long.
+/// The lock under which qm or pct works on a guarded guest. Not open: it stayed taken for that
+/// long.
 Descriptor lock_vm(const std::string& id, Duration patience);
 
 }  // namespace inquest::proxmox

@@ -1,13 +1,17 @@
 #include "vmguard/proxmox/upkeep.hpp"
 
 #include "heartbeat/service/clocks.hpp"
+#include "vmguard/proxmox/config/assessment.hpp"
 #include "vmguard/proxmox/config/protection.hpp"
+#include "vmguard/proxmox/container_mounts.hpp"
 #include "vmguard/proxmox/move.hpp"
 #include "vmguard/proxmox/originals.hpp"
 #include "vmguard/proxmox/qemu.hpp"
 #include "vmguard/proxmox/start.hpp"
 #include "vmguard/proxmox/task.hpp"
 #include "vmguard/proxmox/user_tasks.hpp"
+
+#include <fmt/format.h>
 
 #include <filesystem>
 #include <set>
@@ -21,8 +25,7 @@ bool is_destroyed(const Context& context, const Survey& cluster, const std::stri
     if (!context.has_goal(id, wire::VmGoal::unowned) || !cluster.is_quorate) return false;
     const Guest& guest = cluster.guest(id);
     if (guest.node.empty()) return true;
-    return guest.node == cluster.self &&
-           (guest.is_container || is_other_vm(original_of(id), guest.settings));
+    return guest.node == cluster.self && is_other_vm(original_of(id), guest.settings);
 }
 
 void unguard_destroyed(const Context& context, const std::string& id) {
@@ -39,7 +42,7 @@ std::optional<Error> set_keys(const Survey& cluster, const std::string& id,
     if (!cluster.is_quorate || (!lock.empty() && lock != "suspended"))
         return Error{"its file cannot be changed now"};
     if (!lock.empty()) arguments.insert(arguments.end(), {"--skiplock", "1"});
-    arguments.insert(arguments.begin(), {"qm", "set", id});
+    arguments.insert(arguments.begin(), {cluster.guest(id).kind().tool, "set", id});
     return Task(arguments).finish();
 }
 
@@ -54,6 +57,24 @@ std::set<std::string> protected_ids(const Survey& cluster) {
     return ids;
 }
 
+bool is_foreign_container(const Context& context, const Survey& cluster, const std::string& id) {
+    const Guest& guest = cluster.guest(id);
+    const bool has_task = guest.node == cluster.self && guest.settings.contains("lock");
+    return guest.is_container && !has_task && context.has_goal(id, wire::VmGoal::foreign);
+}
+
+/// `pct unmount`, a backup and a killed monitor leave the images mapped, and the next owner does
+/// not start beside such a client. The kernel refuses to unmap an image that is in use.
+void unmap_images(const Context& context, const Survey& cluster, const std::string& id) {
+    for (const domain::Source& volume : assess(cluster, id).mounts) {
+        for (const std::string& device : mapped_devices(volume)) {
+            const auto error = Task({"timeout", "10", "rbd", "unmap", device}).finish();
+            context.log(fmt::format("vm={} device={} unmap={}", id, device,
+                                    error ? "failed why=\"" + error->message + "\"" : "done"));
+        }
+    }
+}
+
 }  // namespace
 
 vmguard::HookState keep_refusals(const Context& context) {
@@ -62,11 +83,10 @@ vmguard::HookState keep_refusals(const Context& context) {
     for (std::size_t place = 0; desired && !error && place < desired->vms.size(); ++place) {
         const std::string id = id_of(desired->vms[place].uuid);
         if (id.empty()) continue;
-        error = add_assertion(id);
-        const auto hook_of = [&](const Survey& cluster) {
-            return value_of(cluster.guest(id).settings, "hookscript");
-        };
-        if (!error) error = install_chain(context.with_survey(hook_of));
+        const Guest guest =
+            context.with_survey([&](const Survey& cluster) { return cluster.guest(id); });
+        error = add_assertion(id, guest);
+        if (!error) error = install_chain(value_of(guest.settings, "hookscript"));
     }
     if (!error) return {};
     return {vmguard::HookState::Status::failed, error->message};
@@ -75,7 +95,7 @@ vmguard::HookState keep_refusals(const Context& context) {
 std::optional<Error> secure(Context& context, const std::string& id) {
     const Surveyed cluster = context.read();
     if (!cluster) return Error{cluster.error()};
-    if (auto error = add_assertion(id)) return error;
+    if (auto error = add_assertion(id, cluster->guest(id))) return error;
     const Guest& guest = cluster->guest(id);
     if (guest.node != cluster->self) return std::nullopt;
     if (auto error = install_chain(hook_with(value_of(guest.settings, "hookscript")).value_or("")))
@@ -102,6 +122,7 @@ std::optional<Error> unmark(Context& context, const std::string& id) {
     std::filesystem::remove(mark_file(id), ignored);
     for (const Flags& flags : {arrivals, departed, unfiled, interruptions, announced_stops})
         flags.clear(id);
+    forget_volumes(id);
     remove_assertion(id);
     return std::nullopt;
 }
@@ -114,15 +135,16 @@ bool Sweeper::lasts(const std::string& name, bool holds, Duration span) {
 }
 
 /// An outdated uuid would make the VM a stranger as soon as it lost the guard's keys.
-void Sweeper::follow_uuid(const Context& context, const Survey& cluster, const std::string& id) {
+void Sweeper::follow_identity(const Context& context, const Survey& cluster,
+                              const std::string& id) {
     const Guest& guest = cluster.guest(id);
     if (guest.node != cluster.self || !context.desired_of(id)) {
-        smbios_.erase(id);
+        identities_.erase(id);
         return;
     }
-    const std::string smbios = value_of(guest.settings, "smbios1");
-    if (value_of(smbios_, id) == smbios || is_other_vm(original_of(id), guest.settings)) return;
-    if (!save_original(id, guest.settings)) smbios_[id] = smbios;
+    const Keys identity = identity_of(guest.settings);
+    if (identities_[id] == identity || is_other_vm(original_of(id), guest.settings)) return;
+    if (!save_original(id, guest.settings)) identities_[id] = identity;
 }
 
 void Sweeper::sweep(Context& context) {
@@ -136,7 +158,9 @@ void Sweeper::sweep(Context& context) {
             unmark(context, id);
         if (lasts("destroyed " + id, is_current && is_destroyed(context, cluster, id), 3s))
             unguard_destroyed(context, id);
-        if (is_current) follow_uuid(context, cluster, id);
+        if (is_current) follow_identity(context, cluster, id);
+        if (lasts("mapped " + id, is_current && is_foreign_container(context, cluster, id), 10s))
+            unmap_images(context, cluster, id);
         // qm's clean-up takes seconds. One that hangs would block a move back to this node.
         const bool has_left = departed.has(id) && cluster.guest(id).node != cluster.self;
         if (lasts("departed " + id, has_left && !departures.has(id), 2min)) kill_migration(id);

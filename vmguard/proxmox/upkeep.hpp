@@ -25,10 +25,10 @@ class Sweeper {
  private:
     /// True once in each such span for which the condition has held.
     bool lasts(const std::string& name, bool holds, Duration span);
-    void follow_uuid(const Context& context, const Survey& cluster, const std::string& id);
+    void follow_identity(const Context& context, const Survey& cluster, const std::string& id);
 
     std::map<std::string, Instant> since_;
-    Keys smbios_;  ///< by ID, as saved in originals.hpp
+    std::map<std::string, Keys> identities_;  ///< by ID, as saved in originals.hpp
 };
 
 }  // namespace inquest::proxmox

@@ -1,5 +1,6 @@
 #include "vmguard/proxmox/user_tasks.hpp"
 
+#include "heartbeat/files/reading.hpp"
 #include "heartbeat/service/clocks.hpp"
 #include "vmguard/proxmox/qemu.hpp"
 #include "vmguard/proxmox/task.hpp"
@@ -29,6 +30,14 @@ bool is_cleanup_running(const std::string& id) {
 }
 
 }  // namespace
+
+bool is_stopped_by_backup(const std::string& id) {
+    const std::string backup = backup_stops.text(id);
+    if (backup.empty()) return false;
+    const std::string pid = backup.substr(0, backup.find(' '));
+    const std::string words = files::read_start("/proc/" + pid + "/cmdline").value_or("");
+    return backup == pid + " " + words.substr(0, words.find('\0'));
+}
 
 std::optional<TaskRecord> waiting_start(const std::string& id) {
     const Descriptor file(::open((start_records + id).c_str(), O_RDONLY | O_CLOEXEC));
@@ -64,11 +73,16 @@ Error defer(const Context& context, const vmguard::HookRequest& question, Error 
     if (!context.desired()) return Error{std::string(vmguard::wait_lead) + refusal.message};
     if (!desired) return refusal;
     const bool is_off = desired->goal == Goal::stop || desired->goal == Goal::unowned;
-    if (!is_off && desired->goal != Goal::run) return refusal;
+    const bool is_migrating =
+        task->kind == TaskRecord::Kind::migration && !is_off && desired->goal != Goal::run;
+    if (!is_off && !is_migrating && desired->goal != Goal::run) return refusal;
     if (context.with_survey([&](const Survey& cluster) { return cluster.in_ha.contains(id); }))
         return refusal;
     if (!context.has_lease()) return Error{"this node has no lease: see `inquest status`"};
-    if (is_off && task->kind == TaskRecord::Kind::by_user)
+    if (is_migrating)
+        return Error{std::string(vmguard::request_lead).append(move_lead) +
+                     context.desired()->node};
+    if (is_off && task->kind != TaskRecord::Kind::automatic)
         return Error{std::string(vmguard::request_lead) + context.desired()->node};
     // The backup of a stopped VM is admitted as soon as its release is committed.
     const bool is_backup = question.operation == vmguard::HookRequest::Operation::backup;

@@ -14,6 +14,10 @@
 namespace inquest::proxmox {
 
 inline constexpr Flags announced_stops(stop_records);
+inline constexpr Flags backup_stops(stopping_backups);
+
+/// True from a backup's stop of a container until its start, or until that backup has ended.
+bool is_stopped_by_backup(const std::string& id);
 
 /// The task whose start waits in the hook now.
 std::optional<TaskRecord> waiting_start(const std::string& id);

@@ -10,6 +10,9 @@
 
 namespace inquest::proxmox {
 
+inline constexpr const char* container_needs_quorum =
+    "a container needs corosync's quorum to start; see `pvecm status`";
+
 enum class StartWay : std::uint8_t {
     none,
     ordinary,

@@ -158,6 +158,8 @@ Decision migrate(const LocalVm& vm, const HostContext& host) {
 Decision restart(const LocalVm& vm, const HostContext& host, Instant waiting_since,
                  const MoveError& error) {
     if (vm.desired->move.request.is_live_only) return give_up(vm, host, error);
+    if (!vm.actual->restart_blocker.empty())
+        return give_up(vm, host, {Cause::error, vm.actual->restart_blocker});
     if (auto waits = await_destination(vm, host, waiting_since, host.now - restart_report_age_max,
                                        error.why))
         return *waits;

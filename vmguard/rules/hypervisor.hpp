@@ -94,6 +94,7 @@ struct ListedVm {
     Fault fault = Fault::none;  ///< that has just stopped, ended or reset the guest
     std::string ended_by{};     ///< with `stopped` and `rebooted`: the task and its user
     bool is_start_waiting = false;  ///< a start by the hypervisor waits in the hook for its permit
+    std::string restart_blocker{};  ///< why no other node could start it, if it were shut down now
 
     friend bool operator==(const ListedVm&, const ListedVm&) = default;
 };
@@ -315,6 +316,9 @@ class Hypervisor {
     /// A job that may wait for storage. The guard runs it on another thread, where it may outlive
     /// the hypervisor.
     using StorageJob = std::function<std::optional<Error>()>;
+    /// For a guest whose processes have ended. The job returns why this host still has one of its
+    /// volumes mounted, if it has. No job: the host mounts none.
+    virtual StorageJob mount_check(const VmUuid& /*uuid*/) const { return {}; }
     /// Saves the VM's NVRAM, TPM state and console passwords where other nodes find them. Returns
     /// the error, if any.
     virtual StorageJob firmware_saver(const std::string& definition) const = 0;

@@ -93,7 +93,7 @@ std::string proxmox_id(const std::string& name) {
     if (name.empty() || domain::is_vm_id(name) || !proxmox::is_installed()) return name;
     std::vector<std::string> ids;
     for (const auto& [id, guest] : proxmox::survey_in_time().value_or(proxmox::Survey{}).guests) {
-        if (proxmox::value_of(guest.settings, "name") == name) ids.push_back(id);
+        if (guest.name() == name) ids.push_back(id);
     }
     return ids.size() == 1 ? ids.front() : name;
 }

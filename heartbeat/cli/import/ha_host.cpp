@@ -3,6 +3,7 @@
 #include "heartbeat/cli/text/reply.hpp"
 #include "heartbeat/files/reading.hpp"
 #include "vmguard/domain/summary.hpp"
+#include "vmguard/proxmox/config/container_group.hpp"
 #include "vmguard/proxmox/config/protection.hpp"
 
 #include <ctime>
@@ -121,8 +122,9 @@ ReleaseSample sample_release(const HaCluster& ha, const Words& resources) {
 
 bool lrm_runs() { return !lrm_process().empty(); }
 
-bool qemu_runs(const std::string& id) {
-    return !process_of("/run/qemu-server/" + id + ".pid", "/" + id + ".pid").empty();
+bool guest_runs(const std::string& id) {
+    return proxmox::has_container_processes(id) ||
+           !process_of("/run/qemu-server/" + id + ".pid", "/" + id + ".pid").empty();
 }
 
 /// pmxcfs refuses chmod, which files::write_whole needs.
@@ -151,7 +153,8 @@ bool refuses_start(const HaCluster& ha, const std::string& id) {
     PveReader reader;
     // The file may have moved to another node since `ha` was read.
     for (const auto& [node, keys] : ha.survey.nodes) {
-        const proxmox::Keys file = proxmox::parse_vm_file(reader.text(proxmox::vm_file(node, id)));
+        const proxmox::Keys file = proxmox::parse_vm_file(
+            reader.text(proxmox::vm_file(node, id, ha.survey.guest(id).kind())));
         if (proxmox::chained_script(proxmox::value_of(file, "hookscript"))) return true;
     }
     return !reader.result();

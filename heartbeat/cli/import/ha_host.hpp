@@ -19,7 +19,7 @@ Done refresh_resources(HaCluster& ha);
 /// `ha` must have been refreshed just before.
 ReleaseSample sample_release(const HaCluster& ha, const Words& resources);
 bool lrm_runs();
-bool qemu_runs(const std::string& id);
+bool guest_runs(const std::string& id);
 
 /// The records are in /etc/pve, so each node has them.
 Done write_record(const std::string& id, const Record& record);

@@ -7,6 +7,7 @@
 #include "heartbeat/cli/import/plan/ha_plan.hpp"
 #include "heartbeat/core/settings/text_format.hpp"
 #include "vmguard/proxmox/config/assessment.hpp"
+#include "vmguard/proxmox/config/protection.hpp"
 
 #include <algorithm>
 #include <csignal>
@@ -92,7 +93,7 @@ class Switch {
 
     /// Renews the identity too: once the guard's keys are gone, an edited uuid means another VM.
     Done save(const std::string& id, Record record) {
-        record.identity = identity_of(ha_.survey.guest(id).settings);
+        record.identity = proxmox::identity_of(ha_.survey.guest(id).settings);
         const Done written = write_record(id, record);
         if (written) ha_.records[id] = record;
         return written;
@@ -139,7 +140,8 @@ class Switch {
     /// inquestd keeps the guard's answer about a VM for a second, so it may predate the release.
     void await_current_objections(const std::string& id) const {
         Waiting waiting(objections_awaited);
-        while (std::ranges::count(guard_objections(command_, id), proxmox::ha_conflict(id)) > 0) {
+        while (std::ranges::count(guard_objections(command_, id),
+                                  proxmox::ha_conflict(ha_.survey, id)) > 0) {
             if (!waiting.goes_on("inquest-guardd to see that " + id + " is released")) return;
         }
     }
@@ -195,7 +197,7 @@ class Switch {
         const InquestView::Vm* guarded = inquest.view.vm(item.vm);
         if (guarded == nullptr) return {};
         Record record = *ha_.record(item.vm);
-        record.state = state_for_return(record, guarded, qemu_runs(item.vm));
+        record.state = state_for_return(record, guarded, guest_runs(item.vm));
         record.step = Step::returning;
         if (const Done saved = save(item.vm, record); !saved) return saved;
         const auto done = run_vm_command(command_, "unguard", item.vm);
@@ -243,7 +245,7 @@ class Switch {
         if (item.manager != Manager::other) {
             const Done set =
                 run({"ha-manager", now->resource(item.vm) == nullptr ? "add" : "set", item.resource,
-                     "--state", state_for_return(record, nullptr, qemu_runs(item.vm))});
+                     "--state", state_for_return(record, nullptr, guest_runs(item.vm))});
             if (!set) return set;
             item.manager = Manager::other;
         }
@@ -323,7 +325,7 @@ void check_here(const Command& command, Situation& situation) {
                 block(*item, "pve-ha-lrm does not run on " + item->node + "; start it there");
         } else if (item->manager == Manager::other) {
             Words objections = guard_objections(command, item->vm);
-            std::erase(objections, proxmox::ha_conflict(item->vm));
+            std::erase(objections, proxmox::ha_conflict(situation.ha.survey, item->vm));
             if (!objections.empty()) block(*item, join(objections, "; "));
         }
     }

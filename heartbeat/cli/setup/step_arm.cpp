@@ -98,8 +98,7 @@ std::vector<std::string> unguarded_vms(const Session& session) {
     const ClusterState state = session.state();
     std::vector<std::string> names;
     for (const auto& [id, guest] : proxmox_cluster().guests) {
-        if (guest.node == proxmox_cluster().self && !guest.is_container &&
-            state.vms.vm(std::string_view(id)) == nullptr)
+        if (guest.node == proxmox_cluster().self && state.vms.vm(std::string_view(id)) == nullptr)
             names.push_back(id);
     }
     if (proxmox::is_installed()) return names;

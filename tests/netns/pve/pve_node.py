@@ -17,6 +17,8 @@ NODE = socket.gethostname()
 PVE = Path("/etc/pve")
 RUN = Path("/run/qemu-server")
 SSH_PORT = 22
+#: `pct` has the files and locks of containers, and every other program those of VMs.
+IS_PCT = Path(sys.argv[0]).name == "pct"
 
 
 class Refused(Exception):
@@ -48,7 +50,7 @@ def in_ha() -> list[str]:
 
 
 def conf_file(vm: str, node: str = NODE) -> Path:
-    return PVE / f"nodes/{node}/qemu-server/{vm}.conf"
+    return PVE / f"nodes/{node}/{'lxc' if IS_PCT else 'qemu-server'}/{vm}.conf"
 
 
 def sections(vm: str, node: str = NODE) -> dict[str, dict[str, str]]:
@@ -87,6 +89,7 @@ def change(vm: str, **keys: str) -> None:
 @contextlib.contextmanager
 def locked(vm: str, seconds: int = 10) -> Iterator[None]:
     name = f"/run/lock/qemu-server/lock-{vm}.conf"
+    name = f"/run/lock/lxc/pve-config-{vm}.lock" if IS_PCT else name
     with open(name, "a") as file:
         for tries in range(50 * seconds):
             with contextlib.suppress(BlockingIOError):
@@ -124,7 +127,8 @@ def qmp(vm: str, command: str, /, **arguments: object) -> Any:
 
 
 def remote_qm(node: str, *words: str) -> str:
-    """As over ssh: it waits without a limit for a node that has vanished."""
+    """As over ssh: it waits without a limit for a node that has vanished. The first word may be
+    `pct`, which then runs in place of qm."""
     with socket.create_connection((members()[node]["ip"], SSH_PORT)) as line:
         line.sendall(json.dumps(words).encode() + b"\n")
         code, said = json.loads(line.makefile().readline() or '[255, "connection closed"]')

@@ -128,9 +128,7 @@ bool is_local_resource(const Survey& cluster, const std::string& key, const std:
            key == "intel-tdx";
 }
 
-}  // namespace
-
-Assessment assess(const Survey& cluster, const std::string& id) {
+Assessment assess_vm(const Survey& cluster, const std::string& id) {
     const Keys& settings = cluster.guest(id).settings;
     Assessment vm{{.id = id,
                    .memory_mib = count_of(parse_options(value_of(settings, "memory"), "current"),
@@ -146,12 +144,101 @@ Assessment assess(const Survey& cluster, const std::string& id) {
         if (is_numbered(key, {"hostpci", "usb"}) && value.find("spice") == std::string::npos)
             vm.devices.push_back("device " + key);
         if (is_numbered(key, {"serial", "parallel"}) && value.starts_with('/'))
-            vm.ports.push_back(value);
+            vm.host_paths.push_back(value);
         if (is_local_resource(cluster, key, value))
             vm.local_resources += (vm.local_resources.empty() ? "" : ", ") + key;
     }
+    return vm;
+}
+
+/// A folder or a device of the host. Only `shared=1` says that every node has it.
+void add_host_mount(const std::string& key, const Keys& options, Assessment& container) {
+    const std::string path = value_of(options, "volume");
+    const bool is_device = path.starts_with("/dev/");
+    if (!is_on(options, "shared"))
+        container.ties.push_back(key + " (" + path + ") is a " + (is_device ? "device" : "folder") +
+                                 " of this node; if every node has the same one, set shared=1");
+    container.host_paths.push_back(path);
+    if (is_on(options, "ro")) return;
+    const Source on_host{.kind = is_device ? Source::Kind::block : Source::Kind::directory,
+                         .path = path};
+    container.mounts.insert(on_host);
+    // Several containers may share a folder. It still counts as a disk, on a storage of its own,
+    // so that a cut of the other volumes does not free a container that writes there.
+    const Source folder{.kind = Source::Kind::network,
+                        .protocol = domain::shared_volume,
+                        .name = "bind-mounts/" + container.summary.id + "-" + key};
+    container.summary.disks.push_back(
+        {.target = key, .cache = "none", .source = is_device ? on_host : folder});
+}
+
+void add_volume(const Survey& cluster, const std::string& key, const Keys& options,
+                Assessment& container) {
+    const std::string full = value_of(options, "volume");
+    const std::string name = full.substr(0, full.find(':'));
+    const std::string volume = full.substr(full.find(':') + 1);
+    const Keys storage = cluster.storages.contains(name) ? cluster.storages.at(name) : Keys();
+    container.storages.insert(name);
+    if (!is_shared_storage(storage))
+        container.ties.push_back(key + " (" + full +
+                                 ") is not on shared storage; move it with `pct move-volume`");
+    if (is_on(options, "ro") || volume.starts_with("iso/")) return;
+    const Source source = source_on(storage, name, volume);
+    container.summary.disks.push_back({.target = key, .cache = "none", .source = source});
+    // The kernel maps a container's image, whatever `krbd` says.
+    if (source.protocol == "rbd") {
+        container.images.push_back(
+            {.name = source.name, .login = ceph_login(storage, name), .is_mapped = true});
+        container.mounts.insert(source);
+        return;
+    }
+    if (!is_shared_storage(storage)) return;
+    Source on_host = host_source(storage, volume);
+    if (on_host.path.empty())
+        return container.ties.push_back(
+            key + " is on a storage of type " + value_of(storage, "type") +
+            ", whose mounts Inquest cannot check; move it to RBD, LVM or a shared folder");
+    if (volume.ends_with(".subvol")) on_host.kind = Source::Kind::directory;
+    container.mounts.insert(on_host);
+    container.host_disks.push_back({.target = key, .source = on_host});
+    if (on_host.kind == Source::Kind::file) container.image_files.emplace(name, on_host);
+}
+
+/// One without `cores` may use all processors, and counts as one.
+Assessment assess_container(const Survey& cluster, const std::string& id) {
+    const Keys& settings = cluster.guest(id).settings;
+    Assessment container{{.id = id,
+                          .memory_mib = count_of(settings, "memory", 512),
+                          .vcpus = static_cast<std::uint16_t>(count_of(settings, "cores", 1))}};
+    for (const auto& [key, value] : settings) {
+        const Keys options = parse_options(value, "volume");
+        if (key == "rootfs" || is_numbered(key, {"mp"})) {
+            if (value_of(options, "volume").starts_with('/'))
+                add_host_mount(key, options, container);
+            else
+                add_volume(cluster, key, options, container);
+        }
+        if (is_numbered(key, {"net"}) && options.contains("bridge"))
+            container.bridges.insert(options.at("bridge"));
+        if (is_numbered(key, {"dev"})) {
+            container.devices.push_back("device " + key);
+            container.host_paths.push_back(value_of(parse_options(value, "path"), "path"));
+        }
+    }
+    if (settings.contains("lxc.mount.entry"))
+        container.notes.emplace_back(
+            "Inquest does not check what its lxc.mount.entry mounts; use mpN or devN instead");
+    return container;
+}
+
+}  // namespace
+
+Assessment assess(const Survey& cluster, const std::string& id) {
+    const Keys& settings = cluster.guest(id).settings;
+    Assessment vm =
+        cluster.guest(id).is_container ? assess_container(cluster, id) : assess_vm(cluster, id);
     vm.problems.insert(vm.problems.end(), vm.ties.begin(), vm.ties.end());
-    if (cluster.in_ha.contains(id)) vm.problems.push_back(ha_conflict(id));
+    if (cluster.in_ha.contains(id)) vm.problems.push_back(ha_conflict(cluster, id));
     if (is_on(settings, "template"))
         vm.problems.emplace_back("it is a template; guard a clone of it");
     const std::string script = value_of(settings, "hookscript");
@@ -175,9 +262,9 @@ std::string mount_point(const Keys& storage) {
     return is_mount ? value_of(storage, "path") : "";
 }
 
-std::string ha_conflict(const std::string& id) {
-    return "Proxmox's HA manages it; see `inquest import proxmox`, or run `ha-manager remove vm:" +
-           id + "`";
+std::string ha_conflict(const Survey& cluster, const std::string& id) {
+    return "Proxmox's HA manages it; see `inquest import proxmox`, or run `ha-manager remove " +
+           std::string(cluster.guest(id).kind().ha_type) + ":" + id + "`";
 }
 
 }  // namespace inquest::proxmox

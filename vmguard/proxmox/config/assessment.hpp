@@ -1,4 +1,4 @@
-// Judges whether a VM of Proxmox VE can fail over. Pure.
+// Judges whether a VM or a container of Proxmox VE can fail over. Pure.
 #pragma once
 
 #include "vmguard/domain/rbd_image.hpp"
@@ -24,8 +24,10 @@ struct Assessment {
     std::vector<domain::RbdImage> images{};
     std::vector<domain::Disk> host_disks{};  ///< as Hypervisor::host_disks returns them
     std::multimap<std::string, domain::Source> image_files{};  ///< by their storages
-    std::vector<std::string> ports{};  ///< the host's serial and parallel devices
-    std::string local_resources{};     ///< the keys that rule out a live migration: `serial0, usb1`
+    std::vector<std::string> host_paths{};  ///< the host's devices and folders that it needs
+    std::string local_resources{};  ///< the keys that rule out a live migration: `serial0, usb1`
+    /// What the host mounts writable for a container: devices, image files, folders and RBD images.
+    std::set<domain::Source> mounts{};
 };
 
 Assessment assess(const Survey& cluster, const std::string& id);
@@ -36,6 +38,6 @@ bool is_cached(const domain::Disk& disk);
 /// The folder that must be mounted for this storage; empty: none.
 std::string mount_point(const Keys& storage);
 
-std::string ha_conflict(const std::string& id);
+std::string ha_conflict(const Survey& cluster, const std::string& id);
 
 }  // namespace inquest::proxmox

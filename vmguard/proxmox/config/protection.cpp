@@ -39,6 +39,16 @@ std::string joined(const Words& words, char separator) {
     return text;
 }
 
+/// A container has no uuid, but each new one gets a new MAC address. A file that is being restored
+/// has neither.
+bool is_other_than_container(const Keys& before, const Keys& now) {
+    if (!now.contains("rootfs")) return now.contains("smbios1");
+    const auto address_of = [](const Keys& settings) {
+        return value_of(parse_options(value_of(settings, "net0"), ""), "hwaddr");
+    };
+    return address_of(before) != address_of(now) && restoring_arguments(now, false).empty();
+}
+
 }  // namespace
 
 std::optional<std::string> hook_with(const std::string& script) {
@@ -92,8 +102,19 @@ Words restoring_arguments(const Keys& settings, bool had_onboot) {
     return words;
 }
 
+Keys identity_of(const Keys& settings) {
+    Keys identity;
+    for (const std::string& key :
+         settings.contains("rootfs") ? Words{"net0", "rootfs"} : Words{"meta", "smbios1"}) {
+        if (settings.contains(key)) identity[key] = settings.at(key);
+    }
+    return identity;
+}
+
 /// `meta` has the time of creation. The clones of one template share it, but lack the guard's keys.
 bool is_other_vm(const Keys& before, const Keys& now) {
+    if (before.contains("rootfs")) return is_other_than_container(before, now);
+    if (now.contains("rootfs")) return !before.empty();
     const auto uuid_of = [](const Keys& settings) {
         return value_of(parse_options(value_of(settings, "smbios1"), ""), "uuid");
     };

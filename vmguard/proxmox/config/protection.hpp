@@ -25,11 +25,13 @@ std::optional<std::string> chained_script(const std::string& hookscript);
 /// A node of release 0.3 lacks a chained script, and could not start the VM.
 enum class MayChain : bool { no, yes };
 
-/// Both return the arguments for `qm set`; empty: nothing is to change.
+/// Both return the arguments for `qm set` or `pct set`; empty: nothing is to change.
 std::vector<std::string> protecting_arguments(const Keys& settings, MayChain may_chain);
 std::vector<std::string> restoring_arguments(const Keys& settings, bool had_onboot);
 
-/// Has another VM taken the ID of the one that had `before`? A new uuid alone is an edit.
+/// The keys of a guest's file that tell it from a later guest with the same ID.
+Keys identity_of(const Keys& settings);
+/// Has another guest taken the ID of the one that had `before`? A new uuid alone is an edit.
 bool is_other_vm(const Keys& before, const Keys& now);
 
 }  // namespace inquest::proxmox

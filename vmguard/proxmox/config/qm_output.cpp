@@ -54,14 +54,27 @@ MoveFailure migration_failure(const std::string& output, const std::string& targ
 }
 
 bool names_missing_thing(std::string_view message) {
-    return has_any(
-        message,
-        {"does not exist", "is not available on node", "' is disabled", "is not online",
-         "unable to activate storage", "mount error", "no such volume group",
-         "no such logical volume", "can't activate LV", "error connecting",
-         "No such file or directory", "network script", "no such serial device",
-         "no such parallel device", "mapping not found", "no PCI device found",
-         "hugepage allocation failed", "Cannot allocate memory", "is not on shared storage"});
+    return has_any(message, {"does not exist",
+                             "is not available on node",
+                             "' is disabled",
+                             "is not online",
+                             "unable to activate storage",
+                             "mount error",
+                             "no such volume group",
+                             "no such logical volume",
+                             "can't activate LV",
+                             "error connecting",
+                             "No such file or directory",
+                             "network script",
+                             "no such serial device",
+                             "no such parallel device",
+                             "mapping not found",
+                             "no PCI device found",
+                             "hugepage allocation failed",
+                             "Cannot allocate memory",
+                             "is not on shared storage",
+                             "set shared=1",
+                             "needs corosync's quorum"});
 }
 
 }  // namespace inquest::proxmox

@@ -57,8 +57,8 @@ Survey read_all(const std::function<bool(const std::string&)>& wanted) {
     for (const auto& [id, place] : places.items()) {
         if (!domain::is_vm_id(id)) continue;
         Guest& guest = found.guests[id] = {place.at("node"), place.at("type") != "qemu"};
-        if (!guest.is_container && (guest.node == found.self || wanted(id)))
-            guest.settings = parse_vm_file(read_pve(vm_file(guest.node, id)));
+        if (guest.node == found.self || wanted(id))
+            guest.settings = parse_vm_file(read_pve(vm_file(guest.node, id, guest.kind())));
     }
     return found;
 }
@@ -104,8 +104,8 @@ Surveyed survey_in_time() {
         "/etc/pve does not answer: see `systemctl status pve-cluster`");
 }
 
-std::string vm_file(const std::string& node, const std::string& id) {
-    return "/etc/pve/nodes/" + node + "/qemu-server/" + id + ".conf";
+std::string vm_file(const std::string& node, const std::string& id, const GuestKind& kind) {
+    return "/etc/pve/nodes/" + node + "/" + kind.folder + "/" + id + ".conf";
 }
 
 }  // namespace inquest::proxmox

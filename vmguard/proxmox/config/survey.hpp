@@ -1,6 +1,7 @@
 // One reading of /etc/pve. Every access may wait for ever while pmxcfs hangs.
 #pragma once
 
+#include "vmguard/proxmox/config/guest_kind.hpp"
 #include "vmguard/proxmox/config/syntax.hpp"
 
 #include <tl/expected.hpp>
@@ -16,6 +17,9 @@ struct Guest {
     std::string node;  ///< in whose folder its file is
     bool is_container = false;
     Keys settings{};  ///< empty: not read
+
+    const GuestKind& kind() const { return is_container ? container_kind : vm_kind; }
+    std::string name() const { return value_of(settings, kind().name_key); }
 };
 
 struct Survey {
@@ -40,11 +44,12 @@ using Surveyed = tl::expected<Survey, std::string>;
 
 bool is_installed();
 
-/// Reads the settings of this node's VMs, and of the `wanted` ones.
+/// Reads the settings of this node's guests, and of the `wanted` ones.
 Surveyed survey(const std::function<bool(const std::string&)>& wanted);
 /// For the command line: all VMs, and an error after ten seconds.
 Surveyed survey_in_time();
 
-std::string vm_file(const std::string& node, const std::string& id);
+std::string vm_file(const std::string& node, const std::string& id,
+                    const GuestKind& kind = vm_kind);
 
 }  // namespace inquest::proxmox

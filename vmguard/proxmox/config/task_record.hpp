@@ -16,15 +16,21 @@ namespace inquest::proxmox {
 inline constexpr const char* stop_records = "/run/inquest/proxmox/stops/";
 /// Written at `pre-start`. The hook holds a lock on the file while it waits for its permit.
 inline constexpr const char* start_records = "/run/inquest/proxmox/waiting-starts/";
+/// Written at `pre-stop`: the process ID and the title of the backup that has stopped the guest.
+inline constexpr const char* stopping_backups = "/run/inquest/proxmox/stopping-backups/";
 /// The guard sets it to the VM's ID for its own `qm start`, which never waits.
 inline constexpr const char* own_start_variable = "INQUEST_OWN_START";
 /// A chained script gets it as `ID PHASE`, and may call the hook once more without effect.
 inline constexpr const char* asked_variable = "INQUEST_HOOK_ASKED";
 
+/// In the guard's answer `no request move n2`: another node still owns the container.
+inline constexpr std::string_view move_lead = "move ";
+
 struct TaskRecord {
     enum class Kind : std::uint8_t {
         by_user,    ///< it changes whether the VM is to run
         automatic,  ///< half of a reboot or of a backup, or the node's own boot or shutdown
+        migration,  ///< the start of a container that `pct migrate` has stopped on another node
     };
     Kind kind = Kind::automatic;
     std::string text;  ///< for people: `the task qmshutdown of root@pam`
@@ -32,15 +38,20 @@ struct TaskRecord {
     friend bool operator==(const TaskRecord&, const TaskRecord&) = default;
 };
 
+/// In the order of TaskRecord::Kind.
+inline constexpr std::array<std::string_view, 3> task_leads{"user ", "auto ", "move "};
+
 inline std::string to_text(const TaskRecord& record) {
-    return (record.kind == TaskRecord::Kind::by_user ? "user " : "auto ") + record.text;
+    return std::string(task_leads.at(static_cast<std::size_t>(record.kind))) + record.text;
 }
 
 inline std::optional<TaskRecord> parse_task_record(std::string_view text) {
-    const bool is_by_user = text.starts_with("user ");
-    if (!is_by_user && !text.starts_with("auto ")) return std::nullopt;
-    return TaskRecord{is_by_user ? TaskRecord::Kind::by_user : TaskRecord::Kind::automatic,
-                      std::string(text.substr(text.find(' ') + 1))};
+    for (std::size_t kind = 0; kind < task_leads.size(); ++kind) {
+        if (text.starts_with(task_leads[kind]))
+            return TaskRecord{static_cast<TaskRecord::Kind>(kind),
+                              std::string(text.substr(task_leads[kind].size()))};
+    }
+    return std::nullopt;
 }
 
 struct TaskTitle {

@@ -24,7 +24,9 @@ bool HaCluster::is_replaced(const std::string& id) const {
     const auto found = records.find(id);
     const proxmox::Guest& guest = survey.guest(id);
     if (found == records.end() || !found->second || guest.node.empty()) return false;
-    return guest.is_container || proxmox::is_other_vm(found->second->identity, guest.settings);
+    const proxmox::Keys& identity = found->second->identity;
+    return guest.is_container != identity.contains("rootfs") ||
+           proxmox::is_other_vm(identity, guest.settings);
 }
 
 std::string HaCluster::requested_state(const std::string& id) const {

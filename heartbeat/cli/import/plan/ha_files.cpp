@@ -4,6 +4,7 @@
 
 #include "heartbeat/base/words.hpp"
 #include "vmguard/domain/summary.hpp"
+#include "vmguard/proxmox/config/protection.hpp"
 
 #include <fmt/format.h>
 #include <nlohmann/json.hpp>
@@ -277,14 +278,6 @@ std::optional<LrmStatus> parse_lrm_status(const std::string& text) {
     return LrmStatus{timestamp_of(*parsed), *mode};
 }
 
-proxmox::Keys identity_of(const proxmox::Keys& settings) {
-    proxmox::Keys identity;
-    for (const char* key : {"meta", "smbios1"}) {
-        if (settings.contains(key)) identity[key] = settings.at(key);
-    }
-    return identity;
-}
-
 std::string to_text(const Record& record) {
     std::string text = fmt::format("# For `inquest import proxmox --undo`.\nstep: {}\nstate: {}\n",
                                    word(record.step), record.state);
@@ -298,7 +291,7 @@ std::optional<Record> parse_record(const std::string& text) {
     const auto step = from_word<Record::Step>(proxmox::value_of(keys, "step"));
     const std::string state = proxmox::value_of(keys, "state");
     if (!step || !is_among(state, "started stopped disabled")) return std::nullopt;
-    return Record{*step, state, identity_of(keys)};
+    return Record{*step, state, proxmox::identity_of(keys)};
 }
 
 }  // namespace inquest::cli::importing

@@ -79,7 +79,7 @@ struct Record {
 
     Step step = Step::importing;
     std::string state = "started";  ///< of its resource: started, stopped or disabled
-    proxmox::Keys identity{};       ///< see identity_of()
+    proxmox::Keys identity{};       ///< see proxmox::identity_of()
 
     /// In these steps nobody may be managing the VM.
     bool is_unfinished() const { return step == Step::importing || step == Step::returning; }
@@ -96,9 +96,6 @@ constexpr std::string_view word(Record::Step step) {
     }
     return "?";
 }
-
-/// The keys of a VM's file that tell it from a later VM with the same ID.
-proxmox::Keys identity_of(const proxmox::Keys& settings);
 
 std::string to_text(const Record& record);
 std::optional<Record> parse_record(const std::string& text);

@@ -110,16 +110,14 @@ OptionMapper::OptionMapper(const HaCluster& ha, const InquestView& inquest, Word
             const auto is_taken = [&](const std::string& one) { return members.contains(one); };
             if (std::ranges::any_of(rule.resources, is_taken)) continue;
             flag = candidate;
-            for (const std::string& one : rule.resources) {
-                if (one.starts_with("vm:")) members.insert(one);
-            }
+            members.insert(rule.resources.begin(), rule.resources.end());
             break;
         }
     }
     for (const Section& resource : ha.resources.sections) {
         const auto startup = startup_of(ha, resource.name);
-        if (resource.type == "vm" && ha.original_state(resource.name) == "started" && startup &&
-            startup->order && startup->up_seconds > 0)
+        if (ha.original_state(resource.name) == "started" && startup && startup->order &&
+            startup->up_seconds > 0)
             delaying_[resource.name] = *startup;
     }
 }
@@ -178,7 +176,7 @@ void OptionMapper::map_affinity(std::size_t index, Item& item) const {
         item.notes.push_back(rule.title() + " becomes a wish, which never keeps the VM down");
     Words left;
     for (const std::string& other : rule.resources) {
-        if (!other.starts_with("vm:") || ha_.original_state(other.substr(3)) == "ignored")
+        if (ha_.original_state(other.substr(other.find(':') + 1)) == "ignored")
             left.push_back(other);
     }
     if (!left.empty())

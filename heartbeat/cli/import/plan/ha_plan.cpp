@@ -22,9 +22,15 @@ Item new_item(const HaCluster& ha, const InquestView& inquest, const std::string
     const proxmox::Guest& guest = ha.survey.guest(id);
     return {.resource = type + ":" + id,
             .vm = id,
-            .name = proxmox::value_of(guest.settings, "name"),
+            .name = guest.name(),
             .node = guest.node,
             .manager = manager_of(ha, inquest, id)};
+}
+
+std::string resource_type(const HaCluster& ha, const std::string& id) {
+    const proxmox::Guest& guest = ha.survey.guest(id);
+    const Section* resource = ha.resource(id);
+    return guest.node.empty() && resource != nullptr ? resource->type : guest.kind().ha_type;
 }
 
 Item decided(Item item, Action action, std::string why = "") {
@@ -80,7 +86,7 @@ std::string first_obstacle(std::initializer_list<std::string> obstacles) {
 /// What the guard would say of the VM once ha-manager has released it.
 std::string unfit_obstacle(const HaCluster& ha, Item& item) {
     proxmox::Assessment assessment = proxmox::assess(ha.survey, item.vm);
-    std::erase(assessment.problems, proxmox::ha_conflict(item.vm));
+    std::erase(assessment.problems, proxmox::ha_conflict(ha.survey, item.vm));
     item.notes.insert(item.notes.end(), assessment.notes.begin(), assessment.notes.end());
     return join(assessment.problems, "; ");
 }
@@ -106,8 +112,8 @@ Item plan_resource(const HaCluster& ha, const InquestView& inquest, const Option
     Item item = new_item(ha, inquest, resource.type, id);
     const Record* record = ha.record(id);
     if (item.node.empty()) return decided(item, Action::stays, "no such guest exists");
-    if (resource.type == "ct" || ha.survey.guest(id).is_container)
-        return decided(item, Action::stays, "Inquest does not guard containers yet");
+    if (resource.type != ha.survey.guest(id).kind().ha_type)
+        return decided(item, Action::stays, "a guest of the other kind has its ID");
     if (ha.has_damaged_record(id)) return decided(item, Action::blocked, damaged_record(id));
     if (item.manager == Manager::both)
         return decided(
@@ -141,7 +147,7 @@ std::string guarded_obstacle(const InquestView& inquest, const Item& item) {
 }
 
 Item plan_return(const HaCluster& ha, const InquestView& inquest, const std::string& id) {
-    Item item = new_item(ha, inquest, "vm", id);
+    Item item = new_item(ha, inquest, resource_type(ha, id), id);
     const Record* record = ha.record(id);
     const bool is_guarded = inquest.vm(id) != nullptr;
     if (ha.is_replaced(id))
@@ -224,8 +230,8 @@ Plan plan_undo(const HaCluster& ha, const InquestView& inquest) {
     for (const auto& [id, record] : ha.records) plan.items.push_back(plan_return(ha, inquest, id));
     for (const auto& [id, vm] : inquest.vms) {
         if (!ha.records.contains(id))
-            plan.items.push_back(
-                decided(new_item(ha, inquest, "vm", id), Action::stays, "it was not imported"));
+            plan.items.push_back(decided(new_item(ha, inquest, resource_type(ha, id), id),
+                                         Action::stays, "it was not imported"));
     }
     if (std::ranges::any_of(plan.items, &Item::has_work)) warn_of_refusals(inquest, plan.warnings);
     sort_items(plan);

@@ -19,7 +19,8 @@ struct TestCluster {
         ha.groups = parse_ha_file(HaFile::groups, groups);
         ha.rules = parse_ha_file(HaFile::rules, rules);
         ha.survey.is_quorate = true;
-        ha.survey.storages = proxmox::parse_sections("lvm: san\n\tshared 1\n\ndir: local\n");
+        ha.survey.storages =
+            proxmox::parse_sections("lvm: san\n\tvgname san\n\tshared 1\n\ndir: local\n");
         for (const char* node : {"n1", "n2", "n3"}) {
             ha.survey.online.insert(node);
             ha.survey.nodes[node];
@@ -28,7 +29,9 @@ struct TestCluster {
         for (const Section& resource : ha.resources.sections) {
             const std::string& id = resource.name;
             ha.survey.guests[id] = {
-                "n1", resource.type == "ct", {{"scsi0", "san:vm-" + id + "-disk-0"}}};
+                "n1",
+                resource.type == "ct",
+                {{resource.type == "ct" ? "rootfs" : "scsi0", "san:vm-" + id + "-disk-0"}}};
             const bool runs = ha.requested_state(id) == "started";
             if (ha.manages(id))
                 ha.status.services[resource.type + ":" + id] = {runs ? "started" : "stopped", "n1",

@@ -97,9 +97,11 @@ TEST_CASE("positive rules merge, and share the node rule of one resource") {
         between("none", "positive", "vm:101,vm:102") + between("z", "positive", "vm:103,ct:200") +
             between("y", "positive", "vm:102,vm:103") +
             "node-affinity: r\n\tnodes n1,n3\n\tstrict\n\tresources ct:200\n");
-    for (const char* id : {"101", "102", "103"})
+    for (const char* id : {"101", "102", "103", "200"})
         CHECK(cluster.options(id) == "--nodes n1,n3 --together ha-none");
-    CHECK(mentions(cluster.notes("101"), "no longer ties it to ct:200"));
+    const TestCluster partly("vm: 101\n\nct: 200\n\tstate ignored\n", "",
+                             between("t", "positive", "vm:101,ct:200"));
+    CHECK(mentions(partly.notes("101"), "no longer ties it to ct:200"));
 }
 
 TEST_CASE("a rule that ha-manager does not apply is not imported") {

@@ -2,6 +2,7 @@
 #include "heartbeat/cli/import/plan/ha_plan.hpp"
 
 #include "tests/unit/cli/import/cluster.hpp"
+#include "vmguard/proxmox/config/protection.hpp"
 
 #include <doctest/doctest.h>
 
@@ -29,7 +30,7 @@ TEST_CASE("each requested state") {
     for (const char* id : {"1001", "102", "103"}) expect(cluster.item(id), Action::guard, "");
     CHECK(cluster.notes("103") == "it stays stopped");
     expect(cluster.item("104"), Action::stays, "ha-manager ignores it");
-    expect(cluster.item("200"), Action::stays, "containers");
+    expect(cluster.item("200"), Action::guard, "");
     CHECK(plan_import(cluster.ha, cluster.inquest).items.back().vm == "1001");
 }
 
@@ -164,7 +165,7 @@ TEST_CASE("a record does not apply to a new VM under the old ID") {
     TestCluster cluster = ignored_at(Step::importing);
     proxmox::Keys& settings = cluster.settings("101");
     settings.insert({{"meta", "ctime=1"}, {"smbios1", "uuid=a"}, {"tags", "inquest"}});
-    cluster.ha.records["101"]->identity = identity_of(settings);
+    cluster.ha.records["101"]->identity = proxmox::identity_of(settings);
     settings["smbios1"] = "uuid=b";
     expect(cluster.undone("101"), Action::give_back, "");
     settings["meta"] = "ctime=2";
@@ -175,6 +176,17 @@ TEST_CASE("a record does not apply to a new VM under the old ID") {
     cluster.guard("101");
     expect(cluster.undone("101"), Action::stays, "a new guest");
     expect(cluster.item("101"), Action::done, "");
+}
+
+TEST_CASE("a container goes back as a container") {
+    TestCluster cluster("ct: 200\n\tstate ignored\n");
+    cluster.ha.records["200"] = parse_record(
+        to_text(Record{Step::imported, "started", proxmox::identity_of(cluster.settings("200"))}));
+    cluster.guard("200");
+    expect(cluster.undone("200"), Action::give_back, "");
+    CHECK(cluster.undone("200").resource == "ct:200");
+    cluster.ha.survey.guests.at("200").is_container = false;
+    expect(cluster.undone("200"), Action::stays, "a new guest");
 }
 
 TEST_CASE("the way back warns of each node that would keep its refusals") {
@@ -230,6 +242,7 @@ TEST_CASE("the warning names each node on which ha-manager keeps a resource") {
     cluster.place("101", "n2");
     cluster.place("102", "n3");
     cluster.settings("102")["lock"] = "backup";
+    cluster.settings("200")["mp0"] = "/srv,mp=/srv";
     CHECK(mentions(watchdog_warning(plan_import(cluster.ha, cluster.inquest)), "on n1 and n3."));
     const TestCluster plain("vm: 101\n");
     CHECK(watchdog_warning(plan_import(plain.ha, plain.inquest)) == "");

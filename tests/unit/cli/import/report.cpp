@@ -22,7 +22,7 @@ TEST_CASE("a plan as text") {
           "vm:101    web?  n1    ha-manager  guard --max-restarts 5/1h\n"
           "vm:102          n1    ha-manager  guard\n"
           "                                  note: it stays stopped\n"
-          "ct:200          n1    ha-manager  stays: Inquest does not guard containers yet\n"
+          "ct:200          n1    ha-manager  guard\n"
           "\n"
           "Nothing was changed. To switch, add --for-real.\n");
     CHECK(report_text({}, report_of(TestCluster(""))) == "There is nothing to switch.\n");

@@ -1,0 +1,138 @@
+#include "vmguard/proxmox/container.hpp"
+
+#include "heartbeat/files/reading.hpp"
+#include "vmguard/domain/summary.hpp"
+#include "vmguard/proxmox/config/container_group.hpp"
+#include "vmguard/proxmox/refusals.hpp"
+
+#include <cerrno>
+#include <csignal>
+#include <cstddef>
+#include <cstdlib>
+#include <fcntl.h>
+#include <fstream>
+#include <mutex>
+#include <sstream>
+#include <sys/socket.h>
+#include <sys/un.h>
+#include <unistd.h>
+#include <vector>
+
+namespace inquest::proxmox {
+namespace {
+
+/// A monitor closes its socket before it unmounts, so the guard remembers it as `PID START-TIME`.
+constexpr Flags known_monitors("/run/inquest/proxmox/monitors/");
+
+/// Empty: the process has ended.
+std::string pid_and_start_time(int pid) {
+    constexpr int fields_to_start_time = 19;
+    const std::string stat =
+        files::read_start("/proc/" + std::to_string(pid) + "/stat").value_or("");
+    std::istringstream fields(stat.substr(stat.rfind(')') + 1));
+    std::string state, field;
+    fields >> state;
+    for (int count = 0; count < fields_to_start_time; ++count) fields >> field;
+    return fields && state != "Z" ? std::to_string(pid) + " " + field : "";
+}
+
+void kill_tree(int pid) {
+    const std::string name = std::to_string(pid);
+    std::ifstream list("/proc/" + name + "/task/" + name + "/children");
+    std::vector<int> children;
+    for (int child = 0; list >> child;) children.push_back(child);
+    ::kill(pid, SIGKILL);
+    for (const int child : children) kill_tree(child);
+}
+
+}  // namespace
+
+LxcConnection connect_to_lxc(const std::string& name) {
+    Descriptor line(::socket(AF_UNIX, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0));
+    sockaddr_un address{.sun_family = AF_UNIX, .sun_path = {}};
+    const std::size_t bytes = offsetof(sockaddr_un, sun_path) + 1 +
+                              name.copy(&address.sun_path[1], sizeof address.sun_path - 1);
+    ucred peer{};
+    socklen_t length = sizeof peer;
+    const bool is_connected =
+        ::connect(line.get(), reinterpret_cast<const sockaddr*>(&address),
+                  static_cast<socklen_t>(bytes)) == 0 &&
+        ::getsockopt(line.get(), SOL_SOCKET, SO_PEERCRED, &peer, &length) == 0;
+    // Any user can take an abstract name.
+    if (!is_connected || peer.uid != 0) return {};
+    return {std::move(line), peer.pid};
+}
+
+tl::expected<std::set<std::string>, std::string> Container::ids() {
+    std::set<std::string> all;
+    for (const std::string& id : known_monitors.ids()) all.insert(id);
+    const std::filesystem::path groups = container_groups();
+    std::error_code error;
+    for (std::filesystem::directory_iterator group(groups, error), end; !error && group != end;
+         group.increment(error)) {
+        if (const std::string id = group->path().filename(); domain::is_vm_id(id)) all.insert(id);
+    }
+    if (!error || error == std::errc::no_such_file_or_directory) return all;
+    return tl::unexpected(groups.string() + " cannot be read: " + error.message());
+}
+
+int Container::monitor() const {
+    static std::mutex recording;
+    const std::lock_guard lock(recording);
+    if (const std::string known = known_monitors.text(id_); !known.empty()) {
+        const int pid = std::atoi(known.c_str());
+        if (pid_and_start_time(pid) == known) return pid;
+        known_monitors.clear(id_);
+    }
+    const int pid = connect_to_lxc("/var/lib/lxc/" + id_ + "/command").server;
+    const std::string found = pid > 1 ? pid_and_start_time(pid) : "";
+    if (found.empty()) return 0;
+    known_monitors.set(id_, found);
+    return pid;
+}
+
+bool Container::runs() const { return monitor() != 0 || has_container_processes(id_); }
+
+std::optional<Error> Container::kill_processes() const {
+    const std::optional<Error> error = write("cgroup.kill", "1");
+    return has_container_processes(id_) ? error : std::nullopt;
+}
+
+void Container::kill_monitor() const {
+    if (const int pid = monitor()) kill_tree(pid);
+}
+
+std::uint64_t Container::used_memory_mib() const {
+    constexpr std::uint64_t mib = 1024 * 1024;
+    std::uint64_t sum = 0, bytes = 0;
+    std::istringstream lines(read("memory.stat"));
+    for (std::string key; lines >> key >> bytes;) {
+        if (key == "anon" || key == "shmem") sum += bytes;
+    }
+    return sum / mib;
+}
+
+std::uint64_t Container::disk_requests() const {
+    std::uint64_t sum = 0;
+    std::istringstream counters(read("io.stat"));
+    for (std::string counter; counters >> counter;) {
+        if (counter.starts_with("rios=") || counter.starts_with("wios="))
+            sum += std::strtoull(counter.c_str() + counter.find('=') + 1, nullptr, 10);
+    }
+    return sum;
+}
+
+std::string Container::read(const char* file) const {
+    return files::read_start(container_groups() / id_ / file).value_or("");
+}
+
+std::optional<Error> Container::write(const char* file, const std::string& text) const {
+    const std::string path = container_groups() / id_ / file;
+    const Descriptor control(::open(path.c_str(), O_WRONLY | O_CLOEXEC));
+    if (control.is_open() && ::write(control.get(), text.data(), text.size()) > 0)
+        return std::nullopt;
+    const int error = errno;
+    return Error{path + " cannot be written: " + std::generic_category().message(error)};
+}
+
+}  // namespace inquest::proxmox
