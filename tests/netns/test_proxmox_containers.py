@@ -17,6 +17,10 @@ from ticker import twins
 
 FILE = "cat /etc/pve/lxc/101.conf"
 SHOW = "inquest vm show 101"
+DROP_SSH_REPLIES = """add table inet lose
+add chain inet lose out { type filter hook output priority 0; }
+add rule inet lose out tcp sport 22 drop
+"""
 # The lazy unmount takes it out of every mount table. The loop device ends with the mount.
 HIDDEN_MOUNT = """truncate -s 4M /tmp/volume; mkfs.ext4 -q /tmp/volume
 unshare --mount sh -ec 'mount -o loop /tmp/volume /mnt; cd /mnt; findmnt -no SOURCE /mnt
@@ -141,6 +145,17 @@ def test_maintenance_clone_and_removal(lab: Lab) -> None:
 
     lab.must("n2", "sh", "-ec", "inquest vm guard 101; inquest vm stop 101; pct destroy 101")
     await_words(lab, "n1", SHOW, "no VM of the name 101")
+
+
+@needs(nodes=3, vms=1, proxmox=True, members="ledger", slow=True)
+def test_the_target_of_a_migration_vanishes(lab: Lab) -> None:
+    guard(lab, "n1")
+    power.launch(lab.record(), "n3", "flock /run/lock/lxc/pve-config-101.lock sleep 999", "/tmp/a")
+    power.launch(lab.record(), "n1", "pct migrate 101 n3 --restart", "/var/log/migrate.log")
+    eventually(lambda: proxmox.file_of(lab.name, "vm1").parts[-3] == "n3", "its file moves")
+    lab.must("n3", "nft", DROP_SSH_REPLIES)
+    lab.kill("n3")
+    expect(settled(lab, 2) == "n1", "it starts on its source, where the task had held its lock")
 
 
 @needs(nodes=3, vms=2, proxmox=True, members="ledger", slow=True)

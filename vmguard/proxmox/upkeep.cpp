@@ -1,8 +1,8 @@
 #include "vmguard/proxmox/upkeep.hpp"
 
 #include "heartbeat/service/clocks.hpp"
-#include "vmguard/proxmox/config/assessment.hpp"
 #include "vmguard/proxmox/config/protection.hpp"
+#include "vmguard/proxmox/container_leftovers.hpp"
 #include "vmguard/proxmox/container_mounts.hpp"
 #include "vmguard/proxmox/move.hpp"
 #include "vmguard/proxmox/originals.hpp"
@@ -10,8 +10,6 @@
 #include "vmguard/proxmox/start.hpp"
 #include "vmguard/proxmox/task.hpp"
 #include "vmguard/proxmox/user_tasks.hpp"
-
-#include <fmt/format.h>
 
 #include <filesystem>
 #include <set>
@@ -55,24 +53,6 @@ std::set<std::string> protected_ids(const Survey& cluster) {
             ids.insert(id);
     }
     return ids;
-}
-
-bool is_foreign_container(const Context& context, const Survey& cluster, const std::string& id) {
-    const Guest& guest = cluster.guest(id);
-    const bool has_task = guest.node == cluster.self && guest.settings.contains("lock");
-    return guest.is_container && !has_task && context.has_goal(id, wire::VmGoal::foreign);
-}
-
-/// `pct unmount`, a backup and a killed monitor leave the images mapped, and the next owner does
-/// not start beside such a client. The kernel refuses to unmap an image that is in use.
-void unmap_images(const Context& context, const Survey& cluster, const std::string& id) {
-    for (const domain::Source& volume : assess(cluster, id).mounts) {
-        for (const std::string& device : mapped_devices(volume)) {
-            const auto error = Task({"timeout", "10", "rbd", "unmap", device}).finish();
-            context.log(fmt::format("vm={} device={} unmap={}", id, device,
-                                    error ? "failed why=\"" + error->message + "\"" : "done"));
-        }
-    }
 }
 
 }  // namespace
@@ -147,6 +127,20 @@ void Sweeper::follow_identity(const Context& context, const Survey& cluster,
     if (!save_original(id, guest.settings)) identities_[id] = identity;
 }
 
+void Sweeper::sweep_container(const Context& context, const Survey& cluster,
+                              const std::string& id) {
+    using namespace std::chrono_literals;
+    const Guest& guest = cluster.guest(id);
+    const bool is_filed = guest.node == cluster.self;
+    const bool has_task = is_filed && guest.settings.contains("lock");
+    if (lasts("mapped " + id, !has_task && context.has_goal(id, wire::VmGoal::foreign), 10s))
+        unmap_images(context, cluster, id);
+    // The start on a target that lives may wait in the hook, and then for its volumes.
+    const Duration patience = cluster.online.contains(guest.node) ? 180s : 5s;
+    if (lasts("migrating " + id, !is_filed && !lock_vm(id, {}).is_open(), patience))
+        kill_container_migration(context, id);
+}
+
 void Sweeper::sweep(Context& context) {
     using namespace std::chrono_literals;
     const Context::View view = context.view({}, {});
@@ -159,8 +153,7 @@ void Sweeper::sweep(Context& context) {
         if (lasts("destroyed " + id, is_current && is_destroyed(context, cluster, id), 3s))
             unguard_destroyed(context, id);
         if (is_current) follow_identity(context, cluster, id);
-        if (lasts("mapped " + id, is_current && is_foreign_container(context, cluster, id), 10s))
-            unmap_images(context, cluster, id);
+        if (is_current && cluster.guest(id).is_container) sweep_container(context, cluster, id);
         // qm's clean-up takes seconds. One that hangs would block a move back to this node.
         const bool has_left = departed.has(id) && cluster.guest(id).node != cluster.self;
         if (lasts("departed " + id, has_left && !departures.has(id), 2min)) kill_migration(id);

@@ -25,6 +25,7 @@ class Sweeper {
  private:
     /// True once in each such span for which the condition has held.
     bool lasts(const std::string& name, bool holds, Duration span);
+    void sweep_container(const Context& context, const Survey& cluster, const std::string& id);
     void follow_identity(const Context& context, const Survey& cluster, const std::string& id);
 
     std::map<std::string, Instant> since_;
