@@ -2,6 +2,7 @@
 
 #include "heartbeat/service/clocks.hpp"
 #include "vmguard/definition_files.hpp"
+#include "vmguard/journal_name.hpp"
 #include "vmguard/rules/hook_question.hpp"
 #include "vmguard/rules/overflow.hpp"
 
@@ -39,7 +40,7 @@ Guard::Guard(boost::asio::io_context& io, const Settings& settings, const Driver
           .done =
               [this](const ActionResult& result) {
                   if (result.error)
-                      log_(fmt::format("vm={} action={} failed=\"{}\"", uuid_text(result.uuid),
+                      log_(fmt::format("vm={} action={} failed=\"{}\"", journal_name(result.uuid),
                                        word(result.action), result.error->message));
                   if (result.action == VmAction::move && result.error) peers_.repeat();
                   reconciler_.done(result, read_clocks());
@@ -68,7 +69,7 @@ Guard::Guard(boost::asio::io_context& io, const Settings& settings, const Driver
                     return reconciler_.answer(asked, read_clocks());
                 });
                 if (refusal && !is_provisional(refusal->message))
-                    log_(fmt::format("vm={} hook=refused why=\"{}\"", uuid_text(question.uuid),
+                    log_(fmt::format("vm={} hook=refused why=\"{}\"", journal_name(question.uuid),
                                      refusal->message));
                 return refusal;
             }),
@@ -158,7 +159,7 @@ void Guard::carry_out(const Tasks& tasks) {
     if (const auto error = tasks.claims ? store_.write(*tasks.claims) : std::nullopt)
         log_(fmt::format("claims=unwritten why=\"{}\"", error->message));
     for (const ActionRequest& request : tasks.requests) {
-        log_(fmt::format("vm={} action={}", uuid_text(request.uuid), word(request.action)));
+        log_(fmt::format("vm={} action={}", journal_name(request.uuid), word(request.action)));
         hypervisor_->carry_out(request);
     }
     for (const wire::DefinitionChunkRequest& wanted : tasks.piece_requests) daemon_.send(wanted);

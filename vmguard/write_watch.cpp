@@ -1,5 +1,6 @@
 #include "vmguard/write_watch.hpp"
 
+#include "vmguard/journal_name.hpp"
 #include "vmguard/rules/vm_record.hpp"
 #include "vmguard/writes/drain.hpp"
 
@@ -47,7 +48,7 @@ void WriteWatch::record(const ListedVm& vm) {
             Recording& last = recordings_[uuid];
             last.is_running = false;
             if (std::exchange(last.error, error) != error && error)
-                log_(fmt::format("vm={} disks=unrecorded why=\"{}\"", uuid_text(uuid),
+                log_(fmt::format("vm={} disks=unrecorded why=\"{}\"", journal_name(uuid),
                                  error->message));
         };
     });

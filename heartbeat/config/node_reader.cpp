@@ -2,6 +2,7 @@
 
 #include "heartbeat/config/duration.hpp"
 #include "heartbeat/config/netconsole_reader.hpp"
+#include "heartbeat/config/proxmox_table.hpp"
 #include "heartbeat/config/section.hpp"
 #include "heartbeat/config/suggestion.hpp"
 #include "heartbeat/core/settings/duration_text.hpp"
@@ -57,12 +58,7 @@ class NodeReader {
         if (const Value* table = root_.table("watchdog")) {
             read_watchdog({node_file, "watchdog", *table, complaints_});
         }
-        if (const Value* table = root_.table("proxmox")) {
-            const Section section(node_file, "proxmox", *table, complaints_);
-            section.complain_of_unknown({"lower_expected_votes", "start_without_quorum"});
-            config_.proxmox = {section.flag("lower_expected_votes").value_or(false),
-                               section.flag("start_without_quorum").value_or(false)};
-        }
+        config_.proxmox = read_proxmox_table(root_.value(), complaints_).without_quorum;
         if (const Value* table = root_.table("alerts")) {
             read_alerts({node_file, "alerts", *table, complaints_});
         }

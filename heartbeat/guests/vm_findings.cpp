@@ -75,7 +75,9 @@ VmFinding of_remark(const ClusterState& state, const GuardedVm& vm, const std::s
         case Remark::misplaced:
             return {"misplaced", node,
                     fmt::format("it runs on {}, and its file is in the folder of {}", node, about),
-                    fmt::format("move {}.conf to /etc/pve/nodes/{}/qemu-server", vm.name, node)};
+                    fmt::format("after a start without quorum it follows by itself; otherwise move "
+                                "{}.conf to /etc/pve/nodes/{}/qemu-server",
+                                vm.name, node)};
         case Remark::no_hook:
             return {"no-hook", node, fmt::format("{} would not refuse a second start of it", node),
                     about};

@@ -181,9 +181,9 @@ VmAnswer entry_for(const wire::VmGuardChange& change, const ClusterState& state,
         known != nullptr && is_owned(state, *known) && known->owner->member != here.self;
     if (is_owned_elsewhere) {
         const std::string owner = other_node(state, known->owner->member);
-        return refused(
-            fmt::format("{} belongs to {} now, whose XML of it may be newer", change.vm, owner),
-            "give the command on " + owner);
+        return refused(fmt::format("{} belongs to {} now, whose definition of it may be newer",
+                                   change.vm, owner),
+                       "give the command on " + owner);
     }
     const ClusterLimits limits = limits_at(state.level);
     if (state.level < 3 && found->definition.size() > limits.definition_bytes_of_vm)

@@ -98,7 +98,7 @@ def boot_script(record: Record, node: str) -> str:
         ln -s {INSIDE}/qm {INSIDE}/qmeventd {INSIDE}/pmxcfs /usr/sbin
         ln -s {INSIDE}/ha-manager {INSIDE}/pct /usr/sbin
         ln -s {INSIDE}/ha-manager /usr/sbin/pve-ha-lrm
-        ln -s {INSIDE}/QemuServer.pm /etc/perl/PVE
+        ln -s {INSIDE}/QemuServer.pm {INSIDE}/RPCEnvironment.pm /etc/perl/PVE
         for tool in systemd-run pvecm pvesm vzdump lxc-stop; do
             ln -s {INSIDE}/tools /usr/sbin/$tool
         done

@@ -169,6 +169,7 @@ def test_a_node_is_lost_while_corosync_has_no_quorum(lab):
     stays(lab, 4, lambda: hosts(lab, "vm1"), "n2 is missing and alive, so no votes are lowered")
     allow(lab, "n2", "start_without_quorum")
     await_boot(lab, "vm1", 2)
+    await_words(lab, "n2", "inquest vm show 101", "it follows by itself")
     lab.start("n3")
     await_words(lab, "n3", "pvecm expected 1; qm start 101", "n2 owns it")
     lab.heal_all()

@@ -15,6 +15,17 @@ std::string id_of(const VmUuid& uuid) { return domain::id_of_uuid(wire::uuid_tex
 void Context::update_from(const wire::DesiredState& desired) {
     const std::lock_guard lock(mutex_);
     desired_ = std::make_shared<const wire::DesiredState>(desired);
+    const Instant now = boot_now();
+    std::map<VmUuid, Instant> since;
+    for (const wire::DesiredVm& vm : desired.vms)
+        since.insert(*guarded_since_.try_emplace(vm.uuid, now).first);
+    guarded_since_ = std::move(since);
+}
+
+Duration Context::guarded_for(const VmUuid& uuid) const {
+    const std::lock_guard lock(mutex_);
+    const auto found = guarded_since_.find(uuid);
+    return found == guarded_since_.end() ? Duration::zero() : boot_now() - found->second;
 }
 
 std::shared_ptr<const wire::DesiredState> Context::desired() const {

@@ -9,6 +9,7 @@
 #include <atomic>
 #include <condition_variable>
 #include <functional>
+#include <map>
 #include <memory>
 #include <mutex>
 #include <optional>
@@ -55,6 +56,8 @@ class Context {
     /// Null before the first.
     std::shared_ptr<const wire::DesiredState> desired() const;
     std::optional<wire::DesiredVm> desired_of(const std::string& id) const;
+    /// How long this guard has known that the VM is guarded.
+    Duration guarded_for(const VmUuid& uuid) const;
     bool has_lease() const;
     bool is_cluster_upgraded() const;
     /// True if that is this node's goal for the VM, and the node holds a lease.
@@ -80,6 +83,7 @@ class Context {
     mutable std::mutex mutex_;
     mutable std::condition_variable was_read_;
     std::shared_ptr<const wire::DesiredState> desired_;
+    std::map<VmUuid, Instant> guarded_since_;
     View view_;
     Instant tried_;
 };

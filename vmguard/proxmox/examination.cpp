@@ -132,6 +132,18 @@ void examine_one(const Survey& cluster, const vmguard::Examined& examined,
         add(What::unusable, *why);
     if (const auto kib = huge_page_kib(value_of(settings, "hugepages"), vm.summary.memory_mib))
         preflight.huge_pages.push_back({examined.uuid, kib});
+}
+
+/// A finding outlasts its cause until the next examination, so the guard first gets time to set its
+/// keys.
+void examine_keys(const Context& context, const Survey& cluster, const VmUuid& uuid,
+                  wire::Preflight& preflight) {
+    constexpr Duration keys_set_within = std::chrono::seconds(15);
+    const Keys& settings = cluster.guest(id_of(uuid)).settings;
+    if (settings.empty() || context.guarded_for(uuid) < keys_set_within) return;
+    const auto add = [&](What what, const std::string& about) {
+        preflight.faults.push_back({what, about, uuid});
+    };
     if (!settings.contains("hookscript"))
         add(What::unfit,
             "its file names no hook script; the guard sets one as soon as the file is writable");
@@ -180,7 +192,10 @@ vmguard::PreflightResult examination(Context& context, const std::vector<vmguard
     const Surveyed cluster = context.read();
     if (!cluster) return std::nullopt;
     wire::Preflight preflight;
-    for (const vmguard::Examined& vm : vms) examine_one(*cluster, vm, preflight);
+    for (const vmguard::Examined& vm : vms) {
+        examine_one(*cluster, vm, preflight);
+        examine_keys(context, *cluster, vm.uuid, preflight);
+    }
     const std::set<std::string> storages(preflight.storages.begin(), preflight.storages.end());
     preflight.storages.assign(storages.begin(), storages.end());
     return preflight;

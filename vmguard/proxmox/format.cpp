@@ -95,9 +95,8 @@ class SummaryFormat final : public vmguard::DriverTraits {
         return proxmox::names_missing_thing(message);
     }
     std::string unmark_command() const override { return "qm set ID --delete hookscript"; }
-    std::string skipped_hook_text() const override {
-        return "its hook script does not ask the guard";
-    }
+    /// The examination reports a missing or foreign hook script, and stops once that is mended.
+    std::string skipped_hook_text() const override { return ""; }
 };
 
 }  // namespace

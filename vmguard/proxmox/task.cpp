@@ -71,8 +71,12 @@ std::string lock_file(const std::string& id) {
 }
 
 Descriptor lock_vm(const std::string& id, Duration patience) {
+    return lock_guest(has_container_assertion(id) ? container_kind : vm_kind, id, patience);
+}
+
+Descriptor lock_guest(const GuestKind& kind, const std::string& id, Duration patience) {
     std::error_code ignored;
-    const std::filesystem::path file = lock_file(id);
+    const std::filesystem::path file = kind.lock_prefix + id + kind.lock_suffix;
     std::filesystem::create_directories(file.parent_path(), ignored);
     Descriptor lock(::open(file.c_str(), O_RDWR | O_CREAT | O_CLOEXEC, 0600));
     const Instant end = boot_now() + patience;

@@ -5,6 +5,7 @@
 #include "heartbeat/base/descriptor.hpp"
 #include "heartbeat/base/error.hpp"
 #include "heartbeat/base/time.hpp"
+#include "vmguard/proxmox/config/guest_kind.hpp"
 
 #include <optional>
 #include <string>
@@ -42,5 +43,7 @@ std::string lock_file(const std::string& id);
 /// The lock under which qm or pct works on a guarded guest. Not open: it stayed taken for that
 /// long.
 Descriptor lock_vm(const std::string& id, Duration patience);
+/// The same for any guest.
+Descriptor lock_guest(const GuestKind& kind, const std::string& id, Duration patience);
 
 }  // namespace inquest::proxmox

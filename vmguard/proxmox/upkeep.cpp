@@ -8,6 +8,7 @@
 #include "vmguard/proxmox/originals.hpp"
 #include "vmguard/proxmox/qemu.hpp"
 #include "vmguard/proxmox/start.hpp"
+#include "vmguard/proxmox/tag_requests.hpp"
 #include "vmguard/proxmox/task.hpp"
 #include "vmguard/proxmox/user_tasks.hpp"
 
@@ -18,30 +19,20 @@
 namespace inquest::proxmox {
 namespace {
 
-/// True if the guarded VM has no owner, and Proxmox VE has removed it or given its ID to a new one.
+/// True if the guarded VM has no owner, and Proxmox VE has removed it, made it a template, or
+/// given its ID to a new one.
 bool is_destroyed(const Context& context, const Survey& cluster, const std::string& id) {
     if (!context.has_goal(id, wire::VmGoal::unowned) || !cluster.is_quorate) return false;
     const Guest& guest = cluster.guest(id);
     if (guest.node.empty()) return true;
-    return guest.node == cluster.self && is_other_vm(original_of(id), guest.settings);
+    return guest.node == cluster.self &&
+           (is_on(guest.settings, "template") || is_other_vm(original_of(id), guest.settings));
 }
 
 void unguard_destroyed(const Context& context, const std::string& id) {
     const auto error = Task({"inquest", "vm", "unguard", id, "--timeout", "10s"}).finish();
     context.log("vm=" + id + " destroyed=yes unguard=" +
                 (error ? "failed why=\"" + error->message + "\"" : "done"));
-}
-
-std::optional<Error> set_keys(const Survey& cluster, const std::string& id,
-                              std::vector<std::string> arguments) {
-    if (arguments.empty()) return std::nullopt;
-    // A hibernated VM keeps its lock for as long as it sleeps.
-    const std::string lock = value_of(cluster.guest(id).settings, "lock");
-    if (!cluster.is_quorate || (!lock.empty() && lock != "suspended"))
-        return Error{"its file cannot be changed now"};
-    if (!lock.empty()) arguments.insert(arguments.end(), {"--skiplock", "1"});
-    arguments.insert(arguments.begin(), {cluster.guest(id).kind().tool, "set", id});
-    return Task(arguments).finish();
 }
 
 /// The assertions of this node, and its VMs that have inherited the hook script: clones, restored
@@ -56,6 +47,18 @@ std::set<std::string> protected_ids(const Survey& cluster) {
 }
 
 }  // namespace
+
+std::optional<Error> set_keys(const Survey& cluster, const std::string& id,
+                              std::vector<std::string> arguments) {
+    if (arguments.empty()) return std::nullopt;
+    // A hibernated VM keeps its lock for as long as it sleeps.
+    const std::string lock = value_of(cluster.guest(id).settings, "lock");
+    if (!cluster.is_quorate || (!lock.empty() && lock != "suspended"))
+        return Error{"its file cannot be changed now"};
+    if (!lock.empty()) arguments.insert(arguments.end(), {"--skiplock", "1"});
+    arguments.insert(arguments.begin(), {cluster.guest(id).kind().tool, "set", id});
+    return Task(arguments).finish();
+}
 
 vmguard::HookState keep_refusals(const Context& context) {
     std::optional<Error> error = install_hook_script();
@@ -81,6 +84,7 @@ std::optional<Error> secure(Context& context, const std::string& id) {
     if (auto error = install_chain(hook_with(value_of(guest.settings, "hookscript")).value_or("")))
         return error;
     if (is_destroyed(context, *cluster, id)) return Error{"a new VM has taken its ID"};
+    if (unguard_if_untagged(context, *cluster, id)) return std::nullopt;
     if (auto error = save_original(id, guest.settings)) return error;
     return set_keys(*cluster, id,
                     protecting_arguments(guest.settings, MayChain(context.is_cluster_upgraded())));
@@ -98,7 +102,10 @@ std::optional<Error> unmark(Context& context, const std::string& id) {
         if (auto why = set_keys(*cluster, id, restoring_arguments(guest.settings, had_onboot)))
             return why;
     }
-    if (guest.node == cluster->self || guest.node.empty()) remove_original(id);
+    if (guest.node == cluster->self || guest.node.empty()) {
+        remove_original(id);
+        forget_tag_request(id);
+    }
     std::filesystem::remove(mark_file(id), ignored);
     for (const Flags& flags : {arrivals, departed, unfiled, interruptions, announced_stops})
         flags.clear(id);
@@ -167,6 +174,7 @@ void Sweeper::sweep(Context& context) {
             !fetch_file(context, cluster, id))
             unfiled.clear(id);
     }
+    guard_next_tagged(context);
 }
 
 }  // namespace inquest::proxmox

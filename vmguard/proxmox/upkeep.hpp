@@ -7,11 +7,16 @@
 #include <map>
 #include <optional>
 #include <string>
+#include <vector>
 
 namespace inquest::proxmox {
 
 /// Puts the hook script and the assertions in place. Touches no file of /etc/pve.
 vmguard::HookState keep_refusals(const Context& context);
+
+/// Changes the file of a guest of this node. Returns the error, if any.
+std::optional<Error> set_keys(const Survey& cluster, const std::string& id,
+                              std::vector<std::string> arguments);
 
 /// Both return the error, if any.
 std::optional<Error> secure(Context& context, const std::string& id);

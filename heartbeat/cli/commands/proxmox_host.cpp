@@ -5,12 +5,14 @@
 #include "heartbeat/files/reading.hpp"
 #include "heartbeat/service/program_output.hpp"
 #include "vmguard/domain/summary.hpp"
+#include "vmguard/proxmox/config/protection.hpp"
 #include "vmguard/proxmox/config/survey.hpp"
 
 #include <algorithm>
 #include <cctype>
 #include <filesystem>
 #include <sstream>
+#include <thread>
 #include <vector>
 
 namespace inquest::cli {
@@ -96,6 +98,18 @@ std::string proxmox_id(const std::string& name) {
         if (guest.name() == name) ids.push_back(id);
     }
     return ids.size() == 1 ? ids.front() : name;
+}
+
+void await_proxmox_hook(const std::string& id) {
+    if (!proxmox::is_installed()) return;
+    const auto end = std::chrono::steady_clock::now() + std::chrono::seconds(15);
+    while (std::chrono::steady_clock::now() < end) {
+        const proxmox::Surveyed cluster = proxmox::survey_in_time();
+        if (!cluster || !cluster->is_quorate) return;
+        const proxmox::Keys& settings = cluster->guest(id).settings;
+        if (settings.contains("hookscript") && proxmox::has_our_tag(settings)) return;
+        std::this_thread::sleep_for(std::chrono::milliseconds(250));
+    }
 }
 
 std::string proxmox_node_of(const std::string& id) {

@@ -3,12 +3,14 @@
 // Steps of `guard`: 1. the guard of this node shows the VM; 2. its definition is agreed in pieces;
 // 3. the VM itself is, and from then on it is guarded. Given again after a kill it goes on with the
 // piece that is missing.
+#include "heartbeat/base/descriptor.hpp"
 #include "heartbeat/base/shell_word.hpp"
 #include "heartbeat/cli/arguments/vm_command_line.hpp"
 #include "heartbeat/cli/client/agreeing.hpp"
 #include "heartbeat/cli/client/asking.hpp"
 #include "heartbeat/cli/client/catching_up.hpp"
 #include "heartbeat/cli/commands/life.hpp"
+#include "heartbeat/cli/commands/proxmox_host.hpp"
 #include "heartbeat/cli/commands/vm_devices.hpp"
 #include "heartbeat/cli/text/vm_text.hpp"
 #include "heartbeat/config/duration.hpp"
@@ -16,6 +18,10 @@
 
 #include <algorithm>
 #include <array>
+#include <fcntl.h>
+#include <random>
+#include <sys/file.h>
+#include <thread>
 #include <unistd.h>
 
 namespace inquest::cli {
@@ -153,12 +159,32 @@ bool keeps_definition(const Json& vm, const std::string& self, const Or<Json>& d
            std::none_of(findings.begin(), findings.end(), is_edit_here);
 }
 
-/// As many sentences as it takes: the last one guards the VM.
+/// inquestd looks up one VM at a time, so the commands of one node take turns. A user who may not
+/// open the file gets inquestd's refusal next.
+Or<Descriptor> take_turn(const Command& command, const std::string& what, Waiting& waiting) {
+    Descriptor turn(
+        ::open((command.run / "vm-guard.lock").c_str(), O_RDWR | O_CREAT | O_CLOEXEC, 0600));
+    while (turn.is_open() && ::flock(turn.get(), LOCK_EX | LOCK_NB) != 0) {
+        if (!waiting.goes_on("another `inquest vm guard` on this node"))
+            return tl::unexpected(waiting.ended(what, "run it again", wire::Exit::failed));
+    }
+    return turn;
+}
+
+/// Proposes the parts of the VM's texts, and then the entry that guards it. Another node's command
+/// may displace these parts, or use up equal ones; they are then sent again.
 Or<Agreed> agree_on_all(const Command& command, const wire::Change& change, const std::string& what,
                         Waiting& waiting) {
     for (;;) {
         waiting.begin_step();
-        Or<Agreed> agreed = agree(command, change, what, waiting);
+        Or<Agreed> agreed = agree(command, change, what, waiting, {EntryRefusal::no_definition});
+        if (agreed && agreed->refusal == EntryRefusal::no_definition) {
+            if (!waiting.goes_on("other nodes, which guard VMs at the same time"))
+                return tl::unexpected(waiting.ended(what, "run it again", wire::Exit::failed));
+            // Commands that repeat in step would displace each other for ever.
+            std::this_thread::sleep_for(std::chrono::milliseconds(std::random_device()() % 300));
+            continue;
+        }
         if (!agreed || !flag_of(agreed->answer, "more")) return agreed;
     }
 }
@@ -210,6 +236,8 @@ wire::Exit run_vm_guard(const Command& command) {
         offer_failure_devices(name);
         waiting.renew();
     }
+    Or<Descriptor> turn = take_turn(command, what, waiting);
+    if (!turn) return refused(turn.error());
     Waiting briefly(hypervisor_awaited);
     const Or<Json> found = domain(command, what, sets_options ? briefly : waiting);
     const bool is_options_only =
@@ -229,6 +257,8 @@ wire::Exit run_vm_guard(const Command& command) {
         command, change, is_options_only ? "the options of " + name + " are not changed" : what,
         waiting);
     if (!agreed) return refused(agreed.error());
+    *turn = Descriptor();
+    if (known == nullptr) await_proxmox_hook(name);
     const bool news = agreed->news == Agreed::News::yes;
     if (command.json) {
         print(line({{"guarded", name}, {"changed", news}, {"notes", notes}}) + "\n");

@@ -19,6 +19,7 @@ void choose_watchdog(const Session& session);
 
 /// inquestd reads these two answers when it starts, so they come before its first start.
 void offer_proxmox_notifications(const Session& session);
+void offer_guarding_by_tag(const Session& session);
 void offer_panic_messages(const Session& session);
 void offer_panic_delay(const Session& session);
 

@@ -135,7 +135,7 @@ wire::ErrorMessage sentence(EntryRefusal refusal) {
             return {"", "that VM is guarded already, under another name",
                     "upgrade all nodes, or `inquest vm unguard` it under the old name first"};
         case EntryRefusal::no_definition:
-            return {"", "another VM's XML was being uploaded at the same time", again};
+            return {"", "another VM's definition was being uploaded at the same time", again};
         case EntryRefusal::owned:
             return {"", "a node owns VMs that it may still run",
                     "stop or move them first: see `inquest vm list`. If that node is lost, its VMs "

@@ -2,8 +2,6 @@
 package PVE::QemuServer;
 use strict;
 
-$INC{'PVE/RPCEnvironment.pm'} = __FILE__;
-sub PVE::RPCEnvironment::setup_default_cli_env { }
 sub PVE::Storage::config { return {}; }
 
 sub vm_start {

@@ -23,6 +23,13 @@ bool is_shared_storage(const Keys& storage) {
     return always.contains(value_of(storage, "type")) || is_on(storage, "shared");
 }
 
+/// Proxmox's HA accepts replicated volumes, so its users expect them to work.
+const char* replication_note(const Keys& storage) {
+    return value_of(storage, "type") == "zfspool"
+               ? ", and ZFS replication is not supported, as a failover would lose writes"
+               : "";
+}
+
 Source source_on(const Keys& storage, const std::string& name, const std::string& volume) {
     if (value_of(storage, "type") != "rbd")
         return {
@@ -85,7 +92,8 @@ void add_drive(const Survey& cluster, const std::string& drive, const Keys& opti
                                   " is a local cloud-init drive, which a failover makes again; "
                                   "keep its storage enabled on every node");
     if (is_local)
-        vm.ties.push_back(drive + " (" + file + ") is not on shared storage; " +
+        vm.ties.push_back(drive + " (" + file + ") is not on shared storage" +
+                          replication_note(storage) + "; " +
                           (is_medium ? "eject it" : "move it with `qm disk move`"));
     if (is_medium || is_on(options, "ro")) return;
     domain::Disk disk{.target = drive, .cache = value_of(options, "cache")};
@@ -180,8 +188,8 @@ void add_volume(const Survey& cluster, const std::string& key, const Keys& optio
     const Keys storage = cluster.storages.contains(name) ? cluster.storages.at(name) : Keys();
     container.storages.insert(name);
     if (!is_shared_storage(storage))
-        container.ties.push_back(key + " (" + full +
-                                 ") is not on shared storage; move it with `pct move-volume`");
+        container.ties.push_back(key + " (" + full + ") is not on shared storage" +
+                                 replication_note(storage) + "; move it with `pct move-volume`");
     if (is_on(options, "ro") || volume.starts_with("iso/")) return;
     const Source source = source_on(storage, name, volume);
     container.summary.disks.push_back({.target = key, .cache = "none", .source = source});

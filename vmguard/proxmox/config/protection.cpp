@@ -85,6 +85,16 @@ Words protecting_arguments(const Keys& settings, MayChain may_chain) {
     return words;
 }
 
+bool has_our_tag(const Keys& settings) {
+    return std::ranges::count(tags_of(settings), our_tag) > 0;
+}
+
+TagEdit tag_edit_of(const Keys& settings) {
+    const bool has_hook = chained_script(value_of(settings, "hookscript")).has_value();
+    if (has_our_tag(settings) == has_hook) return TagEdit::none;
+    return has_hook ? TagEdit::removed : TagEdit::added;
+}
+
 Words restoring_arguments(const Keys& settings, bool had_onboot) {
     Words words, deleted;
     const auto set_or_delete = [&](const std::string& key, const std::string& value) {

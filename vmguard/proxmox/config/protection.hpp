@@ -7,6 +7,7 @@
 
 #include "vmguard/proxmox/config/syntax.hpp"
 
+#include <cstdint>
 #include <optional>
 #include <string>
 #include <vector>
@@ -28,6 +29,13 @@ enum class MayChain : bool { no, yes };
 /// Both return the arguments for `qm set` or `pct set`; empty: nothing is to change.
 std::vector<std::string> protecting_arguments(const Keys& settings, MayChain may_chain);
 std::vector<std::string> restoring_arguments(const Keys& settings, bool had_onboot);
+
+bool has_our_tag(const Keys& settings);
+
+/// The guard sets and removes its tag together with its hook script, and clones, snapshots and
+/// backups copy both. So only a user's edit leaves one without the other.
+enum class TagEdit : std::uint8_t { none, added, removed };
+TagEdit tag_edit_of(const Keys& settings);
 
 /// The keys of a guest's file that tell it from a later guest with the same ID.
 Keys identity_of(const Keys& settings);
