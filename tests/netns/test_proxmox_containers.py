@@ -158,6 +158,19 @@ def test_the_target_of_a_migration_vanishes(lab: Lab) -> None:
     expect(settled(lab, 2) == "n1", "it starts on its source, where the task had held its lock")
 
 
+@needs(nodes=2, vms=1, proxmox=True, members="ledger", slow=True)
+def test_an_edit_moves_with_the_file_of_a_stopped_container(lab: Lab) -> None:
+    guard(lab, "n1")
+    lab.must("n1", "pct", "shutdown", "101")
+    expect_stays_off(lab)
+    lab.must("n1", "pct", "set", "101", "--memory", "24", "--mp0", "/srv,mp=/srv,shared=1")
+    await_words(lab, "n2", SHOW, "edited on n1")
+    lab.must("n1", "pct", "migrate", "101", "n2")
+    lab.must("n2", "pct", "start", "101")
+    expect(settled(lab, 2) == "n2", "it starts where its file is")
+    await_words(lab, "n1", "inquest vm list", "24 MiB")
+
+
 @needs(nodes=3, vms=2, proxmox=True, members="ledger", slow=True)
 def test_the_lease_ends_while_pmxcfs_hangs(lab: Lab) -> None:
     guard(lab, "n3")

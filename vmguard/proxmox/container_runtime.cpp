@@ -103,6 +103,8 @@ class ContainerRuntime final : public Runtime {
     }
 
     vmguard::GuestState inspect(Id id) const override {
+        // Its monitor may wait most of a minute to mount a volume that was not unmounted.
+        if (!has_started(id)) return {.is_busy = true};
         return {.activity = Container(id).disk_requests() + sent_packets("veth" + id)};
     }
 

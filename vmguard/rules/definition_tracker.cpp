@@ -1,5 +1,6 @@
 #include "vmguard/rules/definition_tracker.hpp"
 
+#include "vmguard/domain/back_end.hpp"
 #include "vmguard/rules/driver_traits.hpp"
 
 #include <fmt/format.h>
@@ -231,9 +232,11 @@ void DefinitionTracker::remark(const LocalVm& vm, const Step& step) const {
     };
     const wire::DesiredVm& desired = *vm.desired;
     if (!look_.desired) return;
-    if (definition_.stray_edit) add(Remark::stray_edit, "");
+    // Where all nodes share one file, an edit moves with that file, and no start loses it.
+    const bool has_own_copy = domain::back_end_of(vm.text.definition).defines_on_each_node;
+    if (definition_.stray_edit && has_own_copy) add(Remark::stray_edit, "");
     if (desired.goal == wire::VmGoal::unowned && definition_.unagreed &&
-        desired.drift == Drift::none)
+        desired.drift == Drift::none && (has_own_copy || !look_.actual.defined.empty()))
         add(Remark::edited, "");
     if (look_.actual.snapshots > 0) add(Remark::snapshots, std::to_string(look_.actual.snapshots));
     if (!is_ours(desired)) return;

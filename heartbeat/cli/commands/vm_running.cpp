@@ -210,6 +210,8 @@ Or<std::string> node_of_edit(const Command& command, const std::string& what) {
     if (!vm) return tl::unexpected(vm.error());
     std::string node;
     if (text_of(*vm, "state") != "stopped") return node;
+    // Each node of Proxmox VE starts the edited file.
+    if (!command.vm.to.empty() && !proxmox_node_of(command.vm.name).empty()) return node;
     for (const Json& finding : list_of(*vm, "findings")) {
         const std::string kind = text_of(finding, "kind"), where = text_of(finding, "node");
         if (kind != "edited" && kind != "stray-edit") continue;
