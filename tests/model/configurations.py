@@ -19,6 +19,7 @@ INVARIANTS = {
     "receipt_true": "1 (a receipt is not true)",
     "order_current": "3 (an order outlives its reason)",
     "loss_applied": "1 (a node with a lease does not know its loss)",
+    "memory_current": "1 (a guest resumes with memory that is older than its disks)",
     "at_most_once": "`linearizable` (a request takes effect twice)",
     "answer_true": "`linearizable` (an answer is false)",
 }
@@ -36,6 +37,7 @@ CUTS = Model("orders.pml", "orders.pml", "goal of cuts")
 TAKEOVER = Model("orders.pml", "orders.pml", "goal of takeover")
 LEVELS = Model("levels.pml", "levels.pml", "goal of levels")
 POWER_ON = Model("power_on.pml", "power_on.pml", "goal of power-on")
+HANDOVER = Model("handover.pml", "handover.pml", "goal of handover")
 REQUESTS = Model("requests.pml", "requests.pml", "goal of requests")
 DISARMING = Model("disarming.pml", "disarming.pml", "goal of disarming")
 
@@ -88,6 +90,12 @@ CONFIGURATIONS = (
         "a host with two feeds is powered on, gets the guest, and is fenced again",
         (),
         model=POWER_ON,
+    ),
+    Configuration(
+        "handover",
+        "the hypervisor migrates and resumes the guest, twice; guards read states of any age",
+        (),
+        model=HANDOVER,
     ),
     Configuration(
         "disarming",
@@ -425,6 +433,22 @@ DROPPED = (
             "power-on", "DROP_POWER_ON_IS_OPEN", ONE_GUEST),
     Dropped("power-on-is-fresh", "a member powers a host on long after the order",
             "power-on", "DROP_POWER_ON_IS_FRESH", ONE_GUEST),
+    Dropped("shared-before-start", "Y admits a migration before it is the co-owner",
+            "handover", "DROP_SHARED_BEFORE_START", ONE_GUEST),
+    Dropped("offer-is-recorded", "X offers the guest without a record, and reads a stale entry",
+            "handover", "DROP_OFFER_IS_RECORDED", ONE_GUEST),
+    Dropped("co-owner-records", "Y forgets its release, and admits the next migration",
+            "handover", "DROP_CO_OWNER_RECORDS", ONE_GUEST),
+    Dropped("admitted-counts", "Y releases a guest whose QEMU is about to start",
+            "handover", "DROP_ADMITTED_COUNTS", ONE_GUEST),
+    Dropped("recall-awaits-release", "X has the guest back without a release of Y",
+            "handover", "DROP_RECALL_AWAITS_RELEASE", ONE_GUEST),
+    Dropped("co-owner-inherits", "a third node needs a release or a receipt of X alone",
+            "handover", "DROP_CO_OWNER_INHERITS", ONE_GUEST),
+    Dropped("resume-needs-file", "Y's release or receipt is enough for X to resume the guest",
+            "handover", "DROP_RESUME_NEEDS_FILE", "memory_current"),
+    Dropped("resume-needs-release", "Y's guard resumes its copy as the co-owner",
+            "handover", "DROP_RESUME_NEEDS_RELEASE", ONE_GUEST),
     Dropped("commit-before-waiving", "X stops enforcing its lease before it has committed that",
             "disarming", "DROP_COMMIT_BEFORE_WAIVING", ONE_GUEST),
     Dropped("wait-needs-enforcement", "the self-fence wait counts although X does not enforce",
