@@ -17,6 +17,7 @@
 #include "heartbeat/core/cluster/unfencing_rules.hpp"
 #include "heartbeat/core/cluster/unguard_rules.hpp"
 #include "heartbeat/core/cluster/vm_rules.hpp"
+#include "heartbeat/core/cluster/vm_settings_rules.hpp"
 #include "heartbeat/core/settings/digest.hpp"
 
 #include <algorithm>
@@ -172,7 +173,7 @@ Refusal make(ClusterState& state, const SelfFencingSet& payload) {
 Refusal make(ClusterState& state, const EnforcementSet& payload) {
     return set_enforcement(state, payload);
 }
-// vm_rules.hpp has those about guarded VMs.
+// vm_rules.hpp and vm_settings_rules.hpp have those about guarded VMs.
 Refusal make(ClusterState& state, const DefinitionPart& payload) {
     return take_definition(state, payload);
 }

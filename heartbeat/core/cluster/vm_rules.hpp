@@ -1,4 +1,4 @@
-// The rules for the ledger's entries about guarded VMs.
+// The rules for the ownership of guarded VMs, and for their target role.
 //
 // The central rule: an ownership ends only when the owner releases that boot's epoch, or when it is
 // proven that this boot can no longer run the VM (docs/internals/safety.md).
@@ -63,16 +63,12 @@ bool is_from_owner(const GuardedVm& vm, const Entry& entry) {
 
 // Each applies one entry. A refusal may leave the state half changed (cluster_rules.hpp).
 
-EntryRefusal take_definition(ClusterState& state, const DefinitionPart& entry);
-/// `on_isolation` cannot change while the VM has an owner, because the owner acts on it.
-EntryRefusal guard(ClusterState& state, const VmGuarded& entry);
+/// A VM without an owner may already run on a node. That node reports it, and becomes its owner.
+EntryRefusal adopt(ClusterState& state, GuardedVm& vm, const VmGuarded::Running& running);
 EntryRefusal set_target(ClusterState& state, const VmTargetSet& entry);
 EntryRefusal assign_owner(ClusterState& state, const VmAssigned& entry);
 /// Also accepted from a condemned or an earlier boot: its report about itself is still true.
 EntryRefusal release(ClusterState& state, const VmReleased& entry);
 EntryRefusal record_failure(ClusterState& state, const VmFailed& entry);
-/// Replaces the stored definition with the owner's. Refused if the owner is condemned.
-EntryRefusal redefine(ClusterState& state, const VmRedefined& entry);
-EntryRefusal record_drift(ClusterState& state, const VmDrifted& entry);
 
 }  // namespace inquest
