@@ -1,5 +1,6 @@
 #include "heartbeat/guests/desired_state.hpp"
 
+#include "heartbeat/core/cluster/handover_rules.hpp"
 #include "heartbeat/core/cluster/power_on_rules.hpp"
 #include "heartbeat/core/cluster/service_options.hpp"
 #include "heartbeat/core/cluster/unguard_rules.hpp"
@@ -16,6 +17,24 @@ namespace {
 /// True if the owner is this node under the running kernel, so that the VM's process may be here.
 bool is_this_boot(const VmOwner& owner, const ThisBoot& here) {
     return owner.member == here.self && owner.boot_tag == here.boot_tag;
+}
+
+bool is_co_owned_here(const GuardedVm& vm, const ThisBoot& here) {
+    return vm.co_owner && is_this_boot(vm.co_owner->boot, here);
+}
+
+/// The co-ownership of an earlier incarnation must end too.
+wire::Sharing sharing_of(const GuardedVm& vm, const ThisBoot& here) {
+    const bool is_here = is_co_owned_here(vm, here);
+    if (!is_here && !(vm.co_owner && vm.owner && is_this_boot(*vm.owner, here)))
+        return wire::Sharing::none;
+    const bool is_outdated = is_here && vm.co_owner->boot.incarnation != here.incarnation;
+    return vm.co_owner->is_recalled || is_outdated ? wire::Sharing::recalled
+                                                   : wire::Sharing::shared;
+}
+
+std::uint64_t ownership_index_of(const GuardedVm& vm, const ThisBoot& here) {
+    return is_co_owned_here(vm, here) ? vm.co_owner->boot.index : vm.owner->index;
 }
 
 /// True if the VM is requested to move to that member.
@@ -76,6 +95,9 @@ wire::MoveParameters move_parameters(const ClusterState& state, const GuardedVm&
     const auto host = std::ranges::find(hosts, vm.destination, &placement::Host::member);
     const AgreedMember* destination = state.member(vm.destination);
     if (host != hosts.end()) parameters.report_age = std::min(host->age, migration_timeout_max);
+    // A guard of release 0.3 reports no preflight checks.
+    parameters.can_share =
+        state.level >= 3 && host != hosts.end() && host->resources.reports_preflight;
     const placement::Obstacles obstacles = scheduler.obstacles(vm, vm.destination);
     const placement::Obstacle* block = first_block(obstacles, placement::Purpose::requested);
     // A hypervisor may be just restarting, new disks are soon agreed on, and a finding from before
@@ -120,7 +142,7 @@ wire::DesiredVm desired_vm_of(const ClusterState& state, const GuardedVm& vm,
             .epoch = vm.epoch,
             .goal = goal_of(state, vm, here),
             .when_isolated = when_isolated(state, vm),
-            .ownership_index = owner == nullptr ? 0 : vm.owner->index,
+            .ownership_index = owner == nullptr ? 0 : ownership_index_of(vm, here),
             .drift = vm.drift.member == here.self ? vm.drift.what : VmDrift::What::none,
             .disks = vm.settings.disks,
             .shutdown_timeout = vm.settings.shutdown_timeout,
@@ -130,7 +152,8 @@ wire::DesiredVm desired_vm_of(const ClusterState& state, const GuardedVm& vm,
             .is_saved = is_saved(vm),
             .is_stopped = vm.target_role == TargetRole::stopped,
             .health = service.health,
-            .health_timeout = service.health.empty() ? Duration::zero() : service.health_timeout};
+            .health_timeout = service.health.empty() ? Duration::zero() : service.health_timeout,
+            .sharing = sharing_of(vm, here)};
 }
 
 std::vector<wire::MigrationPeer> migration_peers(const ClusterState& state, MemberId self,
@@ -169,9 +192,12 @@ wire::VmGoal goal_of(const ClusterState& state, const GuardedVm& vm, const ThisB
     using Goal = wire::VmGoal;
     if (!is_owned(state, vm))
         return is_lost_to_storage_fence(state, vm, here) ? Goal::foreign : Goal::unowned;
+    if (is_co_owned_here(vm, here)) return Goal::arrive;
     if (!is_this_boot(*vm.owner, here))
         return is_moving_to(vm, here.self) ? Goal::arrive : Goal::foreign;
     if (vm.owner->incarnation != here.incarnation) return Goal::stop;
+    // A co-owner inherits a VM even if it does not reach the newest disks.
+    if (vm.drift.what != VmDrift::What::none && vm.drift.member != here.self) return Goal::stop;
     if (shall_run_at(vm, here.self)) return Goal::run;
     if (!is_moving_to(vm, vm.destination)) return Goal::stop;
     // No other node may own a VM that has drifted. From cluster level 3 on its guard ends the move.
@@ -287,6 +313,18 @@ std::optional<VmMoveFailed> failed_move_of(const GuardedVms& vms, const wire::Mo
     return VmMoveFailed{vm->uuid,  vm->owner->member, vm->owner->incarnation,
                         vm->epoch, end.move,          end.cause,
                         end.why};
+}
+
+std::optional<VmHandover> handover_of(const ClusterState& state, const wire::HandoverReport& report,
+                                      const ThisBoot& here) {
+    const GuardedVm* vm = state.vms.vm(report.uuid);
+    if (vm == nullptr || !vm->owner) return std::nullopt;
+    const VmOwner& boot = is_co_owned_here(*vm, here) ? vm->co_owner->boot : *vm->owner;
+    VmHandover entry{vm->uuid,    boot.member, boot.incarnation, report.epoch,
+                     report.step, report.move, report.task};
+    if (!is_this_boot(boot, here) || check_handover(state, entry) != EntryRefusal::none)
+        return std::nullopt;
+    return entry;
 }
 
 std::vector<wire::MoveEnd> move_ends_for_guard_0_3(const GuardedVms& vms,

@@ -1,7 +1,7 @@
 // Derives the guard's desired state from the ledger, and ledger entries from the guard's reports.
 //
 //   the agreed VMs, this boot, its lease ──> DesiredState
-//   GuardStatus, the agreed VMs ──> VmReleased, VmFailed, VmMoveFailed
+//   GuardStatus, the agreed VMs ──> VmReleased, VmFailed, VmMoveFailed, VmHandover
 //   GuardStatus, Preflight ──> HypervisorStatus
 //
 // Pure and level-triggered: each DesiredState is complete, and the caller proposes an entry again
@@ -80,5 +80,9 @@ std::vector<wire::MoveEnd> move_ends_for_guard_0_3(const GuardedVms& vms,
 /// The entry for a failed start or an unexpected stop; nullopt if it is already committed.
 std::optional<VmFailed> failure_of(const GuardedVms& vms, const wire::VmFailureReport& failure,
                                    const ThisBoot& here);
+
+/// Nothing if the state has that step already, or would refuse it.
+std::optional<VmHandover> handover_of(const ClusterState& state, const wire::HandoverReport& report,
+                                      const ThisBoot& here);
 
 }  // namespace inquest::guests

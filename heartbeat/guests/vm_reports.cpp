@@ -49,6 +49,7 @@ void VmReports::submit_pending(const ClusterState& state) {
     submit_releases(state);
     submit_failed_moves(state);
     submit_failure(state);
+    submit_handovers(state);
     submit_unguards_done(state);
 }
 
@@ -105,6 +106,16 @@ void VmReports::submit_failed_moves(const ClusterState& state) {
         if (!failed) continue;
         failed->why = wire::sanitize(failed->why, vm_failure_why_bytes_max);
         ending_moves_[end.uuid] = requests_.ask(*failed);
+    }
+}
+
+void VmReports::submit_handovers(const ClusterState& state) {
+    std::erase_if(handing_over_, [&](const auto& one) { return !is_waiting(one.second); });
+    for (const wire::HandoverReport& report : guard_status_->handovers) {
+        if (handing_over_.size() >= pending_requests_max) return;
+        if (handing_over_.contains(report.uuid)) continue;
+        if (const auto entry = handover_of(state, report, here_))
+            handing_over_[report.uuid] = requests_.ask(*entry);
     }
 }
 

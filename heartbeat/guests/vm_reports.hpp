@@ -49,6 +49,7 @@ class VmReports {
     bool is_waiting(RequestId request) const;
     void submit_releases(const ClusterState& state);
     void submit_failed_moves(const ClusterState& state);
+    void submit_handovers(const ClusterState& state);
     void submit_failure(const ClusterState& state);
     void submit_unguards_done(const ClusterState& state);
     void settle_failure();
@@ -57,9 +58,10 @@ class VmReports {
     Requests requests_;
     DefinitionProposals proposals_;
     std::optional<wire::GuardStatus> guard_status_;
-    std::map<VmUuid, RequestId> releasing_;  ///< the pending requests, as are the next three
+    std::map<VmUuid, RequestId> releasing_;  ///< the pending requests, as are the next four
     std::map<VmUuid, RequestId> evacuating_;
     std::map<VmUuid, RequestId> ending_moves_;
+    std::map<VmUuid, RequestId> handing_over_;
     std::map<std::uint64_t, RequestId> finishing_unguards_;  ///< by UnguardedVm::index
     std::optional<Instant> shuts_down_since_;
     struct Failure {

@@ -220,6 +220,10 @@ VmAnswer entry_for(const wire::VmUnguardChange& change, const ClusterState& stat
             fmt::format("{} is moving to {}", change.vm, other_node(state, vm->destination)),
             "wait until `inquest vm list` shows it there, and give the command on that "
             "node");
+    if (vm->co_owner)
+        return refused(fmt::format("{} may still have a copy of {}",
+                                   other_node(state, vm->co_owner->boot.member), change.vm),
+                       "wait until that node has released it, or is fenced");
     if (!is_owned(state, *vm))
         return ProposedEntry{VmUnguarded{vm->uuid, no_member_id, *keep_node}, false};
     if (vm->owner->member == here.self)
@@ -244,6 +248,10 @@ VmAnswer entry_for(const wire::VmTargetChange& change, const ClusterState& state
     request.destination = *destination;
     request.from = *from;
     request.is_live_only = change.is_live_only;
+    request.is_external = change.is_external;
+    if (change.is_external &&
+        domain::back_end_of(vm->settings.definition.text()).defines_on_each_node)
+        return refused("--incoming applies only to Proxmox VE", "leave the option out");
     // Without a node the entry would cancel the move, which a plain start does not mean.
     const bool is_start = change.target_role == TargetRole::running &&
                           *destination == no_member_id && *from == no_member_id;

@@ -142,7 +142,21 @@ std::string stay_off_reason(const GuardedVm& vm) {
     return fmt::format("it {} (--on-shutdown stay-off)", predicate(what));
 }
 
+bool runs_on_co_owner(const VmOverview& overview, const GuardedVm& vm) {
+    const AgreedMember* member =
+        vm.co_owner ? overview.state.member(vm.co_owner->boot.member) : nullptr;
+    if (member == nullptr || member->condemnation) return false;
+    const wire::VmStatus* seen = overview.view.vm(member->id, vm.uuid, overview.now);
+    return seen != nullptr && seen->state == wire::VmState::running;
+}
+
 VmSummary standing_by_ledger(const VmOverview& overview, const GuardedVm& vm) {
+    if (runs_on_co_owner(overview, vm))
+        return {"running",
+                fmt::format("on {}, which takes it over from {}",
+                            name_of(overview.state, vm.co_owner->boot.member),
+                            name_of(overview.state, vm.owner->member)),
+                ""};
     if (is_owned(overview.state, vm)) return owned_standing(overview, vm);
     if (const MemberId where = overview.view.unowned_runner(vm.uuid, overview.now);
         where != no_member_id)
@@ -197,8 +211,11 @@ std::string verdict_on(const VmOverview& overview, const GuardedVm& vm,
 std::string ownership(const ClusterState& state, const GuardedVm& vm) {
     if (vm.epoch == 0) return "it never had an owner";
     if (!is_owned(state, vm)) return fmt::format("it has no owner (last epoch {})", vm.epoch);
-    return fmt::format("{} owns it (incarnation {}, epoch {})", name_of(state, vm.owner->member),
-                       vm.owner->incarnation.value, vm.epoch);
+    return fmt::format("{} owns it (incarnation {}, epoch {}){}", name_of(state, vm.owner->member),
+                       vm.owner->incarnation.value, vm.epoch,
+                       vm.co_owner ? ", with " + name_of(state, vm.co_owner->boot.member) +
+                                         " until its migration is settled"
+                                   : "");
 }
 
 Explanation claim(std::string text) {

@@ -1,5 +1,6 @@
 #include "heartbeat/placement/recovery.hpp"
 
+#include "heartbeat/core/cluster/handover_rules.hpp"
 #include "heartbeat/core/cluster/recovery_rules.hpp"
 #include "heartbeat/core/cluster/service_options.hpp"
 #include "heartbeat/core/cluster/vm_rules.hpp"
@@ -223,7 +224,7 @@ class HostRecovery {
     /// No other guest is here, or on its way here.
     bool has_only_hung_vms() const {
         return std::ranges::none_of(state_.vms.list, [&](const GuardedVm& vm) {
-            if (vm.destination == host_.member) return true;
+            if (vm.destination == host_.member || is_co_owner(vm, host_.member)) return true;
             return is_owned(state_, vm) && vm.owner->member == host_.member &&
                    scheduler_.finding(host_.member, vm, Fact::storage_hung) == nullptr;
         });

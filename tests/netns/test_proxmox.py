@@ -69,7 +69,8 @@ def settled(lab: Lab, boot: int) -> str:
 @needs(nodes=3, vms=1, proxmox=True, members="ledger")
 def test_no_start_slips_past(lab):
     guard(lab, "n3")
-    await_words(lab, "n3", "qm migrate 101 n1 --online", "only inquest vm move")
+    stray = "qm start 101 --skiplock 1 --migratedfrom n3 --stateuri tcp:127.0.0.1:60101"
+    await_words(lab, "n1", stray, "no task of Proxmox VE migrates it")
     proxmox.place(lab.name, "vm1", "n1")
     await_words(lab, "n1", "qm start 101", "n3 owns it")
     await_words(lab, "n2", "inquest vm show 101", "its file is in the folder of n1")
@@ -212,7 +213,7 @@ def test_moves_that_break_off(lab):
     half_way(lab, "n3", "n1")
     hypervisor.send(lab.record(), "n3", "inquest-guardd", signal.SIGKILL)
     lab.must("n3", "rm", HOLD)
-    await_words(lab, "n1", "qm status 101", "paused")
+    await_words(lab, "n1", "qm status 101", "running")
     guarding.start_services(lab.record(), "n3")
     expect(settled(lab, 1) == "n1", "the next guard hands it over")
 

@@ -1,6 +1,7 @@
 # The program that libvirt starts before each guest: its libraries are linked in, because loading
 # one costs as much as all that the program does.
-add_executable(inquest-hook main.cpp asking.cpp caller.cpp container.cpp proxmox.cpp)
+add_executable(inquest-hook main.cpp asking.cpp caller.cpp
+    cluster_request.cpp container.cpp proxmox.cpp)
 inquest_view(inquest-hook vmguard PRIVATE)
 target_link_libraries(inquest-hook PRIVATE inquest_storage)
 target_link_options(inquest-hook PRIVATE -static-libstdc++ -static-libgcc -Wl,--as-needed)

@@ -50,8 +50,7 @@ TaskRecord record_of(bool is_automatic) {
     for (const Process& process : ancestors()) {
         const auto title = proxmox::parse_task_title(process.words);
         if (!title) continue;
-        return {kind,
-                "the task " + title->type + (title->user.empty() ? "" : " of " + title->user)};
+        return {kind, to_text(*title)};
     }
     return {kind, "a call to Proxmox VE"};
 }

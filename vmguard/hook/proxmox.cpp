@@ -4,20 +4,17 @@
 #include "vmguard/domain/summary.hpp"
 #include "vmguard/hook/asking.hpp"
 #include "vmguard/hook/caller.hpp"
+#include "vmguard/hook/cluster_request.hpp"
 #include "vmguard/hook/container.hpp"
 #include "vmguard/rules/hook_question.hpp"
 
-#include <array>
 #include <chrono>
-#include <csignal>
 #include <cstdio>
 #include <cstdlib>
 #include <fcntl.h>
 #include <filesystem>
 #include <optional>
-#include <spawn.h>
 #include <sys/file.h>
-#include <sys/wait.h>
 #include <thread>
 #include <unistd.h>
 #include <utility>
@@ -31,7 +28,6 @@ using Clock = std::chrono::steady_clock;
 
 /// Longer than the request's timeout, whose message says more.
 constexpr auto permit_awaited = 100s;
-constexpr const char* request_timeout = "90s";
 /// A shorter wait prints nothing.
 constexpr auto quiet_for = 5s;
 /// A start that waits outlasts a restart of the guard.
@@ -54,52 +50,9 @@ Descriptor write_record(const std::string& folder, const std::string& id, const 
     return is_written ? std::move(file) : Descriptor();
 }
 
-/// `inquest vm start` or `move`, beside the hook's own questions: it ends only when the VM runs.
-/// Its errors go to the task's log.
-class StartRequest {
- public:
-    StartRequest() = default;
-    StartRequest(const StartRequest&) = delete;
-    StartRequest& operator=(const StartRequest&) = delete;
-    ~StartRequest() {
-        if (child_ <= 0) return;
-        ::kill(child_, SIGKILL);
-        ::waitpid(child_, nullptr, 0);
-    }
-
-    /// `request`: the node, with move_lead in front where that applies.
-    void make_once(const std::string& id, const std::string& request) {
-        if (child_ != 0) return;
-        const bool is_move = request.starts_with(proxmox::move_lead);
-        const std::string node = request.substr(is_move ? proxmox::move_lead.size() : 0);
-        const char* const verb = is_move ? "move" : "start";
-        const char* const option = is_move ? "--restart" : "--on";
-        const std::array<const char*, 9> words{
-            "inquest",       "vm",   verb, id.c_str(), option, node.c_str(), "--timeout",
-            request_timeout, nullptr};
-        posix_spawn_file_actions_t streams;
-        ::posix_spawn_file_actions_init(&streams);
-        ::posix_spawn_file_actions_addopen(&streams, STDIN_FILENO, "/dev/null", O_RDONLY, 0);
-        if (::posix_spawnp(&child_, words[0], &streams, nullptr,
-                           const_cast<char* const*>(words.data()), environ) != 0)
-            child_ = ended;
-        ::posix_spawn_file_actions_destroy(&streams);
-    }
-
-    bool has_ended() {
-        if (child_ > 0 && ::waitpid(child_, nullptr, WNOHANG) != 0) child_ = ended;
-        return child_ == ended;
-    }
-
- private:
-    static constexpr pid_t ended = -1;
-    pid_t child_ = 0;
-};
-
 /// Returns the guard's last refusal; empty: the VM may start.
-std::string await_permit(const std::string& id, const std::string& question) {
+std::string await_permit(const std::string& question, ClusterRequest& request) {
     using vmguard::request_lead, vmguard::wait_lead;
-    StartRequest request;
     std::string printed;
     std::optional<Clock::time_point> answered;
     for (const auto began = Clock::now();; std::this_thread::sleep_for(100ms)) {
@@ -114,7 +67,7 @@ std::string await_permit(const std::string& id, const std::string& question) {
         if (!vmguard::is_provisional(why)) return why;
         if (why.starts_with(request_lead)) {
             if (is_last) return "the cluster has not given it to this node";
-            request.make_once(id, why.substr(request_lead.size()));
+            request.make_once(why.substr(request_lead.size()));
             continue;
         }
         why.erase(0, wait_lead.size());
@@ -136,10 +89,13 @@ int before_start(const std::string& id) {
     // A backup that has stopped the guest resumes it, so it needs the permit of a real start.
     const bool only_reads = is_backup(id) && text_in(stopping_backups + id) != backup_name();
     const std::string operation = is_migration ? "migrate" : only_reads ? "backup" : "prepare";
-    const std::string why = await_permit(id, operation + " " + domain::uuid_of_id(id) + " listed");
+    ClusterRequest request(
+        id, is_migration ? ClusterRequest::Kind::migration : ClusterRequest::Kind::start);
+    const std::string why =
+        await_permit(operation + " " + domain::uuid_of_id(id) + " listed", request);
+    request.finish();
     if (why.empty()) return 0;
-    // The source of a migration copies only such lines of the target's task into its own log.
-    if (is_migration) std::fputs("QEMU: ", stderr);
+    if (is_migration) std::fputs(migration_log_lead, stderr);
     return refuse(id.c_str(), why);
 }
 

@@ -4,6 +4,7 @@
 #include "vmguard/proxmox/config/protection.hpp"
 #include "vmguard/proxmox/qemu.hpp"
 #include "vmguard/proxmox/task.hpp"
+#include "vmguard/rules/hook_question.hpp"
 
 #include <algorithm>
 #include <filesystem>
@@ -24,7 +25,13 @@ constexpr auto lock_poll = std::chrono::milliseconds(2);
 
 /// A copy that is here already keeps the epoch under which it came.
 bool record_arrival(const std::string& id, std::uint64_t epoch) {
-    return !Qemu::of(id) && arrivals.set(id, std::to_string(epoch));
+    return !Qemu::of(id) && arrivals.set(id, std::to_string(epoch)) && admissions.set(id);
+}
+
+bool may_arrive(const Context& context, const std::string& id) {
+    const auto desired = context.desired_of(id);
+    return desired && context.has_goal(id, wire::VmGoal::arrive) && !context.desired()->condemned &&
+           (desired->sharing == wire::Sharing::shared || !context.is_cluster_upgraded());
 }
 
 std::map<std::string, std::uint64_t> awaited_without_hook(const Context& context) {
@@ -33,7 +40,7 @@ std::map<std::string, std::uint64_t> awaited_without_hook(const Context& context
     std::optional<Survey> cluster;
     for (const wire::DesiredVm& vm : desired->vms) {
         const std::string id = vm.goal == wire::VmGoal::arrive ? id_of(vm.uuid) : "";
-        if (id.empty() || !context.has_goal(id, wire::VmGoal::arrive)) continue;
+        if (id.empty() || !may_arrive(context, id)) continue;
         if (!cluster) cluster = context.view({}, {}).cluster;
         if (!chained_script(value_of(cluster->guest(id).settings, "hookscript")))
             epochs[id] = vm.epoch;
@@ -67,20 +74,47 @@ std::string own_lock(const fs::path& process, const std::string& file) {
 
 /// The permit is a link to the descriptor of the lock, so it ends with that process even if the
 /// guard has ended before.
-void follow_lock(const std::string& id, std::uint64_t epoch, const std::vector<int>& receivers) {
+void follow_lock(const Context& context, const std::string& id, std::uint64_t epoch,
+                 const std::vector<int>& receivers) {
     std::string lock;
     for (const int pid : receivers) {
         if (lock.empty()) lock = held_lock(pid, lock_file(id));
     }
     if (permits.target(id) == lock) return;
     permits.clear_link(id);
-    if (!lock.empty() && !permits.has(id) && record_arrival(id, epoch)) permits.link(id, lock);
+    // The listing that precedes a release must show the admission, so the goal is checked last.
+    if (!lock.empty() && !permits.has(id) && record_arrival(id, epoch) && may_arrive(context, id))
+        permits.link(id, lock);
 }
 
 }  // namespace
 
 bool permit_arrival(const std::string& id, std::uint64_t epoch) {
     return record_arrival(id, epoch) && permits.set(id, incoming_start);
+}
+
+std::optional<Error> await_offer(const Context& context, const std::string& id) {
+    const auto wait = [](const std::string& why) {
+        return Error{std::string(vmguard::wait_lead) + why};
+    };
+    const auto desired = context.desired_of(id);
+    if (!desired || !context.is_cluster_upgraded() || context.is_shutting_down) return std::nullopt;
+    if (!context.has_lease()) return Error{"this node has no lease: see `inquest status`"};
+    if (desired->goal == wire::VmGoal::foreign || desired->goal == wire::VmGoal::unowned)
+        return Error{std::string(vmguard::request_lead) + context.desired()->node};
+    if (desired->goal != wire::VmGoal::arrive || desired->sharing == wire::Sharing::recalled)
+        return wait("its last migration is not settled yet");
+    if (desired->sharing == wire::Sharing::shared) return std::nullopt;
+    return wait("inquest-guardd on " + desired->owner + " has not agreed to the migration");
+}
+
+void add_admission(vmguard::ListedVm& vm, bool has_qemu) {
+    const std::string& id = vm.name;
+    if (!admissions.has(id)) return;
+    if (has_qemu || (lock_vm(id, {}).is_open() && !Qemu::of(id))) return admissions.clear(id);
+    vm.run_state = vmguard::ListedVm::RunState::paused;
+    vm.handover = {.epoch = std::strtoull(arrivals.text(id).c_str(), nullptr, 10),
+                   .has_never_run = true};
 }
 
 std::vector<int> receivers_of(const CommandLines& processes, const std::string& id) {
@@ -115,7 +149,7 @@ void watch_arrivals(const Context& context) {
         const bool is_idle =
             std::ranges::all_of(receivers, [](const auto& one) { return one.second.empty(); });
         for (const Instant next = boot_now() + arrival_poll; boot_now() < next;) {
-            for (const auto& [id, epoch] : awaited) follow_lock(id, epoch, receivers[id]);
+            for (const auto& [id, epoch] : awaited) follow_lock(context, id, epoch, receivers[id]);
             std::this_thread::sleep_for(is_idle ? arrival_poll : lock_poll);
         }
     }

@@ -81,7 +81,7 @@ class ContainerRuntime final : public Runtime {
 
     std::optional<Error> pause(Id id) const override { return Container(id).freeze(); }
 
-    std::optional<Error> resume(Id id) const override {
+    std::optional<Error> resume(const Context&, Id id) const override {
         std::optional<Error> error = Container(id).thaw();
         if (!error) interruptions.clear(id);
         return error;

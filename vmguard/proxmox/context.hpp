@@ -21,12 +21,16 @@ namespace inquest::proxmox {
 inline constexpr Flags departures("/run/inquest/proxmox/departures/");
 /// The guest was paused before its move, and stays paused if that fails.
 inline constexpr Flags paused_departures("/run/inquest/proxmox/paused-departures/");
+/// Its move needs a co-owner; the text is the TaskRecord of that migration.
+inline constexpr Flags shared_departures("/run/inquest/proxmox/shared-departures/");
 /// The guest has moved away; the text is the mark of that move.
 inline constexpr Flags departed("/run/inquest/proxmox/departed/");
 /// The guard, or a move that failed, has left the guest paused here.
 inline constexpr Flags interruptions("/run/inquest/proxmox/interruptions/");
 /// A copy may come in, or has come in and not run yet; the text is the epoch of its source.
 inline constexpr Flags arrivals("/run/inquest/proxmox/arrivals/");
+/// An incoming migration is admitted, and its QEMU has not been seen yet.
+inline constexpr Flags admissions("/run/inquest/proxmox/admissions/");
 /// The last guard has left a permit, so a qm may still be starting it.
 inline constexpr Flags orphans("/run/inquest/proxmox/orphans/");
 /// It was started without a quorum, so its file has yet to follow.

@@ -4,6 +4,7 @@
 #include "vmguard/lanes/storage_lanes.hpp"
 #include "vmguard/proxmox/arrivals.hpp"
 #include "vmguard/proxmox/config/assessment.hpp"
+#include "vmguard/proxmox/departure.hpp"
 #include "vmguard/proxmox/examination.hpp"
 #include "vmguard/proxmox/guest.hpp"
 #include "vmguard/proxmox/lister.hpp"
@@ -56,7 +57,7 @@ vmguard::ActionResult perform(Context& context, const vmguard::ActionRequest& re
         case VmAction::shut_down: return done(runtime.shut_down(id));
         case VmAction::destroy: permits.clear(id); return done(runtime.destroy(context, id));
         case VmAction::pause: interruptions.set(id); return done(runtime.pause(id));
-        case VmAction::resume: return done(runtime.resume(id));
+        case VmAction::resume: return done(runtime.resume(context, id));
         case VmAction::move: return move_live(context, request, *move);
         case VmAction::abort_move: return abort_move(request, move);
         case VmAction::mark: return done(slowly(secure(context, id)));
@@ -247,12 +248,14 @@ class ProxmoxHypervisor final : public vmguard::Hypervisor {
             [this, lane](bool) { --queued_[lane]; });
     }
 
-    /// The hook has seen that this very start waits for the VM's memory, and is asked only once.
+    /// The hook has seen that this very start waits for the VM's memory.
     std::optional<Error> admit_migration(vmguard::HookRequest question, const Rules& rules) {
         const std::string id = id_of(question.uuid);
+        if (auto waits = await_offer(*context_, id)) return waits;
         const auto desired = context_->desired_of(id);
         question.migration_epoch = desired ? desired->epoch : 0;
         question.nonce = 1;
+        question.needs_co_owner = context_->is_cluster_upgraded();
         std::optional<Error> why = rules(question);
         question.operation = vmguard::HookRequest::Operation::prepare;
         if (!why) why = rules(question);

@@ -1,6 +1,7 @@
 #include "vmguard/proxmox/lister.hpp"
 
 #include "heartbeat/service/clocks.hpp"
+#include "vmguard/proxmox/arrivals.hpp"
 #include "vmguard/proxmox/config/assessment.hpp"
 #include "vmguard/proxmox/config/protection.hpp"
 #include "vmguard/proxmox/task.hpp"
@@ -48,6 +49,13 @@ vmguard::ListedVm::Fault fault_of(const std::string& status) {
     return status == "guest-panicked" ? Fault::panic
            : status == "watchdog"     ? Fault::watchdog
                                       : Fault::none;
+}
+
+void add_shared_departure(vmguard::ListedVm& vm) {
+    if (!departures.has(vm.name)) return;
+    const auto task = parse_task_record(shared_departures.text(vm.name));
+    vm.needs_co_owner = task.has_value();
+    if (task) vm.migrated_by = task->text;
 }
 
 HostMemory memory_of(const Survey& cluster, const std::vector<vmguard::ListedVm>& vms,
@@ -176,8 +184,9 @@ vmguard::ListedVm VmLister::listed(const Context& context, const Context::View& 
         vm.handover->has_never_run = true;
         if (!desired || !vmguard::is_ours(*desired) || known.unowned_at == Instant())
             known.unowned_at = boot_now();
-        vm.handover->is_up_to_date =
-            vm.handover->complete || view.read > known.unowned_at + mark_lags;
+        // qm may have resumed a copy whose monitor is busy.
+        const Duration lag = known.status.empty() ? memory_arrives : mark_lags;
+        vm.handover->is_up_to_date = vm.handover->complete || view.read > known.unowned_at + lag;
         if (known.status == "inmigrate" && boot_now() - known.unowned_at >= memory_arrives) {
             context.log("vm=" + id + " migration=failed why=\"the last of its memory is lost\"");
             vm.run_state = RunState::crashed;
@@ -191,6 +200,9 @@ vmguard::ListedVm VmLister::listed(const Context& context, const Context::View& 
         const auto migration = migration_of(id, 300ms);
         if (migration && migration->runs) vm.migration = migration->progress;
     }
+    // The guest may have run on the target, so this memory is of no use.
+    if (known.status == "postmigrate" && !is_filed && !departs && !vm.handover)
+        vm.run_state = RunState::crashed;
     // A backup, a snapshot or a migration may keep the monitor busy.
     if (departs || vm.handover || guest.settings.contains("lock")) known.answered = boot_now();
     vm.is_silent = boot_now() - known.answered >= vmguard::qemu_silence_timeout;
@@ -213,7 +225,7 @@ vmguard::Listing VmLister::take(const Context& context, Instant asked) {
     for (const auto& [id, guest] : view.cluster.guests) {
         if (guest.node == view.cluster.self && !guest.is_container) known_.try_emplace(id);
     }
-    for (const Flags& flags : {orphans, departures, departed}) {
+    for (const Flags& flags : {orphans, admissions, departures, departed}) {
         for (const std::string& id : flags.ids()) known_.try_emplace(id);
     }
     const auto may_chain = MayChain(context.is_cluster_upgraded());
@@ -221,7 +233,10 @@ vmguard::Listing VmLister::take(const Context& context, Instant asked) {
     if (lxc.error) return {.asked = asked, .error = lxc.error};
     std::map<std::string, vmguard::ListedVm> all = lxc.containers;
     for (const auto& [id, known] : known_) {
-        if (known.qemu || !all.contains(id)) all[id] = listed(context, view, id);
+        if (!known.qemu && all.contains(id)) continue;
+        vmguard::ListedVm& vm = all[id] = listed(context, view, id);
+        add_admission(vm, known.qemu.has_value());
+        add_shared_departure(vm);
     }
     for (auto& [id, vm] : all) {
         const Guest& guest = view.cluster.guest(id);

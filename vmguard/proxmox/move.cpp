@@ -3,14 +3,15 @@
 #include "heartbeat/service/clocks.hpp"
 #include "vmguard/proxmox/config/assessment.hpp"
 #include "vmguard/proxmox/config/qm_output.hpp"
+#include "vmguard/proxmox/config/task_record.hpp"
+#include "vmguard/proxmox/departure.hpp"
 #include "vmguard/proxmox/qemu.hpp"
 #include "vmguard/proxmox/task.hpp"
 
-#include <csignal>
 #include <filesystem>
-#include <fstream>
+#include <functional>
 #include <optional>
-#include <unistd.h>
+#include <thread>
 #include <vector>
 
 namespace inquest::proxmox {
@@ -32,59 +33,16 @@ constexpr Duration own_lock_passes = 15s;
 /// After a cancel qm unlocks the VM and ends the target's copy, unless the target is lost.
 constexpr Duration qm_cleans_up = 6s;
 constexpr Duration abort_takes_max = 30s;
+constexpr Duration offer_takes_max = 30s;
+/// After the file has moved, qm resumes the guest and ends the source. Otherwise the guards do.
+constexpr Duration switchover_takes_max = 5s;
 
-bool is_filed_at(const std::string& node, const std::string& id) {
-    return ::access(vm_file(node, id).c_str(), F_OK) == 0;
-}
-
-/// False: qm has not moved the guest yet, or its QEMU does not end.
-bool hand_over(const Context& context, const std::string& id, const std::optional<Qemu>& qemu) {
-    const std::string mark = departures.text(id);
-    if (!is_filed_at(mark.substr(mark.find(' ') + 1), id)) return false;
-    if (qemu && !qemu->ends_within({})) {
-        if (qmp(id, "query-status").value_or("") != "postmigrate" || !qemu->end()) return false;
-    }
-    departed.set(id, mark);
-    interruptions.clear(id);
-    std::ofstream file(mark_file(id));
-    file << mark;
-    file.close();
-    // The release in the ledger names the target too, so the move has still succeeded.
-    if (!file) context.log("vm=" + id + " mark=missing why=\"/etc/pve is not writable\"");
-    // The target's pmxcfs should have the mark before its guard has the VM.
-    std::this_thread::sleep_for(50ms);
-    return true;
-}
-
-/// Returns whether the guest has moved after all.
-bool end_migration(Context& context, const std::string& id) {
-    kill_migration(id);
-    lock_vm(id, 10s);
-    const std::optional<Qemu> qemu = Qemu::of(id);
-    for (;; std::this_thread::sleep_for(200ms)) {
-        if (!qemu || qemu->ends_within({})) return hand_over(context, id, qemu);
-        qmp(id, "migrate_cancel");
-        const auto migration = migration_of(id);
-        const std::string status = qmp(id, "query-status").value_or("");
-        if (!migration || migration->runs || status.empty() || status == "finish-migrate") continue;
-        // All memory is at the target. Only /etc/pve knows whether qm has gone further.
-        if (status == "postmigrate") {
-            const Surveyed cluster = context.fresh();
-            if (!cluster) continue;
-            if (cluster->guest(id).node != cluster->self) {
-                qemu->end();
-                continue;
-            }
-        }
-        const bool is_halted = status == "paused" || status == "postmigrate";
-        if (is_halted && !paused_departures.has(id)) interruptions.set(id);
-        return false;
-    }
-}
-
-void clear_departure(const std::string& id) {
-    departures.clear(id);
-    paused_departures.clear(id);
+std::optional<Error> clear_mark(const std::string& id) {
+    std::error_code error;
+    std::filesystem::create_directory(std::filesystem::path(mark_file(id)).parent_path(), error);
+    std::filesystem::remove(mark_file(id), error);
+    if (error) return Error{mark_file(id) + ": " + error.message()};
+    return std::nullopt;
 }
 
 /// What keeps Proxmox VE from migrating the VM now, if anything does.
@@ -99,11 +57,7 @@ std::optional<Error> hindrance(const Surveyed& cluster, const std::string& id,
     if (cluster->in_ha.contains(id)) return Error{ha_conflict(*cluster, id)};
     if (guest.settings.contains("lock"))
         return Error{"it is locked (" + guest.settings.at("lock") + "); wait for that task"};
-    std::error_code error;
-    std::filesystem::create_directory(std::filesystem::path(mark_file(id)).parent_path(), error);
-    std::filesystem::remove(mark_file(id), error);
-    if (error) return Error{mark_file(id) + ": " + error.message()};
-    return std::nullopt;
+    return clear_mark(id);
 }
 
 /// One `qm migrate`.
@@ -117,7 +71,8 @@ class Move {
           qemu_(Qemu::of(id_)) {}
 
     Failure run() {
-        if (Failure failure = take_lock()) return failure;
+        if (Failure failure = desired_.move.request.is_external ? find_task() : take_lock())
+            return failure;
         // qm would wake the copy of a suspended guest before the hand-over.
         if (status() == "suspended") qmp(id_, "system_wakeup");
         const std::string before = status();
@@ -126,11 +81,14 @@ class Move {
             return MoveFailure{.why = before.empty() ? "its QEMU does not answer"
                                                      : "QEMU cannot migrate in the state " +
                                                            before + "; resume the VM first"};
-        paused_departures.clear(id_);
+        clear_departure(id_);
         if ((is_paused_ && !paused_departures.set(id_)) ||
+            (is_shared() && !shared_departures.set(id_, to_text(task_record()))) ||
             !departures.set(id_, std::to_string(desired_.epoch) + " " + target_))
             return MoveFailure{.why = "/run is not writable"};
-        Failure failure = migrate();
+        Failure failure = users_task_   ? follow_users_task()
+                          : is_shared() ? migrate_shared()
+                                        : migrate_paused();
         if (failure && end_migration(context_, id_)) failure.reset();
         clear_departure(id_);
         return failure;
@@ -138,6 +96,13 @@ class Move {
 
  private:
     std::string status() const { return qmp(id_, "query-status").value_or(""); }
+
+    bool is_shared() const { return users_task_ || desired_.move.can_share; }
+
+    TaskRecord task_record() const {
+        const auto title = users_task_ ? parse_task_title(users_task_->title) : std::nullopt;
+        return title ? TaskRecord{TaskRecord::Kind::by_user, to_text(*title)} : TaskRecord{};
+    }
 
     bool is_requested() const {
         return context_.has_goal(id_, wire::VmGoal::leave) &&
@@ -168,6 +133,62 @@ class Move {
         return aborted();
     }
 
+    /// It waits in the target's hook until that node is the co-owner.
+    Failure find_task() {
+        users_task_ = migration_task(id_);
+        if (!users_task_) return MoveFailure{Cause::cancelled, "no task of Proxmox VE migrates it"};
+        target_ = context_.with_survey(
+            [&](const Survey& cluster) { return cluster.node_named(desired_.to_node); });
+        if (const auto error = clear_mark(id_)) return MoveFailure{.why = error->message};
+        return std::nullopt;
+    }
+
+    Failure follow_users_task() const {
+        const auto goes_on = [&](Duration time) {
+            std::this_thread::sleep_for(time);
+            return users_task_->runs();
+        };
+        while (is_wanted() && !has_file_left(id_)) {
+            if (!goes_on(100ms))
+                return MoveFailure{.why = task_record().text + " has failed; see its log"};
+        }
+        return has_left(goes_on) ? Failure() : cancel(goes_on);
+    }
+
+    /// A target without Inquest's hook script could not make qm wait for the offer.
+    Failure migrate_shared() {
+        const Instant end = boot_now() + offer_takes_max;
+        while (context_.desired_of(id_).value_or(desired_).sharing != wire::Sharing::shared) {
+            if (!is_wanted()) return aborted();
+            if (boot_now() >= end)
+                return MoveFailure{Cause::cancelled, "the cluster has not agreed on its hand-over"};
+            std::this_thread::sleep_for(50ms);
+        }
+        lock_.close();
+        Task task({"qm", "migrate", id_, target_, "--online"});
+        return follow(task);
+    }
+
+    /// Waits for the task for at most that long. False: it has ended.
+    using TaskWait = std::function<bool(Duration)>;
+
+    bool has_left(const TaskWait& goes_on) const {
+        if (!has_file_left(id_)) return false;
+        const Instant end = boot_now() + switchover_takes_max;
+        while (is_shared() && qemu_ && !qemu_->ends_within({}) && boot_now() < end && goes_on(50ms))
+            continue;
+        return complete_departure(context_, id_, qemu_);
+    }
+
+    /// A guest whose memory has left stands still, so it does not wait for qm.
+    MoveFailure cancel(const TaskWait& goes_on) const {
+        for (const Instant end = boot_now() + qm_cleans_up;
+             is_requested() && boot_now() < end && qmp(id_, "migrate_cancel") &&
+             status() != "postmigrate" && goes_on(200ms);)
+            continue;
+        return aborted();
+    }
+
     Failure pause() const {
         if (qmp(id_, "stop") && status() == "paused") return std::nullopt;
         return MoveFailure{.why = "QEMU does not pause"};
@@ -176,7 +197,7 @@ class Move {
     /// Without the guard qm would get the lock, find the guest running, and resume its copy. So qm
     /// ends with the guard. systemd binds nothing to a unit that stops: then the guest pauses
     /// first.
-    Failure migrate() {
+    Failure migrate_paused() {
         std::vector<std::string> words{"qm", "migrate", id_, target_, "--online"};
         if (!context_.is_shutting_down)
             words.insert(words.begin(), "--property=BindsTo=inquest-guardd.service");
@@ -212,10 +233,14 @@ class Move {
     }
 
     Failure follow(Task& task) const {
+        const auto wait = [&](Duration time) { return task.goes_on(time); };
         for (Instant last_output = boot_now(); is_wanted();) {
             const std::size_t before = task.output().size();
             const bool goes_on = task.goes_on(50ms);
-            if (hand_over(context_, id_, qemu_)) return std::nullopt;
+            // If the upgrade of the cluster ends now, the target's hook waits for an offer.
+            if (!is_shared() && context_.desired_of(id_).value_or(desired_).move.can_share)
+                shared_departures.set(id_, to_text(task_record()));
+            if (has_left(wait)) return std::nullopt;
             if (!goes_on) return failure_of(task);
             if (!qemu_ || qemu_->ends_within({}))
                 return MoveFailure{.why = "its QEMU has ended during the migration"};
@@ -223,12 +248,7 @@ class Move {
             if (boot_now() - last_output >= silence_max)
                 return MoveFailure{.why = target_ + " no longer answers"};
         }
-        // A guest whose memory has left stands still, so it does not wait for qm.
-        for (const Instant end = boot_now() + qm_cleans_up;
-             is_requested() && boot_now() < end && qmp(id_, "migrate_cancel") &&
-             status() != "postmigrate" && task.goes_on(200ms);)
-            continue;
-        return aborted();
+        return cancel(wait);
     }
 
     Context& context_;
@@ -238,6 +258,7 @@ class Move {
     const std::optional<Qemu> qemu_;
     std::string target_;  ///< as Proxmox VE spells it
     Descriptor lock_;
+    std::optional<MigrationTask> users_task_;
     bool is_paused_ = false;
 };
 
@@ -248,8 +269,9 @@ vmguard::ActionResult move_live(Context& context, const vmguard::ActionRequest& 
     const auto desired = context.desired_of(id_of(request.uuid));
     Failure failure = desired ? Move(context, *desired, control).run()
                               : MoveFailure{Cause::cancelled, "it is no longer guarded"};
-    // qm has now ended the copy that an earlier migration left at the target.
-    if (desired && failure && failure->why.find("already running") != std::string::npos &&
+    // qm has now ended the copy that an earlier migration left at the target. A co-owner has none.
+    if (desired && !desired->move.can_share && failure &&
+        failure->why.find("already running") != std::string::npos &&
         !interruptions.has(desired->name))
         failure = Move(context, *desired, control).run();
     control.has_ended = true;
@@ -272,22 +294,6 @@ vmguard::ActionResult abort_move(const vmguard::ActionRequest& request,
     }
     return vmguard::result_of(request, Error{"its migration has not ended yet"},
                               vmguard::ActionError::Kind::unanswered);
-}
-
-/// qm forks a task, which leads a process group with ssh in it.
-void kill_migration(const std::string& id) {
-    for (const auto& [pid, words] : all_command_lines()) {
-        if (!words.empty() && words[0].starts_with("task UPID:") &&
-            words[0].find(":qmigrate:" + id + ":") != std::string::npos)
-            ::kill(::getpgid(pid) == pid ? -pid : pid, SIGKILL);
-        const std::vector<std::string> call = qm_arguments(words);
-        if (call.size() >= 2 && call[0] == "migrate" && call[1] == id) ::kill(pid, SIGKILL);
-    }
-}
-
-void break_off(Context& context, const std::string& id) {
-    end_migration(context, id);
-    clear_departure(id);
 }
 
 }  // namespace inquest::proxmox

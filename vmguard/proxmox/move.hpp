@@ -1,6 +1,8 @@
-// A live migration as a hand-over. `qm migrate` resumes a guest at the target unless it was paused
-// when qm looked, so the guard pauses it for that moment. The target resumes its copy only as the
-// owner, and only with the mark that the source writes after its own QEMU has ended.
+// The source's side of a live migration. qm resumes the guest on the target, which is the VM's
+// co-owner by then. The guard runs `qm migrate`, or follows the task that a user has started.
+//
+// A cluster with release 0.3 has no co-owners. There the guard pauses the guest while qm looks at
+// it, so that qm leaves the copy paused until its node owns it.
 #pragma once
 
 #include "vmguard/proxmox/context.hpp"
@@ -22,13 +24,5 @@ vmguard::ActionResult move_live(Context& context, const vmguard::ActionRequest& 
 /// Cancels the VM's migration until none runs. `control` is that of this guard's last move of the
 /// VM, and is already marked as aborted; null: there was none.
 vmguard::ActionResult abort_move(const vmguard::ActionRequest& request, const MoveControl* control);
-
-/// Kills `qm migrate`. It outlives a hand-over, and holds the VM's lock on this node for as long as
-/// its ssh waits for a lost target.
-void kill_migration(const std::string& id);
-
-/// Ends a move that has failed, or whose guard has died. It resumes nothing: the rules do that,
-/// and the Sweeper unlocks the VM.
-void break_off(Context& context, const std::string& id);
 
 }  // namespace inquest::proxmox

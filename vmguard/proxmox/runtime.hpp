@@ -30,7 +30,7 @@ class Runtime {
     virtual std::optional<Error> shut_down(Id id) const = 0;
     virtual std::optional<Error> destroy(const Context& context, Id id) const = 0;
     virtual std::optional<Error> pause(Id id) const = 0;
-    virtual std::optional<Error> resume(Id id) const = 0;
+    virtual std::optional<Error> resume(const Context& context, Id id) const = 0;
 
     /// As Hypervisor::mount_check.
     virtual std::optional<Error> check_mounts(const Context& context, Id id) const = 0;

@@ -2,8 +2,8 @@
 
 #include "heartbeat/files/reading.hpp"
 #include "vmguard/proxmox/config/assessment.hpp"
+#include "vmguard/proxmox/departure.hpp"
 #include "vmguard/proxmox/format.hpp"
-#include "vmguard/proxmox/move.hpp"
 #include "vmguard/proxmox/runtime.hpp"
 #include "vmguard/proxmox/task.hpp"
 #include "vmguard/proxmox/user_tasks.hpp"

@@ -4,7 +4,7 @@
 #include "vmguard/proxmox/config/protection.hpp"
 #include "vmguard/proxmox/container_leftovers.hpp"
 #include "vmguard/proxmox/container_mounts.hpp"
-#include "vmguard/proxmox/move.hpp"
+#include "vmguard/proxmox/departure.hpp"
 #include "vmguard/proxmox/originals.hpp"
 #include "vmguard/proxmox/qemu.hpp"
 #include "vmguard/proxmox/start.hpp"

@@ -1,4 +1,5 @@
 // The Runtime of a VM: QMP and signals.
+#include "vmguard/proxmox/departure.hpp"
 #include "vmguard/proxmox/guest.hpp"
 #include "vmguard/proxmox/qemu.hpp"
 #include "vmguard/proxmox/runtime.hpp"
@@ -50,11 +51,13 @@ class VmRuntime final : public Runtime {
 
     std::optional<Error> pause(Id id) const override { return run_qmp(id, "stop"); }
 
-    std::optional<Error> resume(Id id) const override {
+    std::optional<Error> resume(const Context& context, Id id) const override {
         const std::string status = qmp(id, "query-status").value_or("");
         // The source has finished when its kernel has the last bytes. `cont` would succeed too
         // early.
         if (status == "inmigrate") return Error{"the last of its memory has not arrived yet"};
+        if (status == "postmigrate" && !has_stayed(context, id))
+            return Error{"it may have run on the target of its migration"};
         std::optional<Error> error = run_qmp(id, status == "suspended" ? "system_wakeup" : "cont");
         if (error) return error;
         arrivals.clear(id);

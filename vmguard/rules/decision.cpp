@@ -43,7 +43,7 @@ Decision on_lease_lost(const LocalVm& vm) {
             if (!runs) break;
             // A pause cannot stop a start, a migration, or a suspended guest that may wake by
             // itself.
-            if (!vm.is_active() || vm.in<phase::Migrating>() ||
+            if (!vm.is_active() || vm.in<phase::Migrating>() || vm.is_shared() ||
                 vm.actual->run_state == RunState::suspended)
                 return power_off(why);
             if (vm.actual->run_state != RunState::running) break;
@@ -74,6 +74,7 @@ Decision foreign(const LocalVm& vm, const HostContext& host) {
 
 /// A VM that migrates in carries a Handover mark. Any other was started here by hand.
 Decision arriving(const LocalVm& vm, const HostContext& host) {
+    if (vm.desired->sharing != wire::Sharing::none) return as_co_owner(vm, host);
     if (!vm.is_active()) return no_action(vm, "");
     // The copy counts as running, so the watchdog would reset the host for it.
     if (host.has_lost_lease()) return power_off("there is no lease");
@@ -120,6 +121,21 @@ Decision released(const LocalVm& vm, const HostContext& host) {
 }
 
 Decision by_goal(const LocalVm& vm, const HostContext& host, const VmContext& context) {
+    const std::optional<Instant> since = evicted_since(vm, host);
+    if (auto decision = since ? evicted(vm, host, *since) : std::nullopt) return *decision;
+    switch (vm.desired->goal) {
+        case wire::VmGoal::run: return run(vm, host, context);
+        case wire::VmGoal::stop: return stop(vm, host);
+        case wire::VmGoal::foreign: return foreign(vm, host);
+        case wire::VmGoal::unowned: return unowned(vm, host);
+        case wire::VmGoal::leave: return leave(vm, host, context);
+        case wire::VmGoal::arrive: return arriving(vm, host);
+    }
+    return {};
+}
+
+/// The rules that come before any goal.
+Decision by_ownership(const LocalVm& vm, const HostContext& host, const VmContext& context) {
     const wire::DesiredVm& desired = *vm.desired;
     if (vm.may_have_writes_in_flight())
         return {.state = State::stopping, .why = vm.writes.reason()};
@@ -131,17 +147,9 @@ Decision by_goal(const LocalVm& vm, const HostContext& host, const VmContext& co
     if (is_ours(desired) && vm.is_ending(desired.ownership_index)) return released(vm, host);
     if (is_ours(desired) && vm.in<phase::Migrating>() && !host.has_lost_lease())
         return watch_migration(vm, host);
-    const std::optional<Instant> since = evicted_since(vm, host);
-    if (auto decision = since ? evicted(vm, host, *since) : std::nullopt) return *decision;
-    switch (desired.goal) {
-        case wire::VmGoal::run: return run(vm, host, context);
-        case wire::VmGoal::stop: return stop(vm, host);
-        case wire::VmGoal::foreign: return foreign(vm, host);
-        case wire::VmGoal::unowned: return unowned(vm, host);
-        case wire::VmGoal::leave: return leave(vm, host, context);
-        case wire::VmGoal::arrive: return arriving(vm, host);
-    }
-    return {};
+    Decision decision = by_goal(vm, host, context);
+    if (is_ours(desired) && vm.is_shared()) return while_shared(std::move(decision), vm, context);
+    return decision;
 }
 
 void mark_unknown_if_silent(Decision& decision, const LocalVm& vm) {
@@ -182,7 +190,7 @@ Decision decide(const LocalVm& vm, const HostContext& host, const VmContext& con
     if (!vm.desired)
         return rule::no_action(vm,
                                "it is marked as guarded, but this node's ledger does not list it");
-    Decision decision = rule::by_goal(vm, host, context);
+    Decision decision = rule::by_ownership(vm, host, context);
     if (decision.record && host.write_error) decision.why = host.write_error->message;
     // Memory that was saved before this run must never be restored.
     const bool has_old_memory =

@@ -69,6 +69,7 @@ struct Decision {
     std::optional<VmEvent> event;
     std::optional<VmRecord> record;        ///< to be written
     std::optional<MoveError> move_failed;  ///< for the ledger
+    std::optional<HandoverStep> handover;  ///< for the ledger
     std::string progress;                  ///< replaces `why`, but not in the log
     bool fetch = false;                    ///< its definition is missing
     bool probe = false;                    ///< probe its addresses, RBD watchers and NFS locks

@@ -82,7 +82,8 @@ std::optional<MoveError> reason_to_abort(const LocalVm& vm, const phase::Migrati
     if (migrating.is_abandoned || desired.goal != wire::VmGoal::leave ||
         desired.move.request.is_cancelled)
         return cancelled;
-    if (host.now >= after(migrating.began, desired.move.timeout))
+    if (host.now >= after(migrating.began, desired.move.timeout) &&
+        !desired.move.request.is_external)
         return MoveError{Cause::error, fmt::format("its migration to {} did not finish within {}",
                                                    desired.to_node, text(desired.move.timeout))};
     // Only inquestd reports on the destination, so its absence aborts nothing.
@@ -138,7 +139,12 @@ std::optional<Decision> await_destination(const LocalVm& vm, const HostContext& 
 }
 
 Decision migrate(const LocalVm& vm, const HostContext& host) {
-    if (host.migrations >= migrations_max)
+    if (vm.is_shared()) {
+        const Instant since = std::max(vm.desired_since, vm.changed);
+        if (host.now < after(since, evacuation_timeout)) return no_action(vm, unsettled_text(vm));
+        return give_up(vm, host, {Cause::error, unsettled_text(vm)});
+    }
+    if (host.migrations >= migrations_max && !vm.desired->move.request.is_external)
         return no_action(vm, "its move waits for other migrations");
     Decision decision = no_action(vm, wire::migrating_to + vm.desired->to_node);
     // Below cluster level 3 the node may be downgraded to version 0.3, whose guard cannot read a
@@ -251,7 +257,7 @@ Decision leave_while_off(const LocalVm& vm, const HostContext& host, const VmCon
 
 bool has_migrated(const LocalVm& vm) {
     return vm.actual && vm.actual->run_state == RunState::migrated &&
-           vm.is_recorded(RecordedState::leaving);
+           (vm.is_recorded(RecordedState::leaving) || vm.is_recorded(RecordedState::shared));
 }
 
 Decision watch_migration(const LocalVm& vm, const HostContext& host) {
@@ -266,6 +272,7 @@ Decision watch_migration(const LocalVm& vm, const HostContext& host) {
     if (!vm.record || !vm.record->is_paused) show_switchover(decision, vm, migrating);
     const std::optional<MoveError> abort = reason_to_abort(vm, migrating, host);
     const bool is_settling = !vm.pending.has(VmAction::move) && !migrating.is_abandoned;
+    if (!abort && !is_settling) add_offer(decision, vm);
     if (!abort || is_settling) return decision;
     decision.why = "its migration is being aborted";
     decision.progress.clear();

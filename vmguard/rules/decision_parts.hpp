@@ -40,4 +40,13 @@ Decision watch_migration(const LocalVm& vm, const HostContext& host);
 /// The guard's own migration has completed.
 bool has_migrated(const LocalVm& vm);
 
+// decision_handover.cpp
+/// Adds the record and the offer that a migration waits for. Pre: the phase is Migrating.
+void add_offer(Decision& decision, const LocalVm& vm);
+/// Limits the decision of an owner whose migration has ended. Pre: LocalVm::is_shared().
+Decision while_shared(Decision decision, const LocalVm& vm, const VmContext& context);
+Decision as_co_owner(const LocalVm& vm, const HostContext& host);
+/// Pre: LocalVm::is_shared().
+std::string unsettled_text(const LocalVm& vm);
+
 }  // namespace inquest::vmguard::rule

@@ -40,7 +40,7 @@ bool may_be_resumed(const LocalVm& vm, const HostContext& host) {
                            vm.record->ownership_index == vm.desired->ownership_index &&
                            !(vm.actual->handover && vm.actual->handover->has_never_run &&
                              vm.is_recorded(RecordedState::started));
-    return host.leased && !host.condemned && is_own_vm &&
+    return host.leased && !host.condemned && is_own_vm && !vm.is_shared() &&
            (vm.actual->run_state == RunState::paused ||
             vm.actual->run_state == RunState::suspended);
 }

@@ -95,6 +95,9 @@ struct ListedVm {
     std::string ended_by{};     ///< with `stopped` and `rebooted`: the task and its user
     bool is_start_waiting = false;  ///< a start by the hypervisor waits in the hook for its permit
     std::string restart_blocker{};  ///< why no other node could start it, if it were shut down now
+    /// A migration is under way that resumes the guest on its destination.
+    bool needs_co_owner = false;
+    std::string migrated_by{};  ///< the task and its user, unless the guard has begun it
 
     friend bool operator==(const ListedVm&, const ListedVm&) = default;
 };
@@ -133,7 +136,7 @@ enum class VmAction : std::uint8_t {
     destroy,    ///< a forced power-off
     pause,
     resume,
-    move,            ///< a live migration; the VM stays paused on the destination
+    move,            ///< a live migration; the VM arrives paused, or needs a co-owner
     mark,            ///< marks it as guarded and disables its autostart
     unmark,          ///< removes the mark of a guarded VM
     finish_unguard,  ///< this node keeps it: defines it as given, if it is off, and removes its
@@ -247,6 +250,7 @@ struct HookRequest {
     std::uint64_t nonce = 0;
     /// The back end has not handed the guard's own start to the hypervisor yet.
     bool precedes_own_start = false;
+    bool needs_co_owner = false;  ///< of a migration, as in ListedVm
 
     friend bool operator==(const HookRequest&, const HookRequest&) = default;
 };

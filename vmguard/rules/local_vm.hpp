@@ -129,6 +129,13 @@ struct LocalVm {
         return record && record->ownership_index == desired->ownership_index &&
                record->what == what;
     }
+    /// True if this owner has offered the VM, so that it may have a co-owner. The ledger may not
+    /// show that yet. Like an end, an offer is final before it is written.
+    bool is_shared() const {
+        const auto& newest = pending_record ? pending_record : record;
+        return desired && newest && newest->what == RecordedState::shared &&
+               newest->ownership_index == desired->ownership_index;
+    }
     /// The decision to end an ownership is final, even before it is written.
     bool is_ending(std::uint64_t ownership_index) const {
         return ends(pending_record, ownership_index) || has_ended(ownership_index);

@@ -25,7 +25,7 @@ constexpr Duration mark_kept = 5s;
 
 /// The phase that an earlier guard has left the VM in, until a listing says more.
 Phase phase_of(const VmRecord& record) {
-    if (record.what == RecordedState::leaving)
+    if (is_leaving(record.what))
         return phase::Migrating{.is_abandoned = true, .is_of_old_move = true};
     const bool was_running =
         record.what == RecordedState::started || record.what == RecordedState::arrived_paused;
@@ -132,6 +132,9 @@ void Reconciler::assign(const wire::DesiredVm& desired, const Clocks& now) {
     Entry& entry = this->entry(desired.uuid);
     LocalVm& vm = entry.vm;
     entry.forgotten.reset();
+    // A failed hand-over renews the ownership. The move and the phase go on under the new one.
+    if (vm.is_shared() && is_ours(desired) && desired.epoch == vm.desired->epoch + 1)
+        vm.desired->ownership_index = desired.ownership_index;
     const bool is_new = !vm.desired || vm.desired->ownership_index != desired.ownership_index;
     // The first DesiredState of a restarted guard may name the ownership of its record.
     if (is_new && (!vm.record || vm.record->ownership_index < desired.ownership_index))

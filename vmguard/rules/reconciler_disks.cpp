@@ -16,7 +16,7 @@ constexpr Duration claims_last = std::chrono::seconds(1);
 /// QEMU completes a migration only after it has flushed its disks and given them up.
 bool has_flushed(const LocalVm& vm) {
     return vm.actual && vm.actual->run_state == ListedVm::RunState::migrated && vm.record &&
-           vm.record->what == RecordedState::leaving;
+           is_leaving(vm.record->what);
 }
 
 }  // namespace

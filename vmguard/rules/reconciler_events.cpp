@@ -155,7 +155,7 @@ void Reconciler::observe(Entry& entry, const Listing& listing, const Clocks& now
         vm.has_crashed = vm.actual->run_state == RunState::crashed;
         if (now.now >= after(entry.failed, failures_forgotten)) entry.failures_in_a_row = 0;
     } else if (vm.actual && vm.actual->run_state == RunState::migrated) {
-        const bool is_by_guard = vm.record && vm.record->what == RecordedState::leaving;
+        const bool is_by_guard = vm.record && is_leaving(vm.record->what);
         vm.apply(is_by_guard ? VmEvent(event::SeenMigrated{}) : event::SeenMigratedOutside{});
     } else if (desired_ && !vm.pending.has(VmAction::start)) {
         // A new guard judges an end only when it knows whether the VM is to run.

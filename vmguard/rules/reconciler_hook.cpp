@@ -11,7 +11,8 @@ namespace {
 /// no nonce, which the `migrate` hook adds (hook_question.hpp).
 bool is_awaited_migration(const HookRequest& request, const wire::DesiredVm& desired) {
     return desired.goal == wire::VmGoal::arrive && request.migration_epoch == desired.epoch &&
-           request.nonce != 0;
+           request.nonce != 0 &&
+           (!request.needs_co_owner || desired.sharing == wire::Sharing::shared);
 }
 
 /// Why every start of the VM is refused here; nothing if this node may run it.
@@ -29,10 +30,14 @@ std::optional<Error> refusal_to_start(const LocalVm& vm, const HostContext& host
         case wire::VmGoal::stop: return Error{"it is to stay stopped: see inquest vm start"};
         case wire::VmGoal::leave: return Error{"it moves to another node"};
         case wire::VmGoal::arrive:
+            if (desired.sharing == wire::Sharing::recalled || vm.is_ending(desired.ownership_index))
+                return Error{"its last migration to this node is not settled yet"};
+            if (host.condemned) return Error{"this node is condemned"};
             if (host.leased) return std::nullopt;
             return Error{"this node has no lease"};
         case wire::VmGoal::run: break;
     }
+    if (vm.is_shared()) return Error{"its last migration is not settled yet"};
     if (vm.is_ending(desired.ownership_index)) return Error{"this node has released it"};
     if (host.condemned) return Error{"this node is condemned"};
     if (!host.leased) return Error{"this node has no lease"};
@@ -114,6 +119,8 @@ std::optional<Error> Reconciler::admit(Entry& entry, const HookRequest& request,
         const bool is_admitted = is_awaited_migration(request, desired) &&
                                  entry.permit.use(Permit::Operation::incoming_migration,
                                                   desired.ownership_index, now.now, request.nonce);
+        // A co-owner must not release the VM by a listing from before this start.
+        if (is_admitted && desired.sharing == wire::Sharing::shared) entry.vm.changed = now.now;
         if (is_admitted) return std::nullopt;
         return Error{desired.owner + " owns it"};
     }

@@ -83,7 +83,9 @@ bool Reconciler::is_shutdown_done(const Clocks& now) const {
     if (!shutdown_busy_at_ || has_shutdown_work(host_context(now))) return false;
     if (!desired_ || now.now >= after(*shutdown_busy_at_, shutdown_lingers)) return true;
     const bool awaits_release =
-        has_daemon_ && std::any_of(desired_->vms.begin(), desired_->vms.end(), is_ours);
+        has_daemon_ && std::ranges::any_of(desired_->vms, [](const wire::DesiredVm& vm) {
+            return is_ours(vm) || vm.sharing != wire::Sharing::none;
+        });
     return !awaits_release && status(now).guests == RunningVms::none;
 }
 

@@ -58,6 +58,15 @@ std::optional<wire::MoveEnd> move_end(const LocalVm& vm, const Decision& decisio
     return wire::MoveEnd{vm.uuid, vm.desired->epoch, vm.record->to_node, vm.record->is_paused};
 }
 
+bool is_in_handover(const LocalVm& vm) {
+    return vm.is_shared() || (vm.desired && vm.desired->sharing != wire::Sharing::none);
+}
+
+wire::HandoverReport handover_report(const LocalVm& vm, HandoverStep step) {
+    return {vm.uuid, vm.desired->epoch, step, vm.desired->move.request.index,
+            vm.actual ? vm.actual->migrated_by : ""};
+}
+
 }  // namespace
 
 bool Reconciler::is_guarded(const VmUuid& uuid) const {
@@ -74,6 +83,9 @@ wire::GuardStatus Reconciler::status(const Clocks& now) const {
         .vcpus = listing_.vcpus};
     for (const auto& [uuid, entry] : entries_) {
         if (entry.vm.is_guarded() && entry.vm.might_be_active()) status.guests = RunningVms::some;
+        if (const auto step =
+                is_in_handover(entry.vm) ? decide_on(entry, host).handover : std::nullopt)
+            status.handovers.push_back(handover_report(entry.vm, *step));
         const bool has_room = status.vms.size() < guarded_vms_max;
         if (!has_room || !is_reportable(entry.vm)) continue;
         const Decision decision = as_reported(decide_on(entry, host), entry.vm, now.now);

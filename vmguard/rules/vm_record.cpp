@@ -54,7 +54,7 @@ std::optional<VmRecords> parse_records(std::string_view text) {
         const auto what = from_word<RecordedState>(taken(line, ' '));
         record.to_node = taken(line, ' ');
         record.is_paused = line == "paused";
-        const bool may_have_target = what == RecordedState::leaving || what == RecordedState::ended;
+        const bool may_have_target = (what && is_leaving(*what)) || what == RecordedState::ended;
         if ((!line.empty() && !record.is_paused) || (!record.to_node.empty() && !may_have_target))
             return std::nullopt;
         const bool is_number = read.ec == std::errc() && read.ptr == number.data() + number.size();

@@ -28,6 +28,7 @@ enum class RecordedState : std::uint8_t {
     ended,            ///< its process is gone and its last write done
     leaving,          ///< the guard migrates it, so a listing of `migrated` is expected
     arrived_paused,   ///< an administrator had paused it, and it has not run since it migrated in
+    shared,  ///< as `leaving`, and the destination may be its co-owner; only `ended` follows
 };
 
 constexpr std::string_view word(RecordedState state) {
@@ -37,14 +38,19 @@ constexpr std::string_view word(RecordedState state) {
         case RecordedState::ended: return "ended";
         case RecordedState::leaving: return "leaving";
         case RecordedState::arrived_paused: return "arrived";
+        case RecordedState::shared: return "shared";
     }
     return "?";
+}
+
+constexpr bool is_leaving(RecordedState state) {
+    return state == RecordedState::leaving || state == RecordedState::shared;
 }
 
 struct VmRecord {
     std::uint64_t ownership_index = 0;  ///< as in DesiredVm
     RecordedState what = RecordedState::started;
-    std::string to_node{};   ///< with `leaving`, and with the `ended` that follows a migration
+    std::string to_node{};   ///< if is_leaving(), and with the `ended` that follows a migration
     bool is_paused = false;  ///< with `to_node`: an administrator had paused the VM
 
     friend bool operator==(const VmRecord&, const VmRecord&) = default;

@@ -187,6 +187,9 @@ void describe_running(CLI::App& vm, Command& command) {
         ->excludes(node)
         ->excludes("--live")
         ->excludes("--restart");
+    move->add_flag("--incoming", typed.incoming,
+                   "for the hook script: admit the migration that Proxmox VE has begun")
+        ->needs("--live");
     move->callback([&command] {
         if (command.vm.to.empty() && !command.vm.cancel) throw CLI::RequiredError("node");
         command.verb = Verb::vm_move;

@@ -104,8 +104,9 @@ Or<std::vector<EndedMove>> Mover::attempt(const std::vector<Move>& moves, Yields
         const wire::VmTargetChange change{
             .vm = move.vm,
             .node = move.to,
-            .from = yields == Yields::yes && has_terms_ ? move.from : "",
-            .is_live_only = !may_restart(move)};
+            .from = (yields == Yields::yes || command_.vm.incoming) && has_terms_ ? move.from : "",
+            .is_live_only = !may_restart(move),
+            .is_external = command_.vm.incoming};
         const Or<Agreed> agreed = yields == Yields::no
                                       ? agree(command_, change, what, waiting)
                                       : agree(command_, change, what, waiting,

@@ -304,6 +304,8 @@ wire::Exit run_vm_move(const Command& command) {
     if (!vm) return refused(vm.error());
     Mover mover(command);
     if (const auto refusal = mover.check_flags(what)) return refused(*refusal);
+    if (command.vm.incoming && text_of(*vm, "owner").empty())
+        return refused(what, "no node owns it", "see `inquest vm list`");
     const bool is_there = text_of(*vm, "owner") == to;
     const Or<Json> fit = is_there ? Json::object() : fit_of(command, *vm, to);
     if (!fit) return refused(what, fit.error().error.why, fit.error().error.remedy);
@@ -316,6 +318,9 @@ wire::Exit run_vm_move(const Command& command) {
     if (!mover.confirm_restarts({move}, waiting)) return refused(restart_declined(what));
     if (const std::string target = text_of(*vm, "moving_to");
         !target.empty() && (target != to || flag_of(*vm, "move_cancelled"))) {
+        if (command.vm.incoming)
+            return refused(what, "Inquest is moving it to " + target,
+                           "wait until that move has ended");
         say("cancelling the move of " + name + " to " + target + "\n");
         vm = cancel_move(command, *vm, what, waiting);
         if (!vm) return refused(vm.error());

@@ -74,6 +74,7 @@ bool needs_level_3(const OvercommitSet&) { return true; }
 bool needs_level_3(const RecoveryPolicySet&) { return true; }
 bool needs_level_3(const VmMoveOrdered&) { return true; }
 bool needs_level_3(const PowerOnSet&) { return true; }
+bool needs_level_3(const VmHandover&) { return true; }
 bool is_long(const VmDefinition& text) {
     return text.bytes() > limits_at(2).definition_bytes_of_vm;
 }
@@ -90,7 +91,7 @@ bool needs_level_3(const VmReleased& body) { return body.migrated_to != no_membe
 bool needs_level_3(const VmFailed& body) { return body.what > VmFailure::What::shut_down; }
 bool needs_level_3(const VmUnguarded& body) { return body.keep_node != no_member_id; }
 bool needs_level_3(const VmTargetSet& body) {
-    return body.from != no_member_id || body.is_live_only;
+    return body.from != no_member_id || body.is_live_only || body.is_external;
 }
 
 template <typename... Said>
@@ -103,7 +104,7 @@ bool is_one_of(const ClusterEntry& entry) {
 bool is_node_report(const ClusterEntry& entry) {
     return is_one_of<IncarnationBegun, SelfFencingSet, NoVmsDeclared, FenceResultRecorded,
                      UnfencingBegun, OrderEnded, VmReleased, VmFailed, VmRedefined, VmDrifted,
-                     VmMoveFailed, VmUnguardDone, EnforcementSet>(entry);
+                     VmMoveFailed, VmUnguardDone, EnforcementSet, VmHandover>(entry);
 }
 
 Level level_of(const ClusterEntry& entry) {

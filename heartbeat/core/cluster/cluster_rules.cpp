@@ -6,6 +6,7 @@
 #include "heartbeat/core/cluster/condemnation_rules.hpp"
 #include "heartbeat/core/cluster/expected_votes.hpp"
 #include "heartbeat/core/cluster/fence_rules.hpp"
+#include "heartbeat/core/cluster/handover_rules.hpp"
 #include "heartbeat/core/cluster/host_memory.hpp"
 #include "heartbeat/core/cluster/key_rules.hpp"
 #include "heartbeat/core/cluster/lists.hpp"
@@ -193,6 +194,7 @@ Refusal make(ClusterState& state, const VmFailed& payload) {
 Refusal make(ClusterState& state, const VmRedefined& payload) { return redefine(state, payload); }
 Refusal make(ClusterState& state, const VmDrifted& payload) { return record_drift(state, payload); }
 Refusal make(ClusterState& state, const VmMoveFailed& payload) { return fail_move(state, payload); }
+Refusal make(ClusterState& state, const VmHandover& payload) { return hand_over(state, payload); }
 Refusal make(ClusterState& state, const OvercommitSet& payload) {
     if (payload.percent > overcommit_percent_max) return Refusal::malformed;
     const bool is_same =
@@ -253,6 +255,8 @@ bool speaks_for_another(const ClusterEntry& entry) {
         return payload->member != entry.asked_by;
     if (const auto* payload = std::get_if<VmMoveFailed>(&entry.body))
         return payload->member != entry.asked_by;
+    if (const auto* payload = std::get_if<VmHandover>(&entry.body))
+        return payload->member != entry.asked_by;
     if (const auto* payload = std::get_if<VmUnguardDone>(&entry.body))
         return payload->member != entry.asked_by;
     if (const auto* payload = std::get_if<UnfencingBegun>(&entry.body))
@@ -291,6 +295,7 @@ Refusal make(ClusterState& state, const ClusterEntry& entry) {
             using Body = std::decay_t<decltype(body)>;
             if (!std::is_same_v<Body, Founded> && !state.founded()) return Refusal::not_founded;
             const Refusal refusal = make(state, body);
+            if (refusal == Refusal::none) settle_handovers(state);
             if (refusal != Refusal::none || !shapes_configuration<Body>) return refusal;
             return sound(state) ? Refusal::none : Refusal::invalid_state;
         },

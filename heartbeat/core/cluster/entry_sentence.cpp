@@ -276,6 +276,16 @@ class Teller {
         return fmt::format("{} stays on {}: {}", name(failed.uuid), name(failed.member),
                            failed.why);
     }
+    std::string operator()(const VmHandover& body) const {
+        const std::string vm = name(body.uuid), node = name(body.member);
+        if (body.step == HandoverStep::recall) return fmt::format("{} has not left {}", vm, node);
+        if (body.step == HandoverStep::release)
+            return fmt::format("{} has no copy of {} left", node, vm);
+        const GuardedVm* known = before_.vms.vm(body.uuid);
+        return fmt::format("{} is migrating from {} to {}{}", vm, node,
+                           name(known == nullptr ? no_member_id : known->destination),
+                           body.task.empty() ? "" : ": " + body.task);
+    }
     std::string operator()(const OvercommitSet& set) const {
         return fmt::format("placement may overcommit a host's memory by {} %", set.percent);
     }

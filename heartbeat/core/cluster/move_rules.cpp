@@ -6,15 +6,12 @@
 #include <utility>
 
 namespace inquest {
-namespace {
 
 void end_move(GuardedVm& vm, FailedMove::Cause cause, std::string why) {
     vm.failed_move = FailedMove{std::exchange(vm.destination, no_member_id), cause, std::move(why)};
     vm.move = {};
     if (vm.home == vm.owner->member) vm.home = no_member_id;
 }
-
-}  // namespace
 
 bool is_move_under_way(const ClusterState& state, const GuardedVm& vm) {
     const AgreedMember* owner =
@@ -23,6 +20,7 @@ bool is_move_under_way(const ClusterState& state, const GuardedVm& vm) {
 }
 
 EntryRefusal change_move(GuardedVm& vm, const VmTargetSet& entry) {
+    if (entry.is_external) return EntryRefusal::moving;
     const VmMove before = vm.move;
     if (entry.destination == no_member_id || entry.destination == vm.owner->member)
         vm.move.is_cancelled = true;

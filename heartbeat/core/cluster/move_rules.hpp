@@ -12,6 +12,8 @@ bool is_move_under_way(const ClusterState& state, const GuardedVm& vm);
 
 /// Applies a new request to the running move. Pre: is_move_under_way().
 EntryRefusal change_move(GuardedVm& vm, const VmTargetSet& entry);
+/// The VM stays where it is. Pre: it has an owner.
+void end_move(GuardedVm& vm, FailedMove::Cause cause, std::string why);
 EntryRefusal fail_move(ClusterState& state, const VmMoveFailed& entry);
 /// The member has lost the copies that had migrated to it, so no VM waits for it.
 void forget_migrations_to(ClusterState& state, MemberId member);

@@ -49,6 +49,7 @@ EntryRefusal unguard(ClusterState& state, const VmUnguarded& entry) {
     GuardedVms& vms = state.vms;
     const GuardedVm* vm = vms.vm(entry.uuid);
     if (vm == nullptr) return EntryRefusal::no_vm;
+    if (vm->co_owner) return EntryRefusal::moving;
     if (is_owned(state, *vm)) {
         const AgreedMember* owner = state.member(vm->owner->member);
         const bool says_so = owner != nullptr && owner->id == entry.owner &&

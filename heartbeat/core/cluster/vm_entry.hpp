@@ -75,6 +75,7 @@ struct VmTargetSet {
     /// never undoes a stop. `no_member_id`: no such condition.
     MemberId from = no_member_id;
     bool is_live_only = false;  ///< as in VmMove
+    bool is_external = false;   ///< as in VmMove
 
     friend bool operator==(const VmTargetSet&, const VmTargetSet&) = default;
 };
@@ -128,6 +129,19 @@ struct VmMoveFailed {
     std::string why{};
 
     friend bool operator==(const VmMoveFailed&, const VmMoveFailed&) = default;
+};
+
+/// One step of a hand-over. The proposer's guard has recorded an offer or a release first.
+struct VmHandover {
+    VmUuid uuid{};
+    MemberId member;
+    Incarnation incarnation;
+    std::uint64_t epoch = 0;  ///< of the owner
+    HandoverStep step = HandoverStep::offer;
+    std::uint64_t move = 0;  ///< of an offer: VmMove::index
+    std::string task{};      ///< of an offer, for display: the hypervisor's task and its user
+
+    friend bool operator==(const VmHandover&, const VmHandover&) = default;
 };
 
 /// The share of a host's memory by which automatic placement may overcommit it.

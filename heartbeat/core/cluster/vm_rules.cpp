@@ -1,6 +1,7 @@
 #include "heartbeat/core/cluster/vm_rules.hpp"
 
 #include "heartbeat/core/cluster/cluster_state.hpp"
+#include "heartbeat/core/cluster/handover_rules.hpp"
 #include "heartbeat/core/cluster/move_rules.hpp"
 #include "heartbeat/core/cluster/vm_options.hpp"
 
@@ -19,18 +20,7 @@ Refusal set_owner(ClusterState& state, GuardedVm& vm, MemberId id, Incarnation i
     if (refusal != Refusal::none) return refusal;
     const AgreedMember* member = state.member(id);
     if (member->incarnation != incarnation) return Refusal::old_incarnation;
-    if (vm.owner) vm.last_stop.clear();
-    vm.owner = VmOwner{id, incarnation, member->boot_tag, state.index};
-    ++vm.epoch;
-    vm.is_released = false;
-    vm.is_started_by_hand = false;
-    vm.is_started_early = false;
-    vm.is_placed_by_hand = vm.destination == id && vm.move.index != 0 &&
-                           vm.move.cause == MoveCause::request && !vm.move.is_drain;
-    vm.destination = no_member_id;
-    vm.move = {};
-    vm.failed_move.reset();
-    if (vm.home == id) vm.home = no_member_id;
+    begin_ownership(state, vm, {id, incarnation, member->boot_tag});
     return Refusal::none;
 }
 
@@ -75,7 +65,10 @@ bool are_disks_fenced(const std::vector<std::uint64_t>& fenced_storages, const G
 }
 
 bool is_owner_fenced(const ClusterState& state, const GuardedVm& vm) {
-    const VmOwner& owner = *vm.owner;
+    return is_boot_fenced(state, *vm.owner, vm);
+}
+
+bool is_boot_fenced(const ClusterState& state, const VmOwner& owner, const GuardedVm& vm) {
     const AgreedMember* member = state.member(owner.member);
     if (member == nullptr || member->boot_tag == 0) return false;
     if (member->incarnation > owner.incarnation && member->boot_tag != owner.boot_tag) return true;
@@ -92,6 +85,7 @@ bool is_owned(const ClusterState& state, const GuardedVm& vm) {
 
 bool owns_any(const ClusterState& state, MemberId member) {
     return std::any_of(state.vms.list.begin(), state.vms.list.end(), [&](const GuardedVm& vm) {
+        if (is_co_owner(vm, member)) return !is_boot_fenced(state, vm.co_owner->boot, vm);
         return vm.owner && vm.owner->member == member && is_owned(state, vm);
     });
 }
@@ -133,7 +127,7 @@ bool is_confirmed_by_power(const ClusterState& state, const FenceTopology& plan)
 bool owns_one_that_keeps_running(const ClusterState& state, MemberId member) {
     return std::any_of(state.vms.list.begin(), state.vms.list.end(), [&](const GuardedVm& vm) {
         return vm.settings.on_isolation == OnIsolation::keep_running && is_owned(state, vm) &&
-               vm.owner->member == member;
+               (vm.owner->member == member || is_co_owner(vm, member));
     });
 }
 
@@ -162,6 +156,22 @@ EntryRefusal check_owner(const ClusterState& state, const GuardedVm& vm, MemberI
         return Refusal::unconfirmed;
     const bool reaches_disks = vm.drift.what == VmDrift::What::none || vm.drift.member == id;
     return reaches_disks ? Refusal::none : Refusal::drifted;
+}
+
+void begin_ownership(const ClusterState& state, GuardedVm& vm, const VmOwner& boot) {
+    const MemberId id = boot.member;
+    if (vm.owner) vm.last_stop.clear();
+    vm.owner = VmOwner{id, boot.incarnation, boot.boot_tag, state.index};
+    ++vm.epoch;
+    vm.is_released = false;
+    vm.is_started_by_hand = false;
+    vm.is_started_early = false;
+    vm.is_placed_by_hand = vm.destination == id && vm.move.index != 0 &&
+                           vm.move.cause == MoveCause::request && !vm.move.is_drain;
+    vm.destination = no_member_id;
+    vm.move = {};
+    vm.failed_move.reset();
+    if (vm.home == id) vm.home = no_member_id;
 }
 
 EntryRefusal adopt(ClusterState& state, GuardedVm& vm, const VmGuarded::Running& running) {
@@ -206,7 +216,8 @@ EntryRefusal set_target(ClusterState& state, const VmTargetSet& entry) {
     vm->move = state.level >= 3 && destination != no_member_id
                    ? VmMove{.index = state.index,
                             .is_live_only = entry.is_live_only,
-                            .is_drain = entry.from != no_member_id}
+                            .is_drain = entry.from != no_member_id && !entry.is_external,
+                            .is_external = entry.is_external}
                    : VmMove{};
     vm->target_role = entry.target_role;
     vm->destination = destination;

@@ -13,6 +13,8 @@ namespace inquest {
 /// booted another kernel, or it is cut off from every disk that the VM writes. A newer incarnation
 /// under the same kernel proves nothing, nor does the member's removal. Pre: the VM has an owner.
 bool is_owner_fenced(const ClusterState& state, const GuardedVm& vm);
+/// The same for its owner or its co-owner.
+bool is_boot_fenced(const ClusterState& state, const VmOwner& owner, const GuardedVm& vm);
 
 /// True if these storages hold every disk that the VM writes; false if its disks are unknown. Pre:
 /// `fenced_storages` is ascending.
@@ -21,7 +23,7 @@ bool are_disks_fenced(const std::vector<std::uint64_t>& fenced_storages, const G
 /// True if the VM has an owner that is not fenced.
 bool is_owned(const ClusterState& state, const GuardedVm& vm);
 
-/// A member that owns a VM cannot be removed: its VMs must be moved or stopped first.
+/// A co-owner counts too. Such a member cannot be removed: its VMs must be moved or stopped first.
 bool owns_any(const ClusterState& state, MemberId member);
 
 /// True if maintenance mode exempts this member from automatic fencing. A node that fails before
@@ -53,6 +55,9 @@ enum class HasCopy : std::uint8_t { no, yes };  ///< as in VmAssigned
 /// Checks that the member's newest boot may own the VM. It does not check resources.
 EntryRefusal check_owner(const ClusterState& state, const GuardedVm& vm, MemberId member,
                          HasCopy has_copy = HasCopy::no);
+
+/// Makes that boot the owner under the next epoch, and ends the VM's move. It checks nothing.
+void begin_ownership(const ClusterState& state, GuardedVm& vm, const VmOwner& boot);
 
 /// True if the entry comes from the VM's owner, with the same boot and epoch.
 template <typename Entry>

@@ -129,6 +129,22 @@ struct VmOwner {
     friend constexpr bool operator==(const VmOwner&, const VmOwner&) = default;
 };
 
+/// The destination of a migration whose hypervisor resumes the guest by itself. The guest may run
+/// on either node until the hand-over is settled (handover_rules.hpp).
+struct CoOwner {
+    VmOwner boot;
+    bool is_recalled = false;  ///< the guest has stayed with its owner
+
+    friend constexpr bool operator==(const CoOwner&, const CoOwner&) = default;
+};
+
+enum class HandoverStep : std::uint8_t {
+    offer,    ///< the owner makes the destination of its move the co-owner
+    recall,   ///< the owner has kept the guest, and no migration runs any more
+    release,  ///< the co-owner has no process and no writes of the VM, and admits no migration
+};
+inline constexpr std::size_t handover_steps = 3;
+
 /// A failure of a VM, or an administrator's action on it, as its owner has reported it.
 struct VmFailure {
     enum class What : std::uint8_t {
@@ -284,6 +300,8 @@ struct VmMove {
     bool is_cancelled = false;
     MoveCause cause = MoveCause::request;
     bool is_drain = false;  ///< maintenance or a shutdown has chosen the destination
+    /// A user of the hypervisor has begun the migration, so the guard begins none.
+    bool is_external = false;
 
     friend constexpr bool operator==(const VmMove&, const VmMove&) = default;
 };
@@ -343,7 +361,8 @@ struct GuardedVm {
     std::vector<AutomaticMove> automatic_moves{};        ///< oldest first
     /// A request has moved it to its owner. Failback leaves it there.
     bool is_placed_by_hand = false;
-    bool is_started_early = false;  ///< as in VmAssigned, for this ownership
+    bool is_started_early = false;      ///< as in VmAssigned, for this ownership
+    std::optional<CoOwner> co_owner{};  ///< only beside an owner; neither is fenced
 
     friend bool operator==(const GuardedVm&, const GuardedVm&) = default;
 };

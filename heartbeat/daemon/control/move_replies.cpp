@@ -1,5 +1,6 @@
 #include "heartbeat/daemon/control/move_replies.hpp"
 
+#include "heartbeat/core/cluster/handover_rules.hpp"
 #include "heartbeat/core/cluster/unguard_rules.hpp"
 #include "heartbeat/core/settings/text_format.hpp"
 #include "heartbeat/daemon/control/vm_replies.hpp"
@@ -60,7 +61,8 @@ ordered_json arriving(const ClusterState& state, MemberId member) {
         const bool has_migrated = !vm.owner && vm.target_role == TargetRole::running &&
                                   vm.last_migration && vm.last_migration->member == member &&
                                   vm.last_migration->epoch == vm.epoch;
-        if (has_migrated || (may_be_migrating(state, vm) && vm.destination == member))
+        if (has_migrated || is_co_owner(vm, member) ||
+            (may_be_migrating(state, vm) && vm.destination == member))
             names.push_back(vm.name);
     }
     return names;

@@ -153,6 +153,8 @@ std::string vm(const guests::VmOverview& picture, const StorageNames& known, con
         .add("home", vm.home == no_member_id ? ordered_json(nullptr) : name_of(state, vm.home))
         .add("moving_to", may_be_migrating(state, vm) ? ordered_json(name_of(state, vm.destination))
                                                       : ordered_json(nullptr))
+        .add("co_owner",
+             vm.co_owner ? name_of(state, vm.co_owner->boot.member) : ordered_json(nullptr))
         .add("move_cancelled", may_be_migrating(state, vm) && vm.move.is_cancelled)
         .add("failed_move", failed_move(state, vm))
         .add("priority", settings.priority)

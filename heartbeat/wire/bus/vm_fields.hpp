@@ -123,6 +123,14 @@ void fields(Pack& pack, typename Pack::template Of<AutomaticMove>& move) {
 }
 
 template <typename Pack>
+void fields(Pack& pack, typename Pack::template Of<VmOwner>& owner) {
+    pack.number(owner.member);
+    pack.number(owner.incarnation);
+    pack.number(owner.boot_tag);
+    pack.number(owner.index);
+}
+
+template <typename Pack>
 void fields(Pack& pack, typename Pack::template Of<GuardedVm>& vm) {
     pack.fixed(vm.uuid);
     pack.text(vm.name, limits_at(pack.level()).vm_name_bytes);
@@ -135,12 +143,7 @@ void fields(Pack& pack, typename Pack::template Of<GuardedVm>& vm) {
     pack.word(vm.target_role, word_count<TargetRole>());
     pack.number(vm.destination);
     pack.number(vm.home);
-    pack.optional(vm.owner, [&](auto& owner) {
-        pack.number(owner.member);
-        pack.number(owner.incarnation);
-        pack.number(owner.boot_tag);
-        pack.number(owner.index);
-    });
+    pack.optional(vm.owner, [&](auto& owner) { fields(pack, owner); });
     pack.number(vm.epoch);
     pack.list(vm.failures, vm_failures_max, [&](auto& failure) {
         pack.word(failure.what, vm_failure_kinds(pack.level()));
@@ -181,6 +184,11 @@ void fields(Pack& pack, typename Pack::template Of<GuardedVm>& vm) {
               [&](auto& move) { fields(pack, move); });
     pack.word(vm.is_placed_by_hand, truth_values);
     pack.word(vm.is_started_early, truth_values);
+    pack.word(vm.move.is_external, truth_values);
+    pack.optional(vm.co_owner, [&](auto& co_owner) {
+        fields(pack, co_owner.boot);
+        pack.word(co_owner.is_recalled, truth_values);
+    });
 }
 
 template <typename Pack>
@@ -251,6 +259,7 @@ void fields(Pack& pack, typename Pack::template Of<VmTargetSet>& request) {
     if (pack.level() < 3) return;
     pack.number(request.from);
     pack.word(request.is_live_only, truth_values);
+    pack.word(request.is_external, truth_values);
 }
 
 template <typename Pack>
@@ -292,6 +301,17 @@ void fields(Pack& pack, typename Pack::template Of<VmMoveFailed>& failed) {
     pack.number(failed.move);
     pack.word(failed.cause, word_count<FailedMove::Cause>());
     pack.text(failed.why, vm_failure_why_bytes_max);
+}
+
+template <typename Pack>
+void fields(Pack& pack, typename Pack::template Of<VmHandover>& handover) {
+    pack.fixed(handover.uuid);
+    pack.number(handover.member);
+    pack.number(handover.incarnation);
+    pack.number(handover.epoch);
+    pack.word(handover.step, handover_steps);
+    pack.number(handover.move);
+    pack.text(handover.task, vm_failure_why_bytes_max);
 }
 
 template <typename Pack>

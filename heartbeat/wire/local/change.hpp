@@ -205,6 +205,7 @@ struct VmTargetChange {
     bool discard_drift = false;  ///< though it has drifted from what is agreed
     std::string from{};          ///< only if it should now run on that node; empty: always
     bool is_live_only = false;   ///< as in VmMove
+    bool is_external = false;    ///< as in VmMove
 
     friend bool operator==(const VmTargetChange&, const VmTargetChange&) = default;
 };

@@ -35,7 +35,8 @@ enum class VmGoal : std::uint8_t {
               ///< with epoch 0, and no other node may get it before it is gone here
     leave,    ///< this boot owns it, and it should move to `to`: by live migration if possible,
               ///< else by a stop as with `stop`
-    arrive,   ///< another boot owns it, and it moves here: it may migrate in, but not run yet
+    arrive,   ///< another boot owns it, and it moves here: it may migrate in, and runs
+              ///< only if this boot is its co-owner
 };
 inline constexpr std::size_t vm_goals = 6;
 
@@ -67,6 +68,7 @@ struct MoveParameters {
     Duration report_age{};
     Duration timeout = std::chrono::hours(24);  ///< of one migration
     bool can_report_failure = false;  ///< the ledger accepts the owner's report of a failed move
+    bool can_share = false;           ///< the ledger and the destination's guard know co-owners
 
     friend bool operator==(const MoveParameters&, const MoveParameters&) = default;
 };
@@ -74,6 +76,10 @@ struct MoveParameters {
 /// The ledger records that the previous owner has migrated the VM to this node.
 enum class MigratedIn : std::uint8_t { no, running, paused };
 inline constexpr std::size_t migrated_in_states = 3;
+
+/// For the owner and the co-owner of a VM: the stage of its hand-over.
+enum class Sharing : std::uint8_t { none, shared, recalled };
+inline constexpr std::size_t sharing_stages = 3;
 
 struct DesiredVm {
     VmUuid uuid{};
@@ -86,7 +92,8 @@ struct DesiredVm {
     std::uint64_t digest = 0;  ///< definition_digest() of its agreed definition
     std::string to;            ///< with `leave`: an address of that node
     /// Index of the ledger entry that gave it its owner; 0: it has none. Unlike the epoch, which
-    /// restarts when the VM is guarded again, this only rises.
+    /// restarts when the VM is guarded again, this only rises. A co-owner gets the index of
+    /// the offer.
     std::uint64_t ownership_index = 0;
     VmDrift::What drift = VmDrift::What::none;  ///< as agreed, if it has drifted on this node
     std::vector<AgreedDisk> disks{};            ///< as agreed
@@ -102,6 +109,7 @@ struct DesiredVm {
     Duration health_timeout{};  ///< zero: no restart is left, so the guard only reports
     bool lacks_uplink = false;  ///< on this node, so a check over the network proves nothing
     bool is_disk_doubted = false;  ///< by its owner, so this node reads each of its disks
+    Sharing sharing = Sharing::none;
 
     friend bool operator==(const DesiredVm&, const DesiredVm&) = default;
 };

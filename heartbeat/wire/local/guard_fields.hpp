@@ -91,6 +91,8 @@ void fields(Pack& pack, typename Pack::template Of<MoveParameters>& move) {
     pack.length(move.report_age);
     pack.length(move.timeout);
     pack.word(move.can_report_failure, truth_values);
+    pack.word(move.can_share, truth_values);
+    pack.word(move.request.is_external, truth_values);
     for (const Duration length : {move.report_age, move.timeout})
         pack.must(length >= Duration::zero() && length <= migration_timeout_max);
 }
@@ -126,6 +128,7 @@ void fields(Pack& pack, typename Pack::template Of<DesiredVm>& vm) {
     pack.must(vm.health_timeout >= Duration::zero() && vm.health_timeout <= service_time_max);
     pack.word(vm.lacks_uplink, truth_values);
     pack.word(vm.is_disk_doubted, truth_values);
+    pack.word(vm.sharing, sharing_stages);
 }
 
 template <typename Pack>
@@ -248,6 +251,13 @@ void fields(Pack& pack, typename Pack::template Of<GuardStatus>& status) {
     pack.list(status.disk_faults, guarded_vms_max, [&](auto& fault) { fields(pack, fault); });
     pack.list(status.readable, guarded_vms_max, [&](auto& vm) { pack.fixed(vm); });
     pack.number(status.unguarded_vms);
+    pack.list(status.handovers, guarded_vms_max, [&](auto& report) {
+        pack.fixed(report.uuid);
+        pack.number(report.epoch);
+        pack.word(report.step, handover_steps);
+        pack.number(report.move);
+        pack.text(report.task, vm_failure_why_bytes_max);
+    });
 }
 
 template <typename Pack>

@@ -56,6 +56,7 @@ GuardStatus fitting(GuardStatus status, std::uint8_t level) {
         if (level < 2 && vm.state == VmState::unknown) vm.state = VmState::starting;
     }
     for (MoveEnd& end : status.moves) fit(end.why, vm_failure_why_bytes_max);
+    for (HandoverReport& report : status.handovers) fit(report.task, vm_failure_why_bytes_max);
     for (DiskFault& fault : status.disk_faults) {
         fit(fault.storage, storage_name_bytes_max);
         fit(fault.why, guard_why_bytes_max);

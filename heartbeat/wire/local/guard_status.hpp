@@ -49,6 +49,17 @@ struct MoveEnd {
     friend bool operator==(const MoveEnd&, const MoveEnd&) = default;
 };
 
+/// As VmHandover. Repeated until the DesiredState shows the step.
+struct HandoverReport {
+    VmUuid uuid{};
+    std::uint64_t epoch = 0;
+    HandoverStep step = HandoverStep::offer;
+    std::uint64_t move = 0;
+    std::string task{};  ///< cut to vm_failure_why_bytes_max
+
+    friend bool operator==(const HandoverReport&, const HandoverReport&) = default;
+};
+
 /// What the guard knows of the service of a VM that this boot owns. Both programs read one clock.
 struct VmService {
     VmUuid uuid{};
@@ -96,6 +107,7 @@ struct GuardStatus {  // NOLINT(clang-analyzer-optin.performance.Padding): one f
     /// storages it has read throughout the last storage_timeout; ascending.
     std::vector<VmUuid> readable{};
     std::uint16_t unguarded_vms = 0;  ///< that run here
+    std::vector<HandoverReport> handovers{};
 
     friend bool operator==(const GuardStatus&, const GuardStatus&) = default;
 };

@@ -45,6 +45,7 @@ class GuardWorld {
         duty.vms[0].to = goal == wire::VmGoal::leave ? "192.0.2.3" : "";
         duty.vms[0].to_node = goal == wire::VmGoal::leave ? "n3" : "";
         duty.vms[0].move = move;
+        duty.vms[0].sharing = sharing;
         if (adjust) adjust(duty.vms[0]);
         duty.vms[0].ownership_index = goal == wire::VmGoal::unowned ? 0 : epoch;
         duty.vms[0].digest = wire::definition_digest(xml, probes);
@@ -64,6 +65,8 @@ class GuardWorld {
         if (run_state) listing.vms[0].is_silent = is_silent;
         if (run_state) listing.vms[0].fault = fault;
         if (run_state) listing.vms[0].is_start_waiting = is_start_waiting;
+        if (run_state) listing.vms[0].needs_co_owner = needs_co_owner;
+        if (run_state) listing.vms[0].interrupted = interrupted;
         reconciler.receive_listing(listing, now());
     }
 
@@ -162,6 +165,9 @@ class GuardWorld {
     bool marked = true;
     bool is_silent = false;
     bool is_start_waiting = false;
+    bool needs_co_owner = false;
+    bool interrupted = false;
+    wire::Sharing sharing = wire::Sharing::none;
     ListedVm::Fault fault = ListedVm::Fault::none;
     HealthCheck checked;  ///< last
     HealthResult health;

@@ -236,6 +236,7 @@ std::vector<ClusterEntry> one_of_each() {
         {OnStorageLoss::recover, storage_timeout_max, true, OnNetworkLoss::migrate, true, true}});
     add(VmMoveOrdered{vm, 18, {MoveCause::affinity, id(1), id(2), 19}});
     add(PowerOnSet{id(3), {PowerOn::Stage::failed, 20, id(4), "alice", "no answer"}, 21});
+    add(VmHandover{vm, id(5), Incarnation(6), 22, HandoverStep::release, 23, "a task"});
     add(Condemned{.member = id(56), .user = "n56", .cause = Cause::lost_storage});
     add(FenceBegun{.member = id(57), .was_found_on = true});
     add(VmAssigned{.uuid = vm, .member = id(58), .is_early = true});

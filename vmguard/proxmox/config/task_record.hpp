@@ -59,6 +59,10 @@ struct TaskTitle {
     std::string user;  ///< empty: the title was cut
 };
 
+inline std::string to_text(const TaskTitle& title) {
+    return "the task " + title.type + (title.user.empty() ? "" : " of " + title.user);
+}
+
 /// A task's process calls itself `task UPID:NODE:PID:PSTART:TIME:TYPE:ID:USER:`.
 inline std::optional<TaskTitle> parse_task_title(std::string_view title) {
     constexpr std::size_t type = 5, user = 7, user_bytes_max = 128;

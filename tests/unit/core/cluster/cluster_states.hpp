@@ -85,6 +85,7 @@ inline ClusterEntry asked(ClusterEntry::Body body) {
     if (const auto* drifted = std::get_if<VmDrifted>(&said.body)) said.asked_by = drifted->member;
     if (const auto* begun = std::get_if<UnfencingBegun>(&said.body)) said.asked_by = begun->member;
     if (const auto* ended = std::get_if<OrderEnded>(&said.body)) said.asked_by = ended->member;
+    if (const auto* step = std::get_if<VmHandover>(&said.body)) said.asked_by = step->member;
     if (const auto* back = std::get_if<VmUnguardDone>(&said.body)) said.asked_by = back->member;
     if (const auto* set = std::get_if<EnforcementSet>(&said.body)) said.asked_by = set->member;
     return said;
