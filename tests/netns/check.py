@@ -102,11 +102,11 @@ def failed_checks(lab: Lab, node: str) -> list[str]:
     return [check["name"] for check in checks if check["state"] == "failed"]
 
 
-def status(lab: Lab, node: str) -> dict:
+def status(lab: Nodes, node: str) -> dict:
     return ask(lab, node, "status")
 
 
-def verdicts(lab: Lab, node: str) -> dict[str, str]:
+def verdicts(lab: Nodes, node: str) -> dict[str, str]:
     """What `node` says of every other member: {"n2": "alive", ...}"""
     return {peer["name"]: peer["verdict"] for peer in status(lab, node)["peers"]}
 

@@ -14,6 +14,7 @@ from laboratory import Lab
 from test_proxmox import await_words, guard, said, settled
 
 FILE = "cat /etc/pve/qemu-server/{}.conf"
+BACKUP = "vzdump 101 --mode stop; echo ended $?"
 OWN_HOOK = """#!/bin/sh
 echo "$@" >>/run/own-hook.log
 exec /var/lib/vz/snippets/inquest "$@"
@@ -73,7 +74,7 @@ def test_start_stop_and_reboot(lab: Lab) -> None:
 @needs(nodes=2, vms=1, proxmox=True, members="ledger", bound=420)
 def test_a_backup_a_rollback_and_hibernation(lab: Lab) -> None:
     guard(lab, "n1")
-    expect(said(lab, "n1", "vzdump 101; echo ended $?").endswith("ended 0"), "the backup succeeds")
+    expect(said(lab, "n1", BACKUP).endswith("ended 0"), "the backup succeeds")
     expect(settled(lab, 2) == "n1", "the backup's QEMU goes on as the guest")
 
     lab.must("n1", "sh", "-ec", "qm snapshot 101 before; qm rollback 101 before --start 1")
@@ -91,7 +92,7 @@ def test_a_backup_a_rollback_and_hibernation(lab: Lab) -> None:
         expect("vmstate" not in said(lab, "n1", FILE.format(101)), "it has resumed from its state")
     expect_no_failure(lab)
 
-    power.launch(lab.record(), "n1", "sh -c 'vzdump 101; echo ended $?'", "/tmp/backup")
+    power.launch(lab.record(), "n1", f"sh -c '{BACKUP}'", "/tmp/backup")
     eventually(lambda: not hosts(lab, "vm1"), "the backup has shut the guest down")
     lab.must("n2", "inquest", "vm", "stop", "101")
     await_words(lab, "n1", "cat /tmp/backup", "ended")

@@ -3,7 +3,8 @@
 disk see two tickers, no boot may miss a write of the one before, and after each fault every guest
 has to run again. Before the faults a guest is moved live, backed up, reverted, pivoted, edited or
 copied, or its node is drained; memory is tight. After each round the judges
-read the whole history.
+read the whole history. With --proxmox a week of its habits comes first (week.py), and the rounds
+draw those habits too.
 
 Some faults are mended after seconds; the others stay until the cluster has recovered the guests, or
 must have raised its alert. The torture does what a person would have to do: it releases a held
@@ -23,6 +24,7 @@ from collections import Counter
 from collections.abc import Iterator
 from pathlib import Path
 
+import week
 from check import Failed, eventually, expect, verdicts
 from guests import expect_no_twins, hosts, ticks
 from laboratory import Lab
@@ -41,6 +43,7 @@ from torture_observer import Observer
 from torture_remedies import is_uplink_move_due
 from torture_runs import cause
 from torture_stage import guests_on_share, start_guests
+from week_lab import set_up_week
 
 NAME = "torture"
 RECOVERED_BOUND = 180.0
@@ -243,7 +246,7 @@ def torture(lab: Lab, minutes: float, dealer: Dealer, observer: Observer) -> int
     return rounds
 
 
-def main() -> int:
+def parse_arguments() -> argparse.Namespace:
     parser = argparse.ArgumentParser(prog="./dev torture", description=__doc__)
     parser.add_argument("--minutes", type=float, default=30, metavar="M", help="how long (30)")
     parser.add_argument("--nodes", type=int, default=5, metavar="N", help="nodes (5)")
@@ -255,14 +258,26 @@ def main() -> int:
     parser.add_argument(
         "--focus", nargs="+", choices=BLOWS, default=[*BLOWS], help="each round's first fault"
     )
+    parser.add_argument(
+        "--days", nargs="*", choices=week.DAYS, default=week.DAYS, help="of the week of --proxmox"
+    )
     parser.add_argument("--name", default="", help="of the lab, for several runs at once")
     parser.add_argument("--history", type=Path, metavar="FILE", help="keep it there, as a pickle")
-    args = parser.parse_args()
+    return parser.parse_args()
+
+
+def main() -> int:
+    args = parse_arguments()
     signal.signal(signal.SIGTERM, lambda *_: sys.exit(143))
     lab = Lab(args.name or (f"{NAME}pve" if args.proxmox else NAME))
     dealer = Dealer(random.Random(args.seed), args.focus)
     keep = False
     try:
+        if args.proxmox and args.days:
+            week.play(set_up_week(lab, args.bin), args.days)
+            if not args.minutes:
+                return 0
+            lab.down()
         # Without it the errors of a storage would silently stay away.
         library = Path(args.bin or BINARIES) / "inquest-fault-point.so"
         expect(library.exists(), f"{library} is missing: run './dev build'")

@@ -18,6 +18,8 @@ from laboratory import Lab
 from torture_history import Fault, Kind
 from torture_observer import GUEST_MIB, Observer
 from torture_stage import guests_on_share
+from week_habits import Habits
+from week_lab import LabDriver
 
 #: Takes a guest, and returns what it has done.
 Chore = Callable[[str], str]
@@ -71,11 +73,11 @@ class Chores:
         host = chores.host_of(self.lab, guest)
         return self.chance.choice([node for node in self.nodes if node != host])
 
-    def begin_migration(self, node: str, command: str) -> None:
+    def begin_migration(self, node: str, command: str, how: str = "--live --timeout 5s") -> None:
         self.is_slow = self.chance.random() < 0.7
         for one in self.nodes if self.is_slow else ():
             self.lab.must(one, "nft", SLOW_MIGRATIONS)
-        power.launch(self.lab.record(), node, f"{command} --live --timeout 5s", COMMANDS_LOG)
+        power.launch(self.lab.record(), node, f"{command} {how}", COMMANDS_LOG)
         time.sleep(self.chance.uniform(0.5, 5))
 
     def move(self, guest: str) -> str:
@@ -215,17 +217,49 @@ class LibvirtChores(Chores):
         return False
 
 
+HABITS: list[tuple[Kind, Callable[..., None], list[str]]] = [
+    (Kind.BUTTONS, Habits.shut_down_and_start, []),
+    (Kind.BUTTONS, Habits.stop_and_start_at_once, []),
+    (Kind.BUTTONS, Habits.reboot, []),
+    (Kind.BUTTONS, Habits.hibernate, []),
+    (Kind.BUTTONS, Habits.roll_back, []),
+    (Kind.BUTTONS, Habits.restore, []),
+    (Kind.BUTTONS, Habits.back_up, ["stop"]),
+    (Kind.HALT, Habits.back_up, ["suspend"]),
+    (Kind.HALT, Habits.back_up, ["snapshot"]),
+    (Kind.HALT, Habits.pause_and_resume, []),
+]
+
+
 class ProxmoxChores(Chores):
     def own_chores(self) -> list[Chore]:
-        return [self.edit, self.start_copy, self.move]
+        return [self.edit, self.start_copy, self.migrate, self.migrate, *4 * [self.draw_habit]]
 
     def name(self, guest: str) -> str:
         return proxmox.vm_id(guest)
 
+    def play(self, guest: str, kind: Kind, habit: Callable[..., None], *arguments: object) -> str:
+        """The judge of the week watches all guests meanwhile."""
+        habits = Habits(LabDriver(self.lab, [self.name(one) for one in self.memory_mib], []))
+        span = self.note(kind, guest)
+        habit(habits, self.name(guest), *arguments)
+        span.end = self.observer.now()
+        return " ".join([f"{guest}:", habit.__name__.replace("_", " "), *map(str, arguments)])
+
+    def draw_habit(self, guest: str) -> str:
+        kind, habit, arguments = self.chance.choice(HABITS)
+        return self.play(guest, kind, habit, *arguments)
+
     def edit(self, guest: str) -> str:
-        node, size = chores.host_of(self.lab, guest), str(self.next_size(guest))
-        self.lab.must(node, "qm", "set", self.name(guest), "--memory", size)
-        return f"{guest} is edited"
+        size = self.next_size(guest)
+        return self.play(guest, Kind.BUTTONS, Habits.reboot_with_pending_change, size)
+
+    def migrate(self, guest: str) -> str:
+        """Proxmox's own Migrate, which the faults interrupt."""
+        node, target = chores.host_of(self.lab, guest), self.other_node(guest)
+        self.note(Kind.MOVE, guest).target = target
+        self.begin_migration(node, f"qm migrate {self.name(guest)} {target}", "--online 1")
+        return f"{guest}: Migrate from {node} to {target}"
 
     def start_copy(self, guest: str) -> str:
         node = self.other_node(guest)

@@ -24,6 +24,8 @@ def judge_boots(truth: Circumstances, gap: Gap, report: Report) -> None:
     hosts = [gap.host, *targets_reached(truth, gap)] if boots == 1 else truth.history.nodes
     reasons = [reason for host in hosts for reason in reasons_to_end(truth, host, gap)]
     reasons += [Reason.UNHEALTHY for _ in health_restarts(truth, gap.guest, gap.begin, gap.end)]
+    habits = truth.between([gap.guest], gap.end, gap.end)
+    reasons += [Reason.BUTTONS for habit in habits if habit.kind is Kind.BUTTONS]
     if not reasons and any(was_given_up(truth, node, gap) for node in targets_reached(truth, gap)):
         reasons = [Reason.TARGET_UNFIT]
     has_waited = gap.end - gap.begin >= MEMORY_AWAITED

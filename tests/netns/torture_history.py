@@ -57,6 +57,8 @@ class Kind(Enum):
     MOVE = auto()  # a guest: `vm move`, which is no fault
     DISK_WORK = auto()  # a guest: a snapshot or a block job, which is no fault
     REVERT = auto()  # a guest: from an internal snapshot until the revert to it; no fault either
+    BUTTONS = auto()  # a guest: Proxmox's buttons stop it, and start it once
+    HALT = auto()  # a guest: Pause or a backup, after which the same boot goes on
     MAINTENANCE = auto()
 
 

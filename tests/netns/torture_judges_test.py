@@ -220,6 +220,14 @@ class NoHarm(unittest.TestCase):
         self.assertEqual(broken(restarted_after(35)), ["runs", "no-harm"])
         self.assertEqual(broken(restarted_after(35, loss, switch="")), ["runs", "no-harm"])
 
+    def test_buttons_explain_only_a_boot_of_their_own_time(self):
+        def after(kind: Kind, end: float) -> list[str]:
+            return broken(with_faults(failover(5), Fault(kind, "vm1", 95, end)))
+
+        self.assertEqual(after(Kind.BUTTONS, 107), [])
+        self.assertEqual(after(Kind.BUTTONS, 101), ["no-harm"])
+        self.assertEqual(after(Kind.HALT, 107), ["no-harm"])
+
     def test_a_revert_is_no_reason(self):
         history = with_faults(failover(5), Fault(Kind.REVERT, "vm1", 95, 105))
         self.assertEqual(broken(history), ["no-harm"])

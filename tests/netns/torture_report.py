@@ -19,6 +19,7 @@ class Downtime(Enum):
 
 class Reason(Enum):
     GUEST_KILLED = "the torture killed the guest"
+    BUTTONS = "a user of Proxmox VE restarted it"
     HOST_LOST_POWER = "its host lost power"
     HOST_ENDED = "its host was fenced or reset"
     CONDEMNED = "the host was silent for condemn_after"

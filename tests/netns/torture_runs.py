@@ -90,6 +90,9 @@ def cause(truth: Circumstances, guest: str, owner: str, time: float) -> Downtime
     # libvirt saves and loads the memory of a snapshot while the guest stands still.
     if truth.has(guest, time, Kind.REVERT):
         return Downtime.PERSONS_TURN
+    # The judge of the week bounds these.
+    if truth.has(guest, time, Kind.BUTTONS, Kind.HALT):
+        return Downtime.PERSONS_TURN
     quorum = truth.quorum(time)
     if not quorum:
         return Downtime.NO_QUORUM

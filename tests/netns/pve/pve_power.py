@@ -19,6 +19,28 @@ Options = dict[str, str]
 KEYRING = "/etc/pve/priv/ceph/pool.keyring"
 
 
+def list_failed_task(refusal: Exception) -> None:
+    """If this process is a task."""
+    if sys.argv[1].startswith("task:"):
+        with open("/var/log/pve-tasks", "a") as tasks:
+            name = f"{sys.argv[1].removeprefix('task:')}:{sys.argv[2]}:"
+            print(name, *str(refusal).split(), file=tasks)
+
+
+def defer_changes(vm: str, options: Options) -> Options:
+    """A running VM keeps its size until it stops. Returns the keys that change at once."""
+    pending = {key: options[key] for key in ("memory", "cores") if key in options and pid_of(vm)}
+    if pending:
+        save(vm, sections(vm) | {"PENDING": sections(vm).get("PENDING", {}) | pending})
+    return {key: value for key, value in options.items() if key not in pending}
+
+
+def apply_pending(vm: str) -> None:
+    parts = sections(vm)
+    if pending := parts.pop("PENDING", None):
+        save(vm, parts | {"": parts[""] | pending})
+
+
 def need_quorum() -> None:
     if not is_quorate():
         raise Refused("cluster not ready - no quorum?")
@@ -105,6 +127,9 @@ def start_under_lock(vm: str, options: Options) -> None:
     if pid_of(vm):
         raise Refused(f"VM {vm} already running")
     (RUN / f"{vm}.reboot").unlink(missing_ok=True)
+    if not is_hibernated and "migratedfrom" not in options:
+        apply_pending(vm)
+        conf = load(vm)
     need_storage(conf, NODE)
     os.environ["PVE_MIGRATED_FROM"] = options.get("migratedfrom", "")
     run_hook(vm, conf, "pre-start")
@@ -138,6 +163,8 @@ def stop_under_lock(vm: str, options: Options, command: str) -> None:
         run_hook(vm, conf, "pre-stop")
     end(vm, command, float(options.get("timeout", 60)))
     time.sleep(0.5)  # it looks once a second, and then cleans up
+    if "migratedfrom" not in options:
+        apply_pending(vm)
 
 
 def stop(vm: str, options: Options, command: str = "quit") -> None:
@@ -211,4 +238,5 @@ def rollback(vm: str, options: Options) -> None:
 def clone(vm: str, options: Options) -> None:
     """The new ID must have a disk in the lab. The clone inherits every other key."""
     new = options["target"]
-    save(new, {"": load(vm) | {"virtio0": load(vm)["virtio0"].replace(vm, new), "name": "clone"}})
+    disk = load(vm)["virtio0"].replace(vm, new)
+    save(new, {"": load(vm) | {"virtio0": disk, "name": options.get("name", "clone")}})
