@@ -90,9 +90,13 @@ std::string calling_task_type() {
     return "";
 }
 
-/// `qm cleanup` makes the second half of a reboot.
+/// `qm cleanup` makes the second half of a reboot. A backup in stop mode that has failed unlocks
+/// the VM, and then starts it with --skiplock; any other start below vzdump is from a user's
+/// script.
 TaskRecord starting_task(const std::string& id) {
-    return record_of(is_backup(id) || is_called_by("\0cleanup\0"s + id + '\0') ||
+    const bool ends_backup =
+        !backup_name().empty() && is_called_by("\0start\0"s + id + "\0--skiplock\0"s);
+    return record_of(is_backup(id) || ends_backup || is_called_by("\0cleanup\0"s + id + '\0') ||
                      is_called_by_pve_guests());
 }
 
