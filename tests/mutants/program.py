@@ -34,7 +34,7 @@ UNITS = (
     "vmguard/permits", "vmguard/last_writes", "vmguard/consoles", "vmguard/nothing_dropped",
     "agreement/answers", "core/cluster/open_orders", "core/cluster/vm_level_3",
     "fencing/unfencing", "vmguard/unguard", "vmguard/moves", "vmguard/no_crash",
-    "core/cluster/moves", "placement/plans",
+    "core/cluster/moves", "placement/plans", "core/cluster/handover", "vmguard/handover",
     "core/cluster/holds", "core/cluster/enforcement", "core/cluster/overlapping_levels",
 )
 SWITCH_HEADER = "mutants/active.hpp"

@@ -46,6 +46,10 @@ bool has_former_machine(const World& world, MemberId member) {
     });
 }
 
+bool is_same_boot(const std::optional<VmOwner>& one, const VmOwner& other) {
+    return one && one->member == other.member && one->incarnation == other.incarnation;
+}
+
 /// Does the owner itself give it up?
 bool is_given_up(const GuardedVm& vm, const ClusterEntry& entry) {
     if (const auto* said = std::get_if<VmReleased>(&entry.body))
@@ -166,8 +170,10 @@ void OwnerOracle::judge_owners(const World& world, const ClusterState& before,
                                const ClusterEntry& entry) {
     for (const GuardedVm& vm : before.vms.list) {
         const GuardedVm* now_is = state_.vms.vm(vm.uuid);
+        if (vm.co_owner) judge_co_owner(world, vm, entry);
         if (now_is != nullptr && now_is->owner == vm.owner) continue;
-        const bool is_over = !vm.owner || is_given_up(vm, entry) || is_proven(vm);
+        const bool is_over = !vm.owner || is_given_up(vm, entry) || is_proven(vm, *vm.owner) ||
+                             (now_is != nullptr && is_same_boot(now_is->owner, *vm.owner));
         if (!is_over)
             broken(
                 world, {}, "ownership-ends-by-proof",
@@ -175,7 +181,10 @@ void OwnerOracle::judge_owners(const World& world, const ClusterState& before,
         if (now_is == nullptr || !now_is->owner) continue;
         Nodes where = writers(world, vm.uuid);
         const auto next = world.place(now_is->owner->member);
-        if (next && world.host(*next).executes(vm.uuid, world.now())) std::erase(where, *next);
+        // A hand-over leaves the VM to a node that has it already, with all its writes.
+        const bool has_it = vm.co_owner || std::holds_alternative<VmHandover>(entry.body);
+        if (next && (has_it || world.host(*next).executes(vm.uuid, world.now())))
+            std::erase(where, *next);
         if (!where.empty())
             broken(world, where, "no-start-without-proof",
                    fmt::format("{} is given away while it runs on {}", vm.name,
@@ -183,8 +192,24 @@ void OwnerOracle::judge_owners(const World& world, const ClusterState& before,
     }
 }
 
-bool OwnerOracle::is_proven(const GuardedVm& vm) const {
-    const VmOwner& owner = *vm.owner;
+void OwnerOracle::judge_co_owner(const World& world, const GuardedVm& vm,
+                                 const ClusterEntry& entry) {
+    const VmOwner& boot = vm.co_owner->boot;
+    const GuardedVm* after = state_.vms.vm(vm.uuid);
+    if (after != nullptr &&
+        (is_same_boot(after->owner, boot) || (after->co_owner && after->co_owner->boot == boot)))
+        return;
+    const auto* step = std::get_if<VmHandover>(&entry.body);
+    const bool is_released = step != nullptr && step->uuid == vm.uuid &&
+                             step->step == HandoverStep::release && entry.asked_by == boot.member;
+    const Guard* guard =
+        is_released ? world.host(world.place(boot.member).value()).guard() : nullptr;
+    if (is_released ? guard->hypervisor().active_domain(vm.uuid) != nullptr : !is_proven(vm, boot))
+        broken(world, {}, "ownership-ends-by-proof",
+               fmt::format("{} has lost its co-owner, which may still have a copy", vm.name));
+}
+
+bool OwnerOracle::is_proven(const GuardedVm& vm, const VmOwner& owner) const {
     return std::any_of(proofs_.begin(), proofs_.end(), [&](const Proof& proof) {
         if (proof.member != owner.member) return false;
         if (proof.storages &&

@@ -41,7 +41,8 @@ class OwnerOracle : public Watcher {
     void take_proofs(const World& world, const ClusterState& before, const ClusterEntry& entry);
     void judge_owners(const World& world, const ClusterState& before, const ClusterEntry& entry);
     void take_cut(const World& world, const FenceResultRecorded& answered);
-    bool is_proven(const GuardedVm& vm) const;
+    void judge_co_owner(const World& world, const GuardedVm& vm, const ClusterEntry& entry);
+    bool is_proven(const GuardedVm& vm, const VmOwner& owner) const;
     Nodes writers(const World& world, const VmUuid& vm) const;
     bool is_lied_about(const World& world, const Nodes& places) const;
     void broken(const World& world, const Nodes& places, std::string rule, std::string what);

@@ -36,6 +36,14 @@ bool has_fictitious_owner(const ClusterState& state, const GuardedVm& vm) {
     return owner->incarnation < vm.owner->incarnation || (is_owned(state, vm) && lacks_terms);
 }
 
+/// After a recall the VM waits for its co-owner as it would for an owner.
+GuardedVm with_awaited_node(GuardedVm vm, const World& world, const Circumstances& truth) {
+    if (vm.co_owner && vm.co_owner->is_recalled &&
+        truth.is_in_quorum(world.place(vm.owner->member).value()))
+        vm.owner = vm.co_owner->boot;
+    return vm;
+}
+
 }  // namespace
 
 void RunsJudge::planned(const World&, const Event& event) {
@@ -81,7 +89,7 @@ void RunsJudge::sampled(const World& world) {
         const auto [outage, is_new] = outages_.try_emplace(vm.uuid, Outage{world.now()});
         // The first start of a world's VMs is judged, but it is no outage.
         if (is_new && have_run_.contains(vm.uuid)) ++findings_.availability.outages;
-        judge(world, vm, outage->second);
+        judge(world, with_awaited_node(vm, world, truth_), outage->second);
         findings_.availability.of(outage->second.booked) += sample_interval;
     }
     was_disturbed_ = false;

@@ -110,6 +110,10 @@ void TruthJudge::judge_list(const World& world, std::size_t host) {
             const auto at =
                 owner ? owner : world.place(picture.view.unowned_runner(vm.uuid, picture.now));
             was_so = (shown.state == "running" ? history.executed : history.paused)[at.value()];
+            const auto co_owner =
+                vm.co_owner ? world.place(vm.co_owner->boot.member) : std::nullopt;
+            if (co_owner && shown.why.starts_with("on " + host_name(world, *co_owner) + ","))
+                was_so = history.executed[*co_owner];
         }
         if (world.now() - was_so <= may_lag) continue;
         const auto last = std::exchange(history.shown_wrong[host], world.now());

@@ -53,6 +53,7 @@ bool mends(const Event& event) {
         case Verb::storage_errors:
         case Verb::uplink:
         case Verb::migration_slow:
+        case Verb::proxmox:
         case Verb::stop:
         case Verb::shutdown:
         case Verb::reboot:
@@ -95,6 +96,8 @@ bool mends(const Event& event) {
         case Verb::qemu_hang:
         case Verb::backup:
         case Verb::virsh_suspend:
+        case Verb::qm_migrate:
+        case Verb::qm_stop:
         case Verb::virsh_start:
         case Verb::snapshot:
         case Verb::pivot:
@@ -180,6 +183,7 @@ bool undoes(const Event& later, const Effect& effect) {
         case Verb::storage_errors:
         case Verb::uplink:
         case Verb::migration_slow:
+        case Verb::proxmox:
         case Verb::stop:
         case Verb::shutdown:
         case Verb::reboot:
@@ -222,6 +226,8 @@ bool undoes(const Event& later, const Effect& effect) {
         case Verb::qemu_hang:
         case Verb::backup:
         case Verb::virsh_suspend:
+        case Verb::qm_migrate:
+        case Verb::qm_stop:
         case Verb::virsh_start:
         case Verb::snapshot:
         case Verb::pivot:
@@ -250,9 +256,9 @@ Trouble::Kind kind_of(const Event& event) {
                          event.verb == Verb::storage_cut || event.verb == Verb::storage_restore ||
                          event.verb == Verb::upgrade || event.verb == Verb::memory ||
                          event.verb == Verb::bridge || event.verb == Verb::uplink ||
-                         event.verb == Verb::migration_slow || is_of_guests(event.verb) ||
-                         is_errand(event.verb) || is_of_virsh(event.verb) ||
-                         is_of_clones(event.verb);
+                         event.verb == Verb::migration_slow || event.verb == Verb::proxmox ||
+                         is_of_guests(event.verb) || is_errand(event.verb) ||
+                         is_of_virsh(event.verb) || is_of_clones(event.verb);
     return instant ? Trouble::Kind::instant : Trouble::Kind::lasting;
 }
 

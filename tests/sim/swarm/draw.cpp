@@ -12,6 +12,7 @@
 #include "tests/sim/swarm/draw_incidents.hpp"
 #include "tests/sim/swarm/draw_life.hpp"
 #include "tests/sim/swarm/draw_panics.hpp"
+#include "tests/sim/swarm/draw_proxmox.hpp"
 #include "tests/sim/swarm/draw_service.hpp"
 #include "tests/sim/swarm/draw_vms.hpp"
 #include "tests/sim/swarm/draw_wanted.hpp"
@@ -34,6 +35,7 @@ constexpr std::uint64_t equipment_salt = 0x6571756970212121;
 constexpr std::uint64_t panics_salt = 0x70616e6963732121;
 constexpr std::uint64_t service_salt = 0x7365727669636521;
 constexpr std::uint64_t guests_salt = 0x6865616c74682121;
+constexpr std::uint64_t proxmox_salt = 0x70726f786d6f7821;
 
 /// Each part has dice of its own, so that the others stay the same whatever it draws.
 using Part = void (*)(Dice&, Scenario&, Duration);
@@ -94,6 +96,7 @@ Scenario draw(std::uint64_t seed, const Drawing& drawing) {
         begin_with_upgrade(scenario);
     draw_part(draw_service, service_salt, scenario, length);
     draw_part(draw_guests, guests_salt, scenario, length);
+    if (scenario.level >= 3) draw_part(draw_proxmox, proxmox_salt, scenario, length);
     scenario.length = scenario.events.back().when;
     // Most bounds are over within the shorter one; an alert needs the longer one.
     if (scenario.furniture.vms > 0) scenario.overtime = kinds.chance(25) ? 6min : 2min;

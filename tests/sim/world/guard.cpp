@@ -1,6 +1,7 @@
 #include "tests/sim/world/guard.hpp"
 
 #include "vmguard/libvirt/xml/format.hpp"
+#include "vmguard/rules/cluster_level.hpp"
 
 #include <algorithm>
 
@@ -73,6 +74,7 @@ void Guard::daemon_ends() {
 
 void Guard::hear(const wire::DesiredState& duty, Moment now) {
     if (vmguard::admits_vms(duty)) idle_ = false;
+    hypervisor_.is_cluster_upgraded = vmguard::is_cluster_upgraded(duty);
     reconciler_.value().receive(duty, clocks(now));
     acts_at_ = std::min(acts_at_, now + turn_time);
 }

@@ -31,17 +31,6 @@ void end_block_job(Hypervisor::Domain& domain) {
     domain.pivots_at = end_of_time;
 }
 
-void end(Hypervisor::Domain& domain, RunState as = RunState::off) {
-    domain.seen.run_state = as;
-    domain.seen.end = {};
-    domain.button_pressed.reset();
-    domain.seen.handover.reset();
-    domain.has_migrated = false;
-    domain.guest = {};
-    domain.qemu_hang = {};
-    end_block_job(domain);
-}
-
 /// libvirt changes the running domain and its definition together.
 void switch_image(Hypervisor::Domain& domain, const std::string& path) {
     domain.images.front() = path;
@@ -130,7 +119,7 @@ std::vector<vmguard::ActionResult> Hypervisor::work(Moment now, const Peers& pee
 /// Nothing: the job goes on. Otherwise why it failed; empty: it is done.
 std::optional<std::string> Hypervisor::advance(Job& job, Moment now, const Peers& peers) {
     const vmguard::ActionRequest& order = job.order;
-    if (now < no_quorum_until_ &&
+    if (now < no_quorum_until_ && job.task == Task::none &&
         (order.action == VmAction::start || order.action == VmAction::move)) {
         job.due = std::min(no_quorum_known_, no_quorum_until_);
         if (now < job.due) return std::nullopt;
@@ -221,6 +210,18 @@ std::string Hypervisor::start(const VmUuid& uuid, const std::string& xml, Moment
     return "";
 }
 
+void Hypervisor::end(Domain& domain, RunState as) {
+    domain.seen.run_state = as;
+    domain.seen.end = {};
+    domain.button_pressed.reset();
+    domain.seen.handover.reset();
+    domain.seen.interrupted = false;
+    domain.has_migrated = false;
+    domain.guest = {};
+    domain.qemu_hang = {};
+    end_block_job(domain);
+}
+
 void Hypervisor::launch(Domain& domain, Moment now) {
     domain.seen.pid = ++last_pid_;
     domain.launched = now;
@@ -228,7 +229,8 @@ void Hypervisor::launch(Domain& domain, Moment now) {
 }
 
 std::optional<Error> Hypervisor::admit(Operation operation, const Domain& domain, Moment now,
-                                       std::uint64_t migration_epoch) {
+                                       const Job* migration) {
+    const std::uint64_t migration_epoch = migration == nullptr ? 0 : migration->order.epoch;
     for (const std::string& path : domain.images) {
         if (!reaches(path) || storage_fails(now)) return Error{"cannot access " + path};
     }
@@ -236,7 +238,8 @@ std::optional<Error> Hypervisor::admit(Operation operation, const Domain& domain
                   .uuid = domain.seen.uuid,
                   .marked = domain.seen.marked,
                   .migration_epoch = migration_epoch,
-                  .nonce = migration_epoch},
+                  .nonce = migration_epoch,
+                  .needs_co_owner = migration != nullptr && migration->task != Task::none},
                  now);
 }
 
@@ -245,6 +248,8 @@ void Hypervisor::run(Domain& domain, bool storage_fails) const {
     domain.seen.run_state = is_stuck ? RunState::io_error : RunState::running;
     domain.has_migrated = false;
     domain.guest.resumes_at = end_of_time;
+    domain.seen.interrupted = false;
+    if (domain.seen.handover && domain.seen.handover->has_never_run) domain.seen.handover.reset();
     domain.seen.storage = is_stuck ? "vda" : "";
 }
 
@@ -255,6 +260,8 @@ void Hypervisor::run(Domain& domain, bool storage_fails) const {
 std::optional<std::string> Hypervisor::migrate(Job& job, Domain& domain, Moment now,
                                                Hypervisor* peer) {
     const VmUuid& uuid = job.order.uuid;
+    if (is_proxmox && is_cluster_upgraded && !job.is_copying) job.task = Task::asks_hook;
+    if (job.task != Task::none) return run_task(job, domain, now, peer);
     if (peer == nullptr || peer->hangs(now)) {
         if (!job.is_copying) job.cause = FailedMove::Cause::needs_restart;
         return "cannot connect to " + job.order.to;
@@ -265,7 +272,7 @@ std::optional<std::string> Hypervisor::migrate(Job& job, Domain& domain, Moment 
         std::string error = why_busy(uuid);
         if (domain.qemu_hang.has(now) || domain.guest.backup.has(now))
             error = "cannot acquire state change lock";
-        if (error.empty()) error = peer->receive(domain, job.order.epoch, now);
+        if (error.empty()) error = peer->receive(domain, job, now);
         if (!error.empty()) return error;
         job.is_copying = true;
         job.due = now + migration_time + migration_delay_;
@@ -302,19 +309,20 @@ std::optional<std::string> Hypervisor::abort_move(Job& job, Moment now) {
     return is_moving ? std::nullopt : std::optional<std::string>("");
 }
 
-std::string Hypervisor::receive(const Domain& source, std::uint64_t epoch, Moment now) {
+std::string Hypervisor::receive(const Domain& source, const Job& job, Moment now) {
     const auto known = domains_.find(source.seen.uuid);
     if (known != domains_.end() && is_active(known->second.seen.run_state))
         return "domain is already active";
     for (const Operation operation : {Operation::migrate, Operation::prepare}) {
-        if (const auto refusal = admit(operation, source, now, epoch)) return refusal->message;
+        if (const auto refusal = admit(operation, source, now, &job)) return refusal->message;
     }
     if (std::string error = lack(source.seen.uuid); !error.empty()) return error;
     Domain& copy = domains_[source.seen.uuid] = source;
     copy.seen.run_state = RunState::paused;
     copy.has_partial_memory = true;
     launch(copy, now);
-    copy.seen.handover = vmguard::Handover{epoch, false};
+    copy.seen.handover =
+        vmguard::Handover{.epoch = job.order.epoch, .has_never_run = job.task != Task::none};
     return "";
 }
 
@@ -427,6 +435,12 @@ vmguard::Listing Hypervisor::list(Instant asked, Moment now) const {
                              .vcpus = vcpus};
     for (const auto& [uuid, domain] : domains_)
         listing.vms.emplace_back(domain.seen).is_silent = is_qemu_silent(uuid, now);
+    // As vmguard/proxmox/lister.cpp: only the end of the task tells a departure from a crash.
+    for (vmguard::ListedVm& vm : listing.vms) {
+        vm.needs_co_owner = has_task(vm.uuid);
+        if (vm.needs_co_owner)
+            vm.is_halted = std::exchange(vm.run_state, RunState::running) != RunState::running;
+    }
     if (now >= no_quorum_known_ && now < no_quorum_until_) listing.start_blocker = no_quorum;
     return listing;
 }

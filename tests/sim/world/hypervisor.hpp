@@ -128,6 +128,8 @@ class Hypervisor {
     /// So many MiB for guests. Until then every VM of a world fits.
     void set_memory(std::size_t mib) { memory_mib_ = static_cast<std::uint32_t>(mib); }
     bool has_bridge = true;
+    bool is_proxmox = false;
+    bool is_cluster_upgraded = false;  ///< as its guard has last heard
 
     // virsh. Each returns why it failed; empty: it is done.
     std::string start(const VmUuid& uuid, const std::string& xml, Moment now);
@@ -170,6 +172,8 @@ class Hypervisor {
     std::vector<Harm> take_harms() { return std::exchange(harms_, {}); }
 
  private:
+    /// How far the task of Proxmox VE has come with a migration.
+    enum class Task : std::uint8_t { none, asks_hook, copies, has_halted, has_moved_file, ends };
     struct Job {
         vmguard::ActionRequest order;
         Moment ordered;
@@ -180,16 +184,27 @@ class Hypervisor {
         bool is_copying = false;  ///< a migration has made its paused copy
         bool has_client = true;
         bool is_aborted = false;
+        Task task = Task::none;
     };
 
     std::string start(Job& job, Moment now);
     std::optional<std::string> advance(Job& job, Moment now, const Peers& peers);
     std::optional<std::string> migrate(Job& job, Domain& domain, Moment now, Hypervisor* peer);
+    // hypervisor_proxmox.cpp
+    std::optional<std::string> run_task(Job& job, Domain& domain, Moment now, Hypervisor* peer);
+    std::optional<std::string> start_copy(Job& job, const Domain& domain, Moment now,
+                                          Hypervisor& peer);
+    Domain* incoming_copy(const vmguard::ActionRequest& order);
+    bool has_task(const VmUuid& uuid) const;
+    void stop_by_button(Domain& domain, Moment now);
+
+    static void end(Domain& domain,
+                    vmguard::ListedVm::RunState as = vmguard::ListedVm::RunState::off);
     std::optional<std::string> abort_move(Job& job, Moment now);
     wire::Preflight faults_of(const vmguard::Tasks::Examination& examination, Moment now) const;
-    std::string receive(const Domain& source, std::uint64_t epoch, Moment now);
+    std::string receive(const Domain& source, const Job& job, Moment now);
     std::optional<Error> admit(vmguard::HookRequest::Operation operation, const Domain& domain,
-                               Moment now, std::uint64_t migration_epoch = 0);
+                               Moment now, const Job* migration = nullptr);
     std::string why_busy(const VmUuid& uuid) const;
     void note_harm(const Job& job, const Domain& domain);
     void run(Domain& domain, bool storage_fails = false) const;

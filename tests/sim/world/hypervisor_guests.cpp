@@ -27,6 +27,7 @@ void Hypervisor::befall_guest(const VmUuid& uuid, const Event& event, Moment now
         domain.seen.run_state = Listed::RunState::paused;
         guest.resumes_at = now + event.length;
     }
+    if (event.verb == Verb::qm_stop) stop_by_button(domain, now);
     // libvirt keeps the domain, as with <on_crash>preserve</on_crash>.
     if (event.verb == Verb::guest_panic) {
         domain.seen.run_state = Listed::RunState::crashed;

@@ -34,6 +34,7 @@ enum class Verb : std::uint8_t {
     storage_errors,  ///< its storage fails each read and write for a while
     uplink,          ///< whether the bridge of its guests leads out of the machine
     migration_slow,  ///< each live migration from it takes so much longer
+    proxmox,         ///< its hypervisor migrates as Proxmox VE does
     invite,          ///< a machine is known as a member that may join
     join,            ///< a machine is made bare, invited where it is not, and begins to take part
     leave,           ///< a member asks for its own removal
@@ -54,6 +55,7 @@ enum class Verb : std::uint8_t {
     vm_move,               ///< ... to run on another node
     vm_move_restart,       ///< ... even if it has to restart for that
     vm_start_from_agreed,  ///< ... to run, from the disks that were agreed on last
+    qm_migrate,            ///< a person presses Migrate in Proxmox VE
     vm_guard,              ///< a person changes the options of a guarded VM
     guest_hang,            ///< the kernel of a guest freezes until the guest boots again
     guest_panic,           ///< it panics, and its panic device reports that
@@ -62,6 +64,7 @@ enum class Verb : std::uint8_t {
     qemu_hang,             ///< its QEMU stands still for a while
     backup,                ///< a backup freezes its file systems for a while
     virsh_suspend,         ///< a person pauses it for a while
+    qm_stop,               ///< a person presses Stop in Proxmox VE
     virsh_start,           ///< a person starts a VM on a node, past Inquest
     snapshot,              ///< a running VM goes on in an overlay
     pivot,                 ///< a block job moves a disk of a running VM
@@ -145,14 +148,14 @@ constexpr bool is_of_link(Verb verb) {
 constexpr bool is_of_vms(Verb verb) {
     return verb == Verb::vm_start || verb == Verb::vm_stop || verb == Verb::vm_move ||
            verb == Verb::vm_move_restart || verb == Verb::vm_start_from_agreed ||
-           verb == Verb::vm_guard;
+           verb == Verb::vm_guard || verb == Verb::qm_migrate;
 }
 
 /// Does it befall a guest, wherever that runs?
 constexpr bool is_of_guests(Verb verb) {
     return verb == Verb::guest_hang || verb == Verb::guest_panic || verb == Verb::guest_overload ||
            verb == Verb::service_fail || verb == Verb::qemu_hang || verb == Verb::backup ||
-           verb == Verb::virsh_suspend;
+           verb == Verb::virsh_suspend || verb == Verb::qm_stop;
 }
 
 /// Does a person do it with libvirt, without asking the cluster?

@@ -140,6 +140,9 @@ void World::apply_to(const Event& event, std::size_t place) {
         case Verb::migration_slow:
             if (Guard* guard = host.guard()) guard->hypervisor().slow_migrations(event.length);
             break;
+        case Verb::proxmox:
+            if (Guard* guard = host.guard()) guard->hypervisor().is_proxmox = true;
+            break;
         case Verb::libvirt_hang:
             if (Guard* guard = host.guard()) guard->hypervisor().hang(now_ + event.length);
             break;
@@ -196,6 +199,8 @@ void World::apply_to(const Event& event, std::size_t place) {
         case Verb::qemu_hang:
         case Verb::backup:
         case Verb::virsh_suspend:
+        case Verb::qm_migrate:
+        case Verb::qm_stop:
         case Verb::virsh_start:
         case Verb::snapshot:
         case Verb::pivot:

@@ -39,6 +39,21 @@ std::optional<ClusterEntry::Body> options_entry(const Event& event, const Cluste
     return std::nullopt;
 }
 
+/// As `inquest vm move --incoming`, which the target's hook runs.
+std::optional<ClusterEntry::Body> incoming_move(const Event& event, const ClusterState& state,
+                                                MemberId to, std::string& why_not) {
+    const GuardedVm* vm = state.vms.vm(vm_uuid(event.vms.front()));
+    if (vm == nullptr || !vm->owner || vm->owner->member == to || state.level < 3) {
+        why_not = "Proxmox VE cannot migrate it there";
+        return std::nullopt;
+    }
+    return VmTargetSet{.uuid = vm->uuid,
+                       .destination = to,
+                       .from = vm->owner->member,
+                       .is_live_only = true,
+                       .is_external = true};
+}
+
 }  // namespace
 
 // ---- Errands ------------------------------------------------------------------------------------
@@ -156,6 +171,7 @@ std::optional<ClusterEntry::Body> World::body_of(const Errand& errand, std::size
         return VmTargetSet{.uuid = vm_uuid(errand.event.vms.front()),
                            .destination = member->id,
                            .is_live_only = verb == Verb::vm_move && state.level >= 3};
+    if (verb == Verb::qm_migrate) return incoming_move(errand.event, state, member->id, why_not);
     if (verb == Verb::maintenance)
         return MaintenanceSet{member->id,
                               errand.event.word == "off" ? Maintenance::off : Maintenance::on,
