@@ -81,7 +81,9 @@ def test_it_runs_until_it_is_unmounted(lab: Lab) -> None:
     lab.must("n1", "pct", "unmount", "101")
     expect_stays_off(lab)
 
-    lab.must("n1", "pct", "start", "101")
+    # As the hook script of a backup job starts its backup server.
+    job = "exec -a 'task UPID:n1:0:0:0:vzdump::root@pam:' bash -ec 'pct start 101; :'"
+    lab.must("n1", "bash", "-c", job)
     settled(lab, 2)
     device, holder = said(lab, "n1", HIDDEN_MOUNT).split()
     lab.must("n1", "pct", "set", "101", "--mp0", f"{device},mp=/srv")

@@ -17,9 +17,10 @@ using proxmox::TaskRecord;
 /// container.
 std::string migration_mark(const std::string& id) { return "/etc/pve/inquest/" + id + ".migrates"; }
 
+/// The nearest task counts: a `pct` in the hook script of a backup job is a request of its own.
 bool is_restarting_task() {
     const std::string type = calling_task_type();
-    return type == "vzreboot" || type == "vzmigrate" || !backup_name().empty();
+    return type == "vzreboot" || type == "vzmigrate" || type == "vzdump";
 }
 
 }  // namespace
