@@ -152,6 +152,9 @@ def strike(lab: Lab, blow: Blow, subjects: list[str], observer: Observer) -> Non
             if blow.kind not in NO_STORAGE or not (entry and entry.running()):
                 continue
         fault = Fault(blow.kind, subject, begin)
+        if blow.kind is Kind.GUESTS_KILLED:
+            copies = hypervisor.copies(lab.record())
+            fault.victims = tuple(guest for guest in copies if copies[guest] == (subject,))
         if blow.kind is Kind.OFF:
             observer.history.power_losses.append(PowerLoss(begin, subject, By.TORTURE))
         else:

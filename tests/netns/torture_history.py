@@ -73,6 +73,7 @@ class Fault:
     begin: float
     end: float = math.inf
     target: str = ""  # of a Kind.MOVE
+    victims: tuple[str, ...] = ()  # of a Kind.GUESTS_KILLED: a QEMU may be younger than any look
 
 
 class By(Enum):

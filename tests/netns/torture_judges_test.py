@@ -124,6 +124,8 @@ class Runs(unittest.TestCase):
         self.assertEqual(broken(with_faults(twice, kill("n1", 80), kill("n1", 100))), [])
         booting = with_faults(failover(35), kill("n1", 100), kill("n1", 103))
         self.assertEqual(broken(booting), ["runs"], "the second kill found no guest")
+        unseen = replace(kill("n1", 103), victims=("vm1",))
+        self.assertNotIn("runs", broken(with_faults(failover(35), kill("n1", 100), unseen)))
         booting.looks["vm1"][103] = replace(booting.looks["vm1"][103], host="n1", copies=("n1",))
         self.assertNotIn("runs", broken(booting))
         late = with_faults(failover(35), kill("n1", 100), kill("n1", 133))

@@ -69,7 +69,10 @@ def restart_pause(truth: Circumstances, gap: Gap, time: float) -> float:
         for fault in history.faults
         if fault.kind is Kind.GUESTS_KILLED
         and earliest <= fault.begin <= max(time, gap.begin + PRECISION)
-        and history.looks_between(gap.guest, fault.begin, fault.begin)[0].host == fault.subject
+        and (
+            gap.guest in fault.victims
+            or history.look_at(gap.guest, fault.begin).host == fault.subject
+        )
     ]
     kills += health_restarts(truth, gap.guest, earliest, time)
     if len(kills) < 2 or gap.begin - max(kills) > PRECISION:
