@@ -145,7 +145,10 @@ def test_maintenance_clone_and_removal(lab: Lab) -> None:
     end_init(lab, "n2", signal.SIGHUP)
     await_boot(lab, "vm1", 4)
 
-    lab.must("n2", "sh", "-ec", "inquest vm guard 101; inquest vm stop 101; pct destroy 101")
+    lab.must("n2", "sh", "-ec", "inquest vm guard 101; inquest vm stop 101; vzdump 101")
+    lab.must("n2", "pct", "restore", "101", "/var/lib/vz/vzdump-lxc-101", "--force")
+    stays(lab, 6, lambda: lab.run("n2", *SHOW.split()).err, "it is guarded after its restore")
+    lab.must("n2", "pct", "destroy", "101")
     await_words(lab, "n1", SHOW, "no VM of the name 101")
 
 

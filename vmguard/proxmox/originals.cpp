@@ -20,6 +20,10 @@ Keys original_of(const std::string& id) {
 }
 
 std::optional<Error> save_original(const std::string& id, const Keys& settings) {
+    // The file of a container then has no other key, and the container would become a stranger.
+    if (const std::string lock = value_of(settings, "lock");
+        lock == "create" || lock == "destroyed")
+        return Error{"it is being restored or removed"};
     static std::mutex saving;
     const std::lock_guard lock(saving);
     const Keys saved = original_of(id);
