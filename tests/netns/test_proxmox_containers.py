@@ -26,6 +26,11 @@ HIDDEN_MOUNT = """truncate -s 4M /tmp/volume; mkfs.ext4 -q /tmp/volume
 unshare --mount sh -ec 'mount -o loop /tmp/volume /mnt; cd /mnt; findmnt -no SOURCE /mnt
     umount -l /mnt; sleep 999 >/dev/null 2>&1 & echo $!'
 """
+# What the kernel shows of a mapped RBD image.
+MAPPED_IMAGE = """mount -t tmpfs tmpfs /sys/bus; mkdir -p /sys/bus/rbd/devices/17; cd /sys/bus/rbd
+touch remove_single_major; cd devices/17; echo vms >pool; echo vm-101-disk-1 >name
+echo - >current_snap; pct set 101 --mp0 ceph:vm-101-disk-1,mp=/srv
+"""
 
 
 def guard(lab: Lab, node: str, *terms: str) -> None:
@@ -56,7 +61,8 @@ def test_moves_refusals_and_failover(lab: Lab) -> None:
     guard(lab, "n1")
     lab.must("n1", "pct", "migrate", "101", "n2", "--restart")
     expect(settled(lab, 2) == "n2", "Proxmox's migration ends on its target")
-    lab.must("n1", "inquest", "vm", "move", "vm1", "n3", "--restart")
+    warnings = lab.must("n1", "inquest", "vm", "move", "vm1", "n3", "--restart").err
+    expect("failed" not in warnings, f"a restart is its normal way to move: {warnings}")
     expect(settled(lab, 3) == "n3", "so does Inquest's move")
     expect_no_failure(lab)
 
@@ -186,6 +192,32 @@ def test_the_lease_ends_while_pmxcfs_hangs(lab: Lab) -> None:
         lab.kill(node)
     eventually(lambda: not hosts(lab, "vm1"), "the first one is killed")
     await_words(lab, "n3", "cat /sys/fs/cgroup/lxc/102/cgroup.events", "frozen 1")
+
+
+@needs(nodes=3, vms=1, proxmox=True, members="ledger", slow=True)
+def test_a_node_without_a_lease_unmaps_its_images(lab: Lab) -> None:
+    guard(lab, "n1")
+    storages = proxmox.store(lab.name) / "storage.cfg"
+    storages.write_text(f"{storages.read_text()}\nrbd: ceph\n\tpool vms\n")
+    lab.must("n1", "sh", "-ec", MAPPED_IMAGE)
+    await_words(lab, "n1", "cat /run/inquest/proxmox/volumes/101", "vms/vm-101-disk-1")
+    hypervisor.send(lab.record(), "n1", "pmxcfs", signal.SIGSTOP)
+    for node in ("n2", "n3"):
+        lab.kill(node)
+    eventually(lambda: not hosts(lab, "vm1"), "it is killed")
+    await_words(lab, "n1", "cat /sys/bus/rbd/remove_single_major", "17")
+
+
+@needs(nodes=2, vms=1, proxmox=True, members="ledger", slow=True)
+def test_a_new_guard_ends_a_monitor_that_hangs(lab: Lab) -> None:
+    guard(lab, "n1")
+    monitor = said(lab, "n1", "cat /run/inquest/proxmox/monitors/101").split()[0]
+    hypervisor.send(lab.record(), "n1", "inquest-guardd", signal.SIGKILL)
+    lab.must("n1", "touch", "/run/hold-unmount")
+    end_init(lab, "n1", signal.SIGKILL)
+    await_words(lab, "n1", "cat /run/hold-unmount", monitor)
+    guarding.start_services(lab.record(), "n1")
+    settled(lab, 2)
 
 
 @needs(nodes=2, vms=1, proxmox=True, members="ledger", slow=True)

@@ -84,11 +84,15 @@ int Container::monitor() const {
         if (pid_and_start_time(pid) == known) return pid;
         known_monitors.clear(id_);
     }
-    const int pid = connect_to_lxc("/var/lib/lxc/" + id_ + "/command").server;
+    const int pid = listening_monitor();
     const std::string found = pid > 1 ? pid_and_start_time(pid) : "";
     if (found.empty()) return 0;
     known_monitors.set(id_, found);
     return pid;
+}
+
+int Container::listening_monitor() const {
+    return connect_to_lxc("/var/lib/lxc/" + id_ + "/command").server;
 }
 
 bool Container::runs() const { return monitor() != 0 || has_container_processes(id_); }

@@ -25,6 +25,9 @@ class Container {
 
     /// The process ID of its monitor; 0: it has none.
     int monitor() const;
+    /// The same, but 0 once the monitor has begun to clean up. Each call takes a place in its
+    /// socket's backlog, which it does not empty while it mounts.
+    int listening_monitor() const;
     bool runs() const;
 
     /// Both send SIGKILL, and do not wait. The monitor's hooks end with it.

@@ -8,13 +8,26 @@
 #include <fmt/format.h>
 
 #include <csignal>
+#include <unistd.h>
 
 namespace inquest::proxmox {
+namespace {
+
+/// `rbd unmap` would read Ceph's settings from /etc/pve, which may hang. In the guard's own unit
+/// /sys is read-only.
+std::optional<Error> unmap_device(const std::string& device) {
+    const std::string number = device.substr(device.find_last_not_of("0123456789") + 1);
+    const char* control = "/sys/bus/rbd/remove_single_major";
+    if (::access(control, F_OK) != 0) control = "/sys/bus/rbd/remove";
+    return Task({"timeout", "10", "bash", "-c", "echo " + number + " >" + control}).finish();
+}
+
+}  // namespace
 
 void unmap_images(const Context& context, const Survey& cluster, const std::string& id) {
     for (const domain::Source& volume : assess(cluster, id).mounts) {
         for (const std::string& device : mapped_devices(volume)) {
-            const auto error = Task({"timeout", "10", "rbd", "unmap", device}).finish();
+            const auto error = unmap_device(device);
             context.log(fmt::format("vm={} device={} unmap={}", id, device,
                                     error ? "failed why=\"" + error->message + "\"" : "done"));
         }

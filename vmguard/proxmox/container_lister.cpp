@@ -81,8 +81,12 @@ vmguard::ListedVm ContainerLister::listed(const Context& context, const Survey& 
     if (!runs) return add_end(vm), vm;
 
     Known& known = known_[id];
-    if (std::exchange(known.monitor, vm.pid) != vm.pid) known.had_processes.reset();
-    if (has_processes) known.had_processes = boot_now();
+    const bool is_new_monitor = std::exchange(known.monitor, vm.pid) != vm.pid;
+    if (is_new_monitor) known.had_processes.reset();
+    // The processes may have ended before this guard started.
+    const bool has_ended_unseen =
+        is_new_monitor && vm.pid != 0 && container.listening_monitor() == 0;
+    if (has_processes || has_ended_unseen) known.had_processes = boot_now();
     const bool hangs =
         known.had_processes && boot_now() - *known.had_processes >= monitor_hangs_after;
     vm.run_state = hangs                   ? RunState::crashed

@@ -116,7 +116,8 @@ class ContainerRuntime final : public Runtime {
 }  // namespace
 
 const Runtime& container_runtime() {
-    static constexpr ContainerRuntime runtime;
+    // Never destroyed, since a thread may use it while the guard exits.
+    static const Runtime& runtime = *new ContainerRuntime;
     return runtime;
 }
 

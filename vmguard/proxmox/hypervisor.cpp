@@ -150,6 +150,8 @@ class ProxmoxHypervisor final : public vmguard::Hypervisor {
                 context.log("systemd=not-reloaded why=\"" + error->message + "\"");
         });
         once("sweep", [sweeper = sweeper_](Context& context) { sweeper->sweep(context); });
+        once("mappings",
+             [sweeper = mapping_sweeper_](Context& context) { sweeper->sweep_mappings(context); });
         run(
             "census",
             [asked, lister = lister_](Context& context) {
@@ -280,6 +282,7 @@ class ProxmoxHypervisor final : public vmguard::Hypervisor {
     std::shared_ptr<Context> context_;
     std::shared_ptr<VmLister> lister_ = std::make_shared<VmLister>();
     std::shared_ptr<Sweeper> sweeper_ = std::make_shared<Sweeper>();
+    std::shared_ptr<Sweeper> mapping_sweeper_ = std::make_shared<Sweeper>();
     vmguard::StorageLanes lanes_;
     std::map<std::string, int> queued_;
     std::map<VmUuid, std::shared_ptr<MoveControl>> moves_;

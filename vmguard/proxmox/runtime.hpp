@@ -15,6 +15,8 @@ class Runtime {
  public:
     using Id = const std::string&;
 
+    virtual ~Runtime() = default;
+
     virtual const GuestKind& kind() const = 0;
     /// True from the first process of a start until the last one has ended.
     virtual bool has_process(Id id) const = 0;
@@ -37,9 +39,6 @@ class Runtime {
 
     virtual vmguard::GuestState inspect(Id id) const = 0;
     virtual vmguard::Screenshot screenshot(Id id, const std::string& stem) const = 0;
-
- protected:
-    ~Runtime() = default;
 };
 
 const Runtime& vm_runtime();

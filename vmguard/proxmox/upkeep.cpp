@@ -2,6 +2,7 @@
 
 #include "heartbeat/service/clocks.hpp"
 #include "vmguard/proxmox/config/protection.hpp"
+#include "vmguard/proxmox/container.hpp"
 #include "vmguard/proxmox/container_leftovers.hpp"
 #include "vmguard/proxmox/container_mounts.hpp"
 #include "vmguard/proxmox/departure.hpp"
@@ -18,6 +19,10 @@
 
 namespace inquest::proxmox {
 namespace {
+
+bool is_recent(const Context::View& view) {
+    return !view.error && boot_now() - view.read < std::chrono::seconds(3);
+}
 
 /// True if the guarded VM has no owner, and Proxmox VE has removed it, made it a template, or
 /// given its ID to a new one.
@@ -139,13 +144,29 @@ void Sweeper::sweep_container(const Context& context, const Survey& cluster,
     using namespace std::chrono_literals;
     const Guest& guest = cluster.guest(id);
     const bool is_filed = guest.node == cluster.self;
-    const bool has_task = is_filed && guest.settings.contains("lock");
-    if (lasts("mapped " + id, !has_task && context.has_goal(id, wire::VmGoal::foreign), 10s))
-        unmap_images(context, cluster, id);
     // The start on a target that lives may wait in the hook, and then for its volumes.
     const Duration patience = cluster.online.contains(guest.node) ? 180s : 5s;
     if (lasts("migrating " + id, !is_filed && !lock_vm(id, {}).is_open(), patience))
         kill_container_migration(context, id);
+}
+
+/// A node without a lease does not learn that another one owns the container by now.
+void Sweeper::sweep_mappings(const Context& context) {
+    using namespace std::chrono_literals;
+    const Context::View view = context.view({}, {});
+    const Survey& cluster = view.cluster;
+    // Otherwise a task that has ended could not remove its lock.
+    const bool are_locks_current = is_recent(view) && cluster.is_quorate;
+    for (const std::string& id : asserted_ids()) {
+        const Guest& guest = cluster.guest(id);
+        if (!guest.is_container) continue;
+        const bool has_task =
+            are_locks_current && guest.node == cluster.self && guest.settings.contains("lock");
+        const bool may_have_left =
+            !context.has_lease() || context.has_goal(id, wire::VmGoal::foreign);
+        if (lasts("mapped " + id, may_have_left && !has_task && !Container(id).runs(), 10s))
+            unmap_images(context, cluster, id);
+    }
 }
 
 void Sweeper::sweep(Context& context) {
@@ -153,7 +174,7 @@ void Sweeper::sweep(Context& context) {
     const Context::View view = context.view({}, {});
     const Survey& cluster = view.cluster;
     // An old reading may lack a VM that has been created and guarded since.
-    const bool is_current = !view.error && boot_now() - view.read < 3s;
+    const bool is_current = is_recent(view);
     for (const std::string& id : protected_ids(cluster)) {
         if (lasts("unguarded " + id, context.has_lease() && !context.desired_of(id), 5s))
             unmark(context, id);

@@ -26,6 +26,9 @@ std::optional<Error> unmark(Context& context, const std::string& id);
 class Sweeper {
  public:
     void sweep(Context& context);
+    /// Unmaps the RBD images of containers that may have left. It can wait for Ceph but never for
+    /// /etc/pve, so it needs another Sweeper and thread than `sweep`.
+    void sweep_mappings(const Context& context);
 
  private:
     /// True once in each such span for which the condition has held.

@@ -83,7 +83,8 @@ class VmRuntime final : public Runtime {
 }  // namespace
 
 const Runtime& vm_runtime() {
-    static constexpr VmRuntime runtime;
+    // Never destroyed, since a thread may use it while the guard exits.
+    static const Runtime& runtime = *new VmRuntime;
     return runtime;
 }
 

@@ -1,6 +1,8 @@
 // One overload of `on` for each row of the table in README.md. Every other pair changes nothing.
 #include "vmguard/rules/vm_phase.hpp"
 
+#include "vmguard/domain/restart_reason.hpp"
+
 #include <concepts>
 #include <utility>
 
@@ -62,6 +64,7 @@ Phase on(P, const SeenEnded& ended) {
     return ended.next;
 }
 Phase on(ShuttingDown down, const SeenEnded&) {
+    if (down.move_error == domain::container_restart_reason) return Stopped{};
     const bool has_restarted = !down.move_error.empty() && !down.is_cancelled;
     return Stopped{has_restarted ? "shut down, as live migration failed: " + down.move_error : ""};
 }

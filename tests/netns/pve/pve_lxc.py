@@ -143,6 +143,9 @@ def monitor(ct: str) -> None:
         remove_group(ct)
         server.shutdown(socket.SHUT_RDWR)
         time.sleep(0.3)  # Perl loads its modules
+        if (hold := Path("/run/hold-unmount")).exists():
+            hold.write_text(str(os.getpid()))
+            signal.pause()
         if not conf_file(ct).exists():
             return
         conf = load(ct)

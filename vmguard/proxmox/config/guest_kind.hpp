@@ -1,6 +1,8 @@
 // The names under which Proxmox VE keeps its two kinds of guest.
 #pragma once
 
+#include "vmguard/domain/restart_reason.hpp"
+
 namespace inquest::proxmox {
 
 struct GuestKind {
@@ -31,7 +33,7 @@ inline constexpr GuestKind container_kind{.tool = "pct",
                                           .name_key = "hostname",
                                           .lock_prefix = "/run/lock/lxc/pve-config-",
                                           .lock_suffix = ".lock",
-                                          .restart_reason = "it is a container",
+                                          .restart_reason = domain::container_restart_reason,
                                           .needs_quorum = true};
 
 }  // namespace inquest::proxmox
