@@ -294,6 +294,9 @@ class Wishes(unittest.TestCase):
         history = replace(power_cut(20), prefer={"vm1": "n3"})
         self.assertEqual(broken(history), ["wishes"])
         self.assertEqual(broken(with_faults(history, Fault(Kind.NO_GUARD, "n3", 90, 130))), [])
+        for end, objections in ((130, []), (95, ["wishes"])):
+            move = Fault(Kind.MOVE, "vm1", 90, end, target="n2")
+            self.assertEqual(broken(with_faults(history, move)), objections)
 
 
 if __name__ == "__main__":

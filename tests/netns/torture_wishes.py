@@ -54,6 +54,10 @@ def judge_preference(truth: Circumstances, gap: Gap, report: Report) -> None:
     history, node = truth.history, truth.history.prefer.get(gap.guest)
     if not node or truth.between([node], gap.begin - STARTING_TAKES, gap.end):
         return
+    # A move that was requested, and has not ended, outranks a preference.
+    moves = truth.between([gap.guest], gap.end, gap.end)
+    if any(move.kind is Kind.MOVE and move.target == gap.after.host != gap.host for move in moves):
+        return
     # Another guest's start or move may have reserved the memory before it has a QEMU.
     looks = history.looks_between(gap.guest, gap.begin, gap.end + STARTING_TAKES)
     if not all(truth.fits(gap.guest, node, look.time) for look in looks):
