@@ -7,6 +7,7 @@
 #include "vmguard/proxmox/config/survey.hpp"
 #include "vmguard/proxmox/format.hpp"
 #include "vmguard/proxmox/hypervisor.hpp"
+#include "vmguard/proxmox/task.hpp"
 #include "vmguard/system_state.hpp"
 
 #include <boost/asio/io_context.hpp>
@@ -51,6 +52,10 @@ void hand_over(boost::asio::io_context& io, Guard& guard) {
         ::sd_notify(0, "EXTEND_TIMEOUT_USEC=60000000\nSTATUS=handing the guarded VMs over");
         io.run_for(std::chrono::milliseconds(500));
     } while (!guard.is_shutdown_done());
+    // `qm migrate` cleans up after its guest has left. It fails if the reader of its output exits.
+    const auto end = std::chrono::steady_clock::now() + std::chrono::seconds(30);
+    while (proxmox::has_detached_tasks() && std::chrono::steady_clock::now() < end)
+        io.run_for(std::chrono::milliseconds(100));
 }
 
 /// Tells systemd that the event loop turns. Without that systemd restarts the guard.

@@ -9,7 +9,7 @@ from functools import partial
 import hypervisor
 import power
 import proxmox
-from check import await_all, eventually
+from check import await_all, eventually, expect
 from guests import await_boot, hosts
 from laboratory import Lab, Output
 from plan import Plan
@@ -80,6 +80,8 @@ class LabDriver:
             lambda: not power.program_ids(lab.record(), node, "inquest-guardd"),
             f"the guard of {node} has handed its guests over", TASK_BOUND,
         )
+        tasks = lab.run(node, "pgrep", "-af", "^task UPID").out
+        expect(not tasks, f"the reboot of {node} breaks no task off: {tasks}")
         lab.stop_daemon(node)
         lab.kill(node)
         lab.start(node)

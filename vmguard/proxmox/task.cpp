@@ -6,6 +6,7 @@
 #include "vmguard/proxmox/refusals.hpp"
 
 #include <array>
+#include <atomic>
 #include <fcntl.h>
 #include <filesystem>
 #include <sstream>
@@ -15,6 +16,13 @@
 #include <unistd.h>
 
 namespace inquest::proxmox {
+namespace {
+
+std::atomic<unsigned> detached_tasks = 0;
+
+}  // namespace
+
+bool has_detached_tasks() { return detached_tasks > 0; }
 
 Task::Task(const std::vector<std::string>& words) {
     // With its default dependencies systemd starts no unit while the machine shuts down.
@@ -30,10 +38,12 @@ Task::Task(const std::vector<std::string>& words) {
 
 Task::~Task() {
     if (child_ == 0) return;
+    ++detached_tasks;
     std::thread([child = child_, pipe = std::move(pipe_)] {
         for (std::string dropped; read_within(pipe, std::chrono::minutes(1), dropped);)
             dropped.clear();
         ::waitpid(child, nullptr, 0);
+        --detached_tasks;
     }).detach();
 }
 

@@ -39,6 +39,9 @@ class Task {
     std::string output_;
 };
 
+/// True while a command runs that was left to finish.
+bool has_detached_tasks();
+
 std::string lock_file(const std::string& id);
 /// The lock under which qm or pct works on a guarded guest. Not open: it stayed taken for that
 /// long.
