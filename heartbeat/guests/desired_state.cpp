@@ -56,6 +56,8 @@ std::string address_of(const ClusterState& state, MemberId id) {
 /// from its storage keeps running beside the VM's next owner.
 bool is_fenced_by_power(const ClusterState& state, const GuardedVm& vm) {
     const AgreedMember* owner = vm.owner ? state.member(vm.owner->member) : nullptr;
+    const AgreedMember* co_owner = vm.co_owner ? state.member(vm.co_owner->boot.member) : nullptr;
+    if (co_owner != nullptr && !is_confirmed_by_power(state, co_owner->fence)) return false;
     return owner != nullptr && is_confirmed_by_power(state, owner->fence);
 }
 
@@ -290,7 +292,9 @@ bool all_outlive_lease(const ClusterState& state, const wire::GuardStatus& guard
     return names_any &&
            std::all_of(guard_status.vms.begin(), guard_status.vms.end(), [&](const auto& seen) {
                if (!wire::may_run(seen.state)) return true;
-               const GuardedVm* vm = owned_here(state.vms, seen.uuid, seen.epoch, here);
+               const GuardedVm* vm = state.vms.vm(seen.uuid);
+               if (vm != nullptr && !is_co_owned_here(*vm, here))
+                   vm = owned_here(state.vms, seen.uuid, seen.epoch, here);
                return vm != nullptr &&
                       when_isolated(state, *vm) == wire::WhenIsolated::keep_running;
            });

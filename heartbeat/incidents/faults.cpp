@@ -118,6 +118,10 @@ class FaultReader {
     void take_fencing(const Event& event) {
         const auto note = [this](std::string_view node, std::string_view means) {
             if (NodeFault* fault = open_fault(std::string(node))) fault->fenced_by.emplace(means);
+            std::erase_if(handovers_, [&](const auto& one) {
+                if (owners_[one.first] == node) assign(one.first, one.second);
+                return one.second == node || one.second == owners_[one.first];
+            });
         };
         if (fact(event.facts, "result") == "done")
             note(fact(event.facts, "fenced"), fact(event.facts, "device"));
@@ -125,8 +129,21 @@ class FaultReader {
             note(parts->first, "its watchdog");
     }
 
+    /// No entry assigns a VM that a co-owner inherits from a fenced node.
+    void take_handover(const std::string& sentence) {
+        const auto offer = split_at(sentence, " is migrating from ");
+        if (const auto nodes = offer ? split_at(offer->second, " to ") : std::nullopt) {
+            owners_[offer->first] = nodes->first;
+            handovers_[offer->first] = nodes->second.substr(0, nodes->second.find(':'));
+        }
+        for (const char* end : {" migrated from ", " has not left ", " belongs to "}) {
+            if (const auto parts = split_at(sentence, end)) handovers_.erase(parts->first);
+        }
+    }
+
     /// Reads the sentences of core/cluster/entry_sentence.cpp; stored events have no other form.
     void take_ownership(const std::string& sentence) {
+        take_handover(sentence);
         if (const auto given = split_at(sentence, " belongs to "))
             assign(given->first, given->second.substr(0, given->second.find(',')));
         else if (const auto guarded = split_at(sentence, " is now guarded, running on "))
@@ -158,6 +175,7 @@ class FaultReader {
     std::map<std::string, std::size_t> open_;                       ///< by node
     std::map<std::string, std::map<std::string, Outage>> outages_;  ///< by node and path
     std::map<std::string, std::string> owners_;                     ///< by VM; empty: it has none
+    std::map<std::string, std::string> handovers_;                  ///< the co-owners, by VM
 };
 
 }  // namespace

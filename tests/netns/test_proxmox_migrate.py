@@ -14,13 +14,13 @@ from test_proxmox import HOLD, await_fit, await_words, guard, said, settled
 from test_proxmox_buttons import expect_no_failure
 
 
-def press(lab, source, target, vm="101"):
+def press(lab: Lab, source: str, target: str, vm: str = "101") -> None:
     command = f"sh -c 'qm migrate {vm} {target} --online; echo ended $?'"
     lab.must(source, "rm", "-f", f"/tmp/task-{vm}")
     power.launch(lab.record(), source, command, f"/tmp/task-{vm}")
 
 
-def halt_at(lab, hold, source, target):
+def halt_at(lab: Lab, hold: str, source: str, target: str) -> None:
     await_fit(lab, target)
     lab.must(source, "touch", hold)
     press(lab, source, target)
@@ -28,7 +28,7 @@ def halt_at(lab, hold, source, target):
     expect(ask(lab, source, "vm", "show", "101")["co_owner"] == target, "both own it")
 
 
-def signal_task(lab, node, name):
+def signal_task(lab: Lab, node: str, name: str) -> None:
     (task,) = lab.must(node, "pgrep", "-f", "^task UPID.*qmigrate").out.split()
     lab.must(node, "sh", "-c", f"kill -s {name} {task}")
 

@@ -97,12 +97,17 @@ std::optional<Error> await_offer(const Context& context, const std::string& id) 
     const auto wait = [](const std::string& why) {
         return Error{std::string(vmguard::wait_lead) + why};
     };
+    if (!context.desired()) return wait("inquestd has not answered the guard yet");
     const auto desired = context.desired_of(id);
     if (!desired || !context.is_cluster_upgraded() || context.is_shutting_down) return std::nullopt;
     if (!context.has_lease()) return Error{"this node has no lease: see `inquest status`"};
     if (desired->goal == wire::VmGoal::foreign || desired->goal == wire::VmGoal::unowned)
         return Error{std::string(vmguard::request_lead) + context.desired()->node};
-    if (desired->goal != wire::VmGoal::arrive || desired->sharing == wire::Sharing::recalled)
+    // An offer is for one migration: its recall would end the copy of the next.
+    const bool is_used = desired->sharing == wire::Sharing::shared && !admissions.has(id) &&
+                         arrivals.text(id) == std::to_string(desired->epoch);
+    if (is_used || desired->goal != wire::VmGoal::arrive ||
+        desired->sharing == wire::Sharing::recalled)
         return wait("its last migration is not settled yet");
     if (desired->sharing == wire::Sharing::shared) return std::nullopt;
     return wait("inquest-guardd on " + desired->owner + " has not agreed to the migration");

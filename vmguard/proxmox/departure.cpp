@@ -69,9 +69,13 @@ bool complete_departure(const Context& context, const std::string& id,
     return true;
 }
 
-bool end_migration(Context& context, const std::string& id) {
+void stop_task(const std::string& id) {
+    if (has_file_left(id)) return;
     kill_migration(id);
     lock_vm(id, 10s);
+}
+
+bool end_migration(Context& context, const std::string& id) {
     const std::optional<Qemu> qemu = Qemu::of(id);
     for (;; std::this_thread::sleep_for(200ms)) {
         if (!qemu || qemu->ends_within({})) return complete_departure(context, id, qemu);
@@ -110,6 +114,7 @@ void kill_migration(const std::string& id) {
 }
 
 void break_off(Context& context, const std::string& id) {
+    stop_task(id);
     end_migration(context, id);
     clear_departure(id);
 }

@@ -33,7 +33,11 @@ bool has_stayed(const Context& context, const std::string& id);
 bool complete_departure(const Context& context, const std::string& id,
                         const std::optional<Qemu>& qemu);
 
-/// Kills the task, and cancels the migration. Returns whether the guest has moved after all.
+/// Kills the task, unless it has moved the file and only has to clean up.
+void stop_task(const std::string& id);
+
+/// Cancels the migration. Returns whether the guest has moved after all. Pre: stop_task(), or the
+/// task has ended.
 bool end_migration(Context& context, const std::string& id);
 
 void clear_departure(const std::string& id);

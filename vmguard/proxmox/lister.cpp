@@ -147,7 +147,8 @@ vmguard::ListedVm VmLister::listed(const Context& context, const Context::View& 
         orphans.clear(id);
     if (!known.qemu) {
         if (!desired || !vmguard::is_ours(*desired)) known.may_have_migrated = false;
-        if (desired && !vmguard::is_ours(*desired)) announced_stops.clear(id);
+        if (desired && !vmguard::is_ours(*desired) && !vmguard::may_inherit(*desired))
+            announced_stops.clear(id);
         add_announced_end(guest.settings, vm);
         vm.is_start_waiting = desired && waiting_start(id);
         if (known.may_have_migrated && !is_filed) vm.run_state = RunState::migrated;

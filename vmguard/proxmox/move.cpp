@@ -89,6 +89,8 @@ class Move {
         Failure failure = users_task_   ? follow_users_task()
                           : is_shared() ? migrate_shared()
                                         : migrate_paused();
+        // The user may have started the next task already.
+        if (failure && (!users_task_ || users_task_->runs())) stop_task(id_);
         if (failure && end_migration(context_, id_)) failure.reset();
         clear_departure(id_);
         return failure;
@@ -148,11 +150,18 @@ class Move {
             std::this_thread::sleep_for(time);
             return users_task_->runs();
         };
-        while (is_wanted() && !has_file_left(id_)) {
-            if (!goes_on(100ms))
-                return MoveFailure{.why = task_record().text + " has failed; see its log"};
+        for (Instant ran = boot_now(), asked = ran; is_wanted();) {
+            const bool runs = goes_on(100ms);
+            if (has_left(goes_on)) return std::nullopt;
+            if (!runs) return MoveFailure{.why = task_record().text + " has failed; see its log"};
+            if (!qemu_ || qemu_->ends_within({}))
+                return MoveFailure{.why = "its QEMU has ended during the migration"};
+            if (boot_now() - asked < 5s) continue;
+            asked = boot_now();
+            if (const std::string now = status(); now == "running" || now == "paused") ran = asked;
+            if (asked - ran >= silence_max) return MoveFailure{.why = "its switch-over hangs"};
         }
-        return has_left(goes_on) ? Failure() : cancel(goes_on);
+        return cancel(goes_on);
     }
 
     /// A target without Inquest's hook script could not make qm wait for the offer.

@@ -5,6 +5,7 @@
 #include "vmguard/proxmox/qemu.hpp"
 #include "vmguard/proxmox/task.hpp"
 #include "vmguard/rules/hook_question.hpp"
+#include "vmguard/rules/local_vm.hpp"
 
 #include <algorithm>
 #include <fcntl.h>
@@ -72,6 +73,8 @@ Error defer(const Context& context, const vmguard::HookRequest& question, Error 
     // A guard that has just started knows no owners yet.
     if (!context.desired()) return Error{std::string(vmguard::wait_lead) + refusal.message};
     if (!desired) return refusal;
+    if (vmguard::may_inherit(*desired))
+        return Error{std::string(vmguard::wait_lead) + desired->owner + " has not released it yet"};
     const bool is_off = desired->goal == Goal::stop || desired->goal == Goal::unowned;
     const bool is_migrating =
         task->kind == TaskRecord::Kind::migration && !is_off && desired->goal != Goal::run;

@@ -43,7 +43,7 @@ Decision on_lease_lost(const LocalVm& vm) {
             if (!runs) break;
             // A pause cannot stop a start, a migration, or a suspended guest that may wake by
             // itself.
-            if (!vm.is_active() || vm.in<phase::Migrating>() || vm.is_shared() ||
+            if (!vm.is_active() || vm.in<phase::Migrating>() || vm.actual->needs_co_owner ||
                 vm.actual->run_state == RunState::suspended)
                 return power_off(why);
             if (vm.actual->run_state != RunState::running) break;

@@ -41,8 +41,11 @@ Decision while_shared(Decision decision, const LocalVm& vm, const VmContext& con
     // The guest may run on the co-owner, and a recall would end it there.
     if (!vm.might_be_active())
         return context.awaits_ledger ? no_action(vm, "it waits for inquestd") : release(vm);
-    if (decision.action == VmAction::resume && vm.actual->run_state == RunState::paused)
-        decision = no_action(vm, unsettled_text(vm));
+    if (decision.action == VmAction::resume && vm.actual->run_state == RunState::paused) {
+        decision.action.reset();
+        decision.why = unsettled_text(vm);
+    }
+    // The back end lists a guest that the guard has paused as interrupted.
     decision.record.reset();
     if (has_stayed(vm) && vm.desired->sharing != wire::Sharing::recalled)
         decision.handover = HandoverStep::recall;
@@ -53,7 +56,13 @@ Decision as_co_owner(const LocalVm& vm, const HostContext& host) {
     if (vm.desired->sharing == wire::Sharing::recalled || vm.is_ending(vm.desired->ownership_index))
         return give_back(vm, host);
     if (!vm.is_active()) return no_action(vm, "");
-    if (host.has_lost_lease()) return power_off("there is no lease");
+    if (host.has_lost_lease()) {
+        // The hypervisor could resume a copy that has not run yet.
+        Decision decision =
+            vm.actual->handover ? power_off("there is no lease") : on_lease_lost(vm);
+        decision.record.reset();
+        return decision;
+    }
     const bool runs = vm.actual->run_state == RunState::running;
     return no_action(vm, runs ? "it has migrated in" : "it is migrating in");
 }

@@ -40,7 +40,10 @@ bool may_be_resumed(const LocalVm& vm, const HostContext& host) {
                            vm.record->ownership_index == vm.desired->ownership_index &&
                            !(vm.actual->handover && vm.actual->handover->has_never_run &&
                              vm.is_recorded(RecordedState::started));
-    return host.leased && !host.condemned && is_own_vm && !vm.is_shared() &&
+    // A failed hand-over has renewed the ownership.
+    const bool is_renewed = is_ours(*vm.desired) && vm.record &&
+                            vm.record->what == RecordedState::shared && !vm.actual->handover;
+    return host.leased && !host.condemned && (is_own_vm || is_renewed) &&
            (vm.actual->run_state == RunState::paused ||
             vm.actual->run_state == RunState::suspended);
 }

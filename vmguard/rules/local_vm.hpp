@@ -155,4 +155,9 @@ constexpr bool is_ours(const wire::DesiredVm& desired) {
            desired.goal == wire::VmGoal::leave;
 }
 
+/// This boot is the VM's co-owner, and the guest may have arrived.
+constexpr bool may_inherit(const wire::DesiredVm& desired) {
+    return desired.goal == wire::VmGoal::arrive && desired.sharing == wire::Sharing::shared;
+}
+
 }  // namespace inquest::vmguard

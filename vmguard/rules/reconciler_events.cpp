@@ -167,6 +167,8 @@ void Reconciler::observe_end(Entry& entry, End end, const Clocks& now) {
     LocalVm& vm = entry.vm;
     // An older ledger has no entry for a stop, so that report would wait for ever.
     if (end == End::stopped && !is_cluster_upgraded(*desired_)) end = End::unknown;
+    // Only an owner can report a user's stop, so a co-owner judges it when it has inherited the VM.
+    if (end == End::stopped && vm.desired && may_inherit(*vm.desired)) return;
     const bool is_unexpected = is_expected_to_run(vm.phase) && !shutdown_began_;
     if (is_unexpected && is_saved_here(vm, end)) {
         report(vm, What::saved, "", now);

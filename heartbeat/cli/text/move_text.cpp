@@ -81,6 +81,7 @@ MoveState move_state(const Json& vm, const Move& move) {
     if (owner == move.to && state == "running") return {Stage::arrived};
     if (owner == move.to && state == "paused") return {Stage::paused};
     if (target == move.to && wire::says_migrating(why)) return {Stage::migrating, why};
+    if (target == move.to && text_of(vm, "co_owner") == move.to) return {Stage::migrating};
     // An inquestd before 0.4 does not say whether a move is under way.
     const bool has_ended = vm.contains("moving_to") && target != move.to;
     if (!owner.empty() && owner != move.to && (state == "running" || state == "paused")) {

@@ -86,6 +86,49 @@ TEST_CASE("hand-over: after a failure the source resumes the guest only as its s
     CHECK(ends[0].why == "killed");
 }
 
+TEST_CASE("hand-over: a guest that is stopped during its switch-over shuts down cleanly") {
+    GuardWorld node = source();
+    node.settle();
+    node.needs_co_owner = false;
+    node.run_state = RunState::paused;
+    node.interrupted = true;
+    node.finish(VmAction::move, Error{"aborted"});
+    node.holds = false;
+    node.say(Goal::stop, 4, 1h);
+    node.wait(5s);
+    CHECK(node.done == std::vector{VmAction::move});
+    node.say(Goal::stop, 5, 1h);
+    node.settle();
+    CHECK(node.done == std::vector{VmAction::move, VmAction::resume, VmAction::shut_down});
+}
+
+TEST_CASE("hand-over: a guest that has arrived follows its policy on isolation") {
+    GuardWorld node = co_owner();
+    node.when_isolated = wire::WhenIsolated::pause;
+    node.run_state = RunState::running;
+    node.say(Goal::arrive, 4, 0s);
+    node.settle();
+    CHECK(node.done == std::vector{VmAction::pause});
+}
+
+TEST_CASE("hand-over: a guest that a user stops on the co-owner stays off") {
+    GuardWorld node = co_owner();
+    node.duty.disks_max = limits_at(3).disks_of_vm;
+    node.duty.definition_bytes_max = limits_at(3).definition_bytes_of_vm;
+    node.run_state = RunState::running;
+    node.wait(1s);
+    node.run_state = RunState::off;
+    node.end = ListedVm::End::stopped;
+    node.wait(2s);
+    node.sharing = Sharing::none;
+    node.say(Goal::run, 5, 1h);
+    node.wait(2s);
+    CHECK(node.done.empty());
+    const auto reports = node.reconciler.status(node.now()).failures;
+    REQUIRE(reports.size() == 1);
+    CHECK(reports[0].what == VmFailure::What::stopped);
+}
+
 TEST_CASE("hand-over: a new guard with a stale ledger releases an offered VM, and starts nothing") {
     GuardWorld node(*parse_records(to_text(VmRecords{{web, {4, RecordedState::shared, "n3"}}})));
     node.say(Goal::run, 4, 1h);
