@@ -241,3 +241,17 @@ def test_import_and_back(lab: Lab) -> None:
     await_boot(lab, "vm1", 1)
     end_init(lab, "n1", signal.SIGKILL)
     await_boot(lab, "vm1", 2)
+
+
+@needs(nodes=2, vms=1, proxmox=True, members="ledger")
+def test_a_stop_during_its_migration_lasts(lab: Lab) -> None:
+    guard(lab, "n1")
+    lab.must("n1", "touch", "/run/hold-before-rename")
+    power.launch(lab.record(), "n1", "pct migrate 101 n2 --restart", "/tmp/task")
+    await_words(lab, "n1", FILE, "lock: migrate")
+    lab.must("n2", "inquest", "vm", "stop", "101")
+    lab.must("n1", "rm", "/run/hold-before-rename")
+    await_words(lab, "n1", "cat /tmp/task", "stopped during its migration")
+    expect_stays_off(lab)
+    lab.must("n2", "pct", "start", "101")
+    settled(lab, 2)

@@ -86,3 +86,23 @@ def test_tasks_and_guards_that_die(lab: Lab) -> None:
     eventually(lambda: ask(lab, "n2", "vm", "show", "101")["owner"] == "n3", "n3 inherits it")
     expect(settled(lab, 1) == "n3", "the guest has outlived its source")
     expect_no_failure(lab)
+
+
+@needs(nodes=3, vms=1, proxmox=True, members="ledger")
+def test_a_source_that_dies_early_and_a_stop(lab: Lab) -> None:
+    guard(lab, "n3")
+    await_fit(lab, "n1")
+    hypervisor.send(lab.record(), "n3", "inquest-guardd", signal.SIGSTOP)
+    press(lab, "n3", "n1")
+    eventually(lambda: ask(lab, "n2", "vm", "show", "101")["moving_to"], "the hook of n1 waits")
+    lab.kill("n3")
+    expect(settled(lab, 2) == "n1", "it fails over to the target")
+    log = said(lab, "n1", "cat /var/log/inquest-guardd.log")
+    expect("can't lock file" not in log, f"the hook has given up its lock: {log}")
+
+    halt_at(lab, HOLD, "n1", "n2")
+    lab.must("n2", "inquest", "vm", "stop", "101")
+    log = said(lab, "n1", "cat /var/log/inquest-guardd.log")
+    expect("action=shut-down" in log and "action=destroy" not in log, f"a clean stop: {log}")
+    file = "cat /etc/pve/qemu-server/101.conf"
+    eventually(lambda: "lock" not in said(lab, "n1", file), "the killed task leaves no lock")

@@ -101,7 +101,11 @@ std::optional<Error> await_offer(const Context& context, const std::string& id) 
     const auto desired = context.desired_of(id);
     if (!desired || !context.is_cluster_upgraded() || context.is_shutting_down) return std::nullopt;
     if (!context.has_lease()) return Error{"this node has no lease: see `inquest status`"};
-    if (desired->goal == wire::VmGoal::foreign || desired->goal == wire::VmGoal::unowned)
+    if (desired->is_stopped) return Error{"it is to stay stopped: see inquest vm start"};
+    // The hook waits under the VM's lock, which this node's own start needs.
+    if (desired->goal == wire::VmGoal::run || desired->goal == wire::VmGoal::unowned)
+        return Error{"it no longer runs on the source of this migration"};
+    if (desired->goal == wire::VmGoal::foreign)
         return Error{std::string(vmguard::request_lead) + context.desired()->node};
     // An offer is for one migration: its recall would end the copy of the next.
     const bool is_used = desired->sharing == wire::Sharing::shared && !admissions.has(id) &&

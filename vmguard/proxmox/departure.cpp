@@ -69,6 +69,11 @@ bool complete_departure(const Context& context, const std::string& id,
     return true;
 }
 
+/// QEMU 7.2 aborts if a cancel is pending while the last stage of a migration waits for its disks.
+bool cancel_migration(const std::string& id) {
+    return qmp(id, "query-status") && qmp(id, "migrate_cancel");
+}
+
 void stop_task(const std::string& id) {
     if (has_file_left(id)) return;
     kill_migration(id);
@@ -79,7 +84,7 @@ bool end_migration(Context& context, const std::string& id) {
     const std::optional<Qemu> qemu = Qemu::of(id);
     for (;; std::this_thread::sleep_for(200ms)) {
         if (!qemu || qemu->ends_within({})) return complete_departure(context, id, qemu);
-        qmp(id, "migrate_cancel");
+        cancel_migration(id);
         const auto migration = migration_of(id);
         const std::string status = qmp(id, "query-status").value_or("");
         if (!migration || migration->runs || status.empty() || status == "finish-migrate") continue;

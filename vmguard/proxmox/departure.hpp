@@ -33,6 +33,9 @@ bool has_stayed(const Context& context, const std::string& id);
 bool complete_departure(const Context& context, const std::string& id,
                         const std::optional<Qemu>& qemu);
 
+/// False: QEMU does not answer.
+bool cancel_migration(const std::string& id);
+
 /// Kills the task, unless it has moved the file and only has to clean up.
 void stop_task(const std::string& id);
 

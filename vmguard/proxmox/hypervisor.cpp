@@ -101,8 +101,7 @@ class ProxmoxHypervisor final : public vmguard::Hypervisor {
         using Operation = vmguard::HookRequest::Operation;
         const std::string id = id_of(question.uuid);
         vmguard::HookRequest asked = question;
-        // A start without a quorum looks like a migration.
-        if (permits.text(id) == own_start) {
+        if (permits.text(id) == own_start && question.operation != Operation::migrate) {
             asked.operation = Operation::prepare;
             std::optional<Error> why = rules(asked);
             const auto is_backed_up = [&](const Survey& cluster) {

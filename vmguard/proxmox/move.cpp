@@ -192,8 +192,8 @@ class Move {
     /// A guest whose memory has left stands still, so it does not wait for qm.
     MoveFailure cancel(const TaskWait& goes_on) const {
         for (const Instant end = boot_now() + qm_cleans_up;
-             is_requested() && boot_now() < end && qmp(id_, "migrate_cancel") &&
-             status() != "postmigrate" && goes_on(200ms);)
+             (is_requested() || context_.has_goal(id_, wire::VmGoal::stop)) && boot_now() < end &&
+             cancel_migration(id_) && status() != "postmigrate" && goes_on(200ms);)
             continue;
         return aborted();
     }
@@ -296,7 +296,7 @@ vmguard::ActionResult abort_move(const vmguard::ActionRequest& request,
     for (const Instant end = boot_now() + abort_takes_max; boot_now() < end;
          std::this_thread::sleep_for(200ms)) {
         // The move's own thread may hang in /etc/pve.
-        qmp(id, "migrate_cancel");
+        cancel_migration(id);
         if ((control != nullptr && !control->has_ended) || departures.has(id)) continue;
         const auto migration = migration_of(id);
         if (migration ? !migration->runs : !Qemu::of(id)) return {request.action, request.uuid};

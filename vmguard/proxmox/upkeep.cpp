@@ -51,6 +51,16 @@ std::set<std::string> protected_ids(const Survey& cluster) {
     return ids;
 }
 
+bool runs_here(const Context& context, const std::string& id) {
+    return (context.has_goal(id, wire::VmGoal::run) || context.has_goal(id, wire::VmGoal::leave)) &&
+           Qemu::of(id);
+}
+
+/// `inquest vm stop` may have ended its migration, whose lock would refuse the next Start.
+bool is_stopped_vm(const Context& context, const Survey& cluster, const std::string& id) {
+    return !cluster.guest(id).is_container && context.has_goal(id, wire::VmGoal::unowned);
+}
+
 }  // namespace
 
 std::optional<Error> set_keys(const Survey& cluster, const std::string& id,
@@ -187,10 +197,10 @@ void Sweeper::sweep(Context& context) {
         if (lasts("departed " + id, has_left && !departures.has(id), 2min)) kill_migration(id);
         const bool is_locked = cluster.guest(id).node == cluster.self &&
                                value_of(cluster.guest(id).settings, "lock") == "migrate";
-        const bool is_pending = (is_locked || unfiled.has(id)) && cluster.is_quorate &&
-                                (context.has_goal(id, wire::VmGoal::run) ||
-                                 context.has_goal(id, wire::VmGoal::leave)) &&
-                                !departures.has(id) && Qemu::of(id) && lock_vm(id, {}).is_open();
+        const bool is_pending =
+            (is_locked || unfiled.has(id)) && cluster.is_quorate &&
+            (runs_here(context, id) || (is_locked && is_stopped_vm(context, cluster, id))) &&
+            !departures.has(id) && lock_vm(id, {}).is_open();
         if (lasts("file " + id, is_pending, is_locked ? 5s : 1s) &&
             !fetch_file(context, cluster, id))
             unfiled.clear(id);

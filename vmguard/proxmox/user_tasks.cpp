@@ -75,6 +75,8 @@ Error defer(const Context& context, const vmguard::HookRequest& question, Error 
     if (!desired) return refusal;
     if (vmguard::may_inherit(*desired))
         return Error{std::string(vmguard::wait_lead) + desired->owner + " has not released it yet"};
+    if (task->kind == TaskRecord::Kind::migration && desired->is_stopped)
+        return Error{"it was stopped during its migration"};
     const bool is_off = desired->goal == Goal::stop || desired->goal == Goal::unowned;
     const bool is_migrating =
         task->kind == TaskRecord::Kind::migration && !is_off && desired->goal != Goal::run;
