@@ -75,6 +75,8 @@ bool needs_level_3(const RecoveryPolicySet&) { return true; }
 bool needs_level_3(const VmMoveOrdered&) { return true; }
 bool needs_level_3(const PowerOnSet&) { return true; }
 bool needs_level_3(const VmHandover&) { return true; }
+bool needs_level_3(const NotifyTarget&) { return true; }
+bool needs_level_3(const Notified&) { return true; }
 bool is_long(const VmDefinition& text) {
     return text.bytes() > limits_at(2).definition_bytes_of_vm;
 }

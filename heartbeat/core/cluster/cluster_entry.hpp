@@ -381,7 +381,7 @@ using EntryVariant =
                  VmUnguarded, VmTargetSet, VmAssigned, VmReleased, VmFailed, LevelSet, VmRedefined,
                  VmDrifted, AddressSet, NoChange, UnfencingBegun, OrderEnded, VmUnguardDone,
                  HoldSet, EnforcementSet, PowerReported, VmMoveFailed, OvercommitSet,
-                 RecoveryPolicySet, VmMoveOrdered, PowerOnSet, VmHandover>;
+                 RecoveryPolicySet, VmMoveOrdered, PowerOnSet, VmHandover, NotifyTarget, Notified>;
 
 struct ClusterEntry {
     /// The payload. Copying, comparing and destroying so large a variant is compiled once, in

@@ -207,6 +207,19 @@ Refusal make(ClusterState& state, const RecoveryPolicySet& payload) {
 Refusal make(ClusterState& state, const VmMoveOrdered& payload) {
     return order_move(state, payload);
 }
+Refusal make(ClusterState& state, const NotifyTarget& payload) {
+    if (!is_valid_name(payload.name) || payload.settings.size() > notify_text_bytes_max)
+        return Refusal::malformed;
+    std::vector<NotifyTarget>& all = state.notify_targets;
+    if (std::ranges::count(all, payload) > 0) return Refusal::already;
+    const auto removed =
+        std::erase_if(all, [&](const NotifyTarget& one) { return one.name == payload.name; });
+    if (payload.settings.empty()) return removed == 0 ? Refusal::already : Refusal::none;
+    if (all.size() >= notify_targets_max) return Refusal::no_room;
+    all.push_back(payload);
+    return Refusal::none;
+}
+Refusal make(ClusterState&, const Notified&) { return Refusal::none; }
 Refusal make(ClusterState& state, const PowerOnSet& payload) {
     return set_power_on(state, payload);
 }

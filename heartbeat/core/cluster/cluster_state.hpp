@@ -8,6 +8,7 @@
 #include "heartbeat/base/words.hpp"
 #include "heartbeat/core/cluster/entry_refusal.hpp"
 #include "heartbeat/core/cluster/fence_attempt.hpp"
+#include "heartbeat/core/cluster/notification.hpp"
 #include "heartbeat/core/cluster/vm_state.hpp"
 #include "heartbeat/core/settings/cause.hpp"
 #include "heartbeat/core/settings/config.hpp"
@@ -263,6 +264,7 @@ struct ClusterState {
     /// As in OvercommitSet. Nothing: a VM fits wherever its memory is available now.
     std::optional<std::uint16_t> overcommit_percent{};
     std::optional<RecoveryPolicy> recovery{};  ///< nothing: never set, so the defaults apply
+    std::vector<NotifyTarget> notify_targets{};
 
     bool founded() const { return generation > 0; }
     const AgreedMember* member(MemberId id) const;

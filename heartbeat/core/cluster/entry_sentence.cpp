@@ -313,6 +313,13 @@ class Teller {
         }
         return fmt::format("{} failed to power {} on: {}", by, host, set.step.why);
     }
+    std::string operator()(const NotifyTarget& target) const {
+        return fmt::format("{} notification target {}", target.settings.empty() ? "dropped" : "set",
+                           target.name);
+    }
+    std::string operator()(const Notified& sent) const {
+        return fmt::format("sent a message to the target {}", sent.target);
+    }
     std::string operator()(const LevelSet& set) const {
         return fmt::format("all members run {} or later; its features are enabled", set.version);
     }

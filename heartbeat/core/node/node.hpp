@@ -75,6 +75,11 @@ class Node {
     const std::array<std::uint64_t, beat_refusals>& refused() const { return refused_; }
     std::uint64_t beats_heard() const { return beats_heard_; }
     const Roster& roster() const { return roster_; }
+    /// As of the last step.
+    bool is_quorate() const { return inquorate_until_ < woke_; }
+    std::optional<Instant> last_beat(std::size_t index) const {
+        return peers_[index].evidence.last_beat();
+    }
     /// This node's right to run guarded VMs, as of its last wake.
     const Lease& lease() const { return lease_; }
     /// As of its last wake.

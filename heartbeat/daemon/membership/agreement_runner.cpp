@@ -194,6 +194,8 @@ void AgreementRunner::carry(const agreement::Applied& applied) {
     if (const std::string facts = fence_facts(agreement_.state(), applied.entry);
         !facts.empty() && applied.outcome == EntryRefusal::none)
         event.facts += " " + facts;
+    if (const auto* sent = std::get_if<Notified>(&applied.entry.body))
+        event.facts += fmt::format(" notified={} topics={}", sent->target, sent->topics);
     event.reason = applied.sentence;
     callbacks_.report(event);
     if (applied.outcome != EntryRefusal::none) return;

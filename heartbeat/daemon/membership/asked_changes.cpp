@@ -204,6 +204,13 @@ class Translator {
         return AskedChange{RecoveryPolicySet{change.policy}, {}};
     }
 
+    Answer operator()(const NotifyTarget& target) const {
+        if (state_.level < 3) return needs_upgrade("a notification target");
+        return AskedChange{target, {}};
+    }
+
+    Answer operator()(const Notified& sent) const { return AskedChange{sent, {}}; }
+
     Answer operator()(const wire::PowerOnChange& change) const {
         if (state_.level < 3) return needs_upgrade("`inquest fence on`");
         const auto member = member_of(change.node);

@@ -238,6 +238,9 @@ std::string ledger_reply(const LedgerContext& k) {
     reply["uuid"] = wire::hex(state.uuid);
     reply["generation"] = state.generation;
     reply["level"] = state.level;
+    reply["notify"] = ordered_json::object();
+    for (const NotifyTarget& target : state.notify_targets)
+        reply["notify"][target.name] = target.settings;
     reply["coordinator"] =
         coordinator == nullptr ? ordered_json(nullptr) : ordered_json(coordinator->name);
     reply["term"] = agreement.ledger().term().value;

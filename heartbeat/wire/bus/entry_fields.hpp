@@ -272,6 +272,12 @@ void fields(Pack& pack, typename Pack::template Of<RecoveryPolicySet>& set) {
 }
 
 template <typename Pack>
+void fields(Pack& pack, typename Pack::template Of<Notified>& sent) {
+    pack.text(sent.target, name_bytes_max);
+    pack.text(sent.topics, notify_text_bytes_max);
+}
+
+template <typename Pack>
 void fields(Pack& pack, typename Pack::template Of<PowerOnSet>& set) {
     pack.number(set.member);
     fields(pack, set.step);

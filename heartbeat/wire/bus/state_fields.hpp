@@ -166,6 +166,12 @@ void fields(Pack& pack, typename Pack::template Of<RecoveryPolicy>& policy) {
 }
 
 template <typename Pack>
+void fields(Pack& pack, typename Pack::template Of<NotifyTarget>& target) {
+    pack.text(target.name, name_bytes_max);
+    pack.text(target.settings, notify_text_bytes_max);
+}
+
+template <typename Pack>
 void fields(Pack& pack, typename Pack::template Of<Watchdog>& watchdog) {
     pack.word(watchdog.kind, watchdog_kinds);
     pack.word(watchdog.trusted, truth_values);
@@ -262,6 +268,7 @@ void fields(Pack& pack, typename Pack::template Of<ClusterState>& state) {
     pack.number(state.armed_index);
     pack.optional(state.overcommit_percent, [&](auto& percent) { pack.number(percent); });
     pack.optional(state.recovery, [&](auto& policy) { fields(pack, policy); });
+    pack.list(state.notify_targets, notify_targets_max, [&](auto& one) { fields(pack, one); });
 }
 
 }  // namespace inquest::wire

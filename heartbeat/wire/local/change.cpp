@@ -36,7 +36,9 @@ constexpr std::array<std::string_view, std::variant_size_v<Change>> change_kinds
     "barrier",
     "overcommit",
     "recovery",
-    "power-on"};
+    "power-on",
+    "notify-target",
+    "notified"};
 static_assert(!change_kinds.back().empty());
 
 /// "bmc-n3+pdu-a+pdu-b+self".
@@ -274,6 +276,18 @@ template <typename Pack>
 void change_fields(Pack& pack, typename Pack::template Of<PowerOnChange>& change) {
     pack.field("node", change.node, name_form);
     pack.field("person", change.user, name_form);
+}
+
+template <typename Pack>
+void change_fields(Pack& pack, typename Pack::template Of<NotifyTarget>& change) {
+    pack.field("name", change.name, name_form);
+    pack.field("settings", change.settings, form::Line{0, notify_text_bytes_max});
+}
+
+template <typename Pack>
+void change_fields(Pack& pack, typename Pack::template Of<Notified>& change) {
+    pack.field("target", change.target, name_form);
+    pack.field("topics", change.topics, form::Token{notify_text_bytes_max});
 }
 
 template <typename Pack>

@@ -30,6 +30,8 @@
 //   {"kind":"recovery","on_storage_loss":"recover","storage_timeout_ns":..,"fence_unguarded":false,
 //    "on_network_loss":"migrate","probe_vlans":false,"power_on":true}
 //   {"kind":"power-on","node":"n4","person":"alice"}
+//   {"kind":"notify-target","name":"mail","settings":".."}
+//   {"kind":"notified","target":"mail","topics":".."}
 #pragma once
 
 #include "heartbeat/core/cluster/cluster_state.hpp"
@@ -240,6 +242,7 @@ using Change =
                  TimingChange, PathChange, ConfirmOffChange, ReleaseChange, FenceDeviceChange,
                  FenceDeviceDropChange, FencePlanChange, FenceRateLimitChange, WithdrawWordChange,
                  SwitchOffChange, VmGuardChange, VmUnguardChange, VmTargetChange, AddressChange,
-                 BarrierChange, OvercommitChange, RecoveryChange, PowerOnChange>;
+                 BarrierChange, OvercommitChange, RecoveryChange, PowerOnChange, NotifyTarget,
+                 Notified>;
 
 }  // namespace inquest::wire

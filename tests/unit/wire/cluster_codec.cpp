@@ -237,6 +237,8 @@ std::vector<ClusterEntry> one_of_each() {
     add(VmMoveOrdered{vm, 18, {MoveCause::affinity, id(1), id(2), 19}});
     add(PowerOnSet{id(3), {PowerOn::Stage::failed, 20, id(4), "alice", "no answer"}, 21});
     add(VmHandover{vm, id(5), Incarnation(6), 22, HandoverStep::release, 23, "a task"});
+    add(NotifyTarget{std::string(name_bytes_max, 'n'), std::string(notify_text_bytes_max, 's')});
+    add(Notified{std::string(name_bytes_max, 'n'), std::string(notify_text_bytes_max, 't')});
     add(Condemned{.member = id(56), .user = "n56", .cause = Cause::lost_storage});
     add(FenceBegun{.member = id(57), .was_found_on = true});
     add(VmAssigned{.uuid = vm, .member = id(58), .is_early = true});
@@ -335,6 +337,7 @@ ClusterState state_of_level_3() {
     state.vms.list[1].move = {11, true, true};
     state.vms.list[2].failed_move = FailedMove{id(1), FailedMove::Cause::cancelled, "by hand"};
     state.overcommit_percent = 50;
+    state.notify_targets = {{"mail", "{}"}};
     state.recovery = RecoveryPolicy{.power_on = true};
     state.vms.unguarded = {{{std::byte{8}}, "a", 9, id(1), VmDefinition("<domain/>"), {id(1)}},
                            {{std::byte{9}}, "b", 10, id(1), {}, {id(2), id(3)}}};
