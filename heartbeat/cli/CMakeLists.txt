@@ -1,5 +1,6 @@
 add_subdirectory(text)
 add_subdirectory(arguments)
+add_subdirectory(vm_file)
 add_subdirectory(client)
 add_subdirectory(commands)
 add_subdirectory(drill)

@@ -271,6 +271,8 @@ wire::Exit dispatch(const Command& command) {
         case Verb::vm_start: return run_vm_start(command);
         case Verb::vm_stop: return run_vm_stop(command);
         case Verb::vm_move: return run_vm_move(command);
+        case Verb::vm_apply: return run_vm_apply(command);
+        case Verb::vm_export: return run_vm_export(command);
         case Verb::capacity: return run_vms(command, capacity_text, capacity_exit);
         case Verb::rdma_selftest: return run_rdma_selftest(command);
     }

@@ -66,6 +66,8 @@ enum class Verb : std::uint8_t {
     vm_start,
     vm_stop,
     vm_move,
+    vm_apply,
+    vm_export,
     capacity,
     rdma_selftest,
     setup,

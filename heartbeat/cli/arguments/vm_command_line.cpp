@@ -196,6 +196,32 @@ void describe_running(CLI::App& vm, Command& command) {
     });
 }
 
+void describe_vm_file(CLI::App& vm, Command& command) {
+    VmOptions& typed = command.vm;
+    CLI::App* apply = add_verb(
+        vm, command, "apply", Verb::vm_apply, "make the guarded VMs and their options match a file",
+        "The file has a table [vm.NAME] for each VM. Its keys are the options of `vm guard`, with\n"
+        "_ for -; an omitted one has its default. Only `state = \"started\"` or `\"stopped\"`\n"
+        "starts or stops a VM. Checks the whole file first, and prints the changes as a diff.\n"
+        "A VM is guarded and unguarded on its own node, so apply the same file on each node.\n"
+        "Exits with 3 if differences remain, also with --check. See docs/guides/vm-file.md.");
+    apply->add_option("file", typed.file, "the VM file, or - for standard input")->required();
+    apply->add_flag("--check", typed.check, "only show what would change");
+    apply->add_flag("--prune", typed.prune,
+                    "unguard the VMs that the file lacks, without asking; they keep running");
+    apply->add_flag("--keep-unlisted", typed.keep_unlisted, "leave those VMs as they are")
+        ->excludes("--prune");
+    apply->add_flag("--assume-stopped", typed.assume_stopped,
+                    "guard this node's stopped VMs even if other nodes run unguarded VMs");
+    CLI::App* exporting =
+        add_verb(vm, command, "export", Verb::vm_export, "print the guarded VMs for `vm apply`",
+                 "Leaves out the options that have their default. Example:\n"
+                 "  inquest vm export > vms.toml");
+    exporting->add_flag("--with-state", typed.with_state,
+                        "add `state`, so that `vm apply` also starts and stops the VMs");
+    for (CLI::App* one : {apply, exporting}) add_timeout(one, typed);
+}
+
 }  // namespace
 
 void add_move_flags(CLI::App& verb, VmOptions& typed) {
@@ -249,6 +275,7 @@ void describe_vms(CLI::App& app, Command& command) {
         ->check(is_named);
     add_timeout(unguard, command.vm);
     describe_running(*vm, command);
+    describe_vm_file(*vm, command);
     CLI::App* capacity = app.add_subcommand(
         "capacity", "show whether and how soon the VMs of a failed node run again");
     capacity->footer(

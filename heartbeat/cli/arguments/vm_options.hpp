@@ -32,6 +32,13 @@ struct VmOptions {
     bool has_timeout = false;  ///< the same: --timeout was typed, so it ends a migration's wait too
     std::string timeout = "2m";
 
+    std::string file;             ///< apply; "-" is standard input
+    bool check = false;           ///< apply
+    bool prune = false;           ///< apply
+    bool keep_unlisted = false;   ///< apply
+    bool assume_stopped = false;  ///< apply
+    bool with_state = false;      ///< export
+
     bool sets_option() const {
         return priority || group || nodes || on_isolation || max_restarts || !probes.empty() ||
                shutdown_timeout || on_shutdown || migration_timeout || !service.empty();

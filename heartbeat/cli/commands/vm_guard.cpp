@@ -12,6 +12,7 @@
 #include "heartbeat/cli/commands/life.hpp"
 #include "heartbeat/cli/commands/proxmox_host.hpp"
 #include "heartbeat/cli/commands/vm_devices.hpp"
+#include "heartbeat/cli/commands/vm_steps.hpp"
 #include "heartbeat/cli/text/vm_text.hpp"
 #include "heartbeat/config/duration.hpp"
 #include "heartbeat/wire/local/vm_definitions.hpp"
@@ -219,6 +220,51 @@ std::string advice(const wire::VmGuardChange& change, const Json& vm, const Json
 }
 
 }  // namespace
+
+Or<Json> look_up_vm(const Command& command) {
+    const std::string what = command.vm.name + " is not found";
+    Waiting waiting(command.vm.timeout);
+    const Or<Descriptor> turn = take_turn(command, what, waiting);
+    if (!turn) return tl::unexpected(turn.error());
+    return domain(command, what, waiting);
+}
+
+std::optional<wire::ErrorReply> guard_obstacle(const Json& found, const Json& vms) {
+    const auto against = objection(text_of(found, "name"), "", found);
+    return against ? against : unfit_node("", vms, found);
+}
+
+Or<Agreed> guard_new_vm(const Command& command, const wire::VmGuardChange& change, bool must_run) {
+    const std::string what = change.vm + " is not guarded";
+    Waiting waiting(command.vm.timeout);
+    Or<Descriptor> turn = take_turn(command, what, waiting);
+    if (!turn) return tl::unexpected(turn.error());
+    const Or<Json> found = domain(command, what, waiting);
+    if (!found) return tl::unexpected(found.error());
+    if (const auto against = objection(change.vm, what, *found)) return tl::unexpected(*against);
+    if (must_run && !flag_of(*found, "running"))
+        return tl::unexpected(
+            wire::ErrorReply{{what, "it has just stopped on this node", "run the command again"},
+                             wire::Exit::failed});
+    Or<Agreed> agreed = agree_on_all(command, change, what, waiting);
+    if (!agreed) return agreed;
+    *turn = Descriptor();
+    await_proxmox_hook(change.vm);
+    for (const std::string& note : texts_of(*found, "notes"))
+        say("note: " + change.vm + ": " + clean(note) + "\n");
+    return agreed;
+}
+
+Or<Agreed> set_vm_options(const Command& command, wire::VmGuardChange change) {
+    change.keeps_definition = true;
+    Waiting waiting(command.vm.timeout);
+    return agree_on_all(command, change, "the options of " + change.vm + " are not changed",
+                        waiting);
+}
+
+std::string guard_warnings(const std::string& names, const Json& vms) {
+    return untold(names, vms) + reserve_warning(vms);
+}
 
 wire::Exit run_vm_guard(const Command& command) {
     const std::string& name = command.vm.name;

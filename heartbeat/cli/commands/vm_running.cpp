@@ -7,6 +7,7 @@
 #include "heartbeat/cli/commands/life.hpp"
 #include "heartbeat/cli/commands/proxmox_host.hpp"
 #include "heartbeat/cli/commands/vm_mover.hpp"
+#include "heartbeat/cli/commands/vm_steps.hpp"
 #include "heartbeat/cli/text/vm_text.hpp"
 
 #include <algorithm>
@@ -261,7 +262,32 @@ Or<std::string> node_to_start_on(const Command& command, const std::string& what
     return std::ranges::count(list_of(*vm, "fits"), Json(node)) > 0 ? node : "";
 }
 
+std::string not_in_state(const std::string& name, Awaited::State state) {
+    return name + (state == Awaited::State::runs ? " does not run" : " is not stopped");
+}
+
 }  // namespace
+
+Or<Agreed> request_vm_state(const Command& command, Awaited::State state) {
+    const std::string what = not_in_state(command.vm.name, state);
+    const bool starts = state == Awaited::State::runs;
+    const Or<std::string> node = starts ? node_to_start_on(command, what) : "";
+    if (!node) return tl::unexpected(node.error());
+    Waiting waiting(command.vm.timeout);
+    const TargetRole role = starts ? TargetRole::running : TargetRole::stopped;
+    return agree(command, wire::VmTargetChange{command.vm.name, role, *node}, what, waiting);
+}
+
+Or<Json> await_vm_state(const Command& command, Awaited::State state) {
+    const std::string what = not_in_state(command.vm.name, state);
+    Or<Json> vm = guarded_vm(command, what);
+    if (!vm) return vm;
+    Waiting waiting(command.vm.timeout);
+    vm = await(
+        command, *vm, [&](const Json& now) { return vm_blocker(now, {state}); }, what, waiting);
+    if (vm) warn_of_last_stop(*vm);
+    return vm;
+}
 
 wire::Exit run_vm_start(const Command& command) {
     const std::string& name = command.vm.name;

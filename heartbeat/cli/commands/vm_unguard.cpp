@@ -3,6 +3,7 @@
 #include "heartbeat/cli/client/asking.hpp"
 #include "heartbeat/cli/client/catching_up.hpp"
 #include "heartbeat/cli/commands/life.hpp"
+#include "heartbeat/cli/commands/vm_steps.hpp"
 #include "heartbeat/cli/text/vm_text.hpp"
 
 #include <fmt/format.h>
@@ -103,6 +104,23 @@ std::string order_warning(const Command& command) {
 }
 
 }  // namespace
+
+Or<Agreed> unguard_vm(const Command& command) {
+    const std::string& name = command.vm.name;
+    await_arrival(command);
+    Waiting waiting(command.vm.timeout);
+    Or<Agreed> agreed = agree(command, wire::VmUnguardChange{name}, name + " is not unguarded",
+                              waiting, {EntryRefusal::no_vm});
+    if (!agreed) {
+        // Another node may apply the same file at the same time.
+        const Or<Json> vms = ask(command, {.verb = wire::Verb::vms});
+        return vms && vm_of(*vms, name) == nullptr ? Agreed{Agreed::News::no, Json()} : agreed;
+    }
+    const std::string keep_node = text_of(agreed->answer, "keeper");
+    if (agreed->news == Agreed::News::yes && !keep_node.empty())
+        say(unguard_text(name, keep_node, await_unguard(command)));
+    return agreed;
+}
 
 wire::Exit run_vm_unguard(const Command& command) {
     const std::string& name = command.vm.name;

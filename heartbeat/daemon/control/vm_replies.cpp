@@ -133,6 +133,17 @@ ordered_json service(const ClusterState& state, const GuardedVm& vm) {
             {"automatic_moves", std::move(moves)}};
 }
 
+/// The reply has the effective values of these options. This lists those that the VM sets itself.
+ordered_json overrides(const VmSettings& settings) {
+    ordered_json names = ordered_json::array();
+    if (!option_value(settings, "migration_timeout_s").empty())
+        names.push_back("migration_timeout");
+    for (const char* name : {"on_storage_loss", "on_network_loss"}) {
+        if (!option_value(settings, name).empty()) names.push_back(name);
+    }
+    return names;
+}
+
 /// `fits` comes last: a reader that keeps the order of the fields copies the earlier ones.
 std::string vm(const guests::VmOverview& picture, const StorageNames& known, const GuardedVm& vm,
                const ordered_json& down, const std::string& fits) {
@@ -168,6 +179,7 @@ std::string vm(const guests::VmOverview& picture, const StorageNames& known, con
         .add("on_shutdown", word(on_shutdown(settings)))
         .add("migration_timeout_ms", ms(migration_timeout(settings)))
         .add("service", service(state, vm))
+        .add("overrides", overrides(settings))
         .add("last_stop", vm.last_stop)
         .add("memory_mib", settings.memory_mib)
         .add("vcpus", settings.vcpus)
@@ -212,6 +224,8 @@ void add_placement(const guests::VmOverview& picture, MemberId member, ordered_j
     // Placement hears of small changes late, so its figure can lie above the newest report.
     room["memory_placeable_mib"] = std::clamp<std::int64_t>(
         picture.scheduler.uncommitted_mib(member), 0, room["memory_free_mib"].get<std::int64_t>());
+    const bool reports = host != nullptr && host->is_heard() && host->resources.ready;
+    room["unguarded_vms"] = reports ? ordered_json(host->resources.unguarded_vms) : ordered_json();
     room["huge_pages"] = ordered_json::array();
     for (const HugePagePool& pool : memory.pools)
         room["huge_pages"].push_back({{"page_kib", pool.page_kib}, {"free_mib", pool.free_mib}});

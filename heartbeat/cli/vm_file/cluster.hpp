@@ -1,0 +1,44 @@
+// The cluster in the terms of the VM file, and a declared VM in the terms of the daemon.
+#pragma once
+
+#include "heartbeat/cli/text/reply.hpp"
+#include "heartbeat/cli/vm_file/format.hpp"
+#include "heartbeat/wire/local/change.hpp"
+
+#include <map>
+#include <string>
+
+namespace inquest::cli::vm_file {
+
+struct CurrentVm {
+    Vm vm;  ///< always with `state`
+    std::string owner{};
+    bool is_in_transit = false;  ///< it moves, starts, stops, or waits for a node
+};
+
+/// Where a declared VM is that the cluster does not guard yet.
+struct Location {
+    std::string node;  ///< that defines it; empty: not this one
+    bool is_running = false;
+};
+
+struct Cluster {
+    std::string self;
+    Values hosts{};  ///< the members that may run VMs
+    /// Other hosts that run unguarded VMs or do not report. A stopped VM of this node may run
+    /// there.
+    Values uncertain_hosts{};
+    std::map<std::string, CurrentVm> guarded{};
+    std::map<std::string, Location> unguarded{};
+};
+
+/// From the reply to `vms`. The caller adds `unguarded`.
+Cluster cluster_in(const Json& reply);
+
+/// Sets every option, so that a key which the file omits returns to its default.
+wire::VmGuardChange guard_request(const Vm& vm);
+
+/// Ignores `state`.
+bool have_same_options(Vm a, Vm b);
+
+}  // namespace inquest::cli::vm_file
