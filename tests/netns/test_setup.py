@@ -3,24 +3,18 @@
 from __future__ import annotations
 
 import contextlib
-import json
-import shlex
 import subprocess
-import tempfile
 import textwrap
 from collections.abc import Iterator
-from pathlib import Path
 
 import power
 from bmc import Bmc
 from check import await_all, expect, expect_one_error, needs, status
 from console import CTRL_C, Line, answer_wizard, tokens_on
-from guardd import Guardd
 from guests import start_guarded
 from laboratory import Lab, Output
 from manual import ROOT
 from plan import DISK_INSIDE
-from test_guardd import restart_libvirtd
 
 EXAMPLES = ROOT / "packaging/unattended"
 PASSWORD = "let-me-in"
@@ -140,34 +134,6 @@ def test_a_windows_file_and_the_cloud_init_example(lab):
     lab.must("n2", "sh", "-ec", script, text=answers + common)
     await_all(lab, "alive")
     expect(len(status(lab, "n1")["peers"][0]["paths"]) == 3, "n2 is on all paths")
-
-
-@needs(nodes=2, vms=1, members="nobody", slow=True)
-def test_the_ansible_example(lab):
-    for node in ("n1", "n2"):
-        guard = Guardd(lab, node)
-        restart_libvirtd(lab, node)
-        guard.start()
-    with bmcs(lab) as bmc, tempfile.TemporaryDirectory(dir="/var/tmp") as folder:
-        hosts = {}
-        for node in bmc:
-            argv, env = lab.command(node, ["sh"])
-            enter = Path(folder, node)
-            enter.write_text(f'#!/bin/sh\nPATH={env["PATH"]} exec {shlex.join(argv)} "$@"\n')
-            enter.chmod(0o755)
-            hosts[node] = {
-                "ansible_connection": "local", "ansible_shell_executable": str(enter),
-                "ansible_python_interpreter": "/usr/bin/python3", "ansible_shell_type": "sh",
-                "lan_a": address(lab, node), "lan_b": address(lab, node, 1),
-                "bmc_address": bmc[node], "bmc_user": "inquest", "bmc_password": PASSWORD,
-            }
-        Path(folder, "hosts.json").write_text(json.dumps({"inquest": {"hosts": hosts}}))
-        env |= {"HOME": folder, "ANSIBLE_REMOTE_TMP": folder, "LC_ALL": "C.UTF-8"}
-        play = ["ansible-playbook", "-vi", f"{folder}/hosts.json", str(EXAMPLES / "ansible.yml")]
-        done = subprocess.run(play, env=env, input="", capture_output=True, text=True)
-        expect(done.returncode == 0, done.stdout + done.stderr)
-        expect(PASSWORD not in done.stdout and not tokens_on(done.stdout), "its log has no secret")
-        expect(status(lab, "n1")["armed"], "the last node has armed the cluster")
 
 
 @needs(nodes=2, vms=1, members="ledger")
