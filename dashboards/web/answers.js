@@ -204,6 +204,7 @@ const badness = [
     'partitioned',
     'suspect',
     'isolated',
+    'failed',
     'fenced',
     'hung',
     'held',

@@ -1,4 +1,4 @@
-// An incident in one line: a clause for each fault, the worst first.
+// An incident in one line: its cost, then a clause for each fault, the worst first.
 #include "heartbeat/core/detector/verdict.hpp"
 #include "heartbeat/core/settings/text_format.hpp"
 #include "heartbeat/incidents/faults.hpp"
@@ -148,6 +148,15 @@ std::string headline(const Incident& incident) {
             (clause.fault.end ? ended_text(clause, clauses.size()) : open_text(clause)) +
             failover_text(clause.fault));
     }
+    if (incident.downtimes.empty()) return join(parts, "; ");
+    if (const Downtime& first = incident.downtimes.front(); parts.empty()) {
+        const bool is_one_vm = std::ranges::all_of(
+            incident.downtimes, [&](const Downtime& one) { return one.vm == first.vm; });
+        parts.push_back(fmt::format(
+            "{}{}{}", is_one_vm ? "" : first.vm + " was first: ", cause_phrase(first.cause),
+            first.node.empty() ? "" : " (" + first.node + ")"));
+    }
+    parts.insert(parts.begin(), cost_text(incident.downtimes));
     return join(parts, "; ");
 }
 

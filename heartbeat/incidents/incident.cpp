@@ -80,6 +80,39 @@ std::set<std::string> chained_ids(const std::vector<Event>& events, const std::s
     return ids;
 }
 
+/// A downtime begins with the last heartbeat, so before its node's fault.
+bool explains(const Incident& incident, const Downtime& downtime) {
+    const auto is_cause = [&](const NodeFault& fault) {
+        const bool is_mild =
+            fault.verdict == word(Verdict::degraded) && downtime.cause != "storage";
+        return fault.node == downtime.node && !is_mild &&
+               fault.begin <= downtime.end.value_or(downtime.begin + same_within) &&
+               (!fault.end || downtime.begin <= *fault.end);
+    };
+    if (!incident.faults.empty()) return std::ranges::any_of(incident.faults, is_cause);
+    const Downtime& last = incident.downtimes.back();
+    const bool is_again = last.vm == downtime.vm && last.end;
+    return downtime.cause != "node" &&
+           downtime.begin - (is_again ? *last.end : last.begin) < same_within;
+}
+
+/// A downtime that no node's fault explains is an incident of its own.
+void add_downtime(std::vector<Incident>& all, const Downtime& downtime) {
+    using std::chrono::floor, std::chrono::seconds;
+    auto found = std::find_if(all.begin(), all.end(), [&](const Incident& one) {
+        return explains(one, downtime) ||
+               floor<seconds>(one.begin) == floor<seconds>(downtime.begin);
+    });
+    if (found == all.end()) {
+        const auto later = std::ranges::upper_bound(all, downtime.begin, {}, &Incident::begin);
+        found =
+            all.insert(later, {.begin = downtime.begin, .end = downtime.begin, .worst = "failed"});
+    }
+    if (!downtime.node.empty()) add_once(found->nodes, downtime.node);
+    if (found->end) found->end = downtime.end ? std::max(found->end, downtime.end) : std::nullopt;
+    found->downtimes.push_back(downtime);
+}
+
 void count_events(const std::vector<Event>& events, Incident& incident) {
     const auto first = std::find_if(events.begin(), events.end(), [&](const Event& event) {
         return event.time >= incident.begin - margin;
@@ -104,6 +137,9 @@ std::vector<Incident> incidents_of(const std::vector<Event>& events) {
         }
     }
     std::erase_if(all, is_negligible);
+    for (const Downtime& downtime : downtimes_of(events)) {
+        if (!is_planned(downtime.cause)) add_downtime(all, downtime);
+    }
     for (Incident& incident : all) count_events(events, incident);
     return all;
 }
@@ -139,6 +175,15 @@ std::string to_json(const Incident& incident) {
         {"worst", incident.worst},  {"headline", headline(incident)},
         {"events", incident.events}};
     if (incident.end) json["end"] = reboot_reason::wall_text(*incident.end);
+    json["downtime"] = nlohmann::ordered_json::array();
+    for (const Downtime& one : incident.downtimes) {
+        json["downtime"].push_back({{"vm", one.vm},
+                                    {"cause", one.cause},
+                                    {"begin", reboot_reason::wall_text(one.begin)},
+                                    {"down_ms", nullptr},
+                                    {"exact", one.is_exact}});
+        if (one.end) json["downtime"].back()["down_ms"] = (*one.end - one.begin) / 1ms;
+    }
     return json.dump(-1, ' ', false, nlohmann::ordered_json::error_handler_t::replace);
 }
 

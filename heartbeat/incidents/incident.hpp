@@ -1,6 +1,7 @@
 // What belongs together: from the first node that is not well to the moment when all are.
 #pragma once
 
+#include "heartbeat/incidents/downtime.hpp"
 #include "heartbeat/incidents/event.hpp"
 #include "heartbeat/incidents/faults.hpp"
 
@@ -15,10 +16,11 @@ struct Incident {
     reboot_reason::Wall begin{};
     std::optional<reboot_reason::Wall> end;  ///< nothing: it goes on
     std::vector<std::string> nodes;  ///< that were not well, in the order in which they were met
-    std::string worst;               ///< the worst verdict on any of them
+    std::string worst;               ///< the worst verdict on any of them; `failed`: only VMs
     std::vector<NodeFault> faults;
-    std::size_t first = 0;   ///< of its events, a place in the list
-    std::size_t events = 0;  ///< how many: all that happened meanwhile
+    std::size_t first = 0;              ///< of its events, a place in the list
+    std::size_t events = 0;             ///< how many: all that happened meanwhile
+    std::vector<Downtime> downtimes{};  ///< without the planned ones
 };
 
 /// Of one node's events, oldest first. A fault within a minute of an incident continues it, unless
@@ -33,7 +35,7 @@ std::optional<Incident> find_incident(const std::vector<Event>& events, const st
 /// "20261219-215718": by when it began.
 std::string id_of(const Incident& incident);
 
-/// "n3 was lost, and is fenced by bmc-n3; web was reassigned to n1".
+/// "web was down for 2.4s; n3 was lost, and is fenced by bmc-n3; web was reassigned to n1".
 std::string headline(const Incident& incident);
 
 /// As `inquest incident list --json` has it.

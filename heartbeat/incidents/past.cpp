@@ -65,8 +65,17 @@ std::vector<Unfenceable> unfenceable(const Past& past, const std::vector<Event>&
 
 }  // namespace
 
-Past look_back(const std::vector<Event>& events, reboot_reason::Wall now) {
-    Past past{.begin = events.empty() ? now : events.front().time, .end = now};
+Past look_back(const std::vector<Event>& all, reboot_reason::Wall now, reboot_reason::Wall since) {
+    Past past{.begin = all.empty() ? now : std::max(all.front().time, since), .end = now};
+    const auto first =
+        std::find_if(all.begin(), all.end(), [&](const Event& one) { return one.time >= since; });
+    const std::vector<Event> recent(first == all.begin() ? all.end() : first, all.end());
+    const std::vector<Event>& events = first == all.begin() ? all : recent;
+    bool has_joined = false;
+    for (const Event& event : all) {
+        if (ends_gap(event) && std::exchange(has_joined, true) && event.time >= since)
+            past.rejoined.push_back(event.time);
+    }
     past.incidents = incidents_of(events);
     std::copy_if(events.begin(), events.end(), std::back_inserter(past.failovers),
                  [](const Event& event) {

@@ -3,6 +3,7 @@
 
 #include "heartbeat/incidents/incident.hpp"
 #include "heartbeat/incidents/silence.hpp"
+#include "heartbeat/incidents/vm_availability.hpp"
 
 #include <cstddef>
 #include <string>
@@ -35,9 +36,13 @@ struct Past {
     std::vector<Silence> closest;  ///< on no path at all: the longest first, five at most
     std::vector<Availability> paths;
     std::vector<Unfenceable> gaps;
+    std::vector<reboot_reason::Wall> rejoined;  ///< this node has missed the time before each
+    std::vector<VmAvailability> vms;            ///< for the caller to add
 };
 
-/// `events` of one node, oldest first, up to `now`.
-Past look_back(const std::vector<Event>& events, reboot_reason::Wall now);
+/// `all` events of one node, oldest first, up to `now`. The period begins with the first of them,
+/// or at `since` if that is later.
+Past look_back(const std::vector<Event>& all, reboot_reason::Wall now,
+               reboot_reason::Wall since = {});
 
 }  // namespace inquest::incidents

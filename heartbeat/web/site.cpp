@@ -12,6 +12,7 @@
 #include <iterator>
 #include <memory>
 #include <prometheus/text_serializer.h>
+#include <set>
 #include <utility>
 
 namespace inquest::web {
@@ -35,6 +36,18 @@ unsigned status_of(wire::Exit exit) {
 
 Response refused(const wire::ErrorReply& refusal) {
     return {status_of(refusal.exit), "application/json", wire::to_text(refusal)};
+}
+
+std::set<std::string> vm_labels(const std::vector<prometheus::MetricFamily>& families) {
+    std::set<std::string> names;
+    for (const prometheus::MetricFamily& family : families) {
+        for (const prometheus::ClientMetric& metric : family.metric) {
+            for (const auto& label : metric.label) {
+                if (label.name == "vm") names.insert(label.value);
+            }
+        }
+    }
+    return names;
 }
 
 Response not_found() {
@@ -70,7 +83,7 @@ Response draw_incidents(const std::vector<std::string>& texts) {
 }  // namespace
 
 Site::Site(boost::asio::io_context& io, std::filesystem::path run,
-           const std::filesystem::path& page, Pictures& pictures, const Tallies& tallies,
+           const std::filesystem::path& page, Pictures& pictures, Tallies& tallies,
            const PathSampler& sampler)
     : io_(io),
       run_(std::move(run)),
@@ -113,6 +126,7 @@ void Site::metrics(const Reply& reply) {
         if (!shown) return reply(refused(shown.error()));
         try {
             std::vector<prometheus::MetricFamily> all = metrics_of(**shown);
+            for (const std::string& vm : vm_labels(all)) tallies_.expect_vm(vm);
             std::vector<prometheus::MetricFamily> counted = tallies_.metrics();
             std::move(counted.begin(), counted.end(), std::back_inserter(all));
             reply({200, "text/plain; version=0.0.4; charset=utf-8",

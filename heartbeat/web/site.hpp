@@ -30,7 +30,7 @@ using Reply = std::function<void(Response)>;
 class Site {
  public:
     Site(boost::asio::io_context& io, std::filesystem::path run, const std::filesystem::path& page,
-         Pictures& pictures, const Tallies& tallies, const PathSampler& sampler);
+         Pictures& pictures, Tallies& tallies, const PathSampler& sampler);
 
     /// `target` is a path with an optional query, as a request has it.
     void answer(std::string_view target, const Reply& reply);
@@ -49,7 +49,7 @@ class Site {
     std::filesystem::path run_;
     std::map<std::string, PageFile, std::less<>> page_;
     Pictures& pictures_;
-    const Tallies& tallies_;
+    Tallies& tallies_;
     const PathSampler& sampler_;
     std::size_t readers_ = 0;  ///< of events, right now
 };

@@ -2,6 +2,7 @@
 
 #include "heartbeat/core/cluster/fence_attempt.hpp"
 #include "heartbeat/core/node/transition.hpp"
+#include "heartbeat/incidents/downtime.hpp"
 
 #include <chrono>
 #include <string_view>
@@ -24,6 +25,10 @@ Tallies::Tallies()
                          "How often an armed cluster would have condemned the node")),
       attempts_(counter(registry_, "inquest_fence_attempts_total",
                         "Answers of fence devices that were to switch the node off")),
+      outages_(
+          counter(registry_, "inquest_vm_outages_total", "Downtimes of the VM that have ended")),
+      downtime_(counter(registry_, "inquest_vm_downtime_seconds_total",
+                        "Length of the VM's downtimes that have ended")),
       fencings_(prometheus::BuildHistogram()
                     .Name("inquest_fence_duration_seconds")
                     .Help("From the first order to a fence device until the node was seen off")
@@ -33,6 +38,20 @@ void Tallies::happened(const incidents::Event& event) {
     if (event.kind == word(Transition::Kind::would_have_failed_over))
         failovers_.Add({{"peer", event.peer}}).Increment();
     if (event.kind == word(Transition::Kind::agreed)) fencing(event);
+    const auto down = incidents::downtime_in(event);
+    if (!down || !down->end || down->end == down->begin) return;
+    const prometheus::Labels labels{{"vm", down->vm},
+                                    {"planned", incidents::is_planned(down->cause) ? "yes" : "no"}};
+    outages_.Add(labels).Increment();
+    downtime_.Add(labels).Increment(
+        std::chrono::duration<double>(*down->end - down->begin).count());
+}
+
+void Tallies::expect_vm(const std::string& name) {
+    for (const char* planned : {"no", "yes"}) {
+        for (auto* family : {&outages_, &downtime_})
+            family->Add({{"vm", name}, {"planned", planned}});
+    }
 }
 
 void Tallies::fencing(const incidents::Event& event) {

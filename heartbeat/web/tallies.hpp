@@ -19,6 +19,8 @@ class Tallies {
     Tallies();
 
     void happened(const incidents::Event& event);
+    /// Starts the VM's counters at zero, so that increase() sees its first outage.
+    void expect_vm(const std::string& name);
     std::vector<prometheus::MetricFamily> metrics() const { return registry_.Collect(); }
 
  private:
@@ -27,6 +29,8 @@ class Tallies {
     prometheus::Registry registry_;
     prometheus::Family<prometheus::Counter>& failovers_;
     prometheus::Family<prometheus::Counter>& attempts_;
+    prometheus::Family<prometheus::Counter>& outages_;
+    prometheus::Family<prometheus::Counter>& downtime_;
     prometheus::Family<prometheus::Histogram>& fencings_;
     std::map<std::string, reboot_reason::Wall> begun_;  ///< by node that is being switched off
 };

@@ -10,6 +10,7 @@
 
 #include <algorithm>
 #include <cctype>
+#include <map>
 #include <optional>
 #include <utility>
 #include <vector>
@@ -106,7 +107,7 @@ wire::Exit run_incident_show(const Command& command) {
     if (!found) return refused(found.error());
     const Incident& incident = found->incident;
     const Screen screen = screen_here();
-    if (!command.json) print(id_of(incident) + "  " + clean(headline(incident)) + "\n\n");
+    if (!command.json) print(incident_head(screen, incident, wall_now()));
     for (std::size_t i = 0; i < incident.events; ++i)
         print_event(command, screen, found->kept.texts[incident.first + i]);
     return wire::Exit::healthy;
@@ -146,9 +147,22 @@ wire::Exit run_history(const Command& command) {
 }
 
 wire::Exit run_report(const Command& command) {
-    const Or<Kept> all = kept(command);
+    const Or<wire::Request> period = events_request(command);
+    if (!period) return refused(period.error());
+    // A downtime may have begun before the period.
+    Command whole = command;
+    whole.since.clear();
+    const Or<Kept> all = kept(whole);
     if (!all) return refused(all.error());
-    const incidents::Past past = incidents::look_back(all->events, wall_now());
+    const Or<Json> guarded = ask(command.run, {.verb = wire::Verb::vms});
+    if (!guarded) return refused(guarded.error());
+    std::map<std::string, bool> is_wanted;
+    for (const Json& vm : list_of(*guarded, "vms"))
+        is_wanted[text_of(vm, "name")] = text_of(vm, "wanted") == "running";
+    const Wall now = wall_now();
+    incidents::Past past =
+        incidents::look_back(all->events, now, period->since ? now - *period->since : Wall{});
+    past.vms = incidents::vm_availability(all->events, is_wanted, past.begin, now);
     const std::optional<Duration> limit = condemn_after(command);
     print(command.json ? report_json(past, limit) + "\n" : report_text(screen_here(), past, limit));
     return wire::Exit::healthy;

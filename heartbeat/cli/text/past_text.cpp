@@ -5,7 +5,7 @@
 #include "heartbeat/core/settings/text_format.hpp"
 
 #include <chrono>
-#include <cstdint>
+#include <cmath>
 #include <cstdio>
 
 namespace inquest::cli {
@@ -17,11 +17,11 @@ using reboot_reason::Wall;
 using reboot_reason::wall_phrase;
 
 /// "99.98 %", never rounded up to a hundred.
-std::string percent(double share) {
-    const double hundredths =
-        share >= 1 ? 10000 : static_cast<double>(static_cast<std::int64_t>(share * 10000));
+std::string percent(double share, int decimals = 2) {
+    const double steps = std::pow(10.0, decimals);
     char text[16];
-    std::snprintf(text, sizeof text, "%.2f %%", hundredths / 100);
+    std::snprintf(text, sizeof text, "%.*f %%", decimals,
+                  std::floor(share * (100 * steps)) / steps);
     return text;
 }
 
@@ -92,7 +92,48 @@ std::string gaps_text(const Screen& screen, const Past& past) {
     return text;
 }
 
+std::string availability_text(const Screen& screen, const Past& past) {
+    if (past.vms.empty()) return "";
+    Column names{"  vm", {}}, shares{"available", {}}, down{"down", {}}, causes{"causes", {}};
+    for (const incidents::VmAvailability& one : past.vms) {
+        std::vector<std::string> losses;
+        for (const auto& [cause, loss] : one.causes)
+            losses.push_back(std::string(incidents::cause_phrase(cause)) + " (" +
+                             count(loss.times, "time", "times") + ", " +
+                             format_duration(loss.length) + ")");
+        names.cells.push_back("  " + clean(one.vm));
+        shares.cells.push_back(one.wanted == Duration::zero() ? "stopped" : percent(one.share, 3));
+        down.cells.push_back(losses.empty() ? "-" : format_duration(one.down));
+        causes.cells.push_back(join(losses, "; "));
+    }
+    std::string text =
+        "VMs, while they were to run:\n" + table(screen, {names, shares, down, causes});
+    if (!past.rejoined.empty())
+        text += paragraph("  ",
+                          "This node was away " + count(past.rejoined.size(), "time", "times") +
+                              ", last until " + wall_phrase(past.rejoined.back()) +
+                              ". Only the other nodes know the downtime meanwhile.",
+                          screen.width);
+    return text + "\n";
+}
+
 }  // namespace
+
+std::string incident_head(const Screen& screen, const incidents::Incident& incident, Wall now) {
+    const std::string head = id_of(incident) + "  " + clean(headline(incident)) + "\n\n";
+    if (incident.downtimes.empty()) return head;
+    Column names{"vm", {}}, since{"down from", {}}, length{"for", {}}, node{"then on", {}},
+        cause{"cause", {}};
+    for (const incidents::Downtime& one : incident.downtimes) {
+        names.cells.push_back(clean(one.vm));
+        since.cells.push_back(wall_phrase(one.begin));
+        length.cells.push_back((one.is_exact ? "" : "up to ") + format_duration(one.length(now)) +
+                               (one.end ? "" : " so far"));
+        node.cells.push_back(one.new_node.empty() ? "-" : clean(one.new_node));
+        cause.cells.emplace_back(incidents::cause_phrase(one.cause));
+    }
+    return head + table(screen, {names, since, length, node, cause}) + "\n";
+}
 
 std::string incidents_text(const Screen& screen,
                            const std::vector<incidents::Incident>& incidents) {
@@ -111,8 +152,9 @@ std::string report_text(const Screen& screen, const Past& past, std::optional<Du
     return "From " + wall_phrase(past.begin) + " to " + wall_phrase(past.end) + ", " +
            format_duration(past.end - past.begin) +
            ", as this node saw it: " + count(past.incidents.size(), "incident.", "incidents.") +
-           "\n\n" + failovers_text(screen, past) + "\n" + closest_text(screen, past, limit) + "\n" +
-           paths_text(screen, past) + "\n" + gaps_text(screen, past);
+           "\n\n" + availability_text(screen, past) + failovers_text(screen, past) + "\n" +
+           closest_text(screen, past, limit) + "\n" + paths_text(screen, past) + "\n" +
+           gaps_text(screen, past);
 }
 
 std::string report_json(const Past& past, std::optional<Duration> limit) {
@@ -126,7 +168,24 @@ std::string report_json(const Past& past, std::optional<Duration> limit) {
               {"would_have_failed_over", Json::array()},
               {"closest", Json::array()},
               {"paths", Json::array()},
-              {"unfenceable", Json::array()}};
+              {"unfenceable", Json::array()},
+              {"vms", Json::array()},
+              {"rejoined", Json::array()}};
+    for (const Wall time : past.rejoined)
+        json["rejoined"].push_back(reboot_reason::wall_text(time));
+    for (const incidents::VmAvailability& one : past.vms) {
+        Json causes = Json::array();
+        for (const auto& [cause, loss] : one.causes)
+            causes.push_back({{"cause", cause},
+                              {"planned", incidents::is_planned(cause)},
+                              {"times", loss.times},
+                              {"down_ms", ms(loss.length)}});
+        json["vms"].push_back({{"name", one.vm},
+                               {"availability", one.share},
+                               {"wanted_ms", ms(one.wanted)},
+                               {"down_ms", ms(one.down)},
+                               {"causes", causes}});
+    }
     for (const incidents::Event& event : past.failovers)
         json["would_have_failed_over"].push_back({{"time", reboot_reason::wall_text(event.time)},
                                                   {"node", event.peer},

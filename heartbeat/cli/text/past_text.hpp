@@ -12,6 +12,10 @@ namespace inquest::cli {
 
 std::string incidents_text(const Screen& screen, const std::vector<incidents::Incident>& incidents);
 
+/// Its headline, and a row for each downtime.
+std::string incident_head(const Screen& screen, const incidents::Incident& incident,
+                          reboot_reason::Wall now);
+
 /// `condemn_after` is the silence that an armed cluster bears; nothing: it is not known.
 std::string report_text(const Screen& screen, const incidents::Past& past,
                         std::optional<Duration> condemn_after);

@@ -5,6 +5,7 @@
 #include "heartbeat/daemon/events/logged_event.hpp"
 #include "heartbeat/daemon/host/wall_time.hpp"
 #include "heartbeat/daemon/network/health_sample.hpp"
+#include "heartbeat/guests/vm_findings.hpp"
 
 #include <fmt/format.h>
 
@@ -149,15 +150,44 @@ void EventReporter::report_panic(MemberId member, const std::string& reason, con
     report_named("panic", fields, Level::warning, line, clocks);
 }
 
-void EventReporter::report_named(std::string_view name, const Transition& fields, Level level,
+/// heartbeat/incidents/downtime.cpp reads these facts.
+void EventReporter::report_downtime(const guests::DowntimeMeter::Change& change,
+                                    const Clocks& clocks) {
+    const bool begins = change.state == "down";
+    const std::string length = (change.is_exact ? "" : "up to ") + format_duration(change.length);
+    std::string what = "was down for " + length;
+    if (begins) what = "has not been seen running for " + length;
+    if (!begins && change.length == Duration::zero()) what = "has kept running";
+    const Transition fields{
+        .kind = Transition::Kind::vm,
+        .when = clocks.now,
+        .observer = core_.name(),
+        .peer = change.node,
+        .from = begins ? "running" : "down",
+        .to = std::string(change.state),
+        .facts = fmt::format(
+            "cause={} down_ms={} exact={} on={} {}", change.cause,
+            change.length / std::chrono::milliseconds(1), change.is_exact ? "yes" : "no",
+            change.new_node.empty() ? "-" : change.new_node, guests::vm_fact(change.vm)),
+        .reason = change.vm + " " + what};
+    record_named("downtime", fields, Level::notice,
+                 fmt::format("downtime={}->{} {}", fields.from, fields.to, fields.facts), clocks);
+}
+
+void EventReporter::record_named(std::string_view name, const Transition& fields, Level level,
                                  const std::string& line, const Clocks& clocks) {
     journal_.log(level, line);
     LoggedEvent event{fields, wall_of(clocks.now, clocks), name};
     if (control_.has_followers()) control_.report(event_message(event));
+    event_log_.note(std::move(event));
+}
+
+void EventReporter::report_named(std::string_view name, const Transition& fields, Level level,
+                                 const std::string& line, const Clocks& clocks) {
+    record_named(name, fields, level, line, clocks);
     if (!config_.notify.empty())
         membership_.notify(config_.notify,
                            alert_environment(fields, wall_time(clocks.now, clocks), name, line));
-    event_log_.note(std::move(event));
 }
 
 }  // namespace inquest::daemon

@@ -16,6 +16,7 @@
 #include "heartbeat/daemon/network/path_history.hpp"
 #include "heartbeat/daemon/network/traffic.hpp"
 #include "heartbeat/daemon/node/core_driver.hpp"
+#include "heartbeat/guests/downtime_meter.hpp"
 #include "heartbeat/service/clocks.hpp"
 
 #include <cstddef>
@@ -47,6 +48,7 @@ class EventReporter {
     void report_hung_peer_events(const Clocks& clocks);
     /// A peer's kernel has announced a panic.
     void report_panic(MemberId member, const std::string& reason, const Clocks& clocks);
+    void report_downtime(const guests::DowntimeMeter::Change& change, const Clocks& clocks);
     void tick(const Clocks& clocks);
 
     const PathHistory& history() const { return history_; }
@@ -55,7 +57,10 @@ class EventReporter {
 
  private:
     void report_path_health(const PathHealth::Change& change, const Clocks& clocks);
-    /// Delivers an event that has no kind in the core. Each is an alert.
+    /// Delivers an event that has no kind in the core.
+    void record_named(std::string_view name, const Transition& fields, Level level,
+                      const std::string& line, const Clocks& clocks);
+    /// The same for an alert.
     void report_named(std::string_view name, const Transition& fields, Level level,
                       const std::string& line, const Clocks& clocks);
 

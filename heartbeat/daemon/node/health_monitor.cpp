@@ -11,6 +11,7 @@ namespace inquest::daemon {
 
 void HealthMonitor::check(const Clocks& clocks) {
     report_storage(clocks);
+    measure_downtime(clocks);
     if (clocks.now < health_due_) return;
     health_due_ = clocks.now + std::chrono::seconds(1);
     membership_.tick(
@@ -94,6 +95,23 @@ void HealthMonitor::report_services(const AgreementRunner& runner, const placeme
              .reason = change.text},
             clocks);
     }
+}
+
+void HealthMonitor::measure_downtime(const Clocks& clocks) {
+    const AgreementRunner* runner = membership_.runner();
+    if (runner == nullptr || clocks.now < downtime_due_) return;
+    const ClusterState& state = runner->agreement().state();
+    downtime_due_ = clocks.now + std::chrono::milliseconds(50 + state.vms.list.size());
+    const Node& node = core_.node();
+    if (!node.is_quorate() || !core_.has_lease() || runner->agreement().ledger().is_behind())
+        return;
+    const auto last_beat = [&](MemberId member) {
+        const auto index = node.roster().index_of(member);
+        return index && *index != node.roster().self() ? node.last_beat(*index) : std::nullopt;
+    };
+    for (const auto& change :
+         downtime_.update_from(state, runner->vm_view(), last_beat, clocks.now))
+        events_.report_downtime(change, clocks);
 }
 
 void HealthMonitor::report_holder(const Clocks& clocks) {

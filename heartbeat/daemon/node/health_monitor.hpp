@@ -1,5 +1,5 @@
 // The checks that run once a second: VM storage, findings about VMs, the state disk,
-// inquest-holder, and VMs that stay down.
+// inquest-holder, and VMs that stay down. Downtime is measured more often.
 //
 // The caller calls check() in each wake, after the heartbeats have left. Each fault is reported as
 // one event when it begins, and one when it ends.
@@ -10,6 +10,7 @@
 #include "heartbeat/daemon/node/core_driver.hpp"
 #include "heartbeat/daemon/node/event_reporter.hpp"
 #include "heartbeat/daemon/supervisor/watchdog_control.hpp"
+#include "heartbeat/guests/downtime_meter.hpp"
 #include "heartbeat/guests/outage_watch.hpp"
 #include "heartbeat/guests/service_watch.hpp"
 #include "heartbeat/guests/storage_watch.hpp"
@@ -38,6 +39,7 @@ class HealthMonitor {
     void report_services(const AgreementRunner& runner, const placement::Hosts& hosts,
                          const Clocks& clocks);
     void report_holder(const Clocks& clocks);
+    void measure_downtime(const Clocks& clocks);
     void report_outages(const AgreementRunner& runner, const Clocks& clocks);
 
     const CoreDriver& core_;
@@ -45,10 +47,12 @@ class HealthMonitor {
     WatchdogControl& watchdog_;
     const EventLogThread& event_log_;
     EventReporter& events_;
+    guests::DowntimeMeter downtime_;
     guests::FindingWatch findings_;
     guests::OutageWatch outages_;
     guests::ServiceWatch services_;
     guests::StorageWatch storage_;
+    Instant downtime_due_{};
     Instant health_due_{};
     Instant storage_due_{};
     std::ptrdiff_t condemned_ = 0;    ///< members, at the last look at the storage

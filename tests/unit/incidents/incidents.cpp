@@ -144,7 +144,7 @@ TEST_SUITE("incidents") {
         CHECK(to_json(all[0]) ==
               R"({"id":"20261220-000100","begin":"2026-12-20T00:01:00.000000Z",)"
               R"("end":"2026-12-20T00:01:30.000000Z","nodes":["n3"],"worst":"lost",)"
-              R"("headline":"n3 was lost for 30s, and has recovered","events":4})");
+              R"("headline":"n3 was lost for 30s, and has recovered","events":4,"downtime":[]})");
     }
 
     TEST_CASE("faults that begin in one second are one incident") {

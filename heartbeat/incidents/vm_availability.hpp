@@ -1,0 +1,32 @@
+// How much of a period each VM has run, and why it did not.
+#pragma once
+
+#include "heartbeat/base/time.hpp"
+#include "heartbeat/incidents/event.hpp"
+
+#include <cstddef>
+#include <map>
+#include <string>
+#include <vector>
+
+namespace inquest::incidents {
+
+struct VmAvailability {
+    struct Loss {
+        Duration length{};
+        std::size_t times = 0;
+    };
+    std::string vm;
+    double share = 1;  ///< 0..1, of the time in the period in which it was to run
+    Duration wanted{};
+    Duration down{};
+    std::map<std::string, Loss> causes;
+};
+
+/// `events` are all of one node, oldest first: those before `begin` say in which state the period
+/// began. `is_wanted` has the VMs that are guarded at `end`. The result is sorted by name.
+std::vector<VmAvailability> vm_availability(const std::vector<Event>& events,
+                                            const std::map<std::string, bool>& is_wanted,
+                                            reboot_reason::Wall begin, reboot_reason::Wall end);
+
+}  // namespace inquest::incidents
