@@ -7,7 +7,7 @@ project(inquest VERSION 0.4.0 DESCRIPTION "Liveness and failover for KVM cluster
 
 set(INQUEST_SANITIZE "" CACHE STRING "Sanitizers of the whole build, for example address,undefined")
 option(INQUEST_FUZZ "Build the fuzz targets (needs clang)" OFF)
-option(INQUEST_WEB "Build inquest-webd (needs prometheus-cpp)" ON)
+option(INQUEST_WEB "Build inquest-webd and inquest-notifyd (need prometheus-cpp and libcurl)" ON)
 option(INQUEST_TESTS "Build the simulator and the tests (needs INQUEST_WEB)" ON)
 option(INQUEST_UNITY "Compile each module as one file (docs/internals/build.md)" ON)
 
@@ -245,6 +245,7 @@ add_subdirectory(heartbeat/machine)
 add_subdirectory(heartbeat/watchdog)
 add_subdirectory(heartbeat/incidents)
 add_subdirectory(heartbeat/netconsole)
+add_subdirectory(heartbeat/notify)
 add_subdirectory(netmon)
 add_subdirectory(rdma)
 add_subdirectory(vmguard/ceph)
@@ -273,7 +274,7 @@ endforeach()
 if(INQUEST_WEB)
     pkg_check_modules(PROMETHEUS REQUIRED IMPORTED_TARGET prometheus-cpp-core)
     add_subdirectory(heartbeat/web)
-    install(TARGETS inquest-webd DESTINATION ${CMAKE_INSTALL_SBINDIR})
+    install(TARGETS inquest-webd inquest-notifyd DESTINATION ${CMAKE_INSTALL_SBINDIR})
 endif()
 # libvirt runs every program of this folder; an administrator's own hook is another file.
 # libvirt looks nowhere else, so the prefix does not apply. DESTDIR does.
@@ -283,7 +284,7 @@ install(PROGRAMS packaging/proxmox/inquest-notify-proxmox DESTINATION ${CMAKE_IN
 install(DIRECTORY packaging/proxmox/templates/ DESTINATION /usr/share/pve-manager/templates/default)
 install(FILES packaging/systemd/inquestd.service packaging/systemd/inquest-fenced.service
               packaging/systemd/inquest-guardd.service packaging/systemd/inquest-webd.service
-              packaging/systemd/inquest-netconsole.service
+              packaging/systemd/inquest-netconsole.service packaging/systemd/inquest-notifyd.service
               packaging/systemd/inquest-evacuate.service
         DESTINATION lib/systemd/system)
 install(FILES packaging/systemd/system.conf.d/inquest.conf DESTINATION lib/systemd/system.conf.d)

@@ -19,7 +19,7 @@ endif()
 # sanitizers, and what only measures.
 if(NOT INQUEST_SANITIZE)
     add_custom_target(programs DEPENDS inquest inquestd inquest-fenced inquest-guardd inquest-webd
-                                       inquest-hook inquest-netconsole
+                                       inquest-hook inquest-netconsole inquest-notifyd
                                        inquest-sim inquest-probe-paths inquest-probe-disk
                                        inquest-probe-bus inquest-fault-point)
     if(TARGET inquest-probe-card)

@@ -11,6 +11,7 @@
 #include "heartbeat/cli/commands/host_checks.hpp"
 #include "heartbeat/cli/commands/life.hpp"
 #include "heartbeat/cli/commands/local_checks.hpp"
+#include "heartbeat/cli/commands/notify.hpp"
 #include "heartbeat/cli/commands/past.hpp"
 #include "heartbeat/cli/commands/proxmox_host.hpp"
 #include "heartbeat/cli/commands/rdma_selftest.hpp"
@@ -201,6 +202,7 @@ wire::Exit run_doctor(const Command& command) {
         for (const char* counts : {"refused", "bus"}) report[counts] = object_of(*reply, counts);
         add_listener_check(command.etc, report["checks"]);
         add_fence_device_checks(command, report["checks"]);
+        add_notify_checks(command, report["checks"]);
         add_switches(command, report["checks"]);
         add_subnet_managers(command, report["checks"]);
         add_ceph_checks(command, report["checks"]);
@@ -230,6 +232,7 @@ wire::Exit dispatch(const Command& command) {
         case Verb::incident_export: return run_incident_export(command);
         case Verb::history: return run_history(command);
         case Verb::report: return run_report(command);
+        case Verb::notify: return run_notify(command);
         case Verb::config_check: return run_config_check(command);
         case Verb::doctor: return run_doctor(command);
         case Verb::setup: return setup::run_wizard(command, run);

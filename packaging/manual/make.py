@@ -29,6 +29,7 @@ PAGES = {
     ),
     "inquest-hook.8": ("refuse a second start of a guarded VM", "packaging/manual/hook.md"),
     "inquest-netconsole.8": ("announce a kernel panic to the other nodes", ""),
+    "inquest-notifyd.8": ("Inquest notification daemon", ""),
     "inquest-webd.8": ("Inquest status page and metrics", ""),
 }
 LIST = re.compile(r"^(Positionals|Options|Subcommands):\n((?:  .*\n)+)", re.MULTILINE)

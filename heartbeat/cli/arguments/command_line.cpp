@@ -3,6 +3,7 @@
 #include "heartbeat/cli/arguments/host_command_line.hpp"
 #include "heartbeat/cli/arguments/import_command_line.hpp"
 #include "heartbeat/cli/arguments/life_command_line.hpp"
+#include "heartbeat/cli/arguments/notify_command_line.hpp"
 #include "heartbeat/cli/arguments/vm_command_line.hpp"
 #include "heartbeat/config/suggestion.hpp"
 
@@ -49,7 +50,7 @@ void describe_past(CLI::App& app, Command& command) {
     history->callback([&command] { command.verb = Verb::history; });
 
     CLI::App* report = app.add_subcommand(
-        "report", "show what an armed cluster would have done; read before `inquest arm`");
+        "report", "show each VM's availability, and what an armed cluster would have done");
     describe_since(*report, command);
     report->callback([&command] { command.verb = Verb::report; });
 
@@ -143,6 +144,7 @@ void describe(CLI::App& app, Command& command) {
     describe_life(app, *config, command);
     describe_rdma(app, command);
     describe_vms(app, command);
+    describe_notify(app, command);
     describe_import(app, command);
     describe_upkeep(app, command);
 

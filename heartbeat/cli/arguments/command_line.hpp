@@ -3,6 +3,7 @@
 
 #include "heartbeat/cli/arguments/import_options.hpp"
 #include "heartbeat/cli/arguments/life_options.hpp"
+#include "heartbeat/cli/arguments/notify_options.hpp"
 #include "heartbeat/cli/arguments/vm_options.hpp"
 
 #include <tl/expected.hpp>
@@ -30,6 +31,7 @@ enum class Verb : std::uint8_t {
     incident_export,
     history,
     report,
+    notify,
     config_check,
     doctor,
     init,
@@ -94,6 +96,7 @@ struct Command {
     std::vector<std::string> packages;  ///< upgrade: files to install; none: from apt's sources
     bool no_install = false;            ///< upgrade
     std::vector<std::string> parts;     ///< drill: the kinds of tests to run; none: all
+    NotifyOptions notify;
     LifeOptions life;
     VmOptions vm;
     ImportOptions importing;

@@ -175,8 +175,8 @@ class Upgrade {
             return wire::Exit::failed;
         // A pattern passes where the guard is not installed.
         if (service::succeeds({"systemctl", "restart", "inquestd.service"}) &&
-            service::succeeds(
-                {"systemctl", "try-restart", "inquest-fenced.service", "inquest-guardd*"}))
+            service::succeeds({"systemctl", "try-restart", "inquest-fenced.service",
+                               "inquest-guardd*", "inquest-notifyd*"}))
             return wire::Exit::healthy;
         return stopped("a daemon does not restart", "see `journalctl -u 'inquest*'`");
     }

@@ -80,6 +80,12 @@ constexpr Key keys[] = {
     {"watchdog", any_text},
     {"trust_watchdog", yes_or_no},
     {"forbid_sleep", yes_or_no},
+    {"notify.mail", any_text},
+    {"notify.smtp", any_text},
+    {"notify.user", any_text},
+    {"notify.from", any_text},
+    {"notify.secret.*", any_text},
+    {"notify.test", yes_or_no},
     {"notify_proxmox", yes_or_no},
     {"guard_by_tag", yes_or_no},
     {"announce_panics", yes_or_no},
@@ -157,7 +163,8 @@ std::optional<Error> config_error_of(Text key, Text answer) {
 }
 
 bool is_secret(Text key) {
-    return key == "token" || key == "bmc.password" || key.starts_with("password.");
+    return key == "token" || key == "bmc.password" || key.starts_with("password.") ||
+           key.starts_with("notify.secret.");
 }
 
 tl::expected<Answers, config::Complaint> parse_answers(Text file, std::string_view text) {

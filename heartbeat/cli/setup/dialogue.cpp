@@ -1,17 +1,16 @@
 #include "heartbeat/cli/setup/dialogue.hpp"
 
 #include "heartbeat/cli/client/conversation.hpp"
+#include "heartbeat/cli/client/hidden_input.hpp"
 #include "heartbeat/cli/text/screen.hpp"
 #include "heartbeat/files/reading.hpp"
 #include "heartbeat/wire/bus/join_token.hpp"
 
 #include <fmt/format.h>
 
-#include <csignal>
 #include <filesystem>
 #include <iostream>
 #include <poll.h>
-#include <termios.h>
 #include <unistd.h>
 
 namespace inquest::cli::setup {
@@ -19,19 +18,6 @@ namespace {
 
 constexpr std::size_t console_columns = 79;
 constexpr std::size_t file_bytes_max = 256 * 1024;
-
-void set_echo(bool is_on) {
-    termios mode{};
-    if (::tcgetattr(STDIN_FILENO, &mode) != 0) return;
-    mode.c_lflag = is_on ? mode.c_lflag | ECHO : mode.c_lflag & ~tcflag_t{ECHO};
-    ::tcsetattr(STDIN_FILENO, TCSANOW, &mode);
-}
-
-void end_with_echo(int signal) {
-    set_echo(true);
-    std::signal(signal, SIG_DFL);
-    std::raise(signal);
-}
 
 std::string typed_line() {
     std::string text;
@@ -66,10 +52,7 @@ std::string hidden_lines() {
 
 std::string typed_answer(const Question& question) {
     const bool hides = is_secret(question.key);
-    if (hides) {
-        for (const int signal : {SIGINT, SIGTERM, SIGQUIT}) std::signal(signal, end_with_echo);
-        set_echo(false);
-    }
+    if (hides) set_echo(false);
     print(clean(question.prompt + (hides ? " (not shown)" : "") +
                 (question.proposal.empty() ? "" : " [" + question.proposal + "]")) +
           ": ");

@@ -17,9 +17,9 @@ void configure_appliance(const Session& session, const wire::JoinToken& token);
 void choose_timing(const Session& session);
 void choose_watchdog(const Session& session);
 
-/// inquestd reads these two answers when it starts, so they come before its first start.
-void offer_proxmox_notifications(const Session& session);
+void set_up_notifications(const Session& session);
 void offer_guarding_by_tag(const Session& session);
+/// inquestd reads this answer when it starts, so it comes before its first start.
 void offer_panic_messages(const Session& session);
 void offer_panic_delay(const Session& session);
 

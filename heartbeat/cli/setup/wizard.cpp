@@ -36,7 +36,6 @@ wire::Exit take_steps(const Session& session) {
     write_first_files(session);
     ask_fence_passwords(session);
     offer_panic_messages(session);
-    offer_proxmox_notifications(session);
     heading("Starting inquestd and testing the paths");
     must(become_member(session.command, ""));
     const config::HostConfig host = session.host();
@@ -46,6 +45,7 @@ wire::Exit take_steps(const Session& session) {
         choose_watchdog(session);
     }
     set_up_fencing(session);
+    set_up_notifications(session);
     if (!runs_vms) {
         tell("This witness is ready. Run `inquest setup` on another node to arm the cluster.");
         return wire::Exit::healthy;

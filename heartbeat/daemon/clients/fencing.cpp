@@ -165,7 +165,16 @@ void Fencing::give_up(std::uint64_t number) {
     set_timer();
 }
 
+/// inquest-notifyd runs the program without a sandbox, which a mailer needs. inquest-fenced stands
+/// in while that daemon is away.
 void Fencing::notify(const std::string& program, std::vector<FenceOption> environment) {
+    wire::FenceNotify alert{.id = wire::AgentJobId(1),
+                            .program = program,
+                            .environment = std::move(environment),
+                            .timeout = alert_timeout};
+    const Descriptor notifier = service::connected_socket(socket_.parent_path() / "notify.sock");
+    if (notifier.is_open() && send_all(notifier.get(), wire::to_text(wire::AgentJob(alert))))
+        return;
     const auto under_way = std::count_if(
         jobs_.begin(), jobs_.end(), [](const auto& entry) { return entry.second.node.empty(); });
     if (under_way >= alerts_max)
@@ -185,10 +194,8 @@ void Fencing::notify(const std::string& program, std::vector<FenceOption> enviro
                             fmt::format("alerts: delivery to {} failed: {}", program, why));
                 }},
            [&](wire::AgentJobId number) -> wire::AgentJob {
-               return wire::FenceNotify{.id = number,
-                                        .program = program,
-                                        .environment = std::move(environment),
-                                        .timeout = alert_timeout};
+               alert.id = number;
+               return alert;
            });
 }
 

@@ -1,5 +1,5 @@
 // Which transitions somebody should be told of who does not look, and in what words: the program
-// that node.toml names under [alerts] is run with them by inquest-fenced, off this thread.
+// that node.toml names under [alerts] is run with them by inquest-notifyd, off this thread.
 #pragma once
 
 #include "heartbeat/core/node/transition.hpp"

@@ -21,6 +21,10 @@ std::string sanitize(std::string_view text, std::size_t bytes_max) {
         using Json = nlohmann::json;
         const std::string quoted = Json(line).dump(-1, ' ', false, Json::error_handler_t::replace);
         line = Json::parse(quoted).get<std::string>();
+        // U+0080 to U+009F are control characters too.
+        for (std::size_t at = 0; (at = line.find('\xc2', at)) != std::string::npos; ++at) {
+            if (static_cast<unsigned char>(line[at + 1]) < 0xa0) line.replace(at, 2, "  ");
+        }
     }
     if (line.size() <= bytes_max) return line;
     std::size_t end = bytes_max;

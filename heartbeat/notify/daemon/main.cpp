@@ -1,0 +1,24 @@
+// inquest-notifyd: tells people of incidents, by mail, webhook or a program.
+#include "heartbeat/notify/daemon/run.hpp"
+#include "heartbeat/options/options.hpp"
+#include "heartbeat/service/log_line.hpp"
+
+#include <exception>
+
+int main(int argc, char** argv) {
+    inquest::options::Parser parser{
+        "inquest-notifyd: sends a message when an incident begins, and one when it is over.\n"
+        "Normally started by systemd; `inquest notify` sets the targets."};
+    inquest::notify::Folders folders;
+    parser.add_option("--etc", folders.etc, "Configuration directory; secrets are in notify/");
+    parser.add_option("--state", folders.state, "Persistent state directory");
+    parser.add_option("--run", folders.run, "Socket directory");
+    if (const auto code = parser.parse(argc, argv)) return *code;
+    try {
+        inquest::notify::run(folders);
+        return 0;
+    } catch (const std::exception& failure) {
+        inquest::service::log_error(inquest::notify::program_name, failure.what());
+        return 1;
+    }
+}

@@ -1,0 +1,256 @@
+#include "heartbeat/notify/message.hpp"
+
+#include "heartbeat/base/shell_word.hpp"
+#include "heartbeat/core/settings/text_format.hpp"
+#include "heartbeat/incidents/downtime.hpp"
+#include "heartbeat/wire/bytes/sanitize.hpp"
+
+#include <fmt/chrono.h>
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <chrono>
+#include <ctime>
+#include <set>
+#include <string_view>
+
+namespace inquest::notify {
+namespace {
+
+using incidents::Downtime;
+using Lines = std::vector<std::string>;
+
+constexpr std::size_t subject_bytes_max = 200;
+constexpr std::size_t item_bytes_max = 600;
+constexpr std::size_t items_max = 20;
+
+/// Parts of the sentences of core/cluster/entry_sentence.cpp that tell of a recovery.
+constexpr std::string_view action_words[] = {
+    "condemned ",        "acquitted ",         " has switched ",     " has cut ",
+    " failed to ",       " has self-fenced",   ", confirmed by ",    " belongs to ",
+    " migrated from ",   " is to move from",   " crashed on ",       " could not be started",
+    " lacked something", " failed its health", " began incarnation", " is requested to stop",
+    " powers "};
+
+std::tm local_time(Wall time) {
+    const std::time_t seconds = time.time_since_epoch() / std::chrono::seconds(1);
+    std::tm parts{};
+    ::localtime_r(&seconds, &parts);
+    return parts;
+}
+
+std::string time_text(Wall time) { return fmt::format("{:%b %d %H:%M:%S}", local_time(time)); }
+
+std::string section(const char* title, const Lines& items) {
+    std::string text;
+    std::set<std::string> shown;
+    for (const std::string& item : items) {
+        if (!item.empty() && shown.insert(item).second && shown.size() <= items_max)
+            text += "- " + wire::sanitize(item, item_bytes_max) + "\n";
+    }
+    if (shown.size() > items_max) text += fmt::format("- and {} more\n", shown.size() - items_max);
+    return text.empty() ? "" : fmt::format("{}\n{}\n", title, text);
+}
+
+class Story {
+ public:
+    Story(const News& news, const std::vector<incidents::Event>& events)
+        : news_(news), events_(events) {
+        for (const auto* list : {&news.begun, &news.ended}) {
+            for (const Tracked& one : *list) {
+                if (one.problem.is_failure) names_.insert(one.problem.node + one.problem.vm);
+            }
+        }
+        for (const Downtime& one : incidents::downtimes_of(events)) {
+            if (names_.contains(one.vm) ||
+                (names_.contains(one.node) && !incidents::is_planned(one.cause)))
+                downtimes_.push_back(one);
+        }
+        for (const Downtime& one : downtimes_) names_.insert(one.vm);
+    }
+
+    bool has_open_downtime() const {
+        return std::ranges::any_of(downtimes_, [](const Downtime& one) { return !one.end; });
+    }
+    bool has_failure() const { return !names_.empty(); }
+
+    std::string subject() const {
+        Lines failures, warnings;
+        for (const auto* list : {&news_.begun, &news_.ended}) {
+            for (const Tracked& one : *list) {
+                const Problem& problem = one.problem;
+                if (!problem.is_notable && has_downtime(problem.vm)) continue;
+                if (!problem.is_failure && one.end && !news_.begun.empty()) continue;
+                (problem.is_failure ? failures : warnings)
+                    .push_back(one.end ? problem.over : problem.what);
+            }
+        }
+        Lines parts = has_failure() ? failures : warnings;
+        if (const std::size_t count = parts.size(); count > 3) {
+            parts.resize(2);
+            parts.push_back(fmt::format("{} more", count - 2));
+        }
+        if (!downtimes_.empty()) parts.insert(parts.begin(), incidents::cost_text(downtimes_));
+        return join(parts, "; ");
+    }
+
+    Lines costs() const {
+        Lines lines;
+        for (const Downtime& one : downtimes_) {
+            const std::string since = time_text(one.begin);
+            if (!one.end)
+                lines.insert(lines.begin(),
+                             fmt::format("{} has not been seen running since {}.", one.vm, since));
+            else
+                lines.push_back(
+                    fmt::format("{} from {}{}.", incidents::cost_text({one}), since,
+                                one.new_node.empty() ? "" : ", and then ran on " + one.new_node));
+        }
+        return lines;
+    }
+
+    Lines failures() const {
+        Lines lines;
+        for (const auto* list : {&news_.begun, &news_.ended}) {
+            for (const Tracked& one : *list) {
+                const Problem& problem = one.problem;
+                std::string line = time_text(one.begin) + " " + problem.what +
+                                   (problem.why.empty() ? "" : ": " + problem.why) + ".";
+                if (one.end && !(problem.is_notable && problem.over == problem.what))
+                    line += fmt::format(" This ended at {}, after {}.", time_text(*one.end),
+                                        format_duration(*one.end - one.begin));
+                lines.push_back(line);
+            }
+        }
+        for (const incidents::Event& event : events_) {
+            if (event.kind == "panic" && names_.contains(event.peer))
+                lines.push_back(time_text(event.time) + " " + event.peer + " had a " +
+                                event.reason);
+        }
+        return lines;
+    }
+
+    Lines actions() const {
+        Lines lines;
+        for (const incidents::Event& event : events_) {
+            const auto has = [&](std::string_view words) {
+                return event.reason.find(words) != std::string::npos;
+            };
+            if (event.kind == "agreed" && event.to == "accepted" &&
+                std::ranges::any_of(action_words, has) && std::ranges::any_of(names_, has))
+                lines.push_back(time_text(event.time) + " " + plain(event.reason) + ".");
+        }
+        return lines;
+    }
+
+    Lines remedies(const Observation& seen) const {
+        Lines lines;
+        for (const Tracked& one : news_.begun) lines.push_back(one.problem.remedy);
+        for (const Tracked& one : news_.lasting)
+            lines.push_back("Still open: " + one.problem.what + ". " + one.problem.remedy);
+        for (const Tracked& one : news_.ended) lines.push_back(one.problem.afterwards);
+        for (const Downtime& one : downtimes_) {
+            const auto owner = seen.owners.find(one.vm);
+            if (one.cause == "node" && seen.present.contains(one.node) &&
+                owner != seen.owners.end() && owner->second != one.node)
+                lines.push_back(
+                    fmt::format("If {} is to run on {} again, run `inquest vm move {} {}`.", one.vm,
+                                one.node, shell_word(one.vm), one.node));
+        }
+        std::erase(lines, "");
+        return lines.empty() ? Lines{"Nothing."} : lines;
+    }
+
+ private:
+    bool has_downtime(const std::string& vm) const {
+        return std::ranges::count(downtimes_, vm, &Downtime::vm) > 0;
+    }
+
+    /// Without the ledger's numbers of boots and owners.
+    static std::string plain(std::string sentence) {
+        if (const std::size_t at = sentence.find(" began incarnation"); at != std::string::npos)
+            return sentence.substr(0, at) + " booted and rejoined";
+        for (const std::string_view number : {", incarnation ", ", epoch "}) {
+            if (const std::size_t at = sentence.find(number); at != std::string::npos)
+                sentence.erase(at,
+                               sentence.find_first_not_of("0123456789", at + number.size()) - at);
+        }
+        constexpr std::string_view belongs = " belongs to ";
+        if (const std::size_t at = sentence.rfind(belongs); at != std::string::npos)
+            sentence.replace(at, belongs.size(), " was assigned to ");
+        return sentence;
+    }
+
+    const News& news_;
+    const std::vector<incidents::Event>& events_;
+    std::set<std::string> names_;  ///< of the nodes and VMs that have failed
+    std::vector<Downtime> downtimes_;
+};
+
+}  // namespace
+
+Wall story_begin(const News& news) {
+    Wall begin = news.time;
+    for (const auto* list : {&news.begun, &news.ended}) {
+        for (const Tracked& one : *list) {
+            if (one.problem.is_failure) begin = std::min(begin, one.begin);
+        }
+    }
+    // The status shows a failure a few seconds after its first event.
+    return begin - std::chrono::seconds(5);
+}
+
+Message compose(News news, const Observation& seen, const std::vector<incidents::Event>& events) {
+    for (Tracked& one : news.ended) {
+        const std::string& node = one.problem.node;
+        if (node.empty() || !seen.has_quorum || seen.present.contains(node) ||
+            seen.absent.contains(node))
+            continue;
+        one.problem.over = node + " was removed";
+        one.problem.afterwards.clear();
+    }
+    const Story story(news, events);
+    const bool is_over = news.begun.empty() && !story.has_open_downtime();
+    const bool has_new_failure =
+        std::ranges::any_of(news.begun, [](const Tracked& one) { return one.problem.is_failure; });
+    const bool is_known =
+        std::ranges::none_of(news.ended, [](const Tracked& one) { return one.told_begin.empty(); });
+    const bool was_away = std::ranges::any_of(
+        news.ended, [&](const Tracked& one) { return one.problem.key == node_key(seen.node); });
+    Lines costs = story.costs();
+    if (!seen.has_quorum || was_away)
+        costs.push_back(seen.node + " cannot tell which VMs ran while it was out of the cluster.");
+    else if (costs.empty() && story.has_failure())
+        costs.emplace_back("No downtime of a guarded VM is recorded.");
+    const std::string subject =
+        fmt::format("[{}] {}{}", seen.cluster, is_over ? "Resolved: " : "", story.subject());
+    return {.cluster = seen.cluster,
+            .sender = seen.node,
+            .state = is_over ? "resolved" : "problem",
+            .severity = has_new_failure       ? "error"
+                        : is_over && is_known ? "notice"
+                                              : "warning",
+            .subject = wire::sanitize(subject, subject_bytes_max),
+            .body = section("VMs", costs) + section("What failed", story.failures()) +
+                    section("What Inquest did", story.actions()) +
+                    section("What is left to do", story.remedies(seen)) +
+                    fmt::format(
+                        "Sent by {}; `inquest incident list` there has more. Times are {:%Z}.\n",
+                        seen.node, local_time(news.time)),
+            .time = news.time};
+}
+
+Message test_message(const std::string& cluster, const std::string& node, Wall now) {
+    return {
+        .cluster = cluster,
+        .sender = node,
+        .state = "test",
+        .severity = "warning",
+        .subject = fmt::format("[{}] Test message from {}", cluster, node),
+        .body = fmt::format("Inquest on {} can reach you this way. You will get one message when "
+                            "something fails in the cluster {}, and one when that is over.\n",
+                            node, cluster),
+        .time = now};
+}
+
+}  // namespace inquest::notify

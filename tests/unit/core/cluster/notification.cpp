@@ -1,0 +1,26 @@
+// The notification targets in the ledger.
+#include "tests/unit/core/cluster/vm_states.hpp"
+
+#include <doctest/doctest.h>
+
+#include <string>
+
+namespace inquest::notification_test {
+
+TEST_CASE("notification targets: set, replaced and removed, from level 3 on and up to the limit") {
+    auto told = test::fenced_cluster(3);
+    told.state.level = 2;
+    CHECK(told.tell(NotifyTarget{"mail", "a"}) == EntryRefusal::old_level);
+    CHECK(told.tell(Notified{"mail", "+1"}) == EntryRefusal::old_level);
+    told.state.level = 3;
+    CHECK(told.tell(NotifyTarget{"../keys", "a"}) == EntryRefusal::malformed);
+    for (std::size_t i = 0; i < notify_targets_max; ++i)
+        CHECK(told.tell(NotifyTarget{"t" + std::to_string(i), "a"}) == EntryRefusal::none);
+    CHECK(told.tell(NotifyTarget{"more", "a"}) == EntryRefusal::no_room);
+    CHECK(told.tell(NotifyTarget{"t0", "a"}) == EntryRefusal::already);
+    CHECK(told.tell(NotifyTarget{"t0", "b"}) == EntryRefusal::none);
+    CHECK(told.tell(NotifyTarget{"t0", ""}) == EntryRefusal::none);
+    CHECK(told.tell(NotifyTarget{"t0", ""}) == EntryRefusal::already);
+}
+
+}  // namespace inquest::notification_test

@@ -1,0 +1,175 @@
+// Three nodes' trackers, second by second: who sends what.
+#include "heartbeat/notify/tracker.hpp"
+
+#include <doctest/doctest.h>
+
+#include <chrono>
+#include <map>
+#include <set>
+#include <string>
+#include <vector>
+
+namespace inquest::notify::tracker_test {
+namespace {
+
+using namespace std::chrono_literals;
+using Texts = std::vector<std::string>;
+
+Problem fenced(const std::string& node) {
+    return {.key = node_key(node), .node = node, .is_failure = true, .is_notable = true};
+}
+Problem vm_down() { return {.key = "down:web", .vm = "web", .is_failure = true, .grace = 1min}; }
+Problem path_down() { return {.key = "path:lan-a", .grace = 2min}; }
+
+struct Cluster {
+    std::map<std::string, Tracker> trackers;
+    std::set<std::string> up{"n1", "n2", "n3"};
+    std::set<std::string> without_mail;
+    std::map<std::string, std::vector<Problem>> own;  ///< what only one node sees
+    Wall now = Wall{} + 1000h;
+
+    /// The messages that arrive while all nodes that are up see these problems.
+    Texts pass(Duration length, const std::vector<Problem>& problems = {}) {
+        Texts sent;
+        for (const Wall end = now + length; now < end; now += 1s) {
+            std::map<std::string, News> due;
+            for (const std::string& node : up) {
+                Observation seen{
+                    .node = node, .has_quorum = true, .problems = own[node], .present = up};
+                seen.problems.insert(seen.problems.end(), problems.begin(), problems.end());
+                for (const char* other : {"n1", "n2", "n3"}) {
+                    if (!up.contains(other)) seen.absent.insert(other);
+                }
+                trackers[node].update(seen, {"mail"}, now);
+                if (const auto news = trackers[node].due("mail", now)) due[node] = *news;
+            }
+            for (const auto& [node, news] : due) send(node, news, sent);
+        }
+        return sent;
+    }
+
+    void send(const std::string& node, const News& news, Texts& sent) {
+        if (without_mail.contains(node)) return trackers[node].failed("mail", now);
+        sent.push_back(node);
+        for (const Tracked& one : news.begun) sent.back() += " +" + one.problem.key;
+        for (const Tracked& one : news.ended) sent.back() += " -" + one.problem.key;
+        for (const std::string& topics : topics_of(news)) {
+            for (const std::string& each : up) trackers[each].delivered("mail", topics, now);
+        }
+    }
+
+    void restart(const std::string& node) {
+        const nlohmann::json saved = trackers[node].saved();
+        trackers[node] = {};
+        trackers[node].restore(saved, now);
+    }
+};
+
+}  // namespace
+
+TEST_CASE("tracker: a power cut gives two messages, and the first waits for the failover") {
+    Cluster cluster;
+    cluster.up.erase("n1");
+    CHECK(cluster.pass(40s, {fenced("n1"), vm_down()}).empty());
+    CHECK(cluster.pass(15s, {fenced("n1")}) == Texts{"n2 +node:n1"});
+    cluster.restart("n2");
+    CHECK(cluster.pass(10min, {fenced("n1")}).empty());
+    CHECK(cluster.pass(1min).empty());
+    cluster.up.insert("n1");
+    cluster.own["n1"] = {unclean_boot("n1")};
+    cluster.pass(1s);
+    cluster.own.clear();
+    CHECK(cluster.pass(15min) == Texts{"n2 -node:n1"});
+    for (const auto& known : cluster.trackers) CHECK(known.second.saved().empty());
+    CHECK(cluster.pass(2min, {fenced("n1")}).size() == 1);
+}
+
+TEST_CASE("tracker: the next node sends what the first cannot, and the first then drops it") {
+    Cluster cluster{.without_mail = {"n1"}};
+    CHECK(cluster.pass(3min, {vm_down()}) == Texts{"n2 +down:web"});
+    cluster.without_mail.clear();
+    CHECK(cluster.pass(10min, {vm_down()}).empty());
+}
+
+TEST_CASE("tracker: one message arrives when the network returns, even after the incident") {
+    Cluster cluster{.without_mail = {"n1", "n2", "n3"}};
+    CHECK(cluster.pass(10min, {vm_down()}).empty());
+    CHECK(cluster.pass(10min).empty());
+    cluster.without_mail.clear();
+    const Texts sent = cluster.pass(15min);
+    REQUIRE(sent.size() == 1);
+    CHECK(sent.front().ends_with(" -down:web"));
+}
+
+TEST_CASE("tracker: a problem that one node sees is neither ended by others nor holds others") {
+    Cluster cluster{.own = {{"n3", {path_down()}}}};
+    CHECK(cluster.pass(10min) == Texts{"n3 +path:lan-a"});
+    CHECK(cluster.pass(3min, {vm_down()}) == Texts{"n1 +down:web"});
+    CHECK(cluster.pass(3min) == Texts{"n1 -down:web"});
+    cluster.own.clear();
+    CHECK(cluster.pass(10min) == Texts{"n3 -path:lan-a"});
+}
+
+TEST_CASE("tracker: a short problem gives no message, and one that flaps gives one") {
+    Cluster cluster;
+    CHECK(cluster.pass(100s, {path_down()}).empty());
+    CHECK(cluster.pass(1min).empty());
+    CHECK(cluster.pass(3min, {path_down()}).size() == 1);
+    for (int round = 0; round < 4; ++round) {
+        CHECK(cluster.pass(2min).empty());
+        CHECK(cluster.pass(3min, {path_down()}).empty());
+    }
+}
+
+TEST_CASE("tracker: a slow fencing and a VM that waits for a moment are still one message") {
+    Cluster cluster{.up = {"n1", "n2"}};
+    Problem fencing = fenced("n3"), unknown = vm_down();
+    fencing.is_under_way = true;
+    unknown.grace = 3min;
+    CHECK(cluster.pass(20s, {fencing}).empty());
+    CHECK(cluster.pass(100s, {fencing, unknown}).empty());
+    CHECK(cluster.pass(30s, {fenced("n3"), vm_down()}).empty());
+    CHECK(cluster.pass(5min, {fenced("n3")}) == Texts{"n1 +node:n3"});
+}
+
+TEST_CASE("tracker: a failure is not over while its VM is down") {
+    Cluster cluster;
+    Problem paused = vm_down();
+    paused.grace = 1h;
+    cluster.pass(
+        1s, {paused, {.key = "failed:web", .vm = "web", .is_failure = true, .is_notable = true}});
+    CHECK(cluster.pass(2min, {paused}) == Texts{"n1 +failed:web"});
+    CHECK(cluster.pass(2min) == Texts{"n1 -failed:web"});
+}
+
+TEST_CASE("tracker: a node that comes up repeats nothing, and its VM's start is awaited") {
+    Cluster cluster{.up = {"n1", "n2"}};
+    CHECK(cluster.pass(3min, {fenced("n3"), vm_down()}) == Texts{"n1 +down:web +node:n3"});
+    const News told{.begun = {Tracked{.problem = vm_down()}}};
+    cluster.trackers["n3"].delivered("mail", topics_of(told).front(), cluster.now - 1s);
+    cluster.up.insert("n3");
+    CHECK(cluster.pass(150s, {vm_down()}).empty());
+    CHECK(cluster.pass(5min) == Texts{"n1 -down:web -node:n3"});
+}
+
+TEST_CASE("tracker: a problem that is over on one node only is told again") {
+    Cluster cluster{.own = {{"n1", {path_down()}}, {"n2", {path_down()}}}};
+    CHECK(cluster.pass(5min) == Texts{"n1 +path:lan-a"});
+    cluster.own.erase("n1");
+    CHECK(cluster.pass(10min) == Texts{"n1 -path:lan-a", "n2 +path:lan-a"});
+}
+
+TEST_CASE("tracker: a clock that is set back holds no message") {
+    Cluster cluster;
+    CHECK(cluster.pass(30s, {vm_down()}).empty());
+    cluster.now -= 24h;
+    CHECK(cluster.pass(1min, {vm_down()}).size() == 1);
+}
+
+TEST_CASE("tracker: two hundred VMs that stay down are one message") {
+    std::vector<Problem> problems(200, vm_down());
+    for (std::size_t i = 0; i < problems.size(); ++i) problems[i].key += std::to_string(i);
+    CHECK(Cluster().pass(140s, problems).size() == 1);
+}
+
+}  // namespace inquest::notify::tracker_test
