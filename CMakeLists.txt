@@ -259,7 +259,7 @@ add_subdirectory(vmguard)
 
 include(GNUInstallDirs)
 install(TARGETS inquest DESTINATION ${CMAKE_INSTALL_BINDIR})
-install(TARGETS inquestd inquest-fenced inquest-guardd inquest-netconsole
+install(TARGETS inquestd inquest-fenced inquest-guardd inquest-migration inquest-netconsole
         DESTINATION ${CMAKE_INSTALL_SBINDIR})
 # Python finds the modules beside the target of a link.
 set(ceph_scripts ${CMAKE_INSTALL_DATADIR}/inquest/ceph)
@@ -286,6 +286,7 @@ install(FILES packaging/systemd/inquestd.service packaging/systemd/inquest-fence
               packaging/systemd/inquest-guardd.service packaging/systemd/inquest-webd.service
               packaging/systemd/inquest-netconsole.service packaging/systemd/inquest-notifyd.service
               packaging/systemd/inquest-evacuate.service
+              packaging/systemd/inquest-migration.service
         DESTINATION lib/systemd/system)
 install(FILES packaging/systemd/system.conf.d/inquest.conf DESTINATION lib/systemd/system.conf.d)
 install(FILES packaging/needrestart/inquest.conf DESTINATION /etc/needrestart/conf.d)

@@ -20,6 +20,7 @@ endif()
 if(NOT INQUEST_SANITIZE)
     add_custom_target(programs DEPENDS inquest inquestd inquest-fenced inquest-guardd inquest-webd
                                        inquest-hook inquest-netconsole inquest-notifyd
+                                       inquest-migration
                                        inquest-sim inquest-probe-paths inquest-probe-disk
                                        inquest-probe-bus inquest-fault-point)
     if(TARGET inquest-probe-card)

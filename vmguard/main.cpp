@@ -12,6 +12,7 @@ int main(int argc, char** argv) {
         "inquest-guardd: runs this node's guarded VMs for inquestd, and stops them when the node\n"
         "may no longer run them. Normally started by systemd."};
     inquest::vmguard::Settings settings;
+    parser.add_option("--etc", settings.etc, "Configuration directory");
     parser.add_option("--run", settings.run, "Socket directory");
     parser.add_option("--state", settings.state, "Directory for VM definitions and firmware state");
     parser.add_option("--libvirt", settings.libvirt, "URI of libvirt's QEMU driver");

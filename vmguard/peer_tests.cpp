@@ -7,7 +7,7 @@ namespace inquest::vmguard {
 namespace {
 
 constexpr Duration good_peer_tested_each = std::chrono::minutes(5);
-constexpr Duration bad_peer_tested_each = std::chrono::minutes(1);
+constexpr Duration bad_peer_tested_each = std::chrono::seconds(15);
 
 }  // namespace
 

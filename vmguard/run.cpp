@@ -1,9 +1,11 @@
 #include "vmguard/run.hpp"
 
+#include "heartbeat/files/own_file.hpp"
 #include "heartbeat/service/log_line.hpp"
 #include "vmguard/guard.hpp"
 #include "vmguard/libvirt/hypervisor.hpp"
 #include "vmguard/libvirt/xml/format.hpp"
+#include "vmguard/migration/route.hpp"
 #include "vmguard/proxmox/config/survey.hpp"
 #include "vmguard/proxmox/format.hpp"
 #include "vmguard/proxmox/hypervisor.hpp"
@@ -86,8 +88,12 @@ int run(const Settings& settings) {
         io, settings, is_proxmox ? proxmox::summary_format() : libvirt_xml(),
         [&](const Hypervisor::Callbacks& callbacks) -> std::unique_ptr<Hypervisor> {
             if (is_proxmox) return proxmox::make_hypervisor(io, callbacks, log_event);
-            const LibvirtHypervisor::Settings libvirt{settings.libvirt, settings.move,
-                                                      settings.state, settings.run, log_event};
+            if (const auto error =
+                    files::write_private(settings.run / migration::move_option_file, settings.move))
+                log_event(error->message);
+            const auto route = [settings] { return migration::route(settings.etc, settings.move); };
+            const LibvirtHypervisor::Settings libvirt{settings.libvirt, route, settings.state,
+                                                      settings.run, log_event};
             return std::make_unique<LibvirtHypervisor>(io, libvirt, callbacks);
         },
         log_event);

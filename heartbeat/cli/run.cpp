@@ -11,6 +11,7 @@
 #include "heartbeat/cli/commands/host_checks.hpp"
 #include "heartbeat/cli/commands/life.hpp"
 #include "heartbeat/cli/commands/local_checks.hpp"
+#include "heartbeat/cli/commands/migration_host.hpp"
 #include "heartbeat/cli/commands/notify.hpp"
 #include "heartbeat/cli/commands/past.hpp"
 #include "heartbeat/cli/commands/proxmox_host.hpp"
@@ -206,6 +207,7 @@ wire::Exit run_doctor(const Command& command) {
         add_switches(command, report["checks"]);
         add_subnet_managers(command, report["checks"]);
         add_ceph_checks(command, report["checks"]);
+        add_migration_checks(command, report["checks"]);
         importing::add_unfinished_check(command, report["checks"]);
         if (const std::string shared = bmc_port_here(command); !shared.empty())
             report["checks"].push_back(doctor_check("BMC port", "ok", shared));

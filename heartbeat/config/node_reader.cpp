@@ -1,6 +1,7 @@
 #include "heartbeat/config/node_reader.hpp"
 
 #include "heartbeat/config/duration.hpp"
+#include "heartbeat/config/migration_reader.hpp"
 #include "heartbeat/config/netconsole_reader.hpp"
 #include "heartbeat/config/proxmox_table.hpp"
 #include "heartbeat/config/section.hpp"
@@ -42,8 +43,8 @@ class NodeReader {
           complaints_(complaints) {}
 
     void read() {
-        root_.complain_of_unknown(
-            {"node", "http", "interface", "device", "watchdog", "alerts", "proxmox", "netconsole"});
+        root_.complain_of_unknown({"node", "http", "interface", "device", "watchdog", "alerts",
+                                   "proxmox", "netconsole", "migration"});
         config_.interfaces.resize(config_.cluster.paths.size());
         config_.devices.resize(config_.cluster.paths.size());
         read_self();
@@ -63,6 +64,7 @@ class NodeReader {
             read_alerts({node_file, "alerts", *table, complaints_});
         }
         read_netconsole(root_.value(), complaints_);
+        read_migration(root_.value(), complaints_);
     }
 
  private:

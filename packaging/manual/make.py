@@ -28,6 +28,7 @@ PAGES = {
         "packaging/manual/inquest-notify-proxmox.md",
     ),
     "inquest-hook.8": ("refuse a second start of a guarded VM", "packaging/manual/hook.md"),
+    "inquest-migration.8": ("manage the certificates for live migration", ""),
     "inquest-netconsole.8": ("announce a kernel panic to the other nodes", ""),
     "inquest-notifyd.8": ("Inquest notification daemon", ""),
     "inquest-webd.8": ("Inquest status page and metrics", ""),

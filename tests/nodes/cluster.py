@@ -71,9 +71,13 @@ class Cluster:
 def prepare(node: Node) -> None:
     """A libvirt host without Inquest."""
     installing.plug_in(node)
+    installing.load_watchdog(node)
+
+
+def install_own_certificates(node: Node) -> None:
+    """For clusters that are made without the wizard."""
     node.must(CERTIFICATES)
     node.must("systemctl stop libvirtd && systemctl enable --now libvirtd-tls.socket")
-    installing.load_watchdog(node)
 
 
 def add_fence_devices(cluster: Cluster) -> None:
@@ -95,6 +99,7 @@ def add_fence_devices(cluster: Cluster) -> None:
 def founded(nodes: list[Node], install: str = "dpkg -i /media/now/*.deb") -> Iterator[Cluster]:
     first, *others = nodes
     on_all(nodes, prepare)
+    on_all(nodes, install_own_certificates)
     on_all(nodes, lambda node: node.must(install))
     installing.initialise(first, timeout=20)
     for node in others:

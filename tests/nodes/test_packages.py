@@ -52,6 +52,7 @@ def set_up(cluster: Cluster) -> None:
     cluster.settle()
     print(follow(cluster, "docs/getting-started.md#check"), n3.must("journalctl -u 'inq*' -o cat"))
     expect(doctor(n3, "hook")["state"] == "ok", "the libvirtd that ran before asks the hook")
+    expect("n2, n3 by TLS" in doctor(n1, "live migration")["what"], "the wizard has set it up")
 
 
 def lose_a_node(cluster: Cluster) -> None:
@@ -123,6 +124,7 @@ def test_a_member_keeps_its_keys(node):
     eventually(lambda: node.ask("status")["terms"], "the watchdog opens by its identity")
     said = node.must("dpkg --purge inquest-guardd inquest")
     expect("keeping the keys" in said, f"purge says so: {said}")
+    node.must("test ! -e /etc/pki/libvirt && ! ss -ltn | grep :16514 && virsh version")
     expect(not node.is_reset_within(25), "the watchdog is off")
     node.must("! pgrep inquest && dpkg -i /media/now/*.deb")
     expect("The cluster is armed" in wizard(node, {}), "it is the same member")

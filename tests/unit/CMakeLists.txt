@@ -80,6 +80,7 @@ unit_tests(threads inquest_threads)
 unit_tests(vmguard inquest_vmguard asio)
 target_compile_definitions(unit_vmguard PRIVATE
     RULES_README="${PROJECT_SOURCE_DIR}/vmguard/rules/README.md")
+unit_tests(vmguard/migration inquest_migration PkgConfig::GNUTLS)
 unit_tests(watchdog inquest_reboot_reason inquest_watchdog)
 unit_tests(web inquest_web asio PkgConfig::PROMETHEUS)
 unit_tests(wire inquest_bus)

@@ -310,7 +310,7 @@ void LibvirtHypervisor::carry_out(const ActionRequest& request) {
         else if (request.action == VmAction::start)
             result = libvirt_start(connection, request, settings.state, *pending_starts);
         else if (request.action == VmAction::move)
-            result = libvirt_move(connection, request, settings.move, *migrations);
+            result = libvirt_move(connection, request, settings.route(), *migrations);
         else if (request.action == VmAction::abort_move)
             result = libvirt_abort_move(connection, request, *migrations);
         else
@@ -379,8 +379,8 @@ void LibvirtHypervisor::take_screenshot(const VmUuid& uuid, const std::string& s
 }
 
 Hypervisor::StorageJob LibvirtHypervisor::connection_test(const std::string& address) const {
-    return [uri = peer_uri(settings_.move, address)] {
-        const auto connection = connect_to_peer(uri);
+    return [route = settings_.route, address] {
+        const auto connection = connect_by_route(route(), address);
         return connection ? std::nullopt : std::optional(Error{connection.error()});
     };
 }

@@ -10,6 +10,7 @@
 #include "vmguard/libvirt/connection.hpp"
 #include "vmguard/libvirt/hook_proof.hpp"
 #include "vmguard/libvirt/lister.hpp"
+#include "vmguard/libvirt/migration_route.hpp"
 #include "vmguard/libvirt/migrations.hpp"
 #include "vmguard/libvirt/pending_starts.hpp"
 #include "vmguard/rules/hypervisor.hpp"
@@ -28,7 +29,7 @@ class LibvirtHypervisor : public Hypervisor {
  public:
     struct Settings {
         std::string uri;
-        std::string move;  ///< the URI of another node; {} stands for its address
+        std::function<MigrationRoute()> route;  ///< asked on a worker thread, before each use
         std::filesystem::path state;
         std::filesystem::path run{};  ///< the folder of wire::unfenced_file
         std::function<void(const std::string&)> log{};

@@ -79,16 +79,19 @@ ActionResult refused_move(const ActionRequest& request) {
                        is_permanent ? Cause::needs_restart : Cause::error);
 }
 
-ActionResult migrate(virDomainPtr domain, const ActionRequest& request, const std::string& to) {
+ActionResult migrate(virDomainPtr domain, const ActionRequest& request, const std::string& to,
+                     bool is_tunnelled) {
     virTypedParameterPtr parameters = nullptr;
     int count = 0;
     int capacity = 0;
     // Use the destination's known address, not what its host name resolves to here.
-    virTypedParamsAddString(&parameters, &count, &capacity, VIR_MIGRATE_PARAM_URI,
-                            ("tcp://" + uri_host(request.to)).c_str());
-    constexpr unsigned flags = VIR_MIGRATE_LIVE | VIR_MIGRATE_PEER2PEER | VIR_MIGRATE_PAUSED |
-                               VIR_MIGRATE_PERSIST_DEST | VIR_MIGRATE_ABORT_ON_ERROR |
-                               VIR_MIGRATE_AUTO_CONVERGE;
+    if (!is_tunnelled)
+        virTypedParamsAddString(&parameters, &count, &capacity, VIR_MIGRATE_PARAM_URI,
+                                ("tcp://" + uri_host(request.to)).c_str());
+    unsigned flags = VIR_MIGRATE_LIVE | VIR_MIGRATE_PEER2PEER | VIR_MIGRATE_PAUSED |
+                     VIR_MIGRATE_PERSIST_DEST | VIR_MIGRATE_ABORT_ON_ERROR |
+                     VIR_MIGRATE_AUTO_CONVERGE;
+    if (is_tunnelled) flags |= VIR_MIGRATE_TUNNELLED;
     const bool is_done = virDomainMigrateToURI3(domain, to.c_str(), parameters,
                                                 static_cast<unsigned>(count), flags) == 0;
     const ActionResult result =
@@ -156,15 +159,15 @@ OutgoingJob outgoing_job(virDomainPtr domain) {
 }
 
 ActionResult libvirt_move(const Connection& connection, const ActionRequest& request,
-                          const std::string& uri, Migrations& migrations) {
+                          const MigrationRoute& route, Migrations& migrations) {
     const auto is_aborted = [&] { return migrations.is_aborted(request.uuid); };
     const Domain domain = domain_of(connection, request.uuid);
     if (!domain) return failed_move(request, libvirt_error());
-    const std::string to = peer_uri(uri, request.to);
+    const std::string to = peer_uri(route.uri, request.to);
     if (const auto earlier = await_earlier_job(domain.get(), request, to, migrations))
         return *earlier;
 
-    const auto destination = connect_to_peer(to, is_aborted);
+    const auto destination = connect_by_route(route, request.to, is_aborted);
     if (is_aborted()) return aborted_move(request);
     if (!destination) return failed_move(request, destination.error(), Cause::needs_restart);
     // libvirt refuses a VM that the destination still has under an earlier name.
@@ -176,7 +179,7 @@ ActionResult libvirt_move(const Connection& connection, const ActionRequest& req
     if (!set_handover(domain.get(), Handover{request.epoch, false}))
         return failed_move(request, libvirt_error());
 
-    const ActionResult result = migrate(domain.get(), request, to);
+    const ActionResult result = migrate(domain.get(), request, to, route.is_managed);
     if (result.error) {
         const OutgoingJob job = outgoing_job(domain.get());
         if (!job || *job) return unanswered_move(request, result.error->message);

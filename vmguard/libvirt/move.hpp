@@ -7,6 +7,7 @@
 #pragma once
 
 #include "vmguard/libvirt/connection.hpp"
+#include "vmguard/libvirt/migration_route.hpp"
 #include "vmguard/libvirt/migrations.hpp"
 #include "vmguard/rules/hypervisor.hpp"
 
@@ -22,10 +23,9 @@ using OutgoingJob = tl::expected<std::optional<MigrationProgress>, std::string>;
 /// Blocks while the domain's QEMU does not answer.
 OutgoingJob outgoing_job(virDomainPtr domain);
 
-/// `uri`: the destination's libvirt, with {} for its address. After a failure no migration job
-/// runs, unless the error is `unanswered`.
+/// After a failure no migration job runs, unless the error is `unanswered`.
 ActionResult libvirt_move(const Connection& connection, const ActionRequest& request,
-                          const std::string& uri, Migrations& migrations);
+                          const MigrationRoute& route, Migrations& migrations);
 
 /// Pre: Migrations::abort() has been called. Aborts no other kind of job.
 ActionResult libvirt_abort_move(const Connection& connection, const ActionRequest& request,

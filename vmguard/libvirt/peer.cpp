@@ -10,6 +10,7 @@ namespace inquest::vmguard {
 namespace {
 
 constexpr Duration peer_patience = std::chrono::seconds(20);
+constexpr Duration renewal_patience = std::chrono::seconds(8);
 constexpr int peer_keepalive_seconds = 3;
 constexpr unsigned peer_keepalive_unanswered = 4;
 
@@ -44,6 +45,18 @@ tl::expected<Connection, std::string> connect_to_peer(const std::string& uri,
             return tl::unexpected(uri + " does not answer");
     }
     return answer.get();
+}
+
+tl::expected<Connection, std::string> connect_by_route(const MigrationRoute& route,
+                                                       const std::string& address,
+                                                       const std::function<bool()>& is_cancelled) {
+    const Instant end = after(read_clocks().now, renewal_patience);
+    for (;; std::this_thread::sleep_for(std::chrono::seconds(1))) {
+        auto connection = connect_to_peer(peer_uri(route.uri, address), is_cancelled);
+        if (connection || !route.is_managed || read_clocks().now >= end ||
+            (is_cancelled && is_cancelled()))
+            return connection;
+    }
 }
 
 }  // namespace inquest::vmguard

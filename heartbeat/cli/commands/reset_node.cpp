@@ -2,7 +2,7 @@
 //
 // Steps, after each of which the command may be killed and given again:
 //   1. the manifest is shown, and the node's name asked for
-//   2. inquestd is stopped, and will not be started at the next boot
+//   2. libvirt's managed TLS is turned off; inquestd is stopped, and stays off at the next boot
 //   3. the files go, one by one in the order of the manifest; it begins with cluster.toml, without
 //      which inquestd does not start, and ends with node.toml, which has the name
 //   4. the folders are looked at again
@@ -11,6 +11,8 @@
 #include "heartbeat/cli/client/conversation.hpp"
 #include "heartbeat/cli/client/daemon_process.hpp"
 #include "heartbeat/cli/commands/life.hpp"
+#include "heartbeat/cli/commands/migration_host.hpp"
+#include "heartbeat/config/migration_reader.hpp"
 #include "heartbeat/wire/local/guard_line.hpp"
 
 #include <optional>
@@ -106,6 +108,9 @@ wire::Exit run_reset_node(const Command& command) {
     }
     if (const auto why = watchdog_objection(command)) return refused({*why, wire::Exit::failed});
     print("These files will be deleted:\n" + listed(files));
+    const bool has_tls = config::has_managed_tls(command.etc);
+    if (has_tls)
+        print("libvirtd will restart without its TLS port and certificates. VMs keep running.\n");
     if (!command.life.yes) {
         if (!is_meant(command, word_to_type(traces(where))))
             return refused("nothing was removed", "another word was typed", "");
@@ -113,6 +118,9 @@ wire::Exit run_reset_node(const Command& command) {
         if (const auto why = watchdog_objection(command))
             return refused({*why, wire::Exit::failed});
     }
+    if (has_tls && !switch_managed_tls(command, "off"))
+        return refused("this node is not reset", "`inquest-migration off` has failed",
+                       "correct that, and run the same command again");
     Waiting waiting(command.life.timeout);
     if (const auto stopped = stop_daemon(where, waiting); !stopped) return refused(stopped.error());
     // What the daemon wrote while it ended is part of it.

@@ -176,7 +176,7 @@ class Upgrade {
         // A pattern passes where the guard is not installed.
         if (service::succeeds({"systemctl", "restart", "inquestd.service"}) &&
             service::succeeds({"systemctl", "try-restart", "inquest-fenced.service",
-                               "inquest-guardd*", "inquest-notifyd*"}))
+                               "inquest-guardd*", "inquest-migration*", "inquest-notifyd*"}))
             return wire::Exit::healthy;
         return stopped("a daemon does not restart", "see `journalctl -u 'inquest*'`");
     }

@@ -104,6 +104,7 @@ constexpr Key keys[] = {
     {"password.*", any_text},
     {"ceph", yes_or_no},
     {"ceph_timers", yes_or_no},
+    {"live_migration", yes_or_no},
     {"invite", {are_names, name_rule}},
     {"witnesses", {are_names, name_rule}},
     {"address.*.*",

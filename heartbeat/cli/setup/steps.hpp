@@ -42,6 +42,8 @@ std::vector<FenceLevel> recommended_levels(const ClusterState& state, const Agre
 /// A level needs another node to run it, so this follows the invitations.
 void set_fence_levels(const Session& session);
 
+void offer_live_migration(const Session& session);
+
 void invite_nodes(const Session& session);
 
 /// Proposes the actions of the table [recovery] that are off.

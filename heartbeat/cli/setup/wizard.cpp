@@ -51,6 +51,7 @@ wire::Exit take_steps(const Session& session) {
         return wire::Exit::healthy;
     }
     set_up_ceph(session);
+    offer_live_migration(session);
     offer_guarding_by_tag(session);
     invite_nodes(session);
     set_fence_levels(session);

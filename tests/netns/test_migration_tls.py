@@ -1,0 +1,128 @@
+"""Live migration over the TLS that `inquest setup` sets up. A lab has no systemd, so the tests
+start the renewal and restart libvirtd themselves."""
+
+from __future__ import annotations
+
+import hypervisor
+import power
+from check import ask, await_all, eventually, expect, expect_one_error, needs
+from fault_points import Running
+from guests import expect_no_twins, hosts, start_guarded, ticks
+from laboratory import Lab, each
+from test_guardd import boots
+from test_moving import CLUSTER, GUEST, TRICKLE, come_in, runs_once
+from test_setup import address, scripted
+
+NODES = ["n1", "n2", "n3"]
+OLD_ANSWERS = "watchdog = 'none'\ntiming = 'default'\n"
+AUTHORITY = "/etc/pki/CA/cacert.pem"
+# Without the tunnel, the memory would arrive unencrypted on these ports.
+NO_PLAIN_STREAM = """
+add table inet plain
+add chain inet plain in { type filter hook input priority 0; }
+add rule inet plain in tcp dport 49152-49215 tcp flags == syn reject
+"""
+
+
+def wizard(lab: Lab, node: str, more: str = "live_migration = true") -> str:
+    said = scripted(lab, node, OLD_ANSWERS + more)
+    expect(said.code == 0, f"the wizard ends well: {said}")
+    return " ".join(said.out.split())
+
+
+def set_up(lab: Lab, node: str) -> None:
+    wizard(lab, node)
+    hypervisor.end(lab.record(), node)
+    hypervisor.start(lab.record(), node, "--listen")
+    power.launch(lab.record(), node, "inquest-migration", "/var/log/inquest-migration.log")
+    lab.must(node, "nft", NO_PLAIN_STREAM)
+
+
+def await_doctor(lab: Lab, node: str, start: str) -> None:
+    def lines() -> list[str]:
+        checks = ask(lab, node, "doctor")["checks"]
+        return [f"{c['state']}: {c['what']}" for c in checks if c["name"] == "live migration"]
+
+    eventually(lambda: "".join(lines()).startswith(start), f"{node} says {start}", 120, lines)
+
+
+def move(lab: Lab, target: str) -> None:
+    said = lab.run(target, "inquest", "vm", "move", GUEST, target, timeout=180)
+    expect(said.code == 0 and hosts(lab, GUEST) == [target], f"it has moved: {said}")
+    expect(ticks(lab, GUEST, 30) and boots(lab, GUEST) == 1, f"without a restart: {said}")
+
+
+def set_up_all(lab: Lab) -> None:
+    each(NODES, lambda node: set_up(lab, node))
+    await_doctor(lab, "n1", "ok: the hypervisor connects to n2, n3 by TLS")
+    start_guarded(lab, "n1", GUEST)
+
+
+@needs(**CLUSTER, bound=600)
+def test_from_the_wizard_to_a_removal(lab):
+    wizard(lab, "n1", "")
+    await_doctor(lab, "n1", "ok: not set up")
+    lab.must("n1", "sh", "-ec", f"mkdir -p /etc/pki/CA; set -C; echo own >{AUTHORITY}")
+    expect("keeps the way that it has" in wizard(lab, "n1"), "own certificates are noticed")
+    lab.must("n1", "sh", "-ec", f"grep -x own {AUTHORITY}; rm {AUTHORITY}")
+
+    set_up_all(lab)
+    move(lab, "n2")
+    lab.must("n1", "inquest", "rekey")
+    move(lab, "n1")
+
+    virsh = ("virsh", "-c", f"qemu+tls://{address(lab, 'n1')}/system")
+    eventually(lambda: lab.run("n3", *virsh, "version").code == 0, "a member has access")
+    power.launch(lab.record(), "n3", " ".join(virsh) + " event --all --loop", "/var/log/virsh")
+
+    def sessions() -> str:
+        return lab.must("n1", "ss", "-Htn", "state", "established", "dst", address(lab, "n3")).out
+
+    eventually(sessions, "n3 keeps a connection open")
+    lab.must("n3", "inquest", "leave")
+    eventually(lambda: not sessions(), "n1 disconnects the removed node")
+    # With no_verify only the server can refuse.
+    expect(lab.run("n3", *virsh[:2], virsh[2] + "?no_verify=1", "version").code, "and refuses it")
+    lab.must("n3", "inquest", "reset-node", "--yes")
+    lab.must("n3", "sh", "-ec", f"test ! -e {AUTHORITY}; test ! -e /etc/pki/libvirt")
+    expect_no_twins(lab)
+
+    lab.must("n2", "sh", "-c", "printf '[migration]\nuri = \"ssh\"\n' >>/etc/inquest/node.toml")
+    said = lab.run("n2", "inquest", "config", "check")
+    expect(said.code == 1 and "migration.uri" in said.out + said.err, f"a wrong URI: {said}")
+    expect_one_error(lab.run("n3", "inquest-migration", "on").err, ".toml")
+
+
+def hold_up(lab: Lab, source: str, target: str) -> None:
+    lab.must(target, "nft", TRICKLE.replace("49152-49215", "16514"))
+    Running(lab, source, ("inquest", "vm", "move", GUEST, target))
+    eventually(lambda: come_in(lab, source) > 0, "the memory is on its way")
+
+
+@needs(**CLUSTER, bound=900, slow=True)
+def test_changes_and_faults_during_a_migration(lab):
+    set_up_all(lab)
+    hold_up(lab, "n1", "n2")
+    lab.must("n1", "inquest", "rekey")
+    log = power.home(lab.record(), "n2") / "log/inquest-migration.log"
+    eventually(lambda: log.read_text().count("certificate=loaded") == 2, "n2 has renewed")
+    expect(len(hosts(lab, GUEST)) == 2, "the migration goes on")
+    lab.must("n2", "nft", "delete table inet trickle")
+    expect(runs_once(lab) == "n2", "and completes")
+
+    new = address(lab, "n1") + "0"
+    lab.must("n1", "ip", "address", "add", f"{new}/24", "dev", "eth0")
+    lab.must("n2", "inquest", "readdress", "n1", f"lan-a={new}")
+    await_all(lab, "alive")
+    move(lab, "n1")
+
+    hold_up(lab, "n1", "n2")
+    lab.must("n1", "inquest", "vm", "move", GUEST, "--cancel")
+    expect(runs_once(lab) == "n1", "a cancelled migration leaves the VM where it was")
+    hold_up(lab, "n1", "n3")
+    lab.kill("n3")
+    expect(runs_once(lab) == "n1" and boots(lab, GUEST) == 1, "so does the loss of the target")
+
+    lab.must("n2", "nft", "add rule inet plain in tcp dport 16514 reject")
+    await_doctor(lab, "n1", "warning: not available to n2")
+    expect_no_twins(lab)

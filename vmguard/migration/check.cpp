@@ -1,0 +1,101 @@
+#include "vmguard/migration/check.hpp"
+
+#include "heartbeat/config/migration_reader.hpp"
+#include "heartbeat/files/reading.hpp"
+#include "heartbeat/files/try_lock.hpp"
+#include "vmguard/libvirt/peer.hpp"
+#include "vmguard/migration/listener.hpp"
+#include "vmguard/migration/renewal.hpp"
+#include "vmguard/migration/route.hpp"
+#include "vmguard/migration/tls_files.hpp"
+
+#include <cstdlib>
+#include <future>
+#include <map>
+#include <optional>
+#include <pugixml.hpp>
+#include <vector>
+
+namespace inquest::vmguard::migration {
+namespace {
+
+using nlohmann::json;
+
+std::string take_string(char* text) {
+    std::string copy = text == nullptr ? "" : text;
+    std::free(text);
+    return copy;
+}
+
+std::string host_uuid(const Connection& connection) {
+    pugi::xml_document xml;
+    xml.load_string(take_string(virConnectGetCapabilities(connection.get())).c_str());
+    return xml.child("capabilities").child("host").child_value("uuid");
+}
+
+/// Empty if all is well. libvirt refuses to migrate between hosts with the same UUID, which cloned
+/// machines and some boards have.
+std::string peer_error(const MigrationRoute& way, const std::vector<std::string>& addresses) {
+    if (addresses.empty()) return "it has no IP path";
+    const auto peer = connect_by_route(way, addresses.front());
+    if (!peer) return peer.error();
+    const std::string uuid = host_uuid(*peer);
+    if (uuid.empty()) return libvirt_error();
+    const auto own = connect_to_peer("qemu:///system");
+    if (!own) return own.error();
+    return uuid == host_uuid(*own) ? "both hosts have the same UUID; set host_uuid in libvirtd.conf"
+                                   : "";
+}
+
+json test_peers(const config::HostConfig& host, const MigrationRoute& way,
+                const std::string& names) {
+    const std::string list = "," + names + ",";
+    std::map<std::string, std::future<std::string>> tests;
+    for (const MemberConfig& member : host.cluster.members) {
+        const bool is_named =
+            names == "*" || list.find("," + member.name + ",") != std::string::npos;
+        if (is_named && member.id != host.self && member.role != Role::witness)
+            tests[member.name] =
+                std::async(std::launch::async, peer_error, way, ip_addresses(host, member.id));
+    }
+    json results = json::array();
+    for (auto& [node, test] : tests) results.push_back({{"node", node}, {"error", test.get()}});
+    return results;
+}
+
+json managed_problem(const std::filesystem::path& run) {
+    const auto problem = [](const std::string& what, const char* remedy) {
+        return json{{"problem", what}, {"remedy", remedy}};
+    };
+    if (const auto foreign = TlsFiles().foreign_setup())
+        return problem(*foreign + ", although Inquest manages libvirt's TLS",
+                       "undo that, or run `inquest-migration off`");
+    if (has_systemd() && !is_port_open())
+        return problem("libvirt's TLS port is closed on this node", "run `inquest setup`");
+    const std::filesystem::path lock = run / renewal_lock_file;
+    if (!std::filesystem::exists(lock) || files::try_lock(lock).is_open())
+        return problem("nothing renews this node's certificate",
+                       "see `systemctl status inquest-migration`");
+    return json::object();
+}
+
+}  // namespace
+
+json check(const std::filesystem::path& etc, const std::filesystem::path& run,
+           const std::string& peers) {
+    const config::HostConfig host = read_host(etc);
+    const auto move_option = files::read_start(run / move_option_file);
+    const MigrationRoute way = route(etc, move_option.value_or(default_migration_uri));
+    const bool has_uri = way.uri != default_migration_uri || config::migration_uri(etc);
+    const std::optional<std::string> own =
+        has_uri ? std::optional("the URI is " + way.uri) : TlsFiles().foreign_setup();
+
+    json result = config::has_managed_tls(etc) ? managed_problem(run) : json::object();
+    result["setup"] = way.is_managed ? "managed" : own ? "own" : "none";
+    result["own"] = own.value_or("");
+    result["guard"] = move_option.has_value();
+    result["peers"] = test_peers(host, way, way.is_managed || own ? peers : "");
+    return result;
+}
+
+}  // namespace inquest::vmguard::migration
