@@ -240,6 +240,7 @@ wire::Exit dispatch(const Command& command) {
         case Verb::setup: return setup::run_wizard(command, run);
         case Verb::drill: return drill::run_drill(command);
         case Verb::import_proxmox: return importing::run_proxmox(command);
+        case Verb::import_pacemaker: return importing::run_pacemaker(command);
         case Verb::upgrade: return run_upgrade(command);
         case Verb::bundle: return run_bundle(command);
         case Verb::init: return run_init(command);

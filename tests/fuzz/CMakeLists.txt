@@ -15,6 +15,7 @@ foreach(source ${sources})
     list(APPEND targets fuzz_${stem})
 endforeach()
 target_link_libraries(fuzz_ha_files PRIVATE inquest_cli_import_plan)
+target_link_libraries(fuzz_corosync_conf PRIVATE inquest_cli_import_pacemaker)
 
 file(GLOB sources CONFIGURE_DEPENDS seeds/*.cpp)
 foreach(source ${sources})

@@ -20,6 +20,7 @@ from plan import DISK_INSIDE
 ELSEWHERE = {
     "docs/guides/proxmox.md": "tests/netns/test_proxmox.py",
     "docs/guides/from-ha-manager.md": "tests/netns/test_import.py",
+    "docs/guides/from-pacemaker.md": "tests/bench/from_pacemaker.py",
     "docs/guides/ceph.md": "tests/netns/test_ceph.py",
     "README.md": "tests/nodes/test_packages.py",
     "docs/getting-started.md": "tests/nodes/test_packages.py",

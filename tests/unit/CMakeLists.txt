@@ -53,6 +53,8 @@ unit_tests(cli/drill inquest_cli_drill)
 target_compile_definitions(unit_cli_drill PRIVATE
     RECORDED_REPLIES="${CMAKE_CURRENT_SOURCE_DIR}/cli/drill/replies")
 unit_tests(cli/import inquest_cli_import)
+target_compile_definitions(unit_cli_import PRIVATE
+    PACEMAKER_FILES="${CMAKE_CURRENT_SOURCE_DIR}/cli/import/pacemaker")
 unit_tests(compat inquest_agreement inquest_bus inquest_store)
 unit_tests(config inquest_config inquest_core_node node_world)
 unit_tests(core/cluster inquest_placement)

@@ -76,6 +76,7 @@ enum class Verb : std::uint8_t {
     upgrade,
     bundle,
     drill,
+    import_pacemaker,
     import_proxmox,
 };
 

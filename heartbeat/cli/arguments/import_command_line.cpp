@@ -5,7 +5,24 @@
 namespace inquest::cli {
 namespace {
 
-/// The same for each cluster manager.
+void describe_pacemaker(CLI::App& from, Command& command) {
+    CLI::App* verb = add_verb(
+        from, command, "pacemaker", Verb::import_pacemaker,
+        "convert a Pacemaker cluster's VMs, constraints and fencing",
+        "Shows what the CIB and corosync.conf become, and what has no counterpart. With --output\n"
+        "it writes files for `setup`, `config push` and `vm apply`. It changes neither cluster;\n"
+        "docs/guides/from-pacemaker.md shows how to switch while the guests run.\n"
+        "Exit codes: 0 converted, 1 failed, 3 converted, with something to do before the switch.");
+    ImportOptions& typed = command.importing;
+    verb->add_option("--cib", typed.cib, "the CIB as XML (default: ask the running Pacemaker)")
+        ->type_name("FILE");
+    verb->add_option("--corosync", typed.corosync, "corosync's configuration")
+        ->type_name("FILE")
+        ->capture_default_str();
+    verb->add_option("--output", typed.output, "write the files into this new folder")
+        ->type_name("FOLDER");
+}
+
 void add_import_options(CLI::App& verb, Command& command) {
     verb.add_option("vm", command.importing.vms, "only these VMs (default: all)");
     verb.add_flag("--for-real", command.life.for_real, "carry the plan out");
@@ -30,6 +47,7 @@ void describe_import(CLI::App& app, Command& command) {
         "ssh. After an interruption, run it again. See docs/guides/from-ha-manager.md.\n"
         "Exit codes: 0 nothing is blocked, 1 failed, 3 something is blocked.");
     add_import_options(*proxmox, command);
+    describe_pacemaker(*from, command);
 }
 
 }  // namespace inquest::cli

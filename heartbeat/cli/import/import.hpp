@@ -8,6 +8,7 @@
 namespace inquest::cli::importing {
 
 wire::Exit run_proxmox(const Command& command);
+wire::Exit run_pacemaker(const Command& command);
 
 /// For `doctor`: a warning if an interrupted switch has left VMs without a manager.
 void add_unfinished_check(const Command& command, Json& checks);
