@@ -87,7 +87,7 @@ Normalized a_health_check(const std::string& value) {
 }
 
 constexpr Key key_table[] = {
-    {"state", Key::Type::text, "", a_state},
+    {"state", Key::Type::text, "unchanged", a_state},
     {"priority", Key::Type::number, "0", a_text<name_bytes_max>},
     {"group", Key::Type::text, "", a_text<name_bytes_max>},
     {"nodes", Key::Type::set, "all", a_text<name_bytes_max>, members_max},

@@ -77,6 +77,7 @@ TEST_CASE("a wrong VM file gets its line, its key and the reason") {
         {"[vm", ":1: is not valid TOML"},
         {"[a]", ":1: a: is not the table of a VM"},
         {"[vm.a.example]", "name with dots"},
+        {"vm.a.state = ''", "started, stopped"},
         {"[vm.\"a\\u001b\"]", "is not the name of a VM"},
         {"[vm.a]\non-shutdown = 'restart'", "did you mean `on_shutdown`"},
         {"[vm.a]\npriority = 65536", ":2: vm.a.priority: 65536 is out of bounds"},
