@@ -12,8 +12,12 @@
   throttle: 1
   register: inquest_wizard
   # For a member, cluster.yml compares the settings afterwards.
-  changed_when: not inquest_before.member
+  changed_when: not inquest_before.member and inquest_wizard.rc == 0
   failed_when: false
+  # A node that has just got its Ceph key needs a while before the cluster can be armed.
+  until: "'the cluster is not armed' not in inquest_wizard.stderr | default('')"
+  retries: 5
+  delay: 10
   no_log: true
 
 # no_log hides the wizard's messages too, although they quote no secret.
