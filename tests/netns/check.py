@@ -34,13 +34,16 @@ class Needs:
     bound: float = 240.0
     slow: bool = False
     links: str = ""  # a kind of link that the kernel has to know, such as "bond"
+    on_request: bool = False  # runs only when a pattern names it
 
 
-def needs(bound: float = 240.0, slow: bool = False, links: str = "", **plan: Any) -> Callable:
+def needs(
+    bound: float = 240.0, slow: bool = False, links: str = "", on_request: bool = False, **plan: Any
+) -> Callable:
     """Marks a test: @needs(nodes=3, ipv6=True). The keywords are those of Plan."""
 
     def mark(test: Callable) -> Callable:
-        test.needs = Needs(plan, bound, slow, links)  # type: ignore[attr-defined]
+        test.needs = Needs(plan, bound, slow, links, on_request)  # type: ignore[attr-defined]
         return test
 
     return mark

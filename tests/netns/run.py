@@ -152,6 +152,8 @@ def main() -> int:
     signal.signal(signal.SIGTERM, lambda *_: sys.exit(143))
     remove_orphans()
     left_out = {name: why for name, test in chosen.items() if (why := why_not(test, args.quick))}
+    if not args.pattern:
+        left_out |= {name: "on request" for name, test in chosen.items() if wanted(test).on_request}
     for name, why in left_out.items():
         print(f"SKIP  {name}  ({why})", flush=True)
         del chosen[name]

@@ -89,7 +89,7 @@ def test_the_role_builds_and_grows_a_cluster(lab: Lab) -> None:
         expect("token" not in left and "answers" not in left, f"no secret is left: {left}")
 
 
-@needs(nodes=3, vms=2, members="ledger", slow=True, bound=900.0)
+@needs(nodes=3, vms=2, members="ledger", on_request=True, bound=900.0)
 def test_the_role_applies_a_vm_file(lab: Lab) -> None:
     define_with_a_stale_copy(lab)
     with tempfile.TemporaryDirectory(dir="/var/tmp") as folder:
