@@ -19,7 +19,7 @@ sections_of() {
         tidy) echo format tidy javascript ;;
         netns) echo lab guests bmc ceph netns ;;
         compat) echo lab guests ;;
-        dashboards) echo lab guests prometheus browser javascript ;;
+        dashboards) echo lab guests prometheus browser javascript cockpit ;;
         rack) echo lab guests bmc rack ;;
         package) echo package package-checks ;;
         nodes) echo lab guests bmc rack nodes package ;;
@@ -229,6 +229,7 @@ tier_dashboards() {
     grep -E '^FAIL' "$log" || true
     take_count "$log" "$ended" tests/web/run
     runner story tests/dashboards/story.py
+    runner cockpit tests/cockpit/run.py --quick
 }
 
 tier_rack() {

@@ -1,27 +1,24 @@
-// The live stream of the daemon, and how long it has been silent. A stream that ends, or that stays
-// open and says nothing, is opened anew.
+// The live stream of the daemon, and how long it has been silent.
+import * as server from './server.js';
 
 const silent_after_ms = 4000;
-const reopen_after_ms = 10000;
-const retry_ms = 2000;
+
+let source = server;
+
+/**
+ * Replaces inquest-webd as the source of all data. Call it before page.js is loaded.
+ * @param {typeof server} other
+ */
+export function use_source(other) {
+    source = other;
+}
 
 export class News {
     /// `take(kind, document)` for each message.
     constructor(take) {
         this.take = take;
         this.heard_at = null;
-        this.opened_at = 0;
-        this.open();
-        setInterval(() => this.look(), 1000);
-    }
-
-    open() {
-        this.source?.close();
-        this.opened_at = performance.now();
-        this.source = new EventSource('/api/live');
-        for (const kind of ['status', 'paths', 'vms', 'happening']) {
-            this.source.addEventListener(kind, (message) => this.hear(kind, message.data));
-        }
+        source.subscribe((kind, text) => this.hear(kind, text));
     }
 
     hear(kind, text) {
@@ -35,13 +32,6 @@ export class News {
         this.take(kind, told);
     }
 
-    look() {
-        const now = performance.now();
-        const is_closed = this.source.readyState === EventSource.CLOSED;
-        const waited = now - Math.max(this.heard_at ?? 0, this.opened_at);
-        if (waited > (is_closed ? retry_ms : reopen_after_ms)) this.open();
-    }
-
     /// Null while there is news.
     silent_ms() {
         const silence = performance.now() - (this.heard_at ?? 0);
@@ -49,9 +39,4 @@ export class News {
     }
 }
 
-export async function asked(address) {
-    const reply = await fetch(address, { cache: 'no-store' });
-    const told = await reply.json();
-    if (!reply.ok) throw Object.assign(new Error(reply.statusText), told?.error);
-    return told;
-}
+export const asked = (address) => source.get(address);

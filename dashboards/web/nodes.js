@@ -165,10 +165,10 @@ export class Nodes {
             this.list,
             shown,
             (one) => one.name,
-            () => element('li', {}),
+            () => element('li', {}, element('div', { class: 'node-line' })),
             (item, one) => {
                 attribute(item, 'data-plain', is_plain(one) ? 'yes' : null);
-                rebuild(item, one, () => node_line(one));
+                rebuild(item.firstElementChild, one, () => node_line(one));
             },
         );
         this.show_homeless(guests.vms.filter((vm) => !vm.owner));

@@ -27,6 +27,9 @@ const matrix = new Matrix(by_id('matrix'), by_id('legend'), (listener, speaker) 
 );
 const nodes = new Nodes(by_id('node-list'), by_id('homeless'), (name) => panel.explain(name));
 
+/** @type {Set<(view: any) => void>} Called after each update, at least once a second. */
+export const observers = new Set();
+
 /// By the daemon's clock: the browser's may be wrong.
 const now = () => Date.now() + known.ahead_ms;
 
@@ -111,6 +114,10 @@ function show_silence() {
             'then. inquestd may have stopped, or the way to it is cut: look from another node.',
     );
     show_answers(is_silent);
+    for (const observer of observers) {
+        const { vms } = whole_guests(known.vms, known.status);
+        observer({ status: known.status, vms, incidents: week.incidents ?? [], is_silent });
+    }
 }
 
 const takers = {
@@ -136,7 +143,7 @@ function take(kind, told) {
     show_silence();
 }
 
-offer_themes(by_id('themes'));
+if (by_id('themes')) offer_themes(by_id('themes'));
 follow_charts(by_id('charts'));
 const week = new History(show_past);
 const news = new News(take);

@@ -29,7 +29,7 @@ def output(*command: object, code: int = 0, **environment: str) -> str:
 
 
 def test_lintian(_):
-    assert len(PACKAGES) == 4, PACKAGES
+    assert len(PACKAGES) == 5, PACKAGES
     output("lintian", "--fail-on", "error,warning", *PACKAGES)
 
 
