@@ -32,7 +32,7 @@ function show_steps(steps) {
     /** @type {(row: HTMLElement, step: Step) => void} */
     const update = (row, step) => {
         say(row.children[0], step.text);
-        show_buttons(row.children[1], [step.action]);
+        show_buttons(row.children[1], step.action ? [step.action] : []);
     };
     by_id('steps').hidden = steps.length === 0;
     keep(by_id('step-list'), steps, (/** @type {Step} */ step) => step.text, make_row, update);

@@ -55,7 +55,7 @@ const maintenance_words = (state, name) => (values) =>
 const begin_maintenance = (name) => ({
     label: 'Begin maintenance',
     title: `Begin maintenance of ${name}`,
-    effect: `${name} will take no VMs, and will not be fenced when it falls silent.`,
+    effect: `${name} will take no VMs, and is not fenced. VMs that you leave do not fail over.`,
     subject: name,
     fields: () => [vms_field('Move them to other nodes')],
     words: maintenance_words('on', name),

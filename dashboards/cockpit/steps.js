@@ -4,19 +4,26 @@ import { arm, confirm_off, end_maintenance, power_on, release } from './node_act
 import { is_reachable, members } from './node_actions.js';
 import { move_back, start } from './vm_actions.js';
 
-/** @typedef {{text: string, action: Action}} Step */
+/** @typedef {{text: string, action?: Action}} Step */
 
 const move_back_within_ms = 24 * 3600 * 1000;
+// A wrong confirmation corrupts disks, so the fence devices get their turn before it is suggested.
+const fencing_patience_ms = 60 * 1000;
 
-/** @type {(node: Member) => Step | []} */
-function node_step(node) {
+/** @type {(node: Member, now: number) => Step | []} */
+function node_step(node, now) {
     const { name, condemned } = node;
     if (condemned?.held && !condemned.receipt)
         return { text: `The fencing of ${name} is on hold.`, action: release(name) };
     if (is_reachable(node) && node.maintenance)
         return { text: `${name} is in maintenance.`, action: end_maintenance(name) };
     if (is_reachable(node) || !condemned) return [];
-    if (condemned.receipt) return { text: `${name} is fenced.`, action: power_on(name) };
+    if (condemned.receipt) {
+        const is_booting = node.power_on?.stage === 'done' && node.power_on.entry > condemned.entry;
+        if (!is_booting) return { text: `${name} is fenced.`, action: power_on(name) };
+        return { text: `${name} was powered on. If it does not rejoin, look at its console.` };
+    }
+    if (now - Date.parse(node.since ?? '') < fencing_patience_ms) return [];
     return {
         text: `${name} is not proven off yet. If its fencing fails, check the machine yourself.`,
         action: confirm_off(name),
@@ -41,7 +48,7 @@ function vm_step(view, vm) {
 
 /** @type {(view: View) => Step[]} */
 export const next_steps = (view) => [
-    ...members(view).flatMap(node_step),
+    ...members(view).flatMap((node) => node_step(node, Date.parse(view.status.time))),
     ...view.vms.flatMap((vm) => vm_step(view, vm)),
     ...(view.status.armed ? [] : [{ text: 'The cluster only observes.', action: arm }]),
 ];

@@ -35,7 +35,9 @@ export interface Member {
     role?: string;
     standing?: string;
     maintenance?: boolean;
-    condemned?: { held: boolean; receipt: string } | null;
+    since?: string;
+    condemned?: { entry: number; held: boolean; receipt: string } | null;
+    power_on?: { entry: number; stage: string } | null;
 }
 
 export interface Vm {

@@ -32,6 +32,7 @@ const of_kind = {
         `${e.leg ?? 'A leg'} of ${e.bond ?? 'a bond'} on ${e.observer} is ${e.to.replaceAll('-', ' ')}`,
     flapping: (e) => `${e.peers} on ${e.paths}: ${e.to}`,
     'path-health': (e) => (e.to === 'warning' ? 'Path warning' : 'Path warning ended'),
+    downtime: (e) => e.reason,
     panic: (e) => `The kernel of ${e.peers} has announced a panic`,
     'last-words': (e) => `Last report from ${e.peers}`,
     vm: (e) => (e.to === 'none' ? `A finding on ${e.peers} has ended` : `A VM on ${e.peers} is at risk`),

@@ -174,6 +174,10 @@ std::string to_json(const Incident& incident) {
         {"end", nullptr},           {"nodes", incident.nodes},
         {"worst", incident.worst},  {"headline", headline(incident)},
         {"events", incident.events}};
+    for (const NodeFault& fault : incident.faults) {
+        for (const auto& [vm, owner] : fault.new_owners)
+            json["reassigned"].push_back({{"vm", vm}, {"from", fault.node}, {"to", owner}});
+    }
     if (incident.end) json["end"] = reboot_reason::wall_text(*incident.end);
     json["downtime"] = nlohmann::ordered_json::array();
     for (const Downtime& one : incident.downtimes) {

@@ -18,15 +18,19 @@ TREE = Path(__file__).resolve().parents[2]
 NODE = "n1"
 USER = "cluster-admin"
 URL = "http://127.0.0.1:9090"
-# Newer releases would leave the start of cockpit-session to systemd. The shell needs a system bus.
+# Newer releases would leave the start of cockpit-session to systemd. Its own pages need both buses.
 PREPARE = f"""
 useradd --no-log-init --create-home --home-dir /run/{USER} --groups sudo {USER}
 chpasswd
 echo '127.0.0.1 localhost {NODE}' > /etc/hosts
 printf '[Basic]\\nCommand = /usr/lib/cockpit/cockpit-session\\n' > /etc/cockpit/cockpit.conf
+echo '{{"preload": []}}' > /etc/cockpit/systemd.override.json
 mkdir -p /run/package/usr/bin /run/dbus
 cp {power.BIN_INSIDE}/inquest /run/package/usr/bin
 dbus-daemon --system --fork
+bus=unix:path=/run/{USER}/bus
+runuser -u {USER} -- dbus-daemon --session --fork --address=$bus
+echo DBUS_SESSION_BUS_ADDRESS=$bus > /etc/environment
 """
 
 

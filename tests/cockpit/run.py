@@ -88,6 +88,8 @@ def main() -> int:
         start_guarded(lab, "n3", "vm1")
         login = start_cockpit(lab, args.cockpit)
         code = play(lab, login, [room, "quick" if args.quick else "all"])
+        if code != 0:
+            print(lab.run(NODE, "tail", "-n", "40", "/var/log/cockpit.log").out, file=sys.stderr)
     finally:
         lab.down()
     if args.picture and code == 0:
