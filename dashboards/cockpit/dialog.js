@@ -5,7 +5,8 @@ import { command_text, failure_text, result_of, spawn_interactive } from './comm
 import { ask } from './form.js';
 import { by_id } from './layout.js';
 
-const columns = 80;
+// No table fits a narrow screen. There the command prints long lines, and the browser wraps them.
+const columns = () => (matchMedia('(max-width: 45em)').matches ? 1000 : 80);
 
 /** @type {(place: HTMLElement, text: string, label: string, click: () => void) => HTMLElement} */
 function show_state(place, text, label, click) {
@@ -45,7 +46,7 @@ async function run(place, action, words) {
     const log = element('pre', { role: 'log', tabindex: 0, 'aria-label': 'Output' });
     place.before(element('p', { class: 'why' }, element('code', {}, command_text(words))), log);
     place.replaceChildren();
-    const command = spawn_interactive(words, (await cockpit.user()).name, columns);
+    const command = spawn_interactive(words, (await cockpit.user()).name, columns());
     const show_running = () => {
         show_state(place, 'Running…', 'Stop waiting', () => command.close('cancelled'));
         log.focus();

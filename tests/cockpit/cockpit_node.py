@@ -26,7 +26,7 @@ echo '127.0.0.1 localhost {NODE}' > /etc/hosts
 printf '[Basic]\\nCommand = /usr/lib/cockpit/cockpit-session\\n' > /etc/cockpit/cockpit.conf
 echo '{{"preload": []}}' > /etc/cockpit/systemd.override.json
 mkdir -p /run/package/usr/bin /run/dbus
-cp {power.BIN_INSIDE}/inquest /run/package/usr/bin
+ln -s {power.BIN_INSIDE}/inquest* /run/package/usr/bin
 dbus-daemon --system --fork
 bus=unix:path=/run/{USER}/bus
 runuser -u {USER} -- dbus-daemon --session --fork --address=$bus

@@ -23,6 +23,7 @@ from guests import await_boot, expect_no_twins, hosts, start_guarded  # noqa: E4
 from laboratory import Lab  # noqa: E402
 from plan import Plan  # noqa: E402
 from shell import LabError  # noqa: E402
+from test_moving import TRICKLE  # noqa: E402
 
 
 def end_program(lab: Lab, name: str) -> None:
@@ -40,6 +41,7 @@ def lab_verbs(lab: Lab, login: dict[str, str]) -> dict[str, Callable[..., object
         "launch": lambda name: power.launch(lab.record(), NODE, name, f"/var/log/{name}.log"),
         "end": lambda name: end_program(lab, name),
         "set_http": lambda value: lab.write(NODE, "node.toml", f'http = "{value}"\r\n{node_toml}'),
+        "throttle_migrations": lambda: lab.must(NODE, "nft", TRICKLE).code,
         "kill": lab.kill,
         "pause": lab.pause,
         "start": lab.start,

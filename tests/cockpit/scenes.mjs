@@ -74,6 +74,17 @@ async function maintenance_drains_and_a_refusal_is_shown() {
     await expect_running('vm1', 'n3', 2);
 }
 
+async function a_slow_move_is_cancelled() {
+    await lab('throttle_migrations');
+    await begin('Move vm1', { to: 'n1' });
+    await see('#action pre', 'migrating');
+    await button('Stop waiting', dialog).click();
+    await finish(/warn/);
+    await act('Cancel move of vm1');
+    await lab('run', 'nft', 'delete table inet trickle');
+    await expect_running('vm1', 'n3', 2);
+}
+
 async function a_move_asks_before_a_restart() {
     await lab('end', 'inquest-guardd');
     await lab('launch', 'inquest-guardd'); // without the lab's way to migrate
@@ -117,6 +128,7 @@ async function disarm_and_arm_in_the_dark() {
     await look('dark');
     await act('Arm the cluster');
     assert.equal((await status()).armed, true);
+    await page.setViewportSize({ width: 360, height: 740 });
     await button('Check n1').click();
     await see('#action pre', 'watchdog');
     await look('doctor');
@@ -179,6 +191,7 @@ const morning = [
 ];
 const others = [
     maintenance_drains_and_a_refusal_is_shown,
+    a_slow_move_is_cancelled,
     a_move_asks_before_a_restart,
     a_name_stays_a_name,
     disarm_and_arm_in_the_dark,

@@ -12,7 +12,7 @@ const desk = { width: 1360, height: 900 };
 const phone = { width: 360, height: 740 };
 
 export const browser = await open_browser();
-export const page = await browser.newPage({ viewport: desk, locale: 'en-US' });
+export const page = await browser.newPage({ viewport: desk, locale: 'en', reducedMotion: 'reduce' });
 page.setDefaultTimeout(120000);
 export const frame = page.frameLocator('iframe[name$="/inquest"]');
 export const dialog = frame.locator('#action');
