@@ -120,7 +120,7 @@ async function a_name_stays_a_name() {
 async function disarm_and_arm_in_the_dark() {
     await act('Disarm the cluster', { typed: 'prod' });
     assert.equal((await status()).armed, false);
-    await button('Session', page).click();
+    await page.click('#toggle-menu');
     await page.getByText('Dark', { exact: true }).click();
     await frame.locator('html[data-theme=dark]').waitFor();
     await page.reload();
