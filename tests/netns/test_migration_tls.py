@@ -10,7 +10,7 @@ from fault_points import Running
 from guests import expect_no_twins, hosts, start_guarded, ticks
 from laboratory import Lab, each
 from test_guardd import boots
-from test_moving import CLUSTER, GUEST, TRICKLE, come_in, runs_once
+from test_moving import GUEST, TRICKLE, come_in, runs_once
 from test_setup import address, scripted
 
 NODES = ["n1", "n2", "n3"]
@@ -58,7 +58,7 @@ def set_up_all(lab: Lab) -> None:
     start_guarded(lab, "n1", GUEST)
 
 
-@needs(**CLUSTER, bound=600)
+@needs(nodes=3, vms=1, members="ledger", bound=600)
 def test_from_the_wizard_to_a_removal(lab):
     wizard(lab, "n1", "")
     await_doctor(lab, "n1", "ok: not set up")
@@ -99,7 +99,7 @@ def hold_up(lab: Lab, source: str, target: str) -> None:
     eventually(lambda: come_in(lab, source) > 0, "the memory is on its way")
 
 
-@needs(**CLUSTER, bound=900, slow=True)
+@needs(nodes=3, vms=1, members="ledger", bound=900, slow=True)
 def test_changes_and_faults_during_a_migration(lab):
     set_up_all(lab)
     hold_up(lab, "n1", "n2")
