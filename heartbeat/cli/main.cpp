@@ -1,6 +1,7 @@
 // inquest: asks this node's inquestd, and shows the answer.
 #include "heartbeat/cli/arguments/command_line.hpp"
 #include "heartbeat/cli/arguments/completion.hpp"
+#include "heartbeat/cli/commands/check.hpp"
 #include "heartbeat/cli/run.hpp"
 
 #include <cstdio>
@@ -18,6 +19,8 @@ int main(int argc, char** argv) {
         }
         const auto command = cli::parse_command(std::vector<std::string>(argv + 1, argv + argc));
         if (command) return static_cast<int>(cli::run(*command));
+        if (command.error().kind == cli::Aside::Kind::wrong_check)
+            return static_cast<int>(cli::refuse_check_usage(command.error().text));
         const bool wrong = command.error().kind == cli::Aside::Kind::wrong_usage;
         std::fputs(command.error().text.c_str(), wrong ? stderr : stdout);
         return static_cast<int>(wrong ? wire::Exit::usage : wire::Exit::healthy);

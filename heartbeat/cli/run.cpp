@@ -4,10 +4,12 @@
 #include "heartbeat/cli/client/client.hpp"
 #include "heartbeat/cli/client/conversation.hpp"
 #include "heartbeat/cli/client/event_reading.hpp"
+#include "heartbeat/cli/client/permissions.hpp"
 #include "heartbeat/cli/client/terminal.hpp"
 #include "heartbeat/cli/commands/bmc_loss.hpp"
 #include "heartbeat/cli/commands/bmc_port.hpp"
 #include "heartbeat/cli/commands/ceph_host.hpp"
+#include "heartbeat/cli/commands/check.hpp"
 #include "heartbeat/cli/commands/host_checks.hpp"
 #include "heartbeat/cli/commands/life.hpp"
 #include "heartbeat/cli/commands/local_checks.hpp"
@@ -130,6 +132,15 @@ wire::Exit run_why_rebooted(const Command& command) {
     reboot_reason::Places places;
     places.etc = command.etc;
     places.state = command.state;
+    if (is_denied(command.state / reboot_reason::run_file)) {
+        // The copies do not say how the newest run has ended.
+        places.state = command.run;
+        if (!Client::connect(command.run) ||
+            ::access((places.state / reboot_reason::run_file).c_str(), R_OK) != 0)
+            return refused("not permitted",
+                           "no running inquestd shares the records in " + command.state.string(),
+                           "run this as root", wire::Exit::not_permitted);
+    }
     const Json conclusions = why_rebooted(places, command.run, wall_now());
     print(command.json ? line(conclusions) + "\n" : why_rebooted_text(screen_here(), conclusions));
     return wire::Exit::healthy;
@@ -140,6 +151,8 @@ wire::Exit run_config_check(const Command& command) {
     const Findings findings = check_folder(folder);
     print(command.json ? line(findings_json(findings)) + "\n"
                        : findings_text(screen_here(), folder, findings));
+    if (is_ordinary_user(folder))
+        say("note: only root can check the keys, the fence agents and their secrets\n");
     return findings_exit(findings);
 }
 
@@ -188,6 +201,17 @@ void add_fence_device_checks(const Command& command, Json& checks) {
         checks.push_back(doctor_check("power cut", "warning", one.what, one.remedy));
 }
 
+void add_checks_of_root(const Command& command, Json& checks) {
+    add_notify_checks(command, checks);
+    add_switches(command, checks);
+    add_subnet_managers(command, checks);
+    add_ceph_checks(command, checks);
+    add_migration_checks(command, checks);
+    importing::add_unfinished_check(command, checks);
+    if (const std::string shared = bmc_port_here(command); !shared.empty())
+        checks.push_back(doctor_check("BMC port", "ok", shared));
+}
+
 /// The local checks, then the daemon's; where it cannot be asked, that is a check that failed.
 wire::Exit run_doctor(const Command& command) {
     if (const auto why = no_node_here(command)) return refused(*why);
@@ -195,22 +219,24 @@ wire::Exit run_doctor(const Command& command) {
                    {"refused", Json::object()},
                    {"bus", Json::object()}};
     for (const Json& check : host_checks(host_signs())) report["checks"].push_back(check);
-    for (const Json& check : proxmox_checks()) report["checks"].push_back(check);
-    add_panic_check(command.etc, report["checks"]);
+    const bool is_privileged = !is_ordinary_user(command.etc);
+    if (is_privileged) {
+        for (const Json& check : proxmox_checks()) report["checks"].push_back(check);
+        add_panic_check(command.etc, report["checks"]);
+    } else {
+        report["checks"].push_back(
+            doctor_check("needs root", "skipped",
+                         "keys, certificates, fence agents, notifications, netconsole, switches, "
+                         "InfiniBand, Ceph and Proxmox VE",
+                         "run `inquest doctor` as root to check these too"));
+    }
     const Or<Json> reply = ask(command, {.verb = wire::Verb::doctor});
     if (reply) {
         for (const Json& check : list_of(*reply, "checks")) report["checks"].push_back(check);
         for (const char* counts : {"refused", "bus"}) report[counts] = object_of(*reply, counts);
         add_listener_check(command.etc, report["checks"]);
         add_fence_device_checks(command, report["checks"]);
-        add_notify_checks(command, report["checks"]);
-        add_switches(command, report["checks"]);
-        add_subnet_managers(command, report["checks"]);
-        add_ceph_checks(command, report["checks"]);
-        add_migration_checks(command, report["checks"]);
-        importing::add_unfinished_check(command, report["checks"]);
-        if (const std::string shared = bmc_port_here(command); !shared.empty())
-            report["checks"].push_back(doctor_check("BMC port", "ok", shared));
+        if (is_privileged) add_checks_of_root(command, report["checks"]);
     } else {
         const wire::ErrorMessage& error = reply.error().error;
         report["checks"].push_back(
@@ -225,6 +251,7 @@ wire::Exit run_doctor(const Command& command) {
 wire::Exit dispatch(const Command& command) {
     switch (command.verb) {
         case Verb::status: return run_status(command);
+        case Verb::check: return run_check(command);
         case Verb::paths: return run_simple(command, {.verb = wire::Verb::paths}, paths_text);
         case Verb::explain: return run_explain(command);
         case Verb::events: return run_events(command);
@@ -288,6 +315,7 @@ wire::Exit dispatch(const Command& command) {
 }  // namespace
 
 wire::Exit run(const Command& typed) {
+    if (const auto refusal = permission_refusal(typed)) return refused(*refusal);
     Command command = typed;
     command.vm.name = proxmox_id(typed.vm.name);
     return dispatch(command);

@@ -76,8 +76,7 @@ void Daemon::open_control(const std::filesystem::path& run) {
                          },
                          [this] { return loop_->has_time(); }});
     control_->open(run / "inquestd.sock", Control::Callers::root);
-    // The status page runs in an unprivileged process, and gets a read-only socket.
-    if (config_.http) control_->open(run / "watch.sock", Control::Callers::everybody);
+    control_->open(run / "watch.sock", Control::Callers::everybody);
 }
 
 void Daemon::open_membership(Parts& parts) {
@@ -125,7 +124,7 @@ void Daemon::open_event_log(const Parts& parts) {
     const Clocks clocks = read_clocks();
     const reboot_reason::Wall wall = wall_of(clocks.now, clocks);
     event_log_ = std::make_unique<EventLogThread>(
-        parts.state,
+        parts.state, parts.run,
         reboot_reason::RunRecord{.incarnation = parts.identity.incarnation,
                                  .session = parts.identity.session,
                                  .boot_id = parts.boot_id,

@@ -133,6 +133,8 @@ void add_shutdown_sentence(const Facts& facts, const RunRecord& ended,
 
 std::vector<std::string> boot_facts(const Facts& facts, const RunRecord& ended) {
     std::vector<std::string> sentences;
+    for (const std::string& entry : facts.fencing)
+        sentences.push_back("The ledger says: " + entry + ".");
     sentences.push_back(life_sentence("inquestd's last run in that boot", ended));
     sentences.push_back(ending_sentence(ended));
     add_boot_sentence(facts, ended, sentences);
@@ -164,7 +166,7 @@ void add_unknown_of_kernel(const Facts& facts, std::vector<std::string>& unknown
     if (facts.watchdogs.empty()) {
         unknown.emplace_back("No watchdog says what caused the last reset.");
     }
-    if (facts.crashes.empty()) {
+    if (facts.crashes.empty() && !facts.has_unread_crashes) {
         unknown.emplace_back(
             "The kernel left no crash record; without a pstore that keeps them (EFI, ERST, ramoops)"
             " it never does.");
@@ -281,6 +283,9 @@ Conclusion<BootEnd> why_boot_ended(const Facts& facts) {
     Conclusion<BootEnd> result;
     result.end = judge_boot(facts, ended);
     result.claim = claim_of(result.end);
+    if (result.end == BootEnd::without_word && facts.has_unread_crashes)
+        result.claim += " A kernel crash is possible too, since its records cannot be read.";
+    if (!facts.fencing.empty()) result.claim = "The cluster fenced this node. " + result.claim;
     if (ended == nullptr) {
         result.facts.push_back(why_no_boot(facts));
     } else {

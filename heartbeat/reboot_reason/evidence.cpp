@@ -121,8 +121,10 @@ Facts gather(const Places& places, Wall booted) {
     facts.booted = booted;
     gather_shutdown(places.wtmp, facts);
     gather_watchdogs(places.watchdogs, facts);
+    const std::size_t unreadable = facts.unreadable.size();
     gather_crashes(places.pstore, facts);
     gather_crashes(places.pstore_archive, facts);
+    facts.has_unread_crashes = facts.unreadable.size() > unreadable;
     return facts;
 }
 

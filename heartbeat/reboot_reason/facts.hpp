@@ -40,6 +40,8 @@ struct Facts {
     std::optional<Wall> shutdown;        ///< before this boot, in order, by wtmp
     std::vector<WatchdogWord> watchdogs;
     std::vector<CrashRecord> crashes;
+    bool has_unread_crashes = false;   ///< a folder of such records could not be read
+    std::vector<std::string> fencing;  ///< how the cluster fenced the last boot, from the ledger
     std::vector<std::string> last_events;  ///< of this node before the last run's end, oldest first
     std::vector<std::string> unreadable;   ///< a phrase each: what could not be looked at, and why
 };

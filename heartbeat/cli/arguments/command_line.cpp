@@ -1,5 +1,6 @@
 #include "heartbeat/cli/arguments/command_line.hpp"
 
+#include "heartbeat/cli/arguments/grammar.hpp"
 #include "heartbeat/cli/arguments/host_command_line.hpp"
 #include "heartbeat/cli/arguments/import_command_line.hpp"
 #include "heartbeat/cli/arguments/life_command_line.hpp"
@@ -71,6 +72,23 @@ void describe_rdma(CLI::App& app, Command& command) {
     selftest->callback([&command] { command.verb = Verb::rdma_selftest; });
 }
 
+void describe_check(CLI::App& app, Command& command) {
+    CLI::App* check = add_verb(
+        app, command, "check", Verb::check, "report the cluster's health as a Nagios plugin",
+        "Prints one line with performance data, for Icinga, Zabbix or Checkmk. Needs no root.\n"
+        "Exit codes: 0 OK, 1 WARNING, 2 CRITICAL, 3 UNKNOWN.");
+    const auto with_unit = [](const std::string& typed) {
+        return typed.find_first_not_of("0123456789") == std::string::npos ? typed + "s" : typed;
+    };
+    check->preparse_callback([&command](std::size_t) { command.life.timeout = "10s"; });
+    check
+        ->add_option("-t,--timeout", command.life.timeout,
+                     "time to wait for inquestd; a bare number means seconds")
+        ->transform(with_unit)
+        ->check(is_length)
+        ->default_str("10s");
+}
+
 /// CLI11's message on one line.
 std::string one_line(std::string text) {
     while (!text.empty() && text.back() == '\n') text.pop_back();
@@ -124,6 +142,8 @@ void describe(CLI::App& app, Command& command) {
     status->add_flag("--watch", command.watch, "refresh every second; press q to quit");
     status->callback([&command] { command.verb = Verb::status; });
 
+    describe_check(app, command);
+
     CLI::App* paths = app.add_subcommand("paths", "show each heartbeat path and its peers");
     paths->callback([&command] { command.verb = Verb::paths; });
 
@@ -170,6 +190,8 @@ tl::expected<Command, Aside> parse_command(std::vector<std::string> words) {
         return tl::unexpected(unknown.empty() ? wrong_usage(one_line(error.what()), help_of(app))
                                               : unknown_verb(app, unknown.front()));
     } catch (const CLI::ParseError& error) {
+        if (app.got_subcommand("check"))
+            return tl::unexpected(Aside{one_line(error.what()), Aside::Kind::wrong_check});
         return tl::unexpected(wrong_usage(one_line(error.what()), help_of(app)));
     }
     return command;

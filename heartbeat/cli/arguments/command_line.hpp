@@ -22,6 +22,7 @@ namespace inquest::cli {
 
 enum class Verb : std::uint8_t {
     status,
+    check,
     paths,
     explain,
     events,
@@ -106,7 +107,7 @@ struct Command {
 /// There is nothing to run: print `text` and exit.
 struct Aside {
     std::string text;
-    enum class Kind : std::uint8_t { answer, wrong_usage } kind = Kind::answer;
+    enum class Kind : std::uint8_t { answer, wrong_usage, wrong_check } kind = Kind::answer;
 };
 
 /// `words` without the program's name.

@@ -64,6 +64,17 @@ class Asked {
     const ClusterState& state_;
 };
 
+Or<ClusterState> state_in_reply(const Command& command, wire::Verb verb, const char* field) {
+    const Or<Json> reply = ask(command, {.verb = verb});
+    if (!reply) return tl::unexpected(reply.error());
+    auto backup = wire::decode_backup(long_text_of(*reply, field));
+    if (backup) return std::move(backup->state);
+    return tl::unexpected(wire::ErrorReply{
+        {"cannot read the cluster configuration", "inquestd's answer is from another version",
+         "install the same version of inquest and inquestd"},
+        wire::Exit::failed});
+}
+
 }  // namespace
 
 std::string long_text_of(const Json& reply, const char* name) {
@@ -72,14 +83,13 @@ std::string long_text_of(const Json& reply, const char* name) {
 }
 
 Or<ClusterState> agreed_state(const Command& command) {
-    const Or<Json> reply = ask(command, {.verb = wire::Verb::backup});
-    if (!reply) return tl::unexpected(reply.error());
-    auto backup = wire::decode_backup(long_text_of(*reply, "backup"));
-    if (backup) return std::move(backup->state);
-    return tl::unexpected(wire::ErrorReply{
-        {"cannot read the cluster configuration", "inquestd's answer is from another version",
-         "install the same version of inquest and inquestd"},
-        wire::Exit::failed});
+    return state_in_reply(command, wire::Verb::backup, "backup");
+}
+
+Or<ClusterState> agreed_settings(const Command& command) {
+    Or<ClusterState> state = agreed_state(command);
+    if (state || state.error().exit != wire::Exit::not_permitted) return state;
+    return state_in_reply(command, wire::Verb::state_text, "settings");
 }
 
 wire::Change request_for(const ClusterState& state, const config::Wanted::Change& change) {

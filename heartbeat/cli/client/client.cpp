@@ -1,5 +1,6 @@
 #include "heartbeat/cli/client/client.hpp"
 
+#include "heartbeat/cli/client/permissions.hpp"
 #include "heartbeat/service/local_socket.hpp"
 #include "heartbeat/wire/local/reply_pieces.hpp"
 
@@ -85,7 +86,10 @@ Client::~Client() {
 wire::ErrorReply Client::trouble(int error) const { return refusal(path_.string(), error); }
 
 Client::Or<Client> Client::connect(const std::filesystem::path& folder) {
-    const std::filesystem::path path = folder / "inquestd.sock";
+    std::filesystem::path path = folder / "inquestd.sock";
+    // An inquestd before 0.4 has no read-only socket if its status page is off.
+    const std::filesystem::path read_only = folder / "watch.sock";
+    if (is_denied(path) && ::access(read_only.c_str(), F_OK) == 0) path = read_only;
     Descriptor fd = service::connected_socket(path, {.patience = wait_max});
     if (const int error = errno; !fd.is_open())
         return tl::unexpected(refusal(path.string(), error));

@@ -22,7 +22,7 @@ class Client {
     template <typename T>
     using Or = tl::expected<T, wire::ErrorReply>;
 
-    /// Connects to `folder`/inquestd.sock.
+    /// Connects to `folder`/inquestd.sock, or to the read-only socket if this user may not.
     static Or<Client> connect(const std::filesystem::path& folder);
 
     Client(Client&& other) noexcept;

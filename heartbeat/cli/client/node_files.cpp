@@ -209,7 +209,7 @@ std::vector<std::filesystem::path> manifest(const Folders& folders) {
              "machine", "run", "guarded", "guarded-disks", "guarded.sums", "watchdog.test",
              "oldest-release", "upgrading", "inquestd.log"},
             found);
-    collect(folders.run, {"inquestd.sock", "inquestd.lock", "lease"}, found);
+    collect(folders.run, {"inquestd.sock", "inquestd.lock", "lease", "run"}, found);
     collect(folders.etc / "keys", {"cluster.keys"}, found);
     collect(folders.etc, {"node.toml"}, found);
     return found;

@@ -87,7 +87,7 @@ struct Difference {
 };
 
 tl::expected<Difference, wire::Exit> difference(const Command& command, const config::Text& text) {
-    Or<ClusterState> state = agreed_state(command);
+    Or<ClusterState> state = agreed_settings(command);
     if (!state) return tl::unexpected(refused(state.error()));
     const auto wanted = config::read_cluster_alone(text);
     if (!wanted) return tl::unexpected(told(wanted.error()));
@@ -146,7 +146,8 @@ wire::Exit ask_for_all(const Command& command, const Difference& found, Waiting&
 wire::Exit run_config_show(const Command& command) {
     const Or<Json> reply = ask(command, {.verb = wire::Verb::state_text});
     if (!reply) return refused(reply.error());
-    print(command.json ? line(*reply) + "\n" : long_text_of(*reply, "cluster_toml"));
+    const std::string text = long_text_of(*reply, "cluster_toml");
+    print(command.json ? line({{"cluster_toml", text}}) + "\n" : text);
     return wire::Exit::healthy;
 }
 

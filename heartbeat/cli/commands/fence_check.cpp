@@ -1,6 +1,7 @@
 #include "heartbeat/cli/commands/fence_check.hpp"
 
 #include "heartbeat/base/descriptor.hpp"
+#include "heartbeat/cli/client/permissions.hpp"
 #include "heartbeat/config/fence_objections.hpp"
 #include "heartbeat/core/cluster/fence_planning.hpp"
 #include "heartbeat/service/program_output.hpp"
@@ -150,7 +151,7 @@ std::optional<Complaint> first_objection(const FenceDevice& device, const Cluste
 
 Complaints metadata_complaints(const std::vector<wire::CheckedDevice>& devices,
                                const ClusterConfig& cluster, const std::filesystem::path& etc) {
-    if (devices.empty()) return {};
+    if (devices.empty() || is_ordinary_user(etc)) return {};
     const auto answer = asked(wire::to_text(devices), etc);
     if (!answer) return not_checked(answer.error());
     const auto found = wire::parse_device_complaints(*answer);

@@ -1,5 +1,6 @@
 #include "heartbeat/cli/commands/local_checks.hpp"
 
+#include "heartbeat/cli/client/permissions.hpp"
 #include "heartbeat/cli/commands/fence_check.hpp"
 #include "heartbeat/cli/text/doctor_text.hpp"
 #include "heartbeat/config/files.hpp"
@@ -23,6 +24,7 @@ void append(Complaints& complaints, Complaints more) {
 
 /// The keys are tried, not only looked at, so that what the daemon would refuse shows here.
 Complaints key_complaints(const std::filesystem::path& etc, const std::string& cluster) {
+    if (is_ordinary_user(etc)) return {};
     config::Text text = config::read_keys(etc);
     if (!text) return {text.error()};
     const auto keys = wire::parse_keys(*text, wire::cluster_tag(cluster));
@@ -42,6 +44,7 @@ Complaints placement_complaints(const config::HostConfig& config) {
 
 /// A broken notify program cannot report its own failure, so it is checked here.
 Complaints notify_complaints(const config::HostConfig& config) {
+    if (is_denied(config.notify)) return {};
     const auto fault = config.notify.empty() ? std::nullopt : config::program_fault(config.notify);
     if (!fault) return {};
     return {

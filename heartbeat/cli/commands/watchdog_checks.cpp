@@ -39,8 +39,10 @@ Json recorded_check(const fs::path& file, const std::string& settings, const std
     if (record.error() == std::errc::no_such_file_or_directory)
         return doctor_check(test_name, "ok",
                             "not run yet; `inquest watchdog test` measures how long a reset takes");
+    if (record.error() == std::errc::permission_denied)
+        return doctor_check(test_name, "skipped", "only root may read its result");
     return doctor_check(test_name, "warning", file.string() + ": " + record.error().message(),
-                        "run `inquest doctor` as root");
+                        test_again);
 }
 
 }  // namespace

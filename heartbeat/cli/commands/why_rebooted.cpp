@@ -2,6 +2,7 @@
 
 #include "heartbeat/cli/client/last_events.hpp"
 #include "heartbeat/cli/text/why_rebooted_text.hpp"
+#include "heartbeat/wire/local/control.hpp"
 
 #include <algorithm>
 #include <optional>
@@ -36,6 +37,11 @@ Json why_rebooted(const reboot_reason::Places& places, const std::filesystem::pa
     LastEvents events = last_events(run, end_at_most(facts).value_or(now), now);
     facts.daemon = events.daemon;
     facts.last_events = std::move(events.lines);
+    if (const reboot_reason::RunRecord* boot = reboot_reason::ended_boot(facts))
+        facts.fencing = fencing_of_boot(
+            agreed_since(
+                run, std::clamp<Duration>(now - boot->started, Duration::zero(), wire::since_max)),
+            boot->incarnation);
     if (events.error) {
         facts.unreadable.push_back("the last events could not all be read (" +
                                    events.error->message + ")");

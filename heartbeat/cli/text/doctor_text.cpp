@@ -41,7 +41,7 @@ wire::Exit doctor_exit(const Json& reply) {
     for (const Json& check : list_of(reply, "checks")) {
         const std::string state = text_of(check, "state");
         if (state == "failed") return wire::Exit::failed;
-        if (state != "ok") worst = wire::Exit::degraded;
+        if (state != "ok" && state != "skipped") worst = wire::Exit::degraded;
     }
     return worst;
 }

@@ -288,12 +288,6 @@ std::string own_trouble(const Screen& screen, const Json& status) {
     return text;
 }
 
-bool is_at_ease(const Json& vm) {
-    if (age_of(vm, "down_ms")) return false;
-    const std::string state = text_of(vm, "state");
-    return state == "running" || state == "stopped" || state == "starting" || state == "stopping";
-}
-
 /// "VMs: 12 running, 1 waiting (web)": how many of each state, and the names of those that somebody
 /// should look after.
 std::string vms_text(const Screen& screen, const Json& status) {
@@ -337,6 +331,12 @@ bool is_watchdog_well(const Json& status) {
 }
 
 }  // namespace
+
+bool is_at_ease(const Json& vm) {
+    if (age_of(vm, "down_ms")) return false;
+    const std::string state = text_of(vm, "state");
+    return state == "running" || state == "stopped" || state == "starting" || state == "stopping";
+}
 
 std::string status_text(const Screen& screen, const Json& status) {
     Column peers{"peer", {}}, roles{"role", {}}, verdicts{"verdict", {}}, times{"for", {}},

@@ -9,6 +9,9 @@
 
 namespace inquest::cli {
 
+/// True if the VM needs no attention.
+bool is_at_ease(const Json& vm);
+
 /// The headline, and one line a peer with its verdict, its paths and the reason.
 std::string status_text(const Screen& screen, const Json& status);
 

@@ -28,6 +28,27 @@ std::string conclusion_text(const Screen& screen, const std::string& what, const
 
 }  // namespace
 
+std::vector<std::string> fencing_of_boot(const std::vector<Json>& agreed, Incarnation boot) {
+    std::vector<std::string> entries;
+    for (const Json& event : agreed) {
+        const std::string node = text_of(event, "observer"), entry = text_of(event, "reason");
+        const auto has = [&](const std::string& words) {
+            return entry.find(words) != std::string::npos;
+        };
+        if (entry.starts_with("condemned " + node + ", incarnation " + std::to_string(boot.value) +
+                              ":"))
+            entries = {entry};
+        if (entries.empty()) continue;
+        if (entry.starts_with(node + " began incarnation ")) break;
+        if (entry.starts_with("acquitted " + node + ":")) entries.clear();
+        if (has(" has switched " + node + " off") || has(" has cut " + node + " off") ||
+            entry.starts_with(node + " has self-fenced"))
+            entries.push_back(entry);
+    }
+    if (entries.size() == 1) entries.clear();
+    return entries;
+}
+
 Json why_rebooted_json(const reboot_reason::Conclusion<reboot_reason::BootEnd>& boot,
                        const reboot_reason::Conclusion<reboot_reason::RunEnd>& run) {
     return {{"boot", conclusion_json(boot)}, {"run", conclusion_json(run)}};

@@ -6,6 +6,7 @@
 #include "heartbeat/reboot_reason/conclusion.hpp"
 
 #include <string>
+#include <vector>
 
 namespace inquest::cli {
 
@@ -15,5 +16,9 @@ Json why_rebooted_json(const reboot_reason::Conclusion<reboot_reason::BootEnd>& 
 
 /// The same as sentences.
 std::string why_rebooted_text(const Screen& screen, const Json& conclusions);
+
+/// The condemnation and the proofs with which the cluster fenced that boot of this node, from its
+/// `agreed` events. Empty if it was not fenced.
+std::vector<std::string> fencing_of_boot(const std::vector<Json>& agreed, Incarnation boot);
 
 }  // namespace inquest::cli

@@ -7,7 +7,9 @@
 
 #include <algorithm>
 #include <cerrno>
+#include <map>
 #include <optional>
+#include <sys/socket.h>
 #include <utility>
 
 namespace inquest::daemon {
@@ -18,13 +20,20 @@ namespace asio = boost::asio;
 /// The kernel doubles it.
 constexpr int send_buffer_bytes = wire::whole_reply_bytes_max;
 
+/// The agreed settings are those of cluster.toml, which every user can read.
+bool is_open_to_all(wire::Verb verb) {
+    return wire::is_read_only(verb) || verb == wire::Verb::doctor || verb == wire::Verb::state_text;
+}
+
 }  // namespace
 
 struct Control::Client {
-    Client(asio::io_context& io, int fd, Callers who) : socket(io, fd), callers(who) {}
+    Client(asio::io_context& io, int fd, Callers who, uid_t uid)
+        : socket(io, fd), callers(who), user(uid) {}
 
     asio::posix::stream_descriptor socket;
     Callers callers;
+    uid_t user;
     std::deque<std::string> outbox;
     Reader reader = 0;             ///< not 0: reads in the event log
     std::optional<Bookmark> rest;  ///< and goes on here when the outbox is empty
@@ -45,13 +54,29 @@ void Control::open(std::filesystem::path socket, Callers callers) {
 }
 
 void Control::welcome(Descriptor fd, Callers callers) {
-    const auto alike = std::count_if(clients_.begin(), clients_.end(), [&](const Handle& client) {
-        return client->callers == callers;
-    });
-    if (alike >= clients_max) return;
+    ucred peer{};
+    socklen_t length = sizeof peer;
+    if (::getsockopt(fd.get(), SOL_SOCKET, SO_PEERCRED, &peer, &length) != 0) return;
+    if (!make_room(callers, peer.uid)) return;
     service::enlarge_send_buffer(fd.get(), send_buffer_bytes);
-    clients_.push_back(std::make_shared<Client>(io_, fd.release(), callers));
+    clients_.push_back(std::make_shared<Client>(io_, fd.release(), callers, peer.uid));
     listen_to(clients_.back());
+}
+
+/// On a full socket, the user with the most clients loses the oldest one.
+bool Control::make_room(Callers callers, uid_t user) {
+    std::map<uid_t, std::ptrdiff_t> counts;
+    std::vector<Handle> alike;
+    for (const Handle& client : clients_) {
+        if (client->callers != callers) continue;
+        ++counts[client->user];
+        alike.push_back(client);
+    }
+    if (counts[user] >= clients_max) return false;
+    if (std::ssize(alike) >= readers_max)
+        part(*std::ranges::max_element(alike, {},
+                                       [&](const Handle& one) { return counts[one->user]; }));
+    return true;
 }
 
 void Control::listen_to(const Handle& client) {
@@ -80,6 +105,8 @@ void Control::serve(const Handle& client) {
         service::receive_up_to(client->socket.native_handle(), text, wire::request_bytes_max + 1);
     if (received != service::Received::nothing_yet) {
         if (received != service::Received::message) return part(client);
+        // Otherwise any user could fill the daemon's memory with unread replies.
+        if (client->callers != Callers::root && client->writing) return part(client);
         answer(client, text);
     }
     if (!client->gone && !client->answering) listen_to(client);
@@ -90,11 +117,10 @@ void Control::answer(const Handle& client, const std::string& text) {
     if (!request) {
         return post(client, wire::to_text(wire::ErrorReply{request.error(), wire::Exit::usage}));
     }
-    if (client->callers != Callers::root && !wire::is_read_only(request->verb)) {
-        return post(client,
-                    wire::to_text(wire::ErrorReply{{"request refused", "this socket is read-only",
-                                                    "use inquestd.sock as root"},
-                                                   wire::Exit::not_permitted}));
+    if (client->callers != Callers::root && !is_open_to_all(request->verb)) {
+        return post(client, wire::to_text(wire::ErrorReply{
+                                {"request refused", "this socket is read-only", "run this as root"},
+                                wire::Exit::not_permitted}));
     }
     if (request->verb == wire::Verb::events) return begin_reading(client, *request);
     Reply reply = answers_.reply(*request);

@@ -21,6 +21,7 @@
 #include <functional>
 #include <memory>
 #include <string>
+#include <sys/types.h>
 #include <vector>
 
 namespace inquest::daemon {
@@ -28,8 +29,9 @@ namespace inquest::daemon {
 class Control {
  public:
     using Callers = service::Callers;
-    static constexpr std::ptrdiff_t clients_max = 16;  ///< of each kind of callers
-    static constexpr std::size_t outbox_max = 16384;   ///< messages for one client
+    static constexpr std::ptrdiff_t clients_max = 16;   ///< of one user on one socket
+    static constexpr std::ptrdiff_t readers_max = 128;  ///< of all users on the read-only socket
+    static constexpr std::size_t outbox_max = 16384;    ///< messages for one client
 
     struct Answers {
         /// The one reply to a request that is not `events`.
@@ -65,6 +67,7 @@ class Control {
     using Handle = std::shared_ptr<Client>;
 
     void welcome(Descriptor fd, Callers callers);
+    bool make_room(Callers callers, uid_t user);
     void listen_to(const Handle& client);
     void serve(const Handle& client);
     void answer(const Handle& client, const std::string& text);

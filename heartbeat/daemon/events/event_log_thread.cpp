@@ -43,16 +43,17 @@ std::thread begin_without_signals(const std::function<void()>& work) {
 
 }  // namespace
 
-EventLogThread::EventLogThread(std::filesystem::path state, reboot_reason::RunRecord record,
-                               Sink sink)
+EventLogThread::EventLogThread(std::filesystem::path state, std::filesystem::path run,
+                               reboot_reason::RunRecord record, Sink sink)
     : state_(std::move(state)),
+      run_(std::move(run)),
       record_(std::move(record)),
       sink_(std::move(sink)),
       event_log_({.file = state_ / "events.db"}),
       alive_at_(steady_clock::now()),
       queue_(queue_max) {
     if (!wake_.is_open()) throw service::Failure(fmt::format("eventfd: {}", std::strerror(errno)));
-    thread_ = begin_without_signals([this] { run(); });
+    thread_ = begin_without_signals([this] { this->run(); });
 }
 
 EventLogThread::~EventLogThread() {
@@ -112,6 +113,7 @@ void EventLogThread::run() {
 void EventLogThread::begin_record() {
     record_.alive = wall_now();
     auto begun = RunFile::begin(state_, record_);
+    publish_run_records(state_, run_);
     if (!begun) {
         // Other errors may come from a damaged record, and say nothing of the disk.
         const int error = begun.error().value();

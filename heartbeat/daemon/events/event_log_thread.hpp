@@ -53,7 +53,8 @@ class EventLogThread {
     /// Runs on the event log's thread. It must only post its argument to the event loop.
     using Sink = std::function<void(EventLogOutput)>;
 
-    EventLogThread(std::filesystem::path state, reboot_reason::RunRecord record, Sink sink);
+    EventLogThread(std::filesystem::path state, std::filesystem::path run,
+                   reboot_reason::RunRecord record, Sink sink);
     /// Writes what is left, closes the file and ends the thread. Takes as long as the disk does.
     ~EventLogThread();
     EventLogThread(const EventLogThread&) = delete;
@@ -99,6 +100,7 @@ class EventLogThread {
     void complain(const std::error_code& error);
 
     std::filesystem::path state_;
+    std::filesystem::path run_;
     reboot_reason::RunRecord record_;
     Sink sink_;
     EventLog event_log_;

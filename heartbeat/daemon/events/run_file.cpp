@@ -11,6 +11,7 @@
 #include <cstring>
 #include <fcntl.h>
 #include <sys/socket.h>
+#include <system_error>
 #include <unistd.h>
 
 namespace inquest::daemon {
@@ -79,6 +80,23 @@ Result<Descriptor> make(const path& file, const std::string& text) {
 }
 
 }  // namespace
+
+void publish_run_records(const path& state, const path& run) {
+    constexpr std::array names{reboot_reason::last_boot_file, reboot_reason::earlier_run_file,
+                               reboot_reason::run_file};
+    const auto remove_all = [&] {
+        for (const char* name : names) ::unlink((run / name).c_str());
+    };
+    std::error_code error;
+    if (std::filesystem::equivalent(state, run, error) || error) return;
+    remove_all();
+    for (const char* name : names) {
+        const auto text = files::read_start(state / name, reboot_reason::record_bytes + 1);
+        if (!text && text.error() == std::errc::no_such_file_or_directory) continue;
+        if (!text || !files::write_whole(run / name, *text, files::Readers::everybody))
+            return remove_all();
+    }
+}
 
 Result<RunFile> RunFile::begin(const path& state, const reboot_reason::RunRecord& record) {
     set_aside(state, record);

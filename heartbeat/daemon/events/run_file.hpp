@@ -21,6 +21,9 @@ inline constexpr Duration alive_interval = std::chrono::seconds(10);
 /// nobody. The line is kept open until the end. Once, before catch_fatal_signals().
 void report_fatal_signals_to(int line);
 
+/// Copies the records to the folder `run`, where every user can read them. A failure leaves none.
+void publish_run_records(const std::filesystem::path& state, const std::filesystem::path& run);
+
 class RunFile {
  public:
     /// Puts the records of earlier runs in their places and begins this one's.

@@ -14,6 +14,8 @@
 #include <fmt/format.h>
 #include <nlohmann/json.hpp>
 
+#include <utility>
+
 namespace inquest::daemon {
 namespace {
 
@@ -208,6 +210,25 @@ std::string list(const std::vector<std::string>& names) {
     return fmt::format("{}", fmt::join(names, ", "));
 }
 
+/// For every user. The rest of the state has secrets, such as the passwords of the VMs' consoles.
+ClusterState public_settings(const ClusterState& state) {
+    ClusterState shown;
+    shown.name = state.name;
+    shown.generation = state.generation;
+    shown.index = state.index;
+    shown.level = state.level;
+    shown.armed = state.armed;
+    shown.timing = state.timing;
+    shown.paths = state.paths;
+    shown.members = state.members;
+    shown.newest_id = state.newest_id;
+    shown.devices = state.devices;
+    shown.storm = state.storm;
+    shown.overcommit_percent = state.overcommit_percent;
+    shown.recovery = state.recovery;
+    return wire::without_secrets(std::move(shown));
+}
+
 }  // namespace
 
 bool reached(const LedgerContext& k, const AgreedMember& member) {
@@ -347,7 +368,10 @@ std::string token_reply(const LedgerContext& k, const std::string& node, const w
 }
 
 std::string state_text_reply(const LedgerContext& k) {
-    return dump({{"cluster_toml", config::render(k.runner->agreement().state())}});
+    const ClusterState& state = k.runner->agreement().state();
+    const wire::LedgerBackup settings{
+        .node = k.name, .term = 0, .made = "", .state = public_settings(state)};
+    return dump({{"cluster_toml", config::render(state)}, {"settings", wire::encode(settings)}});
 }
 
 Reply backup_reply(const LedgerContext& k, const std::string& made) {

@@ -36,6 +36,13 @@ bool says(const std::vector<std::string>& sentences, const std::string& words) {
 }
 
 TEST_SUITE("reboot_reason: conclusion") {
+    TEST_CASE("crash records that cannot be read are not called absent") {
+        const auto boot =
+            why_boot_ended(with(rebooted(), [](Facts& f) { f.has_unread_crashes = true; }));
+        CHECK_FALSE(says(boot.unknown, "left no crash record"));
+        CHECK(says({boot.claim}, "A kernel crash is possible"));
+    }
+
     TEST_CASE("why the boot ended") {
         struct Row {
             const char* why;
