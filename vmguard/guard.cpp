@@ -2,7 +2,6 @@
 
 #include "heartbeat/service/clocks.hpp"
 #include "vmguard/definition_files.hpp"
-#include "vmguard/journal_name.hpp"
 #include "vmguard/rules/hook_question.hpp"
 #include "vmguard/rules/overflow.hpp"
 
@@ -40,7 +39,7 @@ Guard::Guard(boost::asio::io_context& io, const Settings& settings, const Driver
           .done =
               [this](const ActionResult& result) {
                   if (result.error)
-                      log_(fmt::format("vm={} action={} failed=\"{}\"", journal_name(result.uuid),
+                      log_(fmt::format("vm={} action={} failed=\"{}\"", names_.of(result.uuid),
                                        word(result.action), result.error->message));
                   if (result.action == VmAction::move && result.error) peers_.repeat();
                   reconciler_.done(result, read_clocks());
@@ -69,7 +68,7 @@ Guard::Guard(boost::asio::io_context& io, const Settings& settings, const Driver
                     return reconciler_.answer(asked, read_clocks());
                 });
                 if (refusal && !is_provisional(refusal->message))
-                    log_(fmt::format("vm={} hook=refused why=\"{}\"", journal_name(question.uuid),
+                    log_(fmt::format("vm={} hook=refused why=\"{}\"", names_.of(question.uuid),
                                      refusal->message));
                 return refusal;
             }),
@@ -103,6 +102,7 @@ void Guard::receive(const wire::GuardOrder& message) {
         if (admits_vms(*desired) && !store_.mark_idle(false))
             return log_("duty=ignored why=\"guard.idle cannot be removed\"");
         hypervisor_->update_from(*desired);
+        names_.update_from(*desired);
         peers_.update_from(*desired);
         reconciler_.receive(*desired, read_clocks());
     } else if (const auto* lease = std::get_if<wire::LeaseUpdate>(&message)) {
@@ -159,7 +159,7 @@ void Guard::carry_out(const Tasks& tasks) {
     if (const auto error = tasks.claims ? store_.write(*tasks.claims) : std::nullopt)
         log_(fmt::format("claims=unwritten why=\"{}\"", error->message));
     for (const ActionRequest& request : tasks.requests) {
-        log_(fmt::format("vm={} action={}", journal_name(request.uuid), word(request.action)));
+        log_(fmt::format("vm={} action={}", names_.of(request.uuid), word(request.action)));
         hypervisor_->carry_out(request);
     }
     for (const wire::DefinitionChunkRequest& wanted : tasks.piece_requests) daemon_.send(wanted);

@@ -8,6 +8,7 @@
 #include "vmguard/daemon_connection.hpp"
 #include "vmguard/disk_reads.hpp"
 #include "vmguard/hook_socket.hpp"
+#include "vmguard/journal_name.hpp"
 #include "vmguard/lanes/storage_lanes.hpp"
 #include "vmguard/peer_tests.hpp"
 #include "vmguard/record_store.hpp"
@@ -75,6 +76,7 @@ class Guard {
     boost::asio::io_context& io_;
     const DriverTraits& driver_;
     Log log_;
+    JournalNames names_;
     std::filesystem::path state_;
     RecordStore store_;
     StorageLanes lanes_;

@@ -2,7 +2,6 @@
 #include "heartbeat/service/clocks.hpp"
 #include "vmguard/guard.hpp"
 #include "vmguard/health_probe.hpp"
-#include "vmguard/journal_name.hpp"
 #include "vmguard/rules/guest_state.hpp"
 #include "vmguard/screenshots.hpp"
 
@@ -32,8 +31,7 @@ void Guard::check_health(const Tasks::HealthProbe& probe) {
 void Guard::take_screenshot(const VmUuid& uuid, const std::string& name) {
     const auto conclude = [this, uuid](const Screenshot& file) {
         if (!file)
-            log_(fmt::format("vm={} screenshot=failed why=\"{}\"", journal_name(uuid),
-                             file.error()));
+            log_(fmt::format("vm={} screenshot=failed why=\"{}\"", names_.of(uuid), file.error()));
         reconciler_.took_screenshot(uuid, file.value_or(""), read_clocks());
         act_soon();
     };

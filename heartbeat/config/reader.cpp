@@ -6,6 +6,7 @@
 #include "heartbeat/config/node_reader.hpp"
 
 #include <optional>
+#include <string>
 #include <string_view>
 #include <utility>
 
@@ -29,6 +30,18 @@ std::optional<Value> parsed(std::string_view file, const Text& text, Complaints&
     return std::nullopt;
 }
 
+/// The removal of a member can leave a level that no other node may run. The cluster has agreed on
+/// that, so inquestd must start with the file that it has written.
+void tolerate_orphaned_levels(const std::string& text, Complaints& complaints) {
+    if (!text.starts_with("# Written by inquestd")) return;
+    for (Complaint& complaint : complaints) {
+        if (!complaint.what.ends_with("no node switches itself off")) continue;
+        complaint.severity = Severity::warning;
+        complaint.remedy =
+            "add a node that may run it, or remove the level with `inquest config push`";
+    }
+}
+
 /// The configuration, if no complaint is an error.
 tl::expected<HostConfig, Complaints> judged(HostConfig config, Complaints complaints) {
     sort_by_place(complaints);
@@ -44,6 +57,7 @@ tl::expected<HostConfig, Complaints> read(const Texts& texts) {
     Complaints complaints;
     const auto cluster = parsed("cluster.toml", texts.cluster, complaints);
     if (cluster) read_cluster(*cluster, config, complaints);
+    if (cluster) tolerate_orphaned_levels(*texts.cluster, complaints);
     const auto node = parsed("node.toml", texts.node, complaints);
     if (node) {
         const auto there = cluster ? Cluster::there : Cluster::absent;

@@ -84,3 +84,20 @@ def test_guarded_domains_are_undefined_before_a_removal(lab):
     lab.must("n1", *undefine)
     expect(virsh(lab, "n1", "list", "--all", "--name").out.split() == ["vm2"], "vm2 stays")
     lab.must("n1", "sh", "-c", "virsh define /tmp/kept/vm1.*/domain.xml && virsh dominfo vm1")
+
+
+@needs(nodes=2, vms=2, members="ledger")
+def test_the_refusal_of_a_clone_names_a_remedy_that_works(lab: Lab) -> None:
+    def journal() -> str:
+        return lab.must("n1", "cat", "/var/log/inquest-guardd.log").out
+
+    start_guarded(lab, "n1", "vm1")
+    eventually(lambda: "vm=vm1 action=" in journal(), "actions name the VM", seen=journal)
+    virsh(lab, "n1", "define", "/etc/libvirt/vm2.xml")
+    mark = "urn:inquest:guarded --config --key inquest --set <guarded/>"
+    expect(virsh(lab, "n1", "metadata", "vm2", *mark.split()).code == 0, "vm2 has the mark of vm1")
+    eventually(lambda: "vm=vm2 state=" in journal(), "the guard names the clone", seen=journal)
+    refusal = virsh(lab, "n1", "start", "vm2").err
+    expect("if it is a clone" in refusal and "vm2 is guarded" not in refusal, refusal)
+    virsh(lab, "n1", *refusal.partition(": virsh ")[2].replace("DOMAIN", "vm2").split())
+    expect(virsh(lab, "n1", "start", "vm2").code == 0, "without the mark it starts")

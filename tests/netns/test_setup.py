@@ -9,7 +9,7 @@ from collections.abc import Iterator
 
 import power
 from bmc import Bmc
-from check import await_all, expect, expect_one_error, needs, status
+from check import await_all, eventually, expect, expect_one_error, needs, status
 from console import CTRL_C, Line, answer_wizard, tokens_on
 from guests import start_guarded
 from laboratory import Lab, Output
@@ -68,6 +68,24 @@ def bmcs(lab: Lab) -> Iterator[dict[str, str]]:
         expect(not any(bmc.switched for bmc in all_bmcs.values()), "no BMC has switched")
 
 
+def shrink_to_nothing(lab: Lab) -> None:
+    lab.must("n2", "inquest", "leave")
+    eventually(
+        lambda: "no node switches itself off" in lab.run("n1", "inquest", "config", "check").out,
+        "no node is left to run the BMC of n1",
+    )
+    lab.stop_daemon("n1")
+    lab.start("n1")
+    screen = at_terminal(lab, "n1", {})
+    expect("node n1 of the cluster prod" in screen and "END=0" in screen, "the last node works")
+    lab.write("n1", "cluster.toml", "damaged")
+    narrow = lab.run("n1", "script", "-qc", "stty cols 40; inquest setup >/dev/null", "/dev/null")
+    expect("configuration is invalid" in " ".join(narrow.out.split()), f"{narrow}")
+    expect(max(map(len, narrow.out.splitlines())) <= 40, f"the error is wrapped: {narrow}")
+    said = lab.must("n1", "inquest", "reset-node", "--yes")
+    expect("n2.token" in said.out and "/etc/inquest/fence still holds" in said.err, f"{said}")
+
+
 @needs(nodes=2, members="nobody")
 def test_mistakes_and_ctrl_c(lab):
     with bmcs(lab) as bmc:
@@ -76,7 +94,7 @@ def test_mistakes_and_ctrl_c(lab):
         login: dict[str, str | list[str]] = {"this node's BMC": bmc["n1"], "IPMI user": "inquest"}
         screen = at_terminal(lab, "n1", {
             "Create": ["", "create"], "of the cluster": ["My Cluster", "prod"],
-            "Paths": ["eth9", ""], **login, "Password": CTRL_C,
+            "Paths": ["eth9", "eth0 lan-b"], **login, "Password": CTRL_C,
         })
         expect(screen.count("Not accepted") == 3 and "END=130" in screen, "three mistakes")
         screen = at_terminal(lab, "n1", {
@@ -85,6 +103,9 @@ def test_mistakes_and_ctrl_c(lab):
         })
         expect("FAILED" in screen and "n2 has not joined" in screen, "it says what is missing")
         (token,) = tokens_on(screen)
+        kept = "/run/inquest/n2.token"
+        expect(lab.must("n1", "cat", kept).out.strip() == token, "the token can be shown again")
+        expect("for all BMCs? (yes/no)" in screen, "that question asks for no password")
         mailed = "inquest-join-\n" + textwrap.fill(token.removeprefix("inquest-join-"), 80)
         screen = at_terminal(lab, "n2", {
             "Create": "join", "Token": ["hello", mailed],
@@ -94,6 +115,7 @@ def test_mistakes_and_ctrl_c(lab):
         expect("Missing: a third vote" in screen and "END=0" in screen, "two nodes are too few")
         expect(not status(lab, "n1")["armed"], "Enter does not arm a cluster with gaps")
         lab.must("n1", "inquest", "fence", "test", "n2")
+        shrink_to_nothing(lab)
 
 
 @needs(nodes=1, members="nobody")

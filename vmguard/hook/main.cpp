@@ -59,6 +59,12 @@ int before_libvirt_start(const char* name, const char* operation, const std::str
     const std::string why = is_refused
                                 ? answer.substr(3)
                                 : "inquest-guardd does not answer: systemctl start inquest-guardd";
+    if (is_marked(xml) && !listed && !is_damaged) {
+        std::fprintf(stderr,
+                     "inquest: %s has the mark of a guarded VM and must not start here: %s\n", name,
+                     why.c_str());
+        return 1;
+    }
     if (is_marked(xml) || listed || (is_refused && !is_damaged)) return refuse(name, why);
     if (!is_damaged) return 0;
     std::fprintf(stderr,

@@ -270,11 +270,12 @@ void Reconciler::log_state(Entry& entry, const Decision& decision, Tasks& tasks)
     // Before the first DesiredState the guard knows neither the VM's name nor its owner.
     if (!desired_ || (entry.logged_state == decision.state && entry.why == decision.why)) return;
     const bool is_owned = vm.desired && is_ours(*vm.desired);
-    const bool has_space = vm.name.find(' ') != std::string::npos;
+    const std::string& name = vm.name.empty() && vm.actual ? vm.actual->name : vm.name;
+    const bool has_space = name.find(' ') != std::string::npos;
     tasks.lines.push_back(fmt::format("vm={} state={}->{} epoch={}{}",
-                                      has_space ? '"' + vm.name + '"' : vm.name,
-                                      word(entry.logged_state), word(decision.state),
-                                      is_owned ? vm.desired->epoch : 0, in_quotes(decision.why)));
+                                      has_space ? '"' + name + '"' : name, word(entry.logged_state),
+                                      word(decision.state), is_owned ? vm.desired->epoch : 0,
+                                      in_quotes(decision.why)));
     entry.logged_state = decision.state;
     entry.why = decision.why;
 }

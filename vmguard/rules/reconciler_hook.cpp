@@ -102,9 +102,10 @@ std::optional<Error> Reconciler::answer(const HookRequest& request, const Clocks
         case HookRequest::Operation::prepare: break;
     }
     if (!desired_) return Error{"inquestd has not said yet whose it is: try again in a moment"};
-    if (found == entries_.end())
-        return Error{"this node's ledger does not know it; if it is no longer guarded: " +
-                     driver_->unmark_command()};
+    if (!is_desired)
+        return Error{
+            "this node's ledger does not know it; if it is a clone, or no longer guarded: " +
+            driver_->unmark_command()};
     return admit(found->second, request, now);
 }
 

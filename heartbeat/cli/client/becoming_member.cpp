@@ -13,6 +13,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <chrono>
 
 namespace inquest::cli {
 namespace {
@@ -129,6 +130,9 @@ wire::Exit become_member(const Command& command, const std::string& uuid) {
         return refused(started.error());
     // The paths are shown when the node is a member; those that need longer get a moment more.
     Checks checks;
+    // A healthy join takes some seconds, in which nothing works yet.
+    const Duration left_when_slow =
+        std::max<Duration>(waiting.left() - std::chrono::seconds(15), waiting.left() / 2);
     std::string blocked;
     bool lacks_coordinator = false;
     do {
@@ -149,6 +153,7 @@ wire::Exit become_member(const Command& command, const std::string& uuid) {
         if (missing == nullptr && verdict(checks) == wire::Exit::healthy) break;
         blocked = (missing == nullptr ? "the paths that do not work yet" : missing->what) +
                   shortcomings(checks);
+        if (waiting.left() > left_when_slow) blocked = "the cluster to connect";
         lacks_coordinator = missing != nullptr && missing->lacks_coordinator;
     } while (waiting.goes_on(blocked));
     show(command, checks);

@@ -1,5 +1,7 @@
 #include "heartbeat/cli/client/conversation.hpp"
 
+#include "heartbeat/cli/client/terminal.hpp"
+
 #include <cstdio>
 #include <utility>
 
@@ -30,7 +32,8 @@ std::string refusal_text(const wire::ErrorReply& refusal) {
 }
 
 wire::Exit refused(const wire::ErrorReply& refusal) {
-    say(refusal_text(refusal));
+    const std::string text = refusal_text(refusal);
+    say(error_line(text.substr(0, text.size() - 1)));
     // A daemon that refuses and calls that healthy is not believed.
     return refusal.exit == wire::Exit::healthy ? wire::Exit::failed : refusal.exit;
 }

@@ -210,6 +210,10 @@ std::vector<std::filesystem::path> manifest(const Folders& folders) {
              "oldest-release", "upgrading", "inquestd.log"},
             found);
     collect(folders.run, {"inquestd.sock", "inquestd.lock", "lease", "run"}, found);
+    std::error_code ignored;
+    for (const fs::directory_entry& entry : fs::directory_iterator(folders.run, ignored)) {
+        if (entry.path().extension() == ".token") found.push_back(entry.path());
+    }
     collect(folders.etc / "keys", {"cluster.keys"}, found);
     collect(folders.etc, {"node.toml"}, found);
     return found;

@@ -30,4 +30,11 @@ Screen screen_here() {
     return screen;
 }
 
+std::string error_line(const std::string& line) {
+    winsize size{};
+    const bool is_too_long = ioctl(STDERR_FILENO, TIOCGWINSZ, &size) == 0 && size.ws_col > 0 &&
+                             columns(line) > size.ws_col;
+    return is_too_long ? paragraph("", line, size.ws_col) : line + "\n";
+}
+
 }  // namespace inquest::cli

@@ -1,6 +1,7 @@
 #include "heartbeat/cli/client/waiting.hpp"
 
 #include "heartbeat/cli/client/conversation.hpp"
+#include "heartbeat/cli/client/terminal.hpp"
 #include "heartbeat/config/duration.hpp"
 #include "heartbeat/core/settings/text_format.hpp"
 
@@ -47,7 +48,8 @@ bool Waiting::goes_on(const std::string& blocker) {
         (now - since_ >= worth_showing || now - unshown_since_ >= silence_max)) {
         shown_ = blocker_;
         shown_at_ = now;
-        say("waiting for " + clean(blocker_) + " (at most " + format_duration(left()) + " more)\n");
+        say(error_line("waiting for " + clean(blocker_) + " (at most " + format_duration(left()) +
+                       " more)"));
     }
     if (left() == Duration::zero()) return false;
     const Duration waited = (now - step_began_) / 2;

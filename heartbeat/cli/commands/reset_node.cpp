@@ -79,6 +79,16 @@ std::optional<wire::ErrorMessage> watchdog_objection(const Command& command) {
     return std::nullopt;
 }
 
+/// They stay, because a node that joins again needs them, and the cluster has no copy.
+void name_fence_secrets(const Folders& where) {
+    const fs::path folder = where.etc / "fence";
+    std::error_code error;
+    if (fs::is_empty(folder, error) || error) return;
+    say("note: " + clean(folder.string()) +
+        " still holds the passwords and keys of fence devices; delete it unless this node joins "
+        "again\n");
+}
+
 wire::Exit remove_files(const Folders& where, const std::vector<fs::path>& files) {
     for (const fs::path& file : files) {
         std::error_code error;
@@ -90,6 +100,7 @@ wire::Exit remove_files(const Folders& where, const std::vector<fs::path>& files
     const std::vector<fs::path> left = manifest(where);
     if (left.empty()) {
         say("this is a bare node now\n");
+        name_fence_secrets(where);
         return wire::Exit::healthy;
     }
     return refused("this node is not reset", left.front().string() + " is there again",

@@ -39,16 +39,20 @@ void show_proposals(const Proposals& proposals) {
     print(table({.width = 79}, {names, addresses, devices, remarks}));
 }
 
-/// `answer` has names of proposals, and PATH=ADDRESS for other paths.
+/// `answer` has names or interfaces of proposals, and PATH=ADDRESS for other paths.
 tl::expected<Proposals, std::string> chosen_paths(const Proposals& proposals,
                                                   const std::string& answer) {
     Proposals chosen;
     std::vector<std::string> written;
     for (const std::string& item : items_of(answer)) {
-        const auto known = std::find_if(proposals.begin(), proposals.end(),
-                                        [&](const PathProposal& one) { return one.name == item; });
+        auto known = std::ranges::find(proposals, item, &PathProposal::name);
+        if (known == proposals.end())
+            known = std::ranges::find(proposals, item, &PathProposal::device);
+        if (known == proposals.end() && item.find('=') == std::string::npos)
+            return tl::unexpected(
+                item + " is no proposed path or interface; write your own as PATH=ADDRESS");
         chosen.push_back(known == proposals.end() ? PathProposal{} : *known);
-        written.push_back(known == proposals.end() ? item : item + "=" + known->address);
+        written.push_back(known == proposals.end() ? item : known->name + "=" + known->address);
     }
     const auto parsed = parse_addresses(written);
     if (!parsed) return tl::unexpected(parsed.error());
@@ -78,7 +82,7 @@ Proposals ask_paths(const Session& session) {
         tell("No network of this host has an address yet.");
     else
         show_proposals(proposals);
-    tell("Use at least two independent paths. Write one of your own as NAME=ADDRESS.");
+    tell("Use at least two independent paths. Write one of your own as PATH=ADDRESS.");
     if (!proxmox_cluster().self.empty())
         tell(
             "Include a path that corosync does not use: it outlasts a fault of corosync's "

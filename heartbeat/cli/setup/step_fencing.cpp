@@ -167,10 +167,10 @@ std::optional<FenceDevice> ask_own_bmc(const Session& session, const ClusterStat
                           {"power_wait", "0"},
                           {"privlvl", "operator"},
                           {"username", user}};
-        device.secrets =
-            session.confirms({"bmc.same_password", "Do all BMCs have the same password?", "yes"})
-                ? common_secrets
-                : device.name;
+        device.secrets = session.confirms({"bmc.same_password",
+                                           "Is one password valid for all BMCs? (yes/no)", "yes"})
+                             ? common_secrets
+                             : device.name;
         const bool is_in_use =
             std::any_of(state.devices.begin(), state.devices.end(),
                         [&](const FenceDevice& other) { return other.secrets == device.secrets; });

@@ -81,6 +81,17 @@ std::string other_hosts(const Session& session) {
     return names.empty() ? "none" : join(names, " ");
 }
 
+/// A token fills half a console, and scrolls away. Its copy lasts until the next boot.
+void print_and_keep_token(const Session& session, const std::string& name,
+                          std::vector<std::string> invitation) {
+    const std::filesystem::path file = session.command.run / (name + ".token");
+    std::filesystem::remove(file);
+    invitation.insert(invitation.end(), {"--output", file.string()});
+    must(session.run(invitation));
+    print(files::read_start(file, wire::token_text_max + 1).value_or(""));
+    tell("To see it again: cat " + file.string());
+}
+
 /// A script's output ends up in logs, so its tokens go to files.
 void invite(const Session& session, const std::string& name, Role role) {
     const ClusterState state = session.state();
@@ -94,8 +105,10 @@ void invite(const Session& session, const std::string& name, Role role) {
         if (wire::decode_token(files::read_start(file, wire::token_text_max).value_or("")))
             std::filesystem::remove(file);
         words.insert(words.end(), {"--output", file});
+        must(session.run(words));
+    } else {
+        print_and_keep_token(session, name, words);
     }
-    must(session.run(words));
     tell("Run `inquest setup` on " + name +
          " within an hour, and join with this token. Keep it secret: it holds the cluster's keys.");
     print("\n");

@@ -12,6 +12,9 @@ void write_first_files(const Session& session) {
     const Traces found = traces(folders(session.command));
     if (found.removed)
         stop("this node was removed from its cluster", "run `inquest reset-node` first");
+    if (found.member && found.node.empty())
+        stop("this node is a member, but its configuration is invalid",
+             "see `inquest config check`");
     const bool is_joining = found.begun == Traces::Begun::joining;
     if (!is_joining &&
         (found.member || (found.begun == Traces::Begun::founding && !found.node.empty())))

@@ -253,7 +253,9 @@ class Checker {
             error(plan_key(position, "levels"),
                   fmt::format("only {} itself may run {}, and no node switches itself off",
                               target.name, name),
-                  "name another node in its `run_by`, or remove that");
+                  cluster_.members.size() == 1
+                      ? "remove this level until the cluster has a second node"
+                      : "name another node in its `run_by`, or remove that");
     }
 
     // ---- Between them ---------------------------------------------------------------------------

@@ -44,7 +44,8 @@ TEST_CASE("the hook lets in what is ours, and nothing else that is guarded") {
         {"somebody's own VM", {Operation::prepare, mail, false}, std::nullopt},
         {"one that only its mark tells",
          {Operation::prepare, mail, true},
-         Error{"this node's ledger does not know it; if it is no longer guarded: virsh metadata "
+         Error{"this node's ledger does not know it; if it is a clone, or no longer guarded: virsh "
+               "metadata "
                "DOMAIN urn:inquest:guarded --config --remove"}},
         {"the wrong node", {Operation::prepare, web, true}, Error{"n2 owns it"}},
         {"redefined without its mark", {Operation::prepare, web, false}, Error{"n2 owns it"}},
