@@ -339,24 +339,33 @@ DASHBOARDS = {
 # ---- How Grafana wants it ------------------------------------------------------------------------
 
 SOURCE = {"type": "prometheus", "uid": "${datasource}"}
-LEGEND = {"displayMode": "list", "placement": "bottom", "showLegend": True}
+LEGEND = {"displayMode": "list", "placement": "bottom", "showLegend": True, "calcs": []}
 GRAPH = {"legend": LEGEND, "tooltip": {"mode": "multi", "sort": "desc"}}
 BLOCKS_MAX = 100  # Grafana refuses a history of more blocks than fit
 BLOCKS = {"fillOpacity": 85, "lineWidth": 0}
-ROWS = {"showValue": "auto", "rowHeight": 0.9, "legend": LEGEND}
+ROWS = {"showValue": "auto", "rowHeight": 0.9, "legend": LEGEND,
+        "tooltip": {"mode": "single", "sort": "none"}}
 NOW = {"reduceOptions": {"calcs": ["lastNotNull"], "fields": "", "values": False}}
-CELL = {"align": "left", "cellOptions": {"type": "color-background", "mode": "basic"}}
+CELL = {"align": "left", "cellOptions": {"type": "color-background", "mode": "basic"},
+        "inspect": False}
+TABLE = {"showHeader": True, "frameIndex": 0}
+HEAT = {"calculate": False, "yAxis": {"unit": "s"}, "showValue": "auto", "legend": {"show": True},
+        "tooltip": {"mode": "single"}, "exemplars": {"color": "rgba(255,0,255,0.7)"},
+        "color": {"mode": "scheme", "scheme": "Oranges", "steps": 64, "fill": "dark-orange",
+                  "exponent": 0.5, "reverse": False}}
+GAUGE = {"orientation": "horizontal", "displayMode": "basic", "valueMode": "color",
+         "namePlacement": "auto", "showUnfilled": True, "sizing": "auto", "minVizWidth": 8,
+         "minVizHeight": 16, "maxVizHeight": 300, "legend": LEGEND | {"showLegend": False}}
 # kind: Grafana's panel type, its options, and what it wants of each field
 KINDS = {
     "lines": ("timeseries", GRAPH, {"fillOpacity": 5, "lineInterpolation": "stepAfter"}),
     "bars": ("timeseries", GRAPH, {"drawStyle": "bars", "fillOpacity": 80}),
     "timeline": ("state-timeline", ROWS | {"mergeValues": True}, BLOCKS),
     "history": ("status-history", ROWS, BLOCKS),
-    "heat": ("heatmap", {"calculate": False, "yAxis": {"unit": "s"},
-                         "color": {"mode": "scheme", "scheme": "Oranges", "steps": 64}}, {}),
-    "bars of now": ("bargauge", NOW | {"orientation": "horizontal", "displayMode": "basic"}, {}),
-    "table": ("table", {"showHeader": True}, CELL),
-    "matrix": ("table", {"showHeader": True}, CELL),
+    "heat": ("heatmap", HEAT, {}),
+    "bars of now": ("bargauge", NOW | GAUGE, {}),
+    "table": ("table", TABLE, CELL),
+    "matrix": ("table", TABLE, CELL),
 }
 
 
@@ -440,7 +449,7 @@ def placed(panels: list[Panel]) -> list[dict]:
 
 def variable(name: str, label: str, query: str, **more: object) -> dict:
     return {"name": name, "label": label, "type": "query", "datasource": SOURCE, "refresh": 2,
-            "query": {"query": query, "refId": name}, "definition": query, "sort": 1, **more}
+            "query": {"query": query, "refId": name}, "sort": 1, **more}
 
 
 def dashboard(title: str, about: str, panels: list[Panel]) -> dict:
@@ -457,7 +466,8 @@ def dashboard(title: str, about: str, panels: list[Panel]) -> dict:
         "schemaVersion": 38, "editable": True, "graphTooltip": 1,
         "refresh": "30s", "time": {"from": "now-3h", "to": "now"},
         "links": [{"type": "dashboards", "title": "Inquest", "tags": ["inquest"],
-                   "asDropdown": True, "includeVars": True, "keepTime": True}],
+                   "asDropdown": True, "includeVars": True, "keepTime": True,
+                   "icon": "dashboard", "tooltip": "", "targetBlank": False}],
         "templating": {"list": variables}, "panels": placed(panels),
     }
 

@@ -58,7 +58,7 @@ def values(url: str, dashboard: dict) -> dict[str, str]:
     for variable in dashboard["templating"]["list"]:
         if variable["type"] != "query":
             continue
-        asked = variable["definition"]
+        asked = variable["query"]["query"]
         metric, label = re.fullmatch(r"label_values\((.+), (\w+)\)", asked).groups()
         known = get(url, f"label/{label}/values", **{"match[]": metric}) or ["(none)"]
         found[variable["name"]] = f"({'|'.join(known)})" if variable.get("multi") else known[0]
