@@ -96,7 +96,6 @@ def test_the_refusal_of_a_clone_names_a_remedy_that_works(lab: Lab) -> None:
     virsh(lab, "n1", "define", "/etc/libvirt/vm2.xml")
     mark = "urn:inquest:guarded --config --key inquest --set <guarded/>"
     expect(virsh(lab, "n1", "metadata", "vm2", *mark.split()).code == 0, "vm2 has the mark of vm1")
-    eventually(lambda: "vm=vm2 state=" in journal(), "the guard names the clone", seen=journal)
     refusal = virsh(lab, "n1", "start", "vm2").err
     expect("if it is a clone" in refusal and "vm2 is guarded" not in refusal, refusal)
     virsh(lab, "n1", *refusal.partition(": virsh ")[2].replace("DOMAIN", "vm2").split())

@@ -46,7 +46,7 @@ def test_check(lab: Lab) -> None:
     expect(json.loads(as_user(lab, "check --json").out)["performance"]["votes"] == 3, "for Zabbix")
     for wrong in ("--warning 3", "-t soon", "-t 0", "-t", "n2"):
         await_check(lab, 3, "UNKNOWN - wrong usage", wrong)
-    await_check(lab, 3, "belongs to no cluster", "--etc /none --run /none")
+    await_check(lab, 3, "belongs to no cluster", "--etc /none --state /none --run /none")
     lab.cut_switch("sw-a")
     await_check(lab, 1, "WARNING - lan-a is down")
     lab.heal_all()
