@@ -1,7 +1,6 @@
 // Converts the guard's faults for placement: one finding for each cause, with its VMs.
 #include "heartbeat/core/cluster/vm_rules.hpp"
 #include "heartbeat/guests/host_findings.hpp"
-#include "heartbeat/guests/silent_pool.hpp"
 #include "heartbeat/wire/local/fault_effect.hpp"
 #include "heartbeat/wire/local/fence_line.hpp"
 
@@ -86,7 +85,6 @@ placement::Findings placement_findings(const wire::Preflight& preflight, const C
                                        MemberId self) {
     Causes causes;
     for (const wire::VmFault& fault : preflight.faults) {
-        if (is_silent_pool(fault)) causes.add(silent_pool_kind, "", 0, fault.vm);
         const auto kind = finding_kind(fault.what);
         const GuardedVm* vm = kind ? state.vms.vm(fault.vm) : nullptr;
         if (vm != nullptr && (is_allowed_on(*vm, self) || kind == FindingKind::needs_restart))

@@ -5,7 +5,6 @@
 #include "heartbeat/core/cluster/vm_rules.hpp"
 #include "heartbeat/core/settings/text_format.hpp"
 #include "heartbeat/guests/service_watch.hpp"
-#include "heartbeat/guests/silent_pool.hpp"
 #include "heartbeat/guests/vm_view.hpp"
 
 #include <fmt/format.h>
@@ -198,9 +197,7 @@ std::string verdict_on(const VmOverview& overview, const GuardedVm& vm,
     if (member.role == Role::witness) all.resize(1);
     std::vector<std::string> texts;
     if (placement::first_block(all, Purpose::automatic) == nullptr)
-        texts.emplace_back(has_silent_pool(overview.scheduler, member.id, vm)
-                               ? "could run it once Ceph answers there"
-                               : "could run it");
+        texts.emplace_back("could run it");
     else if (placement::first_block(all, Purpose::requested) == nullptr)
         texts.emplace_back("could run it only on request");
     for (const placement::Obstacle& obstacle : all)

@@ -273,14 +273,14 @@ def test_starts_wait_for_a_full_pool_and_for_silent_monitors(lab):
 @needs(nodes=2, vms=1, members="ledger", ceph="apart", bound=600, slow=True)
 def test_a_move_is_refused_while_the_monitors_are_silent(lab: Lab) -> None:
     def is_noticed() -> bool:
-        return "once Ceph answers" in lab.run("n1", "inquest", "explain", "vm1").out
+        return "n2 cannot run it (the pool" in lab.run("n1", "inquest", "explain", "vm1").out
 
     start_guarded(lab, "n1", "vm1")
     monitor = ceph_lab.monitor_id(lab.name)
     os.kill(monitor, signal.SIGSTOP)
     eventually(is_noticed, "n2 has noticed", 180)
     refused = lab.run("n1", "inquest", "vm", "move", "vm1", "n2")
-    expect(refused.code == 1 and "no answer from Ceph" in refused.err, f"{refused}")
+    expect(refused.code == 1 and "does not answer" in refused.err, f"{refused}")
     os.kill(monitor, signal.SIGCONT)
     eventually(lambda: not is_noticed(), "n2 reaches Ceph again", 180)
     expect(hosts(lab, "vm1") == ["n1"], "the VM has stayed")

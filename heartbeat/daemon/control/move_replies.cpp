@@ -5,7 +5,6 @@
 #include "heartbeat/core/settings/text_format.hpp"
 #include "heartbeat/daemon/control/vm_replies.hpp"
 #include "heartbeat/daemon/host/json_text.hpp"
-#include "heartbeat/guests/silent_pool.hpp"
 #include "heartbeat/wire/bytes/binary_text.hpp"
 
 #include <vector>
@@ -35,8 +34,6 @@ std::string fit_text(const guests::VmOverview& picture, const GuardedVm& vm,
         else if (blocks(obstacle, placement::Purpose::automatic))
             warning = member.name + " " + text;
     }
-    if (vm.owner && guests::has_silent_pool(picture.scheduler, member.id, vm))
-        blocking.emplace_back("gets no answer from Ceph (see `ceph status`)");
     return dump({{"obstacle", blocking.empty() ? "" : member.name + " " + join(blocking, "; it ")},
                  {"warning", warning},
                  {"restart_reason", picture.scheduler.restart_reason(vm, member.id)}});

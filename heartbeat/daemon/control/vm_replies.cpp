@@ -232,8 +232,7 @@ void add_placement(const guests::VmOverview& picture, MemberId member, ordered_j
     room["no_migration_to"] = ordered_json::array();
     if (host == nullptr || !host->findings) return;
     for (const placement::Finding& finding : *host->findings) {
-        if (finding.kind != placement::Finding::Kind::no_connection || !finding.vms.empty())
-            continue;
+        if (finding.kind != placement::Finding::Kind::no_connection) continue;
         const MemberId peer(static_cast<std::uint16_t>(finding.number));
         room["no_migration_to"].push_back(
             {{"node", name_of(picture.state, peer)}, {"why", finding.text}});
