@@ -1,5 +1,7 @@
 #include "heartbeat/cli/text/why_rebooted_text.hpp"
 
+#include <cstdlib>
+
 namespace inquest::cli {
 namespace {
 
@@ -35,17 +37,17 @@ std::vector<std::string> fencing_of_boot(const std::vector<Json>& agreed, Incarn
         const auto has = [&](const std::string& words) {
             return entry.find(words) != std::string::npos;
         };
-        if (entry.starts_with("condemned " + node + ", incarnation " + std::to_string(boot.value) +
-                              ":"))
-            entries = {entry};
-        if (entries.empty()) continue;
-        if (entry.starts_with(node + " began incarnation ")) break;
-        if (entry.starts_with("acquitted " + node + ":")) entries.clear();
+        const std::string began = node + " began incarnation ";
+        const bool is_boot = entry.starts_with(began);
+        if (is_boot && std::strtoull(&entry[began.size()], nullptr, 10) > boot.value) break;
+        if (is_boot || entry.starts_with("acquitted " + node + ":")) entries.clear();
+        // The power-off may have taken this event with it.
+        if (entry.starts_with("condemned " + node + ",")) entries = {entry};
         if (has(" has switched " + node + " off") || has(" has cut " + node + " off") ||
             entry.starts_with(node + " has self-fenced"))
             entries.push_back(entry);
     }
-    if (entries.size() == 1) entries.clear();
+    if (entries.size() == 1 && entries.front().starts_with("condemned ")) entries.clear();
     return entries;
 }
 
