@@ -11,11 +11,14 @@ async function unguarded_field({ status, vms }) {
     const lines = await output_lines(list_domains.split(' ')).catch(() => null);
     if (!lines)
         return { ...field, hint: 'libvirt does not answer. Type the name, or the Proxmox VE ID.' };
+    const active = await output_lines(list_domains.replace(' --all', '').split(' '));
     const choices = lines
         .filter((line) => !vms.some((vm) => line.startsWith(`${vm.uuid} `)))
-        .map((line) => line.slice(line.indexOf(' ') + 1))
-        .sort()
-        .map((name) => [name, name]);
+        .map((line) => {
+            const name = line.slice(line.indexOf(' ') + 1);
+            return [name, active.includes(line) ? name : `${name} (not running on this node)`];
+        })
+        .sort();
     const none = choices.length === 0 ? `${status.node} has no unguarded VM. ` : '';
     return { ...field, choices, hint: `${none}For a VM of another node, open Cockpit there.` };
 }

@@ -3,7 +3,10 @@
 from __future__ import annotations
 
 import json
+import os
+import signal
 
+import power
 import proxmox
 from check import ask, eventually, expect, expect_one_error, needs
 from guests import await_boot, expect_no_twins, hosts, ticks, virsh
@@ -60,6 +63,19 @@ def define_with_a_stale_copy(lab: Lab) -> None:
         expect(virsh(lab, node, "define", f"/etc/libvirt/{guest}.xml").code == 0, "it is defined")
     expect(virsh(lab, "n2", "start", "vm2").code == 0, "vm2 starts")
     await_boot(lab, "vm2", 1)
+
+
+@needs(nodes=3, vms=2, members="ledger")
+def test_a_leftover_definition_starts_no_second_copy(lab: Lab) -> None:
+    define_with_a_stale_copy(lab)
+    lab.must("n1", "inquest", "vm", "guard", "vm2")
+    eventually(lambda: "on n2" in ask(lab, "n1", "vm", "show", "vm2")["why"], "n2 reports it")
+    expect_one_error(lab.run("n1", "inquest", "vm", "start", "vm2").err, "already runs on n2")
+    lab.must("n2", "inquest", "vm", "guard", "vm2")
+    expect(hosts(lab, "vm2") == ["n2"] and await_boot(lab, "vm2", 1), "the guest has gone on")
+    for pid in power.program_ids(lab.record(), "n3", "libvirtd"):
+        os.kill(pid, signal.SIGKILL)
+    apply(lab, "n3", "[vm.vm1]\n[vm.vm2]\n", "--timeout=10s", code=1)
 
 
 @needs(nodes=3, vms=2, members="ledger", bound=400.0)

@@ -124,6 +124,10 @@ std::optional<Error> carried_out(const Connection& connection, const ActionReque
 Candidate candidate(const Connection& connection, const std::string& name) {
     Candidate candidate{.name = name};
     const Domain domain(virDomainLookupByName(connection.get(), name.c_str()), virDomainFree);
+    // `vm apply` tells this from a failed call by its first words, which libvirt would translate.
+    if (!domain && is_no_such_domain())
+        return {.name = name,
+                .error = Error{"Domain not found: no domain with matching name '" + name + "'"}};
     virDomainInfo info{};
     if (!domain || virDomainGetInfo(domain.get(), &info) != 0) {
         candidate.error = Error{libvirt_error()};

@@ -56,6 +56,12 @@ void turn_on(const std::filesystem::path& etc) {
 
 void turn_off(const std::filesystem::path& etc) {
     if (!config::has_managed_tls(etc)) return;
+    if (const TlsFiles tls; tls.foreign_file() && tls.has_own_authority())
+        throw service::Failure(
+            tls.foreign_file()->string() +
+            " is not from Inquest, and libvirt would go on trusting this cluster's "
+            "key; remove Inquest's certificate and its comment from "
+            "/etc/pki/CA/cacert.pem first");
     if (has_systemd() && is_port_open()) require_no_jobs();
     take_down(etc);
     if (const auto file = TlsFiles().foreign_file())

@@ -81,6 +81,11 @@ std::optional<std::string> TlsFiles::foreign_setup() const {
     return std::nullopt;
 }
 
+bool TlsFiles::has_own_authority() const {
+    const auto text = files::read_start(etc_ / tls_files.front().name, 1 << 20);
+    return text && text->find(first_line) != std::string::npos;
+}
+
 bool TlsFiles::hold(const Credentials& credentials) const {
     return std::all_of(tls_files.begin(), tls_files.end(), [&](const TlsFile& file) {
         return files::read_start(etc_ / file.name).value_or("") ==

@@ -18,6 +18,8 @@ class TlsFiles {
     /// Describes a foreign file, or a setting that changes libvirt's TLS.
     std::optional<std::string> foreign_setup() const;
 
+    /// libvirt trusts Inquest's authority, perhaps beside others.
+    bool has_own_authority() const;
     bool hold(const Credentials& credentials) const;
     /// Throws, and changes none, if a file is foreign or cannot be written.
     void write(const Credentials& credentials) const;

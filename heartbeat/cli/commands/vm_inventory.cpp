@@ -8,7 +8,6 @@
 #include "heartbeat/cli/text/vm_text.hpp"
 #include "heartbeat/core/cluster/vm_rules.hpp"
 #include "heartbeat/core/settings/text_format.hpp"
-#include "heartbeat/wire/local/vm_definitions.hpp"
 
 #include <algorithm>
 #include <set>
@@ -18,12 +17,12 @@
 namespace inquest::cli {
 namespace {
 
-/// libvirt's errors are translated, so any other failed lookup counts as "not defined here".
+/// After any other failed lookup the VM may run here.
 bool is_undefined(const Json& found) {
     const Json& problems = list_of(found, "problems");
     const std::string first =
         !problems.empty() && problems[0].is_string() ? problems[0].get<std::string>() : "";
-    return !flag_of(found, "there") && !wire::says_too_long(first);
+    return !flag_of(found, "there") && first.starts_with("Domain not found");
 }
 
 bool is_fenced_by_devices(const Command& command, const std::string& node) {
@@ -136,7 +135,8 @@ Or<config::Complaints> VmInventory::locate(const Command& command, vm_file::Vms&
         location.is_running = flag_of(*found, "running");
         if (is_undefined(*found)) location.node.clear();
         // The faults of what may be a stale copy must not block the file.
-        const bool may_be_stale = !location.is_running && !cluster_.uncertain_hosts.empty();
+        const bool may_be_stale =
+            flag_of(*found, "there") && !location.is_running && !cluster_.uncertain_hosts.empty();
         if (location.node.empty() || may_be_stale) continue;
         if (auto complaint = obstacle(command, vm, *found))
             complaints.push_back(std::move(*complaint));

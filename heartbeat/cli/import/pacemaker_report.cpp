@@ -66,7 +66,6 @@ vm_file::Vms declared_vms(const Vms& vms) {
     for (const auto& [id, vm] : vms) {
         vm_file::Vm declared{.name = vm.name, .comment = id};
         // Never "started": a switch starts nothing that Pacemaker has kept down.
-        if (vm.is_stopped) declared.set("state", {"stopped"});
         if (vm.failback) declared.set("failback", {"on"});
         declared.set("priority", {std::to_string(vm.priority)});
         declared.set("nodes", vm.nodes);

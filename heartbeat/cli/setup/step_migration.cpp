@@ -24,7 +24,8 @@ void await_guard_start(const Session& session) {
 bool wants_managed_tls(const Session& session) {
     tell(
         "Without live migration, a move or a node's reboot restarts the VMs. Inquest can give "
-        "libvirt TLS certificates for it, and renew them. Allow TCP port 16514 between the hosts.");
+        "libvirt TLS certificates for it, and renew them. Allow TCP port 16514 between the hosts "
+        "only.");
     tell(
         "Whoever has the cluster key, as a witness and a token do, can then control libvirt "
         "through that port. libvirtd restarts once. The VMs keep running.");
@@ -53,6 +54,12 @@ void offer_live_migration(const Session& session) {
         return tell(
             "Not set up, since inquest-guardd of this release does not run. Start or restart it, "
             "then run `inquest setup` again.");
+    } else if (found == "none" &&
+               service::output_of({"systemctl", "is-active", "pacemaker"}, std::chrono::seconds(10))
+                       .text == "active\n") {
+        return tell(
+            "Not set up, since Pacemaker might take a restart of libvirtd for a failure of "
+            "its VMs. Run `inquest setup` again after the switch.");
     } else if (found == "none" || report.contains("problem")) {
         if (found == "none" && !wants_managed_tls(session)) return;
         if (!switch_managed_tls(session.command, "on")) {

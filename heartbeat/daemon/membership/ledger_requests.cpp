@@ -35,6 +35,22 @@ void describe_keeper(const VmUnguarded& unguarded, const ClusterState& state,
         reply["leaves_copies"] = domain::back_end_of(definition).defines_on_each_node;
 }
 
+/// A VM that was guarded from a leftover definition counts as stopped, and may run on another node.
+std::optional<wire::ErrorMessage> second_copy_error(const wire::Change& change,
+                                                    const AgreementRunner& runner) {
+    const auto* start = std::get_if<wire::VmTargetChange>(&change);
+    if (start == nullptr || start->target_role != TargetRole::running) return std::nullopt;
+    const ClusterState& state = runner.agreement().state();
+    const GuardedVm* vm = state.vms.vm(std::string_view(start->vm));
+    if (vm == nullptr || vm->owner || vm->target_role == TargetRole::running) return std::nullopt;
+    const AgreedMember* host =
+        state.member(runner.vm_view().unowned_runner(vm->uuid, read_clocks().now));
+    if (host == nullptr || host->name == start->node) return std::nullopt;
+    return wire::ErrorMessage{vm->name + " is not started",
+                              "it already runs on " + host->name + ", without an owner",
+                              "guard it on " + host->name};
+}
+
 }  // namespace
 
 Reply LedgerRequests::reply(const wire::Request& request, const LedgerContext& known,
@@ -106,6 +122,8 @@ std::string LedgerRequests::ask(const wire::Request& request, AgreementRunner& r
                               "it is running, and this node's storage may still be cut off",
                               "see `inquest doctor` for the cause, or shut the VM down first"},
                              wire::Exit::failed});
+    if (const auto twin = second_copy_error(*request.change, runner))
+        return wire::to_text(wire::ErrorReply{*twin, wire::Exit::failed});
     auto entry = entry_for(*request.change, state, here);
     if (!entry) return wire::to_text(wire::ErrorReply{entry.error(), wire::Exit::failed});
     if (auto* lifted = std::get_if<HoldLifted>(&entry->body); lifted != nullptr && state.level >= 1)

@@ -229,6 +229,7 @@ json Notifier::report() {
         const auto missing = missing_for(folders_.etc, name, settings);
         targets.push_back({{"name", name},
                            {"what", target ? describe(*target) : "unknown"},
+                           {"settings", settings},
                            {"untold", tracker_.untold(name)},
                            {"error", missing ? missing->message : error_of(name)}});
     }

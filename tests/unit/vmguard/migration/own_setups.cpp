@@ -36,6 +36,7 @@ TEST_CASE_FIXTURE(Etc, "an administrator's certificate is never overwritten") {
     SUBCASE("replaced") { put(file, "-----BEGIN own"); }
     SUBCASE("appended") { put(file, *files::read_start(file) + "-----BEGIN own"); }
     CHECK(tls.foreign_file() == file);
+    CHECK(tls.has_own_authority() == files::read_start(file)->starts_with("#"));
     CHECK_THROWS(tls.write(second));
     CHECK(files::read_start(file)->ends_with("own\n"));
 }

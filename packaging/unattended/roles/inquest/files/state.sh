@@ -6,6 +6,7 @@ set -eu
 settings() {
     inquest config show
     inquest --json status | grep -o '"armed":[a-z]*'
+    inquest --json notify list | grep -oE '"(name|settings)":"([^"\\]|\\.)*"'
     readlink /etc/systemd/system/sleep.target
     # inquestd rewrites cluster.toml and the keys by itself.
     find /etc/inquest -type f ! -name 'cluster.toml*' ! -path '*/keys/*' -exec sha256sum {} + |
