@@ -207,13 +207,15 @@ std::vector<std::filesystem::path> manifest(const Folders& folders) {
     collect(folders.state,
             {"begin", "recover", "restore", "ledger.db", "events.db", "member", "removed", "boot",
              "machine", "run", "guarded", "guarded-disks", "guarded.sums", "watchdog.test",
-             "oldest-release", "upgrading", "inquestd.log"},
+             "oldest-release", "upgrading", "inquestd.log", "notify.json"},
             found);
     collect(folders.run, {"inquestd.sock", "inquestd.lock", "lease", "run"}, found);
     std::error_code ignored;
     for (const fs::directory_entry& entry : fs::directory_iterator(folders.run, ignored)) {
         if (entry.path().extension() == ".token") found.push_back(entry.path());
     }
+    for (const fs::directory_entry& entry : fs::directory_iterator(folders.etc / "notify", ignored))
+        found.push_back(entry.path());
     collect(folders.etc / "keys", {"cluster.keys"}, found);
     collect(folders.etc, {"node.toml"}, found);
     return found;

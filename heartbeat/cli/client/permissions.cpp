@@ -40,6 +40,7 @@ constexpr std::array verbs_of_root{Verb::init,
                                    Verb::vm_move,
                                    Verb::upgrade,
                                    Verb::drill,
+                                   Verb::notify,
                                    Verb::rdma_selftest};
 
 }  // namespace
