@@ -12,7 +12,7 @@ namespace {
 std::string shown(std::string_view text) {
     std::string line(text.substr(0, 60));
     std::replace_if(
-        line.begin(), line.end(), [](char c) { return c >= 0 && (c < ' ' || c == 127); }, '?');
+        line.begin(), line.end(), [](unsigned char c) { return c < ' ' || c == 127; }, '?');
     return "\"" + line + "\"";
 }
 
