@@ -123,10 +123,12 @@ def found(record: Record) -> None:
         for word in ("--addv", name, f"[v2:{address}:3300,v1:{address}:6789]")
     ]
     run(["monmaptool", "--create", "--fsid", fsid, *members, f"{place}/monmap"])
+    # Even to write its store, a monitor wants an address of the public network.
+    inside = wires.inside(record.switchboard)
     for name in monitors(plan):
         shutil.copy(place / "mon..keyring", place / f"mon.{name}.keyring")
         first = ["--monmap", f"{place}/monmap", "--keyring", f"{place}/all.keyring"]
-        run(["ceph-mon", "-c", f"{place}/ceph.conf", "--mkfs", "-i", name, *first])
+        run([*inside, "ceph-mon", "-c", f"{place}/ceph.conf", "--mkfs", "-i", name, *first])
         for osd in osds(name):
             (place / f"osd.{osd}").mkdir()
             make_key(record.name, f"osd.{osd}")
