@@ -12,7 +12,9 @@ import re
 import shutil
 import stat
 import struct
+import subprocess
 import sys
+import tempfile
 from collections.abc import Iterable
 from dataclasses import dataclass, field
 from pathlib import Path as FilePath
@@ -20,9 +22,11 @@ from pathlib import Path as FilePath
 HERE = FilePath(__file__).resolve().parent
 sys.path.append(str(HERE.parent / "netns"))
 
+from debian_release import HOST, private_apt  # noqa: E402
 from shell import LabError, run  # noqa: E402
 
 STORE = HERE.parents[1] / "build" / "rack"
+ZSTD_MAGIC = b"\x28\xb5\x2f\xfd"
 # Drivers by name, with their options; what they depend on is found.
 MODULES = {
     "virtio_pci": "",
@@ -57,53 +61,45 @@ LINKS = {
 FROM_ETC = ("ld.so.cache", "passwd", "group", "nsswitch.conf")
 
 
-def kernel() -> FilePath:
+def kernel(debian: str = HOST) -> FilePath:
     """The folder of the unpacked kernel, with `vmlinux` in it; fetched the first time."""
-    found = sorted(STORE.glob("linux-image-*/vmlinux"))
-    return found[-1].parent if found else fetch_kernel()
+    store = STORE if debian == HOST else STORE / f"debian{debian}"
+    found = sorted(store.glob("linux-image-*/vmlinux"))
+    return found[-1].parent if found else fetch_kernel(debian, store)
 
 
-def fetch_kernel() -> FilePath:
+def fetch_kernel(debian: str, store: FilePath) -> FilePath:
     try:
-        package = download()
-    except LabError:
-        # What apt knows may be of another day, or nothing at all.
-        if os.geteuid() == 0:
-            run(["apt-get", "update", "-q"], timeout=900)
-        package = download_or_say_what_to_do()
+        with tempfile.TemporaryDirectory() as lists:
+            package = download(private_apt(debian, FilePath(lists)), store)
+    except LabError as failure:
+        raise LabError(
+            f"no kernel for the test machines: {failure}: check the network and apt's sources, or "
+            f"copy {store} from another machine"
+        ) from None
     draft = package.parent
     target = draft.with_suffix("")
     run(["dpkg-deb", "--extract", str(package), str(draft)])
     package.unlink()
+    if not (draft / "lib").exists():
+        (draft / "lib").symlink_to("usr/lib")
     (image,) = draft.glob("boot/vmlinuz-*")
     (draft / "vmlinux").write_bytes(uncompressed(image.read_bytes()))
     draft.rename(target)
     return target
 
 
-def download() -> FilePath:
-    """The package of Debian's kernel, in a folder of its own: STORE/NAME.new."""
-    depends = run(["apt-cache", "depends", "linux-image-amd64"])
+def download(apt_options: list[str], store: FilePath) -> FilePath:
+    """The package of Debian's kernel, in a folder of its own: store/NAME.new."""
+    depends = run(["apt-cache", *apt_options, "depends", "linux-image-amd64"])
     named = re.search(r"Depends: (linux-image-\S+-amd64)$", depends, re.MULTILINE)
     if named is None:
         raise LabError("apt does not know which kernel linux-image-amd64 is")
-    draft = STORE / f"{named[1]}.new"
+    draft = store / f"{named[1]}.new"
     shutil.rmtree(draft, ignore_errors=True)
     draft.mkdir(parents=True)
-    # In a shell, for apt-get writes where it stands.
-    order = 'cd "$1"; apt-get download -q -o Acquire::Retries=3 "$2"'
-    run(["sh", "-ec", order, "sh", str(draft), named[1]], timeout=900)
+    run(["env", "-C", str(draft), "apt-get", *apt_options, "download", named[1]], timeout=900)
     return next(draft.glob("*.deb"))
-
-
-def download_or_say_what_to_do() -> FilePath:
-    try:
-        return download()
-    except LabError as failure:
-        raise LabError(
-            f"no kernel for the machines of the rack: {failure}: run 'apt-get update' as root, or "
-            f"unpack a linux-image-*-amd64 of Debian 12 elsewhere and copy {STORE} from there"
-        ) from None
 
 
 def uncompressed(image: bytes) -> bytes:
@@ -112,10 +108,12 @@ def uncompressed(image: bytes) -> bytes:
     setup_bytes = ((image[0x1F1] or 4) + 1) * 512
     offset, length = struct.unpack_from("<II", image, 0x248)
     payload = image[setup_bytes + offset :][: length - 4]  # its last four bytes are a length
+    if payload.startswith(ZSTD_MAGIC):
+        return subprocess.check_output(["zstd", "-dc"], input=payload)
     try:
         return lzma.decompress(payload)
     except lzma.LZMAError as failure:
-        raise LabError(f"the kernel is not packed with xz as Debian's is: {failure}") from None
+        raise LabError(f"the kernel is packed with neither xz nor zstd: {failure}") from None
 
 
 # -- modules
@@ -123,7 +121,9 @@ def uncompressed(image: bytes) -> bytes:
 
 def load_order(folder: FilePath, wanted: Iterable[str] = MODULES) -> list[FilePath]:
     """The files of `wanted`, each after those that it needs. What is built in has no file."""
-    files = {spelled(file.stem): file for file in (folder / "lib/modules").rglob("*.ko")}
+    found = (folder / "lib/modules").rglob("*.ko*")
+    plain = (file.with_suffix("") if file.suffix == ".xz" else file for file in found)
+    files = {spelled(file.stem): file for file in plain}
     if not files:
         raise LabError(f"{folder} has no modules: remove it, and it is fetched again")
     order: list[FilePath] = []
@@ -132,6 +132,8 @@ def load_order(folder: FilePath, wanted: Iterable[str] = MODULES) -> list[FilePa
         file = files.get(spelled(name))
         if file is None or file in order:
             return
+        if not file.exists():  # Debian 13 compresses them
+            file.write_bytes(lzma.decompress(file.with_suffix(".ko.xz").read_bytes()))
         depends = re.search(rb"\0depends=([^\0]*)\0", file.read_bytes())
         for needed in depends[1].decode().split(",") if depends else []:
             add(needed)
