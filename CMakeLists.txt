@@ -219,7 +219,7 @@ function(inquest_module name)
         add_executable(${module_PROGRAM} main.cpp)
         target_link_libraries(${module_PROGRAM} PRIVATE ${name} ${module_LIBS})
         target_precompile_headers(${module_PROGRAM} REUSE_FROM standard_headers)
-        target_compile_options(${module_PROGRAM} PRIVATE -Og)  # it only reads the options
+        target_compile_options(${module_PROGRAM} PRIVATE ${INQUEST_COLD})  # it only reads options
     endif()
 endfunction()
 

@@ -3,7 +3,7 @@
 
 clock() { printf '%d:%02d' $(($1 / 60)) $(($1 % 60)); }
 
-# The status lines of apt (APT::Status-Fd) and Ninja as `PERCENT TEXT`; nothing for any other line.
+# The status lines of apt (APT::Status-Fd) and Ninja, and the wait for a lock, as `PERCENT TEXT`.
 progress_of() {
     local apt='^(dl|pm)status:.*:([0-9]+)[.,][0-9]+:(.*)$'
     local ninja='^\[([0-9]+)/([0-9]+)\] (Building|Linking) .* ([^ ]+)$'
@@ -14,6 +14,8 @@ progress_of() {
         REPLY="$((30 + BASH_REMATCH[2] * 70 / 100)) ${BASH_REMATCH[3]}"
     elif [[ $1 =~ $ninja ]]; then
         REPLY="$((100 * BASH_REMATCH[1] / BASH_REMATCH[2])) ${BASH_REMATCH[4]%%/CMakeFiles*}"
+    elif [[ $1 == "waiting for apt's lock"* ]]; then
+        REPLY="0 $1"
     fi
 }
 

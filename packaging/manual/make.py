@@ -37,6 +37,15 @@ LIST = re.compile(r"^(Positionals|Options|Subcommands):\n((?:  .*\n)+)", re.MULT
 
 
 @dataclass
+class Programs:
+    folder: Path
+    emulator: list[str]
+
+    def output(self, name: str, *words: str) -> str:
+        return subprocess.check_output([*self.emulator, str(self.folder / name), *words], text=True)
+
+
+@dataclass
 class Help:
     """The parts of one `--help`, as CLI11 lays them out."""
 
@@ -57,9 +66,9 @@ def rows(text: str) -> Iterator[tuple[str, str]]:
             yield term, " ".join(meaning)
 
 
-def helps(programs: Path, words: list[str], inherited: str = "") -> Iterator[Help]:
+def helps(programs: Programs, words: list[str], inherited: str = "") -> Iterator[Help]:
     """Of a command, and of all commands below it."""
-    text = subprocess.check_output([programs / words[0], *words[1:], "--help"], text=True)
+    text = programs.output(*words, "--help")
     summary, _, rest = text.partition("Usage: ")
     usage, _, rest = rest.partition("\n")
     lists = {title: list(rows(body)) for title, body in LIST.findall(rest)}
@@ -80,7 +89,7 @@ def body_of(command: Help) -> str:
     return "\n\n".join(parts + [f"**{term}**\n: {meaning}" for term, meaning in terms]) + "\n\n"
 
 
-def program_page(programs: Path, name: str) -> str:
+def program_page(programs: Programs, name: str) -> str:
     top, *commands = helps(programs, [name])
     text = f"# SYNOPSIS\n\n{top.usage}\n\n# DESCRIPTION\n\n{body_of(top)}"
     text += "# COMMANDS\n\n" if commands else ""
@@ -96,7 +105,7 @@ def written_page(source: str) -> str:
     return "# DESCRIPTION\n" + re.sub(r"(?m)^#(# .*)", lambda title: title[1].upper(), text)
 
 
-def man_page(programs: Path, page: str) -> str:
+def man_page(programs: Programs, page: str) -> str:
     name, section = page.rsplit(".", 1)
     summary, source = PAGES[page]
     others = ", ".join("**{}**({})".format(*one.rsplit(".", 1)) for one in PAGES if one != page)
@@ -107,12 +116,12 @@ def man_page(programs: Path, page: str) -> str:
     # A terminal has no typewriter font, and an option needs a minus to be pasted.
     roff = re.sub(r"\\f(\[C\w*\]|\(C\w)", r"\\fB", re.sub(r"(?m)^\.ft.*\n", "", roff))
     roff = re.sub(r"(?m)^[^.].*", lambda line: re.sub(r"(?<!\\)-", r"\\-", line[0]), roff)
-    version = subprocess.check_output([programs / "inquest", "--version"], text=True).strip()
+    version = programs.output("inquest", "--version").strip()
     head = f'.TH {name.upper()} {section} "" "{version}"\n.nh\n.ad l\n'
     return f"{head}.SH NAME\n{name} \\- {summary}\n{roff}"
 
 
-def reference(programs: Path) -> str:
+def reference(programs: Programs) -> str:
     top, *commands = helps(programs, ["inquest"])
     text = "# Commands\n\n<!-- Written by packaging/manual/make.py --reference -->\n\n"
     text += "`--help` behind a command explains its options, and so does `man inquest`.\n"
@@ -131,13 +140,15 @@ def main() -> None:
     parser.add_argument("--bin", type=Path, default=ROOT / "build/bin")
     parser.add_argument("--man", type=Path, metavar="DIR", help="write the man pages there")
     parser.add_argument("--reference", action="store_true", help="print the command reference")
+    parser.add_argument("--emulator", nargs=1, default=[], help="runs cross-compiled programs")
     args = parser.parse_args()
+    programs = Programs(args.bin, args.emulator)
     if args.reference:
-        print(reference(args.bin), end="")
+        print(reference(programs), end="")
     if args.man:
         args.man.mkdir(parents=True, exist_ok=True)
         for page in PAGES:
-            (args.man / page).write_text(man_page(args.bin, page), encoding="utf-8")
+            (args.man / page).write_text(man_page(programs, page), encoding="utf-8")
 
 
 if __name__ == "__main__":
