@@ -23,6 +23,7 @@ sections_of() {
         rack) echo lab guests bmc rack ;;
         package) echo package package-checks ;;
         nodes) echo lab guests bmc rack nodes package ;;
+        arm64) echo lab arm64 ;;
         model | fuzz) echo "$1" ;;
     esac
 }
@@ -60,6 +61,7 @@ tier_tidy() {
     count "format" format --check
     local name
     for name in style_is_checked style_holds walls_hold purity_is_checked core_is_pure \
+        dev_waits_for_apt \
         scripts_are_checked scripts_are_clean hook_is_installed units_start_in_one_order \
         names_keep_their_meaning results_are_stored benches_judge_rightly \
         torture_judges_see torture_judges_services ceph_agents_read_maps docs_name_real_files; do
@@ -250,9 +252,15 @@ tier_nodes() {
     runner nodes tests/nodes/scenes.py test --smoke
 }
 
+tier_arm64() {
+    build_quietly programs || { failed=$((failed + 1)) && return; }
+    count "building the arm64 packages" ./dev package --arch arm64
+    count "an arm64 witness votes" /usr/bin/python3 tests/netns/arm64_witness.py
+}
+
 # Why a tier cannot run on this machine; nothing where it can.
 obstacle() {
-    [[ $1 == netns || $1 == compat || $1 == dashboards || $1 == nodes ]] || return 0
+    [[ $1 =~ ^(netns|compat|dashboards|nodes|arm64)$ ]] || return 0
     [[ $1 != nodes || -c /dev/net/tun ]] || echo "this machine has no /dev/net/tun"
     [[ $EUID -eq 0 ]] || echo "network namespaces need root: use sudo ./dev test $1"
     [[ $EUID -ne 0 ]] || unshare --net --mount --pid --fork true 2>/dev/null ||
@@ -348,7 +356,7 @@ verb_test() {
             stored_options+=("$tier")
             continue
         fi
-        [[ " ${all_tiers[*]} " == *" $tier "* ]] ||
+        [[ " ${all_tiers[*]} arm64 " == *" $tier "* ]] ||
             die_usage "test: no tier $tier: see ./dev test --help"
         why=$(obstacle "$tier")
         [[ -z $why ]] || die "test: $tier cannot run: $why"

@@ -29,7 +29,7 @@ import power
 import proxmox
 import ticker
 import wires
-from plan import DISK_INSIDE, Plan
+from plan import DISK_INSIDE, SLOW_TIMING, Plan
 from power import BINARIES
 from record import (
     DEFAULT_NAME,
@@ -143,6 +143,12 @@ class Lab:
         for node in others[:JOINED_ALONE]:
             self.join(first, node)
         each(others[JOINED_ALONE:], lambda node: self.join(first, node))
+
+    def slow_down(self) -> None:
+        """For a cluster that an emulated node will join."""
+        edits = ";".join(f's/^{key} *=.*/{key} = "{value}"/' for key, value in SLOW_TIMING.items())
+        self.must("n1", "sh", "-c", f"inquest config show | sed '{edits}' >/tmp/slow")
+        self.must("n1", "inquest", "config", "push", "/tmp/slow")
 
     def guard_cluster(self, members: list[str], level: str = "strip") -> None:
         """Arms it, with watchdogs, and with this one fencing level for every member."""

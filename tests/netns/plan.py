@@ -29,6 +29,8 @@ DISK_INSIDE = "/run/lab/disk"
 WATCHDOG_CLIENT = 20
 WATCHDOG_DEVICE = 5
 WATCHDOG_RESET = 60
+# The slow timing that `inquest setup` proposes in a virtual machine.
+SLOW_TIMING = {"beat_interval": "1s", "path_limit": "5s", "condemn_after": "30s", "lease": "60s"}
 CEPH_LAYOUTS = ("apart", "nodes")
 MEMBERS = ("files", "ledger", "nobody")
 # Both labs and tests may need two clusters that must not understand each other; hence a parameter.

@@ -9,7 +9,6 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
 
-from boot_image import kernel
 from console import PATIENCE, Line
 from shell import LabError, run
 
@@ -65,7 +64,7 @@ class Node:
 
     def boot_options(self) -> list[str]:
         return [
-            *("-kernel", str(kernel() / "vmlinux"), "-initrd", str(self.image / "first.cpio")),
+            *("-kernel", str(self.image / "vmlinux"), "-initrd", str(self.image / "first.cpio")),
             *("-append", f"{KERNEL_OPTIONS} systemd.hostname={self.name}"),
         ]
 

@@ -9,11 +9,10 @@ from check import eventually, expect
 from console import answer_wizard
 from debian_node import PATIENCE, PROMPT, Node
 from hypervisor import DOMAIN
+from plan import SLOW_TIMING
 from server_room import DISKS
 from ticker import Tick, last_tick
 
-# The slow timing that `inquest setup` proposes in a virtual machine.
-TIMING = {"beat_interval": "1s", "path_limit": "5s", "condemn_after": "30s", "lease": "60s"}
 WATCHDOG_TOML = r'[watchdog]\ndevice = "/dev/watchdog"\ntrusted_because = "only tests run here"\n'
 MEDIUM = "/dev/disk/by-id/virtio-medium /media ext4 ro 0 0"
 
@@ -58,7 +57,7 @@ def initialise(node: Node, timeout: int, **others: str) -> None:
     node.must(f"inquest init --no-start --cluster nodes --node {node.name} {addresses(node)}")
     start(node)
     eventually(lambda: node.ask("status")["coordinator"], "it is a cluster of one")
-    timing = TIMING | {"watchdog": f"{2 * timeout + 1}s"} | others
+    timing = SLOW_TIMING | {"watchdog": f"{2 * timeout + 1}s"} | others
     edits = ";".join(f's/^{key} *=.*/{key} = "{value}"/' for key, value in timing.items())
     node.must(f"inquest config show | sed '{edits}' >wanted && inquest config push wanted && sync")
 

@@ -5,6 +5,7 @@ from __future__ import annotations
 import tempfile
 from pathlib import Path
 
+from debian_release import HOST
 from shell import run
 from system_image import ROOT
 
@@ -31,15 +32,16 @@ def repack(package: Path, folder: Path, suffix: str, other_programs: Path | None
         run(["dpkg-deb", "-Znone", "--build", name, str(folder)])
 
 
-def built(name: str) -> Path:
-    (package,) = (ROOT / "build/packages").glob(f"{name}_*.deb")
+def built(name: str, debian: str = HOST) -> Path:
+    folder = "packages" if debian == HOST else f"packages-debian{debian}-amd64"
+    (package,) = (ROOT / "build" / folder).glob(f"{name}_*.deb")
     return package
 
 
-def add_packages(folder: Path, other_programs: Path | None) -> None:
+def add_packages(folder: Path, other_programs: Path | None, debian: str) -> None:
     for name in ("inquest", "inquest-guardd"):
-        repack(built(name), folder / "now", "", other_programs)
-        repack(built(name), folder / "next", ".1", other_programs)
+        repack(built(name, debian), folder / "now", "", other_programs)
+        repack(built(name, debian), folder / "next", ".1", other_programs)
     (folder / "older/DEBIAN").mkdir(parents=True)
     (folder / "older/DEBIAN/control").write_text(CONTROL)
     run(["dpkg-deb", "--build", str(folder / "older")])
@@ -59,8 +61,8 @@ def issue_certificates(folder: Path) -> None:
     run(["sh", "-ec", script, "sh", str(folder)])
 
 
-def pack(folder: Path, medium: Path, other_programs: Path | None) -> None:
+def pack(folder: Path, medium: Path, other_programs: Path | None, debian: str) -> None:
     """Adds to `folder`, and writes it as the file system that the nodes mount at /media."""
-    add_packages(folder, other_programs)
+    add_packages(folder, other_programs, debian)
     issue_certificates(folder)
-    run(["mkfs.ext4", "-q", "-F", "-O", "^has_journal", "-d", str(folder), str(medium), "128M"])
+    run(["mkfs.ext4", "-q", "-F", "-O", "^has_journal", "-d", str(folder), str(medium), "256M"])

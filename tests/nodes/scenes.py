@@ -23,6 +23,7 @@ import media  # noqa: E402
 import server_room  # noqa: E402
 import week  # noqa: E402
 from cluster import founded  # noqa: E402
+from debian_release import CODENAMES, HOST  # noqa: E402
 from logbook import expect_no_harm  # noqa: E402
 from shell import LabError  # noqa: E402
 from system_image import STORE, image  # noqa: E402
@@ -30,6 +31,8 @@ from system_image import STORE, image  # noqa: E402
 Scene = Callable[[Any], None]
 # By the name of a scene's parameter. Only a cluster has Inquest installed.
 MACHINES = {"node": 1, "pair": 2, "nodes": 3, "cluster": 3}
+# These build an appliance or an earlier release, which takes this machine's Debian.
+BUILT_FOR_HOST = ("witness.", "last_release.")
 SMOKE = ["restarts_and_a_poweroff"]
 
 
@@ -89,11 +92,12 @@ def main() -> int:
     parser.add_argument("verb", choices=["test", "week", "disk"])
     parser.add_argument("word", nargs="*", help="only scenes with it in their name, or these days")
     parser.add_argument("--smoke", action="store_true", help="only the scenes of ./dev test")
+    parser.add_argument("--debian", choices=CODENAMES, default=HOST, help="the machines' release")
     parser.add_argument("--bin", type=Path, metavar="DIR", help="try the programs of this folder")
     parser.add_argument("--old", type=Path, metavar="DIR", help="the last release's programs")
     args = parser.parse_intermixed_args()
     if args.verb == "disk":
-        print(f"nodes: the system disk is in {image()}")
+        print(f"nodes: the system disk is in {image(args.debian)}")
         return 0
     words = SMOKE if args.smoke else args.word or [""]
     scenes = {name: one for name, one in discover().items() if any(w in name for w in words)}
@@ -103,14 +107,20 @@ def main() -> int:
         scenes = {"week": partial(week.live_through, days=args.word)}
     if not scenes:
         parser.error(f"no such scene; choose from {', '.join(discover())}")
-    disk = image()
+    if args.debian != HOST:
+        for name in [name for name in scenes if name.startswith(BUILT_FOR_HOST)]:
+            print(f"NOT RUN: {name} needs a host with Debian {args.debian}")
+            del scenes[name]
+        if not scenes:
+            return 2
+    disk = image(args.debian, with_ceph=any(name.startswith("ceph") for name in scenes))
     with tempfile.TemporaryDirectory() as files, tempfile.NamedTemporaryFile() as medium:
         # A module's `provide` builds what its scenes need, while the network is still there.
         for module in {inspect.getmodule(scene) for scene in scenes.values()}:
             if provide := getattr(module, "provide", None):
                 provide(Path(files), args)
         server_room.leave_the_network()
-        media.pack(Path(files), Path(medium.name), args.bin)
+        media.pack(Path(files), Path(medium.name), args.bin, args.debian)
         return 1 if play_all(scenes, disk, Path(medium.name)) else 0
 
 

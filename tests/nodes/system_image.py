@@ -1,4 +1,4 @@
-"""Builds the system disk and the initramfs of the nodes: Debian 12 with systemd and libvirt."""
+"""Builds the system disk and the initramfs of the nodes: Debian with systemd and libvirt."""
 
 from __future__ import annotations
 
@@ -8,7 +8,8 @@ from pathlib import Path
 
 from boot_image import Archive, kernel, load_order
 from debian_node import Node
-from shell import LabError, need, run
+from debian_release import CODENAMES, sources
+from shell import need, run
 
 ROOT = Path(__file__).resolve().parents[2]
 STORE = ROOT / "build" / "nodes"
@@ -16,9 +17,11 @@ PACKAGES = """
     systemd-sysv udev dbus polkitd kmod iproute2 ifupdown nftables procps apparmor needrestart
     libvirt-daemon-system libvirt-clients qemu-system-x86 qemu-utils
     ipmitool python3-pexpect python3-pycurl
-    libfmt9 libibverbs1 libknet1 libnl-route-3-200 libprometheus-cpp-core1.0 libpugixml1v5
+    libibverbs1 libknet1 libnl-route-3-200 libprometheus-cpp-core1.0 libpugixml1v5
     librdmacm1 libsodium23 libsqlite3-0 libvirt0
 """.split()
+RELEASE_PACKAGES = {"12": ["libfmt9"], "13": ["libfmt10", "login", "fence-agents-ipmilan"]}
+CEPH_PACKAGES = ["ceph-common", "qemu-block-extra"]
 BOOT_MODULES = "virtio_pci virtio_blk virtio_net crc32c_generic ext4".split()
 # A node has three watchdogs. A scene loads the driver of the one that it wants.
 WATCHDOG_MODULES = "i6300esb lpc_ich iTCO_wdt ipmi_si ipmi_watchdog".split()
@@ -47,24 +50,28 @@ exec /busybox switch_root /root /sbin/init
 """
 
 
-def image() -> Path:
-    """Returns a folder with `system.img` and `first.cpio`. A changed recipe builds a new one."""
-    recipe = repr((PACKAGES, BOOT_MODULES, NETWORK_MODULES, MASKED, FILES, INIT, kernel().name))
-    folder = STORE / f"image-{hashlib.sha256(recipe.encode()).hexdigest()[:12]}"
+def image(debian: str, with_ceph: bool = False) -> Path:
+    """A folder with `system.img`, `vmlinux` and `first.cpio`. A changed recipe builds a new one."""
+    linux = kernel(debian)
+    packages = PACKAGES + RELEASE_PACKAGES[debian] + (CEPH_PACKAGES if with_ceph else [])
+    recipe = repr((packages, BOOT_MODULES, NETWORK_MODULES, MASKED, FILES, INIT, linux.name))
+    kind = f"image-{debian}-{'ceph' if with_ceph else 'plain'}"
+    folder = STORE / f"{kind}-{hashlib.sha256(recipe.encode()).hexdigest()[:12]}"
     if folder.exists():
         return folder
     need("mmdebstrap", "mkfs.ext4", "busybox", "unshare")
     print("nodes: building the system disk, which takes a few minutes", flush=True)
-    for outdated in STORE.glob("image-*"):
+    for outdated in STORE.glob(f"{kind}-*"):
         shutil.rmtree(outdated)
     draft = folder.with_suffix(".new")
     draft.mkdir(parents=True)
     tree = draft / "tree"
-    bootstrap(tree)
-    configure(tree)
-    run(["mkfs.ext4", "-q", "-d", str(tree), str(draft / "system.img"), "2G"], timeout=600)
+    bootstrap(tree, debian, packages)
+    configure(tree, linux)
+    run(["mkfs.ext4", "-q", "-d", str(tree), str(draft / "system.img"), "3G"], timeout=600)
     shutil.rmtree(tree)
-    (draft / "first.cpio").write_bytes(initramfs())
+    (draft / "first.cpio").write_bytes(initramfs(linux))
+    shutil.copy(linux / "vmlinux", draft)
     bake(draft)
     return draft.rename(folder)
 
@@ -82,46 +89,40 @@ def bake(draft: Path) -> None:
     shutil.rmtree(node.folder)
 
 
-def apt_sources() -> str:
-    """The nodes take their packages from the same mirror as this machine."""
-    for name in ("/etc/apt/sources.list.d/debian.sources", "/etc/apt/sources.list"):
-        if Path(name).exists():
-            return name
-    raise LabError("apt has neither debian.sources nor sources.list: name a mirror in one of them")
-
-
-def bootstrap(tree: Path) -> None:
+def bootstrap(tree: Path, debian: str, packages: list[str]) -> None:
     """Runs in a mount namespace, so that an interrupted run leaves nothing mounted in the tree."""
     command = "unshare --mount mmdebstrap --quiet --mode=root --variant=minbase".split()
+    command += ["--dpkgopt=force-unsafe-io"]
     command += [f"--dpkgopt=path-exclude=/usr/share/{name}/*" for name in ("man", "locale", "doc")]
-    command += [f"--include={','.join(PACKAGES)}", "bookworm", str(tree), apt_sources()]
-    run(command, timeout=3600)
+    command += [f"--include={','.join(packages)}", CODENAMES[debian], str(tree), "-"]
+    run(command, stdin=sources(debian), timeout=3600)
 
 
-def configure(tree: Path) -> None:
+def configure(tree: Path, linux: Path) -> None:
     for name, text in FILES.items():
         (tree / name).parent.mkdir(parents=True, exist_ok=True)
         (tree / name).write_text(text)
-    for module in load_order(kernel(), [*WATCHDOG_MODULES, *NETWORK_MODULES]):
-        copy = tree / "usr" / module.relative_to(kernel())
+    for module in load_order(linux, [*WATCHDOG_MODULES, *NETWORK_MODULES]):
+        copy = tree / "usr" / module.relative_to(linux)
         copy.parent.mkdir(parents=True, exist_ok=True)
         shutil.copy(module, copy)
     inside = ["chroot", str(tree)]
-    run([*inside, "depmod", kernel().name.removeprefix("linux-image-")])
+    run([*inside, "depmod", linux.name.removeprefix("linux-image-")])
     (tree / "etc/hostname").unlink(missing_ok=True)
-    # Debian's package of the agents would bring four cloud clients along.
-    shutil.copytree("/usr/share/fence", tree / "usr/share/fence")
-    shutil.copy("/usr/sbin/fence_ipmilan", tree / "usr/sbin")
+    # Debian 12's package of the agents would bring four cloud clients along.
+    if not (tree / "usr/share/fence").exists():
+        shutil.copytree("/usr/share/fence", tree / "usr/share/fence")
+        shutil.copy("/usr/sbin/fence_ipmilan", tree / "usr/sbin")
     run([*inside, "systemctl", "--root=/", "mask", *MASKED])
 
 
-def initramfs() -> bytes:
+def initramfs(linux: Path) -> bytes:
     archive = Archive()
     archive.folder("dev")
     archive.folder("root")
     archive.file("busybox", Path(str(shutil.which("busybox"))), 0o755)
     archive.file("init", INIT.encode(), 0o755)
-    for place, module in enumerate(load_order(kernel(), BOOT_MODULES)):
+    for place, module in enumerate(load_order(linux, BOOT_MODULES)):
         archive.file(f"{place:02}-{module.name}", module)
     archive.add("TRAILER!!!", 0)
     return bytes(archive.out)

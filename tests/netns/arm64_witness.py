@@ -1,0 +1,86 @@
+"""./dev test arm64: the arm64 package is the witness of two nodes of this machine's kind.
+
+QEMU emulates its processor, with the libraries of the root in which it was built. The kernel is
+this machine's. So this shows that both kinds agree on tokens, heartbeats and the ledger.
+"""
+
+from __future__ import annotations
+
+import argparse
+import os
+import platform
+import shlex
+import shutil
+from pathlib import Path
+
+import power
+from agreed import voters
+from check import await_all, await_verdict, eventually, expect, status
+from laboratory import Lab, start_daemon_surely
+from plan import Plan
+from shell import need, run
+
+BUILD = Path(__file__).resolve().parents[2] / "build"
+PLATFORM = f"debian{platform.freedesktop_os_release()['VERSION_ID']}-arm64"
+WITNESS = "n3"
+PATIENCE = 300
+
+
+def install(lab: Lab) -> None:
+    """Wrappers take the place of the node's programs, which spares this machine binfmt_misc."""
+    (package,) = (BUILD / f"packages-{PLATFORM}").glob("inquest_*_arm64.deb")
+    folder = power.home(lab.record(), WITNESS) / "log/arm64"
+    run(["dpkg-deb", "--extract", str(package), str(folder)])
+    lab.must(WITNESS, "mount", "-t", "tmpfs", "tmpfs", power.BIN_INSIDE)
+    for program in map(Path, ("usr/bin/inquest", "usr/sbin/inquestd")):
+        # The lab finds a daemon by the name of its process.
+        (folder / program.name).symlink_to(str(shutil.which("qemu-aarch64")))
+        libraries = shlex.quote(str(BUILD / "roots" / PLATFORM))
+        emulator = f"/var/log/arm64/{program.name} -cpu cortex-a72 -L {libraries}"
+        wrapper = f'#!/bin/sh\nexec {emulator} /var/log/arm64/{program} "$@"\n'
+        place = f"{power.BIN_INSIDE}/{program.name}"
+        lab.must(WITNESS, "install", "/dev/stdin", place, text=wrapper)
+
+
+def join(lab: Lab) -> None:
+    lab.slow_down()
+    addresses = lab.record().plan.placed(WITNESS)
+    token = lab.must("n1", "inquest", "invite", WITNESS, "--role", "witness", *addresses).out
+    lab.must(WITNESS, "inquest", "join", "-", "--timeout", "170s", text=token)
+    await_all(lab, "alive", bound=PATIENCE)
+    eventually(lambda: WITNESS in voters(lab, "n1"), "the witness votes", PATIENCE)
+    daemon = power.daemon_ids(lab.record(), WITNESS)[0]
+    expect("aarch64-linux-gnu/libknet" in Path(f"/proc/{daemon}/maps").read_text(), "it is arm64")
+
+
+def make_the_quorum(lab: Lab) -> None:
+    lab.kill("n2")
+    await_verdict(lab, ["n1", WITNESS], "n2", "lost", PATIENCE)
+    lab.stop_daemon(WITNESS)
+    start_daemon_surely(lab.record(), WITNESS)
+    lab.must(WITNESS, "inquest", "remove", "n2", "--timeout", "170s")
+    eventually(lambda: len(status(lab, "n1")["peers"]) == 1, "n1 has its change", PATIENCE)
+    shown = [lab.must(node, "inquest", "config", "show").out for node in ("n1", WITNESS)]
+    expect(shown[0] == shown[1], f"both have the same configuration: {shown}")
+
+
+def main() -> None:
+    parser = argparse.ArgumentParser(description=__doc__)
+    parser.add_argument("--bin", default="", metavar="DIR", help="the other nodes' programs")
+    plan = Plan(nodes=3, members="nobody", binaries=parser.parse_args().bin)
+    need("qemu-aarch64")
+    lab = Lab(f"arm{os.getpid()}")
+    lab.up(plan)
+    try:
+        install(lab)
+        lab.make_cluster(["n1", "n2"])
+        join(lab)
+        print(lab.run(WITNESS, "inquest", "status").out)
+        make_the_quorum(lab)
+    finally:
+        print(lab.log(WITNESS)[-6000:])
+        lab.down()
+
+
+if __name__ == "__main__":
+    main()
