@@ -18,7 +18,7 @@ PACKAGES = """
     libvirt-daemon-system libvirt-clients qemu-system-x86 qemu-utils
     ipmitool python3-pexpect python3-pycurl
     libibverbs1 libknet1 libnl-route-3-200 libprometheus-cpp-core1.0 libpugixml1v5
-    librdmacm1 libsodium23 libsqlite3-0 libvirt0
+    librdmacm1 libsodium23 libsqlite3-0 libvirt0 libcurl4
 """.split()
 RELEASE_PACKAGES = {"12": ["libfmt9"], "13": ["libfmt10", "login", "fence-agents-ipmilan"]}
 CEPH_PACKAGES = ["ceph-common", "qemu-block-extra"]
