@@ -24,6 +24,17 @@ BUILD = Path(__file__).resolve().parents[2] / "build"
 PLATFORM = f"debian{platform.freedesktop_os_release()['VERSION_ID']}-arm64"
 WITNESS = "n3"
 PATIENCE = 300
+# QEMU's user mode refuses this one option. The daemon also works without its stamps.
+SHIM = "/opt/no-timestamps.so"
+SHIM_SOURCE = """
+#include <sys/socket.h>
+#include <sys/syscall.h>
+#include <unistd.h>
+int setsockopt(int socket, int level, int name, const void* value, socklen_t size) {
+    if (level == SOL_SOCKET && name == SO_TIMESTAMPNS) return 0;
+    return syscall(SYS_setsockopt, socket, level, name, value, size);
+}
+"""
 
 
 def install(lab: Lab) -> None:
@@ -31,12 +42,15 @@ def install(lab: Lab) -> None:
     (package,) = (BUILD / f"packages-{PLATFORM}").glob("inquest_*_arm64.deb")
     folder = power.home(lab.record(), WITNESS) / "log/arm64"
     run(["dpkg-deb", "--extract", str(package), str(folder)])
+    root = str(BUILD / "roots" / PLATFORM)
+    compiler = "/usr/bin/aarch64-linux-gnu-gcc -shared -fPIC -x c - -o".split()
+    run(["chroot", root, *compiler, SHIM], stdin=SHIM_SOURCE)
+    options = f"-cpu cortex-a72 -L {shlex.quote(root)} -E LD_PRELOAD={SHIM}"
     lab.must(WITNESS, "mount", "-t", "tmpfs", "tmpfs", power.BIN_INSIDE)
     for program in map(Path, ("usr/bin/inquest", "usr/sbin/inquestd")):
         # The lab finds a daemon by the name of its process.
         (folder / program.name).symlink_to(str(shutil.which("qemu-aarch64")))
-        libraries = shlex.quote(str(BUILD / "roots" / PLATFORM))
-        emulator = f"/var/log/arm64/{program.name} -cpu cortex-a72 -L {libraries}"
+        emulator = f"/var/log/arm64/{program.name} {options}"
         wrapper = f'#!/bin/sh\nexec {emulator} /var/log/arm64/{program} "$@"\n'
         place = f"{power.BIN_INSIDE}/{program.name}"
         lab.must(WITNESS, "install", "/dev/stdin", place, text=wrapper)

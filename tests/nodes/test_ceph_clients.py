@@ -64,15 +64,17 @@ def fence_by_ceph(lab: Lab, node: Node) -> None:
     for peer in PEERS:
         lab.must(peer, "sh", "-c", store)
     wanted = ceph_fencing.wanted(lab, ["ceph"])
-    wanted = wanted.replace('timeout = "30s"', 'timeout = "2m"\nrun_by = ["n2", "n3"]')
+    wanted = wanted.replace('timeout = "30s"', 'timeout = "10m"\nrun_by = ["n2", "n3"]')
+    # An emulated machine may need longer to load librados than the agent waits by default.
+    wanted = wanted.replace("{mon_host", "{timeout = 300, mon_host")
     expect("run_by" in wanted, "the device is limited to two nodes")
     lab.write("n1", "wanted.toml", wanted)
     lab.must("n1", "inquest", "config", "push", "/etc/inquest/wanted.toml")
 
     def are_ready() -> bool:
-        return all(room["ready"] for room in ask(lab, "n1", "capacity")["rooms"][1:])
+        return all(room["ready"] for room in ask(lab, "n1", "capacity")["rooms"])
 
-    eventually(are_ready, "n2 and n3 take VMs", 2 * PATIENCE, pause=2)
+    eventually(are_ready, "all nodes take VMs", 2 * PATIENCE, pause=2)
 
 
 def fail_over(lab: Lab, node: Node) -> None:
