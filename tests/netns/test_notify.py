@@ -87,16 +87,18 @@ def test_a_power_cut_gives_two_messages(lab: Lab) -> None:
     await_boot(lab, "vm1", 2)
 
     first = await_message(lab, "admin@example.org", 1)
-    cost = re.fullmatch(r"\[lab] (vm1 was down for \S+); n3 failed and was fenced", first["subject"])
+    subject = r"\[lab] (vm1 was down for \S+); n3 failed and was fenced"
+    cost = re.fullmatch(subject, first["subject"])
     assert cost, first
     for words in ("condemned n3", "switched n3 off", "vm1 was assigned to", "inquest fence on n3"):
         expect(words in first["text"], f"the first message says '{words}'")
     expect(json.loads(await_message(lab, "/hook", 1)["text"])["sender"] == "n2", "n2 steps in")
     shown = lab.must("n1", "inquest", "incident", "show").out
-    expect(shown.split("  ", 1)[1].startswith(cost[1]), f"the incident leads with its cost: {shown}")
+    expect(shown.split("  ", 1)[1].startswith(cost[1]), f"it leads with its cost: {shown}")
     (row,) = ask(lab, "n1", "report")["vms"]
     print(lab.must("n1", "inquest", "report").out)
-    expect([one["cause"] for one in row["causes"]] == ["node"] and row["availability"] < 1, f"{row}")
+    causes = [one["cause"] for one in row["causes"]]
+    expect(causes == ["node"] and row["availability"] < 1, f"{row}")
     metrics = monitoring.get(pages["n1"], "/metrics")[1].decode()
     counted = re.search(r'inquest_vm_downtime_seconds_total{planned="no",vm="vm1"} (.*)', metrics)
     expect(counted and round(1000 * float(counted[1])) == row["down_ms"], f"metrics: {counted}")

@@ -55,7 +55,7 @@ MAY_INCLUDE = {
     "machine": ["core_cluster", "files"],
     "netconsole": ["config", "files", "service"],
     "notify": ["incidents", "wire"],
-    "notify_daemon": ["config", "notify", "service"],
+    "notifyd": ["config", "notify", "service"],
     "options": [],
     "paths": ["service", "threads", "wire"],
     "placement": ["core_cluster"],

@@ -28,7 +28,7 @@ namespace {
 constexpr const char* no_target_text =
     "no target is set, so no message is sent; see `inquest notify add --help`";
 
-/// The requests are listed in heartbeat/notify/daemon/requests.hpp.
+/// The requests are listed in heartbeat/notifyd/requests.hpp.
 Or<Json> ask_notifier(const Command& command, const std::string& request, int seconds) {
     const Descriptor socket =
         service::connected_socket(command.run / "notify.sock", {.patience = wait_max});

@@ -1,5 +1,5 @@
 // inquest-notifyd: tells people of incidents, by mail, webhook or a program.
-#include "heartbeat/notify/daemon/run.hpp"
+#include "heartbeat/notifyd/run.hpp"
 #include "heartbeat/options/options.hpp"
 #include "heartbeat/service/log_line.hpp"
 

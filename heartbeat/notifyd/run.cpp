@@ -1,7 +1,7 @@
-#include "heartbeat/notify/daemon/run.hpp"
+#include "heartbeat/notifyd/run.hpp"
 
-#include "heartbeat/notify/daemon/notifier.hpp"
-#include "heartbeat/notify/daemon/requests.hpp"
+#include "heartbeat/notifyd/notifier.hpp"
+#include "heartbeat/notifyd/requests.hpp"
 #include "heartbeat/service/failure.hpp"
 #include "heartbeat/service/instance_lock.hpp"
 #include "heartbeat/service/log_line.hpp"

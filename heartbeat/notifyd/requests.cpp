@@ -1,6 +1,6 @@
-#include "heartbeat/notify/daemon/requests.hpp"
+#include "heartbeat/notifyd/requests.hpp"
 
-#include "heartbeat/notify/daemon/program.hpp"
+#include "heartbeat/notifyd/program.hpp"
 #include "heartbeat/service/local_socket.hpp"
 
 #include <algorithm>

@@ -1,10 +1,10 @@
-#include "heartbeat/notify/daemon/notifier.hpp"
+#include "heartbeat/notifyd/notifier.hpp"
 
 #include "heartbeat/core/node/transition.hpp"
 #include "heartbeat/files/own_file.hpp"
-#include "heartbeat/notify/daemon/delivery.hpp"
 #include "heartbeat/notify/message.hpp"
 #include "heartbeat/notify/target.hpp"
+#include "heartbeat/notifyd/delivery.hpp"
 #include "heartbeat/service/log_line.hpp"
 
 #include <fmt/format.h>

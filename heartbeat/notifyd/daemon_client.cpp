@@ -1,4 +1,4 @@
-#include "heartbeat/notify/daemon/daemon_client.hpp"
+#include "heartbeat/notifyd/daemon_client.hpp"
 
 #include "heartbeat/service/local_socket.hpp"
 #include "heartbeat/wire/local/reply_pieces.hpp"

@@ -1,9 +1,9 @@
-#include "heartbeat/notify/daemon/delivery.hpp"
+#include "heartbeat/notifyd/delivery.hpp"
 
 #include "heartbeat/config/program_file.hpp"
-#include "heartbeat/notify/daemon/program.hpp"
 #include "heartbeat/notify/payload.hpp"
 #include "heartbeat/notify/target.hpp"
+#include "heartbeat/notifyd/program.hpp"
 #include "heartbeat/wire/bytes/sanitize.hpp"
 
 #include <fmt/format.h>

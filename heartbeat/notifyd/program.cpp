@@ -1,4 +1,4 @@
-#include "heartbeat/notify/daemon/program.hpp"
+#include "heartbeat/notifyd/program.hpp"
 
 #include "heartbeat/base/descriptor.hpp"
 #include "heartbeat/config/program_file.hpp"
