@@ -6,8 +6,8 @@ usage_package() {
     cat <<'END'
 usage: ./dev package [--debian 12|13] [--arch amd64|arm64] [--sign KEY]
 
-Builds inquest, inquest-guardd, inquest-sim and inquest-dashboards for this machine's Debian, 12 or
-13, into build/packages/. That folder is also an apt repository.
+Builds inquest, inquest-guardd, inquest-sim, inquest-dashboards and cockpit-inquest for this
+machine's Debian, 12 or 13, into build/packages/. That folder is also an apt repository.
   --debian N   for that release of Debian
   --arch NAME  for that processor, with a cross compiler; arm64 is a Raspberry Pi's
   --sign KEY   sign the repository with this key of gpg
