@@ -186,7 +186,8 @@ def launch(record: Record, place: str, kind: str, name: object) -> None:
         power.launch(record, place, f"{command} --admin-socket {socket}", log)
         return
     assert record.switchboard
-    script = f"setsid {command} --pid-file {log}.pid </dev/null >>{log} 2>&1 &"
+    # Debian 13's OSD looks for its object classes relative to the working directory.
+    script = f"cd /; setsid {command} --pid-file {log}.pid </dev/null >>{log} 2>&1 &"
     argv = [*wires.inside(record.switchboard), "sh", "-c", script]
     subprocess.run(cage.joining(record.name, "anchors", argv), env=power.environment(record))
 
