@@ -9,8 +9,10 @@
 namespace inquest::guests {
 namespace {
 
-/// The ledger names the cause a moment after the owner's report. A migration pauses for less.
+/// The ledger names the cause a moment after the owner's report.
 constexpr Duration cause_delay = std::chrono::seconds(1);
+/// The reports of a live migration's two ends leave a gap, which is longer than its pause.
+constexpr Duration migration_gap_max = std::chrono::seconds(3);
 /// A restart of a daemon, or a requested start, takes less time.
 constexpr Duration doubt_max = std::chrono::seconds(60);
 /// After a longer gap between two looks, reports need this long to arrive again.
@@ -39,6 +41,10 @@ std::string_view downtime_cause(VmFailure::What what) {
     if (what == VmFailure::What::unhealthy) return "health";
     if (is_failed_start(what)) return "start";
     return is_failure(what) ? "crash" : "user";
+}
+
+Duration delay_of(std::string_view cause) {
+    return cause == "move" ? migration_gap_max : cause_delay;
 }
 
 bool is_planned_cause(std::string_view cause) {
@@ -101,7 +107,8 @@ std::optional<DowntimeMeter::Change> DowntimeMeter::on_missing(const ClusterStat
         wire::host_error_of(room->error) == wire::HostError::shutdown)
         record.cause = "move";
     const bool has_failed = record.phase == Phase::down && record.owner &&
-                            record.cause != "unknown" && now - record.last_up >= cause_delay;
+                            record.cause != "unknown" &&
+                            now - record.last_up >= delay_of(record.cause);
     if ((!has_failed && !is_late) || record.cause == record.reported_cause) return std::nullopt;
     record.reported_cause = record.cause;
     return change_of(state, record, "down", now);
@@ -118,7 +125,7 @@ std::optional<DowntimeMeter::Change> DowntimeMeter::on_running(const ClusterStat
     if (record.phase == Phase::in_doubt && vm.epoch == record.epoch)
         change.length = Duration::zero();
     if (!record.reported_cause.empty()) return change;
-    const bool is_brief = change.length < cause_delay &&
+    const bool is_brief = change.length < delay_of(change.cause) &&
                           (is_planned_cause(change.cause) || change.cause == "unknown");
     if (record.phase == Phase::in_doubt || !record.owner || !change.is_exact || is_brief)
         return std::nullopt;

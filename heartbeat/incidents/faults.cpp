@@ -13,6 +13,8 @@
 namespace inquest::incidents {
 namespace {
 
+constexpr Duration settling_max = std::chrono::seconds(10);
+
 /// The text before and after `words`.
 std::optional<std::pair<std::string, std::string>> split_at(const std::string& text,
                                                             std::string_view words) {
@@ -28,6 +30,7 @@ class FaultReader {
         if (event.kind == word(Transition::Kind::path)) take_path(event);
         if (event.kind != word(Transition::Kind::agreed) || event.to != "accepted") return;
         take_fencing(event);
+        take_own_return(event);
         take_ownership(event.reason);
         constexpr std::string_view removed = "removed ";
         if (event.reason.starts_with(removed))
@@ -61,6 +64,11 @@ class FaultReader {
         for (const auto& [path, outage] : outages_[node]) note_outage(*fault, outage, time);
         fault->latest = verdict;
         fault->end = time;
+        // The peers of a node that starts hear it one after the other.
+        const bool has_settled =
+            verdict == word(Verdict::alive) && time - fault->begin < settling_max;
+        if (starting_.erase(node) > 0 && has_settled)
+            fault->end = std::min(time, fault->begin + blip_max / 2);
         open_.erase(node);
     }
 
@@ -88,6 +96,10 @@ class FaultReader {
             close(event.peer, event.to, event.time);
         const auto [place, is_new] = open_.try_emplace(event.peer, faults_.size());
         if (is_new) faults_.push_back({.node = event.peer, .begin = event.time});
+        if (is_new && event.to == degraded &&
+            (event.from == word(Verdict::left) ||
+             severity(event.from) >= severity(word(Verdict::fenced))))
+            starting_.insert(event.peer);
         NodeFault& fault = faults_[place->second];
         fault.latest = event.to;
         fault.is_fenced = fault.is_fenced || event.to == word(Verdict::fenced);
@@ -127,6 +139,18 @@ class FaultReader {
             note(fact(event.facts, "fenced"), fact(event.facts, "device"));
         if (const auto parts = split_at(event.reason, " has self-fenced"))
             note(parts->first, "its watchdog");
+    }
+
+    /// A node learns of its own failure only from the ledger, after its next boot.
+    void take_own_return(const Event& event) {
+        if (!event.reason.starts_with(event.observer + " began incarnation ") ||
+            !event.reason.ends_with("the condemned one has ended"))
+            return;
+        faults_.push_back({.node = event.observer,
+                           .verdict = std::string(word(Verdict::fenced)),
+                           .latest = "rejoined",
+                           .begin = event.time,
+                           .end = event.time});
     }
 
     /// No entry assigns a VM that a co-owner inherits from a fenced node.
@@ -172,6 +196,7 @@ class FaultReader {
     }
 
     std::vector<NodeFault> faults_;
+    std::set<std::string> starting_;
     std::map<std::string, std::size_t> open_;                       ///< by node
     std::map<std::string, std::map<std::string, Outage>> outages_;  ///< by node and path
     std::map<std::string, std::string> owners_;                     ///< by VM; empty: it has none

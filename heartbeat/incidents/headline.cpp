@@ -113,6 +113,8 @@ std::string open_text(const Clause& clause) {
 
 std::string ended_text(const Clause& clause, std::size_t clause_count) {
     const NodeFault& fault = clause.fault;
+    if (fault.latest == "rejoined")
+        return "had failed, and has rejoined; the other nodes know the downtime";
     const bool is_one = clause.nodes.size() == 1;
     const std::string was = is_one ? "was " : "were ";
     const bool only_fenced = fault.verdict == word(Verdict::fenced);

@@ -85,7 +85,7 @@ bool explains(const Incident& incident, const Downtime& downtime) {
     const auto is_cause = [&](const NodeFault& fault) {
         const bool is_mild =
             fault.verdict == word(Verdict::degraded) && downtime.cause != "storage";
-        return fault.node == downtime.node && !is_mild &&
+        return fault.node == downtime.node && fault.latest != "rejoined" && !is_mild &&
                fault.begin <= downtime.end.value_or(downtime.begin + same_within) &&
                (!fault.end || downtime.begin <= *fault.end);
     };

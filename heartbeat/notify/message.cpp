@@ -25,12 +25,14 @@ constexpr std::size_t item_bytes_max = 600;
 constexpr std::size_t items_max = 20;
 
 /// Parts of the sentences of core/cluster/entry_sentence.cpp that tell of a recovery.
-constexpr std::string_view action_words[] = {
-    "condemned ",        "acquitted ",         " has switched ",     " has cut ",
-    " failed to ",       " has self-fenced",   ", confirmed by ",    " belongs to ",
-    " migrated from ",   " is to move from",   " crashed on ",       " could not be started",
-    " lacked something", " failed its health", " began incarnation", " is requested to stop",
-    " powers "};
+constexpr std::string_view action_words[] = {"condemned ",         "acquitted ",
+                                             " has switched ",     " has cut ",
+                                             " failed to ",        " has self-fenced",
+                                             ", confirmed by ",    " is to move from",
+                                             " crashed on ",       " could not be started",
+                                             " lacked something",  " failed its health",
+                                             " began incarnation", " is requested to stop",
+                                             " powers ",           " requested to power "};
 
 std::tm local_time(Wall time) {
     const std::time_t seconds = time.time_since_epoch() / std::chrono::seconds(1);
@@ -114,11 +116,16 @@ class Story {
         for (const auto* list : {&news_.begun, &news_.ended}) {
             for (const Tracked& one : *list) {
                 const Problem& problem = one.problem;
-                std::string line = time_text(one.begin) + " " + problem.what +
+                Wall begin = one.begin;
+                for (const Downtime& down : downtimes_) {
+                    if (down.vm == problem.vm || (problem.is_failure && down.node == problem.node))
+                        begin = std::min(begin, down.begin);
+                }
+                std::string line = time_text(begin) + " " + problem.what +
                                    (problem.why.empty() ? "" : ": " + problem.why) + ".";
                 if (one.end && !(problem.is_notable && problem.over == problem.what))
                     line += fmt::format(" This ended at {}, after {}.", time_text(*one.end),
-                                        format_duration(*one.end - one.begin));
+                                        format_duration(*one.end - begin));
                 lines.push_back(line);
             }
         }
@@ -139,6 +146,11 @@ class Story {
             if (event.kind == "agreed" && event.to == "accepted" &&
                 std::ranges::any_of(action_words, has) && std::ranges::any_of(names_, has))
                 lines.push_back(time_text(event.time) + " " + plain(event.reason) + ".");
+            const auto down = incidents::downtime_in(event);
+            if (down && !down->new_node.empty() && !incidents::is_planned(down->cause) &&
+                down->end != down->begin && has_downtime(down->vm))
+                lines.push_back(fmt::format("{} {} runs again, on {}.", time_text(event.time),
+                                            down->vm, down->new_node));
         }
         return lines;
     }
@@ -175,9 +187,6 @@ class Story {
                 sentence.erase(at,
                                sentence.find_first_not_of("0123456789", at + number.size()) - at);
         }
-        constexpr std::string_view belongs = " belongs to ";
-        if (const std::size_t at = sentence.rfind(belongs); at != std::string::npos)
-            sentence.replace(at, belongs.size(), " was assigned to ");
         return sentence;
     }
 
@@ -203,6 +212,8 @@ Wall story_begin(const News& news) {
 Message compose(News news, const Observation& seen, const std::vector<incidents::Event>& events) {
     for (Tracked& one : news.ended) {
         const std::string& node = one.problem.node;
+        if (one.told_begin.empty() && one.problem.over != one.problem.what)
+            one.problem.over = one.problem.what + "; " + one.problem.over;
         if (node.empty() || !seen.has_quorum || seen.present.contains(node) ||
             seen.absent.contains(node))
             continue;

@@ -1,6 +1,7 @@
 #include "heartbeat/notify/problems.hpp"
 
 #include "heartbeat/base/shell_word.hpp"
+#include "heartbeat/core/settings/cause.hpp"
 #include "heartbeat/incidents/downtime.hpp"
 
 #include <fmt/format.h>
@@ -62,6 +63,8 @@ Problem condemned_node(const json& peer) {
         name, name + (is_fenced ? " failed and was fenced" : " failed and is not fenced"), 0s);
     if (condemned.at("cause") == "person") problem.what = person + " asked to fence " + name;
     problem.why = text_at(condemned, "fencing");
+    if (is_fenced && condemned.at("cause") == word(Cause::power_off))
+        problem.why = "its power was off already, and Inquest powers on no node that it found off";
     problem.remedy =
         is_fenced
             ? fmt::format(
@@ -268,8 +271,9 @@ std::optional<Problem> problem_in(const incidents::Event& event) {
                    .why = std::string(incidents::cause_phrase(down->cause)),
                    .remedy = see_explain(down->vm),
                    .over = what,
-                   .afterwards = fmt::format("Look for the cause with `inquest vm show {}`.",
-                                             shell_word(down->vm))};
+                   .afterwards = fmt::format(
+                       "Look for the cause with `inquest vm show {}`, and in the logs of {}.",
+                       shell_word(down->vm), down->node)};
 }
 
 Problem silent_daemon(const std::string& node) {

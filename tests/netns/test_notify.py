@@ -5,12 +5,12 @@ from __future__ import annotations
 import json
 import re
 
-import monitoring
 import power
 from check import ask, await_all, eventually, expect, expect_one_error, needs
 from guests import await_boot, start_guarded
 from inbox import PASSWORD
 from laboratory import Lab, Output
+from test_path_health import SERVE
 from test_setup import address, at_terminal
 
 NODES = ("n1", "n2", "n3")
@@ -82,7 +82,7 @@ def test_a_power_cut_gives_two_messages(lab: Lab) -> None:
     # n1 has the first turn, and lacks this URL: n2 must step in.
     expect(notify(lab, "n2", "add hook --webhook json", f"http://{host}/hook").code == 0, "added")
     start_guarded(lab, "n3", "vm1")
-    pages = lab.serve_pages("n1")
+    lab.must("n1", "sh", "-c", SERVE)
     lab.kill("n3")
     await_boot(lab, "vm1", 2)
 
@@ -90,7 +90,7 @@ def test_a_power_cut_gives_two_messages(lab: Lab) -> None:
     subject = r"\[lab] (vm1 was down for \S+); n3 failed and was fenced"
     cost = re.fullmatch(subject, first["subject"])
     assert cost, first
-    for words in ("condemned n3", "switched n3 off", "vm1 was assigned to", "inquest fence on n3"):
+    for words in ("condemned n3", "switched n3 off", "vm1 runs again", "inquest fence on n3"):
         expect(words in first["text"], f"the first message says '{words}'")
     expect(json.loads(await_message(lab, "/hook", 1)["text"])["sender"] == "n2", "n2 steps in")
     shown = lab.must("n1", "inquest", "incident", "show").out
@@ -99,7 +99,7 @@ def test_a_power_cut_gives_two_messages(lab: Lab) -> None:
     print(lab.must("n1", "inquest", "report").out)
     causes = [one["cause"] for one in row["causes"]]
     expect(causes == ["node"] and row["availability"] < 1, f"{row}")
-    metrics = monitoring.get(pages["n1"], "/metrics")[1].decode()
+    metrics = lab.must("n1", "curl", "-s", "--noproxy", "*", "127.0.0.1:9740/metrics").out
     counted = re.search(r'inquest_vm_downtime_seconds_total{planned="no",vm="vm1"} (.*)', metrics)
     expect(counted and round(1000 * float(counted[1])) == row["down_ms"], f"metrics: {counted}")
 

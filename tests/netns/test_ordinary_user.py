@@ -66,7 +66,7 @@ def test_check(lab: Lab) -> None:
 def test_reading_works_and_changing_is_refused(lab: Lab) -> None:
     await_all(lab, "alive")
     for command in ("status --matrix", "paths", "explain n2", "events", "history", "report",
-                    "incident list", "vm list", "capacity", "fence status", "doctor"):
+                    "incident list", "vm list", "vm export", "capacity", "fence status", "doctor"):
         said = as_user(lab, command)
         expect(said.code in (0, 3) and said.out and not said.err, f"{command}: {said}")
         expect("denied" not in said.out, f"{command} blames no permission: {said}")

@@ -40,7 +40,7 @@ def test_a_node_whose_storage_fails_is_degraded(lab: Lab) -> None:
     stays(lab, 25.0, unaware, "it is no better and no worse")
     explained = lab.run(others[0], "inquest", "explain", host).out
     expect(f"inquest maintenance on {host}" in explained, f"and what to do: {explained}")
-    told = [e for e in events(lab, others[0]) if e["peer"] == host and "storage" in e["facts"]]
+    told = [e for e in events(lab, others[0]) if e["peer"] == host and "storage=" in e["facts"]]
     expect([e["to"] for e in told] == ["degraded"], f"it was told once: {told}")
     expect(not guarding.switched_off(lab.name), "nobody is fenced for it")
 

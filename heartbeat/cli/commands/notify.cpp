@@ -9,6 +9,7 @@
 #include "heartbeat/cli/text/doctor_text.hpp"
 #include "heartbeat/cli/text/table.hpp"
 #include "heartbeat/config/files.hpp"
+#include "heartbeat/config/program_file.hpp"
 #include "heartbeat/files/own_file.hpp"
 #include "heartbeat/service/local_socket.hpp"
 #include "heartbeat/wire/local/fence_line.hpp"
@@ -100,6 +101,9 @@ wire::Exit add_target(const Command& command) {
         const auto stored = store_notify_secret(command, name, target, typed);
         if (!stored) return refused(stored.error());
     }
+    if (const auto fault =
+            target.program.empty() ? std::nullopt : config::program_fault(target.program))
+        say("warning: " + clean(target.program) + ": " + fault->what + "\n");
     std::string next = command.life.guided ? "" : "; try it with `inquest notify test`";
     if (lacks_secret) next += ", and run `inquest notify secret " + name + "` on each other node";
     return report_change(command, lacks_secret || agreed->news == Agreed::News::yes,
@@ -257,7 +261,7 @@ void add_notify_checks(const Command& command, Json& checks) {
     for (const Json& target : list_of(*report, "targets"))
         add("notify " + text_of(target, "name"), text_of(target, "what"), text_of(target, "error"));
     const auto host = config::read_folder(command.etc);
-    if (host && !host->notify.empty())
+    if (host && !host->notify.empty() && !config::program_fault(host->notify))
         add("alerts", "program " + clean(host->notify), text_of(*report, "alerts_error"));
 }
 

@@ -4,6 +4,7 @@
 #include "heartbeat/cli/client/agreed_config.hpp"
 #include "heartbeat/cli/client/asking.hpp"
 #include "heartbeat/cli/client/catching_up.hpp"
+#include "heartbeat/cli/client/permissions.hpp"
 #include "heartbeat/cli/commands/vm_steps.hpp"
 #include "heartbeat/cli/text/vm_text.hpp"
 #include "heartbeat/core/cluster/vm_rules.hpp"
@@ -34,9 +35,12 @@ bool is_fenced_by_devices(const Command& command, const std::string& node) {
 }  // namespace
 
 Or<VmInventory> VmInventory::read(const Command& command, const std::string& what) {
-    if (const Or<Json> here = ledger(command); !here) return tl::unexpected(here.error());
-    Waiting waiting(command.vm.timeout);
-    if (const auto behind = catch_up(command, what, waiting)) return tl::unexpected(*behind);
+    // An ordinary user cannot ask for a barrier, and exports what this node knows.
+    if (command.verb != Verb::vm_export || !is_denied(command.run / "inquestd.sock")) {
+        if (const Or<Json> here = ledger(command); !here) return tl::unexpected(here.error());
+        Waiting waiting(command.vm.timeout);
+        if (const auto behind = catch_up(command, what, waiting)) return tl::unexpected(*behind);
+    }
     Or<Json> reply = ask(command, {.verb = wire::Verb::vms});
     if (!reply) return tl::unexpected(reply.error());
     VmInventory inventory;

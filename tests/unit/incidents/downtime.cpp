@@ -50,6 +50,19 @@ TEST_CASE("incident: no downtime stays open across a restart of inquestd, or aft
     CHECK(cost_text(downtimes_of(std::vector{begin, start})) == "web was down for up to 1m30s");
 }
 
+TEST_CASE("incident: a node that was fenced lists that; an orderly start is none") {
+    Event back =
+        agreed(0s, "n1 began incarnation 2, which proves that the condemned one has ended");
+    back.observer = "n1";
+    CHECK(headline(incidents_of({back}).at(0)).starts_with("n1 had failed, and has rejoined"));
+    const Event start{
+        .time = zero, .peer = "n3", .kind = "verdict", .from = "left", .to = "degraded"};
+    Event well{.time = zero + 6s, .peer = "n3", .kind = "verdict", .to = "alive"};
+    CHECK(incidents_of({start, well}).empty());
+    well.time += 1min;
+    CHECK(incidents_of({start, well}).size() == 1);
+}
+
 TEST_CASE("availability: only the time in the period in which the VM was to run counts") {
     const auto all = vm_availability(
         {agreed(0s, "web is now guarded, running on n3"), downtime(110s, "running", "node", 30000),
