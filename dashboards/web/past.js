@@ -34,7 +34,7 @@ function scale(begin, share) {
                 place(element('span', { class: 'night' }), share(time), share(time + hour)),
             ),
         hours
-            .filter((time) => new Date(time).getHours() % 6 === 0 && share(time) < 0.9)
+            .filter((time) => new Date(time).getHours() % 6 === 0 && share(time) < 0.85)
             .map((time) =>
                 place(
                     element('span', { class: 'hour' }, clock(time, 'minutes')),
