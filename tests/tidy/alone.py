@@ -64,6 +64,7 @@ def errors_in(flags: list[str], source: Source) -> str:
 
 def errors_in_group(root: Path, sources: list[Source]) -> list[str]:
     flags = [f"-I{root}", f'-DRECORDED_REPLIES="{root}/tests/unit/cli/drill/replies"']
+    flags.append('-DPACEMAKER_FILES=""')
     with tempfile.TemporaryDirectory() as folder:
         if len(sources) >= SHARING_MIN:
             shared = frozenset.intersection(*(source.headers for source in sources))
