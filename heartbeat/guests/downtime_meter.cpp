@@ -94,7 +94,7 @@ std::optional<DowntimeMeter::Change> DowntimeMeter::on_missing(const ClusterStat
     const wire::VmStatus* seen = owned ? view.vm(vm.owner->member, vm.uuid, now) : nullptr;
     const bool is_late = now - record.last_up >= doubt_max;
     const bool is_silent = seen == nullptr || seen->state == wire::VmState::unknown;
-    if (record.phase == Phase::up && (!is_silent || vm.is_released))
+    if (record.phase == Phase::up && vm.epoch == record.epoch && (!is_silent || vm.is_released))
         record.last_up = record.refreshed;
     // A guest that waits for its storage loses nothing if that answers again soon.
     const bool may_go_on = is_silent || (seen->state == wire::VmState::running && !is_late);

@@ -274,7 +274,7 @@ void fields(Pack& pack, typename Pack::template Of<RecoveryPolicySet>& set) {
 template <typename Pack>
 void fields(Pack& pack, typename Pack::template Of<Notified>& sent) {
     pack.text(sent.target, name_bytes_max);
-    pack.text(sent.topics, notify_text_bytes_max);
+    pack.long_text(sent.topics, notify_text_bytes_max);
 }
 
 template <typename Pack>

@@ -168,7 +168,7 @@ void fields(Pack& pack, typename Pack::template Of<RecoveryPolicy>& policy) {
 template <typename Pack>
 void fields(Pack& pack, typename Pack::template Of<NotifyTarget>& target) {
     pack.text(target.name, name_bytes_max);
-    pack.text(target.settings, notify_text_bytes_max);
+    pack.long_text(target.settings, notify_text_bytes_max);
 }
 
 template <typename Pack>
