@@ -78,7 +78,7 @@ std::vector<Downtime> downtimes_of(std::span<const Event> events) {
     std::vector<Downtime> all;
     std::map<std::string, Downtime> open;
     for (const Event& event : events) {
-        // A new run of inquestd never ends what its predecessor began. It begins anew.
+        // inquestd forgets its open downtimes when it restarts, so close them here.
         if (ends_gap(event) && event.from == "none") {
             for (auto& [vm, left] : std::exchange(open, {})) {
                 left.end = std::max(left.begin, event.time);
