@@ -2,12 +2,15 @@
 // source file, so that programs without an event loop do not link Asio.
 #pragma once
 
+#include "heartbeat/service/accept_backoff.hpp"
 #include "heartbeat/service/local_socket.hpp"
 
 #include <boost/asio/io_context.hpp>
 #include <boost/asio/posix/stream_descriptor.hpp>
 
+#include <cerrno>
 #include <functional>
+#include <sys/eventfd.h>
 #include <unistd.h>
 #include <utility>
 
@@ -31,11 +34,22 @@ class Acceptor {
     Acceptor& operator=(const Acceptor&) = delete;
 
  private:
+    /// A daemon without descriptors still serves one client, who may be asking what is wrong.
+    int next_connection() {
+        constexpr int flags = SOCK_NONBLOCK | SOCK_CLOEXEC;
+        if (!spare_.is_open()) spare_ = Descriptor(::eventfd(0, EFD_CLOEXEC));
+        const int fd = ::accept4(socket_.native_handle(), nullptr, nullptr, flags);
+        if (fd >= 0 || (errno != EMFILE && errno != ENFILE)) return fd;
+        spare_.close();
+        return ::accept4(socket_.native_handle(), nullptr, nullptr, flags);
+    }
+
     void accept() {
         socket_.async_wait(socket_.wait_read, [this](boost::system::error_code error) {
             if (error) return;
-            Descriptor fd(
-                ::accept4(socket_.native_handle(), nullptr, nullptr, SOCK_NONBLOCK | SOCK_CLOEXEC));
+            Descriptor fd(next_connection());
+            if (const int why = errno; !fd.is_open() && why != EAGAIN)
+                return backoff_.retry_later(why, [this] { accept(); });
             if (fd.is_open()) welcome_(std::move(fd));
             accept();
         });
@@ -44,6 +58,8 @@ class Acceptor {
     std::filesystem::path path_;
     Welcome welcome_;
     boost::asio::posix::stream_descriptor socket_;
+    AcceptBackoff backoff_{socket_.get_executor()};
+    Descriptor spare_{::eventfd(0, EFD_CLOEXEC)};
 };
 
 }  // namespace inquest::service

@@ -128,8 +128,9 @@ Server::Server(boost::asio::io_context& io, const config::HttpEndpoint& endpoint
 void Server::accept() {
     listening_.async_accept([this](boost::system::error_code error, tcp::socket socket) {
         if (error == boost::asio::error::operation_aborted) return;
+        if (error) return backoff_.retry_later(error.value(), [this] { accept(); });
         // Whoever comes when all places are taken is let go at once, and costs nothing more.
-        if (!error && places_.use_count() <= connections_max)
+        if (places_.use_count() <= connections_max)
             std::make_shared<Session>(std::move(socket), places_, site_, live_)->read();
         accept();
     });

@@ -2,6 +2,7 @@
 #pragma once
 
 #include "heartbeat/config/http_endpoint.hpp"
+#include "heartbeat/service/accept_backoff.hpp"
 #include "heartbeat/web/live.hpp"
 #include "heartbeat/web/site.hpp"
 
@@ -25,6 +26,7 @@ class Server {
     void accept();
 
     boost::asio::ip::tcp::acceptor listening_;
+    service::AcceptBackoff backoff_{listening_.get_executor()};
     Site& site_;
     Live& live_;
     std::shared_ptr<void> places_ = std::make_shared<int>();  ///< each connection holds one more
