@@ -24,6 +24,7 @@ sections_of() {
         package) echo package package-checks ;;
         nodes) echo lab guests bmc rack nodes package ;;
         arm64) echo lab arm64 ;;
+        threads) echo lab guests bmc ceph netns ;;
         model | fuzz) echo "$1" ;;
     esac
 }
@@ -258,9 +259,15 @@ tier_arm64() {
     count "an arm64 witness votes" /usr/bin/python3 tests/netns/arm64_witness.py
 }
 
+tier_threads() {
+    build_quietly programs || { failed=$((failed + 1)) && return; }
+    build_quietly threads || { failed=$((failed + 1)) && return; }
+    runner threads tests/netns/threads.py
+}
+
 # Why a tier cannot run on this machine; nothing where it can.
 obstacle() {
-    [[ $1 =~ ^(netns|compat|dashboards|nodes|arm64)$ ]] || return 0
+    [[ $1 =~ ^(netns|compat|dashboards|nodes|arm64|threads)$ ]] || return 0
     [[ $1 != nodes || -c /dev/net/tun ]] || echo "this machine has no /dev/net/tun"
     [[ $EUID -eq 0 ]] || echo "network namespaces need root: use sudo ./dev test $1"
     [[ $EUID -ne 0 ]] || unshare --net --mount --pid --fork true 2>/dev/null ||
@@ -356,7 +363,7 @@ verb_test() {
             stored_options+=("$tier")
             continue
         fi
-        [[ " ${all_tiers[*]} arm64 " == *" $tier "* ]] ||
+        [[ " ${all_tiers[*]} arm64 threads " == *" $tier "* ]] ||
             die_usage "test: no tier $tier: see ./dev test --help"
         why=$(obstacle "$tier")
         [[ -z $why ]] || die "test: $tier cannot run: $why"

@@ -75,9 +75,8 @@ def make_disk(lab: str) -> None:
 
 
 def environment(record: Record, **more: str) -> dict[str, str]:
-    kept = {
-        k: os.environ[k] for k in ("TERM", "LANG", "LC_ALL", "COLUMNS", "LINES") if k in os.environ
-    }
+    names = ("TERM", "LANG", "LC_ALL", "COLUMNS", "LINES", "TSAN_OPTIONS")
+    kept = {k: os.environ[k] for k in names if k in os.environ}
     return {**kept, **more, MARK: record.name, "PATH": SEARCH_PATH, "HOME": "/root"}
 
 
