@@ -67,6 +67,10 @@ std::optional<Error> fault_of(const Question& question, const std::string& answe
     return !fault && question.check ? question.check(answer) : fault;
 }
 
+bool means_yes(const std::string& answer) {
+    return answer.starts_with('y') || answer.starts_with('Y');
+}
+
 }  // namespace
 
 void stop(const std::string& why, const std::string& remedy) {
@@ -120,9 +124,10 @@ std::string Dialogue::ask(const Question& question) const {
     return answer.text;
 }
 
-bool Dialogue::confirms(const Question& question) const {
-    const char first = ask(question).front();
-    return first == 'y' || first == 'Y';
+bool Dialogue::confirms(const Question& question) const { return means_yes(ask(question)); }
+
+bool Dialogue::will_confirm(const std::string& key) const {
+    return has_answer(key) && means_yes(answers_.at(key).text);
 }
 
 bool Dialogue::offers(const std::string& key, const std::string& prompt) const {

@@ -38,6 +38,8 @@ class Dialogue {
     /// False also for answers that come through a pipe.
     bool is_at_terminal() const;
     bool has_answer(const std::string& key) const { return answers_.contains(key); }
+    /// The answer file will say yes to this question.
+    bool will_confirm(const std::string& key) const;
 
     /// Asks again after a wrong answer. A wrong answer of the file ends the wizard.
     std::string ask(const Question& question) const;

@@ -138,7 +138,8 @@ bool offer_arming(const Session& session) {
         must(status_after_retry(session.command,
                                 [](const Json& probe) { return !flag_of(probe, "slow"); }));
     Gaps passing = is_whole ? health_gaps(session) : Gaps();
-    Waiting waiting(gaps.empty() ? session.command.life.timeout : "5s");
+    const bool will_arm = is_whole && state.armed != Armed::yes && session.will_confirm("arm");
+    Waiting waiting(gaps.empty() || will_arm ? session.command.life.timeout : "5s");
     while (!passing.empty() && waiting.goes_on(passing.front())) passing = health_gaps(session);
     gaps.insert(gaps.end(), passing.begin(), passing.end());
     for (const std::string& gap : gaps) tell("Missing: " + gap + ".");
