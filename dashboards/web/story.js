@@ -14,7 +14,8 @@ const of_path = {
 
 const of_kind = {
     path: (e) => of_path[e.to]?.(e),
-    verdict: (e) => `${e.peers} ${e.is_one ? 'is' : 'are'} ${e.to}`,
+    verdict: (e) =>
+        e.to === 'left' ? `${e.peers} left` : `${e.peers} ${e.is_one ? 'is' : 'are'} ${e.to}`,
     stall: (e) => `${e.observer} woke late`,
     member: (e) => `${e.peers}: ${e.from ? `${e.from} → ` : ''}${e.to}`,
     'would-have-failed-over': (e) => `An armed cluster would have condemned ${e.peers} now`,

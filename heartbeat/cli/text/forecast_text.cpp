@@ -154,6 +154,14 @@ std::string advice_text(const Screen& screen, const Json& reply, std::size_t nod
 
 }  // namespace
 
+bool never_fails_over(const Json& reply, const std::string& node) {
+    const auto ends = [](const Json& outage) { return fraction_of(outage, "seconds").has_value(); };
+    return std::ranges::any_of(list_of(reply, "forecast"), [&](const Json& one) {
+        return text_of(one, "node") == node && !flag_of(one, "down") &&
+               std::ranges::none_of(list_of(one, "faults"), ends);
+    });
+}
+
 std::string forecast_text(const Screen& screen, const Json& reply) {
     const Json& nodes = list_of(reply, "forecast");
     if (nodes.empty()) return "";

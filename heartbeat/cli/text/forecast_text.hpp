@@ -12,4 +12,7 @@ namespace inquest::cli {
 /// guarded VMs has no forecast, as from an older daemon.
 std::string forecast_text(const Screen& screen, const Json& reply);
 
+/// True if the node is up, and the forecast has no fault of it after which its VMs start elsewhere.
+bool never_fails_over(const Json& reply, const std::string& node);
+
 }  // namespace inquest::cli

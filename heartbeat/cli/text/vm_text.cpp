@@ -297,9 +297,12 @@ std::string capacity_text(const Screen& screen, const Json& reply) {
             reasons +=
                 paragraph("", text_of(room, "node") + " takes no VMs: " + why + ".", screen.width);
         const std::string stranded = comma_list(list_of(room, "stranded"));
-        without.cells.push_back(stranded.empty()
-                                    ? paint(screen, Tone::good, "all find a place")
-                                    : paint(screen, Tone::bad, "NO PLACE") + " for " + stranded);
+        if (!stranded.empty())
+            without.cells.push_back(paint(screen, Tone::bad, "NO PLACE") + " for " + stranded);
+        else if (never_fails_over(reply, text_of(room, "node")))
+            without.cells.push_back("fit, " + paint(screen, Tone::bad, "no failover"));
+        else
+            without.cells.push_back(paint(screen, Tone::good, "all find a place"));
     }
     return table(screen, {nodes, frees, promised, placeable, pages, alls, states, without}) +
            reasons + forecast_text(screen, reply);

@@ -291,6 +291,10 @@ TEST_SUITE("cli vm") {
               "n1    2048 MiB  8192 MiB  yes        NO PLACE for db\n"
               "n2    4096 MiB  8192 MiB  no         all find a place\n"
               "n2 takes no VMs: its watchdog is not open.\n");
+        Json without_quorum = all;
+        without_quorum["forecast"] =
+            Json::parse(R"([{"node":"n2","faults":[{"fault":"hang","seconds":null}]}])");
+        CHECK(capacity_text(wide(), without_quorum).find("fit, no failover") != std::string::npos);
         all["rooms"][0]["obstacle"] = "it is in maintenance";
         all["rooms"][1]["obstacle"] = "it is condemned";
         all["rooms"][1]["trouble"] = "it does not report its VMs";
