@@ -169,7 +169,8 @@ std::optional<wire::ErrorMessage> name_refusal(const std::string& name, Level le
 }
 
 VmAnswer entry_for(const wire::VmGuardChange& change, const ClusterState& state,
-                   const ThisBoot& here, const wire::VmLookupResult* found) {
+                   const ThisBoot& here, const wire::VmLookupResult* found,
+                   const VmDefinition& digested) {
     if (change.keeps_definition) return change_options(change, state);
     if (auto refusal = name_refusal(change.vm, state.level)) return tl::unexpected(*refusal);
     if (found == nullptr || !found->problems.empty() || found->uuid == VmUuid{})
@@ -193,7 +194,8 @@ VmAnswer entry_for(const wire::VmGuardChange& change, const ClusterState& state,
     if (!settings) return tl::unexpected(settings.error());
     settings->memory_mib = found->memory_mib;
     settings->vcpus = found->vcpus;
-    settings->definition = VmDefinition(found->definition);
+    settings->definition =
+        digested.text() == found->definition ? digested : VmDefinition(found->definition);
     // Until level 3 a VM with more disks is guarded without them, and has a finding.
     if (state.level >= 1 && found->disks.size() <= limits.disks_of_vm)
         settings->disks = found->disks;

@@ -25,8 +25,10 @@ using VmAnswer = tl::expected<ProposedEntry, wire::ErrorMessage>;
 std::optional<wire::ErrorMessage> name_refusal(const std::string& name, Level level);
 
 /// `found`: the VM as this node's hypervisor has it; nullptr where that is not known.
+/// If `digested` has the text of `found`, that text is not digested again for each of its parts.
 VmAnswer entry_for(const wire::VmGuardChange& change, const ClusterState& state,
-                   const ThisBoot& here, const wire::VmLookupResult* found);
+                   const ThisBoot& here, const wire::VmLookupResult* found,
+                   const VmDefinition& digested = {});
 VmAnswer entry_for(const wire::VmUnguardChange& change, const ClusterState& state,
                    const ThisBoot& here);
 VmAnswer entry_for(const wire::VmTargetChange& change, const ClusterState& state);

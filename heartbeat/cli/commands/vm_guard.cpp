@@ -176,7 +176,7 @@ Or<Descriptor> take_turn(const Command& command, const std::string& what, Waitin
 /// may displace these parts, or use up equal ones; they are then sent again.
 Or<Agreed> agree_on_all(const Command& command, const wire::Change& change, const std::string& what,
                         Waiting& waiting) {
-    for (;;) {
+    for (std::size_t sent = 0;; sent += definition_part_bytes_max) {
         waiting.begin_step();
         Or<Agreed> agreed = agree(command, change, what, waiting, {EntryRefusal::no_definition});
         if (agreed && agreed->refusal == EntryRefusal::no_definition) {
@@ -187,6 +187,8 @@ Or<Agreed> agree_on_all(const Command& command, const wire::Change& change, cons
             continue;
         }
         if (!agreed || !flag_of(agreed->answer, "more")) return agreed;
+        // Slow disks need more than one timeout for a large definition.
+        if (sent < definition_bytes_max) waiting.renew();
     }
 }
 

@@ -230,7 +230,7 @@ class Translator {
     }
 
     Answer operator()(const wire::VmGuardChange& change) const {
-        return answer(guests::entry_for(change, state_, here_.boot, here_.found));
+        return answer(guests::entry_for(change, state_, here_.boot, here_.found, here_.digested));
     }
 
     Answer operator()(const wire::VmUnguardChange& change) const {

@@ -24,6 +24,7 @@ struct AskedChange {
 struct AskedHere {
     guests::ThisBoot boot;
     const wire::VmLookupResult* found = nullptr;  ///< the VM in question, as the hypervisor has it
+    VmDefinition digested{};  ///< the definition of `found`, if the caller has kept it
 };
 
 /// Fails for an unknown name, an invalid address or an unknown path.

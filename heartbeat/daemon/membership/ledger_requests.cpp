@@ -112,7 +112,7 @@ std::string LedgerRequests::ask(const wire::Request& request, AgreementRunner& r
              "run it on a member; `inquest join` here shows what is missing"},
             wire::Exit::failed});
     const auto* guarded = std::get_if<wire::VmGuardChange>(&*request.change);
-    const AskedHere here{
+    AskedHere here{
         {identity_.self, identity_.incarnation, identity_.boot_tag},
         guarded == nullptr || guarded->keeps_definition ? nullptr : find_domain_(guarded->vm)};
     // This node would own the running VM at once, which needs storage access first.
@@ -124,6 +124,9 @@ std::string LedgerRequests::ask(const wire::Request& request, AgreementRunner& r
                              wire::Exit::failed});
     if (const auto twin = second_copy_error(*request.change, runner))
         return wire::to_text(wire::ErrorReply{*twin, wire::Exit::failed});
+    if (here.found != nullptr && last_definition_.text() != here.found->definition)
+        last_definition_ = VmDefinition(here.found->definition);
+    here.digested = last_definition_;
     auto entry = entry_for(*request.change, state, here);
     if (!entry) return wire::to_text(wire::ErrorReply{entry.error(), wire::Exit::failed});
     if (auto* lifted = std::get_if<HoldLifted>(&entry->body); lifted != nullptr && state.level >= 1)

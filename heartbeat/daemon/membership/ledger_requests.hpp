@@ -46,6 +46,7 @@ class LedgerRequests {
     Journal& journal_;
     FindDomain find_domain_;
     std::function<void()> exit_soon_;
+    VmDefinition last_definition_;  ///< `vm guard` asks once for each of its parts
 };
 
 }  // namespace inquest::daemon
