@@ -15,6 +15,7 @@
 #include "heartbeat/cli/commands/vm_steps.hpp"
 #include "heartbeat/cli/text/vm_text.hpp"
 #include "heartbeat/config/duration.hpp"
+#include "heartbeat/core/cluster/vm_entry.hpp"
 #include "heartbeat/wire/local/vm_definitions.hpp"
 
 #include <algorithm>
