@@ -3,8 +3,6 @@
 #include "heartbeat/service/local_socket.hpp"
 #include "vmguard/rules/hook_question.hpp"
 
-#include <charconv>
-#include <sstream>
 #include <utility>
 
 namespace inquest::vmguard {
@@ -12,29 +10,7 @@ namespace {
 
 namespace asio = boost::asio;
 
-/// A word that is left out counts as 0.
-std::optional<std::uint64_t> number_in(const std::string& digits) {
-    std::uint64_t number = 0;
-    const char* const end = digits.data() + digits.size();
-    const auto read = std::from_chars(digits.data(), end, number);
-    const bool is_number = digits.empty() || (read.ec == std::errc() && read.ptr == end);
-    return is_number ? std::optional(number) : std::nullopt;
-}
-
 }  // namespace
-
-std::optional<HookRequest> parse_question(std::string_view text) {
-    std::istringstream words{std::string(text)};
-    std::string verb, id, sign, epoch_digits, nonce_digits, surplus;
-    words >> verb >> id >> sign >> epoch_digits >> nonce_digits >> surplus;
-    const auto uuid = parse_uuid(id);
-    const auto operation = from_word<HookRequest::Operation>(verb);
-    const bool is_known = sign == "marked" || sign == "listed" || sign == "plain";
-    const auto epoch = number_in(epoch_digits), nonce = number_in(nonce_digits);
-    if (!operation || !uuid || !is_known || !epoch || !nonce || !surplus.empty())
-        return std::nullopt;
-    return HookRequest{*operation, *uuid, sign == "marked", sign == "listed", *epoch, *nonce};
-}
 
 HookSocket::HookSocket(asio::io_context& io, std::filesystem::path path, Answer answer)
     : io_(io),

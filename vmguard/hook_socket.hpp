@@ -4,6 +4,7 @@
 
 #include "heartbeat/base/error.hpp"
 #include "heartbeat/service/acceptor.hpp"
+#include "vmguard/hook_request.hpp"
 #include "vmguard/rules/reconciler.hpp"
 
 #include <boost/asio/io_context.hpp>
@@ -17,9 +18,6 @@
 #include <string_view>
 
 namespace inquest::vmguard {
-
-/// Nothing where the text is no question.
-std::optional<HookRequest> parse_question(std::string_view text);
 
 class HookSocket {
  public:

@@ -18,11 +18,6 @@ std::string refused_text(const Screen& screen, const Json& refused) {
 
 }  // namespace
 
-Json doctor_check(const std::string& name, const char* state, const std::string& what,
-                  const std::string& remedy) {
-    return {{"name", name}, {"state", state}, {"what", what}, {"remedy", remedy}};
-}
-
 std::string doctor_text(const Screen& screen, const Json& reply) {
     Column states{"state", {}}, names{"check", {}}, findings{"finding", {}};
     for (const Json& check : list_of(reply, "checks")) {

@@ -4,12 +4,10 @@
 #include "heartbeat/files/own_file.hpp"
 #include "heartbeat/wire/bus/agreed_keys.hpp"
 #include "heartbeat/wire/bus/cluster_codec.hpp"
-#include "heartbeat/wire/bytes/binary_text.hpp"
 
 #include <fmt/format.h>
 
 #include <cerrno>
-#include <sstream>
 #include <sys/stat.h>
 
 namespace inquest::daemon {
@@ -118,34 +116,6 @@ tl::expected<LedgerStart, std::string> open(const fs::path& state, const config:
 }
 
 }  // namespace
-
-tl::expected<Begin, std::string> parse_begin(std::string_view text) {
-    std::istringstream words{std::string(text)};
-    std::string verb;
-    words >> verb;
-    if (verb == "found") {
-        std::string hex;
-        words >> hex;
-        if (const auto uuid = wire::from_hex<ClusterUuid>(hex)) return BeginFounding{*uuid};
-        return tl::unexpected<std::string>("`found` needs 32 hexadecimal digits");
-    }
-    if (verb == "join") {
-        unsigned member = 0;
-        std::string hex;
-        words >> member >> hex;
-        const auto secret = wire::from_hex<wire::Secret>(hex);
-        if (member >= 1 && member <= 0xffff && secret)
-            return BeginJoining{MemberId(static_cast<std::uint16_t>(member)), *secret};
-        return tl::unexpected<std::string>(
-            "`join` needs a member's number and 32 hexadecimal digits");
-    }
-    if (verb == "restore") {
-        BeginRestoring restoring;
-        if (words >> restoring.wall_seconds >> restoring.user) return restoring;
-        return tl::unexpected<std::string>("`restore` needs a time and who confirmed it");
-    }
-    return tl::unexpected<std::string>("it begins with neither `found`, `join` nor `restore`");
-}
 
 ledger::Restored founding(const config::HostConfig& here, const ClusterUuid& uuid,
                           std::string_view keys, std::int64_t wall_seconds) {

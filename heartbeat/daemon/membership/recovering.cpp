@@ -11,7 +11,6 @@
 
 #include <algorithm>
 #include <optional>
-#include <sstream>
 
 namespace inquest::daemon {
 namespace {
@@ -88,24 +87,6 @@ tl::expected<ConfirmedRecovery, std::string> confirmed_in(const fs::path& file,
 
 fs::path recover_file(const fs::path& state) { return state / "recover"; }
 fs::path restore_file(const fs::path& state) { return state / "restore"; }
-
-std::string recovery_text(const ConfirmedRecovery& confirmed) {
-    return fmt::format("recover {} {} {} {} {} {} {} {}\n", confirmed.generation,
-                       confirmed.term.value, confirmed.vote.value, confirmed.last.value,
-                       confirmed.incarnation.value, confirmed.boot_tag, confirmed.wall_seconds,
-                       confirmed.user);
-}
-
-tl::expected<ConfirmedRecovery, std::string> parse_recovery(std::string_view text) {
-    std::istringstream words{std::string(text)};
-    std::string verb;
-    ConfirmedRecovery read;
-    words >> verb >> read.generation >> read.term.value >> read.vote.value >> read.last.value >>
-        read.incarnation.value >> read.boot_tag >> read.wall_seconds >> read.user;
-    if (verb != "recover" || !words || recovery_text(read) != text)
-        return Said("its contents are invalid");
-    return read;
-}
 
 tl::expected<ClusterState, std::string> whole_state(MemberId self, ledger::Restored restored) {
     if (!restored.entries.empty()) restored.commit = restored.entries.back().index;
