@@ -3,7 +3,9 @@
 #include "heartbeat/service/clocks.hpp"
 #include "heartbeat/service/local_socket.hpp"
 #include "vmguard/domain/summary.hpp"
+#include "vmguard/proxmox/qmp_message.hpp"
 
+#include <fmt/format.h>
 #include <nlohmann/json.hpp>
 
 #include <algorithm>
@@ -114,8 +116,9 @@ bool Qemu::end() const {
 
 namespace {
 
-tl::expected<json, std::string> execute(const std::string& id, const std::string& command,
-                                        Duration patience, const json& arguments = json::object()) {
+tl::expected<QmpMessage, std::string> execute(const std::string& id, const std::string& command,
+                                              Duration patience,
+                                              const json& arguments = json::object()) {
     const Instant end = boot_now() + patience;
     const Descriptor line =
         service::connected_socket(qemu_folder + id + ".qmp", {.type = SOCK_STREAM});
@@ -123,62 +126,42 @@ tl::expected<json, std::string> execute(const std::string& id, const std::string
     // The command follows the greeting: one that waits in the backlog would run at any later time.
     while (line.is_open() && boot_now() < end && read_within(line, end - boot_now(), heard)) {
         for (auto stop = heard.find('\n'); stop != std::string::npos; stop = heard.find('\n')) {
-            const json message = json::parse(heard.substr(0, stop), nullptr, false);
+            QmpMessage message = parse_qmp(heard.substr(0, stop));
             heard.erase(0, stop + 1);
-            if (message.contains("QMP"))
+            if (message.kind == QmpMessage::Kind::error) return tl::unexpected(message.error);
+            if (message.kind == QmpMessage::Kind::result) return message;
+            if (message.kind == QmpMessage::Kind::greeting)
                 service::send(line.get(),
-                              R"({"execute":"qmp_capabilities"}{"id":"inquest","execute":")" +
-                                  command + R"(","arguments":)" + arguments.dump() + "}");
-            if (!message.contains("id") || message["id"] != "inquest") continue;
-            if (message.contains("error"))
-                return tl::unexpected(message["error"].value("desc", "QEMU refuses"));
-            return message.value("return", json());
+                              fmt::format(R"({{"execute":"qmp_capabilities"}})"
+                                          R"({{"id":"{}","execute":"{}","arguments":{}}})",
+                                          qmp_id, command, arguments.dump()));
         }
     }
     return tl::unexpected("QEMU does not answer to " + command);
-}
-
-std::string status_in(const json& answer) {
-    const bool has_one = answer.contains("status") && answer["status"].is_string();
-    return has_one ? answer["status"].get<std::string>() : "";
-}
-
-double ram_figure(const json& answer, const char* key) {
-    const bool has_one =
-        answer.contains("ram") && answer["ram"].contains(key) && answer["ram"][key].is_number();
-    return has_one ? std::max(answer["ram"][key].get<double>(), 0.0) : 0;
 }
 
 }  // namespace
 
 tl::expected<std::string, std::string> qmp(const std::string& id, const std::string& command,
                                            Duration patience) {
-    return execute(id, command, patience).map(status_in);
+    return execute(id, command, patience).map([](const QmpMessage& answer) {
+        return answer.status;
+    });
 }
 
 std::optional<Migration> migration_of(const std::string& id, Duration patience) {
-    constexpr double bytes_per_megabit = 1e6 / 8;
     const auto answer = execute(id, "query-migrate", patience);
     if (!answer) return std::nullopt;
-    const std::string status = status_in(*answer);
+    const std::string& status = answer->status;
     const bool has_ended = status.empty() || status == "none" || status == "completed" ||
                            status == "failed" || status == "cancelled";
-    return Migration{!has_ended,
-                     {static_cast<std::uint64_t>(ram_figure(*answer, "transferred")),
-                      static_cast<std::uint64_t>(ram_figure(*answer, "remaining")),
-                      static_cast<std::uint64_t>(ram_figure(*answer, "mbps") * bytes_per_megabit)}};
+    return Migration{!has_ended, answer->progress};
 }
 
 std::optional<std::uint64_t> disk_requests(const std::string& id) {
     const auto disks = execute(id, "query-blockstats", std::chrono::seconds(3));
     if (!disks) return std::nullopt;
-    std::uint64_t sum = 0;
-    for (const json& disk : *disks) {
-        if (!disk.contains("stats")) continue;
-        for (const char* counter : {"rd_operations", "wr_operations"})
-            sum += disk["stats"].value(counter, std::uint64_t{0});
-    }
-    return sum;
+    return disks->disk_requests;
 }
 
 vmguard::Screenshot screendump(const std::string& id, const std::string& stem) {

@@ -4,6 +4,7 @@
 #include "vmguard/proxmox/config/assessment.hpp"
 #include "vmguard/proxmox/config/qm_output.hpp"
 #include "vmguard/proxmox/format.hpp"
+#include "vmguard/proxmox/qmp_message.hpp"
 #include "vmguard/proxmox/without_quorum.hpp"
 
 #include <doctest/doctest.h>
@@ -165,6 +166,18 @@ TEST_CASE("proxmox: votes are lowered only if allowed, and if every missing node
     CHECK(way_to_start(cluster, {"n2"}, {true, true}) == StartWay::in_place);
     cluster.is_quorate = true;
     CHECK(way_to_start(cluster, {"n2", "n3"}, {true, true}) == StartWay::ordinary);
+}
+
+TEST_CASE("proxmox: a field of another type in QEMU's answer counts as missing") {
+    CHECK(parse_qmp(R"({"id":"inquest","error":"busy"})").error == "QEMU refuses");
+    CHECK(parse_qmp(R"({"return":{}})").kind == QmpMessage::Kind::other);
+    const QmpMessage disks = parse_qmp(R"({"id":"inquest","return":[{"stats":null},
+        {"stats":{"rd_operations":7,"wr_operations":"2"}}]})");
+    CHECK(disks.disk_requests == 7);
+    const QmpMessage moving = parse_qmp(R"({"id":"inquest","return":{"status":"active",
+        "ram":{"transferred":5,"remaining":-1,"mbps":8.0}}})");
+    CHECK(moving.status == "active");
+    CHECK(moving.progress == vmguard::MigrationProgress{5, 0, 1'000'000});
 }
 
 }  // namespace inquest::proxmox::files_test
