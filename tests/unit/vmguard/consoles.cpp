@@ -63,6 +63,10 @@ TEST_CASE("consoles: one that other hosts reach without a login is found") {
     CHECK(open_console(with_consoles("", "listen='192.0.2.1'"), "vnc_sasl = 1\n") == "spice");
     CHECK(open_console(unprotected, "vnc_listen = \"0.0.0.0\"\n") == "vnc");
     CHECK(open_console(unprotected, "").empty());
+    CHECK(open_console(unprotected, "vnc_listen = '127.0.0.1'\n").empty());
+    for (const char* login : {"vnc_sasl = 1  # Kerberos", "vnc_sasl=1\r\n", "vnc_password = '#1'"})
+        CHECK(open_console(with_consoles("listen='::'"), login).empty());
+    CHECK(open_console(with_consoles("listen='::'"), "vnc_password = \"\" # none") == "vnc");
     CHECK(open_console(with_consoles("listen='127.0.0.1'"), "").empty());
     CHECK(open_console(with_consoles("listen='0.0.0.0'"), "vnc_sasl = 1\n").empty());
     CHECK(open_console(as_guarded(with_consoles("listen='::' passwd='x'")), "").empty());

@@ -1,8 +1,7 @@
 #include "vmguard/libvirt/xml/consoles.hpp"
 
 #include "vmguard/domain/xml_document.hpp"
-
-#include <sstream>
+#include "vmguard/libvirt/xml/qemu_conf.hpp"
 
 namespace inquest::vmguard {
 namespace {
@@ -36,17 +35,6 @@ void copy_password(pugi::xml_node to, const pugi::xml_node& from) {
         to.remove_attribute(name);
         if (from.attribute(name)) to.append_copy(from.attribute(name));
     }
-}
-
-/// The value of a key of qemu.conf, without its quotes; empty if it is not set.
-std::string setting_in(std::string_view qemu_conf, const std::string& key) {
-    std::istringstream lines{std::string(qemu_conf)};
-    for (std::string line; std::getline(lines, line);) {
-        std::erase_if(line,
-                      [](char letter) { return letter == ' ' || letter == '\t' || letter == '"'; });
-        if (line.starts_with(key + "=")) return line.substr(key.size() + 1);
-    }
-    return "";
 }
 
 bool listens_on_network(const pugi::xml_node& console, const std::string& default_address) {
@@ -128,11 +116,12 @@ bool lacks_password(std::string_view xml, std::string_view passwords) {
 }
 
 std::string open_console(std::string_view xml, std::string_view qemu_conf) {
+    auto conf = conf_settings(qemu_conf);
     const XmlDocument read(xml);
     for (const pugi::xml_node& console : consoles_of(read)) {
         std::string type = console.attribute("type").value();
         if ((type != "vnc" && type != "spice") || console.attribute("passwd")) continue;
-        const auto setting = [&](const char* key) { return setting_in(qemu_conf, type + key); };
+        const auto setting = [&](const char* key) { return conf[type + key]; };
         const bool has_login = !setting("_password").empty() || setting("_sasl") == "1" ||
                                setting("_tls_x509_verify") == "1";
         if (!has_login && listens_on_network(console, setting("_listen"))) return type;

@@ -1,6 +1,7 @@
 #include "vmguard/libvirt/xml/needs.hpp"
 
 #include "vmguard/domain/xml_document.hpp"
+#include "vmguard/libvirt/xml/qemu_conf.hpp"
 
 #include <fmt/format.h>
 
@@ -66,21 +67,6 @@ void add_secrets(const pugi::xml_node& devices, std::vector<Need>& things) {
         if (name == "secret") add_secret(element, things);
         if (name == "encryption") add(things, Kind::secret, element.attribute("secret").value());
     });
-}
-
-/// The lines `name = "value"` and `name = 1`.
-std::map<std::string, std::string> conf_settings(std::string_view conf) {
-    std::map<std::string, std::string> settings;
-    std::istringstream lines{std::string(conf)};
-    for (std::string line; std::getline(lines, line);) {
-        std::replace_if(
-            line.begin(), line.end(), [](char c) { return c == '=' || c == '"' || c == '\''; },
-            ' ');
-        std::string name;
-        std::istringstream words(line.substr(0, line.find('#')));
-        if (words >> name) words >> settings[name];
-    }
-    return settings;
 }
 
 std::string passed_device(const pugi::xml_node& device) {
