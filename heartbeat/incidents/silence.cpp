@@ -16,17 +16,26 @@ namespace {
 
 bool is_path(const Event& event) { return event.kind == word(Transition::Kind::path); }
 
-/// "last beat 400ms ago, limit 400ms": how long ago that was.
+/// "last beat 400ms ago, limit 400ms": how long ago that was, as format_duration() writes it.
 Duration age_in(std::string_view reason) {
     constexpr std::string_view words = "last beat ";
     if (!reason.starts_with(words)) return Duration::zero();
     reason.remove_prefix(words.size());
-    double number = 0;
-    const auto read = std::from_chars(reason.data(), reason.data() + reason.size(), number);
-    if (read.ec != std::errc()) return Duration::zero();
-    reason.remove_prefix(static_cast<std::size_t>(read.ptr - reason.data()));
-    const double seconds = reason.starts_with("ms") ? number / 1000 : number;
-    return std::chrono::duration_cast<Duration>(std::chrono::duration<double>(seconds));
+    using namespace std::chrono_literals;
+    constexpr double number_max = 100'000;
+    constexpr std::pair<std::string_view, Duration> units[]{
+        {"us", 1us}, {"ms", 1ms}, {"h", 1h}, {"m", 1min}, {"s", 1s}};
+    Duration age{};
+    for (const auto& [name, unit] : units) {
+        double number = 0;
+        const auto read = std::from_chars(reason.data(), reason.data() + reason.size(), number);
+        const auto rest = reason.substr(static_cast<std::size_t>(read.ptr - reason.data()));
+        const bool is_in_range = number >= 0 && number <= number_max;
+        if (!is_in_range || !rest.starts_with(name)) continue;
+        age += std::chrono::round<Duration>(number * unit);
+        reason = rest.substr(name.size());
+    }
+    return age;
 }
 
 void by_begin(std::vector<Silence>& all) {

@@ -279,4 +279,19 @@ TEST_SUITE("incidents") {
     }
 }
 
+TEST_CASE("incidents: a silence begins with the last beat, in whatever unit its age is written") {
+    const auto age = [](const std::string& written) {
+        const Event event{.time = midnight,
+                          .kind = "path",
+                          .to = "silent",
+                          .reason = "last beat " + written + " ago, limit 1s"};
+        return midnight - silences_of({event}).at(0).begin;
+    };
+    CHECK(age("400ms") == 400ms);
+    CHECK(age("2.5s") == 2500ms);
+    CHECK(age("1m05s") == 65s);
+    CHECK(age("2h01m") == 121min);
+    CHECK(age("1e99s") == 0s);
+}
+
 }  // namespace inquest::incidents::incidents_test
