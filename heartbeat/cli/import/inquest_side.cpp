@@ -134,7 +134,8 @@ Words own_program(const Command& command) {
 }
 
 tl::expected<Descriptor, std::string> lock_switching(const Command& command) {
-    constexpr const char* name = "/run/lock/inquest-import";
+    // Not in /run/lock, where any user could create the file first.
+    constexpr const char* name = "/run/inquest-import.lock";
     Descriptor file(::open(name, O_RDWR | O_CREAT | O_NOFOLLOW, 0600));
     if (!file.is_open())
         return tl::unexpected(name + (": " + std::generic_category().message(errno)));
