@@ -1,5 +1,7 @@
 #include "heartbeat/service/log_line.hpp"
 
+#include "heartbeat/base/printable.hpp"
+
 #include <fmt/chrono.h>
 #include <fmt/format.h>
 
@@ -23,7 +25,7 @@ bool goes_to_journald() {
 
 void log_at(const char* priority, std::string_view program, const std::string& text) {
     const std::string head = goes_to_journald() ? priority : fmt::format("{}: ", program);
-    std::fprintf(stderr, "%s%s\n", head.c_str(), text.c_str());
+    std::fprintf(stderr, "%s%s\n", head.c_str(), escape_controls(text, "\n").c_str());
 }
 
 }  // namespace
@@ -36,10 +38,10 @@ void log_line(std::string_view program, const std::string& text) {
         std::chrono::floor<std::chrono::milliseconds>(std::chrono::system_clock::now());
     const auto fraction = now.time_since_epoch() % std::chrono::seconds(1);
     const std::string line =
-        to_journald ? fmt::format("<6>{}\n", text)
+        to_journald ? fmt::format("<6>{}\n", escape_controls(text))
                     : fmt::format("{:%Y-%m-%dT%H:%M:%S}.{:03}Z {}: {}\n",
                                   fmt::gmtime(std::chrono::system_clock::to_time_t(now)),
-                                  fraction.count(), program, text);
+                                  fraction.count(), program, escape_controls(text));
     if (::write(STDERR_FILENO, line.data(), line.size()) < 0) return;
 }
 

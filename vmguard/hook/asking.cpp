@@ -1,6 +1,7 @@
 #include "vmguard/hook/asking.hpp"
 
 #include "heartbeat/base/descriptor.hpp"
+#include "heartbeat/base/printable.hpp"
 #include "vmguard/rules/hook_question.hpp"
 
 #include <cerrno>
@@ -49,7 +50,8 @@ std::string asked(const std::string& question) {
 }
 
 int refuse(const char* name, const std::string& why) {
-    std::fprintf(stderr, "inquest: %s is guarded and must not start here: %s\n", name, why.c_str());
+    std::fprintf(stderr, "inquest: %s is guarded and must not start here: %s\n",
+                 escape_controls(name).c_str(), escape_controls(why).c_str());
     return 1;
 }
 

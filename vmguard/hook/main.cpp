@@ -8,6 +8,7 @@
 // known by the mark in the XML, and by what inquestd wrote down last. A domain that would write a
 // disk of another, guarded VM is refused by the lists alone. While they are damaged, every domain
 // counts as guarded.
+#include "heartbeat/base/printable.hpp"
 #include "vmguard/domain/claims.hpp"
 #include "vmguard/domain/guarded_lists.hpp"
 #include "vmguard/hook/asking.hpp"
@@ -30,8 +31,8 @@ bool takes_a_guarded_disk(const char* name, const std::string& xml, const std::s
     const auto found =
         domain::collision(claims, vmguard::uuid_in(xml), domain::disks_of(xml), storage::identify);
     if (found)
-        std::fprintf(stderr, "inquest: %s must not start: %s: %s\n", name, to_text(*found).c_str(),
-                     domain::collision_remedy);
+        std::fprintf(stderr, "inquest: %s must not start: %s: %s\n", name,
+                     inquest::escape_controls(to_text(*found)).c_str(), domain::collision_remedy);
     return found.has_value();
 }
 
@@ -91,9 +92,10 @@ int main(int argc, char** argv) {
     if (argc == 3 && is_proxmox_phase(argv[2])) return run_proxmox_phase(argv[1], argv[2]);
     if (argc < 3 || !is_asked(argv[2])) return 0;
     const std::string xml = all_of(STDIN_FILENO, std::string::npos).value_or("");
+    const std::string shown_name = inquest::escape_controls(argv[1]);
     if (uuid_in(xml).empty()) {
         std::fprintf(stderr, "inquest: %s must not start: the hook got no XML with a uuid\n",
-                     argv[1]);
+                     shown_name.c_str());
         return 1;
     }
     if (uuid_in(xml) == trial_uuid) {
@@ -101,6 +103,6 @@ int main(int argc, char** argv) {
         return 1;
     }
     if (argv[2] == std::string_view("migrate") && !migration_epoch_in(xml).empty())
-        return before_libvirt_migration(argv[1], xml);
-    return before_libvirt_start(argv[1], argv[2], xml);
+        return before_libvirt_migration(shown_name.c_str(), xml);
+    return before_libvirt_start(shown_name.c_str(), argv[2], xml);
 }

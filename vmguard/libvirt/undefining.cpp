@@ -1,5 +1,6 @@
 #include "vmguard/libvirt/undefining.hpp"
 
+#include "heartbeat/base/printable.hpp"
 #include "heartbeat/files/own_file.hpp"
 #include "heartbeat/service/failure.hpp"
 #include "vmguard/libvirt/connection.hpp"
@@ -88,8 +89,9 @@ void undefine_guarded(const std::string& uri, const std::filesystem::path& folde
     const std::string now = std::to_string(std::time(nullptr));
     for (const Domain& domain : domains) {
         const std::string name = virDomainGetName(domain.get());
-        fmt::print("Undefined the guarded VM {} on this node; its XML is in {}\n", name,
-                   save_and_undefine(domain, folder, now).string());
+        fmt::print("Undefined the guarded VM {} on this node; its XML is in {}\n",
+                   escape_controls(name),
+                   escape_controls(save_and_undefine(domain, folder, now).string()));
     }
 }
 

@@ -16,12 +16,9 @@ wire::ErrorReply not_understood() {
 
 }  // namespace
 
-void print(std::string_view text) {
-    std::fwrite(text.data(), 1, text.size(), stdout);
-    std::fflush(stdout);
-}
+void print(std::string_view text) { print_unfiltered(terminal_text(text)); }
 
-void say(std::string_view text) { std::fwrite(text.data(), 1, text.size(), stderr); }
+void say(std::string_view text) { std::fputs(terminal_text(text).c_str(), stderr); }
 
 std::string refusal_text(const wire::ErrorReply& refusal) {
     std::string text = "inquest";

@@ -1,6 +1,9 @@
 #include "heartbeat/cli/client/terminal.hpp"
 
+#include "heartbeat/base/printable.hpp"
+
 #include <clocale>
+#include <cstdio>
 #include <cstdlib>
 #include <langinfo.h>
 #include <string_view>
@@ -8,6 +11,18 @@
 #include <unistd.h>
 
 namespace inquest::cli {
+namespace {
+
+/// The length of the CRLF, or the colour of screen.cpp, with which `text` begins; otherwise 0.
+std::size_t harmless_prefix(std::string_view text) {
+    for (const std::string_view sequence :
+         {"\r\n", "\x1b[0m", "\x1b[1m", "\x1b[2m", "\x1b[32m", "\x1b[33m", "\x1b[1;31m"}) {
+        if (text.starts_with(sequence)) return sequence.size();
+    }
+    return 0;
+}
+
+}  // namespace
 
 Screen screen_here() {
     constexpr std::size_t pipe_width = 120;
@@ -35,6 +50,23 @@ std::string error_line(const std::string& line) {
     const bool is_too_long = ioctl(STDERR_FILENO, TIOCGWINSZ, &size) == 0 && size.ws_col > 0 &&
                              columns(line) > size.ws_col;
     return is_too_long ? paragraph("", line, size.ws_col) : line + "\n";
+}
+
+std::string terminal_text(std::string_view text) {
+    std::string shown;
+    while (!text.empty()) {
+        const std::size_t kept = harmless_prefix(text);
+        const std::string_view part =
+            text.substr(0, kept > 0 ? kept : text.find_first_of("\r\x1b", 1));
+        shown += kept > 0 ? std::string(part) : escape_controls(part, "\n\t");
+        text.remove_prefix(part.size());
+    }
+    return shown;
+}
+
+void print_unfiltered(std::string_view text) {
+    std::fwrite(text.data(), 1, text.size(), stdout);
+    std::fflush(stdout);
 }
 
 }  // namespace inquest::cli

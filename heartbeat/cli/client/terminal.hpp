@@ -4,6 +4,7 @@
 #include "heartbeat/cli/text/screen.hpp"
 
 #include <string>
+#include <string_view>
 
 namespace inquest::cli {
 
@@ -12,5 +13,11 @@ Screen screen_here();
 
 /// `line` with its end. If standard error is a terminal, it is wrapped between words.
 std::string error_line(const std::string& line);
+
+/// `text` with its control characters escaped, except line ends, tabs and this program's colours.
+std::string terminal_text(std::string_view text);
+
+/// To standard output, for the caller's own escape sequences.
+void print_unfiltered(std::string_view text);
 
 }  // namespace inquest::cli

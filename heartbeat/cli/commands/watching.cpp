@@ -24,7 +24,7 @@ constexpr char ctrl_c = 3;
 class SecondScreen {
  public:
     SecondScreen() : has_keys_(::tcgetattr(STDIN_FILENO, &before_) == 0) {
-        print("\x1b[?1049h\x1b[?25l\x1b[2J");
+        print_unfiltered("\x1b[?1049h\x1b[?25l\x1b[2J");
         if (!has_keys_) return;
         termios direct = before_;
         direct.c_lflag &= ~static_cast<tcflag_t>(ICANON | ECHO | ISIG);
@@ -32,7 +32,7 @@ class SecondScreen {
     }
     ~SecondScreen() {
         if (has_keys_) ::tcsetattr(STDIN_FILENO, TCSANOW, &before_);
-        print("\x1b[?25h\x1b[?1049l");
+        print_unfiltered("\x1b[?25h\x1b[?1049l");
     }
     SecondScreen(const SecondScreen&) = delete;
     SecondScreen& operator=(const SecondScreen&) = delete;
@@ -96,7 +96,8 @@ wire::Exit watch_status(const Command& command) {
     const SecondScreen second;
     do {
         const Screen screen = screen_here();
-        print(over_the_last(fitted(screen, drawing_now(command, screen))));
+        print_unfiltered(
+            over_the_last(fitted(screen, terminal_text(drawing_now(command, screen)))));
     } while (second.wait());
     return wire::Exit::healthy;
 }

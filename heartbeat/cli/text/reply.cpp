@@ -1,5 +1,7 @@
 #include "heartbeat/cli/text/reply.hpp"
 
+#include "heartbeat/base/printable.hpp"
+
 #include <algorithm>
 #include <cmath>
 #include <cstddef>
@@ -19,30 +21,6 @@ const Json* field(const Json& object, const char* name) {
     if (!object.is_object()) return nullptr;
     const auto found = object.find(name);
     return found == object.end() ? nullptr : &*found;
-}
-
-/// Bytes of the UTF-8 character that begins at `text[0]`; 0 where it is broken. RFC 3629 section 4.
-std::size_t character_bytes(std::string_view text) {
-    const auto byte = [&](std::size_t i) { return static_cast<unsigned char>(text[i]); };
-    const unsigned char first = byte(0);
-    const std::size_t bytes = first < 0x80   ? 1
-                              : first < 0xc2 ? 0
-                              : first < 0xe0 ? 2
-                              : first < 0xf0 ? 3
-                              : first < 0xf5 ? 4
-                                             : 0;
-    if (bytes == 0 || bytes > text.size()) return 0;
-    for (std::size_t i = 1; i < bytes; ++i) {
-        if ((byte(i) & 0xc0) != 0x80) return 0;
-    }
-    return bytes;
-}
-
-/// C0, DEL, and C1 (U+0080..U+009F), which some terminals obey too.
-bool is_control(std::string_view character) {
-    const auto first = static_cast<unsigned char>(character[0]);
-    if (character.size() == 1) return first < 0x20 || first == 0x7f;
-    return first == 0xc2 && static_cast<unsigned char>(character[1]) < 0xa0;
 }
 
 }  // namespace
@@ -68,7 +46,8 @@ std::string clean(std::string_view text) {
     while (!text.empty()) {
         const std::size_t bytes = character_bytes(text);
         const std::string_view character = text.substr(0, std::max<std::size_t>(bytes, 1));
-        cleaned += bytes == 0 || is_control(character) ? std::string_view("?") : character;
+        cleaned +=
+            bytes == 0 || is_control_character(character) ? std::string_view("?") : character;
         text.remove_prefix(character.size());
     }
     return cleaned;

@@ -1,5 +1,6 @@
 #include "heartbeat/daemon/host/journal.hpp"
 
+#include "heartbeat/base/printable.hpp"
 #include "heartbeat/daemon/host/wall_time.hpp"
 #include "heartbeat/service/clocks.hpp"
 #include "heartbeat/service/failure.hpp"
@@ -40,13 +41,17 @@ void send_to_journald(Level level, const std::string& text, const Transition* tr
         fields.push_back(fmt::format("INQUEST_TO={}", transition->to));
     }
     std::vector<iovec> parts;
-    for (std::string& field : fields) parts.push_back({field.data(), field.size()});
+    for (std::string& field : fields) {
+        field = escape_controls(field);
+        parts.push_back({field.data(), field.size()});
+    }
     ::sd_journal_sendv(parts.data(), static_cast<int>(parts.size()));
 }
 
 void send_to_stderr(const std::string& text) {
     const Clocks clocks = read_clocks();
-    const std::string line = fmt::format("{} inquestd: {}\n", wall_time(clocks.now, clocks), text);
+    const std::string line =
+        fmt::format("{} inquestd: {}\n", wall_time(clocks.now, clocks), escape_controls(text));
     std::size_t done = 0;
     while (done < line.size()) {
         const ssize_t written = ::write(STDERR_FILENO, line.data() + done, line.size() - done);
