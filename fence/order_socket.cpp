@@ -1,5 +1,6 @@
 #include "fence/order_socket.hpp"
 
+#include "heartbeat/service/fair_share.hpp"
 #include "heartbeat/service/local_socket.hpp"
 
 #include <fmt/format.h>
@@ -15,9 +16,11 @@ namespace inquest::fence {
 namespace asio = boost::asio;
 
 struct OrderSocket::Connection {
-    Connection(asio::io_context& io, int fd, Client is) : client(is), socket(io, fd) {}
+    Connection(asio::io_context& io, int fd, Client is)
+        : client(is), process(service::peer_credentials(fd).pid), socket(io, fd) {}
 
     Client client;
+    pid_t process;
     asio::posix::stream_descriptor socket;
     std::deque<std::string> outbox;
     bool is_writing = false;  ///< waits until the socket takes more
@@ -32,6 +35,12 @@ OrderSocket::OrderSocket(asio::io_context& io, std::filesystem::path path, Heare
 
 void OrderSocket::welcome(Descriptor fd) {
     const bool allowed = service::is_trusted(fd.get());
+    if (allowed && connections_.size() >= clients_max) {
+        const auto loser = service::over_fair_share(
+            connections_, service::peer_credentials(fd.get()).pid, &Connection::process);
+        if (loser != connections_.end())
+            part(Handle(*loser), "its process has the most connections");
+    }
     if (!allowed || connections_.size() >= clients_max) {
         hearers_.log(fmt::format("client=refused why=\"{}\"",
                                  allowed ? "too many connections"

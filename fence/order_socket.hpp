@@ -23,8 +23,8 @@ namespace inquest::fence {
 
 class OrderSocket {
  public:
-    /// inquestd, the next inquestd while the last one still goes, and a person who looks.
-    static constexpr std::size_t clients_max = 4;
+    /// inquestd, and the commands that test or switch a device.
+    static constexpr std::size_t clients_max = 64;
     static constexpr std::size_t outbox_max = 1024;  ///< answers that wait for a slow reader
     static constexpr std::size_t heard_at_once_max = 256;
 

@@ -1,5 +1,6 @@
 #include "vmguard/hook_socket.hpp"
 
+#include "heartbeat/service/fair_share.hpp"
 #include "heartbeat/service/local_socket.hpp"
 #include "vmguard/rules/hook_question.hpp"
 
@@ -10,6 +11,9 @@ namespace {
 
 namespace asio = boost::asio;
 
+/// Beyond this, a process with several connections loses one. A hook has only one.
+constexpr std::size_t silent_askers_max = 64;
+
 }  // namespace
 
 HookSocket::HookSocket(asio::io_context& io, std::filesystem::path path, Answer answer)
@@ -19,14 +23,26 @@ HookSocket::HookSocket(asio::io_context& io, std::filesystem::path path, Answer 
                 [this](Descriptor fd) { welcome(std::move(fd)); }) {}
 
 void HookSocket::welcome(Descriptor fd) {
-    if (service::is_trusted(fd.get()))
-        receive(std::make_shared<asio::posix::stream_descriptor>(io_, fd.release()));
+    if (!service::is_trusted(fd.get())) return;
+    if (silent_.size() >= silent_askers_max) {
+        const auto loser = service::over_fair_share(silent_, pid_t{-1}, [](const Asker& one) {
+            return service::peer_credentials(one->native_handle()).pid;
+        });
+        if (loser != silent_.end()) {
+            boost::system::error_code ignored;
+            (*loser)->close(ignored);
+            silent_.erase(loser);
+        }
+    }
+    receive(
+        silent_.emplace_back(std::make_shared<asio::posix::stream_descriptor>(io_, fd.release())));
 }
 
 /// An invalid question gets no answer: the hook then decides by the mark alone.
 void HookSocket::receive(const Asker& asker) {
     asker->async_wait(asio::posix::descriptor_base::wait_read,
                       [this, asker](boost::system::error_code error) {
+                          std::erase(silent_, asker);
                           std::string text;
                           const int fd = asker->native_handle();
                           if (error || service::receive_up_to(fd, text, hook_message_bytes_max) !=

@@ -16,6 +16,7 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <vector>
 
 namespace inquest::vmguard {
 
@@ -36,6 +37,7 @@ class HookSocket {
 
     boost::asio::io_context& io_;
     Answer answer_;
+    std::vector<Asker> silent_;  ///< have not asked yet
     service::Acceptor acceptor_;
 };
 

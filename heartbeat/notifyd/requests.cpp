@@ -18,6 +18,7 @@ using namespace std::chrono_literals;
 
 constexpr std::ptrdiff_t alerts_running_max = 4;
 constexpr std::size_t alerts_waiting_max = 256;
+constexpr std::size_t silent_clients_max = 64;
 
 void reply(const Descriptor& client, const nlohmann::json& answer) {
     service::send(client.get(),
@@ -42,7 +43,7 @@ Requests::Requests(const std::filesystem::path& run, Notifier& notifier)
 }
 
 void Requests::take(Descriptor client) {
-    const auto text = receive_message(client, 1s);
+    const auto text = receive_message(client, 0s);
     if (!text) return;
     const auto job = wire::parse_agent_job(*text);
     if (const auto* alert = job ? std::get_if<wire::FenceNotify>(&*job) : nullptr) {
@@ -68,13 +69,26 @@ void Requests::start_alerts() {
     }
 }
 
+/// Takes the requests that have come. True: a new client waits to be accepted.
+bool Requests::await_clients(Duration timeout) {
+    std::vector<pollfd> ready{{.fd = listening_.get(), .events = POLLIN}};
+    for (const Descriptor& client : silent_)
+        ready.push_back({.fd = client.get(), .events = POLLIN});
+    if (::poll(ready.data(), ready.size(), static_cast<int>(timeout / 1ms)) <= 0) return false;
+    for (std::size_t i = 0; i < silent_.size(); ++i) {
+        if (ready[i + 1].revents != 0) take(std::exchange(silent_[i], {}));
+    }
+    std::erase_if(silent_, [](const Descriptor& client) { return !client.is_open(); });
+    if (silent_.size() > silent_clients_max) silent_.pop_front();
+    return ready.front().revents != 0;
+}
+
 void Requests::serve(Duration timeout) {
     constexpr Duration busy_pause = 50ms;
-    pollfd ready{.fd = listening_.get(), .events = POLLIN};
-    if (::poll(&ready, 1, static_cast<int>((is_busy() ? busy_pause : timeout) / 1ms)) == 1) {
+    if (await_clients(is_busy() ? busy_pause : timeout)) {
         Descriptor client(::accept4(listening_.get(), nullptr, nullptr, SOCK_CLOEXEC));
         if (client.is_open())
-            take(std::move(client));
+            silent_.push_back(std::move(client));
         else
             std::this_thread::sleep_for(busy_pause);
     }

@@ -36,11 +36,13 @@ class Requests {
         wire::FenceNotify job;
     };
 
+    bool await_clients(Duration timeout);
     void take(Descriptor client);
     void start_alerts();
 
     Notifier& notifier_;
     Descriptor listening_;
+    std::deque<Descriptor> silent_;  ///< clients that have not asked yet
     std::list<Running> running_;
     std::deque<Alert> alerts_;
 };

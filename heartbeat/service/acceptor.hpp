@@ -7,8 +7,10 @@
 
 #include <boost/asio/io_context.hpp>
 #include <boost/asio/posix/stream_descriptor.hpp>
+#include <boost/asio/steady_timer.hpp>
 
 #include <cerrno>
+#include <chrono>
 #include <functional>
 #include <sys/eventfd.h>
 #include <unistd.h>
@@ -33,6 +35,11 @@ class Acceptor {
     Acceptor(const Acceptor&) = delete;
     Acceptor& operator=(const Acceptor&) = delete;
 
+    /// Leaves new connections in the kernel's queue for that long.
+    void pause(std::chrono::nanoseconds length) {
+        resume_at_ = std::chrono::steady_clock::now() + length;
+    }
+
  private:
     /// A daemon without descriptors still serves one client, who may be asking what is wrong.
     int next_connection() {
@@ -45,6 +52,12 @@ class Acceptor {
     }
 
     void accept() {
+        if (std::chrono::steady_clock::now() < resume_at_) {
+            pause_.expires_at(resume_at_);
+            return pause_.async_wait([this](boost::system::error_code error) {
+                if (!error) accept();
+            });
+        }
         socket_.async_wait(socket_.wait_read, [this](boost::system::error_code error) {
             if (error) return;
             Descriptor fd(next_connection());
@@ -59,6 +72,8 @@ class Acceptor {
     Welcome welcome_;
     boost::asio::posix::stream_descriptor socket_;
     AcceptBackoff backoff_{socket_.get_executor()};
+    std::chrono::steady_clock::time_point resume_at_;
+    boost::asio::steady_timer pause_{socket_.get_executor()};
     Descriptor spare_{::eventfd(0, EFD_CLOEXEC)};
 };
 

@@ -1,5 +1,7 @@
 #include "heartbeat/daemon/control/control.hpp"
 
+#include "heartbeat/service/clocks.hpp"
+#include "heartbeat/service/fair_share.hpp"
 #include "heartbeat/wire/local/reply_pieces.hpp"
 
 #include <boost/asio/posix/stream_descriptor.hpp>
@@ -7,6 +9,7 @@
 
 #include <algorithm>
 #include <cerrno>
+#include <chrono>
 #include <map>
 #include <optional>
 #include <sys/socket.h>
@@ -20,20 +23,20 @@ namespace asio = boost::asio;
 /// The kernel doubles it.
 constexpr int send_buffer_bytes = wire::whole_reply_bytes_max;
 
-/// The agreed settings are those of cluster.toml, which every user can read.
-bool is_open_to_all(wire::Verb verb) {
-    return wire::is_read_only(verb) || verb == wire::Verb::doctor || verb == wire::Verb::state_text;
-}
+constexpr Duration work_between_rests = std::chrono::milliseconds(5);
+/// Work is measured by the clock, so it includes any time in which the process stood still.
+constexpr Duration longest_rest = std::chrono::milliseconds(50);
 
 }  // namespace
 
 struct Control::Client {
-    Client(asio::io_context& io, int fd, Callers who, uid_t uid)
-        : socket(io, fd), callers(who), user(uid) {}
+    Client(asio::io_context& io, int fd, Callers who, const ucred& peer)
+        : socket(io, fd), callers(who), user(peer.uid), process(peer.pid) {}
 
     asio::posix::stream_descriptor socket;
     Callers callers;
     uid_t user;
+    pid_t process;
     std::deque<std::string> outbox;
     Reader reader = 0;             ///< not 0: reads in the event log
     std::optional<Bookmark> rest;  ///< and goes on here when the outbox is empty
@@ -48,35 +51,66 @@ struct Control::Client {
 Control::Control(asio::io_context& io, Answers answers) : io_(io), answers_(std::move(answers)) {}
 
 void Control::open(std::filesystem::path socket, Callers callers) {
-    acceptors_.push_back(std::make_unique<service::Acceptor>(
+    acceptors_[callers] = std::make_unique<service::Acceptor>(
         io_, std::move(socket), "inquestd",
-        [this, callers](Descriptor fd) { welcome(std::move(fd), callers); }, callers));
+        [this, callers](Descriptor fd) {
+            const Instant begin = boot_now();
+            welcome(std::move(fd), callers);
+            charge(callers, begin);
+        },
+        callers);
 }
 
 void Control::welcome(Descriptor fd, Callers callers) {
-    ucred peer{};
-    socklen_t length = sizeof peer;
-    if (::getsockopt(fd.get(), SOL_SOCKET, SO_PEERCRED, &peer, &length) != 0) return;
-    if (!make_room(callers, peer.uid)) return;
+    const ucred peer = service::peer_credentials(fd.get());
+    if (!make_room(callers, peer)) return;
     service::enlarge_send_buffer(fd.get(), send_buffer_bytes);
-    clients_.push_back(std::make_shared<Client>(io_, fd.release(), callers, peer.uid));
+    clients_.push_back(std::make_shared<Client>(io_, fd.release(), callers, peer));
     listen_to(clients_.back());
 }
 
-/// On a full socket, the user with the most clients loses the oldest one.
-bool Control::make_room(Callers callers, uid_t user) {
-    std::map<uid_t, std::ptrdiff_t> counts;
-    std::vector<Handle> alike;
-    for (const Handle& client : clients_) {
-        if (client->callers != callers) continue;
-        ++counts[client->user];
-        alike.push_back(client);
-    }
-    if (counts[user] >= clients_max) return false;
-    if (std::ssize(alike) >= readers_max)
-        part(*std::ranges::max_element(alike, {},
-                                       [&](const Handle& one) { return counts[one->user]; }));
+/// Users share a socket, and processes share their user's places. A client whose reply is being
+/// built stays, so that the places also bound the writer's queue.
+bool Control::make_room(Callers callers, const ucred& peer) {
+    std::vector<Handle> rivals = clients_;
+    std::erase_if(rivals, [&](const Handle& one) { return one->callers != callers; });
+    const bool is_user_full = std::ranges::count(rivals, peer.uid, &Client::user) >=
+                              (callers == Callers::root ? readers_max : clients_max);
+    if (!is_user_full && std::ssize(rivals) < readers_max) return true;
+    std::erase_if(rivals, [&](const Handle& one) {
+        return one->answering || (is_user_full && one->user != peer.uid);
+    });
+    const auto loser = is_user_full ? service::over_fair_share(rivals, peer.pid, &Client::process)
+                                    : service::over_fair_share(rivals, peer.uid, &Client::user);
+    if (loser == rivals.end()) return false;
+    part(*loser);
     return true;
+}
+
+bool Control::must_rest(const Client& client) const {
+    return is_resting_ && client.callers != Callers::root;
+}
+
+/// Counts the time since `begin` as work for that socket.
+void Control::charge(Callers callers, Instant begin) {
+    if (callers == Callers::root) return;
+    worked_ += boot_now() - begin;
+    if (is_resting_ || worked_ < work_between_rests) return;
+    is_resting_ = true;
+    const Duration rest = std::min(std::exchange(worked_, {}), longest_rest);
+    acceptors_.at(callers)->pause(rest);
+    rest_timer_.expires_after(rest);
+    rest_timer_.async_wait([this](boost::system::error_code error) {
+        if (!error) end_rest();
+    });
+}
+
+void Control::end_rest() {
+    is_resting_ = false;
+    for (const Handle& client : std::vector(clients_)) {
+        if (client->rest && !client->writing) flush(client);
+    }
+    while (answers_.has_time() && serve_waiting()) continue;
 }
 
 void Control::listen_to(const Handle& client) {
@@ -84,17 +118,20 @@ void Control::listen_to(const Handle& client) {
                               [this, client](boost::system::error_code error) {
                                   if (error || client->gone) return;
                                   client->waiting = true;
-                                  if (answers_.has_time()) serve(client);
+                                  while (answers_.has_time() && serve_waiting()) continue;
                               });
 }
 
 bool Control::serve_waiting() {
-    for (const Handle& client : clients_) {
-        if (!client->waiting) continue;
-        serve(Handle(client));
-        return true;
-    }
-    return false;
+    const auto next = std::ranges::find_if(
+        clients_, [this](const Handle& one) { return one->waiting && !must_rest(*one); });
+    if (next == clients_.end()) return false;
+    std::rotate(next, next + 1, clients_.end());
+    const Handle client = clients_.back();
+    const Instant begin = boot_now();
+    serve(client);
+    charge(client->callers, begin);
+    return true;
 }
 
 /// Reads one request and answers it. Drops a client that has hung up or sends garbage.
@@ -117,7 +154,7 @@ void Control::answer(const Handle& client, const std::string& text) {
     if (!request) {
         return post(client, wire::to_text(wire::ErrorReply{request.error(), wire::Exit::usage}));
     }
-    if (client->callers != Callers::root && !is_open_to_all(request->verb)) {
+    if (client->callers != Callers::root && !wire::is_read_only(request->verb)) {
         return post(client, wire::to_text(wire::ErrorReply{
                                 {"request refused", "this socket is read-only", "run this as root"},
                                 wire::Exit::not_permitted}));
@@ -155,7 +192,15 @@ void Control::begin_reading(const Handle& client, const wire::Request& request) 
 
 void Control::query_event_log(const Handle& client, const Question& question) {
     client->rest.reset();
-    if (answers_.query_event_log(question)) return;
+    // New events use the same queue, and are lost if it is full.
+    const auto is_own = [&](const auto& one) { return one.second == client->user; };
+    const bool has_room = client->callers == Callers::root ||
+                          (std::ssize(questions_) < 2 * readers_max &&
+                           std::ranges::count_if(questions_, is_own) < clients_max);
+    if (has_room && answers_.query_event_log(question)) {
+        questions_[question.reader] = client->user;
+        return;
+    }
     post(client, wire::to_text(wire::ErrorReply{
                      {"events cannot be read now", "the disk is too slow", "try again later"},
                      wire::Exit::failed}));
@@ -164,6 +209,8 @@ void Control::query_event_log(const Handle& client, const Question& question) {
 }
 
 void Control::page(Reader reader, Page page) {
+    const Instant begin = boot_now();
+    questions_.erase(reader);
     const auto found = std::find_if(clients_.begin(), clients_.end(),
                                     [&](const Handle& one) { return one->reader == reader; });
     if (found == clients_.end()) return;
@@ -174,8 +221,11 @@ void Control::page(Reader reader, Page page) {
         client->outbox.push_back(wire::to_text(wire::ErrorReply{
             {"not all events can be read", page.error->message, "ask again"}, wire::Exit::failed}));
     }
-    if (!page.rest) return end_reading(client);
-    if (!client->writing) flush(client);
+    if (!page.rest)
+        end_reading(client);
+    else if (!client->writing)
+        flush(client);
+    charge(client->callers, begin);
 }
 
 void Control::end_reading(const Handle& client) {
@@ -221,7 +271,7 @@ void Control::flush(const Handle& client) {
                                   [this, client](boost::system::error_code error) {
                                       if (!error && !client->gone) flush(client);
                                   });
-    } else if (client->rest) {
+    } else if (client->rest && !must_rest(*client)) {
         query_event_log(client, {.reader = client->reader, .since = {}, .rest = client->rest});
     }
 }

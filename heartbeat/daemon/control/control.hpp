@@ -5,6 +5,9 @@
 // replies between two heartbeats, and the messages queued for a slow reader. A client that does not
 // read is disconnected. Long replies are built on another thread. The caller must call
 // serve_waiting() after each heartbeat.
+//
+// The read-only socket gets about half of the loop's time at most. The kernel kills a real-time
+// thread that never sleeps, and any user could otherwise keep this one busy.
 #pragma once
 
 #include "heartbeat/daemon/events/event_log_thread.hpp"
@@ -14,13 +17,16 @@
 #include "heartbeat/wire/local/control.hpp"
 
 #include <boost/asio/io_context.hpp>
+#include <boost/asio/steady_timer.hpp>
 #include <boost/asio/thread_pool.hpp>
 
 #include <deque>
 #include <filesystem>
 #include <functional>
+#include <map>
 #include <memory>
 #include <string>
+#include <sys/socket.h>
 #include <sys/types.h>
 #include <vector>
 
@@ -29,8 +35,8 @@ namespace inquest::daemon {
 class Control {
  public:
     using Callers = service::Callers;
-    static constexpr std::ptrdiff_t clients_max = 16;   ///< of one user on one socket
-    static constexpr std::ptrdiff_t readers_max = 128;  ///< of all users on the read-only socket
+    static constexpr std::ptrdiff_t clients_max = 16;   ///< of one user on the read-only socket
+    static constexpr std::ptrdiff_t readers_max = 128;  ///< on each socket
     static constexpr std::size_t outbox_max = 16384;    ///< messages for one client
 
     struct Answers {
@@ -67,7 +73,10 @@ class Control {
     using Handle = std::shared_ptr<Client>;
 
     void welcome(Descriptor fd, Callers callers);
-    bool make_room(Callers callers, uid_t user);
+    bool make_room(Callers callers, const ucred& peer);
+    bool must_rest(const Client& client) const;
+    void charge(Callers callers, Instant begin);
+    void end_rest();
     void listen_to(const Handle& client);
     void serve(const Handle& client);
     void answer(const Handle& client, const std::string& text);
@@ -81,8 +90,13 @@ class Control {
 
     boost::asio::io_context& io_;
     Answers answers_;
-    std::vector<std::unique_ptr<service::Acceptor>> acceptors_;
-    std::vector<Handle> clients_;
+    std::map<Callers, std::unique_ptr<service::Acceptor>> acceptors_;
+    std::vector<Handle> clients_;  ///< the one that was served last is last
+    std::map<Reader, uid_t>
+        questions_;      ///< in the event log's queue, also of clients that have gone
+    Duration worked_{};  ///< for the read-only socket, since its last rest
+    bool is_resting_ = false;
+    boost::asio::steady_timer rest_timer_{io_};
     Reader last_reader_ = 0;
     boost::asio::thread_pool writer_{1};
 };

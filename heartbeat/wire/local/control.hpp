@@ -93,13 +93,13 @@ constexpr bool is_read_only(Verb verb) {
         case Verb::vms:
         case Verb::fit:
         case Verb::drain:
-        case Verb::health: return true;
         case Verb::doctor:
+        case Verb::state_text:  // the settings of cluster.toml, which every user can read
+        case Verb::health: return true;
         case Verb::ledger:
         case Verb::ask:
         case Verb::handling:
         case Verb::token:
-        case Verb::state_text:
         case Verb::backup:
         case Verb::recover:
         case Verb::domain:
