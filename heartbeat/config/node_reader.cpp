@@ -1,6 +1,7 @@
 #include "heartbeat/config/node_reader.hpp"
 
 #include "heartbeat/config/duration.hpp"
+#include "heartbeat/config/http_names.hpp"
 #include "heartbeat/config/migration_reader.hpp"
 #include "heartbeat/config/netconsole_reader.hpp"
 #include "heartbeat/config/proxmox_table.hpp"
@@ -43,12 +44,13 @@ class NodeReader {
           complaints_(complaints) {}
 
     void read() {
-        root_.complain_of_unknown({"node", "http", "interface", "device", "watchdog", "alerts",
-                                   "proxmox", "netconsole", "migration"});
+        root_.complain_of_unknown({"node", "http", "http_names", "interface", "device", "watchdog",
+                                   "alerts", "proxmox", "netconsole", "migration"});
         config_.interfaces.resize(config_.cluster.paths.size());
         config_.devices.resize(config_.cluster.paths.size());
         read_self();
         read_http();
+        read_http_names(root_.value(), complaints_);
         if (const Value* table = root_.table("interface")) {
             read_interfaces({node_file, "interface", *table, complaints_});
         }

@@ -8,6 +8,7 @@
 #include <boost/asio/steady_timer.hpp>
 
 #include <cerrno>
+#include <chrono>
 #include <cstddef>
 #include <memory>
 #include <sys/socket.h>
@@ -88,7 +89,9 @@ class Conversation : public std::enable_shared_from_this<Conversation> {
 
 void ask(asio::io_context& io, const std::filesystem::path& run, const wire::Request& request,
          Duration patience, std::function<More(Message)> hear) {
-    Descriptor socket = service::connected_socket(run / "watch.sock");
+    // Waits for room in the listen queue, which other users may have filled.
+    Descriptor socket =
+        service::connected_socket(run / "watch.sock", {.patience = std::chrono::seconds(1)});
     const std::string text = wire::to_text(request);
     const bool is_asked = socket.is_open() &&
                           ::send(socket.get(), text.data(), text.size(),

@@ -1,5 +1,7 @@
 #include "heartbeat/web/live.hpp"
 
+#include "heartbeat/service/fair_share.hpp"
+
 #include <boost/asio/write.hpp>
 
 #include <algorithm>
@@ -40,15 +42,21 @@ std::string message(std::string_view kind, const std::string& json) {
 
 class Live::Watcher : public std::enable_shared_from_this<Live::Watcher> {
  public:
-    Watcher(boost::beast::tcp_stream stream, std::shared_ptr<void> place)
-        : stream_(std::move(stream)), place_(std::move(place)) {}
+    Watcher(boost::beast::tcp_stream stream, std::string visitor)
+        : stream_(std::move(stream)), visitor_(std::move(visitor)) {}
 
+    const std::string& visitor() const { return visitor_; }
     bool is_gone() const { return is_gone_; }
 
     void write(std::string_view text) {
         if (waiting_.size() + text.size() > backlog_bytes_max) return leave();
         waiting_ += text;
         if (!is_writing_) flush();
+    }
+
+    void leave() {
+        is_gone_ = true;
+        stream_.close();
     }
 
  private:
@@ -66,22 +74,22 @@ class Live::Watcher : public std::enable_shared_from_this<Live::Watcher> {
             });
     }
 
-    void leave() {
-        is_gone_ = true;
-        stream_.close();
-    }
-
     boost::beast::tcp_stream stream_;
-    std::shared_ptr<void> place_;  ///< among the server's connections
+    std::string visitor_;
     std::string written_;
     std::string waiting_;
     bool is_writing_ = false;
     bool is_gone_ = false;
 };
 
-void Live::join(boost::beast::tcp_stream stream, std::shared_ptr<void> place) {
-    if (watchers_.size() >= watchers_max) return;
-    watchers_.push_back(std::make_shared<Watcher>(std::move(stream), std::move(place)));
+void Live::join(boost::beast::tcp_stream stream, std::string visitor) {
+    if (watchers_.size() >= watchers_max) {
+        const auto loser = service::over_fair_share(watchers_, visitor, &Watcher::visitor);
+        if (loser == watchers_.end()) return;
+        (*loser)->leave();
+        watchers_.erase(loser);
+    }
+    watchers_.push_back(std::make_shared<Watcher>(std::move(stream), std::move(visitor)));
     watchers_.back()->write(head);
     if (!std::exchange(showing_, true)) show_picture();
 }

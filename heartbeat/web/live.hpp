@@ -19,8 +19,8 @@ class Live {
 
     Live(boost::asio::io_context& io, Pictures& pictures) : pictures_(pictures), next_(io) {}
 
-    /// The connection is this one's from now on. Beyond watchers_max it is closed.
-    void join(boost::beast::tcp_stream stream, std::shared_ptr<void> place);
+    /// Takes the connection over. Beyond watchers_max, the visitor with the most loses one.
+    void join(boost::beast::tcp_stream stream, std::string visitor);
     /// An event, as JSON.
     void happened(const std::string& event);
 

@@ -1,6 +1,7 @@
 #include "heartbeat/web/run.hpp"
 
 #include "heartbeat/config/files.hpp"
+#include "heartbeat/config/http_names.hpp"
 #include "heartbeat/service/failure.hpp"
 #include "heartbeat/service/log_line.hpp"
 #include "heartbeat/web/live.hpp"
@@ -50,7 +51,7 @@ int run(const Folders& folders) {
         tallies.happened(event);
         live.happened(text);
     });
-    const Server server(io, *endpoint, site, live);
+    Server server(io, *endpoint, {endpoint->address, config::http_names(folders.etc)}, site, live);
     boost::asio::signal_set stop(io, SIGTERM, SIGINT);
     stop.async_wait([&](boost::system::error_code, int) { io.stop(); });
     service::log_line(program, fmt::format("serves http://{}/", to_text(*endpoint)));

@@ -1,6 +1,8 @@
 #include "heartbeat/web/server.hpp"
 
 #include "heartbeat/service/failure.hpp"
+#include "heartbeat/service/fair_share.hpp"
+#include "heartbeat/web/visitor.hpp"
 
 #include <boost/asio/ip/address.hpp>
 #include <boost/asio/steady_timer.hpp>
@@ -9,6 +11,7 @@
 #include <boost/beast/http.hpp>
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <chrono>
 #include <optional>
 #include <string_view>
@@ -31,10 +34,20 @@ constexpr auto response_time_max = 30s;
 constexpr std::string_view policy =
     "default-src 'self'; base-uri 'none'; form-action 'none'; frame-ancestors 'none'";
 
-class Session : public std::enable_shared_from_this<Session> {
+constexpr const char* unknown_host =
+    "This page is not served under this host name. Add the name to `http_names` in "
+    "/etc/inquest/node.toml, and restart inquest-webd.\n";
+
+}  // namespace
+
+class Server::Session : public std::enable_shared_from_this<Session> {
  public:
-    Session(tcp::socket socket, std::shared_ptr<void> place, Site& site, Live& live)
-        : stream_(std::move(socket)), place_(std::move(place)), site_(site), live_(live) {}
+    Session(tcp::socket socket, std::string visitor, Server& server)
+        : stream_(std::move(socket)), visitor_(std::move(visitor)), server_(server) {}
+
+    const std::string& visitor() const { return visitor_; }
+    bool awaits_answer() const { return awaits_answer_; }
+    void close() { stream_.close(); }
 
     void read() {
         parser_.emplace();
@@ -55,11 +68,17 @@ class Session : public std::enable_shared_from_this<Session> {
         if (request.method() != http::verb::get && !is_head)
             return write({405, "text/plain", "this server is read-only\n"});
         const std::string_view target(request.target().data(), request.target().size());
+        const auto host = request[http::field::host];
+        if (!server_.hosts_.allows({host.data(), host.size()}, target))
+            return write({421, "text/plain", unknown_host});
         if (target == "/api/live" && !is_head)
-            return live_.join(std::move(stream_), std::move(place_));
-        site_.answer(target, [self = shared_from_this()](Response response) {
+            return server_.live_.join(std::move(stream_), visitor_);
+        awaits_answer_ = true;
+        const Reply reply = [self = shared_from_this()](Response response) {
+            self->awaits_answer_ = false;
             self->write(std::move(response));
-        });
+        };
+        server_.site_.answer(target, reply, visitor_);
     }
 
     /// What is no HTTP gets one answer; who has gone, or took too long, gets none.
@@ -99,20 +118,18 @@ class Session : public std::enable_shared_from_this<Session> {
     }
 
     beast::tcp_stream stream_;
-    std::shared_ptr<void> place_;
-    Site& site_;
-    Live& live_;
+    std::string visitor_;
+    Server& server_;
     beast::flat_buffer buffer_{header_bytes_max};
     std::optional<http::request_parser<http::empty_body>> parser_;
     http::response<http::string_body> response_;
+    bool awaits_answer_ = false;
     bool is_last_ = false;
 };
 
-}  // namespace
-
-Server::Server(boost::asio::io_context& io, const config::HttpEndpoint& endpoint, Site& site,
-               Live& live)
-    : listening_(io), site_(site), live_(live) {
+Server::Server(boost::asio::io_context& io, const config::HttpEndpoint& endpoint, HostCheck hosts,
+               Site& site, Live& live)
+    : listening_(io), hosts_(std::move(hosts)), site_(site), live_(live) {
     boost::system::error_code error;
     const tcp::endpoint here(boost::asio::ip::make_address(endpoint.address), endpoint.port);
     listening_.open(here.protocol(), error);
@@ -129,11 +146,36 @@ void Server::accept() {
     listening_.async_accept([this](boost::system::error_code error, tcp::socket socket) {
         if (error == boost::asio::error::operation_aborted) return;
         if (error) return backoff_.retry_later(error.value(), [this] { accept(); });
-        // Whoever comes when all places are taken is let go at once, and costs nothing more.
-        if (places_.use_count() <= connections_max)
-            std::make_shared<Session>(std::move(socket), places_, site_, live_)->read();
+        admit(std::move(socket));
         accept();
     });
+}
+
+void Server::admit(tcp::socket socket) {
+    std::string visitor = visitor_of(socket);
+    if (!make_room(visitor)) return;
+    const auto session = std::make_shared<Session>(std::move(socket), std::move(visitor), *this);
+    sessions_.push_back(session);
+    session->read();
+}
+
+/// The visitor with the most connections loses the oldest. That may be the newcomer itself: a proxy
+/// is one visitor, and its slow clients must not lock out the rest.
+bool Server::make_room(const std::string& visitor) {
+    std::erase_if(sessions_, [](const auto& one) { return one.expired(); });
+    if (sessions_.size() < connections_max) return true;
+    const auto owner_of = [](const auto& one) { return one.lock()->visitor(); };
+    auto loser = service::over_fair_share(sessions_, visitor, owner_of);
+    if (loser == sessions_.end()) {
+        const bool is_new = std::ranges::count(sessions_, visitor, owner_of) == 0;
+        loser = std::ranges::find_if(sessions_, [&](const auto& one) {
+            return !one.lock()->awaits_answer() && (is_new || owner_of(one) == visitor);
+        });
+    }
+    if (loser == sessions_.end()) return false;
+    loser->lock()->close();
+    sessions_.erase(loser);
+    return true;
 }
 
 }  // namespace inquest::web

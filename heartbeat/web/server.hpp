@@ -3,6 +3,7 @@
 
 #include "heartbeat/config/http_endpoint.hpp"
 #include "heartbeat/service/accept_backoff.hpp"
+#include "heartbeat/web/host_check.hpp"
 #include "heartbeat/web/live.hpp"
 #include "heartbeat/web/site.hpp"
 
@@ -11,25 +12,32 @@
 
 #include <cstddef>
 #include <memory>
+#include <string>
+#include <vector>
 
 namespace inquest::web {
 
 class Server {
  public:
-    static constexpr long connections_max = 256;
+    static constexpr std::size_t connections_max = 256;  ///< without the streams of Live
 
     /// Throws Failure where nobody can be served there.
-    Server(boost::asio::io_context& io, const config::HttpEndpoint& endpoint, Site& site,
-           Live& live);
+    Server(boost::asio::io_context& io, const config::HttpEndpoint& endpoint, HostCheck hosts,
+           Site& site, Live& live);
 
  private:
+    class Session;
+
     void accept();
+    void admit(boost::asio::ip::tcp::socket socket);
+    bool make_room(const std::string& visitor);
 
     boost::asio::ip::tcp::acceptor listening_;
     service::AcceptBackoff backoff_{listening_.get_executor()};
+    HostCheck hosts_;
     Site& site_;
     Live& live_;
-    std::shared_ptr<void> places_ = std::make_shared<int>();  ///< each connection holds one more
+    std::vector<std::weak_ptr<Session>> sessions_;  ///< oldest first
 };
 
 }  // namespace inquest::web

@@ -1,5 +1,6 @@
 #include "heartbeat/web/site.hpp"
 
+#include "heartbeat/base/printable.hpp"
 #include "heartbeat/incidents/incident.hpp"
 #include "heartbeat/web/address.hpp"
 #include "heartbeat/web/metrics.hpp"
@@ -27,8 +28,6 @@ constexpr Duration since_default = 24h;
 constexpr std::size_t events_max = 2000;
 /// What incidents are made of: a busy week.
 constexpr std::size_t past_max = 50'000;
-/// Each may hold all that for a moment.
-constexpr std::size_t readers_max = 2;
 
 unsigned status_of(wire::Exit exit) {
     return exit == wire::Exit::usage ? 404 : exit == wire::Exit::not_permitted ? 403 : 503;
@@ -48,6 +47,14 @@ std::set<std::string> vm_labels(const std::vector<prometheus::MetricFamily>& fam
         }
     }
     return names;
+}
+
+void escape_labels(std::vector<prometheus::MetricFamily>& families) {
+    for (prometheus::MetricFamily& family : families) {
+        for (prometheus::ClientMetric& metric : family.metric) {
+            for (auto& label : metric.label) label.value = escape_controls(label.value);
+        }
+    }
 }
 
 Response not_found() {
@@ -92,13 +99,34 @@ Site::Site(boost::asio::io_context& io, std::filesystem::path run,
       tallies_(tallies),
       sampler_(sampler) {}
 
-void Site::answer(std::string_view target, const Reply& reply) {
+void Site::answer(std::string_view target, const Reply& reply, const std::string& visitor) {
     const auto [path, query] = split_target(target);
+    if (!path.starts_with('/')) return reply({400, "text/plain", "the request has no path\n"});
     if (path == "/metrics") return metrics(reply);
+    if (path == "/api/events" || path == "/api/incidents")
+        return answer_in_turn(event_readers_, visitor, target, reply);
+    if (path.starts_with("/api/explain/"))
+        return answer_in_turn(explainers_, visitor, target, reply);
     if (path.starts_with("/api/")) return answer_api(path.substr(5), query, reply);
     const auto file = page_.find(path == "/" ? "index.html" : path.substr(1));
     if (file == page_.end()) return reply(not_found());
     reply({200, std::string(file->second.type), file->second.bytes});
+}
+
+void Site::answer_in_turn(Turns& turns, const std::string& visitor, std::string_view target,
+                          const Reply& reply) {
+    const Reply finish = [&turns, reply](Response response) {
+        reply(std::move(response));
+        turns.finish();
+    };
+    const auto job = [this, text = std::string(target), finish] {
+        const Target parts = split_target(text);
+        answer_api(parts.path.substr(5), parts.query, finish);
+    };
+    if (!turns.add(visitor, job))
+        reply(
+            refused({{"request refused", "too many requests are waiting", "try again in a moment"},
+                     wire::Exit::failed}));
 }
 
 void Site::answer_api(std::string_view path, std::string_view query, const Reply& reply) {
@@ -129,6 +157,7 @@ void Site::metrics(const Reply& reply) {
             for (const std::string& vm : vm_labels(all)) tallies_.expect_vm(vm);
             std::vector<prometheus::MetricFamily> counted = tallies_.metrics();
             std::move(counted.begin(), counted.end(), std::back_inserter(all));
+            escape_labels(all);
             reply({200, "text/plain; version=0.0.4; charset=utf-8",
                    prometheus::TextSerializer().Serialize(all)});
         } catch (const nlohmann::json::exception& error) {
@@ -156,23 +185,17 @@ void Site::past(std::string_view query, Response (*draw)(const std::vector<std::
                                             "use the form ?since=86400"},
                                            wire::Exit::usage})});
     }
-    if (readers_ >= readers_max)
-        return reply(refused({{"events cannot be read now", "other clients are reading them",
-                               "try again in a moment"},
-                              wire::Exit::failed}));
-    ++readers_;
     const auto events = std::make_shared<std::deque<std::string>>();
     const Duration back = std::min<Duration>(since->value_or(since_default), wire::since_max);
     ask(io_, run_,
         {.verb = wire::Verb::events, .since = std::chrono::floor<std::chrono::milliseconds>(back)},
-        patience, [this, events, draw, reply](Message message) {
+        patience, [events, draw, reply](Message message) {
             const bool is_last = !message || *message == wire::end_of_events;
             if (!is_last) {
                 if (events->size() == past_max) events->pop_front();
                 events->push_back(std::move(*message));
                 return More::yes;
             }
-            --readers_;
             reply(message ? draw({std::make_move_iterator(events->begin()),
                                   std::make_move_iterator(events->end())})
                           : refused(message.error()));

@@ -6,6 +6,7 @@
 #include "heartbeat/web/path_sampler.hpp"
 #include "heartbeat/web/picture.hpp"
 #include "heartbeat/web/tallies.hpp"
+#include "heartbeat/web/turns.hpp"
 
 #include <boost/asio/io_context.hpp>
 
@@ -33,11 +34,13 @@ class Site {
          Pictures& pictures, Tallies& tallies, const PathSampler& sampler);
 
     /// `target` is a path with an optional query, as a request has it.
-    void answer(std::string_view target, const Reply& reply);
+    void answer(std::string_view target, const Reply& reply, const std::string& visitor = "");
 
  private:
     using Part = std::string Picture::*;
 
+    void answer_in_turn(Turns& turns, const std::string& visitor, std::string_view target,
+                        const Reply& reply);
     void answer_api(std::string_view path, std::string_view query, const Reply& reply);
     void document(Part part, const Reply& reply);
     void metrics(const Reply& reply);
@@ -51,7 +54,10 @@ class Site {
     Pictures& pictures_;
     Tallies& tallies_;
     const PathSampler& sampler_;
-    std::size_t readers_ = 0;  ///< of events, right now
+    // Together they stay below the 16 connections that inquestd grants a user, so that the metrics
+    // always get one.
+    Turns event_readers_{2};
+    Turns explainers_{4};
 };
 
 }  // namespace inquest::web
