@@ -3,10 +3,8 @@
 #include <arpa/inet.h>
 #include <cerrno>
 #include <cstring>
-#include <filesystem>
 #include <netinet/in.h>
 #include <string>
-#include <system_error>
 #include <unistd.h>
 
 namespace inquest::bus {
@@ -40,21 +38,6 @@ int bind_error(const sockaddr_storage& address) {
     const int error = ::bind(socket, any, size) == 0 ? 0 : errno;
     ::close(socket);
     return error;
-}
-
-void make_exclusive(const sockaddr_storage& address) {
-    // knet does not tell its descriptors.
-    std::error_code error;
-    for (std::filesystem::directory_iterator entry("/proc/self/fd", error), end;
-         !error && entry != end; entry.increment(error)) {
-        const int fd = std::stoi(entry->path().filename().string());
-        sockaddr_storage bound{};
-        socklen_t length = sizeof bound;
-        const int off = 0;
-        if (::getsockname(fd, reinterpret_cast<sockaddr*>(&bound), &length) == 0 &&
-            std::memcmp(&bound, &address, length) == 0)
-            ::setsockopt(fd, SOL_SOCKET, SO_REUSEADDR, &off, sizeof off);
-    }
 }
 
 }  // namespace inquest::bus

@@ -16,8 +16,4 @@ std::optional<sockaddr_storage> socket_address(std::string_view text, std::uint1
 /// are not here yet as well, and says nothing.
 int bind_error(const sockaddr_storage& address);
 
-/// knet binds with SO_REUSEADDR, so any local user could bind the same address and take its
-/// datagrams. This clears the option on this process's sockets at `address`.
-void make_exclusive(const sockaddr_storage& address);
-
 }  // namespace inquest::bus

@@ -118,9 +118,7 @@ int KnetLinks::configure(MemberId id, const Lane& lane, knet_handle_t handle) {
                       set_timers(id, lane.path, handle) &&
                       ::knet_link_set_pong_count(handle, id.value, link, pongs_until_up) == 0 &&
                       ::knet_link_set_enable(handle, id.value, link, 1) == 0;
-    if (!done) return errno;
-    make_exclusive(local);
-    return 0;
+    return done ? 0 : errno;
 }
 
 /// Both calls may find nothing to do where the link was half made.
