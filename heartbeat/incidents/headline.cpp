@@ -44,9 +44,12 @@ bool is_alike(const NodeFault& one, const NodeFault& other) {
 std::vector<Clause> by_time(const std::vector<NodeFault>& faults) {
     const bool has_only_blips = std::all_of(faults.begin(), faults.end(), is_blip);
     std::vector<Clause> all;
+    std::size_t old = 0;  // so many clauses began too early for a fault that has ended
     for (const NodeFault& fault : faults) {
         if (is_blip(fault) && !has_only_blips) continue;
-        const auto same = std::find_if(all.begin(), all.end(), [&](const Clause& clause) {
+        while (old < all.size() && fault.begin - all[old].fault.begin >= blip_max) ++old;
+        const auto from = all.begin() + static_cast<std::ptrdiff_t>(fault.end ? old : 0);
+        const auto same = std::find_if(from, all.end(), [&](const Clause& clause) {
             const NodeFault& first = clause.fault;
             if (fault.end && fault.begin - first.begin >= blip_max) return false;
             return is_alike(first, fault) && !clause.nodes.contains(fault.node) &&

@@ -6,7 +6,11 @@
 
 #include <algorithm>
 #include <chrono>
+#include <deque>
+#include <iterator>
+#include <map>
 #include <set>
+#include <span>
 #include <utility>
 
 namespace inquest::incidents {
@@ -80,48 +84,98 @@ std::set<std::string> chained_ids(const std::vector<Event>& events, const std::s
     return ids;
 }
 
+/// An incident that may still explain a downtime. Downtimes come in the order of their beginnings.
+struct Candidate {
+    Incident* incident;
+    std::span<const NodeFault> faults;  ///< without the first ones, if those have ended
+};
+using Candidates = std::multimap<reboot_reason::Wall, Candidate>;  ///< by their beginnings
+
 /// A downtime begins with the last heartbeat, so before its node's fault.
-bool explains(const Incident& incident, const Downtime& downtime) {
-    const auto is_cause = [&](const NodeFault& fault) {
+reboot_reason::Wall latest_cause(const Downtime& downtime) {
+    return downtime.end.value_or(downtime.begin + same_within);
+}
+
+bool has_ended_before(const NodeFault& fault, const Downtime& downtime) {
+    return fault.end && *fault.end < downtime.begin;
+}
+
+bool explains(const Candidate& candidate, const Downtime& downtime) {
+    for (const NodeFault& fault : candidate.faults) {
+        if (fault.begin > latest_cause(downtime)) break;
+        if (has_ended_before(fault, downtime)) continue;
         const bool is_mild =
             fault.verdict == word(Verdict::degraded) && downtime.cause != "storage";
-        return fault.node == downtime.node && fault.latest != "rejoined" && !is_mild &&
-               fault.begin <= downtime.end.value_or(downtime.begin + same_within) &&
-               (!fault.end || downtime.begin <= *fault.end);
-    };
-    if (!incident.faults.empty()) return std::ranges::any_of(incident.faults, is_cause);
-    const Downtime& last = incident.downtimes.back();
+        if (fault.node == downtime.node && fault.latest != "rejoined" && !is_mild) return true;
+    }
+    if (!candidate.incident->faults.empty()) return false;
+    const Downtime& last = candidate.incident->downtimes.back();
     const bool is_again = last.vm == downtime.vm && last.end;
     return downtime.cause != "node" &&
            downtime.begin - (is_again ? *last.end : last.begin) < same_within;
 }
 
-/// A downtime that no node's fault explains is an incident of its own.
-void add_downtime(std::vector<Incident>& all, const Downtime& downtime) {
+/// The earliest incident that the downtime belongs to. Drops what no later downtime can belong to.
+Incident* incident_for(const Downtime& downtime, Candidates& candidates) {
     using std::chrono::floor, std::chrono::seconds;
-    auto found = std::find_if(all.begin(), all.end(), [&](const Incident& one) {
-        return explains(one, downtime) ||
-               floor<seconds>(one.begin) == floor<seconds>(downtime.begin);
-    });
-    if (found == all.end()) {
-        const auto later = std::ranges::upper_bound(all, downtime.begin, {}, &Incident::begin);
-        found =
-            all.insert(later, {.begin = downtime.begin, .end = downtime.begin, .worst = "failed"});
+    const auto last = candidates.upper_bound(latest_cause(downtime) + 1s);
+    for (auto one = candidates.begin(); one != last;) {
+        auto& [incident, faults] = one->second;
+        while (!faults.empty() && has_ended_before(faults.front(), downtime))
+            faults = faults.subspan(1);
+        if (explains(one->second, downtime) ||
+            floor<seconds>(incident->begin) == floor<seconds>(downtime.begin))
+            return incident;
+        const bool is_over = incident->end && downtime.begin - *incident->end >= same_within;
+        one = is_over ? candidates.erase(one) : std::next(one);
     }
-    if (!downtime.node.empty()) add_once(found->nodes, downtime.node);
-    if (found->end) found->end = downtime.end ? std::max(found->end, downtime.end) : std::nullopt;
-    found->downtimes.push_back(downtime);
+    return nullptr;
 }
 
-void count_events(const std::vector<Event>& events, Incident& incident) {
-    const auto first = std::find_if(events.begin(), events.end(), [&](const Event& event) {
-        return event.time >= incident.begin - margin;
-    });
-    const auto last = std::find_if(first, events.end(), [&](const Event& event) {
-        return incident.end && event.time > *incident.end + margin;
-    });
-    incident.first = static_cast<std::size_t>(first - events.begin());
-    incident.events = static_cast<std::size_t>(last - first);
+/// A downtime that no node's fault explains is an incident of its own.
+std::vector<Incident> with_downtimes(std::vector<Incident> of_nodes,
+                                     const std::vector<Downtime>& downtimes) {
+    Candidates candidates;
+    for (Incident& one : of_nodes) candidates.emplace(one.begin, Candidate{&one, one.faults});
+    std::deque<Incident> of_vms;
+    for (const Downtime& downtime : downtimes) {
+        if (is_planned(downtime.cause)) continue;
+        Incident* found = incident_for(downtime, candidates);
+        if (found == nullptr) {
+            of_vms.push_back({.begin = downtime.begin, .end = downtime.begin, .worst = "failed"});
+            found = &of_vms.back();
+            candidates.emplace(downtime.begin, Candidate{found, {}});
+        }
+        if (!downtime.node.empty()) add_once(found->nodes, downtime.node);
+        if (found->end)
+            found->end = downtime.end ? std::max(found->end, downtime.end) : std::nullopt;
+        found->downtimes.push_back(downtime);
+    }
+    // No sort: `of_nodes` keeps the order of the events, also where the clock was set back.
+    std::vector<Incident> all;
+    for (Incident& one : of_nodes) {
+        for (; !of_vms.empty() && of_vms.front().begin < one.begin; of_vms.pop_front())
+            all.push_back(std::move(of_vms.front()));
+        all.push_back(std::move(one));
+    }
+    std::ranges::move(of_vms, std::back_inserter(all));
+    return all;
+}
+
+void count_events(const std::vector<Event>& events, std::vector<Incident>& incidents) {
+    // The latest time so far ascends, also where the clock was set back.
+    std::vector<reboot_reason::Wall> latest;
+    latest.reserve(events.size());
+    for (const Event& event : events)
+        latest.push_back(latest.empty() ? event.time : std::max(latest.back(), event.time));
+    for (Incident& incident : incidents) {
+        const auto first = std::ranges::lower_bound(latest, incident.begin - margin);
+        const auto last = incident.end
+                              ? std::upper_bound(first, latest.end(), *incident.end + margin)
+                              : latest.end();
+        incident.first = static_cast<std::size_t>(first - latest.begin());
+        incident.events = static_cast<std::size_t>(last - first);
+    }
 }
 
 }  // namespace
@@ -137,10 +191,8 @@ std::vector<Incident> incidents_of(const std::vector<Event>& events) {
         }
     }
     std::erase_if(all, is_negligible);
-    for (const Downtime& downtime : downtimes_of(events)) {
-        if (!is_planned(downtime.cause)) add_downtime(all, downtime);
-    }
-    for (Incident& incident : all) count_events(events, incident);
+    all = with_downtimes(std::move(all), downtimes_of(events));
+    count_events(events, all);
     return all;
 }
 

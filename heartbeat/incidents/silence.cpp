@@ -77,20 +77,16 @@ std::vector<Silence> whole_silences_of(const std::vector<Event>& events) {
     std::vector<Silence> whole;
     for (const auto& [peer, parts] : silences) {
         // Whatever lies in a silence of each path: it can only begin where one of them does.
-        for (const Silence& last : parts) {
-            std::size_t silent = 0;
-            std::optional<reboot_reason::Wall> end;
-            for (const Silence& part : parts) {
-                const bool covers =
-                    part.begin <= last.begin && (!part.end || *part.end > last.begin);
-                if (!covers) continue;
-                ++silent;
-                if (part.end && (!end || *part.end < *end)) end = part.end;
-            }
-            const bool is_known =
-                !whole.empty() && whole.back().peer == peer && whole.back().begin == last.begin;
-            if (silent == paths[peer].size() && !is_known)
-                whole.push_back({peer, "", last.begin, end});
+        constexpr auto lasting = reboot_reason::Wall::max();
+        std::multiset<reboot_reason::Wall> ends;  // of the silences that cover `begin`
+        for (auto part = parts.begin(); part != parts.end();) {
+            const reboot_reason::Wall begin = part->begin;
+            for (; part != parts.end() && part->begin == begin; ++part)
+                ends.insert(part->end.value_or(lasting));
+            ends.erase(ends.begin(), ends.upper_bound(begin));
+            if (ends.size() != paths[peer].size()) continue;
+            whole.push_back({peer, "", begin, {}});
+            if (*ends.begin() != lasting) whole.back().end = *ends.begin();
         }
     }
     by_begin(whole);

@@ -10,6 +10,8 @@
 
 #include <algorithm>
 #include <cctype>
+#include <cstdint>
+#include <functional>
 #include <map>
 #include <optional>
 #include <utility>
@@ -26,18 +28,26 @@ struct Kept {
     std::vector<incidents::Event> events;
 };
 
-Or<Kept> kept(const Command& command) {
+Or<void> read_events(const Command& command,
+                     const std::function<void(incidents::Event, const std::string& text)>& take) {
     const Or<wire::Request> request = events_request(command);
     if (!request) return tl::unexpected(request.error());
     Or<Client> client = Client::connect(command.run);
     if (!client) return tl::unexpected(client.error());
-    Kept all;
-    const Or<void> done = each_event(*client, *request, [&](const std::string& text) {
-        auto event = incidents::parse_event(text);
-        if (!event) return;
-        all.texts.push_back(text);
-        all.events.push_back(std::move(*event));
+    return each_event(*client, *request, [&](const std::string& text) {
+        if (auto event = incidents::parse_event(text)) take(std::move(*event), text);
     });
+}
+
+enum class EventTexts : std::uint8_t { dropped, kept };
+
+Or<Kept> kept(const Command& command, EventTexts texts = EventTexts::dropped) {
+    Kept all;
+    const Or<void> done =
+        read_events(command, [&](incidents::Event event, const std::string& text) {
+            if (texts == EventTexts::kept) all.texts.push_back(text);
+            all.events.push_back(std::move(event));
+        });
     if (!done) return tl::unexpected(done.error());
     return all;
 }
@@ -50,7 +60,7 @@ struct Found {
 
 /// The one that was asked for; without a name the newest.
 Or<Found> find(const Command& command) {
-    Or<Kept> all = kept(command);
+    Or<Kept> all = kept(command, EventTexts::kept);
     if (!all) return tl::unexpected(all.error());
     const std::optional<Incident> found = incidents::find_incident(all->events, command.incident);
     if (!found)
@@ -134,15 +144,17 @@ wire::Exit run_incident_export(const Command& command) {
     return wire::Exit::healthy;
 }
 
+/// It prints after the last event, so that a pager holds no connection to inquestd.
 wire::Exit run_history(const Command& command) {
-    const Or<Kept> all = kept(command);
-    if (!all) return refused(all.error());
-    std::string node = command.node;
-    if (node == "self" && !all->events.empty()) node = all->events.back().observer;
+    std::vector<std::string> texts;
+    const Or<void> done =
+        read_events(command, [&](const incidents::Event& event, const std::string& text) {
+            if (is_about(event, command.node == "self" ? event.observer : command.node))
+                texts.push_back(text);
+        });
+    if (!done) return refused(done.error());
     const Screen screen = screen_here();
-    for (std::size_t i = 0; i < all->events.size(); ++i) {
-        if (is_about(all->events[i], node)) print_event(command, screen, all->texts[i]);
-    }
+    for (const std::string& text : texts) print_event(command, screen, text);
     return wire::Exit::healthy;
 }
 
