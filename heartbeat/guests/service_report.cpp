@@ -159,11 +159,11 @@ std::set<VmUuid> doubted_vms(const ClusterState& state, MemberId self,
 
 void mark_lost_uplinks(const wire::Preflight& preflight, const Uplinks& uplinks,
                        wire::DesiredState& desired) {
+    std::set<VmUuid> cut_off;
     for (const wire::GuestLink& link : preflight.links) {
-        if (uplinks.of(link).state != Uplink::State::lost) continue;
-        const auto vm = std::ranges::find(desired.vms, link.vm, &wire::DesiredVm::uuid);
-        if (vm != desired.vms.end()) vm->lacks_uplink = true;
+        if (uplinks.of(link).state == Uplink::State::lost) cut_off.insert(link.vm);
     }
+    for (wire::DesiredVm& vm : desired.vms) vm.lacks_uplink |= cut_off.contains(vm.uuid);
 }
 
 }  // namespace inquest::guests

@@ -19,6 +19,10 @@ void VmView::take(MemberId by, const wire::HypervisorReport& status, Instant now
     MemberReport& report = reports_[by];
     // Drop the reports of the member's previous boot.
     if (report.room.incarnation != status.incarnation) report.vms.clear();
+    // A long report arrives in many parts, so expired VMs are dropped only once a second.
+    if ((now - Instant{}) / 1s != (report.room.seen - Instant{}) / 1s)
+        std::erase_if(report.vms,
+                      [&](const auto& known) { return !counts(known.second.when, now); });
     report.room = {status.incarnation,     status.ready, status.error, status.memory_mib,
                    status.memory_free_mib, status.vcpus, now};
     for (const wire::VmStatus& seen : status.vms) {
@@ -26,7 +30,6 @@ void VmView::take(MemberId by, const wire::HypervisorReport& status, Instant now
         if (seen.state == wire::VmState::running || seen.state == wire::VmState::paused)
             last_seen_[seen.uuid] = now;
     }
-    std::erase_if(report.vms, [&](const auto& known) { return !counts(known.second.when, now); });
 }
 
 bool VmView::take_disk_report(MemberId by, const wire::DiskReport& disks, Instant now) {

@@ -3,6 +3,7 @@
 #include "heartbeat/core/cluster/vm_rules.hpp"
 
 #include <algorithm>
+#include <set>
 
 namespace inquest::placement {
 
@@ -40,8 +41,9 @@ HostResources resources_of(const ClusterState& state, MemberId self, const Hyper
                             .reports_preflight = seen.reports_preflight,
                             .evacuates = seen.evacuates,
                             .unguarded_vms = seen.unguarded_vms};
+    const std::set<VmUuid> running(seen.running.begin(), seen.running.end());
     for (const GuardedVm& vm : state.vms.list) {
-        const bool runs = std::ranges::count(seen.running, vm.uuid) > 0;
+        const bool runs = running.contains(vm.uuid);
         const bool is_ours = is_owned(state, vm) && vm.owner->member == self;
         if (is_ours && !runs && shall_run_at(vm, self)) {
             ++resources.starting;

@@ -117,18 +117,21 @@ void Reconciler::receive_listing(const Listing& listing, const Clocks& now) {
         return;
     }
     listing_ = listing;
+    std::ranges::stable_sort(listing_.vms, {}, &ListedVm::uuid);
     last_listed_ = listing.asked;
     for (const ListedVm& actual : listing.vms) {
         if (actual.marked && is_active(actual.run_state)) entry(actual.uuid);
     }
     for (auto& [uuid, entry] : entries_) {
-        if (listing.asked > entry.vm.changed) observe(entry, listing, now);
+        if (listing.asked > entry.vm.changed) observe(entry, listing_, now);
     }
 }
 
+/// Pre: the VMs of `listing` ascend by uuid.
 void Reconciler::observe(Entry& entry, const Listing& listing, const Clocks& now) {
     LocalVm& vm = entry.vm;
-    const auto actual = std::ranges::find(listing.vms, vm.uuid, &ListedVm::uuid);
+    auto actual = std::ranges::lower_bound(listing.vms, vm.uuid, {}, &ListedVm::uuid);
+    if (actual != listing.vms.end() && actual->uuid != vm.uuid) actual = listing.vms.end();
     vm.listed_at = listing.asked;
     if (actual != listing.vms.end()) {
         if (vm.actual && vm.actual->pid != actual->pid) entry.health.reset();

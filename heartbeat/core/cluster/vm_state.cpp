@@ -7,11 +7,13 @@
 namespace inquest {
 
 const GuardedVm* GuardedVms::vm(const VmUuid& uuid) const {
-    return find_in(list, [&](const GuardedVm& vm) { return vm.uuid == uuid; });
+    const auto found = std::ranges::lower_bound(list, uuid, {}, &GuardedVm::uuid);
+    return found != list.end() && found->uuid == uuid ? &*found : nullptr;
 }
 
 GuardedVm* GuardedVms::vm(const VmUuid& uuid) {
-    return find_in(list, [&](const GuardedVm& vm) { return vm.uuid == uuid; });
+    const auto found = std::ranges::lower_bound(list, uuid, {}, &GuardedVm::uuid);
+    return found != list.end() && found->uuid == uuid ? &*found : nullptr;
 }
 
 const GuardedVm* GuardedVms::vm(std::string_view called) const {

@@ -37,17 +37,24 @@ std::vector<Bytes> encode(const HypervisorReport& report) {
     HypervisorReport part = report;
     part.error = sanitize(part.error, guard_why_bytes_max);
     part.vms.clear();
-    std::vector<Bytes> bodies{encoded(part)};
+    const std::size_t header_bytes = encoded(part).size();
+    std::size_t part_bytes = header_bytes;
+    std::vector<Bytes> bodies;
+    Bytes alone;
     for (const VmStatus& vm : report.vms) {
-        part.vms.push_back(fitting(vm));
-        Bytes longer = encoded(part);
-        if (longer.size() <= report_bytes_max) {
-            bodies.back() = std::move(longer);
-            continue;
+        const VmStatus next = fitting(vm);
+        alone.clear();
+        Writer writer(alone);
+        fields(writer, next);
+        if (part_bytes + alone.size() > report_bytes_max) {
+            bodies.push_back(encoded(part));
+            part.vms.clear();
+            part_bytes = header_bytes;
         }
-        part.vms.erase(part.vms.begin(), part.vms.end() - 1);
-        bodies.push_back(encoded(part));
+        part.vms.push_back(next);
+        part_bytes += alone.size();
     }
+    bodies.push_back(encoded(part));
     return bodies;
 }
 
