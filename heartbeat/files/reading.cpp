@@ -26,12 +26,14 @@ Result<Opened> open_ordinary(const std::filesystem::path& file, int flags = 0) {
     return opened;
 }
 
-Result<std::string> read_from(int fd, std::size_t place, std::size_t bytes_max) {
-    std::string text(bytes_max, '\0');
+Result<std::string> read_from(const Opened& file, std::size_t place, std::size_t bytes_max) {
+    constexpr std::size_t page_bytes = 4096;
+    std::string text(std::min(bytes_max, file.bytes + page_bytes), '\0');
     std::size_t taken = 0;
     while (taken < bytes_max) {
-        const ssize_t length =
-            ::pread(fd, text.data() + taken, bytes_max - taken, static_cast<off_t>(place + taken));
+        if (taken == text.size()) text.resize(std::min(bytes_max, 2 * taken));
+        const ssize_t length = ::pread(file.fd.get(), text.data() + taken, text.size() - taken,
+                                       static_cast<off_t>(place + taken));
         if (length < 0 && errno == EINTR) continue;
         if (length < 0) return failed(errno);
         if (length == 0) break;
@@ -46,7 +48,7 @@ Result<std::string> read_from(int fd, std::size_t place, std::size_t bytes_max) 
 Result<std::string> read_start(const std::filesystem::path& file, std::size_t bytes_max) {
     const Result<Opened> opened = open_ordinary(file);
     if (!opened) return tl::unexpected(opened.error());
-    return read_from(opened->fd.get(), 0, bytes_max);
+    return read_from(*opened, 0, bytes_max);
 }
 
 Result<std::string> read_last_records(const std::filesystem::path& file, std::size_t record_bytes,
@@ -55,14 +57,14 @@ Result<std::string> read_last_records(const std::filesystem::path& file, std::si
     if (!opened) return tl::unexpected(opened.error());
     const std::size_t records = opened->bytes / record_bytes;
     const std::size_t wanted = std::min(records, count);
-    return read_from(opened->fd.get(), (records - wanted) * record_bytes, wanted * record_bytes);
+    return read_from(*opened, (records - wanted) * record_bytes, wanted * record_bytes);
 }
 
 Result<std::string> read_whole(const std::filesystem::path& file, std::size_t bytes_max) {
     const Result<Opened> opened = open_ordinary(file, O_NOFOLLOW);
     if (!opened) return tl::unexpected(opened.error());
     if (opened->bytes > bytes_max) return failed(EFBIG);
-    Result<std::string> text = read_from(opened->fd.get(), 0, opened->bytes);
+    Result<std::string> text = read_from(*opened, 0, opened->bytes);
     if (text && text->size() != opened->bytes) return failed(EIO);
     return text;
 }

@@ -18,8 +18,8 @@ namespace {
 
 using std::chrono::steady_clock;
 
-/// 256 neighbours of lldpd with all that they say of themselves are shorter.
-constexpr std::size_t answer_bytes_max = 1024 * 1024;
+/// Holds a large CIB, or all the events that a node keeps.
+constexpr std::size_t answer_bytes_max = std::size_t{32} << 20;
 
 /// A program closes its output a moment before it exits. It is killed at the deadline.
 bool ends_well(pid_t child, steady_clock::time_point deadline) {

@@ -11,18 +11,27 @@
 
 namespace inquest::cli {
 
+std::optional<std::string> input_line() {
+    constexpr std::size_t line_bytes_max = std::size_t{1} << 20;
+    std::string text;
+    for (char letter = 0; std::cin.get(letter); text += letter) {
+        if (letter == '\n') return text;
+        if (text.size() == line_bytes_max) return std::nullopt;
+    }
+    if (text.empty()) return std::nullopt;
+    return text;
+}
+
 bool is_typed(const std::string& prompt, const std::string& word) {
     say(prompt);
-    std::string typed;
-    std::getline(std::cin, typed);
+    const std::string typed = input_line().value_or("");
     return typed == word;
 }
 
 bool may_go_on(const std::string& question) {
     if (::isatty(STDIN_FILENO) != 1 || ::isatty(STDERR_FILENO) != 1) return true;
     say(question + " [y/N] ");
-    std::string typed;
-    std::getline(std::cin, typed);
+    const std::string typed = input_line().value_or("");
     return typed == "y" || typed == "Y" || typed == "yes";
 }
 

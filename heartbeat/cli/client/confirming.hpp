@@ -4,9 +4,13 @@
 #include "heartbeat/cli/arguments/command_line.hpp"
 #include "heartbeat/wire/local/control.hpp"
 
+#include <optional>
 #include <string>
 
 namespace inquest::cli {
+
+/// A line of standard input. Nothing at its end, or if the line is longer than 1 MiB.
+std::optional<std::string> input_line();
 
 /// Shows `prompt`, and reads a line from standard input: is it `word`?
 bool is_typed(const std::string& prompt, const std::string& word);

@@ -14,6 +14,7 @@
 #include <fmt/chrono.h>
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <filesystem>
 #include <string>
 #include <unistd.h>
@@ -23,6 +24,8 @@ namespace inquest::cli {
 namespace {
 
 constexpr std::size_t section_bytes_max = 1024 * 1024;
+/// Holds `vm list --json` for the largest cluster.
+constexpr std::size_t output_bytes_max = std::size_t{4} << 20;
 
 std::string file_start(const std::filesystem::path& file) {
     const auto text = files::read_start(file, section_bytes_max);
@@ -32,7 +35,12 @@ std::string file_start(const std::filesystem::path& file) {
 std::string program_text(const std::vector<const char*>& words) {
     const auto output = service::output_of(words, std::chrono::seconds(30), service::Errors::kept);
     if (output.is_late) return "(no answer in time)\n";
-    return output.text.empty() ? "(not installed, no output, or more than 1 MiB)\n" : output.text;
+    const std::string& text = output.text;
+    if (text.empty()) return "(not installed, no output, or more than 32 MiB)\n";
+    if (text.size() <= output_bytes_max) return text;
+    // Whole lines only, because the rest of a secret would not be recognised.
+    const std::size_t cut = std::min(text.find('\n', text.size() - output_bytes_max), text.size());
+    return fmt::format("(the first {} bytes are left out)", cut) + text.substr(cut);
 }
 
 Redaction secrets_here(const Command& command) {

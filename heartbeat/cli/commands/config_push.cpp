@@ -16,6 +16,7 @@
 #include "heartbeat/wire/bus/ledger_backup.hpp"
 
 #include <algorithm>
+#include <array>
 #include <fstream>
 #include <iterator>
 
@@ -25,11 +26,24 @@ namespace {
 using config::Complaint;
 using config::Complaints;
 
+constexpr std::size_t pushed_bytes_max = std::size_t{16} << 20;
+
+/// The file may be a pipe.
 config::Text text_of_file(const std::filesystem::path& file) {
+    const auto refusal = [&](const char* what, const char* remedy) {
+        return tl::unexpected(
+            Complaint{config::Severity::error, file.string(), 0, "", what, remedy});
+    };
     std::ifstream in(file, std::ios::binary);
-    if (in) return std::string(std::istreambuf_iterator<char>(in), {});
-    return tl::unexpected(Complaint{config::Severity::error, file.string(), 0, "", "cannot be read",
-                                    "name a readable file"});
+    std::string text;
+    for (std::array<char, 4096> part{}; in && text.size() <= pushed_bytes_max;) {
+        in.read(part.data(), std::ssize(part));
+        text.append(part.data(), static_cast<std::size_t>(in.gcount()));
+    }
+    if (!in.is_open() || in.bad()) return refusal("cannot be read", "name a readable file");
+    if (text.size() > pushed_bytes_max)
+        return refusal("is longer than 16 MiB", "edit the output of `inquest config show`");
+    return text;
 }
 
 std::filesystem::path wanted_file(const Command& command) {

@@ -59,7 +59,7 @@ Or<InputFile> read_cib(const std::string& file) {
     if (!output.has_failed && !output.is_late) return InputFile{"the live CIB", output.text};
     return input_error(
         "cannot read the live CIB",
-        "Pacemaker does not answer this user here, or its configuration exceeds 1 MiB", remedy);
+        "Pacemaker does not answer this user here, or its configuration exceeds 32 MiB", remedy);
 }
 
 /// Debian's /etc/hosts gives a host's own name a loopback address, which is of no use to its peers.

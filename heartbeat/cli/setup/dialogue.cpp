@@ -1,5 +1,6 @@
 #include "heartbeat/cli/setup/dialogue.hpp"
 
+#include "heartbeat/cli/client/confirming.hpp"
 #include "heartbeat/cli/client/conversation.hpp"
 #include "heartbeat/cli/client/hidden_input.hpp"
 #include "heartbeat/cli/text/screen.hpp"
@@ -10,6 +11,7 @@
 
 #include <filesystem>
 #include <iostream>
+#include <optional>
 #include <poll.h>
 #include <unistd.h>
 
@@ -20,12 +22,14 @@ constexpr std::size_t console_columns = 79;
 constexpr std::size_t file_bytes_max = 256 * 1024;
 
 std::string typed_line() {
-    std::string text;
-    if (!std::getline(std::cin, text)) {
+    const std::optional<std::string> typed = input_line();
+    if (!typed) {
         set_echo(true);
         print("\n");
-        stop("the input has ended", "run `inquest setup` again to continue, or use --answers");
+        stop(std::cin ? "a line of the input is longer than 1 MiB" : "the input has ended",
+             "run `inquest setup` again to continue, or use --answers");
     }
+    std::string text = *typed;
     text.erase(text.find_last_not_of(" \t\r") + 1);
     return text.erase(0, text.find_first_not_of(" \t"));
 }

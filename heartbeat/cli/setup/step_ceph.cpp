@@ -64,6 +64,19 @@ void add_plug(FenceDevice& device, const ceph::Cluster& ceph, const ClusterState
                      fmt::join(addresses, ", "), fmt::join(device.covers, ", ")));
 }
 
+void report_uncovered_pools(const FenceDevice& device, const ceph::Cluster& ceph) {
+    std::vector<std::string> names;
+    for (const ceph::Pool& pool : ceph.pools) {
+        if (pool.is_rbd && std::ranges::count(device.covers, "rbd:" + pool.name) == 0)
+            names.push_back(pool.name);
+    }
+    if (names.empty() || device.covers.size() < fence_covers_max) return;
+    tell(
+        fmt::format("It frees no VMs on {}, because a device covers at most {} pools. To choose "
+                    "other pools, change `covers` with `inquest config push`.",
+                    fmt::join(names, ", "), fence_covers_max));
+}
+
 /// The timers belong to Ceph's administrator, so Enter keeps them.
 void offer_timers(const Session& session, const ceph::Cluster& ceph) {
     if (ceph.long_timers.empty()) return;
@@ -133,6 +146,7 @@ void set_up_ceph(const Session& session) {
     // Another node's wizard may have added its plug meanwhile.
     FenceDevice device = current();
     add_plug(device, *ceph, state, self);
+    report_uncovered_pools(device, *ceph);
     if (state.device(ceph_device) == nullptr || *state.device(ceph_device) != device)
         session.change(FenceDeviceSet{device});
     offer_timers(session, *ceph);
