@@ -22,6 +22,7 @@ tidy_test(walls_hold walls.py --compiler ${CMAKE_CXX_COMPILER} --root ${CMAKE_SO
 tidy_test(files_compile_alone alone.py ${CMAKE_SOURCE_DIR})
 tidy_test(names_keep_their_meaning hiding.py ${CMAKE_SOURCE_DIR})
 tidy_test(docs_name_real_files references.py ${CMAKE_SOURCE_DIR})
+tidy_test(limits_are_true limits.py ${CMAKE_CXX_COMPILER})
 tidy_test(results_are_stored ../results/test_stored.py)
 tidy_test(benches_judge_rightly ../bench/test_results.py)
 tidy_test(torture_judges_see ../netns/torture_judges_test.py)
