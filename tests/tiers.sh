@@ -5,6 +5,7 @@ passed=0
 failed=0
 not_run=()
 stored_options=()
+fuzzes_long=
 
 # The tiers in labs mostly wait, so those that only compute run beside them. The fuzzers come last:
 # they get their time by the clock, and need the processors for themselves.
@@ -94,22 +95,30 @@ count_cases() {
         awk '{ all += $1 } END { print all + 0 }'
 }
 
-# One fuzz target: first the corpus of the tree alone, then new inputs for a short time.
+# One fuzz target: its corpus, then mutations of it. The short run has a fixed seed and forgets its
+# inputs, so that it repeats; the long one draws a seed, and builds on the last long run.
 fuzz_one() {
-    local target=$1 name=${1##*/fuzz_} seconds=${FUZZ_SECONDS-10}
-    local found=$build/fuzz/corpus/$name artifacts=$build/fuzz/artifacts/$name/ seeds=()
+    local target=$1 name=${1##*/fuzz_}
+    local found=$build/fuzz/corpus/$name artifacts=$build/fuzz/artifacts/$name/
+    local options=(-runs=10000000 -max_total_time="${FUZZ_SECONDS-180}")
+    if [[ -z $fuzzes_long ]]; then
+        options=(-seed=1 -reload=0 -max_total_time="${FUZZ_SECONDS-2}")  # it ends a second later
+        found=$build/fuzz/scratch/$name
+        rm -rf "$found"
+    fi
     mkdir -p "$found" "$artifacts"
-    [[ -d tests/fuzz/corpus/$name ]] && seeds=("tests/fuzz/corpus/$name")
-    # Whatever the number of runs, libFuzzer first reads all seeds once.
-    "$target" -runs=0 "${seeds[@]}" "$found" &&
-        "$target" -max_total_time="$seconds" -timeout=60 -rss_limit_mb=4096 -print_final_stats=1 \
-            -artifact_prefix="$artifacts" "$found" "${seeds[@]}"
+    # libFuzzer reads the whole corpus before it looks at the clock.
+    "$target" "${options[@]}" -timeout=60 -rss_limit_mb=4096 -print_final_stats=1 \
+        -artifact_prefix="$artifacts" "$found" "tests/fuzz/corpus/$name"
 }
 
 # All targets, as many at once as there are processors. A line for each, and why where one failed.
 tier_fuzz() {
     build_quietly fuzz || { failed=$((failed + 1)) && return; }
-    local target name ended begun=0 targets=("$build"/fuzz/bin/fuzz_*)
+    local target name ended begun=0 targets=()
+    for name in tests/fuzz/*.cpp; do
+        targets+=("$build/fuzz/bin/fuzz_$(basename "$name" .cpp)")
+    done
     rm -f "$logs"/fuzz_*.ended
     for target in "${targets[@]}"; do
         if ((++begun > $(nproc))); then wait -n || true; fi
@@ -123,6 +132,9 @@ tier_fuzz() {
     for target in "${targets[@]}"; do
         name=${target##*/}
         count "$name" ended_well "$name"
+        [[ -z $fuzzes_long ]] ||
+            awk '/^Done [0-9]+ runs/ { print "          " $2 " executions in " $5 " s" }' \
+                "$logs/$name.run"
     done
 }
 
@@ -359,6 +371,10 @@ run_all_tiers() {
 verb_test() {
     local tier why tiers=()
     for tier; do
+        if [[ $tier == --long ]]; then
+            fuzzes_long=yes
+            continue
+        fi
         if [[ $tier == --fresh || $tier == --store ]]; then
             stored_options+=("$tier")
             continue

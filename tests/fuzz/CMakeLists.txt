@@ -15,7 +15,66 @@ foreach(source ${sources})
     list(APPEND targets fuzz_${stem})
 endforeach()
 target_link_libraries(fuzz_ha_files PRIVATE inquest_cli_import_plan)
-target_link_libraries(fuzz_corosync_conf PRIVATE inquest_cli_import_pacemaker)
+target_link_libraries(fuzz_pacemaker PRIVATE inquest_cli_import_pacemaker)
+
+# fuzz_sources(NAME FOLDER STEM...): compiles these sources into fuzz_NAME, all as one file. To link
+# their modules would build most of the tree under the sanitizers.
+function(fuzz_sources name folder)
+    list(TRANSFORM ARGN REPLACE ".+" "${PROJECT_SOURCE_DIR}/${folder}/\\0.cpp")
+    target_sources(fuzz_${name} PRIVATE ${ARGN})
+    target_include_directories(fuzz_${name} PRIVATE ${PROJECT_SOURCE_DIR})
+    set_target_properties(fuzz_${name} PROPERTIES UNITY_BUILD ON UNITY_BUILD_BATCH_SIZE 0)
+endfunction()
+
+# Two targets share it, and JSON is slow to compile.
+add_library(reply_reader STATIC ${PROJECT_SOURCE_DIR}/heartbeat/cli/text/reply.cpp)
+target_include_directories(reply_reader PRIVATE ${PROJECT_SOURCE_DIR})
+target_link_libraries(reply_reader PRIVATE inquest_base)
+
+fuzz_sources(config heartbeat cli/arguments/placed_address cli/text/moment reboot_reason/wall)
+
+fuzz_sources(events heartbeat notify/target reboot_reason/wall)
+fuzz_sources(events heartbeat/incidents downtime event faults headline incident past silence
+             timeline vm_availability)
+
+fuzz_sources(fence_agent fence agent_call agent_metadata output_keep secrets_file)
+fuzz_sources(fence_agent heartbeat cli/text/redaction)
+target_link_libraries(fuzz_fence_agent PRIVATE pugixml)
+
+fuzz_sources(host heartbeat/cli/text doctor_check lldp subnet_managers)
+fuzz_sources(host heartbeat reboot_reason/power_records)
+fuzz_sources(host netmon link_message)
+fuzz_sources(host vmguard/storage block_device identify nfs_locks pool_volume shared_file)
+fuzz_sources(host vmguard/writes image_locks open_disks smb_handles unsent_data)
+target_link_libraries(fuzz_host PRIVATE reply_reader inquest_domain PkgConfig::NETLINK)
+
+fuzz_sources(http heartbeat/web address host_check route)
+target_link_libraries(fuzz_http PRIVATE Boost::headers)
+
+fuzz_sources(libvirt vmguard hook_request rules/vm_record)
+fuzz_sources(libvirt vmguard/libvirt/xml comparing consoles guest_links marking migration needs
+             qemu_conf start_failure)
+target_link_libraries(fuzz_libvirt PRIVATE inquest_domain)
+
+fuzz_sources(packets heartbeat bus/message paths/frames)
+fuzz_sources(packets rdma black_box hello parts)
+fuzz_sources(packets vmguard life_packets)
+
+fuzz_sources(proxmox vmguard/proxmox qmp_message)
+target_link_libraries(fuzz_proxmox PRIVATE inquest_proxmox_config)
+
+fuzz_sources(state_files heartbeat daemon/host/boot_file daemon/membership/start_files machine/marks
+             reboot_reason/run_record store/rows store/write_ahead watchdog/measurement)
+fuzz_sources(state_files vmguard/rules definition_text vm_record)
+target_link_libraries(fuzz_state_files PRIVATE inquest_domain)
+
+fuzz_sources(timeline tests/sim/story event_reader fence_levels header_lines margin name_reader
+             names quantity question_reader role_reader scenario_reader timeline_line timeline_text
+             topology_reader verbs)
+
+fuzz_sources(user_files heartbeat/cli arguments/restart_limit setup/answers vm_file/format
+             vm_file/keys)
+target_link_libraries(fuzz_user_files PRIVATE reply_reader)
 
 file(GLOB sources CONFIGURE_DEPENDS seeds/*.cpp)
 foreach(source ${sources})

@@ -1,0 +1,36 @@
+// The files of `setup --answers` and `vm apply`.
+#include "heartbeat/cli/setup/answers.hpp"
+#include "heartbeat/cli/vm_file/format.hpp"
+#include "tests/fuzz/formats.hpp"
+
+namespace inquest::fuzz {
+namespace {
+
+void check_answers(Input input) {
+    const auto answers = cli::setup::parse_answers("answers.toml", input);
+    if (!answers) return check_complaint(answers.error(), input);
+    for (const auto& [key, answer] : *answers)
+        INQUEST_ASSERT(key == "token" || !has_control(answer.text));
+}
+
+void check_vms(Input input) {
+    const auto vms = cli::vm_file::parse(input);
+    if (!vms) return check_complaints(vms.error(), input);
+    const auto again = cli::vm_file::parse(with_crlf(render(*vms)));
+    INQUEST_ASSERT(again &&
+                   std::ranges::is_permutation(*again, *vms, [](const auto& a, const auto& b) {
+                       return a.name == b.name && a.options == b.options;
+                   }));
+}
+
+constexpr Format formats[]{
+    {"answers", check_answers},
+    {"vms", check_vms},
+};
+
+}  // namespace
+}  // namespace inquest::fuzz
+
+extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
+    return inquest::fuzz::check_format(inquest::fuzz::formats, data, size);
+}
