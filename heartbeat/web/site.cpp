@@ -100,47 +100,44 @@ Site::Site(boost::asio::io_context& io, std::filesystem::path run,
       sampler_(sampler) {}
 
 void Site::answer(std::string_view target, const Reply& reply, const std::string& visitor) {
-    const auto [path, query] = split_target(target);
-    if (!path.starts_with('/')) return reply({400, "text/plain", "the request has no path\n"});
-    if (path == "/metrics") return metrics(reply);
-    if (path == "/api/events" || path == "/api/incidents")
-        return answer_in_turn(event_readers_, visitor, target, reply);
-    if (path.starts_with("/api/explain/"))
-        return answer_in_turn(explainers_, visitor, target, reply);
-    if (path.starts_with("/api/")) return answer_api(path.substr(5), query, reply);
-    const auto file = page_.find(path == "/" ? "index.html" : path.substr(1));
-    if (file == page_.end()) return reply(not_found());
-    reply({200, std::string(file->second.type), file->second.bytes});
+    const Route route = route_of(target);
+    if (route.kind == Route::Kind::events || route.kind == Route::Kind::incidents)
+        return answer_in_turn(event_readers_, visitor, route, reply);
+    if (route.kind == Route::Kind::explain)
+        return answer_in_turn(explainers_, visitor, route, reply);
+    answer_now(route, reply);
 }
 
-void Site::answer_in_turn(Turns& turns, const std::string& visitor, std::string_view target,
+void Site::answer_in_turn(Turns& turns, const std::string& visitor, const Route& route,
                           const Reply& reply) {
     const Reply finish = [&turns, reply](Response response) {
         reply(std::move(response));
         turns.finish();
     };
-    const auto job = [this, text = std::string(target), finish] {
-        const Target parts = split_target(text);
-        answer_api(parts.path.substr(5), parts.query, finish);
-    };
-    if (!turns.add(visitor, job))
+    if (!turns.add(visitor, [this, route, finish] { answer_now(route, finish); }))
         reply(
             refused({{"request refused", "too many requests are waiting", "try again in a moment"},
                      wire::Exit::failed}));
 }
 
-void Site::answer_api(std::string_view path, std::string_view query, const Reply& reply) {
-    constexpr std::string_view explaining = "explain/";
-    if (path == "status") return document(&Picture::status, reply);
-    if (path == "paths") return document(&Picture::paths, reply);
-    if (path == "path-history") return reply({.body = sampler_.document()});
-    if (path == "vms") return document(&Picture::vms, reply);
-    if (path == "events") return past(query, draw_events, reply);
-    if (path == "incidents") return past(query, draw_incidents, reply);
-    const auto name =
-        path.starts_with(explaining) ? decoded(path.substr(explaining.size())) : std::nullopt;
-    if (!name || name->empty() || name->size() > vm_name_bytes_max) return reply(not_found());
-    explain(*name, reply);
+void Site::answer_now(const Route& route, const Reply& reply) {
+    using Kind = Route::Kind;
+    switch (route.kind) {
+        case Kind::no_path: return reply({400, "text/plain", "the request has no path\n"});
+        case Kind::unknown: return reply(not_found());
+        case Kind::metrics: return metrics(reply);
+        case Kind::status: return document(&Picture::status, reply);
+        case Kind::paths: return document(&Picture::paths, reply);
+        case Kind::path_history: return reply({.body = sampler_.document()});
+        case Kind::vms: return document(&Picture::vms, reply);
+        case Kind::events: return past(route.query, draw_events, reply);
+        case Kind::incidents: return past(route.query, draw_incidents, reply);
+        case Kind::explain: return explain(route.name, reply);
+        case Kind::file: break;
+    }
+    const auto file = page_.find(route.name);
+    if (file == page_.end()) return reply(not_found());
+    reply({200, std::string(file->second.type), file->second.bytes});
 }
 
 void Site::document(Part part, const Reply& reply) {

@@ -5,6 +5,7 @@
 #include "heartbeat/web/page_files.hpp"
 #include "heartbeat/web/path_sampler.hpp"
 #include "heartbeat/web/picture.hpp"
+#include "heartbeat/web/route.hpp"
 #include "heartbeat/web/tallies.hpp"
 #include "heartbeat/web/turns.hpp"
 
@@ -39,9 +40,9 @@ class Site {
  private:
     using Part = std::string Picture::*;
 
-    void answer_in_turn(Turns& turns, const std::string& visitor, std::string_view target,
+    void answer_in_turn(Turns& turns, const std::string& visitor, const Route& route,
                         const Reply& reply);
-    void answer_api(std::string_view path, std::string_view query, const Reply& reply);
+    void answer_now(const Route& route, const Reply& reply);
     void document(Part part, const Reply& reply);
     void metrics(const Reply& reply);
     void explain(const std::string& name, const Reply& reply);
