@@ -33,7 +33,8 @@ std::string reason_in(const std::string& output, const std::string& target) {
     if (const std::string status = rest_after(output, "migration status error: "); !status.empty())
         return "migration " + status;
     const std::string error = rest_after(output, "ERROR: ");
-    if (error.starts_with("migration aborted (duration")) return rest_after(error, "): ");
+    const std::string cause = rest_after(error, "): ");
+    if (error.starts_with("migration aborted (duration") && !cause.empty()) return cause;
     if (!error.empty()) return error;
     const std::string text = output.substr(0, output.find_last_not_of('\n') + 1);
     return text.empty() ? "qm migrate has ended without a message"
