@@ -32,9 +32,12 @@ const void* address(const void* data) { return data != nullptr ? data : ""; }
 
 /// EXCLUSIVE keeps every other program out for as long as the file is open, and with it the
 /// wal-index in memory: no -shm file. The size limit gives the room of an unusually long log back.
+/// The page cache is locked memory and both files are mostly appended to, so it gets 128 KiB. Only
+/// a transaction of over 500 pages writes some of them before its commit.
 constexpr const char* settings =
     "PRAGMA locking_mode=EXCLUSIVE; PRAGMA cell_size_check=ON; PRAGMA trusted_schema=OFF;"
-    "PRAGMA temp_store=MEMORY; PRAGMA journal_size_limit=4194304; PRAGMA wal_autocheckpoint=0;";
+    "PRAGMA temp_store=MEMORY; PRAGMA journal_size_limit=4194304; PRAGMA wal_autocheckpoint=0;"
+    "PRAGMA cache_size=-128; PRAGMA cache_spill=500;";
 
 }  // namespace
 

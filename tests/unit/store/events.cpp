@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <csignal>
 #include <fcntl.h>
+#include <sqlite3.h>
 
 namespace inquest::store::events_test {
 namespace {
@@ -46,6 +47,18 @@ std::vector<std::uint64_t> numbers(EventsDatabase& database, std::uint64_t from,
 using Numbers = std::vector<std::uint64_t>;
 
 TEST_SUITE("store: events") {
+    TEST_CASE("memory, file and write-ahead log stop growing") {
+        const StoreFolder folder;
+        EventsDatabase database = open_events(folder, {.rows_max = 4000});
+        const auto before = sqlite3_memory_used();
+        REQUIRE(before > 0);
+        for (std::uint64_t first = 1; first < 20'000; first += 20)
+            REQUIRE(database.append(events(first, 20, 250)).has_value());
+        CHECK(sqlite3_memory_used() - before < 256 * 1024);
+        CHECK(std::filesystem::file_size(file_of(folder)) < 1'500'000);
+        CHECK(std::filesystem::file_size(file_of(folder).string() + "-wal") < 4'300'000);
+    }
+
     TEST_CASE("a new file is empty, and numbers go on over runs") {
         const StoreFolder folder;
         {
