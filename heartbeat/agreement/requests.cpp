@@ -50,13 +50,15 @@ bool Requests::submit(Step& step, const Ask& ask) {
     return true;
 }
 
-/// Forgets an answered request if it must. False if all of them still wait.
+/// Forgets the oldest answered request if it must: a newer answer may not have been fetched yet.
+/// False if all of them still wait.
 bool Requests::make_room() {
     if (open_.size() < open_requests_max) return true;
-    const auto answered =
-        std::ranges::find_if(open_, [](const auto& open) { return !open.second.is_waiting(); });
-    if (answered == open_.end()) return false;
-    open_.erase(answered);
+    const auto oldest = std::ranges::min_element(open_, {}, [](const auto& open) {
+        return open.second.is_waiting() ? never : open.second.asked_at;
+    });
+    if (oldest->second.is_waiting()) return false;
+    open_.erase(oldest);
     return true;
 }
 

@@ -241,6 +241,23 @@ TEST_CASE("requests: so many wait at one member and no more") {
     CHECK(world.fault() == "");
 }
 
+TEST_CASE("requests: after many requests the newest answers can still be fetched") {
+    AgreementWorld world(28);
+    world.grow_to(3);
+    const MemberId alone = world.follower();
+    world.isolate(alone);
+    world.run(2s);
+    // Request ids are random. With falling ones the newest is always the lowest.
+    for (std::uint64_t id = 9000; id > 9000 - 2 * open_requests_max; --id) {
+        ClusterEntry entry{.request = RequestId(id)};
+        entry.body = ArmedSet{Armed::yes};
+        world.ask_again(alone, entry, 10ms);
+        world.run(20ms);
+        if (id < 9000)
+            REQUIRE(world.member(alone.value).request_status(RequestId(id + 1)).has_value());
+    }
+}
+
 // ---- Without room on the disk -------------------------------------------------------------------
 
 TEST_CASE("space: without room a member takes no part, says so, and comes back") {
