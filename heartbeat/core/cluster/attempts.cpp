@@ -92,6 +92,13 @@ const FenceAttempt& furthest_attempt(const Condemnation& condemnation) {
     return *furthest;
 }
 
+std::uint16_t next_attempt_number(const Condemnation& condemnation, Level level) {
+    // A low number would count as a first attempt, and shorten the pause between rounds.
+    constexpr std::uint16_t after_wrap = 0x8000;
+    const auto next = static_cast<std::uint16_t>(condemnation.attempts + 1);
+    return next == 0 && level >= 3 ? after_wrap : next;
+}
+
 bool has_device_receipt(const Condemnation& condemnation) {
     return condemnation.receipt == Receipt::power_off ||
            condemnation.receipt == Receipt::storage_cut;

@@ -40,6 +40,10 @@ const FenceTask* find_task(const ClusterState& state, const FenceResultRecorded&
 /// The attempt at the highest fence level. Pre: there is an attempt.
 const FenceAttempt& furthest_attempt(const Condemnation& condemnation);
 
+/// From level 3 on, 32,768 follows 65,535, so that a device that is repaired after months is still
+/// tried. Below, 0 follows, which no attempt can have.
+std::uint16_t next_attempt_number(const Condemnation& condemnation, Level level);
+
 /// True if fence devices have given the receipt. The orders of other attempts then run to their
 /// end, and their results are recorded.
 bool has_device_receipt(const Condemnation& condemnation);

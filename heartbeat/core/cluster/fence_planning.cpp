@@ -75,7 +75,7 @@ std::optional<FenceBegun> begin(const ClusterState& state, const AgreedMember& t
     if (is_futile(state, target, target.fence.levels[fence_level])) return std::nullopt;
     FenceBegun begun{.member = target.id,
                      .condemnation = target.condemnation->index,
-                     .number = static_cast<std::uint16_t>(target.condemnation->attempts + 1),
+                     .number = next_attempt_number(*target.condemnation, state.level),
                      .fence_level = static_cast<std::uint8_t>(fence_level),
                      .reported_off = reports_off(state, target, context, fence_level)};
     for (const FenceMethod& part : target.fence.levels[fence_level]) {

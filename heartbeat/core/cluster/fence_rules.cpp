@@ -9,7 +9,6 @@
 #include "heartbeat/core/settings/digest.hpp"
 
 #include <algorithm>
-#include <limits>
 
 namespace inquest {
 namespace {
@@ -286,8 +285,8 @@ EntryRefusal begin_fence(ClusterState& state, const FenceBegun& begun) {
         return Refusal::in_maintenance;
     if (current->receipt != Receipt::none) return Refusal::already;
     if (current->hold != Hold::none && !begun.reported_off) return Refusal::storm;
-    if (begun.number != current->attempts + 1) return Refusal::no_attempt;
-    if (current->attempts == std::numeric_limits<std::uint16_t>::max()) return Refusal::no_room;
+    if (begun.number == 0 || begun.number != next_attempt_number(*current, state.level))
+        return Refusal::no_attempt;
     if (!current->hold_lifted && !is_manual && !begun.reported_off &&
         is_storm_active(state, current->index, begun.wall_seconds, begun.last_fence_age))
         return Refusal::storm;
@@ -308,7 +307,7 @@ EntryRefusal begin_fence(ClusterState& state, const FenceBegun& begun) {
     count_failure(state, member);
     if (state.level >= 3) ++current->tries[begun.fence_level];
     if (state.level >= 3) make_room(state, begun, *current);
-    ++current->attempts;
+    current->attempts = begun.number;
     current->attempt = std::move(attempt);
     return Refusal::none;
 }

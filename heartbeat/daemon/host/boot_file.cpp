@@ -136,6 +136,14 @@ tl::expected<BootCount, std::string> count_boot(const std::filesystem::path& fol
         }
         count = next_count(with_spare(*last, spare), boot_id);
     }
+    if (count.session == Session{})
+        return tl::unexpected(file.string() +
+                              ": session is at its highest value: reboot this node");
+    if (count.incarnation == Incarnation{}) {
+        return tl::unexpected(file.string() +
+                              ": incarnation is at its highest value: remove this node from the "
+                              "cluster, delete this file, and join again");
+    }
     const std::string text = boot_file_text(count);
     int error = replace(file, text);
     const bool full = error == ENOSPC || error == EDQUOT;

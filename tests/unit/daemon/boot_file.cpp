@@ -41,6 +41,19 @@ TEST_SUITE("boot file") {
         CHECK(next_count(count(3, 7, "a"), "b") == count(4, 1, "b"));
     }
 
+    TEST_CASE("a counter at its end is refused, and the file stays valid") {
+        const Folder folder;
+        folder.write("boot", boot_file_text(count(0xffff'fffe, 0xffff'ffff, "a")));
+        const auto restart = count_boot(folder.path(), "a");
+        REQUIRE(!restart);
+        CHECK(restart.error().ends_with("reboot this node"));
+        CHECK(count_boot(folder.path(), "b") == count(0xffff'ffff, 1, "b"));
+        const auto boot = count_boot(folder.path(), "c");
+        REQUIRE(!boot);
+        CHECK(boot.error().ends_with("join again"));
+        CHECK(count_boot(folder.path(), "b") == count(0xffff'ffff, 2, "b"));
+    }
+
     TEST_CASE("what is written is read back, and fills one sector") {
         const std::string text = boot_file_text(count(3, 7, "0f5a-11"));
         CHECK(text.size() == 512);

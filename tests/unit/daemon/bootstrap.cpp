@@ -169,6 +169,7 @@ TEST_CASE("keys go from the file into the ledger and back") {
     const AgreedKey drawn = wire::draw_key(keys);
     CHECK(drawn.number == KeyNumber(3));
     CHECK(drawn.key != wire::draw_key(keys).key);
+    CHECK(wire::draw_key({{KeyNumber(255)}, {KeyNumber(1)}}).number == KeyNumber(2));
 }
 
 TEST_CASE("what is asked for becomes a sentence, or says what is wrong") {

@@ -39,6 +39,17 @@ std::string text_of(const std::optional<Joiner::Joined>& joined) {
 }  // namespace
 
 TEST_SUITE("rdma.parts") {
+    TEST_CASE("the number of a datagram wraps") {
+        Joiner joiner;
+        const auto last = cut("abcd", 2, n1, 0xffff);
+        const auto first = cut("efgh", 2, n1, 0);
+        CHECK(text_of(joiner.take(last[0])) == "-");
+        CHECK(text_of(joiner.take(first[1])) == "-");
+        CHECK(text_of(joiner.take(last[1])) == "abcd");
+        CHECK(text_of(joiner.take(first[0])) == "-");
+        CHECK(text_of(joiner.take(first[1])) == "efgh");
+    }
+
     TEST_CASE("how many parts a datagram needs") {
         CHECK(parts_of(0, 10) == 1);
         CHECK(parts_of(10, 10) == 1);

@@ -2,6 +2,7 @@
 // makes a receipt, and what a device that may be at work already keeps from happening.
 #include "heartbeat/core/cluster/fence_rules.hpp"
 
+#include "heartbeat/core/cluster/attempts.hpp"
 #include "tests/unit/core/cluster/fence_states.hpp"
 
 #include <doctest/doctest.h>
@@ -81,6 +82,19 @@ TEST_CASE("fence rules: when an attempt is begun") {
         row.change(told, said);
         CHECK(word(told.tell(said)) == row.outcome);
     }
+}
+
+TEST_CASE("fence rules: attempts go on after the 65,535th, from level 3 on") {
+    Told told = begun({"bmc-n3"});
+    told.state.member(id(3))->condemnation->attempts = 0xffff;
+    FenceBegun next = begin(told, 0, {id(1)});
+    for (const Level level : {Level{2}, Level{3}}) {
+        told.state.level = level;
+        next.number = next_attempt_number(condemnation(told), level);
+        CHECK(word(told.tell(next)) == (level == 3 ? "accepted" : "no-attempt"));
+    }
+    CHECK(condemnation(told).attempts == 0x8000);
+    CHECK(word(told.tell(next)) == "no-attempt");
 }
 
 TEST_CASE("fence rules: who a person wants off") {

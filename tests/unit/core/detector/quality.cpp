@@ -72,6 +72,14 @@ TEST_SUITE("core.quality") {
         sent.sent(Sequence(0x70007 + 256), at(2s));
         CHECK_FALSE(sent.round_trip({7, 0}, at(3s)).has_value());
     }
+
+    TEST_CASE("round trips are measured across the wrap of the echoed 16 bits") {
+        SentBeats sent;
+        sent.sent(Sequence(0xffff'ffff), at(1s));
+        sent.sent(Sequence(0x1'0000'0000), at(2s));
+        CHECK((sent.round_trip({0xffff, 0}, at(3s)) == 2s));
+        CHECK((sent.round_trip({0, 0}, at(3s)) == 1s));
+    }
 }
 
 }  // namespace
