@@ -36,20 +36,37 @@ std::vector<domain::ProbedDisk> probed_disks(const std::vector<domain::Disk>& di
 void DiskReads::carry_out(const Tasks& tasks, const Hypervisor& hypervisor) {
     for (const auto& [vm, definition] : tasks.disk_searches) search(vm, definition, hypervisor);
     for (const domain::ProbedDisk& disk : tasks.disk_reads) read(disk);
+    forget_unused_disks();
+}
+
+void DiskReads::forget_unused_disks() {
+    if (boot_now() < next_sweep_) return;
+    next_sweep_ = after(boot_now(), std::chrono::minutes(10));
+    for (auto& [disk, vms] : users_) {
+        std::erase_if(vms, [this](const VmUuid& vm) { return !reconciler_.knows(vm); });
+        if (!vms.empty()) continue;
+        images_.erase(disk);
+        activated_paths_.erase(disk);
+    }
+    std::erase_if(users_, [](const auto& one) { return one.second.empty(); });
 }
 
 void DiskReads::search(const VmUuid& vm, const std::string& definition,
                        const Hypervisor& hypervisor) {
     std::vector<domain::Disk> disks = hypervisor.host_disks(vm);
     for (const domain::Disk& disk : disks) {
-        if (disk.source.kind == domain::Source::Kind::block)
-            activated_paths_.insert(disk.source.path);
+        if (disk.source.kind != domain::Source::Kind::block) continue;
+        activated_paths_.insert(disk.source.path);
+        users_[disk.source.path].insert(vm);
     }
     for (domain::Disk& disk : driver_.disks_of(definition)) disks.push_back(std::move(disk));
     lanes_.take("disk search", [this, vm, definition, disks, find = hypervisor.image_finder()] {
         const std::vector<domain::RbdImage> images = find(definition);
         return [this, vm, images, found = probed_disks(disks, images)] {
-            for (const domain::RbdImage& image : images) images_[image.name] = image;
+            for (const domain::RbdImage& image : images) {
+                images_[image.name] = image;
+                users_[image.name].insert(vm);
+            }
             reconciler_.located(vm, found);
         };
     });

@@ -30,6 +30,7 @@ class DiskReads {
     void search(const VmUuid& vm, const std::string& definition, const Hypervisor& hypervisor);
     void read(const domain::ProbedDisk& disk);
     void list_groups();
+    void forget_unused_disks();
 
     boost::asio::io_context& io_;
     StorageLanes& lanes_;
@@ -38,6 +39,9 @@ class DiskReads {
     std::map<std::string, domain::RbdImage> images_;  ///< by name
     std::shared_ptr<ImageReader> image_reader_;       ///< from the first RBD image on
     std::set<std::string> activated_paths_;           ///< that exist only where their VM runs
+    /// The VMs that have had each of those images and paths.
+    std::map<std::string, std::set<VmUuid>> users_;
+    Instant next_sweep_;
     std::shared_ptr<VolumeGroups> groups_ = std::make_shared<VolumeGroups>(storage::read_disk);
     Instant next_listing_;  ///< of the physical volumes; `never` while one runs
 };

@@ -15,6 +15,7 @@ namespace {
 /// A change of the listed VM renews its record at once. A QEMU that starts opens its disks without
 /// such a change, so the next listing renews it once more.
 constexpr Duration record_lasts = std::chrono::seconds(10);
+constexpr Duration ended_vm_kept = std::chrono::minutes(10);
 
 std::string write_lane(const VmUuid& uuid) { return "writes " + uuid_text(uuid); }
 
@@ -33,6 +34,11 @@ std::vector<VmUuid> WriteWatch::recorded_vms() const {
 
 void WriteWatch::update_from(const ListedVm& vm, Instant now) {
     if (!is_active(vm.run_state) || vm.pid == 0) return;
+    if (!recordings_.contains(vm.uuid)) {
+        std::erase_if(recordings_, [&](const auto& one) {
+            return !one.second.is_running && now >= after(one.second.due, ended_vm_kept);
+        });
+    }
     Recording& last = recordings_[vm.uuid];
     const bool has_changed = last.vm != vm;
     if (last.is_running || (!has_changed && now < last.due)) return;

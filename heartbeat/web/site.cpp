@@ -151,7 +151,9 @@ void Site::metrics(const Reply& reply) {
         if (!shown) return reply(refused(shown.error()));
         try {
             std::vector<prometheus::MetricFamily> all = metrics_of(**shown);
-            for (const std::string& vm : vm_labels(all)) tallies_.expect_vm(vm);
+            const auto now = std::chrono::system_clock::now();
+            for (const std::string& vm : vm_labels(all)) tallies_.expect_vm(vm, now);
+            tallies_.forget_old_vms(now);
             std::vector<prometheus::MetricFamily> counted = tallies_.metrics();
             std::move(counted.begin(), counted.end(), std::back_inserter(all));
             escape_labels(all);

@@ -13,6 +13,8 @@ namespace {
 /// From a switched outlet to a BMC that boots first.
 const prometheus::Histogram::BucketBoundaries fence_seconds{1, 2, 5, 10, 20, 40, 60, 120, 300};
 
+constexpr std::chrono::weeks vm_counters_kept{1};
+
 prometheus::Family<prometheus::Counter>& counter(prometheus::Registry& registry, const char* name,
                                                  const char* help) {
     return prometheus::BuildCounter().Name(name).Help(help).Register(registry);
@@ -42,16 +44,30 @@ void Tallies::happened(const incidents::Event& event) {
     if (!down || !down->end || down->end == down->begin) return;
     const prometheus::Labels labels{{"vm", down->vm},
                                     {"planned", incidents::is_planned(down->cause) ? "yes" : "no"}};
+    vms_[down->vm] = event.time;
+    forget_old_vms(event.time);
     outages_.Add(labels).Increment();
     downtime_.Add(labels).Increment(
         std::chrono::duration<double>(*down->end - down->begin).count());
 }
 
-void Tallies::expect_vm(const std::string& name) {
+void Tallies::expect_vm(const std::string& name, reboot_reason::Wall now) {
+    vms_[name] = now;
     for (const char* planned : {"no", "yes"}) {
         for (auto* family : {&outages_, &downtime_})
             family->Add({{"vm", name}, {"planned", planned}});
     }
+}
+
+void Tallies::forget_old_vms(reboot_reason::Wall now) {
+    std::erase_if(vms_, [&](const auto& vm) {
+        if (now - vm.second < vm_counters_kept) return false;
+        for (const char* planned : {"no", "yes"}) {
+            for (auto* family : {&outages_, &downtime_})
+                family->Remove(&family->Add({{"vm", vm.first}, {"planned", planned}}));
+        }
+        return true;
+    });
 }
 
 void Tallies::fencing(const incidents::Event& event) {

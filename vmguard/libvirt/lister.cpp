@@ -28,6 +28,8 @@ using RunState = ListedVm::RunState;
 
 constexpr Duration traits_last = std::chrono::minutes(1);
 constexpr Duration names_patience = std::chrono::seconds(2);
+/// The last save of a transient domain's passwords comes after its end.
+constexpr Duration unlisted_kept = std::chrono::minutes(10);
 constexpr const char* unnamed = "of unknown name";
 /// VIR_DOMAIN_PAUSED_API_ERROR, of libvirt 9.2 and later.
 constexpr int paused_by_failed_call = 14;
@@ -184,7 +186,22 @@ Listing DomainLister::take(const Connection& connection) {
     if (virConnectIsAlive(connection.get()) != 1)
         listing.error = Error{"libvirt disconnected during the query"};
     if (!listing.error) lifecycles_.complete(listing);
+    if (!listing.error) forget_unlisted(listing);
     return listing;
+}
+
+void DomainLister::forget_unlisted(const Listing& listing) {
+    const std::lock_guard lock(mutex_);
+    for (const ListedVm& vm : listing.vms) last_listed_[vm.uuid] = listing.asked;
+    std::erase_if(last_listed_, [&](const auto& one) {
+        if (listing.asked < after(one.second, unlisted_kept)) return false;
+        known_.erase(one.first);
+        failed_.erase(one.first);
+        passwords_.erase(one.first);
+        progress_.erase(one.first);
+        monitors_.forget(one.first);
+        return true;
+    });
 }
 
 void DomainLister::follow_guest(virDomainPtr domain, ListedVm& vm, int state, int reason,

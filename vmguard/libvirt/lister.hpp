@@ -52,12 +52,14 @@ class DomainLister : public std::enable_shared_from_this<DomainLister> {
     void follow_migration(ListedVm& vm, bool is_launched, Instant now);
     /// `state` and `reason` are libvirt's.
     void follow_guest(virDomainPtr domain, ListedVm& vm, int state, int reason, Instant now);
+    void forget_unlisted(const Listing& listing);
     std::string failed_disks_of(const VmUuid& uuid, Instant now);
     std::optional<Traits> traits_of(virDomainPtr domain, const VmUuid& uuid, Instant now);
     /// False: a call has failed.
     bool describe(virDomainPtr domain, ListedVm& vm, Instant now);
 
     std::mutex mutex_;
+    std::map<VmUuid, Instant> last_listed_;
     std::map<VmUuid, Traits> known_;
     std::map<VmUuid, FailedDisks> failed_;
     std::map<VmUuid, std::string> passwords_;

@@ -1,14 +1,12 @@
 #include "vmguard/libvirt/start.hpp"
 
-#include "heartbeat/files/own_file.hpp"
 #include "vmguard/libvirt/console_store.hpp"
 #include "vmguard/libvirt/firmware_state.hpp"
+#include "vmguard/libvirt/replaced_definitions.hpp"
 #include "vmguard/libvirt/xml/comparing.hpp"
 #include "vmguard/libvirt/xml/marking.hpp"
 #include "vmguard/libvirt/xml/start_failure.hpp"
 #include "vmguard/storage/identify.hpp"
-
-#include <fmt/format.h>
 
 #include <ctime>
 #include <libvirt/virterror.h>
@@ -26,8 +24,8 @@ std::optional<Error> back_up_definition(virDomainPtr domain, const ActionRequest
                                         const std::filesystem::path& state) {
     if (!request.backs_up_replaced || is_same_definition(request.replaces, request.definition))
         return std::nullopt;
-    const std::string name = fmt::format("{}.{}.xml", file_stem_of(domain), std::time(nullptr));
-    return files::write_private(state / "replaced" / name, request.replaces);
+    return save_replaced_definition(state / "replaced", file_stem_of(domain), request.replaces,
+                                    std::time(nullptr));
 }
 
 }  // namespace

@@ -18,6 +18,7 @@ using namespace std::chrono_literals;
 /// From the removal of the pid file to qmeventd's `qm cleanup`.
 constexpr Duration cleanup_begins = 1500ms;
 constexpr Duration verdict_takes = 2s;
+constexpr Duration verdict_kept = 24h;
 
 /// The IDs whose pid files these events of inotify name.
 std::vector<std::string> ids_in(const std::string& events) {
@@ -47,7 +48,9 @@ EndWatch::End EndWatch::end_of(const std::string& id, Instant seen) {
 
 void EndWatch::record(const std::string& id, End end) {
     const std::lock_guard lock(mutex_);
-    verdicts_[id] = {boot_now(), end};
+    const Instant now = boot_now();
+    std::erase_if(verdicts_, [&](const auto& one) { return now - one.second.at > verdict_kept; });
+    verdicts_[id] = {now, end};
     recorded_.notify_all();
 }
 

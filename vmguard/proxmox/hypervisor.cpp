@@ -170,6 +170,7 @@ class ProxmoxHypervisor final : public vmguard::Hypervisor {
     void carry_out(const vmguard::ActionRequest& request) override {
         if (request.action == VmAction::start)
             once("survey", [](Context& context) { context.read(); });
+        std::erase_if(moves_, [](const auto& one) { return one.second.use_count() <= 1; });
         std::shared_ptr<MoveControl>& move = moves_[request.uuid];
         if (request.action == VmAction::move) move = std::make_shared<MoveControl>();
         if (request.action == VmAction::abort_move && move) move->is_aborted = true;

@@ -223,6 +223,10 @@ vmguard::Listing VmLister::take(const Context& context, Instant asked) {
         return listing;
     }
     const Context::View view = context.view(asked, 300ms);
+    std::erase_if(known_, [&](const auto& one) {
+        return !one.second.qemu && !view.cluster.guests.contains(one.first) &&
+               !guarded.contains(one.first) && !context.desired_of(one.first);
+    });
     for (const auto& [id, guest] : view.cluster.guests) {
         if (guest.node == view.cluster.self && !guest.is_container) known_.try_emplace(id);
     }

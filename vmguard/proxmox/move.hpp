@@ -22,7 +22,7 @@ vmguard::ActionResult move_live(Context& context, const vmguard::ActionRequest& 
                                 MoveControl& control);
 
 /// Cancels the VM's migration until none runs. `control` is that of this guard's last move of the
-/// VM, and is already marked as aborted; null: there was none.
+/// VM, and is already marked as aborted; null: none is under way.
 vmguard::ActionResult abort_move(const vmguard::ActionRequest& request, const MoveControl* control);
 
 }  // namespace inquest::proxmox

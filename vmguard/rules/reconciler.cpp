@@ -62,6 +62,8 @@ Reconciler::Entry& Reconciler::entry(const VmUuid& uuid) {
     LocalVm& vm = position->second.vm;
     if (!is_new) return position->second;
     vm.uuid = uuid;
+    if (const auto record = records_.find(uuid); record != records_.end())
+        vm.record = record->second;
     vm.listed_at = last_listed_.value_or(Instant());
     for (const ListedVm& actual : listing_.vms) {
         if (actual.uuid == uuid) vm.actual = actual;
@@ -191,7 +193,9 @@ void Reconciler::records_written(const std::optional<Error>& error, const Clocks
     write_error_ = error;
     if (!error && writing_) {
         records_ = *writing_;
-        for (const auto& [uuid, record] : records_) entry(uuid).vm.record = record;
+        for (const auto& [uuid, record] : records_) {
+            if (knows(uuid)) entry(uuid).vm.record = record;
+        }
     }
     if (error) write_at_ = after(now.now, ask_again);
     writing_.reset();
@@ -244,6 +248,7 @@ Tasks Reconciler::step(const Clocks& now) {
     if (desired_ && wire::remaining(desired_->lease, now.reading()) == Duration::zero())
         admits_vms_ = false;
     if (shutdown_busy_at_ && has_shutdown_work(host)) shutdown_busy_at_ = now.now;
+    drop_gone_vms(now.now);
     finish_unguard(now, tasks);
     follow_disks(now.now, tasks);
     probe_storages(now.now, tasks);

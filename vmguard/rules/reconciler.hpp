@@ -81,6 +81,8 @@ class Reconciler {
     bool is_busy() const;
     /// True if the ledger lists the VM or its definition carries our mark.
     bool is_guarded(const VmUuid& uuid) const;
+    /// False once a VM has been gone from the ledger and the hypervisor for a while.
+    bool knows(const VmUuid& uuid) const { return entries_.contains(uuid); }
     /// The ledger may guard this running VM before a DesiredState lists it.
     void begin_enrollment(const Candidate& candidate, const Clocks& now);
     /// systemd stops the machine: every VM moves or stops, and is released.
@@ -115,6 +117,7 @@ class Reconciler {
         std::optional<Instant> forgotten;     ///< when the DesiredState stopped listing it
         std::uint64_t finishing_unguard = 0;  ///< Unguarding::index of the pending request
         std::uint64_t unguards_done = 0;      ///< and of the last one that has succeeded
+        std::optional<Instant> gone_since;    ///< from both the ledger and the hypervisor
         HealthWatch health;
         std::string health_check;       ///< that `health` watches; empty: none
         std::string unhealthy_because;  ///< of the power-off that the guard has requested
@@ -148,6 +151,8 @@ class Reconciler {
     void remark_on_guest(const Entry& entry, Instant now);
     // reconciler_unguard.cpp
     void finish_unguard(const Clocks& now, Tasks& tasks);
+    bool is_gone(const Entry& entry) const;
+    void drop_gone_vms(Instant now);
     std::vector<std::uint64_t> unguards_done() const;
     /// Why a VM that was unguarded may not start here yet, if that is so.
     std::optional<Error> unguard_refusal(const VmUuid& uuid) const;

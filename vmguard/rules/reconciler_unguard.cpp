@@ -4,12 +4,15 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
+#include <chrono>
 #include <optional>
 
 namespace inquest::vmguard {
 namespace {
 
 constexpr Duration unguard_retry = std::chrono::seconds(2);
+constexpr Duration gone_vm_kept = std::chrono::minutes(10);
 
 }  // namespace
 
@@ -38,6 +41,25 @@ void Reconciler::finish_unguard(const Clocks& now, Tasks& tasks) {
         vm.pending.begin(action, now.now);
         tasks.requests.push_back(std::move(request));
     }
+}
+
+bool Reconciler::is_gone(const Entry& entry) const {
+    const LocalVm& vm = entry.vm;
+    return desired_ && !vm.desired && !vm.actual && !vm.might_be_active() &&
+           !vm.pending.may_change_state() &&
+           (!vm.pending_record || vm.pending_record == vm.record) &&
+           entry.tracker.definition() == DefinitionTracker().definition() &&
+           std::ranges::count(desired_->unguardings, vm.uuid, &wire::Unguarding::uuid) == 0;
+}
+
+/// The VM's record stays, because a ledger that lags may name its ended ownership again.
+void Reconciler::drop_gone_vms(Instant now) {
+    for (auto& [uuid, entry] : entries_)
+        entry.gone_since =
+            is_gone(entry) ? std::optional(entry.gone_since.value_or(now)) : std::nullopt;
+    std::erase_if(entries_, [&](const auto& one) {
+        return one.second.gone_since && now >= after(*one.second.gone_since, gone_vm_kept);
+    });
 }
 
 std::vector<std::uint64_t> Reconciler::unguards_done() const {

@@ -152,6 +152,9 @@ void GuardClient::send_desired_state() {
     desired.disk_report = callbacks_.disk_report();
     desired.vote_needed = callbacks_.vote_needed();
     callbacks_.complete(desired);
+    std::erase_if(overridden_, [&](const auto& one) {
+        return std::ranges::count(desired.vms, one.first, &wire::DesiredVm::uuid) == 0;
+    });
     for (wire::DesiredVm& vm : desired.vms) {
         const auto epoch = overridden_.find(vm.uuid);
         if (epoch != overridden_.end() && epoch->second == vm.epoch)

@@ -143,6 +143,16 @@ TEST_SUITE("web") {
         CHECK_THROWS_AS(metrics_of(wrong), nlohmann::json::exception);
     }
 
+    TEST_CASE("the counters of a VM that is gone end after a week") {
+        Tallies tallies;
+        const reboot_reason::Wall begin{};
+        tallies.expect_vm("gone", begin);
+        tallies.expect_vm("stays", begin + 1h);
+        tallies.forget_old_vms(begin + 7 * 24h);
+        CHECK(served(tallies.metrics()).find("gone") == std::string::npos);
+        CHECK(served(tallies.metrics()).find("stays") != std::string::npos);
+    }
+
     TEST_CASE("failovers that would have been, and fencings with their time, are counted") {
         Tallies tallies;
         tallies.happened({.peer = "n3", .kind = "would-have-failed-over"});
