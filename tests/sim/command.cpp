@@ -81,6 +81,17 @@ void describe_cells(CLI::App& app, Command& command) {
     cells->callback([&command] { command.verb = Command::Verb::cells; });
 }
 
+void describe_soak(CLI::App& app, Command& command) {
+    CLI::App* soak = app.add_subcommand(
+        "soak", "repeat a scenario every day, and check that memory and ledger stop growing");
+    soak->add_option("scenario", command.soak.day, "a directory or file")->required();
+    soak->add_option("--days", command.soak.days, "number of days")
+        ->check(CLI::Range(2U, 3650U))
+        ->capture_default_str();
+    soak->add_flag("--skip-idle", command.soak.skips_idle, "end each day with its scenario");
+    soak->callback([&command] { command.verb = Command::Verb::soak; });
+}
+
 void describe_whatif(CLI::App& app, Command& command) {
     CLI::App* whatif = app.add_subcommand(
         "whatif", "predict the effect of a fault on the cluster in a cluster.toml");
@@ -119,6 +130,7 @@ void describe(CLI::App& app, Command& command) {
     describe_run(app, command);
     describe_swarm(app, command);
     describe_cells(app, command);
+    describe_soak(app, command);
     describe_whatif(app, command);
     CLI::App* list = app.add_subcommand("invariants", "list the invariants checked in every run");
     list->callback([&command] { command.verb = Command::Verb::invariants; });

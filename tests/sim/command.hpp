@@ -41,6 +41,12 @@ struct CellsOrder {
     std::uint64_t compare = 0;  ///< so many drawn worlds; 0: one run of `nodes`
 };
 
+struct SoakOrder {
+    std::string day;  ///< a scenario
+    unsigned days = 30;
+    bool skips_idle = false;
+};
+
 struct WhatifOrder {
     std::string config;
     std::vector<std::string> cut;  ///< NODE:PATH
@@ -58,12 +64,13 @@ struct ReplayOrder {
 };
 
 struct Command {
-    enum class Verb : std::uint8_t { run, swarm, draw, cells, whatif, replay, invariants };
+    enum class Verb : std::uint8_t { run, swarm, draw, cells, whatif, replay, invariants, soak };
     Verb verb = Verb::run;
     Authentication authentication = Authentication::every;
     RunOrder run;
     SeedsOrder seeds;
     CellsOrder cells;
+    SoakOrder soak;
     WhatifOrder whatif;
     ReplayOrder replay;
 };

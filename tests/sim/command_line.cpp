@@ -27,6 +27,7 @@ int carry_out(const Command& command) {
         case Command::Verb::swarm: return run_swarm(command.seeds, command.authentication);
         case Command::Verb::draw: return draw_one(command.seeds);
         case Command::Verb::cells: return run_in_cells(command.cells);
+        case Command::Verb::soak: return run_soak(command.soak, command.authentication);
         case Command::Verb::whatif: return ask_whatif(command.whatif);
         case Command::Verb::replay: return replay_incident(command.replay);
         case Command::Verb::invariants: return list_invariants();

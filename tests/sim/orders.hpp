@@ -14,6 +14,7 @@ int run_scenarios(const RunOrder& order, Authentication authentication);
 int run_swarm(const SeedsOrder& order, Authentication authentication);
 int draw_one(const SeedsOrder& order);
 int run_in_cells(const CellsOrder& order);
+int run_soak(const SoakOrder& order, Authentication authentication);
 int ask_whatif(const WhatifOrder& order);
 int replay_incident(const ReplayOrder& order);
 

@@ -38,12 +38,12 @@ Duration FenceYard::takes(std::size_t target) const {
 }
 
 std::uint32_t FenceYard::begin(FenceWork work) {
-    works_.push_back(std::move(work));
-    return static_cast<std::uint32_t>(works_.size() - 1);
+    works_.emplace(next_work_, std::move(work));
+    return next_work_++;
 }
 
 void FenceYard::drop(std::size_t by, std::uint32_t run, const agreement::FenceRequestId& id) {
-    for (FenceWork& work : works_) {
+    for (auto& [number, work] : works_) {
         if (work.by == by && work.run == run && work.order.id == id) work.dropped = true;
     }
 }

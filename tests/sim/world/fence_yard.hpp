@@ -12,6 +12,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <map>
 #include <string>
 #include <vector>
 
@@ -59,11 +60,12 @@ class FenceYard {
     }
     Duration takes(std::size_t target) const;
 
-    /// Its number, for as long as the world lives.
+    /// Its number, until it is forgotten.
     std::uint32_t begin(FenceWork work);
+    void forget(std::uint32_t number) { works_.erase(number); }
     void drop(std::size_t by, std::uint32_t run, const agreement::FenceRequestId& id);
-    const FenceWork& work(std::uint32_t number) const { return works_[number]; }
-    FenceWork& work(std::uint32_t number) { return works_[number]; }
+    const FenceWork& work(std::uint32_t number) const { return works_.at(number); }
+    FenceWork& work(std::uint32_t number) { return works_.at(number); }
 
  private:
     struct Faulty {
@@ -80,7 +82,8 @@ class FenceYard {
 
     std::vector<Faulty> faulty_;
     std::vector<Slow> slow_;
-    std::vector<FenceWork> works_;
+    std::map<std::uint32_t, FenceWork> works_;
+    std::uint32_t next_work_ = 0;
 };
 
 }  // namespace inquest::sim

@@ -47,7 +47,7 @@ World::World(Setup setup, std::vector<Watcher*> watchers)
       strangers_answered_(setup_.cluster.members.size(), dawn),
       stays_off_(setup_.cluster.members.size(), false) {
     begin_hosts();
-    put(Due::Kind::command, dawn + clients_.pause());
+    if (setup_.with_clients) put(Due::Kind::command, dawn + clients_.pause());
 }
 
 void World::begin_hosts() {

@@ -40,6 +40,7 @@ class World {
         Authentication authentication = Authentication::every;
         Nodes absent{};                 ///< members that are off from the first instant on
         Level level = supported_level;  ///< of the ledger, and of each program until its `upgrade`
+        bool with_clients = true;       ///< clients.hpp
     };
 
     struct Counts {

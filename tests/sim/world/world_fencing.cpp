@@ -95,9 +95,10 @@ void World::answer_power(std::uint32_t number) {
     using agreement::Power;
     const FenceWork work = fences_.work(number);
     const Host& host = hosts_[work.by];
-    if (!host.runs() || host.run() != work.run) return;
+    if (!host.runs() || host.run() != work.run) return fences_.forget(number);
     if (now_ < host.paused_until())
         return put(Due::Kind::power_answer, host.paused_until(), work.by, number);
+    fences_.forget(number);
     const FenceDevice& device = work.order.device;
     const bool is_off =
         hosts_[work.target].power() == Host::Power::off || fences_.lies(work.target, device.name);
