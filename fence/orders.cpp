@@ -215,7 +215,8 @@ bool Orders::prepare(const Handle& order, const wire::AgentCall& call) {
                   file ? *file : file.error());
         if (!call.device.secrets.empty()) {
             plan.note("secrets", secrets ? Outcome::good : Outcome::bad, Duration::zero(),
-                      secrets ? "readable only by its owner" : secrets.error());
+                      secrets ? "readable only by its owner" + ambiguity_notes(*secrets)
+                              : secrets.error());
         }
     }
     const std::string why = !file ? file.error() : !secrets ? secrets.error() : "";

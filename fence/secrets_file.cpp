@@ -2,6 +2,7 @@
 
 #include "fence/agent_call.hpp"
 #include "heartbeat/base/descriptor.hpp"
+#include "heartbeat/base/saved_text.hpp"
 
 #include <fmt/format.h>
 
@@ -43,12 +44,26 @@ std::string_view stripped(std::string_view line) {
 
 std::optional<std::string> mistake_in(std::string_view name, std::string_view value) {
     if (!is_option_name(name))
-        return "expected `name=value`: write one option per line, `password=...`";
+        return "expected `name=value`: write one option per line, `password=...`, and wrap no line";
     if (is_reserved(name)) return fmt::format("`{}` is set by Inquest itself: leave it out", name);
     if (!is_value(value))
         return fmt::format("the value of `{}` is too long or has a control character: correct it",
                            name);
     return std::nullopt;
+}
+
+/// What may have been meant as syntax, but may as well belong to a password.
+const char* ambiguous_part(std::string_view value) {
+    constexpr std::string_view no_break_space = "\xC2\xA0";
+    if (value.find(" #") != std::string_view::npos) return "`#` and the text after it";
+    if (value.starts_with(' ')) return "the space after `=`";
+    if (value.starts_with(no_break_space) || value.ends_with(no_break_space))
+        return "a no-break space";
+    for (const char quote : {'"', '\''}) {
+        if (value.size() > 1 && value.front() == quote && value.back() == quote)
+            return "the quotes";
+    }
+    return nullptr;
 }
 
 std::optional<std::string> unsafe(const struct stat& status, mode_t forbidden) {
@@ -122,12 +137,23 @@ void Secrets::wipe() {
     for (FenceOption& pair : pairs_) fence::wipe(pair.value);
 }
 
+std::string ambiguity_notes(const Secrets& secrets) {
+    std::string notes;
+    for (const FenceOption& pair : secrets.pairs()) {
+        if (const char* part = ambiguous_part(pair.value))
+            notes += fmt::format("; the value of `{}` includes {}", pair.name, part);
+    }
+    return notes;
+}
+
 bool is_secrets_name(std::string_view name) {
     return !name.empty() && name.front() != '.' && name.size() <= fence_word_bytes_max &&
            name.find('/') == std::string_view::npos && name.find('\0') == std::string_view::npos;
 }
 
 tl::expected<Secrets, std::string> parse_secrets(std::string_view text) {
+    if (is_utf16(text)) return tl::unexpected<std::string>("it is UTF-16: save it as UTF-8");
+    text = without_byte_order_mark(text);
     std::vector<FenceOption> pairs;
     pairs.reserve(secrets_max);  // so that no copy of one is left behind
     std::size_t number = 0;
@@ -137,10 +163,8 @@ tl::expected<Secrets, std::string> parse_secrets(std::string_view text) {
         const std::string_view line = stripped(text.substr(0, end));
         text.remove_prefix(std::min(end + 1, text.size()));
         if (line.empty() || line.front() == '#') continue;
-        const std::size_t equals = std::min(line.find('='), line.size());
-        const std::string_view name = line.substr(0, equals);
-        const std::string_view value = line.substr(std::min(equals + 1, line.size()));
-        auto mistake = mistake_in(equals == line.size() ? "" : name, value);
+        const auto [name, value] = split_assignment(line);
+        auto mistake = mistake_in(name, value);
         if (!mistake && pairs.size() == secrets_max) mistake = "there are too many: leave some out";
         if (mistake) {
             Secrets forget(std::move(pairs));

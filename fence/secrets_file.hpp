@@ -46,6 +46,10 @@ class Secrets {
 /// Overwrites a text before it is forgotten.
 void wipe(std::string& text);
 
+/// A clause, led by "; ", for each value that may hold more than was meant. It hints at the value's
+/// form, so only root may see it.
+std::string ambiguity_notes(const Secrets& secrets);
+
 /// Neither empty, nor with a `/` in it, nor hidden.
 bool is_secrets_name(std::string_view name);
 

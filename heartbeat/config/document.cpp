@@ -1,10 +1,14 @@
 #include "heartbeat/config/document.hpp"
 
+#include "heartbeat/base/saved_text.hpp"
+#include "heartbeat/config/key_depth.hpp"
+
 #include <algorithm>
 
 // Compiled in here rather than linked, without exceptions: a broken file is an ordinary failure.
 #define TOML_EXCEPTIONS 0
 #define TOML_HEADER_ONLY 1
+#define TOML_MAX_NESTED_VALUES 16
 #define TOML_ENABLE_FORMATTERS 0
 // Its parser asserts, or lets the compiler assume, some things that a malformed text such as "[\n"
 // breaks; the code behind them copes and reports an error, so they must be without effect.
@@ -73,13 +77,22 @@ Value scalar_of(const toml::node& node) {
     return value;
 }
 
-/// The parser bounds the depth of nesting (TOML_MAX_NESTED_VALUES), and with it this recursion.
+/// TOML_MAX_NESTED_VALUES and key_parts_max bound this recursion.
 Value value_of(const toml::node& node) {
     Value value = node.as_table()   ? table_of(*node.as_table())
                   : node.as_array() ? list_of(*node.as_array())
                                     : scalar_of(node);
     value.line = line_of(node);
     return value;
+}
+
+SyntaxError error_at(std::string_view text, std::size_t offset, std::string what) {
+    const std::string_view before = text.substr(0, offset);
+    const std::size_t line_start = before.rfind('\n') + 1;
+    return {.line = static_cast<int>(std::ranges::count(before, '\n')) + 1,
+            .column = static_cast<int>(offset - line_start) + 1,
+            .what = std::move(what),
+            .may_quote_text = false};
 }
 
 }  // namespace
@@ -103,6 +116,13 @@ std::string_view word(Value::Type type) {
 }
 
 tl::expected<Value, SyntaxError> parse_document(std::string_view text) {
+    if (is_utf16(text))
+        return tl::unexpected(error_at(text, 0, "the file is UTF-16; save it as UTF-8"));
+    text = without_byte_order_mark(text);
+    if (const auto dot = find_deep_key(text))
+        return tl::unexpected(
+            error_at(text, *dot,
+                     "a key may have at most " + std::to_string(key_parts_max) + " dotted parts"));
     const toml::parse_result result = toml::parse(text);
     if (!result) {
         const toml::parse_error& error = result.error();

@@ -42,6 +42,7 @@ struct SyntaxError {
     int line = 0;
     int column = 0;
     std::string what;
+    bool may_quote_text = true;  ///< `what` may then hold a secret
 };
 
 /// The root table of `text`.

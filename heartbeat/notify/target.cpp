@@ -1,5 +1,6 @@
 #include "heartbeat/notify/target.hpp"
 
+#include "heartbeat/base/saved_text.hpp"
 #include "heartbeat/core/cluster/notification.hpp"
 #include "heartbeat/core/settings/text_format.hpp"
 #include "heartbeat/files/reading.hpp"
@@ -139,7 +140,7 @@ tl::expected<std::string, Error> parse_secret(const Target& target, std::string_
     const auto wrong = [&](const char* what) {
         return tl::unexpected(Error{fmt::format("the {} {}", kind, what)});
     };
-    if (text.starts_with("\xEF\xBB\xBF")) text.remove_prefix(3);
+    text = without_byte_order_mark(text);
     const char* const padding = kind == "password" ? "\r\n" : "\r\n\t ";
     text = text.substr(0, text.find_last_not_of(padding) + 1);
     if (text.empty()) return wrong("is empty");

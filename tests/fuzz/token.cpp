@@ -1,6 +1,7 @@
 // Any text as a join token: refused, or one that encodes to itself. The bytes are also tried as the
 // inside of a token, sealed as one, because no fuzzer guesses a digest.
 #include "heartbeat/base/assert.hpp"
+#include "heartbeat/base/saved_text.hpp"
 #include "heartbeat/wire/bus/join_token.hpp"
 #include "heartbeat/wire/bytes/binary_text.hpp"
 
@@ -20,7 +21,7 @@ void try_text(std::string_view text) {
     const auto token = decode_token(text);
     if (!token) return;
     const std::string again = encode(*token);
-    INQUEST_ASSERT(text.find(again) != std::string_view::npos);
+    INQUEST_ASSERT(inquest::without_layout(text) == again);
     INQUEST_ASSERT(decode_token(again) == *token);
 }
 

@@ -1,5 +1,6 @@
 #include "heartbeat/cli/commands/ceph_host.hpp"
 
+#include "heartbeat/base/saved_text.hpp"
 #include "heartbeat/cli/client/agreed_config.hpp"
 #include "heartbeat/cli/text/ceph_checks.hpp"
 #include "heartbeat/cli/text/doctor_text.hpp"
@@ -26,7 +27,8 @@ domain::CephLogin login_of(const Command& command, const FenceDevice& device) {
         files::read_start(command.etc / "fence" / device.secrets, 1 << 14).value_or(""));
     for (std::string line; std::getline(lines >> std::ws, line);) {
         line.erase(line.find_last_not_of(" \t\r") + 1);
-        login[line.substr(0, line.find('='))] = line.substr(line.find('=') + 1);
+        const auto [name, value] = split_assignment(without_byte_order_mark(line));
+        if (!name.empty()) login[std::string(name)] = value;
     }
     return login;
 }

@@ -25,6 +25,7 @@
 #include <fstream>
 #include <iterator>
 #include <poll.h>
+#include <string_view>
 #include <unistd.h>
 
 namespace inquest::cli {
@@ -44,13 +45,24 @@ std::string read_stream(std::istream& in) {
     return text;
 }
 
-/// A token is one line: whoever pastes it need not know how a terminal's input is ended.
-tl::expected<std::string, wire::ErrorMessage> read_line(const std::string& timeout) {
+/// After a line that leaves the token incomplete. A person gets the time to press Enter behind the
+/// last line of a wrapped one.
+bool awaits_more_lines(bool is_person, std::string_view last_line) {
+    constexpr int pause_ms = 2000;
+    pollfd input{STDIN_FILENO, POLLIN, 0};
+    if (::poll(&input, 1, pause_ms) != 0) return true;
+    if (!is_person || wire::trimmed(last_line).empty()) return false;
+    say("\npaste the rest, if any, and press Enter\n");
+    return true;
+}
+
+/// Ends with the token's last line: whoever pastes it need not know how to end a terminal's input.
+tl::expected<std::string, wire::ErrorMessage> read_pasted(const std::string& timeout) {
     const bool is_person = ::isatty(STDIN_FILENO) == 1;
     if (is_person) say("paste the token, then press Enter\n");
     const Waiting waiting(timeout);
     std::string text;
-    while (text.size() <= wire::token_text_max && text.find('\n') == std::string::npos) {
+    while (text.size() <= wire::token_text_max) {
         const auto left = std::chrono::ceil<std::chrono::milliseconds>(waiting.left());
         pollfd input{STDIN_FILENO, POLLIN, 0};
         if (left.count() <= 0 || ::poll(&input, 1, static_cast<int>(left.count())) == 0)
@@ -61,15 +73,18 @@ tl::expected<std::string, wire::ErrorMessage> read_line(const std::string& timeo
         const ssize_t length = ::read(STDIN_FILENO, part.data(), part.size());
         if (length < 0 && errno == EINTR) continue;
         if (length <= 0) break;
-        text.append(part.data(), static_cast<std::size_t>(length));
+        const std::string_view arrived(part.data(), static_cast<std::size_t>(length));
+        text += arrived;
         if (text.find_first_not_of(" \t\r\n") == std::string::npos) text.clear();
+        if (text.empty() || arrived.find('\n') == std::string_view::npos) continue;
+        if (wire::decode_token(text) || !awaits_more_lines(is_person, arrived)) break;
     }
     return text;
 }
 
 tl::expected<std::string, wire::ErrorMessage> read_text(const std::string& file,
                                                         const std::string& timeout) {
-    if (file == "-") return read_line(timeout);
+    if (file == "-") return read_pasted(timeout);
     std::ifstream in(file, std::ios::binary);
     if (!in)
         return join_refusal(file + " cannot be read",
@@ -101,7 +116,8 @@ tl::expected<wire::JoinToken, wire::ErrorMessage> token_of(const Command& comman
     wire::wipe(*text);
     if (!token)
         return join_refusal(refusal(token.error()),
-                            "copy it again, or run `inquest invite` again for a new one");
+                            "copy it again with no other text around it, or run `inquest invite` "
+                            "again for a new one");
     return std::move(*token);
 }
 

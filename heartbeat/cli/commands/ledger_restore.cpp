@@ -60,7 +60,11 @@ tl::expected<wire::LedgerBackup, wire::ErrorMessage> read_backup(const std::stri
     text.resize(static_cast<std::size_t>(in.gcount()));
     auto backup = wire::decode_backup(text);
     if (!backup)
-        return restore_refusal(refusal(backup.error()), "use another copy, or an older backup");
+        return restore_refusal(refusal(backup.error()),
+                               backup.error() == wire::BackupRefusal::version
+                                   ? "install the release that wrote it"
+                                   : "remove any text around it, or use another copy; an older "
+                                     "backup lacks the later changes");
     return std::move(*backup);
 }
 

@@ -141,7 +141,8 @@ void flatten(const config::Value& table, Text lead, Answers& answers) {
         if (field.value.type == config::Value::Type::table)
             flatten(field.value, lead + field.name + ".", answers);
         else
-            answers[lead + field.name] = {typed_as(field.value), field.value.line};
+            answers[lead + field.name] = {typed_as(field.value), field.value.line,
+                                          field.value.type == config::Value::Type::text};
     }
 }
 
@@ -172,11 +173,14 @@ tl::expected<Answers, config::Complaint> parse_answers(Text file, std::string_vi
     const auto document = config::parse_document(text);
     // The parser's message may quote a password.
     if (!document)
-        return tl::unexpected(
-            config::Complaint{.file = file,
-                              .line = document.error().line,
-                              .what = "is not valid TOML",
-                              .remedy = "write key = \"value\", each key once, in UTF-8"});
+        return tl::unexpected(config::Complaint{
+            .file = file,
+            .line = document.error().line,
+            .what = "is not valid TOML",
+            .remedy = document.error().may_quote_text
+                          ? "write key = \"value\", each key once, in UTF-8, on one line and in "
+                            "straight quotes; put a password with \\ or \" in 'single quotes'"
+                          : document.error().what});
     Answers answers;
     flatten(*document, "", answers);
     for (const auto& [key, answer] : answers) {

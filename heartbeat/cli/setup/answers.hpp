@@ -16,6 +16,7 @@ namespace inquest::cli::setup {
 struct Answer {
     std::string text;  ///< as it would be typed: a list has commas, a boolean is yes or no
     int line = 0;
+    bool is_quoted = true;
 };
 using Answers = std::map<std::string, Answer>;
 

@@ -41,7 +41,7 @@ std::string hidden_lines() {
     pollfd input{STDIN_FILENO, POLLIN, 0};
     const auto is_cut = [&] {
         // Mail and chat programs break a long line at a hyphen.
-        if (text == "inquest-" || text == "inquest-join-") return true;
+        if (text == "inquest-") return true;
         const auto token = wire::decode_token(text);
         return !token && token.error() == wire::TokenRefusal::truncated;
     };
@@ -102,6 +102,11 @@ Dialogue::Dialogue(std::string file) : file_(std::move(file)) {
         if (is_public && is_secret(key) && !names_file)
             stop(fmt::format("{}:{}: {}: every user can read this secret", file_, answer.line, key),
                  "chmod 600 " + file_);
+        if (is_secret(key) && !answer.is_quoted)
+            say(clean(fmt::format("warning: {}:{}: {} has no quotes, so it is not read literally "
+                                  "and a `#` ends it; put it in 'single quotes'",
+                                  file_, answer.line, key)) +
+                "\n");
     }
 }
 

@@ -1,6 +1,7 @@
 #include "heartbeat/wire/bus/agreed_keys.hpp"
 
 #include "heartbeat/base/assert.hpp"
+#include "heartbeat/base/saved_text.hpp"
 #include "heartbeat/wire/bytes/binary_text.hpp"
 #include "heartbeat/wire/bytes/seal.hpp"
 
@@ -42,7 +43,7 @@ std::string keys_text(const std::vector<AgreedKey>& keys) {
 
 std::vector<AgreedKey> agreed_keys(std::string_view text) {
     std::vector<AgreedKey> keys;
-    std::istringstream lines{std::string(text)};
+    std::istringstream lines{std::string(without_byte_order_mark(text))};
     for (std::string line; std::getline(lines, line) && keys.size() < agreed_keys_max;) {
         std::istringstream words(line.substr(0, line.find('#')));
         unsigned number = 0;

@@ -1,7 +1,9 @@
 #include "heartbeat/wire/bus/join_token.hpp"
 
+#include "heartbeat/base/saved_text.hpp"
 #include "heartbeat/wire/bus/cluster_codec.hpp"
 #include "heartbeat/wire/bytes/binary_text.hpp"
+#include "heartbeat/wire/bytes/keys.hpp"
 #include "heartbeat/wire/bytes/seal.hpp"
 
 #include <sodium.h>
@@ -42,6 +44,23 @@ std::optional<JoinToken> decode_fields(std::span<const std::byte> bytes) {
     return token;
 }
 
+tl::expected<JoinToken, TokenRefusal> decode_token_line(std::string_view text) {
+    if (!text.starts_with(token_mark)) return tl::unexpected(TokenRefusal::no_token);
+    text.remove_prefix(token_mark.size());
+    if (token_version.starts_with(text)) return tl::unexpected(TokenRefusal::truncated);
+    if (!text.starts_with(token_version)) return tl::unexpected(TokenRefusal::version);
+    text.remove_prefix(token_version.size());
+    const auto bytes = from_base64(text);
+    if (!bytes || bytes->size() < sizeof(Seal)) return tl::unexpected(TokenRefusal::truncated);
+    const auto fields = std::span(*bytes).first(bytes->size() - sizeof(Seal));
+    const Seal seal = seal_of(fields);
+    if (!std::equal(seal.begin(), seal.end(), bytes->end() - sizeof(Seal)))
+        return tl::unexpected(TokenRefusal::truncated);
+    auto token = decode_fields(fields);
+    if (!token) return tl::unexpected(TokenRefusal::malformed);
+    return std::move(*token);
+}
+
 }  // namespace
 
 std::string_view word(TokenRefusal refusal) {
@@ -70,21 +89,11 @@ std::string encode(const JoinToken& token) {
 }
 
 tl::expected<JoinToken, TokenRefusal> decode_token(std::string_view text) {
-    text = trimmed(text);
-    if (!text.starts_with(token_mark) || text.size() > token_text_max)
-        return tl::unexpected(TokenRefusal::no_token);
-    text.remove_prefix(token_mark.size());
-    if (!text.starts_with(token_version)) return tl::unexpected(TokenRefusal::version);
-    text.remove_prefix(token_version.size());
-    const auto bytes = from_base64(text);
-    if (!bytes || bytes->size() < sizeof(Seal)) return tl::unexpected(TokenRefusal::truncated);
-    const auto fields = std::span(*bytes).first(bytes->size() - sizeof(Seal));
-    const Seal seal = seal_of(fields);
-    if (!std::equal(seal.begin(), seal.end(), bytes->end() - sizeof(Seal)))
-        return tl::unexpected(TokenRefusal::truncated);
-    auto token = decode_fields(fields);
-    if (!token) return tl::unexpected(TokenRefusal::malformed);
-    return std::move(*token);
+    if (trimmed(text).size() > token_text_max) return tl::unexpected(TokenRefusal::no_token);
+    std::string line = without_layout(text);
+    auto token = decode_token_line(line);
+    wipe(line);
+    return token;
 }
 
 SecretDigest digest(const Secret& secret) { return seal_of(secret); }

@@ -1,5 +1,6 @@
 #include "heartbeat/wire/bus/ledger_backup.hpp"
 
+#include "heartbeat/base/saved_text.hpp"
 #include "heartbeat/wire/bus/cluster_codec.hpp"
 #include "heartbeat/wire/bytes/binary_text.hpp"
 #include "heartbeat/wire/bytes/seal.hpp"
@@ -64,6 +65,35 @@ std::string_view line_at(std::string_view text, std::size_t& from) {
     return line;
 }
 
+/// Puts the spaces and line ends of encode() back, because the seal covers them. `letters` follow
+/// the version. Empty if a part is missing.
+std::string with_backup_layout(std::string_view letters) {
+    const std::size_t time_end = letters.find('Z', letters.find("made="));
+    const std::size_t seal = letters.rfind(trimmed(seal_mark));
+    if (seal == std::string_view::npos || time_end >= seal) return "";
+    std::string heading(letters.substr(0, time_end + 1));
+    for (const char* key : {"generation=", "term=", "entry=", "node=", "made="}) {
+        if (const std::size_t at = heading.find(key); at != std::string::npos)
+            heading.insert(at, " ");
+    }
+    return fmt::format("{}{}{}\n{}\n{}{}\n", backup_mark, backup_version, heading,
+                       letters.substr(time_end + 1, seal - time_end - 1), seal_mark,
+                       letters.substr(seal + trimmed(seal_mark).size()));
+}
+
+tl::expected<LedgerBackup, BackupRefusal> decode_exact_backup(std::string_view text) {
+    std::size_t at = 0;
+    line_at(text, at);
+    line_at(text, at);
+    const std::string_view fields = line_at(text, at);
+    if (text.substr(at) != seal_line(text.substr(0, at)))
+        return tl::unexpected(BackupRefusal::damaged);
+    const auto bytes = from_base64(fields);
+    auto backup = bytes ? unpacked(*bytes) : std::nullopt;
+    if (!backup || encode(*backup) != text) return tl::unexpected(BackupRefusal::malformed);
+    return std::move(*backup);
+}
+
 }  // namespace
 
 std::string_view word(BackupRefusal refusal) {
@@ -97,19 +127,20 @@ std::string encode(const LedgerBackup& backup) {
 }
 
 tl::expected<LedgerBackup, BackupRefusal> decode_backup(std::string_view text) {
-    if (!text.starts_with(backup_mark)) return tl::unexpected(BackupRefusal::no_backup);
-    if (text.size() > backup_text_max) return tl::unexpected(BackupRefusal::damaged);
-    if (!text.substr(backup_mark.size()).starts_with(backup_version))
-        return tl::unexpected(BackupRefusal::version);
-    std::size_t at = backup_mark.size() + backup_version.size();
-    line_at(text, at);
-    const std::string_view fields = line_at(text, at);
-    if (text.substr(at) != seal_line(text.substr(0, at)))
+    constexpr std::size_t start_bytes = 1024;
+    const std::string mark = without_layout(backup_mark);
+    const std::string start = without_layout(text.substr(0, start_bytes));
+    if (!start.starts_with(mark)) return tl::unexpected(BackupRefusal::no_backup);
+    const std::string version =
+        start.substr(0, start.find_first_not_of("0123456789", mark.size())).substr(mark.size());
+    if (version.empty() || text.size() > backup_text_max)
         return tl::unexpected(BackupRefusal::damaged);
-    const auto bytes = from_base64(fields);
-    auto backup = bytes ? unpacked(*bytes) : std::nullopt;
-    if (!backup || encode(*backup) != text) return tl::unexpected(BackupRefusal::malformed);
-    return std::move(*backup);
+    if (version != trimmed(backup_version)) return tl::unexpected(BackupRefusal::version);
+    auto backup = decode_exact_backup(text);
+    if (backup || backup.error() != BackupRefusal::damaged) return backup;
+    const std::string letters = without_layout(text);
+    return decode_exact_backup(
+        with_backup_layout(std::string_view(letters).substr(mark.size() + version.size())));
 }
 
 }  // namespace inquest::wire

@@ -1,6 +1,7 @@
 #include "heartbeat/wire/bytes/keys.hpp"
 
 #include "heartbeat/base/assert.hpp"
+#include "heartbeat/base/saved_text.hpp"
 #include "heartbeat/wire/bytes/seal.hpp"
 
 #include <sodium.h>
@@ -65,10 +66,10 @@ bool Keyring::authentic(std::size_t place, std::span<const std::byte> bytes,
 namespace {
 
 constexpr std::string_view white = " \t\r";
-constexpr std::string_view line_form =
-    "write it as `ID KEY`: a number from 1 to 255, a space, 64 hex digits";
-constexpr std::string_view make_key =
-    "make a new key: `head -c32 /dev/urandom | od -An -tx1 | tr -d ' \\n'`";
+/// A key that is made up or guessed would cut a member off from its cluster.
+constexpr std::string_view restore_keys =
+    "restart inquestd, which restores a member's keys from its ledger, or copy the file from "
+    "another node; for a new cluster see docs/reference/configuration.md";
 
 /// A key on its way into a keyring; wiped when it goes.
 struct KeyOnStack {
@@ -99,7 +100,7 @@ std::optional<KeysProblem> parse_key(std::string_view hex, std::size_t line, Key
         return KeysProblem{line,
                            "the key has " + std::to_string(hex.size()) + " characters, not " +
                                std::to_string(2 * key_bytes),
-                           std::string(make_key)};
+                           std::string(restore_keys)};
     }
     std::size_t written = 0;
     const int outcome =
@@ -107,10 +108,11 @@ std::optional<KeysProblem> parse_key(std::string_view hex, std::size_t line, Key
                        hex.size(), nullptr, &written, nullptr);
     if (outcome != 0 || written != key_bytes) {
         return KeysProblem{line, "the key has a character that is no hex digit",
-                           "use 0-9 and a-f only"};
+                           std::string(restore_keys)};
     }
     if (sodium_is_zero(reinterpret_cast<const unsigned char*>(key.bytes.data()), key_bytes) != 0) {
-        return KeysProblem{line, "the key is all zeros, which is no secret", std::string(make_key)};
+        return KeysProblem{line, "the key is all zeros, which is no secret",
+                           std::string(restore_keys)};
     }
     return std::nullopt;
 }
@@ -126,7 +128,7 @@ std::optional<KeysProblem> complaint(Keyring::Added added, KeyId id, std::size_t
                                "give each key an id of its own"};
         case Keyring::Added::key_taken:
             return KeysProblem{line, "this key stands here already under another id",
-                               std::string(make_key)};
+                               std::string(restore_keys)};
     }
     return std::nullopt;
 }
@@ -139,14 +141,14 @@ std::optional<KeysProblem> parse_line(std::string_view text, std::size_t line, K
     const std::optional<KeyId> id = parse_key_id(digits);
     if (!id) {
         return KeysProblem{line, "the line does not begin with a key id from 1 to 255",
-                           std::string(line_form)};
+                           std::string(restore_keys)};
     }
     const std::string_view hex = next_word(rest);
     if (hex.empty()) {
-        return KeysProblem{line, "no key follows the key id", std::string(line_form)};
+        return KeysProblem{line, "no key follows the key id", std::string(restore_keys)};
     }
     if (!next_word(rest).empty()) {
-        return KeysProblem{line, "something follows the key", std::string(line_form)};
+        return KeysProblem{line, "something follows the key", std::string(restore_keys)};
     }
     KeyOnStack key;
     if (auto problem = parse_key(hex, line, key)) return problem;
@@ -156,6 +158,8 @@ std::optional<KeysProblem> parse_line(std::string_view text, std::size_t line, K
 }  // namespace
 
 tl::expected<Keyring, KeysProblem> parse_keys(std::string_view text, ClusterTag cluster) {
+    if (is_utf16(text)) return tl::unexpected(KeysProblem{0, "it is UTF-16", "save it as UTF-8"});
+    text = without_byte_order_mark(text);
     Keyring keyring(cluster);
     for (std::size_t line = 1; !text.empty(); ++line) {
         const std::size_t end = std::min(text.find('\n'), text.size());
@@ -165,10 +169,7 @@ tl::expected<Keyring, KeysProblem> parse_keys(std::string_view text, ClusterTag 
         text.remove_prefix(std::min(end + 1, text.size()));
     }
     if (keyring.size() == 0) {
-        return tl::unexpected(KeysProblem{
-            0, "no key in it",
-            "add one: `printf '1 %s\\n' \"$(head -c32 /dev/urandom | od -An -tx1 | tr -d "
-            "' \\n')\"`, and copy the file to every node"});
+        return tl::unexpected(KeysProblem{0, "no key in it", std::string(restore_keys)});
     }
     return keyring;
 }

@@ -15,6 +15,24 @@ TEST_CASE("names and values, comments and blank lines") {
     CHECK(parse_secrets("")->pairs().empty());
 }
 
+TEST_CASE("a byte order mark and spaces around = are no part of a secret") {
+    const auto secrets = parse_secrets("\xEF\xBB\xBFpassword = a#b\r\nusername\t=\troot\r\n");
+    REQUIRE(secrets.has_value());
+    CHECK(secrets->pairs() == std::vector<FenceOption>{{"password", "a#b"}, {"username", "root"}});
+    CHECK(ambiguity_notes(*secrets).empty());
+    CHECK(parse_secrets("\xFF\xFEp").error() == "it is UTF-16: save it as UTF-8");
+}
+
+TEST_CASE("an ambiguous value stays as it is, and gets a note that does not quote it") {
+    for (const std::string value : {"hunter2 # note", " hunter2", "'hunter2'", "hunter2\xC2\xA0"}) {
+        const auto secrets = parse_secrets("password=" + value);
+        REQUIRE(secrets.has_value());
+        CHECK(secrets->pairs().at(0).value == value);
+        CHECK(ambiguity_notes(*secrets).starts_with("; the value of `password` includes"));
+        CHECK(ambiguity_notes(*secrets).find("hunter2") == std::string::npos);
+    }
+}
+
 TEST_CASE("what is wrong is told with its line, and without the value") {
     struct Row {
         const char* why;

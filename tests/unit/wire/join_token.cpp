@@ -64,7 +64,7 @@ TEST_CASE("what is no token of this version says so") {
         {"nothing", "", TokenRefusal::no_token},
         {"something else", "ssh-ed25519 AAAA", TokenRefusal::no_token},
         {"of a later version", "inquest-join-2.AAAA", TokenRefusal::version},
-        {"of no version", "inquest-join-", TokenRefusal::version},
+        {"of no version", "inquest-join-", TokenRefusal::truncated},
         {"only its beginning", "inquest-join-1.", TokenRefusal::truncated},
         {"longer than any token", "inquest-join-1." + std::string(token_text_max, 'A'),
          TokenRefusal::no_token},

@@ -50,14 +50,26 @@ TEST_SUITE("wire: ledger backup") {
     TEST_CASE("every letter that is changed, and every end that is missing, is noticed") {
         const std::string text = encode(backup_of(agreed_cluster()));
         for (std::size_t at = 0; at < text.size(); ++at) {
+            if (text[at] == '\n') continue;
             CAPTURE(at);
             std::string changed = text;
             changed[at] = static_cast<char>(changed[at] ^ 1);
             CHECK(word_of(changed) != "read");
             CHECK(word_of(text.substr(0, at)) != "read");
         }
-        CHECK(word_of(text + "\n") == "damaged");
+        CHECK(word_of(text + "\n") == "read");
         CHECK(word_of(text + text) == "damaged");
+    }
+
+    TEST_CASE("it is read with a byte order mark, CRLF and lines of any width") {
+        const LedgerBackup backup = backup_of(agreed_cluster());
+        const std::string text = encode(backup);
+        for (std::size_t width = 1; width <= 80; ++width) {
+            std::string mailed = "\xEF\xBB\xBF";
+            for (std::size_t at = 0; at < text.size(); at += width)
+                mailed += "> " + text.substr(at, width) + "\r\n";
+            CHECK(decode_backup(mailed) == backup);
+        }
     }
 
     TEST_CASE("each refusal says why") {

@@ -1,6 +1,7 @@
 #include "heartbeat/cli/import/pacemaker/corosync_conf.hpp"
 
 #include "heartbeat/base/ids.hpp"
+#include "heartbeat/base/saved_text.hpp"
 #include "heartbeat/core/settings/text_format.hpp"
 
 #include <fmt/format.h>
@@ -21,7 +22,8 @@ class CorosyncParser {
     explicit CorosyncParser(const std::string& file) : conf_{file} {}
 
     CorosyncConf parse(const std::string& text) {
-        std::istringstream lines(text.substr(text.starts_with("\xEF\xBB\xBF") ? 3 : 0));
+        if (is_utf16(text)) fail("the file is UTF-16", "save it as UTF-8");
+        std::istringstream lines{std::string(without_byte_order_mark(text))};
         for (std::string line; std::getline(lines, line);) {
             ++line_;
             read_line(without_blanks(line));
