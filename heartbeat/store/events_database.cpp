@@ -5,11 +5,13 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <cerrno>
 #include <cstdio>
 #include <cstring>
 #include <tuple>
 #include <utility>
+#include <vector>
 
 namespace inquest::store {
 namespace {
@@ -17,10 +19,11 @@ namespace {
 using std::filesystem::path;
 using Reason = Refusal::Reason;
 
-constexpr Purpose events_purpose{.noun = "the store of this node's events",
-                                 .application = 0x496e7165,  // "Inqe"
-                                 .version = 1,
-                                 .remedy = "move it aside, a new one is begun"};
+constexpr Purpose events_purpose{
+    .noun = "the store of this node's events",
+    .application = 0x496e7165,  // "Inqe"
+    .version = 1,
+    .remedy = "move it aside with its events.db-wal, a new one is begun"};
 
 /// AUTOINCREMENT: a number is never given twice, also when all events were removed.
 constexpr const char* events_tables = R"(
@@ -44,8 +47,34 @@ OrRefusal<std::string> set_aside(const path& file, const Refusal& why) {
             fmt::format("{}: cannot be moved aside ({}): make its directory writable for inquestd",
                         file.string(), std::strerror(error))});
     }
-    return fmt::format("{}; it was moved to {} and a new one begun", why.line,
+    // Following the remedy now would move the new file aside.
+    const std::string fault =
+        why.line.substr(0, why.line.rfind(fmt::format(": {}", events_purpose.remedy)));
+    return fmt::format("{}; it was moved to {} and a new one begun", fault,
                        aside.filename().string());
+}
+
+/// Copies the readable events of a damaged file. Each is looked up by its number, because a scan
+/// would end at the first bad page.
+void rescue_events(const path& file, std::uint64_t rows_max, EventsDatabase& into) {
+    constexpr std::size_t batch_max = 512;
+    auto connection = Connection::open(file, Connection::Durable::against_kill);
+    if (!connection) return;
+    auto last = connection->number("SELECT seq FROM sqlite_sequence");
+    if (!last) last = connection->number("SELECT max(number) FROM event");
+    auto find = connection->prepare("SELECT wall_ns, body FROM event WHERE number = ?");
+    if (!last || !find) return;
+    std::vector<StoredEvent> batch;
+    for (std::uint64_t left = std::min(*last, rows_max); left-- > 0;) {
+        find->bind(*last - left);
+        if (find->step().value_or(false))
+            batch.push_back({.wall_ns = static_cast<std::int64_t>(find->number(0)),
+                             .body = std::string(find->text(1))});
+        find->reset();
+        if (batch.size() < batch_max && left > 0) continue;
+        if (!into.append(batch)) return;
+        batch.clear();
+    }
 }
 
 }  // namespace
@@ -55,7 +84,10 @@ OrRefusal<std::string> set_aside(const path& file, const Refusal& why) {
 OrRefusal<EventsDatabase::Opened> EventsDatabase::open(const path& file, const Options& options) {
     std::optional<std::string> said;
     auto events = open_existing(file, options);
-    if (!events && events.error().reason == Reason::damaged) {
+    std::error_code ignored;
+    const bool is_emptied = !events && events.error().reason == Reason::foreign &&
+                            std::filesystem::is_empty(file, ignored);
+    if (is_emptied || (!events && events.error().reason == Reason::damaged)) {
         auto aside = set_aside(file, events.error());
         if (!aside) return tl::unexpected(aside.error());
         said = std::move(*aside);
@@ -66,6 +98,10 @@ OrRefusal<EventsDatabase::Opened> EventsDatabase::open(const path& file, const O
                  }).and_then([&] { return open_existing(file, options); });
     }
     if (!events) return tl::unexpected(events.error());
+    if (said && !is_emptied) {
+        rescue_events(file.string() + ".damaged", options.rows_max, *events);
+        *said += fmt::format(" with the {} events that could be read", events->rows());
+    }
     return Opened{std::move(*events), std::move(said)};
 }
 

@@ -2,7 +2,8 @@
 // go when there are too many, or when they take too much room.
 //
 // The events are a diary and no authority. They survive the end of the process; the loss of power
-// may take the last ones. Where the file is damaged, it is set aside and a new one is begun.
+// may take the last ones. Where the file is damaged, it is set aside, and a new one gets the events
+// that can still be read.
 #pragma once
 
 #include "heartbeat/base/descriptor.hpp"

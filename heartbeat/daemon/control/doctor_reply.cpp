@@ -245,6 +245,12 @@ void check_takeover(const ReplyContext& k, ordered_json& checks) {
 ordered_json check_events(const EventLog::Health& event_log) {
     const std::string lost =
         event_log.lost == 0 ? "" : fmt::format("; {} were lost since startup", event_log.lost);
+    if (!event_log.error && event_log.damaged > 0) {
+        return check("events", "warning",
+                     fmt::format("damaged events in events.db are skipped ({} so far){}",
+                                 event_log.damaged, lost),
+                     "check the disk; the other events are unaffected");
+    }
     if (!event_log.error) {
         return check("events", event_log.lost == 0 ? "ok" : "warning",
                      "written to events.db" + lost,

@@ -1,5 +1,7 @@
 #include "heartbeat/daemon/events/event_log.hpp"
 
+#include <nlohmann/json.hpp>
+
 #include <algorithm>
 #include <utility>
 
@@ -39,6 +41,7 @@ void EventLog::save() {
         if (!done) return failed(done.error());
     }
     error_.reset();
+    damaged_.erase(damaged_.begin(), damaged_.lower_bound(store_->first()));
 }
 
 bool EventLog::open() {
@@ -51,6 +54,7 @@ bool EventLog::open() {
     if (opened->set_aside) set_aside_ = *opened->set_aside;
     store_.emplace(std::move(opened->events));
     ++opening_;
+    damaged_.clear();
     return true;
 }
 
@@ -132,15 +136,21 @@ void EventLog::stored(Bookmark& bookmark, Page& page) {
         std::min<std::uint64_t>(options_.page_max, end - std::min(end, bookmark.next));
     std::uint64_t last = bookmark.next + count;
     const auto done = store_->read(bookmark.next, count, [&](const store::StoredEvent& event) {
-        if (event.number < end && event.body.size() <= body_bytes_max) {
+        if (event.body.size() > body_bytes_max || !nlohmann::json::accept(event.body))
+            damaged_.insert(event.number);
+        else if (event.number < end)
             page.events.push_back(event.body);
-        }
         last = std::max(last, event.number + 1);
     });
     bookmark.next = last;
     if (!done) {
-        page.error =
-            Error{options_.file.string() + ": cannot be read (" + done.error().message() + ")"};
+        page.error = Error{options_.file.string() + ": cannot be read (" + done.error().message() +
+                           "): try again"};
+        // The next open() rescues the readable events.
+        if (store::is_damage(done.error())) {
+            store_.reset();
+            ++opening_;
+        }
     }
 }
 

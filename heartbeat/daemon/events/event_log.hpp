@@ -14,6 +14,7 @@
 #include <deque>
 #include <filesystem>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -47,6 +48,7 @@ class EventLog {
         std::optional<Error> error{};  ///< why events cannot be written
         std::uint64_t unsaved = 0;
         std::uint64_t lost = 0;
+        std::uint64_t damaged = 0;  ///< stored events that readers had to skip
 
         friend bool operator==(const Health&, const Health&) = default;
     };
@@ -64,7 +66,7 @@ class EventLog {
     Page read(Bookmark bookmark);
 
     std::size_t unsaved() const { return unsaved_.size(); }
-    Health health() const { return {error_, unsaved_.size(), lost_}; }
+    Health health() const { return {error_, unsaved_.size(), lost_, damaged_.size()}; }
     /// A log line about a damaged file that was moved aside since the last call.
     std::optional<std::string> take_set_aside();
 
@@ -80,6 +82,7 @@ class EventLog {
     std::deque<store::StoredEvent> unsaved_;
     std::optional<Error> error_;
     std::optional<std::string> set_aside_;
+    std::set<std::uint64_t> damaged_;  ///< their numbers
     std::uint64_t lost_ = 0;
     std::uint64_t opening_ = 0;
 };

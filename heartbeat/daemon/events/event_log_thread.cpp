@@ -160,6 +160,7 @@ void EventLogThread::take(const Note& note) {
 void EventLogThread::answer(const Question& question) {
     const Bookmark bookmark = question.rest ? *question.rest : event_log_.begin(question.since);
     sink_(Answer{question.reader, event_log_.read(bookmark)});
+    if (event_log_.health().damaged != reported_health_.damaged) report_health();
 }
 
 void EventLogThread::save(Moment now) {
@@ -186,6 +187,10 @@ void EventLogThread::report_health() {
     if (health.lost != reported_health_.lost) {
         sink_(Remark{Level::warning, fmt::format("{} events are lost: they could not be written",
                                                  health.lost - reported_health_.lost)});
+    }
+    if (health.damaged > 0 && reported_health_.damaged == 0) {
+        sink_(Remark{Level::warning,
+                     "events.db has damaged events, which are skipped: check the disk"});
     }
     reported_health_ = health;
     sink_(health);

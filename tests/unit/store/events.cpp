@@ -160,7 +160,7 @@ TEST_SUITE("store: events") {
         }
     }
 
-    TEST_CASE("a damaged file is set aside, and the diary begins anew") {
+    TEST_CASE("a damaged file is set aside, and the events on its sound pages are kept") {
         const StoreFolder folder;
         {
             EventsDatabase database = open_events(folder);
@@ -168,14 +168,15 @@ TEST_SUITE("store: events") {
             database.close();
         }
         std::string text = contents(file_of(folder));
-        std::fill_n(text.begin() + 8192, 4096, 'x');
+        std::fill_n(text.begin() + 5 * 4096, 4096, 'x');
         write_file(file_of(folder), text);
         auto opened = EventsDatabase::open(file_of(folder), {});
         REQUIRE(opened.has_value());
         REQUIRE(opened->set_aside.has_value());
         CHECK(opened->set_aside->find("moved to events.db.damaged") != std::string::npos);
         CHECK(contents(folder.path() / "events.db.damaged") == text);
-        CHECK(opened->events.rows() == 0);
+        CHECK(opened->events.rows() > 1700);
+        CHECK(opened->events.rows() < 2000);
         REQUIRE(opened->events.append(events(1, 1)).has_value());
     }
 
