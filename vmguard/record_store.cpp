@@ -20,8 +20,8 @@ RecordStore::RecordStore(const std::filesystem::path& folder)
     // No guard writes the file before it has a record.
     if (!stream || !records || records->empty())
         throw service::Failure(file.string() +
-                               ": this record of stopped VMs is damaged: reboot this node, or "
-                               "remove the file once none of its guarded VMs runs");
+                               ": this record of stopped VMs is damaged: shut down the guarded VMs "
+                               "that run here, then reboot this node or remove the file");
     found_ = *records;
 }
 

@@ -106,10 +106,12 @@ tl::expected<HostConfig, Complaints> read_folder(const std::filesystem::path& fo
 }
 
 Text read_keys(const std::filesystem::path& folder) {
-    return read_file(folder, {.name = "keys/cluster.keys",
-                              .how_to_make = "copy it from another node, or make the first one as "
-                                             "docs/reference/configuration.md says",
-                              .forbidden = group_and_others});
+    return read_file(folder,
+                     {.name = "keys/cluster.keys",
+                      .how_to_make = "restart inquestd, which restores a member's keys, or copy it "
+                                     "from another node; only for a new cluster, make one as "
+                                     "docs/reference/configuration.md says",
+                      .forbidden = group_and_others});
 }
 
 std::filesystem::path keys_path(const std::filesystem::path& folder) {

@@ -4,6 +4,7 @@
 #include "heartbeat/daemon/host/boot_file.hpp"
 #include "heartbeat/daemon/host/host_files.hpp"
 #include "heartbeat/daemon/host/privileges.hpp"
+#include "heartbeat/daemon/membership/file_restore.hpp"
 #include "heartbeat/daemon/membership/startup.hpp"
 #include "heartbeat/machine/folder.hpp"
 #include "heartbeat/machine/reading.hpp"
@@ -50,9 +51,13 @@ int run(const Folders& folders, Descriptor supervisor) {
     prepare_memory();
     const machine::Marks marks = machine::read_marks(folders.etc);
     auto files = read_host_files(folders.etc);
-    if (!files) {
+    if (!files && machine::read_tie(folders.state)) {
         // A copy with addresses of its own would otherwise only see errors about its addresses.
-        if (machine::read_tie(folders.state)) must(machine::tie_to(folders.state, marks));
+        must(machine::tie_to(folders.state, marks));
+        restore_host_files(folders.etc, folders.state);
+        files = read_host_files(folders.etc);
+    }
+    if (!files) {
         print(files.error());
         return 1;
     }

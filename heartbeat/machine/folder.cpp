@@ -45,7 +45,8 @@ tl::expected<std::optional<Tie>, std::string> read_tie(const fs::path& state) {
     if (!tie)
         return tl::unexpected(
             fmt::format("{}: {}: if this directory has always belonged to this machine, run "
-                        "`inquest confirm-machine`",
+                        "`inquest confirm-machine`; shut down its VMs first, since the cluster may "
+                        "then fence this node",
                         tie_file(state).string(), tie.error()));
     return *tie;
 }

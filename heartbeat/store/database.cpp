@@ -23,7 +23,9 @@ constexpr Purpose ledger_purpose{
     .noun = "this node's ledger",
     .application = 0x496e716c,  // "Inql"
     .version = 1,
-    .remedy = "keep what is here, remove this member from the cluster and invite it again"};
+    .remedy =
+        "keep what is here, remove this member from the cluster and invite it again; never use an "
+        "older copy; if the others have no majority, see docs/guides/recovery.md first"};
 
 constexpr const char* ledger_tables = R"(
 CREATE TABLE identity (one INTEGER PRIMARY KEY CHECK (one = 1), cluster TEXT NOT NULL,
@@ -57,11 +59,12 @@ OrRefusal<void> judge(const path& file, const Contents& contents, const Identity
     const Identity& found = contents.identity;
     const bool cluster = found.cluster == identity.cluster;
     if (!cluster || found.member != identity.member) {
-        return tl::unexpected(
-            Refusal{cluster ? Reason::other_member : Reason::other_cluster,
-                    fmt::format("{}: it is the ledger of {}, this node is {}: put back this "
-                                "node's own file, or correct node.toml",
-                                file.string(), named(found), named(identity))});
+        return tl::unexpected(Refusal{
+            cluster ? Reason::other_member : Reason::other_cluster,
+            fmt::format(
+                "{}: it is the ledger of {}, this node is {}: put back this "
+                "node's own file (never an older copy), or correct node.toml or cluster.toml",
+                file.string(), named(found), named(identity))});
     }
     const bool has_log = write_ahead.state == WriteAhead::State::whole;
     if (contents.state.use == Use::open && !has_log) {
@@ -73,6 +76,13 @@ OrRefusal<void> judge(const path& file, const Contents& contents, const Identity
                         ledger_purpose.remedy)});
     }
     return {};
+}
+
+OrRefusal<Contents> checked_contents(const path& file, Connection& connection) {
+    return read_contents(connection).map_error([&](const Misread& misread) {
+        return misread.error ? refusal(file, ledger_purpose, misread.error)
+                             : damaged(file, ledger_purpose, misread.what);
+    });
 }
 
 }  // namespace
@@ -142,12 +152,8 @@ OrRefusal<Database::Opened> Database::open(const path& file, const Identity& ide
     if (!examined) return tl::unexpected(examined.error());
     auto connection = connect(file, ledger_purpose, Connection::Durable::against_power);
     if (!connection) return tl::unexpected(connection.error());
-    auto contents = read_contents(*connection);
-    if (!contents) {
-        const Misread& misread = contents.error();
-        return tl::unexpected(misread.error ? refusal(file, ledger_purpose, misread.error)
-                                            : damaged(file, ledger_purpose, misread.what));
-    }
+    auto contents = checked_contents(file, *connection);
+    if (!contents) return tl::unexpected(contents.error());
     if (auto right = judge(file, *contents, identity, examined->write_ahead); !right) {
         return tl::unexpected(right.error());
     }
@@ -164,6 +170,18 @@ OrRefusal<Database::Opened> Database::open(const path& file, const Identity& ide
                            .and_then([&] { return database.begin_use(); });
     if (!ready) return tl::unexpected(refusal(file, ledger_purpose, ready.error()));
     return Opened{std::move(database), std::move(contents->restored)};
+}
+
+OrRefusal<Database::Inspected> Database::inspect(const path& file) {
+    const auto examined = examine(file, ledger_purpose);
+    if (!examined) return tl::unexpected(examined.error());
+    auto connection = connect(file, ledger_purpose, Connection::Durable::against_power);
+    if (!connection) return tl::unexpected(connection.error());
+    auto contents = checked_contents(file, *connection);
+    if (!contents) return tl::unexpected(contents.error());
+    if (auto right = judge(file, *contents, contents->identity, examined->write_ahead); !right)
+        return tl::unexpected(right.error());
+    return Inspected{contents->identity, std::move(contents->restored)};
 }
 
 Result<void> Database::prepare() {

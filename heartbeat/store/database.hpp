@@ -36,6 +36,10 @@ class Database {
         int log_pages_max = 1000;  ///< the write-ahead log is moved into the file from here on
     };
     struct Opened;
+    struct Inspected {
+        Identity identity;
+        ledger::Restored restored;
+    };
 
     /// A new ledger with `beginning` in it (ledger::blank, ledger::beginning, a backup), durable on
     /// return. Never replaces anything.
@@ -49,6 +53,8 @@ class Database {
     /// that begins blank, and forgets its votes, would be a danger to all others.
     static OrRefusal<Opened> open(const std::filesystem::path& file, const Identity& identity,
                                   const Options& options);
+    /// Reads a ledger as open() does, whoever owns it, and writes nothing.
+    static OrRefusal<Inspected> inspect(const std::filesystem::path& file);
 
     /// Makes them durable, in order, all or none. After an error every further call fails with it.
     /// Pre, as the ledger keeps it: terms never sink, nobody votes twice in a term, entries follow

@@ -70,7 +70,7 @@ int before_libvirt_start(const char* name, const char* operation, const std::str
     if (!is_damaged) return 0;
     std::fprintf(stderr,
                  "inquest: %s must not start: the list of guarded VMs (%s*) is damaged; restart "
-                 "inquestd, which writes it again\n",
+                 "inquestd, which writes it again once it has a quorum; do not delete it\n",
                  name, guarded_list);
     return 1;
 }

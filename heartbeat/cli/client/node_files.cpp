@@ -1,6 +1,7 @@
 #include "heartbeat/cli/client/node_files.hpp"
 
 #include "heartbeat/config/files.hpp"
+#include "heartbeat/files/kept_copy.hpp"
 
 #include <fmt/format.h>
 
@@ -59,6 +60,7 @@ int make_folder(const fs::path& folder, mode_t mode) {
 bool belongs(std::string_view name, std::string_view file) {
     if (!name.starts_with(file)) return false;
     name.remove_prefix(file.size());
+    if (name.starts_with(files::kept_copy_suffix)) return true;
     constexpr std::array<std::string_view, 6> kinds{".new",       ".damaged", ".earlier",
                                                     ".last-boot", "-old",     "-next"};
     const auto begins = [&](std::string_view kind) { return name.starts_with(kind); };
@@ -114,6 +116,10 @@ std::optional<wire::ErrorMessage> occupied(const Traces& traces, Traces::Begun s
                                 ? "it belongs to a cluster, and its files cannot be read"
                                 : "it is " + traces.node + " of the cluster " + traces.cluster;
     if (traces.removed) return reset("it was removed from the cluster " + traces.cluster);
+    if (traces.ledger && traces.node.empty())
+        return wire::ErrorMessage{what, who,
+                                  "see `inquest config check`; a restart of inquestd restores "
+                                  "cluster.toml. Only to start over, run `inquest reset-node`"};
     if (traces.member) return reset(who);
     if (traces.begun == same) return std::nullopt;
     switch (traces.begun) {
@@ -147,6 +153,11 @@ std::optional<wire::ErrorMessage> not_a_node(const Traces& traces) {
                                   "a join was started here and is not finished",
                                   "run the same `inquest join` again"};
     if (traces.configured) return std::nullopt;
+    if (traces.ledger && !traces.removed)
+        return wire::ErrorMessage{
+            "this node has lost its cluster.toml, or is half reset", "its ledger is still there",
+            "to keep the node, create an empty cluster.toml and start inquestd, which restores it; "
+            "to finish a reset, run `inquest reset-node` again"};
     if (traces.member || traces.removed)
         return wire::ErrorMessage{"this node is half reset",
                                   "it has no cluster.toml, and files of a cluster are left",

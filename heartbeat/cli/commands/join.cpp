@@ -115,9 +115,10 @@ tl::expected<wire::JoinToken, wire::ErrorMessage> token_of(const Command& comman
     auto token = wire::decode_token(*text);
     wire::wipe(*text);
     if (!token)
-        return join_refusal(refusal(token.error()),
-                            "copy it again with no other text around it, or run `inquest invite` "
-                            "again for a new one");
+        return join_refusal(
+            refusal(token.error()),
+            "copy it again, into a file with no other text, or run `inquest invite` "
+            "again for a new one");
     return std::move(*token);
 }
 

@@ -21,6 +21,7 @@
 #include "heartbeat/config/agreed.hpp"
 #include "heartbeat/config/files.hpp"
 #include "heartbeat/core/cluster/cluster_rules.hpp"
+#include "heartbeat/files/kept_copy.hpp"
 #include "heartbeat/wire/bus/agreed_keys.hpp"
 #include "heartbeat/wire/bytes/binary_text.hpp"
 
@@ -79,10 +80,10 @@ std::string member_names(const ClusterState& state) {
 
 OrWhy check_host(const Traces& found, const ClusterState& backed_up, const std::string& survivor) {
     if (found.ledger)
-        return restore_refusal(
-            "this node has a ledger.db, which is never replaced by a backup",
-            "where inquestd refuses it as damaged, move it aside; where it is sound and the "
-            "majority is lost, run `inquest recover-quorum`");
+        return restore_refusal("this node has a ledger.db, which is never replaced by a backup",
+                               "where inquestd refuses it as damaged, move it aside with its "
+                               "ledger.db-wal; where it is sound and the "
+                               "majority is lost, run `inquest recover-quorum`");
     const bool other_cluster = !found.cluster.empty() && found.cluster != backed_up.name;
     if (other_cluster)
         return restore_refusal(
@@ -158,9 +159,27 @@ std::string keys_of(const Command& command, const std::string& cluster) {
 }
 
 /// What the host's own file says beside its name (interfaces) stays.
-std::string node_of(const Command& command, const Traces& found, const std::string& survivor) {
-    const config::Texts texts = config::read_texts(command.etc);
-    return found.node == survivor && texts.node ? *texts.node : node_toml(survivor);
+/// The old cluster.toml may be lost with the ledger, so the file is also tried with the new one.
+std::string node_of(const Command& command, const Traces& found, const ClusterState& after,
+                    const std::string& survivor) {
+    const config::Text text = config::read_texts(command.etc).node;
+    const bool fits = found.node == survivor || config::read({text, config::render(after)});
+    return fits && text ? *text : node_toml(survivor);
+}
+
+/// Keeps what the restore is about to replace.
+OrWhy keep_old_files(const Folders& where, const NodeFiles& fresh) {
+    const config::Texts old = config::read_texts(where.etc);
+    for (const auto& [name, differs] :
+         {std::pair{"node.toml", old.node != fresh.node},
+          {"cluster.toml", old.cluster != fresh.cluster},
+          {"keys/cluster.keys", config::read_keys(where.etc) != fresh.keys}}) {
+        if (!differs) continue;
+        const auto copy = files::keep_copy(where.etc / name);
+        if (!copy) return restore_refusal(copy.error().message, "then run the command again");
+        if (!copy->empty()) say("the old file is kept as " + clean(copy->string()) + "\n");
+    }
+    return {};
 }
 
 NodeFiles files_of(const Command& command, const Traces& found, const ClusterState& after,
@@ -170,13 +189,14 @@ NodeFiles files_of(const Command& command, const Traces& found, const ClusterSta
         .begin = "restore " + std::to_string(now.time_since_epoch().count()) + " " + user() + "\n",
         .keys = keys_of(command, after.name),
         .cluster = config::render(after),
-        .node = node_of(command, found, survivor)};
+        .node = node_of(command, found, after, survivor)};
 }
 
 OrWhy write_all(const Folders& where, const wire::LedgerBackup& backup, NodeFiles files) {
     auto written = make_state_folder(where).and_then([&] {
         return write_file({where.state / "restore", encode(backup), Readers::owner});
     });
+    if (written) written = keep_old_files(where, files);
     if (written) written = write_node_files(where, files);
     wire::wipe(files.keys);
     return written;

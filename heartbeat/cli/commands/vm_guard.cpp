@@ -271,14 +271,16 @@ std::string guard_warnings(const std::string& names, const Json& vms) {
 
 wire::Exit run_vm_guard(const Command& command) {
     const std::string& name = command.vm.name;
-    const std::string what = name + " is not guarded";
     const Or<Json> here = ledger(command);
     if (!here) return refused(here.error());
     Waiting waiting(command.vm.timeout);
-    if (const auto behind = catch_up(command, what, waiting)) return refused(*behind);
+    if (const auto behind = catch_up(command, "nothing is changed for " + name, waiting))
+        return refused(*behind);
     const Or<Json> before = ask(command, {.verb = wire::Verb::vms});
     if (!before) return refused(before.error());
     const Json* known = vm_of(*before, name);
+    const std::string what =
+        name + (known == nullptr ? " is not guarded" : " stays guarded as it was");
     const bool sets_options =
         known != nullptr && command.vm.sets_option() && cluster_level(command) >= 3;
     if (known == nullptr && !command.json && !command.life.guided) {

@@ -22,7 +22,7 @@ std::optional<Error> token_fault(const std::string& answer) {
     if (token.error() == wire::TokenRefusal::no_token)
         return Error{"give the text that begins with inquest-join-, or a file that holds it"};
     return Error{token.error() == wire::TokenRefusal::truncated
-                     ? "the token is cut off or changed; copy it again"
+                     ? "the token is cut off or changed; copy it again, or give it as a file"
                      : "the token is from a later release; upgrade this node first"};
 }
 

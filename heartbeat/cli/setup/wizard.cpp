@@ -14,7 +14,7 @@ void write_first_files(const Session& session) {
         stop("this node was removed from its cluster", "run `inquest reset-node` first");
     if (found.member && found.node.empty())
         stop("this node is a member, but its configuration is invalid",
-             "see `inquest config check`");
+             "see `inquest config check`; a restart of inquestd restores cluster.toml");
     const bool is_joining = found.begun == Traces::Begun::joining;
     if (!is_joining &&
         (found.member || (found.begun == Traces::Begun::founding && !found.node.empty())))

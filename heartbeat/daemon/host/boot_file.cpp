@@ -1,6 +1,7 @@
 #include "heartbeat/daemon/host/boot_file.hpp"
 
 #include "heartbeat/base/descriptor.hpp"
+#include "heartbeat/base/saved_text.hpp"
 #include "heartbeat/files/reading.hpp"
 #include "heartbeat/files/whole_file.hpp"
 
@@ -69,7 +70,7 @@ BootCount with_spare(BootCount stored, const std::filesystem::path& spare) {
 }  // namespace
 
 tl::expected<BootCount, std::string> parse_boot_file(const std::string& text) {
-    std::istringstream lines(text);
+    std::istringstream lines{std::string(without_byte_order_mark(text))};
     BootCount count;
     int line_number = 0;
     for (std::string line; std::getline(lines, line);) {
@@ -77,12 +78,12 @@ tl::expected<BootCount, std::string> parse_boot_file(const std::string& text) {
         const auto end = line.find_last_not_of(" \t\r");
         line.erase(end == std::string::npos ? 0 : end + 1);
         if (line.empty() || line.front() == '#') continue;
-        const auto equals = line.find(" = ");
-        if (equals == std::string::npos) {
+        const auto assignment = split_assignment(line);
+        if (assignment.first.empty() || assignment.second.starts_with(' ')) {
             return tl::unexpected(fmt::format("line {}: expected `key = value`", line_number));
         }
-        const std::string key = line.substr(0, equals);
-        const std::string value = line.substr(equals + 3);
+        const std::string key(assignment.first);
+        const std::string value(assignment.second);
         if (key == "boot_id") {
             count.boot_id = value;
         } else if (key == "incarnation" || key == "session") {
@@ -128,11 +129,12 @@ tl::expected<BootCount, std::string> count_boot(const std::filesystem::path& fol
                               ? parse_boot_file(*stored)
                               : tl::unexpected("cannot be read (" + stored.error().message() + ")");
         if (!last) {
-            return tl::unexpected(
-                fmt::format("{}: {}: restore it from a backup; without one write an incarnation "
-                            "above the one that "
-                            "`inquest status --json` shows for this node on its peers",
-                            file.string(), last.error()));
+            return tl::unexpected(fmt::format(
+                "{}: {}: use no older copy. If inquestd has run since this node booted, shut down "
+                "its VMs and reboot first. Then write the lines `incarnation = N`, `session = 1` "
+                "and `boot_id = unknown`, with an incarnation above the one that `inquest status "
+                "--json` shows for this node on its peers",
+                file.string(), last.error()));
         }
         count = next_count(with_spare(*last, spare), boot_id);
     }

@@ -74,6 +74,12 @@ tl::expected<std::optional<Begin>, std::string> read_begin(const fs::path& state
     if (!text) return tl::unexpected(text.error());
     if (!*text) return std::nullopt;
     const auto begin = parse_begin(**text);
+    // A reset would delete a ledger that may have voted, or may be the only one.
+    if (!begin && fs::exists(ledger_file(state)))
+        return tl::unexpected(
+            fmt::format("{}: {}: move it aside and start inquestd; only if this node had not "
+                        "joined yet, run `inquest reset-node` and invite it again",
+                        begin_file(state).string(), begin.error()));
     if (!begin)
         return tl::unexpected(
             fmt::format("{}: {}: remove it with `inquest reset-node`, and start over",
@@ -176,6 +182,7 @@ tl::expected<LedgerStart, std::string> begin_membership(const fs::path& state,
         start->word = restored ? recovery_summary(*restored) : "";
     }
     if (start && *begin) {
+        start->was_begun = true;
         if (const auto* joining = std::get_if<BeginJoining>(&**begin))
             start->secret = joining->secret;
         else

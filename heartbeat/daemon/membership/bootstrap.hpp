@@ -60,6 +60,7 @@ struct LedgerStart {
     /// `ledger`, the outcome of a recovery.
     std::string word;
     bool generation_began = false;       ///< at this start: a recovery, or a restored backup
+    bool was_begun = false;              ///< a command has just written STATE/begin and the files
     std::optional<Error> write_error{};  ///< why `opened` is only a copy of the ledger
 };
 

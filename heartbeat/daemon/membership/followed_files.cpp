@@ -6,7 +6,9 @@
 #include "heartbeat/core/settings/digest.hpp"
 #include "heartbeat/daemon/membership/bootstrap.hpp"
 #include "heartbeat/daemon/membership/recovering.hpp"
+#include "heartbeat/files/kept_copy.hpp"
 #include "heartbeat/files/own_file.hpp"
+#include "heartbeat/files/reading.hpp"
 #include "heartbeat/guests/agreed_claims.hpp"
 #include "heartbeat/wire/bus/agreed_keys.hpp"
 #include "heartbeat/wire/bytes/binary_text.hpp"
@@ -14,10 +16,47 @@
 
 #include <boost/asio/post.hpp>
 
+#include <algorithm>
+#include <span>
 #include <utility>
 
 namespace inquest::daemon {
 namespace {
+
+/// Empty if it cannot be read.
+std::string followed_text(const std::filesystem::path& file) {
+    constexpr std::uintmax_t bytes_max = 1024 * 1024;
+    std::error_code ignored;
+    return files::read_start(file, std::min(std::filesystem::file_size(file, ignored), bytes_max))
+        .value_or("");
+}
+
+wire::Seal seal_and_wipe(std::string text) {
+    const wire::Seal seal = wire::seal_of(std::as_bytes(std::span(text)));
+    wire::wipe(text);
+    return seal;
+}
+
+/// Returns a line for the log if the lists are damaged. They are replaced even if they cannot be
+/// kept, because the hook must know every guarded VM.
+std::optional<std::string> keep_damaged_lists(const std::filesystem::path& state) {
+    const auto read = [&](const char* name) -> std::optional<std::string> {
+        constexpr std::size_t bytes_max = 64 * 1024 * 1024;
+        const auto text = files::read_own_file(state / name, bytes_max);
+        return text ? std::optional(text->value_or("")) : std::nullopt;
+    };
+    if (domain::is_intact({read("guarded"), read("guarded-disks"), read("guarded.sums")}))
+        return std::nullopt;
+    std::string line = "the damaged or edited lists of guarded VMs are restored from the ledger";
+    for (const char* name : {"guarded", "guarded-disks"}) {
+        const auto copy = files::keep_copy(state / name);
+        if (!copy)
+            line += "; " + copy.error().message;
+        else if (!copy->empty())
+            line += "; kept " + copy->string();
+    }
+    return line;
+}
 
 /// In this order the hook finds intact lists after a crash at any step.
 std::optional<Error> write_lists(const std::filesystem::path& state, const std::string& vms,
@@ -37,11 +76,37 @@ std::optional<Error> write_lists(const std::filesystem::path& state, const std::
 
 }  // namespace
 
-FollowedFiles::FollowedFiles(std::filesystem::path etc, std::filesystem::path state,
+FollowedFiles::FollowedFiles(const std::filesystem::path& etc, std::filesystem::path state,
                              std::function<void(std::string)> complain)
-    : etc_(std::move(etc)), state_(std::move(state)), complain_(std::move(complain)) {}
+    : cluster_{etc / "cluster.toml", files::Readers::everybody},
+      keys_{config::keys_path(etc), files::Readers::owner},
+      state_(std::move(state)),
+      complain_(std::move(complain)) {}
 
 FollowedFiles::~FollowedFiles() { thread_.join(); }
+
+void FollowedFiles::expect(const ClusterState* state, const std::vector<AgreedKey>& keys) {
+    const bool is_known = state != nullptr;
+    cluster_.expected =
+        seal_and_wipe(is_known ? config::render(*state) : followed_text(cluster_.path));
+    keys_.expected = seal_and_wipe(is_known ? wire::keys_text(keys) : followed_text(keys_.path));
+}
+
+void FollowedFiles::verify_once(const ClusterState& state, const std::vector<AgreedKey>& keys) {
+    if (std::exchange(is_verified_, true)) return;
+    boost::asio::post(thread_, [this, toml = config::render(state), keys] {
+        const auto restore = [this](File& file, std::string text) {
+            if (const auto problem = replace(file, text)) complain_(problem->message);
+            wire::wipe(text);
+        };
+        std::string found = followed_text(keys_.path);
+        if (wire::agreed_keys(found) != keys) restore(keys_, wire::keys_text(keys));
+        wire::wipe(found);
+        // Any other difference may be an edit that is about to be pushed.
+        found = followed_text(cluster_.path);
+        if (found != toml && toml.starts_with(found)) restore(cluster_, toml);
+    });
+}
 
 void FollowedFiles::write(const ClusterState& state, const std::vector<AgreedKey>& agreed) {
     boost::asio::post(
@@ -70,8 +135,11 @@ void FollowedFiles::list_guarded(const ClusterState& state, MemberId self) {
         std::string list;
         for (const GuardedVm& vm : vms.list) list += wire::uuid_text(vm.uuid) + "\n";
         for (const VmUuid& uuid : pending) list += wire::uuid_text(uuid) + "\n";
+        const auto damage = keep_damaged_lists(state_);
         if (const auto problem = write_lists(state_, list, to_text(guests::agreed_claims(vms))))
             complain_(problem->message);
+        else if (damage)
+            complain_(*damage);
     });
 }
 
@@ -94,13 +162,25 @@ void FollowedFiles::end_recovery() {
 
 /// The keys go first: with the new cluster.toml and the old keys, a start would hear no peer.
 void FollowedFiles::put(const std::string& cluster_toml, std::string keys) {
-    auto problem = files::write_own_file(config::keys_path(etc_), keys, files::Readers::owner);
+    auto problem = replace(keys_, keys);
     wire::wipe(keys);
-    if (!problem)
-        problem =
-            files::write_own_file(etc_ / "cluster.toml", cluster_toml, files::Readers::everybody);
+    if (!problem) problem = replace(cluster_, cluster_toml);
     behind_ = problem.has_value();
     if (problem) complain_(problem->message);
+}
+
+std::optional<Error> FollowedFiles::replace(File& file, const std::string& text) {
+    const wire::Seal found = seal_and_wipe(followed_text(file.path));
+    const wire::Seal wanted = seal_and_wipe(text);
+    if (found == file.expected || found == wanted) {
+        if (auto problem = files::write_own_file(file.path, text, file.readers)) return problem;
+    } else {
+        const auto line = files::restore_from_ledger(file.path, text, file.readers);
+        if (!line) return line.error();
+        complain_(*line);
+    }
+    file.expected = wanted;
+    return std::nullopt;
 }
 
 }  // namespace inquest::daemon

@@ -4,10 +4,14 @@
 //     (vmguard/rules/hook_question.hpp).
 //
 // A thread of its own writes them, so that no disk delays a heartbeat. A failed write is reported,
-// and has no other effect.
+// and has no other effect. A file that was edited or damaged is kept and reported when it is
+// replaced.
 #pragma once
 
+#include "heartbeat/base/error.hpp"
 #include "heartbeat/core/cluster/cluster_state.hpp"
+#include "heartbeat/files/whole_file.hpp"
+#include "heartbeat/wire/bytes/seal.hpp"
 
 #include <boost/asio/thread_pool.hpp>
 
@@ -23,13 +27,19 @@ namespace inquest::daemon {
 class FollowedFiles {
  public:
     /// `complain` gets a one-line error message, on the writer's thread.
-    FollowedFiles(std::filesystem::path etc, std::filesystem::path state,
+    FollowedFiles(const std::filesystem::path& etc, std::filesystem::path state,
                   std::function<void(std::string)> complain);
     /// Finishes the queued writes.
     ~FollowedFiles();
     FollowedFiles(const FollowedFiles&) = delete;
     FollowedFiles& operator=(const FollowedFiles&) = delete;
 
+    /// Call once, first. Any text but that of `state` counts as an edit. With nullptr, the files
+    /// are known to be of another state, and only later changes count.
+    void expect(const ClusterState* state, const std::vector<AgreedKey>& keys);
+    /// The first call restores files that are valid but damaged: other keys, or a cluster.toml
+    /// without its end. Pre: the node has caught up, so the files cannot be ahead of `state`.
+    void verify_once(const ClusterState& state, const std::vector<AgreedKey>& keys);
     /// `keys` are those in use, which may be more than the state holds.
     void write(const ClusterState& state, const std::vector<AgreedKey>& keys);
     /// Writes the list if it has changed. `state` must not be older than any earlier state of this
@@ -50,9 +60,18 @@ class FollowedFiles {
     bool behind() const { return behind_; }
 
  private:
-    void put(const std::string& cluster_toml, std::string keys);
+    struct File {
+        std::filesystem::path path;
+        files::Readers readers;
+        wire::Seal expected{};  ///< of its text, unless somebody else has changed it
+    };
 
-    std::filesystem::path etc_;
+    void put(const std::string& cluster_toml, std::string keys);
+    std::optional<Error> replace(File& file, const std::string& text);
+
+    File cluster_;  ///< after expect(), only the writer's thread uses these two
+    File keys_;
+    bool is_verified_ = false;
     std::filesystem::path state_;
     std::function<void(std::string)> complain_;
     std::optional<std::uint64_t> guarded_;  ///< digest of the list that was queued last

@@ -55,6 +55,10 @@ Membership::Membership(Parts parts)
                       .on_disk_recovered = [this] { write_files_again(); }},
         .has_lease = std::move(parts.has_lease)});
     keys_ = runner_->agreement().keys();
+    const ClusterState& state = runner_->agreement().state();
+    const bool is_followed =
+        is_member(state, identity_.self) && !generation_began_ && !parts.start.was_begun;
+    files_.expect(is_followed ? &state : nullptr, keys_);
 }
 
 void Membership::begin(const std::string& name) {
@@ -98,7 +102,10 @@ void Membership::follow_state(const ClusterState& state) {
                               config::digest(files.config) == config::digest(before);
     const bool same_keys = keys_ == keys;
     keys_ = keys;
-    if (same_cluster && same_keys) return;
+    if (same_cluster && same_keys) {
+        if (runner_->agreement().is_caught_up()) files_.verify_once(state, keys);
+        return;
+    }
     files_.write(state, keys);
     file_differs_ = false;
     runner_->reconfigure(files.config, files.keyring);

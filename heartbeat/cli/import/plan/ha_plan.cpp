@@ -40,7 +40,8 @@ Item decided(Item item, Action action, std::string why = "") {
 }
 
 std::string damaged_record(const std::string& id) {
-    return "its record is damaged; repair or delete /etc/pve/inquest/import/" + id;
+    return "its record is damaged; repair /etc/pve/inquest/import/" + id +
+           ", or move it elsewhere and keep it, since it holds the former HA settings";
 }
 
 /// ha-manager would take a node without a watchdog for fenced, so only a person may hand it a VM
