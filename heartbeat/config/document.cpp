@@ -8,7 +8,7 @@
 // Compiled in here rather than linked, without exceptions: a broken file is an ordinary failure.
 #define TOML_EXCEPTIONS 0
 #define TOML_HEADER_ONLY 1
-#define TOML_MAX_NESTED_VALUES 8
+#define TOML_MAX_NESTED_VALUES inquest::config::nested_values_max
 #define TOML_ENABLE_FORMATTERS 0
 // Its parser asserts, or lets the compiler assume, some things that a malformed text such as "[\n"
 // breaks; the code behind them copes and reports an error, so they must be without effect.

@@ -41,6 +41,8 @@ def test_a_libvirtd_that_started_before_the_hook(lab):
     virsh(lab, "n1", "define", "/etc/libvirt/vm2.xml")
     said = lab.run("n1", "inquest", "vm", "guard", "vm2")
     expect(said.code == 1 and "reload libvirtd" in said.err, f"vm guard refuses: {said}")
+    said = lab.run("n1", "inquest", "vm", "guard", "vm1")
+    expect(said.code == 1 and "vm1 stays guarded" in said.err, f"a change fails: {said}")
     virsh(lab, "n1", "destroy", "vm1")
     eventually(lambda: hosts(lab, "vm1") == ["n2"], "its next start is on the other node")
 
@@ -69,6 +71,7 @@ def test_a_damaged_list_refuses_every_domain(lab: Lab) -> None:
     lab.start("n2")
     eventually(lambda: ask_hook("vm2").code == 0, "inquestd writes the list again")
     expect(ask_hook("vm1").code == 1, "with vm1 in it")
+    eventually(lambda: "guarded VMs are restored" in lab.log("n2"), "and logs that")
 
 
 @needs(nodes=2, vms=2, members="ledger")

@@ -128,6 +128,11 @@ std::string part_detail(const Json& part) {
         const std::size_t colon = why.find(": ");
         const std::string cause = colon == std::string::npos ? why : why.substr(colon);
         if (!flag_of(step, "good") && detail.find(cause) == std::string::npos) detail += "; " + why;
+        // A note on the form of a password may explain the failure.
+        const std::size_t notes = why.find("; ");
+        if (text_of(step, "step") == "secrets" && flag_of(step, "good") &&
+            notes != std::string::npos)
+            detail += why.substr(notes);
     }
     return detail;
 }
