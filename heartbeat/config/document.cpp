@@ -95,6 +95,20 @@ SyntaxError error_at(std::string_view text, std::size_t offset, std::string what
             .may_quote_text = false};
 }
 
+/// Names the causes that an editor does not show.
+SyntaxError explained(const toml::parse_error& error) {
+    const std::string_view description = error.description();
+    std::string_view cause;
+    if (description.ends_with(R"(saw '\u00A0')"))
+        cause = "the line has a no-break space, as copied from a web page; type a plain one";
+    if (description.find(R"(after '\r')") != std::string_view::npos)
+        cause = "the line ends with CR alone; save the file with LF or CRLF";
+    return {.line = static_cast<int>(error.source().begin.line),
+            .column = static_cast<int>(error.source().begin.column),
+            .what = std::string(cause.empty() ? description : cause),
+            .may_quote_text = cause.empty()};
+}
+
 }  // namespace
 
 const Value* Value::find(std::string_view name) const {
@@ -124,12 +138,7 @@ tl::expected<Value, SyntaxError> parse_document(std::string_view text) {
             error_at(text, *dot,
                      "a key may have at most " + std::to_string(key_parts_max) + " dotted parts"));
     const toml::parse_result result = toml::parse(text);
-    if (!result) {
-        const toml::parse_error& error = result.error();
-        return tl::unexpected(SyntaxError{static_cast<int>(error.source().begin.line),
-                                          static_cast<int>(error.source().begin.column),
-                                          std::string(error.description())});
-    }
+    if (!result) return tl::unexpected(explained(result.error()));
     return table_of(result.table());
 }
 

@@ -26,7 +26,7 @@ PICKY_DEVICE = """[node.fence]
 levels = ["bmc"]
 [[fence.device]]
 name = "bmc"
-agent = "/etc/inquest/fence_picky"
+agent = "fence_picky"
 secrets = "bmc"
 """
 
@@ -61,9 +61,9 @@ def check_deep_keys(lab: Lab) -> None:
 def check_secrets(lab: Lab) -> None:
     etc = etc_of(lab, "n1")
     lab.write("n1", "fence_picky", PICKY_AGENT)
-    (etc / "fence_picky").chmod(0o700)
+    lab.must("n1", "sh", "-ec", power.overlaid("/usr/sbin"))
+    lab.must("n1", "install", "/etc/inquest/fence_picky", "/usr/sbin")
     start_fenced(lab, "n1")
-    (etc / "fence").mkdir(0o700, exist_ok=True)
     lab.write("n1", "fence/bmc", "\ufeffpassword = hunter2\r\n")
     lab.write("n1", "new.toml", lab.must("n1", "inquest", "config", "show").out + PICKY_DEVICE)
     lab.must("n1", "inquest", "config", "push", "/etc/inquest/new.toml")

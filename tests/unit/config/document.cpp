@@ -1,13 +1,13 @@
-// The limits on the depth of a TOML text.
-#include "heartbeat/config/key_depth.hpp"
-
+// TOML texts that are too deep, or were saved in another form.
 #include "heartbeat/config/document.hpp"
+
+#include "heartbeat/config/key_depth.hpp"
 
 #include <doctest/doctest.h>
 
 #include <string>
 
-namespace inquest::config::key_depth_test {
+namespace inquest::config::document_test {
 namespace {
 
 std::string dotted(int parts, const std::string& part = "a") {
@@ -38,6 +38,12 @@ TEST_CASE("dots in strings and comments do not count") {
                   .has_value());
 }
 
+TEST_CASE("an invisible cause is named") {
+    CHECK(parse_document("a\xC2\xA0= 1").error().what.starts_with("the line has a no-break"));
+    CHECK(parse_document("a = 1\rb = 2").error().what.starts_with("the line ends with CR"));
+    CHECK(parse_document("\xFF\xFE#").error().what.starts_with("the file is UTF-16"));
+}
+
 TEST_CASE("values nest up to their limit") {
     const std::string deepest =
         std::string(nested_values_max, '[') + std::string(nested_values_max, ']');
@@ -46,4 +52,4 @@ TEST_CASE("values nest up to their limit") {
 }
 
 }  // namespace
-}  // namespace inquest::config::key_depth_test
+}  // namespace inquest::config::document_test
