@@ -155,9 +155,9 @@ def test_who_is_not_listened_to(lab: Lab) -> None:
         second = subprocess.run(fenced.command(), capture_output=True, text=True, timeout=60)
         expect(second.returncode == 1, f"the second one is turned away: {second}")
         expect_one_error(second.stderr, "another inquest-fenced")
-        many = [fenced.line() for _ in range(4)]
+        many = [fenced.line() for _ in range(64)]
         one_more = fenced.line()
-        expect(one_more.hear() is None, "and so is a fifth client")
+        expect(one_more.hear() is None, "and so is a client that has all places already")
         says(order(many[3], "probe", "fence_waits"), "ready")
 
 

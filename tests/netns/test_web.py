@@ -12,12 +12,12 @@ from check import accusations, all_verdicts, ask, await_all, eventually, expect,
 from laboratory import Lab
 
 CROWD = 500
-#: connections that inquest-webd keeps at once, and some files of its own
-OPEN_MAX = 256 + 32
+#: connections and streams that inquest-webd keeps at once, and some files of its own
+OPEN_MAX = 256 + 64 + 32
 MEMORY_MB_MAX = 64
 SLOWLY = 20.0
 
-REQUEST = b"GET / HTTP/1.1\r\nHost: n1\r\n\r\n"
+REQUEST = b"GET / HTTP/1.1\r\nHost: localhost\r\n\r\n"
 #: each with the answers that it may get; b"": the connection is only closed
 MALFORMED = {
     b"\x16\x03\x01\x02\x00\x01\x00\x01\xfc\x03\x03" * 40: (b"400", b""),

@@ -11,6 +11,16 @@ from style import tree
 
 SOURCE = re.compile(r"`(?:\.\./)*([a-z0-9_/]+\.(?:[ch]pp|py))`")
 LINK = re.compile(r"\]\(([^:)#]+)[)#]")
+LAB_TEST = re.compile(r"`([a-z_]+)\.([a-z]+_[a-z_]+)`")
+
+
+def missing_lab_tests(root: Path, page: str) -> list[str]:
+    faults = []
+    for module, test in LAB_TEST.findall((root / page).read_text(encoding="utf-8")):
+        file = root / f"tests/netns/test_{module}.py"
+        if not file.exists() or f"def test_{test}(" not in file.read_text(encoding="utf-8"):
+            faults.append(f"{page}: there is no test {module}.{test}")
+    return faults
 
 
 def main() -> int:
@@ -18,7 +28,7 @@ def main() -> int:
     files = tree(root)
     # A page may leave out the folders in front of a name.
     known = {"/".join(file.parts[first:]) for file in files for first in range(len(file.parts))}
-    faults = []
+    faults = missing_lab_tests(root, "docs/internals/trust.md")
     for page in (file for file in files if file.suffix == ".md"):
         text = (root / page).read_text(encoding="utf-8")
         missing = [name for name in SOURCE.findall(text) if name not in known]
