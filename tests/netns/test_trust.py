@@ -15,7 +15,8 @@ from pathlib import Path
 import hypervisor
 import monitoring
 import power
-from check import accusations, ask, await_all, await_verdict, events, eventually, expect, needs, stays
+from check import accusations, ask, await_all, await_verdict, events, eventually
+from check import expect, needs, stays
 from guests import virsh
 from laboratory import Lab
 from plan import BEAT_PORT, DISK_INSIDE
