@@ -13,6 +13,7 @@
 #include "heartbeat/cli/commands/host_checks.hpp"
 #include "heartbeat/cli/commands/life.hpp"
 #include "heartbeat/cli/commands/local_checks.hpp"
+#include "heartbeat/cli/commands/machine_faults.hpp"
 #include "heartbeat/cli/commands/migration_host.hpp"
 #include "heartbeat/cli/commands/notify.hpp"
 #include "heartbeat/cli/commands/past.hpp"
@@ -54,7 +55,8 @@ namespace {
 
 wire::Exit run_status(const Command& command) {
     if (command.watch) return watch_status(command);
-    const Or<Json> status = ask(command, {.verb = wire::Verb::status});
+    const Or<Json> status =
+        with_machine_faults(ask(command, {.verb = wire::Verb::status}), command.run);
     if (!status) return refused(status.error());
     print(status_drawing(command, screen_here(), *status));
     return status_exit(*status);
@@ -219,6 +221,9 @@ wire::Exit run_doctor(const Command& command) {
                    {"refused", Json::object()},
                    {"bus", Json::object()}};
     for (const Json& check : host_checks(host_signs())) report["checks"].push_back(check);
+    for (const Json& fault : machine_faults(command.run))
+        report["checks"].push_back(doctor_check("this machine", "warning", text_of(fault, "what"),
+                                                text_of(fault, "remedy")));
     const bool is_privileged = !is_ordinary_user(command.etc);
     if (is_privileged) {
         for (const Json& check : proxmox_checks()) report["checks"].push_back(check);

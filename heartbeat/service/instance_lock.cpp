@@ -6,6 +6,7 @@
 
 #include <cerrno>
 #include <cstring>
+#include <exception>
 #include <fcntl.h>
 #include <string>
 #include <sys/file.h>
@@ -39,6 +40,10 @@ InstanceLock::InstanceLock(const std::filesystem::path& file, std::string_view p
     const std::string pid = std::to_string(::getpid());
     if (::ftruncate(fd_.get(), 0) != 0 || ::pwrite(fd_.get(), pid.data(), pid.size(), 0) < 0)
         return;
+}
+
+InstanceLock::~InstanceLock() {
+    if (std::uncaught_exceptions() == 0) static_cast<void>(!::ftruncate(fd_.get(), 0));
 }
 
 }  // namespace inquest::service

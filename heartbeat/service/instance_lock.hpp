@@ -13,6 +13,10 @@ class InstanceLock {
     /// Holds `file` until the process ends, however it ends (flock(2)), and writes its pid there.
     /// Throws Failure where another `program` holds it, or the file cannot be made.
     InstanceLock(const std::filesystem::path& file, std::string_view program);
+    /// An orderly exit empties the file, so a pid without a process shows a death.
+    ~InstanceLock();
+    InstanceLock(const InstanceLock&) = delete;
+    InstanceLock& operator=(const InstanceLock&) = delete;
 
  private:
     Descriptor fd_;

@@ -2,6 +2,7 @@
 
 #include "heartbeat/cli/client/asking.hpp"
 #include "heartbeat/cli/client/conversation.hpp"
+#include "heartbeat/cli/commands/machine_faults.hpp"
 #include "heartbeat/cli/text/check_text.hpp"
 #include "heartbeat/config/duration.hpp"
 
@@ -22,7 +23,7 @@ Or<Json> await_status(const Command& command) {
 
 /// By the guidelines, a service that is down is CRITICAL. UNKNOWN means that the check is at fault.
 CheckResult check_node(const Command& command) {
-    const Or<Json> status = await_status(command);
+    const Or<Json> status = with_machine_faults(await_status(command), command.run);
     if (status) return judge_status(*status);
     const wire::ErrorMessage& error = status.error().error;
     if (status.error().exit != wire::Exit::failed)

@@ -2,6 +2,7 @@
 
 #include "heartbeat/cli/client/asking.hpp"
 #include "heartbeat/cli/client/terminal.hpp"
+#include "heartbeat/cli/commands/machine_faults.hpp"
 #include "heartbeat/cli/text/matrix_text.hpp"
 #include "heartbeat/cli/text/status_text.hpp"
 
@@ -69,13 +70,15 @@ std::string over_the_last(std::string_view text) {
 }
 
 std::string drawing_now(const Command& command, const Screen& screen) {
-    const Or<Json> status = ask(command, {.verb = wire::Verb::status});
+    const Or<Json> status =
+        with_machine_faults(ask(command, {.verb = wire::Verb::status}), command.run);
     return status ? status_drawing(command, screen, *status) : refusal_text(status.error());
 }
 
 [[noreturn]] void go_on_printing(const Command& command) {
     for (;;) {
-        const Or<Json> status = ask(command, {.verb = wire::Verb::status});
+        const Or<Json> status =
+            with_machine_faults(ask(command, {.verb = wire::Verb::status}), command.run);
         if (status)
             print(status_drawing(command, screen_here(), *status) + (command.json ? "" : "\n"));
         else

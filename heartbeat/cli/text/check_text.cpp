@@ -51,6 +51,8 @@ void add_own_problems(const Json& status, CheckProblems& problems) {
         add(CheckState::warning, "is too busy to monitor its peers");
     if (const std::string error = text_of(status, "trouble"); !error.empty())
         problems.emplace(CheckState::warning, error);
+    for (const Json& fault : list_of(status, "machine_faults"))
+        problems.emplace(CheckState::warning, text_of(fault, "what"));
 }
 
 bool stays_down(const Json& vm) {

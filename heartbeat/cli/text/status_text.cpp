@@ -239,6 +239,16 @@ std::string holder_text(const Screen& screen, const Json& status) {
         screen.width);
 }
 
+std::string machine_faults_text(const Screen& screen, const Json& status) {
+    std::string text;
+    for (const Json& fault : list_of(status, "machine_faults"))
+        text += paragraph("",
+                          paint(screen, Tone::bad, "Fault:") + " " + text_of(fault, "what") + "; " +
+                              text_of(fault, "remedy") + ".",
+                          screen.width);
+    return text;
+}
+
 std::string own_condemnation(const Json& stands) {
     const std::string entry = " (entry " + text_of(stands, "entry") + ").";
     const std::string receipt = text_of(stands, "receipt");
@@ -352,9 +362,9 @@ std::string status_text(const Screen& screen, const Json& status) {
     const std::string versions = versions_sentence(status, INQUEST_VERSION);
     return headline(screen, status) + vms_text(screen, status) + lease_text(screen, status) +
            watchdog_text(screen, status) + holder_text(screen, status) +
-           own_trouble(screen, status) + part_trouble(screen, status) +
-           recovery_text(screen, status) + flapping_text(screen, status) +
-           warnings_text(screen, status) +
+           machine_faults_text(screen, status) + own_trouble(screen, status) +
+           part_trouble(screen, status) + recovery_text(screen, status) +
+           flapping_text(screen, status) + warnings_text(screen, status) +
            (versions.empty() ? "" : paragraph("", versions, screen.width)) + "\n" +
            table(screen, {peers, roles, verdicts, times, paths, reasons});
 }
@@ -370,7 +380,8 @@ wire::Exit status_exit(const Json& status) {
     const Json& vms = list_of(status, "vms");
     const bool vms_run = std::all_of(vms.begin(), vms.end(), is_at_ease);
     const bool testifies = text_of(status, "cannot_testify").empty();
-    const bool is_well = testifies && takes_part(status) && is_watchdog_well(status);
+    const bool is_well = testifies && takes_part(status) && is_watchdog_well(status) &&
+                         list_of(status, "machine_faults").empty();
     return healthy && vms_run && is_well ? wire::Exit::healthy : wire::Exit::degraded;
 }
 

@@ -1,0 +1,181 @@
+#include "heartbeat/cli/commands/machine_faults.hpp"
+
+#include "heartbeat/files/reading.hpp"
+#include "heartbeat/service/shortage_watch.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <array>
+#include <cstdint>
+#include <cstdlib>
+#include <optional>
+#include <set>
+#include <sstream>
+#include <string>
+#include <string_view>
+#include <sys/statvfs.h>
+
+namespace inquest::cli {
+namespace machine_look {
+namespace {
+
+namespace fs = std::filesystem;
+
+constexpr std::uint64_t kib = 1024;
+constexpr std::uint64_t run_free_bytes_min = 512 * kib;
+constexpr std::uint64_t available_kib_min = 32 * kib;
+constexpr std::uint64_t address_space_free_bytes_min = kib * kib;
+constexpr std::size_t comm_bytes_max = 15;
+
+struct Program {
+    std::string_view name;
+    std::string_view lock{};  ///< a file that only an orderly exit empties
+};
+
+constexpr std::array<Program, 9> programs{{{"inquestd"},
+                                           {"inquest-keeper"},
+                                           {"inquest-holder"},
+                                           {"inquest-guardd", "guardd.lock"},
+                                           {"inquest-fenced", "fenced.lock"},
+                                           {"inquest-notifyd", "notifyd.lock"},
+                                           {"inquest-webd"},
+                                           {"inquest-netconsole"},
+                                           {"inquest-migration"}}};
+
+Json fault(const std::string& what, const std::string& remedy) {
+    return {{"what", what}, {"remedy", remedy}};
+}
+
+std::string proc_text(const fs::path& file) { return files::read_start(file).value_or(""); }
+
+/// The rest of the line that begins with `key`, which is not the first line.
+std::string field(const std::string& text, const std::string& key) {
+    const std::size_t at = text.find("\n" + key);
+    std::string rest;
+    if (at != std::string::npos)
+        std::getline(std::istringstream(text.substr(at + 1 + key.size())) >> std::ws, rest);
+    return rest;
+}
+
+/// Nothing: the field is missing, or `unlimited`.
+std::optional<std::uint64_t> figure(const std::string& text, const std::string& key) {
+    std::uint64_t number = 0;
+    if (std::istringstream(field(text, key)) >> number) return number;
+    return std::nullopt;
+}
+
+/// Any user, and any container, can give a process one of our names.
+bool is_live_system_process(const std::string& status) {
+    constexpr std::uint64_t dynamic_user_min = 61184, dynamic_user_max = 65519;
+    const auto user = figure(status, "Uid:");
+    const bool is_system = user == 0U || (user >= dynamic_user_min && user <= dynamic_user_max);
+    return is_system && field(status, "NSpid:").find('\t') == std::string::npos &&
+           !field(status, "State:").starts_with('Z');
+}
+
+/// Only root can list the open ones.
+std::uint64_t free_descriptors(const fs::path& process, std::uint64_t limit) {
+    std::uint64_t left = limit;
+    std::error_code error;
+    for (fs::directory_iterator fd(process / "fd", error), end; !error && fd != end;
+         fd.increment(error)) {
+        if (std::strtoull(fd->path().filename().c_str(), nullptr, 10) < limit) --left;
+    }
+    return left;
+}
+
+void add_process_faults(std::string_view name, const fs::path& process, const std::string& status,
+                        Json& faults) {
+    const std::string pid = process.filename(), limits = proc_text(process / "limits");
+    if (field(status, "State:").starts_with('T'))
+        faults.push_back(fault(fmt::format("{} is stopped by a signal", name),
+                               fmt::format("resume it with `kill -CONT {}`", pid)));
+    if (const auto limit = figure(limits, "Max open files");
+        limit && free_descriptors(process, *limit) < service::free_descriptors_min)
+        faults.push_back(
+            fault(fmt::format("{} has run out of file descriptors (limit {})", name, *limit),
+                  fmt::format("raise the limit with `prlimit --pid {} --nofile={}`", pid,
+                              std::max<std::uint64_t>(2 * *limit, 4096))));
+    const std::uint64_t mapped = figure(status, "VmSize:").value_or(0) * kib;
+    if (const auto limit = figure(limits, "Max address space");
+        limit && mapped + address_space_free_bytes_min > *limit)
+        faults.push_back(
+            fault(fmt::format("{} has run out of memory (limit {} MiB)", name, *limit / kib / kib),
+                  fmt::format("lift the limit with `prlimit --pid {} --as=unlimited`", pid)));
+}
+
+bool is_marked_running(const fs::path& lock) {
+    std::error_code error;
+    return fs::file_size(lock, error) > 0 && !error;
+}
+
+void add_daemon_faults(const fs::path& run, Json& faults) {
+    // The locks are read before and after the processes, as a daemon may start or exit meanwhile.
+    std::set<const Program*> missing;
+    for (const Program& one : programs) {
+        if (!one.lock.empty() && is_marked_running(run / one.lock)) missing.insert(&one);
+    }
+    std::error_code error;
+    for (fs::directory_iterator entry("/proc", error), end; !error && entry != end;
+         entry.increment(error)) {
+        const std::string comm = proc_text(entry->path() / "comm");
+        const auto* program = std::ranges::find_if(programs, [&](const Program& one) {
+            return comm == std::string(one.name.substr(0, comm_bytes_max)) + "\n";
+        });
+        if (program == programs.end()) continue;
+        const std::string status = proc_text(entry->path() / "status");
+        if (!is_live_system_process(status)) continue;
+        missing.erase(program);
+        add_process_faults(program->name, entry->path(), status, faults);
+    }
+    // With `hidepid` an ordinary user sees none of them.
+    if (error || proc_text("/proc/1/comm").empty()) return;
+    for (const Program* one : missing) {
+        if (is_marked_running(run / one->lock))
+            faults.push_back(fault(
+                fmt::format("{} has died", one->name),
+                fmt::format("see `journalctl -u {0}`, and run `systemctl start {0}`", one->name)));
+    }
+}
+
+void add_host_faults(const fs::path& run, Json& faults) {
+    if (struct statvfs space{};
+        ::statvfs(run.c_str(), &space) == 0 &&
+        ((space.f_blocks > 0 && space.f_bavail * space.f_frsize < run_free_bytes_min) ||
+         (space.f_files > 0 && space.f_favail == 0)))
+        faults.push_back(fault("/run is full, so VMs may fail to start or move",
+                               "find the cause with `du -xh /run`, and free space"));
+    if (const auto left = figure(proc_text("/proc/meminfo"), "MemAvailable:");
+        left && *left < available_kib_min)
+        faults.push_back(fault(fmt::format("this host has only {} MiB of memory left", *left / kib),
+                               "end a large process, or move a VM away"));
+}
+
+}  // namespace
+}  // namespace machine_look
+
+Json machine_faults(const std::filesystem::path& run) {
+    Json faults = Json::array();
+    if (std::error_code error; !std::filesystem::equivalent(run, "/run/inquest", error))
+        return faults;
+    machine_look::add_daemon_faults(run, faults);
+    machine_look::add_host_faults(run, faults);
+    return faults;
+}
+
+Or<Json> with_machine_faults(Or<Json> status, const std::filesystem::path& run) {
+    const Json faults = machine_faults(run);
+    if (status) {
+        (*status)["machine_faults"] = faults;
+        return status;
+    }
+    for (const Json& fault : faults) {
+        if (!text_of(fault, "what").starts_with("inquestd ")) continue;
+        status.error().error.why = text_of(fault, "what");
+        status.error().error.remedy = text_of(fault, "remedy");
+    }
+    return status;
+}
+
+}  // namespace inquest::cli
