@@ -2,6 +2,7 @@
 #include "fence/run.hpp"
 #include "heartbeat/options/options.hpp"
 #include "heartbeat/service/log_line.hpp"
+#include "heartbeat/service/shortage_watch.hpp"
 
 #include <exception>
 
@@ -18,6 +19,7 @@ int main(int argc, char** argv) {
     parser.add_subcommand("check", check,
                           "Read a JSON list of fence devices and report their problems");
     if (const auto code = parser.parse(argc, argv)) return *code;
+    inquest::service::abort_without_memory();
     try {
         return check ? inquest::fence::check(folders) : inquest::fence::run(folders);
     } catch (const std::exception& failure) {

@@ -1,6 +1,7 @@
 // Whom the card's thread waits for, and who of them has called.
 #pragma once
 
+#include "heartbeat/base/shortage.hpp"
 #include "heartbeat/base/time.hpp"
 
 #include <array>
@@ -23,7 +24,7 @@ class Callers {
     void wait(const Descriptors& all, Duration most) {
         for (std::size_t i = 0; i < all.size(); ++i) waited_[i] = {all[i], POLLIN, 0};
         const timespec time{0, static_cast<long>(most.count())};
-        ::ppoll(waited_.data(), waited_.size(), &time, nullptr);
+        paced(::ppoll(waited_.data(), waited_.size(), &time, nullptr));
     }
 
     /// Begins a round. Now and then all count as having called: a driver may forget to.

@@ -3,6 +3,7 @@
 #include "heartbeat/daemon/supervisor/supervisor.hpp"
 #include "heartbeat/options/options.hpp"
 #include "heartbeat/service/log_line.hpp"
+#include "heartbeat/service/shortage_watch.hpp"
 
 #include <exception>
 #include <utility>
@@ -19,6 +20,7 @@ int main(int argc, char** argv) {
     parser.add_flag("--no-keeper", alone,
                     "Run without the supervisor process that restarts inquestd after a crash");
     if (const auto code = parser.parse(argc, argv)) return *code;
+    inquest::service::abort_without_memory();
     try {
         if (alone) return inquest::daemon::run(folders, inquest::Descriptor());
         return inquest::daemon::keep(folders.run, [&](inquest::Descriptor supervisor) {

@@ -1,6 +1,7 @@
 #include "heartbeat/files/reading.hpp"
 
 #include "heartbeat/base/descriptor.hpp"
+#include "heartbeat/base/shortage.hpp"
 
 #include <algorithm>
 #include <cerrno>
@@ -19,6 +20,7 @@ Result<Opened> open_ordinary(const std::filesystem::path& file, int flags = 0) {
     Opened opened;
     opened.fd =
         Descriptor(::open(file.c_str(), O_RDONLY | O_NONBLOCK | O_NOCTTY | O_CLOEXEC | flags));
+    if (!opened.fd.is_open()) note_shortage(errno);
     struct stat status {};
     if (!opened.fd.is_open() || ::fstat(opened.fd.get(), &status) != 0) return failed(errno);
     if (!S_ISREG(status.st_mode)) return failed(EINVAL);
@@ -35,6 +37,7 @@ Result<std::string> read_from(const Opened& file, std::size_t place, std::size_t
         const ssize_t length = ::pread(file.fd.get(), text.data() + taken, text.size() - taken,
                                        static_cast<off_t>(place + taken));
         if (length < 0 && errno == EINTR) continue;
+        if (length < 0) note_shortage(errno);
         if (length < 0) return failed(errno);
         if (length == 0) break;
         taken += static_cast<std::size_t>(length);

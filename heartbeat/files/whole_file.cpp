@@ -1,6 +1,7 @@
 #include "heartbeat/files/whole_file.hpp"
 
 #include "heartbeat/base/descriptor.hpp"
+#include "heartbeat/base/shortage.hpp"
 
 #include <cerrno>
 #include <fcntl.h>
@@ -30,6 +31,7 @@ Result<void> write_whole(const std::filesystem::path& file, std::string_view tex
     int error = write_text(fresh, text, readers == Readers::owner ? 0600 : 0644);
     if (error == 0 && ::rename(fresh.c_str(), file.c_str()) != 0) error = errno;
     if (error != 0) {
+        note_shortage(error);
         ::unlink(fresh.c_str());
         return failed(error);
     }

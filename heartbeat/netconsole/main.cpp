@@ -3,6 +3,7 @@
 #include "heartbeat/netconsole/sender.hpp"
 #include "heartbeat/options/options.hpp"
 #include "heartbeat/service/log_line.hpp"
+#include "heartbeat/service/shortage_watch.hpp"
 
 #include <exception>
 
@@ -13,6 +14,7 @@ int main(int argc, char** argv) {
     std::filesystem::path etc = inquest::config::folder_default;
     parser.add_option("--etc", etc, "Directory of node.toml and cluster.toml");
     if (const auto code = parser.parse(argc, argv)) return *code;
+    inquest::service::abort_without_memory();
     try {
         return inquest::netconsole::run_sender(etc);
     } catch (const std::exception& failure) {

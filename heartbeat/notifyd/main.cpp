@@ -2,6 +2,7 @@
 #include "heartbeat/notifyd/run.hpp"
 #include "heartbeat/options/options.hpp"
 #include "heartbeat/service/log_line.hpp"
+#include "heartbeat/service/shortage_watch.hpp"
 
 #include <exception>
 
@@ -14,6 +15,7 @@ int main(int argc, char** argv) {
     parser.add_option("--state", folders.state, "Persistent state directory");
     parser.add_option("--run", folders.run, "Socket directory");
     if (const auto code = parser.parse(argc, argv)) return *code;
+    inquest::service::abort_without_memory();
     try {
         inquest::notify::run(folders);
         return 0;

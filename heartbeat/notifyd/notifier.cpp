@@ -6,6 +6,7 @@
 #include "heartbeat/notify/target.hpp"
 #include "heartbeat/notifyd/delivery.hpp"
 #include "heartbeat/service/log_line.hpp"
+#include "heartbeat/service/shortage_watch.hpp"
 
 #include <fmt/format.h>
 
@@ -125,6 +126,8 @@ Observation Notifier::observe_cluster() {
 
 void Notifier::tick() {
     finish_deliveries();
+    // Without a socket to ask on, inquestd would seem to be down.
+    if (service::current_shortage()) return;
     // The records of the last week say which problems people know of.
     const std::vector<incidents::Event> events = daemon_.new_events(started_ - 7 * 24h);
     const bool has_change = std::ranges::any_of(events, [](const incidents::Event& event) {

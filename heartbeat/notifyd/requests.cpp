@@ -1,5 +1,6 @@
 #include "heartbeat/notifyd/requests.hpp"
 
+#include "heartbeat/base/shortage.hpp"
 #include "heartbeat/notifyd/program.hpp"
 #include "heartbeat/service/local_socket.hpp"
 
@@ -74,7 +75,8 @@ bool Requests::await_clients(Duration timeout) {
     std::vector<pollfd> ready{{.fd = listening_.get(), .events = POLLIN}};
     for (const Descriptor& client : silent_)
         ready.push_back({.fd = client.get(), .events = POLLIN});
-    if (::poll(ready.data(), ready.size(), static_cast<int>(timeout / 1ms)) <= 0) return false;
+    if (paced(::poll(ready.data(), ready.size(), static_cast<int>(timeout / 1ms))) <= 0)
+        return false;
     for (std::size_t i = 0; i < silent_.size(); ++i) {
         if (ready[i + 1].revents != 0) take(std::exchange(silent_[i], {}));
     }

@@ -1,6 +1,7 @@
 #include "heartbeat/paths/disk_thread.hpp"
 
 #include "heartbeat/base/descriptor.hpp"
+#include "heartbeat/base/shortage.hpp"
 #include "heartbeat/paths/slot_watch.hpp"
 #include "heartbeat/service/clocks.hpp"
 #include "heartbeat/threads/apart.hpp"
@@ -94,7 +95,7 @@ class DiskThread {
         }
         pollfd waited{line_->bell.fd(), POLLIN, 0};
         const timespec time{0, static_cast<long>(std::min<Duration>(left, 900ms).count())};
-        if (::ppoll(&waited, 1, &time, nullptr) <= 0) return false;
+        if (paced(::ppoll(&waited, 1, &time, nullptr)) == 0) return false;
         is_rung_ = line_->bell.was_rung() || is_rung_;
         return false;
     }

@@ -1,5 +1,6 @@
 #include "heartbeat/service/local_socket.hpp"
 
+#include "heartbeat/base/shortage.hpp"
 #include "heartbeat/service/failure.hpp"
 
 #include <fmt/format.h>
@@ -59,7 +60,10 @@ Descriptor connected_socket(const std::filesystem::path& path, const Connecting&
     const timeval patience{.tv_sec = how.patience.count()};
     Descriptor fd(
         ::socket(AF_UNIX, how.type | SOCK_CLOEXEC | (patience.tv_sec == 0 ? SOCK_NONBLOCK : 0), 0));
-    if (!fd.is_open()) return {};
+    if (!fd.is_open()) {
+        note_shortage(errno);
+        return {};
+    }
     // This bounds connect() too, see unix(7).
     ::setsockopt(fd.get(), SOL_SOCKET, SO_SNDTIMEO, &patience, sizeof patience);
     const auto* const to = reinterpret_cast<const sockaddr*>(&*address);

@@ -1,8 +1,10 @@
 #include "heartbeat/service/program_output.hpp"
 
 #include "heartbeat/base/descriptor.hpp"
+#include "heartbeat/base/shortage.hpp"
 
 #include <array>
+#include <cerrno>
 #include <chrono>
 #include <csignal>
 #include <fcntl.h>
@@ -56,13 +58,18 @@ tl::expected<pid_t, std::error_code> start_program(std::vector<const char*> word
                                      const_cast<char**>(words.data()), environ);
     ::posix_spawnattr_destroy(&attributes);
     ::posix_spawn_file_actions_destroy(&actions);
+    // EAGAIN is the limit of processes.
+    if (is_shortage(error) || error == EAGAIN) Shortages::add(error);
     if (error != 0) return tl::unexpected(std::error_code(error, std::generic_category()));
     return child;
 }
 
 pid_t begin_program(std::vector<const char*> words, int output, Errors errors, int input) {
     const Descriptor null(::open("/dev/null", O_RDWR | O_CLOEXEC));
-    if (!null.is_open()) return 0;
+    if (!null.is_open()) {
+        note_shortage(errno);
+        return 0;
+    }
     const Streams streams{.input = input >= 0 ? input : null.get(),
                           .output = output,
                           .errors = errors == Errors::kept ? output : null.get()};
@@ -72,10 +79,14 @@ pid_t begin_program(std::vector<const char*> words, int output, Errors errors, i
 ProgramOutput output_of(std::vector<const char*> words, Duration patience, Errors errors,
                         const std::string& input) {
     const Descriptor given(input.empty() ? -1 : ::memfd_create("input", MFD_CLOEXEC));
+    if (!input.empty() && !given.is_open()) note_shortage(errno);
     if (!input.empty() && ::pwrite(given.get(), input.data(), input.size(), 0) != std::ssize(input))
         return {.has_failed = true};
     std::array<int, 2> ends{};
-    if (::pipe2(ends.data(), O_CLOEXEC) != 0) return {.has_failed = true};
+    if (::pipe2(ends.data(), O_CLOEXEC) != 0) {
+        note_shortage(errno);
+        return {.has_failed = true};
+    }
     const Descriptor reads(ends[0]);
     Descriptor writes(ends[1]);
     const pid_t child = begin_program(std::move(words), writes.get(), errors, given.get());

@@ -45,8 +45,10 @@ std::optional<Error> current_shortage() {
 ShortageWatch::ShortageWatch() : count_before_(Shortages::count) { lacks_descriptors(); }
 
 std::optional<Error> ShortageWatch::error() const {
-    return Shortages::count != count_before_ ? last_shortage() : current_shortage();
+    return has_noted() ? last_shortage() : current_shortage();
 }
+
+bool ShortageWatch::has_noted() const { return Shortages::count != count_before_; }
 
 void await_resources() {
     do {

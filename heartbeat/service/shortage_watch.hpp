@@ -21,6 +21,8 @@ class ShortageWatch {
  public:
     ShortageWatch();
     std::optional<Error> error() const;
+    /// Like error(), without a new test.
+    bool has_noted() const;
 
  private:
     std::uint64_t count_before_;
@@ -34,6 +36,7 @@ template <typename Observe>
 auto without_shortage(const Observe& observe) {
     for (;; await_resources()) {
         const ShortageWatch watch;
+        if (watch.has_noted()) continue;
         auto result = observe();
         if (!watch.error()) return result;
     }

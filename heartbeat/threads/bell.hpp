@@ -4,6 +4,7 @@
 
 #include "heartbeat/base/descriptor.hpp"
 #include "heartbeat/base/result.hpp"
+#include "heartbeat/base/shortage.hpp"
 
 #include <cerrno>
 #include <chrono>
@@ -34,7 +35,7 @@ class Bell {
     /// The same, after waiting for a ring for at most `most`.
     bool wait(std::chrono::milliseconds most) const {
         pollfd ready{.fd = fd_.get(), .events = POLLIN};
-        ::poll(&ready, 1, static_cast<int>(most.count()));
+        paced(::poll(&ready, 1, static_cast<int>(most.count())));
         return was_rung();
     }
 

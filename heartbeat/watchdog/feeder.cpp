@@ -1,5 +1,6 @@
 #include "heartbeat/watchdog/feeder.hpp"
 
+#include "heartbeat/base/shortage.hpp"
 #include "heartbeat/service/clocks.hpp"
 #include "heartbeat/threads/apart.hpp"
 #include "heartbeat/threads/bell.hpp"
@@ -20,7 +21,7 @@ struct Feeder::Shared {
     void serve() {
         for (;;) {
             pollfd rung{bell.fd(), POLLIN, 0};
-            ::poll(&rung, 1, -1);
+            paced(::poll(&rung, 1, -1));
             if (!bell.was_rung()) continue;
             if (ended) return;
             error = feed_watchdog(device.get()) ? 0 : errno;

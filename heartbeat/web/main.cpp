@@ -1,6 +1,7 @@
 // inquest-webd: the status page and the metrics of this node, to be looked at and nothing else.
 #include "heartbeat/options/options.hpp"
 #include "heartbeat/service/log_line.hpp"
+#include "heartbeat/service/shortage_watch.hpp"
 #include "heartbeat/web/run.hpp"
 
 #include <exception>
@@ -14,6 +15,7 @@ int main(int argc, char** argv) {
     parser.add_option("--run", folders.run, "Directory of inquestd's sockets");
     parser.add_option("--page", folders.page, "Directory of the status page's files");
     if (const auto code = parser.parse(argc, argv)) return *code;
+    inquest::service::abort_without_memory();
     try {
         return inquest::web::run(folders);
     } catch (const std::exception& failure) {

@@ -1,5 +1,6 @@
 #include "heartbeat/daemon/supervisor/holder.hpp"
 
+#include "heartbeat/base/shortage.hpp"
 #include "heartbeat/core/settings/text_format.hpp"
 #include "heartbeat/core/settings/watchdog_timing.hpp"
 #include "heartbeat/daemon/supervisor/lease_file.hpp"
@@ -35,7 +36,7 @@ class Holder {
  public:
     explicit Holder(Holding holding)
         : held_(std::move(holding)),
-          boot_tag_(wire::boot_tag(held_.mark.boot_id())),
+          lease_(held_.run, wire::boot_tag(held_.mark.boot_id())),
           daemon_(std::move(held_.daemon)) {}
 
     void run() {
@@ -43,8 +44,8 @@ class Holder {
             const Descriptor& line = daemon_.is_open() ? daemon_ : held_.listening;
             std::array<pollfd, 2> watched{pollfd{line.get(), POLLIN, 0},
                                           pollfd{held_.signals.get(), POLLIN, 0}};
-            ::poll(watched.data(), watched.size(),
-                   daemon_.is_open() ? watch_every_ms : look_every_ms);
+            paced(::poll(watched.data(), watched.size(),
+                         daemon_.is_open() ? watch_every_ms : look_every_ms));
             if (machine_stops()) {
                 if (is_marked_idle(held_.run)) disarm();
                 return;
@@ -82,7 +83,7 @@ class Holder {
     void cover_for_daemon() {
         const Instant now = read_clocks().now;
         const Duration interval = feed_interval(held_.device.told.timeout);
-        const LeaseEnd last = last_lease(held_.run, boot_tag_);
+        const LeaseEnd last = lease_.last_lease();
         // Only time that this process has watched counts: the whole machine may have stood still.
         const bool has_watched = now - std::exchange(looked_at_, now) < missed_look;
         if (std::exchange(last_sign_, last.read.now) != last.read.now || !has_watched)
@@ -91,7 +92,7 @@ class Holder {
         const Descriptor idle = files::try_lock(held_.run / wire::guard_idle_file);
         const Descriptor lease = files::try_lock(held_.run / lease_file_name);
         const bool may_feed = (idle.is_open() && is_marked_idle(held_.run)) ||
-                              (lease.is_open() && !is_lease_enforced(held_.run, boot_tag_));
+                              (lease.is_open() && !lease_.is_enforced());
         if (!may_feed) return kill_daemon_if_hung(last);
         watchdog::feed_watchdog(held_.device.fd.get());
         feed_due_ = after(now, interval);
@@ -129,16 +130,15 @@ class Holder {
     /// allows for one late feed, not for one of each process.
     void stand_in() {
         const Clocks clocks = read_clocks();
-        const bool is_leased =
-            last_lease(held_.run, boot_tag_).remaining(clocks.reading()) > Duration::zero();
+        const bool is_leased = lease_.last_lease().remaining(clocks.reading()) > Duration::zero();
         if (!is_leased && is_marked_idle(held_.run)) return disarm();
-        const bool may_feed = is_leased || !is_lease_enforced(held_.run, boot_tag_);
+        const bool may_feed = is_leased || !lease_.is_enforced();
         if (may_feed && clocks.now >= feed_due_) {
             watchdog::feed_watchdog(held_.device.fd.get());
             feed_due_ = after(clocks.now, feed_interval(held_.device.told.timeout));
         }
-        Descriptor caller(
-            ::accept4(held_.listening.get(), nullptr, nullptr, SOCK_NONBLOCK | SOCK_CLOEXEC));
+        Descriptor caller(paced(
+            ::accept4(held_.listening.get(), nullptr, nullptr, SOCK_NONBLOCK | SOCK_CLOEXEC)));
         if (caller.is_open() && service::is_trusted(caller.get()) &&
             hand_over(caller, held_.device.told, held_.device.fd))
             daemon_ = std::move(caller);
@@ -152,7 +152,7 @@ class Holder {
     }
 
     Holding held_;
-    std::uint32_t boot_tag_;
+    LeaseReader lease_;
     Descriptor daemon_;
     Instant feed_due_{};
     Instant looked_at_{};

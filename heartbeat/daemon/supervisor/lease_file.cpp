@@ -9,6 +9,7 @@
 #include <cstring>
 #include <fcntl.h>
 #include <sys/file.h>
+#include <sys/stat.h>
 #include <unistd.h>
 
 namespace inquest::daemon {
@@ -65,11 +66,6 @@ bool write_record(const Descriptor& file, const LeaseRecord& record) {
     return ::pwrite(file.get(), &record, sizeof record, 0) == sizeof record;
 }
 
-LeaseRecord last_record(const std::filesystem::path& run, std::uint32_t boot_tag) {
-    return read_record(Descriptor(::open((run / lease_file_name).c_str(), O_RDONLY | O_CLOEXEC)),
-                       boot_tag);
-}
-
 }  // namespace
 
 LeaseFile::LeaseFile(const std::filesystem::path& run, const Identity& identity)
@@ -96,12 +92,18 @@ void LeaseFile::set_enforced(bool is_enforced) {
     ::flock(file_.get(), LOCK_UN);
 }
 
-LeaseEnd last_lease(const std::filesystem::path& run, std::uint32_t boot_tag) {
-    return last_record(run, boot_tag).end();
+/// It stays open while the path names it, so a holder without descriptors still feeds.
+const Descriptor& LeaseReader::file() {
+    struct stat held {
+    }, named{};
+    if (::fstat(file_.get(), &held) != 0 || ::stat(path_.c_str(), &named) != 0 ||
+        held.st_dev != named.st_dev || held.st_ino != named.st_ino)
+        file_ = Descriptor(::open(path_.c_str(), O_RDONLY | O_CLOEXEC));
+    return file_;
 }
 
-bool is_lease_enforced(const std::filesystem::path& run, std::uint32_t boot_tag) {
-    return last_record(run, boot_tag).waived != 1;
-}
+LeaseEnd LeaseReader::last_lease() { return read_record(file(), boot_tag_).end(); }
+
+bool LeaseReader::is_enforced() { return read_record(file(), boot_tag_).waived != 1; }
 
 }  // namespace inquest::daemon

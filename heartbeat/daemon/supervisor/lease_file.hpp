@@ -32,7 +32,20 @@ class LeaseFile {
 };
 
 /// For the holder: the lease that a daemon of this boot has written last.
-LeaseEnd last_lease(const std::filesystem::path& run, std::uint32_t boot_tag);
-bool is_lease_enforced(const std::filesystem::path& run, std::uint32_t boot_tag);
+class LeaseReader {
+ public:
+    LeaseReader(const std::filesystem::path& run, std::uint32_t boot_tag)
+        : path_(run / lease_file_name), boot_tag_(boot_tag) {}
+
+    LeaseEnd last_lease();
+    bool is_enforced();
+
+ private:
+    const Descriptor& file();
+
+    std::filesystem::path path_;
+    std::uint32_t boot_tag_;
+    Descriptor file_;
+};
 
 }  // namespace inquest::daemon

@@ -1,5 +1,6 @@
 #include "heartbeat/daemon/supervisor/supervisor.hpp"
 
+#include "heartbeat/base/shortage.hpp"
 #include "heartbeat/daemon/host/boot_mark.hpp"
 #include "heartbeat/daemon/host/privileges.hpp"
 #include "heartbeat/daemon/host/wall_time.hpp"
@@ -310,10 +311,9 @@ void Supervisor::wait_for_something() const {
     // The line of a daemon that is dead is readable for ever.
     std::array<pollfd, 2> watched{pollfd{signals_.get(), POLLIN, 0},
                                   pollfd{child_ == 0 ? -1 : line_.get(), POLLIN, 0}};
-    ::ppoll(watched.data(), watched.size(), due == never ? nullptr : &left, nullptr);
+    paced(::ppoll(watched.data(), watched.size(), due == never ? nullptr : &left, nullptr));
     // Both ends of a dying daemon's line close a moment before its death is told.
-    if ((watched[1].revents & POLLHUP) != 0 && (watched[1].revents & POLLIN) == 0)
-        ::poll(watched.data(), 1, 100);
+    if ((watched[1].revents & POLLHUP) != 0) ::poll(watched.data(), 1, 5);
 }
 
 std::optional<int> Supervisor::hear_signals() {
