@@ -1,9 +1,12 @@
 #include "vmguard/disk_reads.hpp"
 
+#include "heartbeat/base/shortage.hpp"
 #include "heartbeat/service/clocks.hpp"
+#include "heartbeat/service/shortage_watch.hpp"
 #include "vmguard/storage/pool_volume.hpp"
 #include "vmguard/storage/storage_name.hpp"
 
+#include <cerrno>
 #include <fstream>
 #include <set>
 
@@ -24,6 +27,7 @@ std::vector<domain::ProbedDisk> probed_disks(const std::vector<domain::Disk>& di
         const bool is_mapped = source.path.starts_with("/dev/rbd");
         if (!disk.is_written() || !is_path || is_mapped || !source.path.starts_with('/')) continue;
         std::ifstream mounts("/proc/self/mountinfo");
+        if (!mounts.is_open()) note_shortage(errno);
         all.insert({storage::storage_name(source.path, mounts), source.path});
     }
     for (const domain::RbdImage& image : images)
@@ -61,8 +65,10 @@ void DiskReads::search(const VmUuid& vm, const std::string& definition,
     }
     for (domain::Disk& disk : driver_.disks_of(definition)) disks.push_back(std::move(disk));
     lanes_.take("disk search", [this, vm, definition, disks, find = hypervisor.image_finder()] {
-        const std::vector<domain::RbdImage> images = find(definition);
-        return [this, vm, images, found = probed_disks(disks, images)] {
+        const std::vector<domain::RbdImage> images =
+            service::without_shortage([&] { return find(definition); });
+        const auto found = service::without_shortage([&] { return probed_disks(disks, images); });
+        return [this, vm, images, found] {
             for (const domain::RbdImage& image : images) {
                 images_[image.name] = image;
                 users_[image.name].insert(vm);
@@ -93,7 +99,10 @@ void DiskReads::read(const domain::ProbedDisk& disk) {
     const auto groups = activated_paths_.contains(disk.name) ? groups_ : nullptr;
     if (groups && !volume_group_of(disk.name).empty()) list_groups();
     lanes_.take("read " + disk.name, [done, groups, path = disk.name] {
-        const auto result = groups ? groups->read(path) : storage::read_disk(path);
+        const service::ShortageWatch watch;
+        auto result = groups ? groups->read(path) : storage::read_disk(path);
+        // To wait for descriptors would look like a storage that hangs.
+        if (watch.error()) result = {};
         return [done, result] { done(result); };
     });
 }

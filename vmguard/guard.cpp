@@ -36,16 +36,7 @@ Guard::Guard(boost::asio::io_context& io, const Settings& settings, const Driver
       disk_reads_(io, lanes_, format, reconciler_),
       hypervisor_(make_hypervisor({
           .listed = [this](const Listing& listing) { receive_listing(listing); },
-          .done =
-              [this](const ActionResult& result) {
-                  if (result.error)
-                      log_(fmt::format("vm={} action={} failed=\"{}\"", names_.of(result.uuid),
-                                       word(result.action), result.error->message));
-                  if (result.action == VmAction::move && result.error) peers_.repeat();
-                  reconciler_.done(result, read_clocks());
-                  hypervisor_->look();
-                  act_soon();
-              },
+          .done = [this](const ActionResult& result) { receive_result(result); },
           .found = [this](const Candidate& candidate) { take(candidate); },
       })),
       daemon_(io, settings.run / "guard.sock",
@@ -127,6 +118,31 @@ void Guard::receive_listing(const Listing& listing) {
     act_soon();
 }
 
+/// A shortage of this host is no failed start of the VM, and no reason to move it by a restart.
+void Guard::receive_result(ActionResult result) {
+    const auto watch = pending_actions_.extract({result.uuid, result.action});
+    if (result.error && watch && watch.mapped().error()) {
+        if (result.action == VmAction::start) result.error->kind = ActionError::Kind::unanswered;
+        if (result.action == VmAction::move) result.error->cause = FailedMove::Cause::cancelled;
+    }
+    if (result.error)
+        log_(fmt::format("vm={} action={} failed=\"{}\"", names_.of(result.uuid),
+                         word(result.action), result.error->message));
+    if (result.action == VmAction::move && result.error) peers_.repeat();
+    reconciler_.done(result, read_clocks());
+    hypervisor_->look();
+    act_soon();
+}
+
+/// Each step repeats a write that has failed, since the hook judges by this file.
+void Guard::write_claims(const std::optional<domain::Claims>& changed) {
+    if (changed) unwritten_claims_ = changed;
+    if (!unwritten_claims_) return;
+    const auto error = store_.write(*unwritten_claims_);
+    if (!error) unwritten_claims_.reset();
+    if (error && changed) log_(fmt::format("claims=unwritten why=\"{}\"", error->message));
+}
+
 void Guard::act_soon() {
     if (std::exchange(acts_soon_, true)) return;
     boost::asio::post(io_, [this] { act(); });
@@ -156,10 +172,10 @@ void Guard::act() {
 void Guard::carry_out(const Tasks& tasks) {
     for (const std::string& line : tasks.lines) log_(line);
     if (tasks.needs_listing) hypervisor_->look();
-    if (const auto error = tasks.claims ? store_.write(*tasks.claims) : std::nullopt)
-        log_(fmt::format("claims=unwritten why=\"{}\"", error->message));
+    write_claims(tasks.claims);
     for (const ActionRequest& request : tasks.requests) {
         log_(fmt::format("vm={} action={}", names_.of(request.uuid), word(request.action)));
+        pending_actions_.try_emplace({request.uuid, request.action});
         hypervisor_->carry_out(request);
     }
     for (const wire::DefinitionChunkRequest& wanted : tasks.piece_requests) daemon_.send(wanted);
@@ -180,11 +196,12 @@ void Guard::carry_out(const Tasks& tasks) {
 }
 
 void Guard::examine(const Tasks::Examination& examination) {
-    hypervisor_->examine(examination.vms,
-                         [this, number = examination.number](const PreflightResult& faults) {
-                             reconciler_.examined(number, faults, read_clocks());
-                             act_soon();
-                         });
+    hypervisor_->examine(
+        examination.vms, [this, number = examination.number,
+                          watch = service::ShortageWatch()](const PreflightResult& faults) {
+            reconciler_.examined(number, watch.error() ? std::nullopt : faults, read_clocks());
+            act_soon();
+        });
 }
 
 /// Not while the hypervisor is silent: inquestd would take the old findings for fresh ones.

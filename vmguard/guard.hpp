@@ -4,6 +4,7 @@
 #pragma once
 
 #include "heartbeat/base/error.hpp"
+#include "heartbeat/service/shortage_watch.hpp"
 #include "vmguard/ceph/caps_schedule.hpp"
 #include "vmguard/daemon_connection.hpp"
 #include "vmguard/disk_reads.hpp"
@@ -22,9 +23,11 @@
 
 #include <filesystem>
 #include <functional>
+#include <map>
 #include <memory>
 #include <optional>
 #include <string>
+#include <utility>
 
 namespace inquest::vmguard {
 
@@ -54,6 +57,8 @@ class Guard {
 
     void receive(const wire::GuardOrder& message);
     void receive_listing(const Listing& listing);
+    void receive_result(ActionResult result);
+    void write_claims(const std::optional<domain::Claims>& changed);
     void ask_for(const wire::VmLookupRequest& wanted);
     void take(const Candidate& candidate);
     void answer_inquiries();
@@ -89,6 +94,8 @@ class Guard {
     boost::asio::steady_timer timer_;
     std::optional<Error> silence_;  ///< why the hypervisor does not answer, as logged last
     std::map<std::string, Inquiry> inquiries_;  ///< by the VM's name
+    std::map<std::pair<VmUuid, VmAction>, service::ShortageWatch> pending_actions_;
+    std::optional<domain::Claims> unwritten_claims_;
     std::optional<wire::GuardStatus> reported_;
     Instant reported_at_;
     Instant looked_at_;

@@ -1,5 +1,6 @@
 // Carries out the health checks of guests, and takes the screenshots before their restarts.
 #include "heartbeat/service/clocks.hpp"
+#include "heartbeat/service/shortage_watch.hpp"
 #include "vmguard/guard.hpp"
 #include "vmguard/health_probe.hpp"
 #include "vmguard/rules/guest_state.hpp"
@@ -11,7 +12,9 @@ namespace inquest::vmguard {
 
 /// Only a check that has not passed costs a question to the hypervisor.
 void Guard::check_health(const Tasks::HealthProbe& probe) {
-    const auto conclude = [this, uuid = probe.uuid](const HealthResult& result) {
+    const auto conclude = [this, uuid = probe.uuid,
+                           watch = service::ShortageWatch()](HealthResult result) {
+        if (watch.error()) result = {HealthResult::Outcome::excused};
         reconciler_.checked_health(uuid, result, read_clocks());
         act_soon();
     };

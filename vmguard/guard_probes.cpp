@@ -1,6 +1,7 @@
 // The guard's external checks: signs of life before a start, the state of RBD images, and the
 // connections to other hypervisors.
 #include "heartbeat/service/clocks.hpp"
+#include "heartbeat/service/shortage_watch.hpp"
 #include "heartbeat/wire/bus/lock_veto.hpp"
 #include "vmguard/ceph/asking.hpp"
 #include "vmguard/guard.hpp"
@@ -56,26 +57,33 @@ void Guard::probe(const Tasks::Probe& probe) {
         reconciler_.probed(uuid, life, read_clocks());
         act_soon();
     };
-    lanes_.take("images " + uuid_text(probe.uuid),
-                [this, probe, conclude, find = hypervisor_->image_finder()] {
-                    const auto veto = storage_veto(probe, find);
-                    return [this, veto, conclude, addresses = probe.addresses] {
-                        if (veto || addresses.empty()) return conclude(veto);
-                        probe_life(io_, addresses, conclude);
-                    };
+    lanes_.take("images " + uuid_text(probe.uuid), [this, probe, conclude,
+                                                    find = hypervisor_->image_finder()] {
+        const auto veto = service::without_shortage([&] { return storage_veto(probe, find); });
+        return [this, veto, conclude, probe] {
+            if (veto || probe.addresses.empty()) return conclude(veto);
+            const service::ShortageWatch watch;
+            probe_life(
+                io_, probe.addresses, [conclude, watch](const std::optional<std::string>& life) {
+                    conclude(life || !watch.error() ? life
+                                                    : "this host lacks the resources to probe it");
                 });
+        };
+    });
 }
 
 void Guard::check_images(const VmUuid& uuid, const std::string& definition) {
-    lanes_.take("images " + uuid_text(uuid), [this, uuid, definition,
-                                              find = hypervisor_->image_finder()] {
-        const bool is_out = ceph::is_shut_out(ceph::ask_images(find(definition), ceph_patience));
-        return [this, uuid, is_out] {
-            reconciler_.checked_images(uuid, is_out ? Blocklisted::yes : Blocklisted::no,
-                                       read_clocks());
-            act_soon();
-        };
-    });
+    lanes_.take("images " + uuid_text(uuid),
+                [this, uuid, definition, find = hypervisor_->image_finder()] {
+                    const bool is_out = service::without_shortage([&] {
+                        return ceph::is_shut_out(ceph::ask_images(find(definition), ceph_patience));
+                    });
+                    return [this, uuid, is_out] {
+                        reconciler_.checked_images(
+                            uuid, is_out ? Blocklisted::yes : Blocklisted::no, read_clocks());
+                        act_soon();
+                    };
+                });
 }
 
 /// Runs apart from the hypervisor's examination, which an unresponsive Ceph must not delay.
@@ -87,7 +95,10 @@ void Guard::examine_images() {
     lanes_.take("images", [this, vms = std::move(*vms), find = hypervisor_->image_finder(),
                            before = caps_] {
         ceph::CapsSchedule caps = before;
-        const std::vector<wire::VmFault> faults = image_faults(vms, find, caps);
+        const std::vector<wire::VmFault> faults = service::without_shortage([&] {
+            caps = before;
+            return image_faults(vms, find, caps);
+        });
         return [this, faults, caps] {
             caps_ = caps;
             images_due_ = after(read_clocks().now, faults.empty() ? sound_images_examined_each
@@ -104,7 +115,7 @@ void Guard::test_peers() {
         const Hypervisor::StorageJob test = hypervisor_->connection_test(peer.address);
         if (!test) continue;
         lanes_.take("peer " + peer.node, [this, peer, test] {
-            return [this, peer, error = test()] {
+            return [this, peer, error = service::without_shortage(test)] {
                 peers_.finish(peer, error, read_clocks().now);
                 act_soon();
             };

@@ -1,6 +1,7 @@
 // The guard's work that may wait for storage: identities of disks, its records, firmware state, and
 // the answers to `inquest vm guard`.
 #include "heartbeat/service/clocks.hpp"
+#include "heartbeat/service/shortage_watch.hpp"
 #include "vmguard/definition_files.hpp"
 #include "vmguard/guard.hpp"
 #include "vmguard/storage/identify.hpp"
@@ -14,10 +15,14 @@ namespace {
 
 constexpr std::size_t inquiries_max = 16;
 
+domain::Identity sure_identity(const domain::Source& source) {
+    return service::without_shortage([&] { return storage::identify(source); });
+}
+
 /// A stopped VM may have its next start on any node, so its firmware state is saved now.
 wire::VmLookupResult answer_to(const DriverTraits& format, const Enrollment& enrollment,
                                std::uint32_t offset, const Hypervisor::Adoption& adopt_firmware) {
-    wire::VmLookupResult answer = assess_enrollment(format, enrollment, offset, storage::identify);
+    wire::VmLookupResult answer = assess_enrollment(format, enrollment, offset, sure_identity);
     if (!answer.problems.empty()) return answer;
     for (const std::string& note : adopt_firmware()) {
         if (!note.empty()) answer.notes.push_back(note);
@@ -31,7 +36,7 @@ void Guard::ask_storage(const Tasks& tasks) {
     for (const domain::Source& source : tasks.sources) {
         const std::string name = domain::text_of(source);
         lanes_.take(name.substr(0, name.rfind('/')), [this, source] {
-            return [this, source, identity = storage::identify(source)] {
+            return [this, source, identity = sure_identity(source)] {
                 reconciler_.identified(source, identity, read_clocks());
                 act_soon();
             };
@@ -50,7 +55,7 @@ void Guard::ask_storage(const Tasks& tasks) {
     for (const auto& save : tasks.saves) {
         lanes_.take(uuid_text(save.first),
                     [this, uuid = save.first, job = hypervisor_->firmware_saver(save.second)] {
-                        return [this, uuid, error = job()] {
+                        return [this, uuid, error = service::without_shortage(job)] {
                             reconciler_.saved(uuid, error, read_clocks());
                             act_soon();
                         };
@@ -58,7 +63,9 @@ void Guard::ask_storage(const Tasks& tasks) {
     }
     for (const auto& record : tasks.definitions) {
         lanes_.take("definitions", [this, record, state = state_] {
-            return [this, error = write_definition(state, record.first, record.second)] {
+            const auto error = service::without_shortage(
+                [&] { return write_definition(state, record.first, record.second); });
+            return [this, error] {
                 if (error) log_(fmt::format("definition=unwritten why=\"{}\"", error->message));
             };
         });

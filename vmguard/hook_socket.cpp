@@ -2,6 +2,7 @@
 
 #include "heartbeat/service/fair_share.hpp"
 #include "heartbeat/service/local_socket.hpp"
+#include "heartbeat/service/shortage_watch.hpp"
 #include "vmguard/rules/hook_question.hpp"
 
 #include <utility>
@@ -22,8 +23,9 @@ HookSocket::HookSocket(asio::io_context& io, std::filesystem::path path, Answer 
       acceptor_(io, std::move(path), "inquest-guardd",
                 [this](Descriptor fd) { welcome(std::move(fd)); }) {}
 
+/// A guard without descriptors cannot read its permits, and leaves the decision to the hook.
 void HookSocket::welcome(Descriptor fd) {
-    if (!service::is_trusted(fd.get())) return;
+    if (!service::is_trusted(fd.get()) || service::current_shortage()) return;
     if (silent_.size() >= silent_askers_max) {
         const auto loser = service::over_fair_share(silent_, pid_t{-1}, [](const Asker& one) {
             return service::peer_credentials(one->native_handle()).pid;

@@ -1,6 +1,7 @@
 #include "vmguard/life_probe.hpp"
 
 #include "heartbeat/base/descriptor.hpp"
+#include "heartbeat/base/shortage.hpp"
 #include "vmguard/life_packets.hpp"
 
 #include <boost/asio/posix/stream_descriptor.hpp>
@@ -9,6 +10,7 @@
 
 #include <algorithm>
 #include <arpa/inet.h>
+#include <cerrno>
 #include <chrono>
 #include <cstring>
 #include <ifaddrs.h>
@@ -47,6 +49,12 @@ Destination destination(const Address& address) {
     return to;
 }
 
+Descriptor probe_socket(int family, int type, int protocol) {
+    Descriptor socket(::socket(family, type, protocol));
+    if (!socket.is_open()) note_shortage(errno);
+    return socket;
+}
+
 /// One probe method for one address.
 struct Question {
     std::string address;
@@ -60,8 +68,7 @@ struct Question {
 std::uint16_t our_id() { return static_cast<std::uint16_t>(::getpid()); }
 
 Question echo_to(const std::string& address, const sockaddr_in& to) {
-    Question question{address, "ping",
-                      Descriptor(::socket(AF_INET, SOCK_RAW | flags, IPPROTO_ICMP))};
+    Question question{address, "ping", probe_socket(AF_INET, SOCK_RAW | flags, IPPROTO_ICMP)};
     question.to = destination(to);
     const EchoRequest request = echo_request(EchoFamily::ipv4, our_id());
     question.packet.assign(request.begin(), request.end());
@@ -76,8 +83,7 @@ Question echo_to(const std::string& address, const sockaddr_in& to) {
 }
 
 Question echo_to(const std::string& address, const sockaddr_in6& to) {
-    Question question{address, "ping",
-                      Descriptor(::socket(AF_INET6, SOCK_RAW | flags, IPPROTO_ICMPV6))};
+    Question question{address, "ping", probe_socket(AF_INET6, SOCK_RAW | flags, IPPROTO_ICMPV6)};
     question.to = destination(to);
     const EchoRequest request = echo_request(EchoFamily::ipv6, our_id());
     question.packet.assign(request.begin(), request.end());
@@ -121,7 +127,7 @@ bool is_on_link(const ifaddrs& entry, const in_addr& address) {
 std::optional<Question> arp_on(const Interface& interface, const std::string& address,
                                const in_addr& wanted) {
     Question question{address, "arp",
-                      Descriptor(::socket(AF_PACKET, SOCK_DGRAM | flags, htons(ETH_P_ARP)))};
+                      probe_socket(AF_PACKET, SOCK_DGRAM | flags, htons(ETH_P_ARP))};
     sockaddr_ll to{};
     to.sll_family = AF_PACKET;
     to.sll_protocol = htons(ETH_P_ARP);

@@ -2,6 +2,7 @@
 #include "heartbeat/options/options.hpp"
 #include "heartbeat/service/instance_lock.hpp"
 #include "heartbeat/service/log_line.hpp"
+#include "heartbeat/service/shortage_watch.hpp"
 #include "vmguard/libvirt/undefining.hpp"
 #include "vmguard/run.hpp"
 
@@ -24,6 +25,7 @@ int main(int argc, char** argv) {
     parser.add_option("--undefine-guarded", kept,
                       "Undefine the guarded VMs here, keep their XML in this folder, and exit");
     if (const auto code = parser.parse(argc, argv)) return *code;
+    inquest::service::abort_without_memory();
     try {
         if (kept.empty()) return inquest::vmguard::run(settings);
         const inquest::service::InstanceLock stopped(settings.run / "guardd.lock",

@@ -7,8 +7,17 @@
 
 #include <fstream>
 #include <iterator>
+#include <string>
 
 namespace inquest::vmguard {
+
+namespace {
+
+/// Holds room for the records. Without one, a VM that has ended cannot pass to another node.
+constexpr const char* reserve_file = "guard.reserve";
+constexpr std::size_t reserve_bytes = std::size_t{256} << 10;
+
+}  // namespace
 
 RecordStore::RecordStore(const std::filesystem::path& folder)
     : folder_(folder), lock_(folder / "guardd.lock", "inquest-guardd") {
@@ -26,7 +35,16 @@ RecordStore::RecordStore(const std::filesystem::path& folder)
 }
 
 std::optional<Error> RecordStore::write(const VmRecords& records) const {
-    return files::write_private(folder_ / "guard.notes", to_text(records));
+    const auto write_records = [&] {
+        return files::write_private(folder_ / "guard.notes", to_text(records));
+    };
+    const std::filesystem::path reserve = folder_ / reserve_file;
+    std::error_code ignored;
+    if (auto error = write_records())
+        return std::filesystem::remove(reserve, ignored) ? write_records() : error;
+    if (!std::filesystem::exists(reserve, ignored))
+        files::write_private(reserve, std::string(reserve_bytes, '\0'));
+    return std::nullopt;
 }
 
 std::optional<Error> RecordStore::write(const domain::Claims& claims) const {

@@ -1,5 +1,6 @@
 #include "vmguard/write_watch.hpp"
 
+#include "heartbeat/service/shortage_watch.hpp"
 #include "vmguard/journal_name.hpp"
 #include "vmguard/rules/vm_record.hpp"
 #include "vmguard/writes/drain.hpp"
@@ -71,11 +72,13 @@ void WriteWatch::check(const VmUuid& uuid, const std::vector<domain::Disk>& disk
                        const Hypervisor::StorageJob& mount_check, const Checked& done) {
     lanes_.take(write_lane(uuid),
                 [records = records_, vm = uuid_text(uuid), disks, mount_check, done] {
+                    const service::ShortageWatch watch;
                     const auto recorded = records.read(vm);
                     std::optional<Error> pending = mount_check ? mount_check() : std::nullopt;
                     if (!pending)
                         pending = recorded ? writes::pending_writes(*recorded, disks)
                                            : Error{"the record of its open disks cannot be read"};
+                    if (auto shortage = watch.error()) pending = std::move(shortage);
                     if (!pending) records.remove(vm);
                     return [done, pending] { done(pending); };
                 });

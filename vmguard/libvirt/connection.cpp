@@ -1,5 +1,6 @@
 #include "vmguard/libvirt/connection.hpp"
 
+#include "heartbeat/service/shortage_watch.hpp"
 #include "heartbeat/wire/bytes/binary_text.hpp"
 #include "heartbeat/wire/local/fence_line.hpp"
 #include "vmguard/libvirt/xml/consoles.hpp"
@@ -7,6 +8,7 @@
 
 #include <fmt/format.h>
 
+#include <chrono>
 #include <condition_variable>
 #include <cstdlib>
 #include <deque>
@@ -67,6 +69,11 @@ Connection LibvirtWorker::State::connect(std::string& error) {
     const std::lock_guard lock(connection_mutex);
     if (connection && virConnectIsAlive(connection.get()) == 1) return connection;
     connection.reset();
+    // GLib aborts if a new connection gets no descriptor.
+    if (const auto shortage = service::current_shortage()) {
+        error = shortage->message;
+        return nullptr;
+    }
     virConnectPtr fresh = virConnectOpen(uri.c_str());
     if (fresh == nullptr) {
         error = why_not_connected();
@@ -120,6 +127,9 @@ void run_libvirt_events() {
     virEventAddTimeout(each_second_ms, wake_up, nullptr, nullptr);
     std::thread([] {
         while (virEventRunDefaultImpl() == 0) {
+            // Its poll() fails at once for more descriptors than the limit allows.
+            if (service::current_shortage())
+                std::this_thread::sleep_for(std::chrono::milliseconds(100));
         }
     }).detach();
 }

@@ -83,7 +83,8 @@ std::optional<Error> FirmwareState::restore() const {
         const files::FileText copy = files::read_private(part.copy),
                               own = files::read_private(part.own);
         if (!copy || !own) return Error{(copy ? own : copy).error()};
-        const std::string synced = files::read_private(part.synced).value_or("");
+        const files::FileText synced = files::read_private(part.synced);
+        if (!synced) return Error{synced.error()};
         // No other node has saved since this one did, so its own file is at least as new.
         if (copy->empty() || (!own->empty() && synced == digest_text(*copy))) continue;
         std::optional<Error> error;

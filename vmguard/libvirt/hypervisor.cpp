@@ -1,6 +1,7 @@
 #include "vmguard/libvirt/hypervisor.hpp"
 
 #include "heartbeat/service/clocks.hpp"
+#include "heartbeat/service/shortage_watch.hpp"
 #include "heartbeat/wire/local/fence_line.hpp"
 #include "vmguard/libvirt/autostart.hpp"
 #include "vmguard/libvirt/console_store.hpp"
@@ -311,6 +312,9 @@ void LibvirtHypervisor::carry_out(const ActionRequest& request) {
             result = result_of(request, Error{"libvirt timed out"});
         else if (!connection)
             result = result_of(request, Error{error});
+        else if (const auto shortage = service::current_shortage();
+                 shortage && request.action == VmAction::start)
+            result = result_of(request, shortage);
         else if (request.action == VmAction::start)
             result = libvirt_start(connection, request, settings.state, *pending_starts);
         else if (request.action == VmAction::move)

@@ -1,6 +1,7 @@
 #include "vmguard/libvirt/lister.hpp"
 
 #include "heartbeat/service/clocks.hpp"
+#include "heartbeat/service/shortage_watch.hpp"
 #include "heartbeat/wire/bytes/binary_text.hpp"
 #include "vmguard/domain/xml_document.hpp"
 #include "vmguard/libvirt/move.hpp"
@@ -140,7 +141,9 @@ bool add_images(const Connection& connection, std::vector<ListedVm>& vms) {
 }  // namespace
 
 Listing DomainLister::take(const Connection& connection) {
-    Listing listing{.asked = read_clocks().now};
+    const service::ShortageWatch watch;
+    Listing listing{.asked = read_clocks().now, .error = watch.error()};
+    if (listing.error) return listing;
     const std::set<VmUuid> started_vms = migrations_->started_vms();
     virDomainStatsRecordPtr* records = nullptr;
     const int count =
@@ -185,6 +188,7 @@ Listing DomainLister::take(const Connection& connection) {
     weigh(connection, listing);
     if (virConnectIsAlive(connection.get()) != 1)
         listing.error = Error{"libvirt disconnected during the query"};
+    if (auto shortage = watch.error()) listing.error = std::move(shortage);
     if (!listing.error) lifecycles_.complete(listing);
     if (!listing.error) forget_unlisted(listing);
     return listing;

@@ -3,6 +3,7 @@
 #include "heartbeat/options/options.hpp"
 #include "heartbeat/service/failure.hpp"
 #include "heartbeat/service/log_line.hpp"
+#include "heartbeat/service/shortage_watch.hpp"
 #include "vmguard/libvirt/connection.hpp"
 #include "vmguard/migration/check.hpp"
 #include "vmguard/migration/renewal.hpp"
@@ -31,6 +32,7 @@ int main(int argc, char** argv) {
     parser.add_subcommand("off", off, "Close the port, restart libvirtd, remove the certificates");
     parser.add_subcommand("check", check, "Connect to the other nodes, and print JSON");
     if (const auto code = parser.parse(argc, argv)) return *code;
+    inquest::service::abort_without_memory();
     try {
         if (::geteuid() != 0) throw inquest::service::Failure("run it as root");
         ::umask(022);

@@ -1,5 +1,6 @@
 #include "vmguard/proxmox/arrivals.hpp"
 
+#include "heartbeat/base/shortage.hpp"
 #include "heartbeat/service/clocks.hpp"
 #include "vmguard/proxmox/config/protection.hpp"
 #include "vmguard/proxmox/qemu.hpp"
@@ -7,6 +8,7 @@
 #include "vmguard/rules/hook_question.hpp"
 
 #include <algorithm>
+#include <cerrno>
 #include <filesystem>
 #include <fstream>
 #include <map>
@@ -65,10 +67,12 @@ std::string own_lock(const fs::path& process, const std::string& file) {
         std::error_code gone;
         if (fs::read_symlink(fd->path(), gone) != file) continue;
         std::ifstream info(process / "fdinfo" / fd->path().filename());
+        if (!info.is_open()) note_shortage(errno);
         for (std::string line; std::getline(info, line);) {
             if (line.starts_with("lock:")) return fd->path();
         }
     }
+    note_shortage(error.value());
     return "";
 }
 

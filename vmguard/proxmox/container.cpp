@@ -1,6 +1,8 @@
 #include "vmguard/proxmox/container.hpp"
 
+#include "heartbeat/base/shortage.hpp"
 #include "heartbeat/files/reading.hpp"
+#include "heartbeat/service/shortage_watch.hpp"
 #include "vmguard/domain/summary.hpp"
 #include "vmguard/proxmox/config/container_group.hpp"
 #include "vmguard/proxmox/refusals.hpp"
@@ -27,8 +29,8 @@ constexpr Flags known_monitors("/run/inquest/proxmox/monitors/");
 /// Empty: the process has ended.
 std::string pid_and_start_time(int pid) {
     constexpr int fields_to_start_time = 19;
-    const std::string stat =
-        files::read_start("/proc/" + std::to_string(pid) + "/stat").value_or("");
+    const std::string stat = service::without_shortage(
+        [&] { return files::read_start("/proc/" + std::to_string(pid) + "/stat").value_or(""); });
     std::istringstream fields(stat.substr(stat.rfind(')') + 1));
     std::string state, field;
     fields >> state;
@@ -49,6 +51,7 @@ void kill_tree(int pid) {
 
 LxcConnection connect_to_lxc(const std::string& name) {
     Descriptor line(::socket(AF_UNIX, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0));
+    if (!line.is_open()) note_shortage(errno);
     sockaddr_un address{.sun_family = AF_UNIX, .sun_path = {}};
     const std::size_t bytes = offsetof(sockaddr_un, sun_path) + 1 +
                               name.copy(&address.sun_path[1], sizeof address.sun_path - 1);
@@ -92,7 +95,8 @@ int Container::monitor() const {
 }
 
 int Container::listening_monitor() const {
-    return connect_to_lxc("/var/lib/lxc/" + id_ + "/command").server;
+    return service::without_shortage(
+        [&] { return connect_to_lxc("/var/lib/lxc/" + id_ + "/command").server; });
 }
 
 bool Container::runs() const { return monitor() != 0 || has_container_processes(id_); }

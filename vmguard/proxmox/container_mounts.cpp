@@ -1,6 +1,7 @@
 #include "vmguard/proxmox/container_mounts.hpp"
 
 #include "heartbeat/base/descriptor.hpp"
+#include "heartbeat/base/shortage.hpp"
 #include "heartbeat/files/reading.hpp"
 #include "vmguard/proxmox/refusals.hpp"
 #include "vmguard/storage/disk_read.hpp"
@@ -77,6 +78,7 @@ std::vector<std::string> mapped_devices(const domain::Source& volume, const fs::
         if (image == volume.name && value("current_snap") == "-")
             devices.push_back(root / ("dev/rbd" + entry->path().filename().string()));
     }
+    note_shortage(error.value());
     return devices;
 }
 

@@ -1,5 +1,6 @@
 // The Runtime of a container: its control group and its monitor.
 #include "heartbeat/service/clocks.hpp"
+#include "heartbeat/service/shortage_watch.hpp"
 #include "vmguard/proxmox/config/assessment.hpp"
 #include "vmguard/proxmox/config/container_group.hpp"
 #include "vmguard/proxmox/container.hpp"
@@ -96,7 +97,8 @@ class ContainerRuntime final : public Runtime {
         });
         if (volumes.empty() && !has_survey) return Error{"/etc/pve has not named its volumes yet"};
         for (const domain::Source& volume : volumes) {
-            if (auto why = check_unmounted(volume)) return why;
+            if (auto why = service::without_shortage([&] { return check_unmounted(volume); }))
+                return why;
         }
         forget_volumes(id);
         return std::nullopt;

@@ -1,6 +1,7 @@
 #include "vmguard/proxmox/departure.hpp"
 
 #include "heartbeat/files/reading.hpp"
+#include "heartbeat/service/shortage_watch.hpp"
 #include "vmguard/proxmox/arrivals.hpp"
 #include "vmguard/proxmox/task.hpp"
 
@@ -31,9 +32,11 @@ bool MigrationTask::runs() const {
 
 /// A child of the task has its title until it runs a program, and leads no process group.
 std::optional<MigrationTask> migration_task(const std::string& id) {
+    const auto holds_lock = [&](int pid) {
+        return service::without_shortage([&] { return !held_lock(pid, lock_file(id)).empty(); });
+    };
     for (const auto& [pid, words] : all_command_lines()) {
-        if (is_migration_task(words, id) && ::getpgid(pid) == pid &&
-            !held_lock(pid, lock_file(id)).empty())
+        if (is_migration_task(words, id) && ::getpgid(pid) == pid && holds_lock(pid))
             return MigrationTask{pid, words[0]};
     }
     return std::nullopt;

@@ -1,6 +1,7 @@
 #include "vmguard/proxmox/hypervisor.hpp"
 
 #include "heartbeat/service/clocks.hpp"
+#include "heartbeat/service/shortage_watch.hpp"
 #include "vmguard/lanes/storage_lanes.hpp"
 #include "vmguard/proxmox/arrivals.hpp"
 #include "vmguard/proxmox/config/assessment.hpp"
@@ -154,9 +155,13 @@ class ProxmoxHypervisor final : public vmguard::Hypervisor {
         run(
             "census",
             [asked, lister = lister_](Context& context) {
+                const service::ShortageWatch watch;
+                if (auto shortage = watch.error())
+                    return vmguard::Listing{.asked = asked, .error = std::move(shortage)};
                 const vmguard::HookState hook = keep_refusals(context);
                 vmguard::Listing listing = lister->take(context, asked);
                 listing.hook = hook;
+                if (auto shortage = watch.error()) listing.error = std::move(shortage);
                 return listing;
             },
             [this](const vmguard::Listing& listing) {
@@ -246,7 +251,11 @@ class ProxmoxHypervisor final : public vmguard::Hypervisor {
         if (queued_[lane] >= 2) return;
         ++queued_[lane];
         run(
-            lane, [work](Context& context) { return work(context), true; },
+            lane,
+            [work](Context& context) {
+                if (service::current_shortage()) service::await_resources();
+                return work(context), true;
+            },
             [this, lane](bool) { --queued_[lane]; });
     }
 

@@ -85,7 +85,7 @@ class Move {
         if ((is_paused_ && !paused_departures.set(id_)) ||
             (is_shared() && !shared_departures.set(id_, to_text(task_record()))) ||
             !departures.set(id_, std::to_string(desired_.epoch) + " " + target_))
-            return MoveFailure{.why = "/run is not writable"};
+            return MoveFailure{Cause::cancelled, "/run is not writable"};
         Failure failure = users_task_   ? follow_users_task()
                           : is_shared() ? migrate_shared()
                                         : migrate_paused();

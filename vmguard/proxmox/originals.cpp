@@ -1,6 +1,7 @@
 #include "vmguard/proxmox/originals.hpp"
 
 #include "heartbeat/files/reading.hpp"
+#include "heartbeat/service/shortage_watch.hpp"
 #include "vmguard/proxmox/config/protection.hpp"
 #include "vmguard/proxmox/context.hpp"
 
@@ -16,7 +17,8 @@ std::filesystem::path original_file(const std::string& id) { return mark_file(id
 }  // namespace
 
 Keys original_of(const std::string& id) {
-    return parse_vm_file(files::read_start(original_file(id)).value_or(""));
+    return parse_vm_file(service::without_shortage(
+        [&] { return files::read_start(original_file(id)).value_or(""); }));
 }
 
 std::optional<Error> save_original(const std::string& id, const Keys& settings) {

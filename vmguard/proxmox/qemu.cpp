@@ -1,7 +1,9 @@
 #include "vmguard/proxmox/qemu.hpp"
 
+#include "heartbeat/base/shortage.hpp"
 #include "heartbeat/service/clocks.hpp"
 #include "heartbeat/service/local_socket.hpp"
+#include "heartbeat/service/shortage_watch.hpp"
 #include "vmguard/domain/summary.hpp"
 #include "vmguard/proxmox/qmp_message.hpp"
 
@@ -28,13 +30,15 @@ using nlohmann::json;
 bool is_readable(const Descriptor& one, Duration time) {
     pollfd ready{one.get(), POLLIN, 0};
     const auto ms = std::chrono::ceil<std::chrono::milliseconds>(std::max(time, Duration::zero()));
-    return ::poll(&ready, 1, static_cast<int>(ms.count())) > 0;
+    return paced(::poll(&ready, 1, static_cast<int>(ms.count()))) > 0;
 }
 
 std::vector<std::string> command_line_of(int pid) {
     std::vector<std::string> words;
     std::ifstream line("/proc/" + std::to_string(pid) + "/cmdline");
+    if (!line.is_open()) note_shortage(errno);
     for (std::string one; std::getline(line, one, '\0');) words.push_back(one);
+    if (line.bad()) note_shortage(errno);
     return words;
 }
 
@@ -56,23 +60,30 @@ bool read_within(const Descriptor& from, Duration time, std::string& text) {
 }
 
 std::map<int, std::vector<std::string>> all_command_lines() {
-    std::map<int, std::vector<std::string>> all;
-    std::error_code error;
-    for (std::filesystem::directory_iterator entry("/proc", error), end; !error && entry != end;
-         entry.increment(error)) {
-        const int pid = std::atoi(entry->path().filename().c_str());
-        if (pid > 1) all[pid] = command_line_of(pid);
-    }
-    return all;
+    return service::without_shortage([] {
+        std::map<int, std::vector<std::string>> all;
+        std::error_code error;
+        for (std::filesystem::directory_iterator entry("/proc", error), end; !error && entry != end;
+             entry.increment(error)) {
+            const int pid = std::atoi(entry->path().filename().c_str());
+            if (pid > 1) all[pid] = command_line_of(pid);
+        }
+        note_shortage(error.value());
+        return all;
+    });
 }
 
 Qemu::Qemu(std::string id, int pid)
-    : id_(std::move(id)),
-      pid_(pid),
-      process_(static_cast<int>(::syscall(SYS_pidfd_open, pid, 0))),
-      words_(command_line_of(pid)) {}
+    : id_(std::move(id)), pid_(pid), process_(static_cast<int>(::syscall(SYS_pidfd_open, pid, 0))) {
+    if (!process_.is_open()) note_shortage(errno);
+    words_ = command_line_of(pid);
+}
 
 std::optional<Qemu> Qemu::of(const std::string& id) {
+    return service::without_shortage([&] { return find(id); });
+}
+
+std::optional<Qemu> Qemu::find(const std::string& id) {
     const std::string file = qemu_folder + id + ".pid";
     pid_t pid = 0;
     if (!(std::ifstream(file) >> pid) || pid <= 1) {

@@ -18,7 +18,7 @@ inline constexpr const char* qemu_folder = "/run/qemu-server/";
 
 class Qemu {
  public:
-    /// Nothing: none runs.
+    /// Nothing: none runs. Waits while this process lacks the descriptors to tell.
     static std::optional<Qemu> of(const std::string& id);
     /// The IDs that have a pid file, or why they cannot be listed.
     static tl::expected<std::vector<std::string>, std::string> ids();
@@ -32,6 +32,7 @@ class Qemu {
 
  private:
     Qemu(std::string id, int pid);
+    static std::optional<Qemu> find(const std::string& id);
 
     std::string id_;
     int pid_;

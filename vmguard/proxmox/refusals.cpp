@@ -1,6 +1,8 @@
 #include "vmguard/proxmox/refusals.hpp"
 
+#include "heartbeat/base/shortage.hpp"
 #include "heartbeat/files/own_file.hpp"
+#include "heartbeat/service/shortage_watch.hpp"
 #include "vmguard/domain/summary.hpp"
 #include "vmguard/proxmox/config/protection.hpp"
 #include "vmguard/proxmox/config/task_record.hpp"
@@ -10,6 +12,7 @@
 
 #include <algorithm>
 #include <array>
+#include <cerrno>
 #include <filesystem>
 #include <mutex>
 #include <sys/stat.h>
@@ -19,6 +22,13 @@ namespace inquest::proxmox {
 namespace {
 
 namespace fs = std::filesystem;
+
+fs::directory_iterator entries_of(const fs::path& folder) {
+    std::error_code error;
+    fs::directory_iterator entries(folder, error);
+    note_shortage(error.value());
+    return entries;
+}
 
 fs::path assertion_file(const std::string& id) {
     return "/etc/systemd/system/" + id + ".scope.d/inquest.conf";
@@ -122,7 +132,7 @@ void remove_assertion(const std::string& id) {
 std::set<std::string> asserted_ids() {
     std::set<std::string> all;
     std::error_code ignored;
-    for (const auto& entry : fs::directory_iterator("/etc/systemd/system", ignored)) {
+    for (const auto& entry : entries_of("/etc/systemd/system")) {
         const std::string id = entry.path().stem().stem();
         if (domain::is_vm_id(id) && fs::exists(assertion_file(id), ignored)) all.insert(id);
     }
@@ -136,7 +146,9 @@ bool Flags::set(const std::string& id, const std::string& text) const {
 void Flags::clear(const std::string& id) const { ::unlink((folder_ + id).c_str()); }
 
 std::string Flags::text(const std::string& id) const {
-    return files::read_private(folder_ + id).value_or("");
+    if (::access((folder_ + id).c_str(), F_OK) != 0 && errno == ENOENT) return "";
+    return service::without_shortage(
+        [&] { return files::read_private(folder_ + id).value_or(""); });
 }
 
 void Flags::link(const std::string& id, const std::string& target) const {
@@ -157,8 +169,7 @@ void Flags::clear_link(const std::string& id) const {
 
 std::vector<std::string> Flags::ids() const {
     std::vector<std::string> all;
-    std::error_code ignored;
-    for (const auto& file : fs::directory_iterator(folder_, ignored)) {
+    for (const auto& file : entries_of(folder_)) {
         if (domain::is_vm_id(file.path().filename().string()))
             all.push_back(file.path().filename());
     }

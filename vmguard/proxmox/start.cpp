@@ -159,8 +159,14 @@ class Start {
         return true;
     }
 
+    /// A failed start lets the ledger try another node.
+    vmguard::ActionResult without_permit() const {
+        return is_wanted() ? finished(Error{"its permit cannot be written to /run"})
+                           : later("it has no permit to start");
+    }
+
     vmguard::ActionResult admit(const Runtime& runtime, const TaskRecord& task) const {
-        if (!give_permit()) return later("it has no permit to start");
+        if (!give_permit()) return without_permit();
         const bool has_started = runtime.await_start(id_);
         permits.clear(id_);
         vmguard::ActionResult result =
@@ -172,7 +178,7 @@ class Start {
     }
 
     vmguard::ActionResult permitted(std::vector<std::string> words) const {
-        if (!give_permit()) return later("it has no permit to start");
+        if (!give_permit()) return without_permit();
         words.insert(words.begin(), {"env", own_start_variable + ("=" + id_)});
         Task task(words);
         vmguard::ActionResult result = finished(task.finish());

@@ -1,5 +1,6 @@
 #include "vmguard/proxmox/task.hpp"
 
+#include "heartbeat/base/shortage.hpp"
 #include "heartbeat/service/clocks.hpp"
 #include "heartbeat/service/program_output.hpp"
 #include "vmguard/proxmox/qemu.hpp"
@@ -7,6 +8,7 @@
 
 #include <array>
 #include <atomic>
+#include <cerrno>
 #include <fcntl.h>
 #include <filesystem>
 #include <sstream>
@@ -30,7 +32,10 @@ Task::Task(const std::vector<std::string>& words) {
                                   "--wait",      "--collect", "--property=DefaultDependencies=no"};
     for (const std::string& word : words) call.push_back(word.c_str());
     std::array<int, 2> ends{};
-    if (::pipe2(ends.data(), O_CLOEXEC) != 0) return;
+    if (::pipe2(ends.data(), O_CLOEXEC) != 0) {
+        note_shortage(errno);
+        return;
+    }
     pipe_ = Descriptor(ends[0]);
     const Descriptor writes(ends[1]);
     child_ = service::begin_program(call, writes.get(), service::Errors::kept);
@@ -89,6 +94,7 @@ Descriptor lock_guest(const GuestKind& kind, const std::string& id, Duration pat
     const std::filesystem::path file = kind.lock_prefix + id + kind.lock_suffix;
     std::filesystem::create_directories(file.parent_path(), ignored);
     Descriptor lock(::open(file.c_str(), O_RDWR | O_CREAT | O_CLOEXEC, 0600));
+    if (!lock.is_open()) note_shortage(errno);
     const Instant end = boot_now() + patience;
     while (::flock(lock.get(), LOCK_EX | LOCK_NB) != 0) {
         if (boot_now() >= end) return {};

@@ -1,13 +1,16 @@
 #include "vmguard/proxmox/user_tasks.hpp"
 
+#include "heartbeat/base/shortage.hpp"
 #include "heartbeat/files/reading.hpp"
 #include "heartbeat/service/clocks.hpp"
+#include "heartbeat/service/shortage_watch.hpp"
 #include "vmguard/proxmox/qemu.hpp"
 #include "vmguard/proxmox/task.hpp"
 #include "vmguard/rules/hook_question.hpp"
 #include "vmguard/rules/local_vm.hpp"
 
 #include <algorithm>
+#include <cerrno>
 #include <fcntl.h>
 #include <sys/file.h>
 #include <thread>
@@ -36,12 +39,14 @@ bool is_stopped_by_backup(const std::string& id) {
     const std::string backup = backup_stops.text(id);
     if (backup.empty()) return false;
     const std::string pid = backup.substr(0, backup.find(' '));
-    const std::string words = files::read_start("/proc/" + pid + "/cmdline").value_or("");
+    const std::string words = service::without_shortage(
+        [&] { return files::read_start("/proc/" + pid + "/cmdline").value_or(""); });
     return backup == pid + " " + words.substr(0, words.find('\0'));
 }
 
 std::optional<TaskRecord> waiting_start(const std::string& id) {
     const Descriptor file(::open((start_records + id).c_str(), O_RDONLY | O_CLOEXEC));
+    if (!file.is_open()) note_shortage(errno);
     if (!file.is_open() || ::flock(file.get(), LOCK_SH | LOCK_NB) == 0) return std::nullopt;
     return parse_task_record(Flags(start_records).text(id));
 }

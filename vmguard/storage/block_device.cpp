@@ -1,5 +1,8 @@
 #include "vmguard/storage/block_device.hpp"
 
+#include "heartbeat/base/shortage.hpp"
+
+#include <cerrno>
 #include <fstream>
 #include <set>
 
@@ -13,6 +16,7 @@ using Kind = Identity::Kind;
 /// The words of a file, joined by `_`; empty where there is none.
 std::string attribute(const fs::path& file) {
     std::ifstream stream(file);
+    if (!stream.is_open()) note_shortage(errno);
     std::string text;
     for (std::string word; stream >> word;) text += (text.empty() ? "" : "_") + word;
     return text;
@@ -43,11 +47,12 @@ Identity mapped(const fs::path& sys, const fs::path& folder, const std::string& 
     if (uuid.starts_with(multipath)) return by_wwid(uuid.substr(multipath.size()));
     Identity below;
     std::set<std::string> storages;
-    std::error_code ignored;
-    for (const auto& slave : fs::directory_iterator(folder / "slaves", ignored)) {
+    std::error_code error;
+    for (const auto& slave : fs::directory_iterator(folder / "slaves", error)) {
         below = of_folder(sys, slave.path());
         storages.insert(below.storage);
     }
+    note_shortage(error.value());
     if (uuid.starts_with(part) && below.is_known())
         return partition_of(below, uuid.substr(part.size(), uuid.find('-') - part.size()));
     // Nodes made from one template have volumes of the same uuid on disks of their own.

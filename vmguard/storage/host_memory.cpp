@@ -1,6 +1,9 @@
 #include "vmguard/storage/host_memory.hpp"
 
+#include "heartbeat/base/shortage.hpp"
+
 #include <algorithm>
+#include <cerrno>
 #include <cstdlib>
 #include <fstream>
 #include <limits>
@@ -28,6 +31,7 @@ std::uint32_t as_mib(std::uint64_t kib) {
 Figures figures_in(const std::filesystem::path& file, int skipped = 0) {
     Figures figures;
     std::ifstream lines(file);
+    if (!lines.is_open()) note_shortage(errno);
     for (std::string line; std::getline(lines, line);) {
         std::istringstream words(line);
         std::string name, word;

@@ -1,11 +1,13 @@
 #include "vmguard/storage/identify.hpp"
 
 #include "heartbeat/base/descriptor.hpp"
+#include "heartbeat/base/shortage.hpp"
 #include "vmguard/storage/block_device.hpp"
 #include "vmguard/storage/pool_volume.hpp"
 #include "vmguard/storage/shared_file.hpp"
 
 #include <algorithm>
+#include <cerrno>
 #include <fcntl.h>
 #include <fstream>
 #include <sstream>
@@ -55,6 +57,7 @@ MountedStorage shared_storage(const std::string& path, dev_t device) {
     // GFS2 and OCFS2 lie on a disk.
     if (major(device) != 0) return {device_identity("/sys", numbers_of(device)).disk};
     std::ifstream mounts("/proc/self/mountinfo");
+    if (!mounts.is_open()) note_shortage(errno);
     MountedStorage found = mounted_storage(mounts, numbers_of(device), mount_id_of(path));
     // CephFS is mounted by any of its monitors, and tells the same id to all.
     struct statvfs system {};
@@ -68,7 +71,10 @@ Identity path_identity(const std::string& path) {
     const Descriptor folder(::open(std::filesystem::path(path).parent_path().c_str(),
                                    O_RDONLY | O_DIRECTORY | O_CLOEXEC));
     struct stat found {};
-    if (::stat(path.c_str(), &found) != 0) return {};
+    if (::stat(path.c_str(), &found) != 0) {
+        note_shortage(errno);
+        return {};
+    }
     if (S_ISBLK(found.st_mode)) return device_identity("/sys", numbers_of(found.st_rdev));
     const MountedStorage shared =
         is_shared(path) ? shared_storage(path, found.st_dev) : MountedStorage{};

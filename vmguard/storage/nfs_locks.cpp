@@ -1,7 +1,9 @@
 #include "vmguard/storage/nfs_locks.hpp"
 
+#include "heartbeat/base/shortage.hpp"
 #include "vmguard/storage/mount_path.hpp"
 
+#include <cerrno>
 #include <filesystem>
 #include <fstream>
 #include <map>
@@ -79,6 +81,7 @@ std::optional<Duration> nfs_lock_wait(const std::string& path) {
     const std::string file = std::filesystem::canonical(path, error);
     if (error) return std::nullopt;
     std::ifstream mountstats("/proc/self/mountstats");
+    if (!mountstats.is_open()) note_shortage(errno);
     return nfs_lock_wait(mountstats, file);
 }
 

@@ -1,6 +1,9 @@
 #include "vmguard/storage/pool_volume.hpp"
 
+#include "heartbeat/base/shortage.hpp"
+
 #include <algorithm>
+#include <cerrno>
 #include <pugixml.hpp>
 
 namespace inquest::storage {
@@ -17,8 +20,10 @@ Source served(const std::string& protocol, const std::string& name) {
 
 /// The first entry of a folder whose name ends so; empty: there is none.
 fs::path entry_ending(const fs::path& folder, const std::string& end) {
-    std::error_code ignored;
-    for (const auto& entry : fs::directory_iterator(folder, ignored)) {
+    std::error_code error;
+    const fs::directory_iterator entries(folder, error);
+    note_shortage(error.value());
+    for (const auto& entry : entries) {
         if (entry.path().string().ends_with(end)) return entry.path();
     }
     return {};
@@ -43,9 +48,12 @@ Source scsi_unit(const fs::path& root, const std::string& adapter, const std::st
 Source behind_volume(const fs::path& root, const Source& volume) {
     pugi::xml_document document;
     const std::string file = volume.pool + ".xml";
+    errno = 0;
     if (!document.load_file((root / "run/libvirt/storage" / file).c_str()) &&
-        !document.load_file((root / "etc/libvirt/storage" / file).c_str()))
+        !document.load_file((root / "etc/libvirt/storage" / file).c_str())) {
+        note_shortage(errno);
         return {};
+    }
     const pugi::xml_node state = document.child("poolstate");
     const pugi::xml_node pool = (state ? state : document.root()).child("pool");
     const pugi::xml_node source = pool.child("source");

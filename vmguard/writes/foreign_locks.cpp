@@ -1,6 +1,7 @@
 #include "vmguard/writes/foreign_locks.hpp"
 
 #include "heartbeat/base/descriptor.hpp"
+#include "heartbeat/base/shortage.hpp"
 #include "vmguard/storage/pool_volume.hpp"
 #include "vmguard/writes/as_owner.hpp"
 #include "vmguard/writes/image_locks.hpp"
@@ -17,6 +18,7 @@ bool is_write_locked(const std::string& path) {
     std::optional<AsOwnerOf> owner;
     if (::access(path.c_str(), R_OK) != 0 && errno == EACCES) owner.emplace(path);
     const Descriptor file(::open(path.c_str(), O_RDONLY | O_CLOEXEC));
+    if (!file.is_open()) note_shortage(errno);
     struct flock lock {};
     lock.l_type = F_WRLCK;
     lock.l_start = write_lock_byte;

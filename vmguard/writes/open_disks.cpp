@@ -1,8 +1,11 @@
 #include "vmguard/writes/open_disks.hpp"
 
+#include "heartbeat/base/shortage.hpp"
 #include "heartbeat/files/own_file.hpp"
 #include "vmguard/writes/image_locks.hpp"
 
+#include <cerrno>
+#include <cstdint>
 #include <cstdlib>
 #include <fcntl.h>
 #include <fstream>
@@ -23,6 +26,7 @@ std::optional<OpenDisk> disk_behind(const fs::path& process, const fs::path& des
     constexpr int octal = 8;
     long flags = 0;
     std::ifstream info(process / "fdinfo" / descriptor);
+    if (!info.is_open()) note_shortage(errno);
     for (std::string line; disk.locked_inode.empty() && std::getline(info, line);) {
         if (line.starts_with(flags_key))
             flags = std::strtol(line.c_str() + flags_key.size(), nullptr, octal);
@@ -60,8 +64,9 @@ std::vector<std::string> OpenDiskRecords::vms() const {
 }
 
 std::optional<Error> OpenDiskRecords::update(const std::string& vm, int pid) const {
+    const std::uint64_t shortages = Shortages::count;
     const std::optional<OpenDisks> disks = open_disks_of(pid);
-    if (!disks) {
+    if (!disks || Shortages::count != shortages) {
         std::error_code error;
         const fs::path program = fs::read_symlink("/proc/" + std::to_string(pid) + "/exe", error);
         const bool is_gone = program.empty() && (error == std::errc::no_such_file_or_directory ||
