@@ -1,0 +1,39 @@
+// A shortage that begins and ends within one observation.
+#include "heartbeat/files/reading.hpp"
+#include "heartbeat/service/shortage_watch.hpp"
+#include "tests/unit/vmguard/tree.hpp"
+#include "vmguard/storage/block_device.hpp"
+
+#include <doctest/doctest.h>
+
+#include <sys/resource.h>
+
+namespace inquest::vmguard::shortages_test {
+
+TEST_CASE("shortage: a missing file is none") {
+    const storage::Tree tree;
+    const service::ShortageWatch watch;
+    CHECK(!files::read_start(tree.root / "missing"));
+    CHECK(!storage::device_identity(tree.root, "8:0").disk.empty());
+    CHECK(!watch.error());
+}
+
+TEST_CASE("shortage: a read that lacked a descriptor is repeated") {
+    const storage::Tree tree;
+    const std::filesystem::path file = tree.root / "pid";
+    tree.put("pid", "42");
+    rlimit usual{};
+    REQUIRE(::getrlimit(RLIMIT_NOFILE, &usual) == 0);
+    int tries = 0;
+    const auto text = service::without_shortage([&] {
+        const rlimit limit{++tries == 1 ? 0 : usual.rlim_cur, usual.rlim_max};
+        ::setrlimit(RLIMIT_NOFILE, &limit);
+        auto read = files::read_start(file);
+        ::setrlimit(RLIMIT_NOFILE, &usual);
+        return read;
+    });
+    CHECK(tries == 2);
+    CHECK(text.value_or("") == "42\n");
+}
+
+}  // namespace inquest::vmguard::shortages_test
