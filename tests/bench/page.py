@@ -7,6 +7,7 @@ import string
 from pathlib import Path as FilePath
 
 import fault_tables
+import growth
 import results as stored
 from figures import short
 from pacemaker import NAME as PACEMAKER
@@ -115,7 +116,9 @@ def targets_page_text(peers: Results, targets: Results) -> str:
         "targets.template",
         targets=targets_text(peers.targets + targets.targets),
         alone=rows_table(peers, "alone/", "commit/", "ask/"),
-        scale=rows_table(targets, ""),
+        scale=rows_table(targets, "answer/", "alone/", "alarm/", "agreed/", "cells/"),
+        growth_vms=growth.costs_table(targets, "VMs"),
+        growth_events=growth.costs_table(targets, "events"),
         peers_run=conditions(peers),
         targets_run=conditions(targets),
     )

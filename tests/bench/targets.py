@@ -11,6 +11,8 @@ import cluster
 import cost
 import detection
 import failover
+import growth_events
+import growth_vms
 import loss
 import scale
 import simulator
@@ -21,7 +23,9 @@ from results import OURS, Results, Target
 from schedule import Part, Stage
 
 FAILOVERS = ("default", "fast-bmc", "default-bmc")
-NAMES = (*"vms 64 cells sim detection accuracy cost memory loss exec".split(), *FAILOVERS)
+GROWTH = ("growth-vms", "growth-events")
+SUBJECTS = "vms 64 cells sim detection accuracy cost memory loss exec".split()
+NAMES = (*SUBJECTS, *GROWTH, *FAILOVERS)
 CUTS = 20
 
 #: A row of `peers`, the row to which it is a ratio, its name, and the limit.
@@ -85,6 +89,8 @@ def parts(results: Results, binaries: str) -> dict[str, Callable[[], None]]:
         "vms": partial(scale.many_vms, results, binaries),
         "64": partial(scale.many_nodes, results, binaries),
         "cells": partial(scale.cells, results, binaries),
+        "growth-vms": partial(growth_vms.measure, results, binaries),
+        "growth-events": partial(growth_events.measure, results, binaries),
         "sim": partial(simulate, results, binaries),
         "detection": of_report(lambda report: detection.measure(report, binaries, CUTS)),
         "accuracy": of_report(lambda report: accuracy.measure(report, binaries, 15, True)),

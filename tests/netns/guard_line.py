@@ -7,6 +7,8 @@ The messages are those of heartbeat/wire/local/guard_line.hpp.
 
 from __future__ import annotations
 
+import contextlib
+import select
 import socket
 import struct
 import threading
@@ -112,6 +114,7 @@ class Guard(threading.Thread):
         self.vetoes: dict[str, str] = {}  # by name: what answers elsewhere
         self.failures: list[bytes] = []
         self.duty: DesiredState | None = None
+        self.skips_outdated = False  # it reads no DesiredState that a newer one waits behind
         self.left = False  # inquestd has closed the line
         self._ends = threading.Event()
         self._line = socket.socket(socket.AF_UNIX, socket.SOCK_SEQPACKET)
@@ -138,6 +141,8 @@ class Guard(threading.Thread):
                 data = b""
             if not data:
                 self.left = True
+            elif data[0] == DUTY and self.skips_outdated and self._is_duty_next():
+                continue
             elif data[0] == DUTY and time.monotonic() - read >= self.pause:
                 read = time.monotonic()
                 self.duty = read_duty(data)
@@ -145,6 +150,12 @@ class Guard(threading.Thread):
                     self._speak()
             elif data[0] == WANTED:
                 self._show(data)
+
+    def _is_duty_next(self) -> bool:
+        with contextlib.suppress(OSError):
+            if select.select([self._line], [], [], 0)[0]:
+                return self._line.recv(1, socket.MSG_PEEK) == bytes([DUTY])
+        return False
 
     def _obey(self, duty: DesiredState) -> bool:
         before = dict(self.guests)
