@@ -91,8 +91,13 @@ std::optional<std::size_t> Section::choice(std::string_view name,
 
 void Section::complain_of_unknown(const std::vector<std::string_view>& known,
                                   const std::vector<std::string_view>& later) const {
+    constexpr int unknown_keys_max = 100;
+    int unknown = 0;
     for (const Field& field : table_.fields) {
         if (contains(known, field.name)) continue;
+        if (++unknown > unknown_keys_max)
+            return complain(field.value, field.name, "is the last unknown key that is listed",
+                            "check that this is the right file");
         if (contains(later, field.name)) {
             complain(field.value, field.name, "is not used by this version yet", "remove it");
         } else {

@@ -72,7 +72,8 @@ def replace_events(lab: Lab, count: int) -> None:
     file = power.home(lab.record(), "n1") / "state/events.db"
     with closing(sqlite3.connect(file)) as database, database:
         database.execute("DELETE FROM event")
-        database.executemany("INSERT INTO event (wall_ns, body) VALUES (?, ?)", stored_events(count))
+        insert = "INSERT INTO event (wall_ns, body) VALUES (?, ?)"
+        database.executemany(insert, stored_events(count))
     lab.start("n1")
 
     def has_own_events() -> bool:
@@ -84,7 +85,8 @@ def replace_events(lab: Lab, count: int) -> None:
 def command_cost(lab: Lab, command: str, words: str) -> Cost:
     server = daemon(lab, "n1")
     before = processor_seconds(server)
-    done = lab.must("n1", "sh", "-c", f"cd $(mktemp -d) && env time -f '%U %S %M' inquest {command}")
+    timed = f"cd $(mktemp -d) && env time -f '%U %S %M' inquest {command}"
+    done = lab.must("n1", "sh", "-c", timed)
     if words not in done.out:
         raise BenchError(f"inquest {command} does not show the events: {done.out[:200]}")
     user, system, peak_kib = map(float, done.err.split()[-3:])

@@ -93,7 +93,7 @@ COUNTS = (
         lambda n: cluster() + device(numbered("options.o{} = 1\n", n)),
         "{} options",
     ),
-    Case("an option or a plug", CHECK, lambda n: cluster() + device(f"options.o='{'x' * n}'"), "{}"),
+    Case("an option or a plug", CHECK, lambda n: cluster() + device(f"plugs.n3='{'x' * n}'"), "{}"),
     Case("storages in `covers`", CHECK, covering, "up to {}"),
     Case("addresses in `--probe`", APPLY, probing, "{}"),
     Case("restarts in `--max-restarts`", APPLY, '[vm.web]\nmax_restarts = "{}/1h"'.format, "below"),
@@ -104,6 +104,7 @@ COUNTS = (
 #: At the limit these inputs fail for another reason, such as a VM that does not exist.
 OTHERWISE_WRONG = (
     Case("parts of a dotted TOML key", CHECK, lambda n: numbered("a", n, ".") + "=1", "{} "),
+    Case("unknown keys in a TOML table", CHECK, lambda n: numbered("k{}=1\n", n), "last unknown"),
     Case("guarded VMs", APPLY, lambda n: numbered("[vm.v{}]\n", n) + "x = 1", "at most {}"),
     Case("name of a VM, in UTF-8", APPLY, lambda n: f'[vm.{"v" * n}]', "{} bytes"),
     Case("nesting of a CIB", IMPORT, lambda n: cib("<a>" * (n - 1) + "</a>" * (n - 1)), "than {}"),

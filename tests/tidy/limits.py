@@ -30,7 +30,7 @@ def main(compiler: str) -> int:
     lines = (HERE / "limits.txt").read_text().splitlines()[1:]
     sources = {what: source for what, *source in (line.split(" | ") for line in lines)}
     if unpaired := sorted(limits.keys() ^ sources.keys()):
-        print(f"limits.md and tests/tidy/limits.txt must have the same rows; only one has {unpaired}")
+        print(f"limits.md and tests/tidy/limits.txt need the same rows; only one has {unpaired}")
         return 1
     program = '#include "heartbeat/core/settings/level.hpp"\nusing namespace inquest;\n'
     for what, (file, expression) in sources.items():

@@ -294,4 +294,31 @@ TEST_CASE("incidents: a silence begins with the last beat, in whatever unit its 
     CHECK(age("1e99s") == 0s);
 }
 
+TEST_CASE("incidents: among thousands, each has its own events and downtime") {
+    constexpr std::size_t hours = 2000;
+    const auto downtime = [](Duration after, const std::string& cause) {
+        return Event{.time = midnight + after,
+                     .peer = "n3",
+                     .kind = "downtime",
+                     .to = "running",
+                     .facts = "cause=" + cause + " down_ms=9000 vm=web"};
+    };
+    std::vector<Event> events;
+    for (Duration hour{}; hour < std::chrono::hours(hours); hour += 1h)
+        events.insert(events.end(),
+                      {lan_a(hour, "n3", "silent"), verdict(hour + 1s, "n3", "lost"),
+                       downtime(hour + 9s, "node"), lan_a(hour + 20s, "n3", "fresh"),
+                       verdict(hour + 20s, "n3", "alive"), downtime(hour + 30min, "crash")});
+    const std::vector<Incident> all = incidents_of(events);
+    REQUIRE(all.size() == 2 * hours);
+    for (std::size_t i = 0; i < all.size(); ++i) {
+        const bool is_loss = i % 2 == 0;
+        REQUIRE(all[i].downtimes.size() == 1);
+        REQUIRE(all[i].downtimes[0].cause == (is_loss ? "node" : "crash"));
+        REQUIRE(all[i].first == i / 2 * 6 + (is_loss ? 0 : 5));
+        REQUIRE(all[i].events == (is_loss ? 5 : 1));
+    }
+    CHECK(whole_silences_of(events).size() == hours);
+}
+
 }  // namespace inquest::incidents::incidents_test
