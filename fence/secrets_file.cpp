@@ -47,8 +47,9 @@ std::optional<std::string> mistake_in(std::string_view name, std::string_view va
         return "expected `name=value`: write one option per line, `password=...`, and wrap no line";
     if (is_reserved(name)) return fmt::format("`{}` is set by Inquest itself: leave it out", name);
     if (!is_value(value))
-        return fmt::format("the value of `{}` is too long or has a control character: correct it",
-                           name);
+        return fmt::format(
+            "the value of `{}` has more than {} bytes or a control character: correct it", name,
+            secret_bytes_max);
     return std::nullopt;
 }
 
@@ -165,7 +166,8 @@ tl::expected<Secrets, std::string> parse_secrets(std::string_view text) {
         if (line.empty() || line.front() == '#') continue;
         const auto [name, value] = split_assignment(line);
         auto mistake = mistake_in(name, value);
-        if (!mistake && pairs.size() == secrets_max) mistake = "there are too many: leave some out";
+        if (!mistake && pairs.size() == secrets_max)
+            mistake = fmt::format("there are more than {} secrets: leave some out", secrets_max);
         if (mistake) {
             Secrets forget(std::move(pairs));
             return tl::unexpected(fmt::format("line {}: {}", number, *mistake));

@@ -172,6 +172,19 @@ def try_sizes(member: Trial, bare: Trial) -> None:
     bare.expect_refusal("inquest setup </dev/zero", "1 MiB")
 
 
+def try_secrets(member: Trial) -> None:
+    """The device's agent does not exist, so the check fails at the limit too."""
+    member.file.write_text(cluster() + device('secrets = "d"').replace("n2", "n1"))
+    member.run("cp -a /tmp/limits /tmp/fenced && mkdir -m 700 /tmp/fenced/fence")
+    check = f"install -m 600 {INPUT} /tmp/fenced/fence/d && inquest config check /tmp/fenced"
+    for case in (
+        Case("a secrets file", check, padded("password=x\n#"), "{} bytes"),
+        Case("secrets in that file", check, lambda n: numbered("s{}=x\n", n), "{} secrets"),
+        Case("one secret", check, lambda n: "password=" + "x" * n, "{} bytes"),
+    ):
+        member.at_and_beyond(case, (1,))
+
+
 def try_targets(member: Trial) -> None:
     add = "inquest notify add t{} --program /bin/true"
     limit = LIMITS["notification targets"]
@@ -195,6 +208,7 @@ def test_input_at_a_limit_is_read_and_more_is_refused(lab: Lab) -> None:
         lab.must("n1", "inquest", "vm", "guard", "web")
         try_counts(member)
         try_sizes(member, bare)
+        try_secrets(member)
         try_targets(member)
     finally:
         guard.die()
