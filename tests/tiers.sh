@@ -65,7 +65,7 @@ tier_tidy() {
     for name in style_is_checked style_holds walls_hold purity_is_checked core_is_pure \
         dev_waits_for_apt \
         scripts_are_checked scripts_are_clean hook_is_installed units_start_in_one_order \
-        names_keep_their_meaning results_are_stored benches_judge_rightly \
+        names_keep_their_meaning results_are_stored benches_judge_rightly torture_judges_growth \
         torture_judges_see torture_judges_services ceph_agents_read_maps docs_name_real_files; do
         count "$name" ctest_one "$name"
     done
@@ -186,6 +186,8 @@ tier_sim() {
     count "swarm of $seeds seeds" swarm "$build/bin/inquest-sim" --seeds "$seeds" --jobs "$(nproc)"
     tail -n 3 "$logs/swarm-of-$seeds-seeds.log"
     count "40 nodes" "$build/bin/inquest-sim" --authenticate sampled run tests/sim/forty.timeline
+    count "30 short days stay bounded" \
+        "$build/bin/inquest-sim" --authenticate sampled soak tests/sim/day.timeline --skip-idle
     count "200 nodes in cells" "$build/bin/inquest-sim" cells --nodes 200
     count "cells decide as a full mesh" "$build/bin/inquest-sim" cells --compare 80
     wait "$slowest"

@@ -36,6 +36,7 @@ from torture_blows import BLOWS, Blow, Hits, mend, note_ended, strike, unless_of
 from torture_bounds import CHECKING_TAKES, PRECISION, alert_bound
 from torture_chores import LibvirtChores, ProxmoxChores
 from torture_circumstances import Circumstances
+from torture_growth import Growth
 from torture_helps import power_on_due
 from torture_history import NO_STORAGE, Kind
 from torture_judges import judge
@@ -203,6 +204,12 @@ def expect_no_violation(observer: Observer) -> None:
     expect(not violations, "\n".join([*violations[:5], *more]))
 
 
+def expect_bounded(growth: Growth) -> None:
+    print(growth.text(), flush=True)
+    violations = growth.violations()
+    expect(not violations, "\n".join(violations))
+
+
 def expect_nothing_lost(lab: Lab, written: dict[str, list[Tick]]) -> None:
     """`written` keeps the ticks that were seen, since later ones overwrite them."""
     for guest, seen in written.items():
@@ -296,6 +303,7 @@ def main() -> int:
                 for name, count in dealer.drawn.most_common():
                     print(f"  {count:7}    {name}")
                 print(judge(observer.snapshot()).text(), flush=True)
+        expect_bounded(observer.growth)
         boots = {g: looks[-1].boot for g, looks in observer.history.looks.items()}
         print(f"{rounds} rounds; no disk has seen two tickers, no write is lost; boots: {boots}")
         return 0

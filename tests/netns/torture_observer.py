@@ -25,7 +25,9 @@ from laboratory import Lab
 from plan import WATCHDOG_CLIENT, seconds
 from record import Record
 from ticker import last_tick
+from torture_growth import SAMPLE_EVERY, Growth
 from torture_history import Answer, By, Claim, History, Look, PowerLoss, Settings
+from torture_usage import sample_usage
 
 LOOK_EVERY = 0.4
 ASK_EVERY = 1.0
@@ -91,16 +93,19 @@ class Observer:
         self._guests = {stage.vm_name(plan, guest): guest for guest in looks}
         self._turns = itertools.cycle(plan.node_names())
         self.origin = time.time()  # the machine room's notes go by the clock of day too
+        self.growth = Growth()  # to be read after the context has ended
         self._ends = threading.Event()
-        self._threads = ThreadPoolExecutor(2)
+        self._threads = ThreadPoolExecutor(3)
         self._running: list[Future[None]] = []
 
     def __enter__(self) -> Observer:
         self._look()
+        self._sample()
         for node in self.history.nodes:
             self.lab.must(node, "mount", "--bind", "/var/log/meminfo", "/proc/meminfo")
         for work, pause in ((self._look, LOOK_EVERY), (self._ask_next, ASK_EVERY)):
             self._running.append(self._threads.submit(self._repeat, work, pause))
+        self._running.append(self._threads.submit(self._repeat, self._sample, SAMPLE_EVERY))
         return self
 
     def __exit__(self, *_: object) -> None:
@@ -128,6 +133,9 @@ class Observer:
         while not self._ends.is_set():
             work()
             self._ends.wait(pause)
+
+    def _sample(self) -> None:
+        sample_usage(self.lab.record(), self.growth)
 
     def _look(self) -> None:
         record = self.lab.record()
