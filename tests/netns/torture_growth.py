@@ -30,13 +30,13 @@ class Life(NamedTuple):
 
 UNITS = ("KiB of memory", "descriptors", "threads")
 #: By the 15 letters that the kernel keeps of a name. inquestd fills its log and its caches. The
-#: guard opens connections and starts threads when it first needs them, and some for each guest.
+#: guard opens each of its 11 connections to libvirt, with two descriptors, when it first needs it.
 ALLOWED_GROWTH = {
     "inquestd": Usage(3072, 4, 1),
     "inquest-keeper": Usage(256, 2, 0),
     "inquest-holder": Usage(256, 2, 0),
     "inquest-fenced": Usage(512, 4, 0),
-    "inquest-guardd": Usage(6144, 16, 8),
+    "inquest-guardd": Usage(6144, 24, 8),
     "inquest-notifyd": Usage(2048, 4, 2),
     "inquest-webd": Usage(2048, 4, 0),
 }

@@ -59,6 +59,7 @@ struct LibvirtWorker::State {
 
     std::mutex connection_mutex;
     Connection connection;
+    std::vector<int> callbacks;
 
     Connection connect(std::string& error);
     void work();
@@ -68,6 +69,9 @@ struct LibvirtWorker::State {
 Connection LibvirtWorker::State::connect(std::string& error) {
     const std::lock_guard lock(connection_mutex);
     if (connection && virConnectIsAlive(connection.get()) == 1) return connection;
+    // Each callback holds a reference to the dead connection.
+    for (const int id : callbacks) virConnectDomainEventDeregisterAny(connection.get(), id);
+    callbacks.clear();
     connection.reset();
     // GLib aborts if a new connection gets no descriptor.
     if (const auto shortage = service::current_shortage()) {
@@ -81,7 +85,7 @@ Connection LibvirtWorker::State::connect(std::string& error) {
     }
     connection = Connection(fresh, virConnectClose);
     virConnectSetKeepAlive(fresh, keepalive_seconds, keepalive_unanswered);
-    if (opened) opened(connection);
+    if (opened) callbacks = opened(connection);
     return connection;
 }
 

@@ -22,8 +22,9 @@ class LibvirtWorker {
  public:
     /// With a connection, or with why there is none.
     using Job = std::function<void(const Connection&, const std::string& error)>;
-    /// Called for each new connection, on the thread that has opened it.
-    using Opened = std::function<void(const Connection&)>;
+    /// Called for each new connection, on the thread that has opened it. Returns the ids of the
+    /// event callbacks that it has registered.
+    using Opened = std::function<std::vector<int>(const Connection&)>;
 
     LibvirtWorker(const std::string& uri, unsigned threads, Opened opened = {});
     ~LibvirtWorker();

@@ -203,7 +203,7 @@ LibvirtHypervisor::LibvirtHypervisor(boost::asio::io_context& io, const Settings
       lister_(std::make_shared<DomainLister>(settings.uri, migrations_)),
       seeing_(settings.uri, 1,
               [dispatcher = dispatcher_, lister = lister_](const Connection& connection) {
-                  follow_events(connection, dispatcher, lister);
+                  return follow_events(connection, dispatcher, lister);
               }),
       ending_(settings.uri, ended_at_once),
       ticking_(settings.uri, ended_at_once),
@@ -223,9 +223,9 @@ LibvirtHypervisor::~LibvirtHypervisor() {
 
 /// Each event triggers a listing. No state is concluded from the event itself, since events are
 /// lost with their connection.
-void LibvirtHypervisor::follow_events(const Connection& connection,
-                                      const std::shared_ptr<Dispatcher>& dispatcher,
-                                      const std::shared_ptr<DomainLister>& lister) {
+std::vector<int> LibvirtHypervisor::follow_events(const Connection& connection,
+                                                  const std::shared_ptr<Dispatcher>& dispatcher,
+                                                  const std::shared_ptr<DomainLister>& lister) {
     struct EventContext {
         std::shared_ptr<Dispatcher> dispatcher;
         std::shared_ptr<DomainLister> lister;
@@ -248,16 +248,20 @@ void LibvirtHypervisor::follow_events(const Connection& connection,
         context.lister->lifecycles().receive_watchdog(uuid_of(domain), action, read_clocks().now);
         context.dispatcher->look_soon();
     };
+    std::vector<int> ids;
     const auto update_from = [&](int kind, virConnectDomainEventGenericCallback callback) {
         const auto forget = [](void* opaque) { delete static_cast<EventContext*>(opaque); };
         auto context = std::make_unique<EventContext>(EventContext{dispatcher, lister});
         const int id = virConnectDomainEventRegisterAny(connection.get(), nullptr, kind, callback,
                                                         context.get(), +forget);
-        if (id >= 0) context.release();
+        if (id < 0) return;
+        context.release();
+        ids.push_back(id);
     };
     update_from(VIR_DOMAIN_EVENT_ID_LIFECYCLE, VIR_DOMAIN_EVENT_CALLBACK(+happened));
     update_from(VIR_DOMAIN_EVENT_ID_REBOOT, +rebooted);
     update_from(VIR_DOMAIN_EVENT_ID_WATCHDOG, VIR_DOMAIN_EVENT_CALLBACK(+expired));
+    return ids;
 }
 
 std::optional<Error> LibvirtHypervisor::answer(const HookRequest& question, const Rules& rules) {

@@ -55,9 +55,9 @@ class LibvirtHypervisor : public Hypervisor {
 
  private:
     struct Dispatcher;  ///< where answers go, until this object ends
-    static void follow_events(const Connection& connection,
-                              const std::shared_ptr<Dispatcher>& dispatcher,
-                              const std::shared_ptr<DomainLister>& lister);
+    static std::vector<int> follow_events(const Connection& connection,
+                                          const std::shared_ptr<Dispatcher>& dispatcher,
+                                          const std::shared_ptr<DomainLister>& lister);
     void autostart_if_unfenced();
 
     Settings settings_;

@@ -1,0 +1,32 @@
+"""What happens again and again must leave nothing behind in a daemon."""
+
+from __future__ import annotations
+
+import os
+
+import hypervisor
+from check import eventually, needs
+from laboratory import Lab
+from test_guardd import guarded
+
+
+@needs(nodes=1, paths=1, bare=True, vms=1)
+def test_restarts_of_libvirtd_cost_the_guard_no_descriptors(lab: Lab) -> None:
+    with guarded(lab) as (inquestd, guardd):
+        inquestd.say()
+
+        def descriptors() -> int:
+            return len(os.listdir(f"/proc/{guardd.ids()[0]}/fd"))
+
+        def restart() -> None:
+            hypervisor.end(lab.record(), "n1")
+            eventually(lambda: inquestd.presence.guests == "unknown", "the guard misses libvirtd")
+            hypervisor.start(lab.record(), "n1")
+            eventually(lambda: inquestd.presence.guests == "none", "and connects again")
+
+        eventually(lambda: inquestd.presence.guests == "none", "the guard lists the domains")
+        before = descriptors()
+        for _ in range(3):
+            restart()
+        # A second connection, with its two descriptors, may have been opened for the first time.
+        eventually(lambda: descriptors() <= before + 2, f"it had {before}", seen=descriptors)
