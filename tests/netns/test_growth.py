@@ -18,13 +18,16 @@ def test_restarts_of_libvirtd_cost_the_guard_no_descriptors(lab: Lab) -> None:
         def descriptors() -> int:
             return len(os.listdir(f"/proc/{guardd.ids()[0]}/fd"))
 
+        def await_guests(word: str, why: str) -> None:
+            eventually(lambda: inquestd.presence and inquestd.presence.guests == word, why)
+
         def restart() -> None:
             hypervisor.end(lab.record(), "n1")
-            eventually(lambda: inquestd.presence.guests == "unknown", "the guard misses libvirtd")
+            await_guests("unknown", "the guard misses libvirtd")
             hypervisor.start(lab.record(), "n1")
-            eventually(lambda: inquestd.presence.guests == "none", "and connects again")
+            await_guests("none", "and connects again")
 
-        eventually(lambda: inquestd.presence.guests == "none", "the guard lists the domains")
+        await_guests("none", "the guard lists the domains")
         before = descriptors()
         for _ in range(3):
             restart()

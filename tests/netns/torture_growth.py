@@ -49,7 +49,7 @@ def growth_of(samples: list[Usage]) -> Usage | None:
     if not starts:
         return None
     return Usage._make(
-        max(0, max(min(series[at : at + WINDOW]) for at in starts) - max(series[:WINDOW]))
+        max(0, max(min(series[at:][:WINDOW]) for at in starts) - max(series[:WINDOW]))
         for series in zip(*samples)
     )
 
@@ -96,7 +96,8 @@ class Growth:
                 continue
             grown = [usage for usage in map(growth_of, lives) if usage]
             longest = f"{max(map(len, lives)) * SAMPLE_EVERY / 60:.0f} min"
-            figures = map(highest, (sum(lives, []), grown, [allowed]))
+            peak = highest([usage for samples in lives for usage in samples])
+            figures = peak, highest(grown), highest([allowed])
             lines.append(row(program, len(lives), len(grown), longest, *figures))
         lines.append("largest state files")
         for name, (kib, node) in self.files.items():

@@ -43,6 +43,15 @@ TEST_SUITE("wire.pulse") {
         CHECK(decode_pulse(written(keyring), keyring) == pulse);
     }
 
+    TEST_CASE("a wait of over 49 days stays at the maximum") {
+        const Keyring keyring = keyring_of("lab");
+        Pulse stuck = pulse;
+        stuck.waits.disk = 50 * 24h;
+        const PulseBytes bytes = written(keyring, stuck);
+        stuck.waits.disk = 0xffff'ffff * 1ms;
+        CHECK(decode_pulse(bytes, keyring) == stuck);
+    }
+
     TEST_CASE("whatever byte is another, it is no pulse") {
         const Keyring keyring = keyring_of("lab");
         const PulseBytes sound = written(keyring);

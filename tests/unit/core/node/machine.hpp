@@ -114,6 +114,7 @@ class Machine {
         Transition transition;
         bool fed = false;  ///< in the same step
     };
+    Beat last_beat;
     std::vector<ClockSample> feeds;
     std::vector<Told> told;  ///< of the watchdog
 
@@ -165,6 +166,7 @@ class Machine {
                 if (change->kind == Transition::Kind::watchdog) told.push_back({*change, fed});
             } else if (const auto* sending = std::get_if<SendBeat>(&action)) {
                 newest_ = sending->beat.sequence;
+                last_beat = sending->beat;
                 left_ = now_;
             } else if (const auto* proposals = std::get_if<Proposals>(&action)) {
                 moved_ = *proposals;
