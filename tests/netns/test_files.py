@@ -61,7 +61,7 @@ def check_deep_keys(lab: Lab) -> None:
 def check_secrets(lab: Lab) -> None:
     etc = etc_of(lab, "n1")
     lab.write("n1", "fence_picky", PICKY_AGENT)
-    lab.must("n1", "sh", "-ec", power.overlaid("/usr/sbin"))
+    lab.must("n1", "sh", "-ec", "stage=/run/agents; " + power.overlaid("/usr/sbin"))
     lab.must("n1", "install", "/etc/inquest/fence_picky", "/usr/sbin")
     start_fenced(lab, "n1")
     lab.write("n1", "fence/bmc", "\ufeffpassword = hunter2\r\n")
