@@ -84,7 +84,8 @@ def check_backup(lab: Lab) -> None:
     own = (etc / "node.toml").read_text() + "# rack 4\n"
     lab.write("n1", "node.toml", own)
     lab.write("n1", "cluster.toml", "damaged")
-    lab.must("n1", *"inquest ledger restore /etc/inquest/backup --for-real --confirm lab".split())
+    restore = "inquest ledger restore /etc/inquest/backup --node n1 --for-real --confirm lab"
+    lab.must("n1", *restore.split())
     expect((etc / "node.toml").read_text() == own, "node.toml outlives the restore")
     expect(kept_copies(lab, "n1") == ["damaged"], f"one is kept: {kept_copies(lab, 'n1')}")
 
@@ -154,7 +155,7 @@ def test_damaged_files_come_back_from_the_ledger(lab: Lab) -> None:
     check_damaged_event(lab)
     keys, toml = (etc / KEYS).read_text(), (etc / "cluster.toml").read_text()
     check_restored(lab, {KEYS: keys[:-9], "cluster.toml": toml + "a typo\n"})
-    check_restored(lab, {KEYS: "", "cluster.toml": toml.replace("192.0.2.2", "192.0.2.6")})
+    check_restored(lab, {KEYS: "", "cluster.toml": toml[: toml.rindex("[[node]]")]})
     check_restored(lab, {KEYS: keys[:-9] + "00000000\n", "cluster.toml": toml[:-1]})
     check_not_restored(lab)
     await_all(lab, "alive")
