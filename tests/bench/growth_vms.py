@@ -116,7 +116,7 @@ def costs_with(vms: int, binaries: str) -> dict[str, Cost]:
         with hosts.measuring("a join", HOSTS, NEWCOMER):
             lab.join("n1", NEWCOMER)
         hosts.fail_over()
-        return hosts.costs
+    return hosts.costs
 
 
 def measure(results: Results, binaries: str) -> None:
