@@ -47,7 +47,7 @@ def cluster(nodes: int = 3, paths: int = 2, name: str = "lab") -> str:
     text += numbered('[[path]]\nname = "p{0}"\nkind = "udp"\nfate = "f{0}"\n', paths)
     for node in range(1, nodes + 1):
         text += f'[[node]]\nname = "n{node}"\nid = {node}\n'
-        text += numbered(f'address.p{{0}} = "2001:db8:{{0}}::{node}"\n', paths)
+        text += numbered(f'address.p{{0}} = "2001:db8:f:{{0}}::{node}"\n', paths)
     return text
 
 
@@ -193,12 +193,12 @@ def try_targets(member: Trial) -> None:
     member.expect_refusal(add.format(0), str(limit))
 
 
-@needs(nodes=2, members="nobody")
+@needs(nodes=2, ipv6=True, members="nobody")
 def test_input_at_a_limit_is_read_and_more_is_refused(lab: Lab) -> None:
     lab.make_cluster(["n1"])
     member, bare = Trial(lab, "n1"), Trial(lab, "n2")
     lab.must("n1", "cp", "-a", "/etc/inquest/keys", "/tmp/limits")
-    addresses = numbered("address add 2001:db8:{}::1/64 dev eth0 nodad\n", LIMITS["paths"])
+    addresses = numbered("address add 2001:db8:f:{}::1/64 dev eth0 nodad\n", LIMITS["paths"])
     lab.must("n1", "ip", "-batch", "-", text=addresses)
     member.file.with_name("node.toml").write_text('node = "n1"\n')
     FilePath(inside(lab, "n1", "/tmp/corosync.conf")).write_text(COROSYNC.read_text())
