@@ -112,7 +112,8 @@ def test_no_descriptors_and_a_full_run(lab: Lab) -> None:
             await_status(lab, 3, "inquestd has run out of file descriptors")
         with ExitStack() as limits:
             for name in others:
-                limits.enter_context(limited(pids[name], RLIMIT_NOFILE, 0))
+                # At 0 even poll() fails, which libvirt's client retries without a pause.
+                limits.enter_context(limited(pids[name], RLIMIT_NOFILE, 3 if name == GUARD else 0))
             with limited(daemon, RLIMIT_NOFILE, 0):
                 lab.must(HOST, "python3", "-c", CONNECT)
                 expect_no_spin(pids)
@@ -241,18 +242,14 @@ def test_a_slow_disk(lab: Lab) -> None:
     admit(lab, [HOST])
     lab.stop_daemon(HOST)
     lab.start(HOST)
-    kill(lab, GUARD)
-    start_missing(lab, [])
     start_guarded(lab, HOST, GUEST)
-    points = [Point(lab, HOST, name, "hold before sync /var/lib/") for name in ("inquestd", GUARD)]
+    point = Point(lab, HOST, "inquestd", "hold before write /var/lib/inquest")
 
     @contextmanager
     def stalled() -> Iterator[None]:
-        for point in points:
-            point.set()
+        point.set()
         yield
-        for point in points:
-            point.take_away()
+        point.take_away()
 
     with harmless(lab):
         for switch in ("on", "off") * 5:

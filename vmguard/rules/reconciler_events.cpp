@@ -313,6 +313,9 @@ void Reconciler::done(const ActionResult& result, const Clocks& now) {
         action == VmAction::start && !result.has_error(ErrorKind::unanswered);
     const bool is_still_moving = action == VmAction::abort_move && vm.pending.has(VmAction::move);
     if ((result.error && !is_retried_by_phase) || is_still_moving) entry.refused = now.now;
+    // Only a listing shows these done, so without one they would be repeated at once.
+    if ((action == VmAction::mark || action == VmAction::unmark) && listing_.error)
+        entry.refused = now.now;
     if (action == VmAction::start) finish_start(entry, result, now);
     if (action == VmAction::move || action == VmAction::abort_move) finish_move(entry, result, now);
     if (!result.error && (action == VmAction::finish_unguard || action == VmAction::undefine)) {
