@@ -1,11 +1,13 @@
-// A shortage that begins and ends within one observation.
+// The guard while it lacks descriptors.
 #include "heartbeat/files/reading.hpp"
 #include "heartbeat/service/shortage_watch.hpp"
 #include "tests/unit/vmguard/tree.hpp"
+#include "tests/unit/vmguard/worlds.hpp"
 #include "vmguard/storage/block_device.hpp"
 
 #include <doctest/doctest.h>
 
+#include <algorithm>
 #include <sys/resource.h>
 
 namespace inquest::vmguard::shortages_test {
@@ -34,6 +36,18 @@ TEST_CASE("shortage: a read that lacked a descriptor is repeated") {
     });
     CHECK(tries == 2);
     CHECK(text.value_or("") == "42\n");
+}
+
+TEST_CASE("shortage: a mark that no listing confirms is not repeated at once") {
+    GuardWorld world;
+    world.run_state = ListedVm::RunState::running;
+    world.marked = false;
+    world.blind = true;
+    world.say(wire::VmGoal::run, 1);
+    world.show();
+    world.reconciler.receive_listing({world.now().now, Error{"no descriptors"}}, world.now());
+    for (int i = 0; i < 50; ++i) world.step();
+    CHECK(std::ranges::count(world.done, VmAction::mark) == 1);
 }
 
 }  // namespace inquest::vmguard::shortages_test
