@@ -152,7 +152,9 @@ def check_damaged_event(lab: Lab) -> None:
 @needs(nodes=2, members="ledger")
 def test_damaged_files_come_back_from_the_ledger(lab: Lab) -> None:
     etc = etc_of(lab, "n2")
+    (etc.parent / "state/guarded").write_text("damaged")
     check_damaged_event(lab)
+    eventually(lambda: "guarded.replaced-1" in lab.log("n2"), "a restart alone restores the list")
     keys, toml = (etc / KEYS).read_text(), (etc / "cluster.toml").read_text()
     check_restored(lab, {KEYS: keys[:-9], "cluster.toml": toml + "a typo\n"})
     check_restored(lab, {KEYS: "", "cluster.toml": toml[: toml.rindex("[[node]]")]})

@@ -41,8 +41,6 @@ def test_a_libvirtd_that_started_before_the_hook(lab):
     virsh(lab, "n1", "define", "/etc/libvirt/vm2.xml")
     said = lab.run("n1", "inquest", "vm", "guard", "vm2")
     expect(said.code == 1 and "reload libvirtd" in said.err, f"vm guard refuses: {said}")
-    said = lab.run("n1", "inquest", "vm", "guard", "vm1")
-    expect(said.code == 1 and "vm1 stays guarded" in said.err, f"a change fails: {said}")
     virsh(lab, "n1", "destroy", "vm1")
     eventually(lambda: hosts(lab, "vm1") == ["n2"], "its next start is on the other node")
 
@@ -61,6 +59,8 @@ def test_a_damaged_list_refuses_every_domain(lab: Lab) -> None:
     start_guarded(lab, "n1", "vm1")
     eventually(lambda: "n1 owns it" in ask_hook("vm1").err, "n2 knows that vm1 is guarded")
     eventually(lambda: lab.run("n2", "test", "-s", LIST).code == 0, "and has written it down")
+    said = lab.run("n1", "inquest", "vm", "guard", "vm1", "--nodes", "n9")
+    expect(said.code != 0 and "is not guarded" not in said.err, f"a change fails: {said}")
     lab.must("n2", "truncate", "--size=0", LIST)
     expect(ask_hook("vm2").code == 0, "a guard that knows the ledger needs no list")
     hypervisor.send(lab.record(), "n2", "inquest-guardd", signal.SIGKILL)

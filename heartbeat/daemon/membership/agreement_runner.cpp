@@ -8,6 +8,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <utility>
 #include <variant>
 
 namespace inquest::daemon {
@@ -144,6 +145,8 @@ void AgreementRunner::step(const agreement::Event& event) {
     agreement_.step(read_clocks().now, event, actions_);
     update_core();
     carry_out();
+    if (agreement_.is_caught_up() && !std::exchange(was_caught_up_, true))
+        callbacks_.on_caught_up();
     arm_timer();
 }
 

@@ -43,6 +43,7 @@ class AgreementRunner final : private LedgerPort {
     struct Callbacks {
         /// The committed state has changed. Also called once at the start, if there is a state.
         std::function<void(const ClusterState&)> on_state;
+        std::function<void()> on_caught_up;  ///< once, when the restored log is applied
         /// The core's view of the ledger has changed. Called before any action of that step.
         std::function<void(const LedgerView&)> on_ledger_update;
         std::function<void(const Transition&)> report;
@@ -181,6 +182,7 @@ class AgreementRunner final : private LedgerPort {
     agreement::Actions actions_;
     MemberId coordinator_;      ///< as reported last
     LedgerView ledger_update_;  ///< as passed to the core last
+    bool was_caught_up_ = false;
     BusEndpoint bus_;
     LedgerDisk disk_;
     BootTimer timer_;

@@ -92,8 +92,7 @@ void FollowedFiles::expect(const ClusterState* state, const std::vector<AgreedKe
     keys_.expected = seal_and_wipe(is_known ? wire::keys_text(keys) : followed_text(keys_.path));
 }
 
-void FollowedFiles::verify_once(const ClusterState& state, const std::vector<AgreedKey>& keys) {
-    if (std::exchange(is_verified_, true)) return;
+void FollowedFiles::verify(const ClusterState& state, const std::vector<AgreedKey>& keys) {
     boost::asio::post(thread_, [this, toml = config::render(state), keys] {
         const auto restore = [this](File& file, std::string text) {
             if (const auto problem = replace(file, text)) complain_(problem->message);

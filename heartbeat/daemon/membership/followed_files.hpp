@@ -37,9 +37,9 @@ class FollowedFiles {
     /// Call once, first. Any text but that of `state` counts as an edit. With nullptr, the files
     /// are known to be of another state, and only later changes count.
     void expect(const ClusterState* state, const std::vector<AgreedKey>& keys);
-    /// The first call restores files that are valid but damaged: other keys, or a cluster.toml
+    /// Restores files that are valid but damaged: other keys, or a cluster.toml
     /// without its end. Pre: the node has caught up, so the files cannot be ahead of `state`.
-    void verify_once(const ClusterState& state, const std::vector<AgreedKey>& keys);
+    void verify(const ClusterState& state, const std::vector<AgreedKey>& keys);
     /// `keys` are those in use, which may be more than the state holds.
     void write(const ClusterState& state, const std::vector<AgreedKey>& keys);
     /// Writes the list if it has changed. `state` must not be older than any earlier state of this
@@ -71,7 +71,6 @@ class FollowedFiles {
 
     File cluster_;  ///< after expect(), only the writer's thread uses these two
     File keys_;
-    bool is_verified_ = false;
     std::filesystem::path state_;
     std::function<void(std::string)> complain_;
     std::optional<std::uint64_t> guarded_;  ///< digest of the list that was queued last

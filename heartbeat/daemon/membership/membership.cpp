@@ -42,6 +42,7 @@ Membership::Membership(Parts parts)
         .fenced = parts.fenced,
         .journal = parts.journal,
         .callbacks = {.on_state = [this](const ClusterState& state) { follow_state(state); },
+                      .on_caught_up = [this] { verify_files(); },
                       .on_ledger_update = callbacks_.on_ledger_update,
                       .report = callbacks_.report,
                       .on_joined = [this] { files_.end_bootstrap(); },
@@ -102,14 +103,19 @@ void Membership::follow_state(const ClusterState& state) {
                               config::digest(files.config) == config::digest(before);
     const bool same_keys = keys_ == keys;
     keys_ = keys;
-    if (same_cluster && same_keys) {
-        if (runner_->agreement().is_caught_up()) files_.verify_once(state, keys);
-        return;
-    }
+    if (same_cluster && same_keys) return;
     files_.write(state, keys);
     file_differs_ = false;
     runner_->reconfigure(files.config, files.keyring);
     callbacks_.reconfigure(std::move(files));
+}
+
+/// In a quiet cluster no entry follows a restart, so follow_state() would not run.
+void Membership::verify_files() {
+    const agreement::Agreement& agreement = runner_->agreement();
+    if (!is_member(agreement.state(), identity_.self)) return;
+    files_.list_guarded(agreement.state(), identity_.self);
+    files_.verify(agreement.state(), agreement.keys());
 }
 
 /// Their last writes may have failed with the disk.

@@ -116,6 +116,7 @@ class Membership {
 
  private:
     void follow_state(const ClusterState& state);
+    void verify_files();
     void write_files_again();
     void become_removed(const std::string& why);
     void report_recovery();
