@@ -25,7 +25,7 @@ KEPT = page.TREE / "build/bench"
 BENCHES = {
     "quick": "failover, detection, cost and commits; 3 minutes",
     "peers": "every fault, beside Pacemaker, corosync, keepalived and bfdd; 80 minutes",
-    "targets": "64 nodes, 1,000 VMs and the other targets; 20 minutes",
+    "targets": "64 nodes, 1,000 VMs and the other targets; 25 minutes",
 }
 
 
