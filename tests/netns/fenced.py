@@ -24,8 +24,8 @@ class Line:
 
     def __init__(self, path: Path) -> None:
         self.socket = socket.socket(socket.AF_UNIX, socket.SOCK_SEQPACKET)
-        self.socket.settimeout(BOUND)
         self.socket.connect(str(path))
+        self.socket.settimeout(BOUND)
         self.last_id = 0
         self.heard: list[dict] = []
 
