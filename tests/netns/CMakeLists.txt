@@ -42,3 +42,7 @@ foreach(probe paths bonds disk bus)
     target_precompile_headers(inquest-probe-${probe} REUSE_FROM standard_headers)
     target_compile_options(inquest-probe-${probe} PRIVATE -Og)
 endforeach()
+
+if(INQUEST_SANITIZE STREQUAL thread)
+    target_sources(inquestd PRIVATE large_stacks.cpp)
+endif()
