@@ -2,6 +2,7 @@
 
 #include "heartbeat/base/descriptor.hpp"
 #include "heartbeat/base/shortage.hpp"
+#include "heartbeat/service/failure.hpp"
 
 #include <fmt/format.h>
 
@@ -20,6 +21,8 @@
 
 namespace inquest::service {
 namespace {
+
+thread_local int no_waiting_depth = 0;
 
 bool lacks_descriptors() {
     std::array<Descriptor, free_descriptors_min> taken;
@@ -50,7 +53,11 @@ std::optional<Error> ShortageWatch::error() const {
 
 bool ShortageWatch::has_noted() const { return Shortages::count != count_before_; }
 
+NoWaiting::NoWaiting() { ++no_waiting_depth; }
+NoWaiting::~NoWaiting() { --no_waiting_depth; }
+
 void await_resources() {
+    if (no_waiting_depth > 0) throw Failure(last_shortage().message);
     do {
         std::this_thread::sleep_for(std::chrono::milliseconds(250));
     } while (lacks_descriptors());

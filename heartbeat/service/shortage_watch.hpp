@@ -28,10 +28,20 @@ class ShortageWatch {
     std::uint64_t count_before_;
 };
 
-/// Sleeps briefly, and then until this process has descriptors. Not for an event loop.
+/// While one exists, await_resources() throws Failure on its thread. An event loop must not wait:
+/// it may be the one that holds the descriptors.
+class NoWaiting {
+ public:
+    NoWaiting();
+    ~NoWaiting();
+    NoWaiting(const NoWaiting&) = delete;
+    NoWaiting& operator=(const NoWaiting&) = delete;
+};
+
+/// Sleeps briefly, and then until this process has descriptors.
 void await_resources();
 
-/// Repeats `observe` until it has run without a shortage. Not for an event loop.
+/// Repeats `observe` until it has run without a shortage. An event loop needs NoWaiting.
 template <typename Observe>
 auto without_shortage(const Observe& observe) {
     for (;; await_resources()) {

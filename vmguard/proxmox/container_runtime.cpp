@@ -68,6 +68,8 @@ class ContainerRuntime final : public Runtime {
     std::optional<Error> destroy(const Context& context, Id id) const override {
         const Container container(id);
         const Instant began = boot_now();
+        // runs() waits for spare descriptors, and the kill needs only one.
+        if (service::current_shortage()) static_cast<void>(container.kill_processes());
         for (bool runs = container.runs();; runs = container.runs()) {
             if (auto error = container.kill_processes()) return error;
             std::this_thread::sleep_for(container_poll);

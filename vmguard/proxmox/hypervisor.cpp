@@ -1,6 +1,7 @@
 #include "vmguard/proxmox/hypervisor.hpp"
 
 #include "heartbeat/service/clocks.hpp"
+#include "heartbeat/service/failure.hpp"
 #include "heartbeat/service/shortage_watch.hpp"
 #include "vmguard/lanes/storage_lanes.hpp"
 #include "vmguard/proxmox/arrivals.hpp"
@@ -70,10 +71,19 @@ vmguard::ActionResult perform(Context& context, const vmguard::ActionRequest& re
     return start(context, request);
 }
 
+bool may_be_own_start(const std::string& id) {
+    const service::NoWaiting on_event_loop;
+    try {
+        return permits.text(id) == own_start;
+    } catch (const service::Failure&) {
+        return true;
+    }
+}
+
 /// No permit outlives the guard that gave it.
 void revoke_permits() {
     for (const std::string& id : permits.ids()) {
-        if (permits.text(id) == own_start) orphans.set(id);
+        if (may_be_own_start(id)) orphans.set(id);
         permits.clear(id);
     }
 }
@@ -99,28 +109,12 @@ class ProxmoxHypervisor final : public vmguard::Hypervisor {
     void begin_shutdown() override { context_->is_shutting_down = true; }
 
     std::optional<Error> answer(const vmguard::HookRequest& question, const Rules& rules) override {
-        using Operation = vmguard::HookRequest::Operation;
-        const std::string id = id_of(question.uuid);
-        vmguard::HookRequest asked = question;
-        if (permits.text(id) == own_start && question.operation != Operation::migrate) {
-            asked.operation = Operation::prepare;
-            std::optional<Error> why = rules(asked);
-            const auto is_backed_up = [&](const Survey& cluster) {
-                return value_of(cluster.guest(id).settings, "lock") == "backup";
-            };
-            if (!why &&
-                (question.operation == Operation::backup || context_->with_survey(is_backed_up)))
-                restarting_backups.set(id);
-            return why;
+        const service::NoWaiting on_event_loop;
+        try {
+            return judge_request(question, rules);
+        } catch (const service::Failure& shortage) {
+            return Error{shortage.what()};
         }
-        asked.precedes_own_start = true;
-        if (question.operation == Operation::migrate) return admit_migration(asked, rules);
-        std::optional<Error> why = rules(asked);
-        if (why) return defer(*context_, question, *why);
-        restarting_backups.clear(id);
-        if (question.operation == Operation::backup && permits.set(id, backup_start))
-            revoke_after_start(id, backup_start);
-        return std::nullopt;
     }
 
     /// Without the VM's file any device may be one of its disks.
@@ -239,6 +233,31 @@ class ProxmoxHypervisor final : public vmguard::Hypervisor {
     }
 
  private:
+    std::optional<Error> judge_request(const vmguard::HookRequest& question, const Rules& rules) {
+        using Operation = vmguard::HookRequest::Operation;
+        const std::string id = id_of(question.uuid);
+        vmguard::HookRequest asked = question;
+        if (permits.text(id) == own_start && question.operation != Operation::migrate) {
+            asked.operation = Operation::prepare;
+            std::optional<Error> why = rules(asked);
+            const auto is_backed_up = [&](const Survey& cluster) {
+                return value_of(cluster.guest(id).settings, "lock") == "backup";
+            };
+            if (!why &&
+                (question.operation == Operation::backup || context_->with_survey(is_backed_up)))
+                restarting_backups.set(id);
+            return why;
+        }
+        asked.precedes_own_start = true;
+        if (question.operation == Operation::migrate) return admit_migration(asked, rules);
+        std::optional<Error> why = rules(asked);
+        if (why) return defer(*context_, question, *why);
+        restarting_backups.clear(id);
+        if (question.operation == Operation::backup && permits.set(id, backup_start))
+            revoke_after_start(id, backup_start);
+        return std::nullopt;
+    }
+
     template <typename Work, typename Callback>
     void run(const std::string& lane, Work work, Callback callback) {
         lanes_.take(lane, [context = context_, work, callback] {

@@ -80,6 +80,8 @@ Qemu::Qemu(std::string id, int pid)
 }
 
 std::optional<Qemu> Qemu::of(const std::string& id) {
+    // Only an absence is doubtful in a shortage. A destroy must not wait for spare descriptors.
+    if (auto qemu = find(id); qemu && qemu->process_.is_open()) return qemu;
     return service::without_shortage([&] { return find(id); });
 }
 

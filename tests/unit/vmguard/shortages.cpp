@@ -1,5 +1,7 @@
 // The guard while it lacks descriptors.
+#include "heartbeat/base/shortage.hpp"
 #include "heartbeat/files/reading.hpp"
+#include "heartbeat/service/failure.hpp"
 #include "heartbeat/service/shortage_watch.hpp"
 #include "tests/unit/vmguard/tree.hpp"
 #include "tests/unit/vmguard/worlds.hpp"
@@ -8,6 +10,7 @@
 #include <doctest/doctest.h>
 
 #include <algorithm>
+#include <cerrno>
 #include <sys/resource.h>
 
 namespace inquest::vmguard::shortages_test {
@@ -36,6 +39,13 @@ TEST_CASE("shortage: a read that lacked a descriptor is repeated") {
     });
     CHECK(tries == 2);
     CHECK(text.value_or("") == "42\n");
+}
+
+TEST_CASE("shortage: an event loop gets a failure instead of waiting") {
+    const service::NoWaiting on_event_loop;
+    CHECK(service::without_shortage([] { return true; }));
+    CHECK_THROWS_AS(service::without_shortage([] { return note_shortage(EMFILE); }),
+                    service::Failure);
 }
 
 TEST_CASE("shortage: a mark that no listing confirms is not repeated at once") {
