@@ -6,9 +6,11 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <array>
 #include <cerrno>
 #include <cstdio>
 #include <cstring>
+#include <fstream>
 #include <tuple>
 #include <utility>
 #include <vector>
@@ -54,10 +56,29 @@ OrRefusal<std::string> set_aside(const path& file, const Refusal& why) {
                        aside.filename().string());
 }
 
+/// SQLite refuses all of a file that is shorter than its header says. Zeros are only bad pages.
+void pad_truncated_file(const path& file) {
+    constexpr std::uint64_t padded_bytes_max = std::uint64_t{1} << 32;
+    constexpr std::size_t page_size_at = 16, page_count_at = 28;
+    std::array<char, page_count_at + 4> header{};
+    if (!std::ifstream(file, std::ios::binary).read(header.data(), std::ssize(header))) return;
+    const auto big_endian = [&](std::size_t from, std::size_t bytes) {
+        std::uint64_t number = 0;
+        for (std::size_t i = from; i < from + bytes; ++i)
+            number = number << 8U | static_cast<unsigned char>(header.at(i));
+        return number;
+    };
+    const std::uint64_t whole = big_endian(page_size_at, 2) * big_endian(page_count_at, 4);
+    std::error_code ignored;
+    if (whole <= padded_bytes_max && std::filesystem::file_size(file, ignored) < whole)
+        std::filesystem::resize_file(file, whole, ignored);
+}
+
 /// Copies the readable events of a damaged file. Each is looked up by its number, because a scan
 /// would end at the first bad page.
 void rescue_events(const path& file, std::uint64_t rows_max, EventsDatabase& into) {
     constexpr std::size_t batch_max = 512;
+    pad_truncated_file(file);
     auto connection = Connection::open(file, Connection::Durable::against_kill);
     if (!connection) return;
     auto last = connection->number("SELECT seq FROM sqlite_sequence");

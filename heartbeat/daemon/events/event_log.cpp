@@ -88,7 +88,16 @@ Bookmark EventLog::begin(std::optional<reboot_reason::Wall> since) {
     if (!since) return bookmark;
     const std::int64_t wall_ns = std::max<std::int64_t>(nanoseconds(*since), 0);
     bookmark.next = next_number();
-    if (store_) bookmark.next = store_->since(wall_ns).value_or(bookmark.next);
+    if (store_) {
+        const auto found = store_->since(wall_ns);
+        if (!found) {
+            // read() refuses this bookmark, and the next open() rescues the readable events.
+            if (store::is_damage(found.error())) store_.reset();
+            ++opening_;
+            return bookmark;
+        }
+        bookmark.next = *found;
+    }
     if (bookmark.next < next_number()) return bookmark;
     const auto first = std::find_if(unsaved_.begin(), unsaved_.end(),
                                     [&](const auto& event) { return event.wall_ns >= wall_ns; });

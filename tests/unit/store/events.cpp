@@ -168,13 +168,14 @@ TEST_SUITE("store: events") {
             database.close();
         }
         std::string text = contents(file_of(folder));
-        std::fill_n(text.begin() + 5 * 4096, 4096, 'x');
+        SUBCASE("a bad page") { std::fill_n(text.begin() + 5 * 4096, 4096, 'x'); }
+        SUBCASE("the last page is missing") { text.resize(text.size() - 4096); }
         write_file(file_of(folder), text);
         auto opened = EventsDatabase::open(file_of(folder), {});
         REQUIRE(opened.has_value());
         REQUIRE(opened->set_aside.has_value());
         CHECK(opened->set_aside->find("moved to events.db.damaged") != std::string::npos);
-        CHECK(contents(folder.path() / "events.db.damaged") == text);
+        CHECK(contents(folder.path() / "events.db.damaged").starts_with(text));
         CHECK(opened->events.rows() > 1700);
         CHECK(opened->events.rows() < 2000);
         REQUIRE(opened->events.append(events(1, 1)).has_value());
