@@ -5,6 +5,7 @@
 #include <fmt/format.h>
 
 #include <cerrno>
+#include <cstdlib>
 #include <cstring>
 #include <exception>
 #include <fcntl.h>
@@ -18,9 +19,7 @@ namespace {
 std::string holder(int fd) {
     char text[32] = {};
     const ssize_t length = ::pread(fd, text, sizeof text - 1, 0);
-    return length > 0
-               ? fmt::format(" (pid {})", std::string(text, static_cast<std::size_t>(length)))
-               : "";
+    return length > 0 ? fmt::format(" (pid {})", std::atoi(text)) : "";
 }
 
 }  // namespace
@@ -37,7 +36,7 @@ InstanceLock::InstanceLock(const std::filesystem::path& file, std::string_view p
         throw Failure(fmt::format("{}: another {} runs on this node{}: stop it first",
                                   file.string(), program, holder(fd_.get())));
     }
-    const std::string pid = std::to_string(::getpid());
+    const std::string pid = fmt::format("{:<{}}", ::getpid(), held_lock_bytes);
     if (::ftruncate(fd_.get(), 0) != 0 || ::pwrite(fd_.get(), pid.data(), pid.size(), 0) < 0)
         return;
 }

@@ -3,10 +3,15 @@
 
 #include "heartbeat/base/descriptor.hpp"
 
+#include <cstddef>
 #include <filesystem>
 #include <string_view>
 
 namespace inquest::service {
+
+/// The pid is padded to this size, which every user can see. Releases before 0.4 left a shorter
+/// file behind after an orderly exit too.
+inline constexpr std::size_t held_lock_bytes = 16;
 
 class InstanceLock {
  public:

@@ -1,6 +1,7 @@
 #include "heartbeat/cli/commands/machine_faults.hpp"
 
 #include "heartbeat/files/reading.hpp"
+#include "heartbeat/service/instance_lock.hpp"
 #include "heartbeat/service/shortage_watch.hpp"
 
 #include <fmt/format.h>
@@ -107,7 +108,7 @@ void add_process_faults(std::string_view name, const fs::path& process, const st
 
 bool is_marked_running(const fs::path& lock) {
     std::error_code error;
-    return fs::file_size(lock, error) > 0 && !error;
+    return fs::file_size(lock, error) == service::held_lock_bytes;
 }
 
 void add_daemon_faults(const fs::path& run, Json& faults) {
