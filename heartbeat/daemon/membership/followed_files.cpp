@@ -99,7 +99,10 @@ void FollowedFiles::verify(const ClusterState& state, const std::vector<AgreedKe
             wire::wipe(text);
         };
         std::string found = followed_text(keys_.path);
-        if (wire::agreed_keys(found) != keys) restore(keys_, wire::keys_text(keys));
+        // After a power cut the file may have a new key that the local log still lacks.
+        std::vector<AgreedKey> in_file = wire::agreed_keys(found);
+        if (in_file.size() == keys.size() + 1) in_file.pop_back();
+        if (in_file != keys) restore(keys_, wire::keys_text(keys));
         wire::wipe(found);
         // Any other difference may be an edit that is about to be pushed.
         found = followed_text(cluster_.path);
