@@ -25,6 +25,18 @@ tl::unexpected<wire::ErrorReply> no_answer(const char* why) {
                          wire::Exit::failed});
 }
 
+/// Waits for room in the listen queue, which other users may have filled. That blocks all visitors,
+/// so a daemon that hangs is waited for only now and then.
+Descriptor connect_to_daemon(const std::filesystem::path& run) {
+    static std::chrono::steady_clock::time_point waits_from;
+    const auto now = std::chrono::steady_clock::now();
+    const bool waits = now >= waits_from;
+    Descriptor socket = service::connected_socket(
+        run / "watch.sock", {.patience = std::chrono::seconds(waits ? 1 : 0)});
+    if (!socket.is_open() && errno == EAGAIN && waits) waits_from = now + std::chrono::seconds(15);
+    return socket;
+}
+
 /// Lives as long as it waits for something.
 class Conversation : public std::enable_shared_from_this<Conversation> {
  public:
@@ -89,9 +101,7 @@ class Conversation : public std::enable_shared_from_this<Conversation> {
 
 void ask(asio::io_context& io, const std::filesystem::path& run, const wire::Request& request,
          Duration patience, std::function<More(Message)> hear) {
-    // Waits for room in the listen queue, which other users may have filled.
-    Descriptor socket =
-        service::connected_socket(run / "watch.sock", {.patience = std::chrono::seconds(1)});
+    Descriptor socket = connect_to_daemon(run);
     const std::string text = wire::to_text(request);
     const bool is_asked = socket.is_open() &&
                           ::send(socket.get(), text.data(), text.size(),
