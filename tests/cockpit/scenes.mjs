@@ -47,7 +47,7 @@ async function a_vm_is_guarded() {
 async function the_morning_after_a_power_cut() {
     await lab('kill', 'n3');
     await lab('await_boot', 'vm1', 2);
-    await see('#incidents summary', 'vm1');
+    await see('#incidents summary', 'vm1 was down for');
     await see('#vm-list li', /vm1 running on n[12]/);
     await see('#steps', 'n3 is fenced');
     await look('morning', 1900);
