@@ -108,7 +108,8 @@ async function a_name_stays_a_name() {
     await lab('run', 'virsh', 'domrename', '--', 'vm3', name);
     await button('Guard a VM').click();
     await dialog.locator('select').waitFor();
-    assert.deepEqual(await dialog.locator('option').allTextContents(), [name]);
+    const choices = await dialog.locator('option').allTextContents();
+    assert.deepEqual(choices, [`${name} (not running on this node)`]);
     await look('guard');
     await button('Cancel', dialog).click();
     await guard({ vm: name });
