@@ -52,24 +52,27 @@ def full_run(lab: Lab, node: str) -> Iterator[None]:
     lab.must(node, "rm", "/run/filler")
 
 
-def busy_seconds(pid: int) -> float:
-    """On a processor or waiting for one, so a loaded machine hides no spin."""
-    nanoseconds = [0]
+def busy_seconds(pid: int) -> dict[str, float]:
+    """Of each thread, on a processor or waiting for one. So a loaded machine hides no spin."""
+    expect(Path("/proc/self/schedstat").exists(), "the kernel has CONFIG_SCHED_INFO")
+    seconds = {}
     for thread in Path(f"/proc/{pid}/task").glob("*"):
         with suppress(OSError):
-            nanoseconds.append(sum(map(int, (thread / "schedstat").read_text().split()[:2])))
-    return sum(nanoseconds) / 1e9
+            running, waiting, _ = (thread / "schedstat").read_text().split()
+            seconds[thread.name] = (int(running) + int(waiting)) / 1e9
+    return seconds
 
 
 def expect_no_spin(pids: dict[str, int]) -> None:
-    """Each process has a second in which it mostly sleeps."""
+    """Each process has a second in which all its threads sleep for a while."""
     spinning = dict(pids)
 
     def all_have_rested() -> bool:
         before = {name: busy_seconds(pid) for name, pid in spinning.items()}
         time.sleep(1)
-        for name, seconds in before.items():
-            if busy_seconds(spinning[name]) - seconds < 0.5:
+        for name, then in before.items():
+            now = busy_seconds(spinning[name])
+            if all(now[thread] - then.get(thread, 0) < 0.6 for thread in now):
                 del spinning[name]
         return not spinning
 

@@ -260,4 +260,5 @@ def test_a_slow_disk(lab: Lab) -> None:
             expect(change.ended().code == 0, "the cluster makes its change")
         with stalled():
             await_status(lab, 3, "state disk does not answer", "1 running")
-            expect_no_spin({name: pid_of(lab, HOST, name) for name in CORE})
+            # In inquestd the fault point itself polls, 1,000 times a second.
+            expect_no_spin({name: pid_of(lab, HOST, name) for name in CORE[1:]})
