@@ -39,7 +39,7 @@ def mixed_programs() -> Path:
 def reports_in(folder: Path) -> dict[str, str]:
     """One report for each different summary line."""
     found: dict[str, str] = {}
-    for file in sorted(folder.iterdir()):
+    for file in sorted(folder.glob("report*")):
         for report in file.read_text(errors="replace").split("==================\n"):
             if summary := re.search(r"(SUMMARY|FATAL|ERROR): ThreadSanitizer.*", report):
                 found.setdefault(summary[0], report)
@@ -55,6 +55,7 @@ def main() -> int:
     with tempfile.TemporaryDirectory(prefix="inquest-threads-", dir="/var/tmp") as folder:
         os.chmod(folder, 0o1777)
         options = f"log_path={folder}/report log_exe_name=1 exitcode=0 atexit_sleep_ms=0"
+        options += f" suppressions={shutil.copy(HERE / 'threads.suppressions', folder)}"
         labs = subprocess.run(
             [sys.executable, HERE / "run.py", "--bin", mixed_programs(), "--jobs=3", *patterns],
             env={**os.environ, "TSAN_OPTIONS": options},
