@@ -107,8 +107,9 @@ fuzz_one() {
         rm -rf "$found"
     fi
     mkdir -p "$found" "$artifacts"
-    # libFuzzer reads the whole corpus before it looks at the clock.
-    "$target" "${options[@]}" -timeout=60 -rss_limit_mb=4096 -print_final_stats=1 \
+    # libFuzzer reads the whole corpus before it looks at the clock. Naming each new function
+    # would take most of a short run.
+    "$target" "${options[@]}" -timeout=60 -rss_limit_mb=4096 -print_final_stats=1 -print_funcs=0 \
         -artifact_prefix="$artifacts" "$found" "tests/fuzz/corpus/$name"
 }
 

@@ -3,8 +3,8 @@
 function(fuzz_program name source)
     add_executable(${name} ${source})
     inquest_view(${name} tests/fuzz PRIVATE)
-    target_link_libraries(${name} PRIVATE inquest_wire inquest_agreement inquest_config
-                          inquest_netconsole PkgConfig::SODIUM fmt::fmt)
+    target_link_libraries(${name} PRIVATE inquest_wire inquest_config inquest_netconsole
+                          PkgConfig::SODIUM fmt::fmt)
 endfunction()
 
 file(GLOB sources CONFIGURE_DEPENDS *.cpp)
@@ -14,6 +14,7 @@ foreach(source ${sources})
     target_link_options(fuzz_${stem} PRIVATE -fsanitize=fuzzer)
     list(APPEND targets fuzz_${stem})
 endforeach()
+target_link_libraries(fuzz_cluster PRIVATE inquest_agreement)
 target_link_libraries(fuzz_ha_files PRIVATE inquest_cli_import_plan)
 target_link_libraries(fuzz_pacemaker PRIVATE inquest_cli_import_pacemaker)
 
@@ -82,4 +83,5 @@ foreach(source ${sources})
     fuzz_program(${stem} ${source})
     list(APPEND targets ${stem})
 endforeach()
+target_link_libraries(cluster_seeds PRIVATE inquest_agreement)
 add_custom_target(fuzzers DEPENDS ${targets})
