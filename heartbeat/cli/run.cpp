@@ -153,6 +153,13 @@ wire::Exit run_config_check(const Command& command) {
     const Findings findings = check_folder(folder);
     print(command.json ? line(findings_json(findings)) + "\n"
                        : findings_text(screen_here(), folder, findings));
+    const auto is_restorable = [](const config::Complaint& one) {
+        return one.severity == config::Severity::error && one.file.ends_with("cluster.toml");
+    };
+    std::error_code hidden;
+    if (folder == command.etc && std::ranges::any_of(findings.complaints, is_restorable) &&
+        std::filesystem::exists(command.state / "ledger.db", hidden))
+        say("note: if cluster.toml is damaged, restart inquestd, which restores it\n");
     if (is_ordinary_user(folder))
         say("note: only root can check the keys, the fence agents and their secrets\n");
     return findings_exit(findings);

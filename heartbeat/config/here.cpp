@@ -86,13 +86,14 @@ std::optional<Complaint> misplaced(const HostConfig& config, const Endpoint& end
                   "[interface] in node.toml"};
     }
     if (found.empty()) {
-        return Complaint{Severity::warning,
-                         "node.toml",
-                         wanted.line,
-                         key,
-                         wanted.name + " does not have the address " + end.address.text +
-                             " now, so the path is blind",
-                         "bring the interface up with that address"};
+        return Complaint{
+            Severity::warning,
+            "node.toml",
+            wanted.line,
+            key,
+            wanted.name + " does not have the address " + end.address.text +
+                " now, so the path is blind",
+            "bring the interface up with that address, if `inquest config show` has it too"};
     }
     if (wanted.name.empty() || std::count(found.begin(), found.end(), wanted.name) > 0) {
         return std::nullopt;

@@ -13,6 +13,7 @@
 #include "heartbeat/config/reader.hpp"
 #include "heartbeat/core/cluster/fence_story.hpp"
 #include "heartbeat/core/settings/fence_text.hpp"
+#include "heartbeat/core/settings/text_format.hpp"
 #include "heartbeat/wire/bus/ledger_backup.hpp"
 
 #include <algorithm>
@@ -95,6 +96,21 @@ Complaints void_self_levels(const ClusterState& state, const ClusterConfig& want
     return all;
 }
 
+/// The ledger refuses this, but cannot name the node.
+Complaints slower_watchdogs(const ClusterState& state, const Timing& wanted) {
+    Complaints all;
+    if (wanted.watchdog >= state.timing.watchdog) return all;
+    for (const AgreedMember& member : state.members) {
+        if (!member.self_fencing || member.self_fencing->watchdog.reset_within <= wanted.watchdog)
+            continue;
+        all.push_back({config::Severity::warning, "cluster.toml", 0, "timing.watchdog",
+                       "a push is refused, since the open watchdog of " + member.name + " needs " +
+                           format_duration(member.self_fencing->watchdog.reset_within),
+                       "keep at least that time"});
+    }
+    return all;
+}
+
 struct Difference {
     ClusterState state;
     config::Wanted wanted;
@@ -112,6 +128,8 @@ tl::expected<Difference, wire::Exit> difference(const Command& command, const co
         if (warning.key.ends_with(".fence.levels")) changes.complaints.push_back(warning);
     }
     for (Complaint& warning : void_self_levels(*state, wanted->cluster))
+        changes.complaints.push_back(std::move(warning));
+    for (Complaint& warning : slower_watchdogs(*state, wanted->cluster.timing))
         changes.complaints.push_back(std::move(warning));
     return Difference{std::move(*state), std::move(changes)};
 }

@@ -94,6 +94,15 @@ wire::VmGuardChange wanted(const VmOptions& typed, const Json* before) {
     return change;
 }
 
+/// inquestd refuses these too, but does not name the option.
+std::optional<std::string> exceeded_limit(const wire::VmGuardChange& change) {
+    if (change.probes.size() > probe_addresses_max)
+        return "--probe takes at most " + std::to_string(probe_addresses_max) + " addresses";
+    if (change.restarts.most >= vm_failures_max)
+        return "--max-restarts takes at most " + std::to_string(vm_failures_max - 1);
+    return std::nullopt;
+}
+
 /// The VM as this node's hypervisor has it.
 Or<Json> domain(const Command& command, const std::string& what, Waiting& waiting) {
     wire::Request request{.verb = wire::Verb::domain};
@@ -175,8 +184,10 @@ Or<Descriptor> take_turn(const Command& command, const std::string& what, Waitin
 
 /// Proposes the parts of the VM's texts, and then the entry that guards it. Another node's command
 /// may displace these parts, or use up equal ones; they are then sent again.
-Or<Agreed> agree_on_all(const Command& command, const wire::Change& change, const std::string& what,
-                        Waiting& waiting) {
+Or<Agreed> agree_on_all(const Command& command, const wire::VmGuardChange& change,
+                        const std::string& what, Waiting& waiting) {
+    if (const auto limit = exceeded_limit(change))
+        return tl::unexpected(wire::ErrorReply{{what, *limit, "give fewer"}, wire::Exit::failed});
     for (std::size_t sent = 0;; sent += definition_part_bytes_max) {
         waiting.begin_step();
         Or<Agreed> agreed = agree(command, change, what, waiting, {EntryRefusal::no_definition});

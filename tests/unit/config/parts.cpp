@@ -197,7 +197,8 @@ TEST_SUITE("config parts") {
              {b},
              {"warning node.toml:4: interface.lan-a: eth0 does not have the address 192.0.2.1 now, "
               "so "
-              "the path is blind: bring the interface up with that address"}},
+              "the path is blind: bring the interface up with that address, if `inquest config "
+              "show` has it too"}},
             {"another node's file",
              "eth0",
              {{"eth0", "192.0.2.2"}},
