@@ -63,7 +63,7 @@ tier_tidy() {
     count "format" format --check
     local name
     for name in style_is_checked style_holds walls_hold purity_is_checked core_is_pure \
-        dev_waits_for_apt \
+        dev_waits_for_apt limits_are_true \
         scripts_are_checked scripts_are_clean hook_is_installed units_start_in_one_order \
         names_keep_their_meaning results_are_stored benches_judge_rightly torture_judges_growth \
         torture_judges_see torture_judges_services ceph_agents_read_maps docs_name_real_files; do
