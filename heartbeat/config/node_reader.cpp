@@ -88,9 +88,8 @@ class NodeReader {
             }
             names.push_back(member.name);
         }
-        const std::string remedy = suggestion(*name, names);
         root_.complain(*written, "node", "\"" + *name + "\" is not a [[node]] of cluster.toml",
-                       remedy.empty() ? "add it there" : remedy);
+                       names.empty() ? "add it there" : suggestion(*name, names));
     }
 
     void read_http() {

@@ -55,7 +55,7 @@ std::string_view nearest(std::string_view word, const std::vector<std::string_vi
 std::string suggestion(std::string_view word, const std::vector<std::string_view>& known) {
     const std::string_view near = nearest(word, known);
     if (!near.empty()) return "did you mean `" + std::string(near) + "`?";
-    return known.empty() ? "" : "use one of: " + list_text(known);
+    return known.empty() ? "remove it, or define it first" : "use one of: " + list_text(known);
 }
 
 }  // namespace inquest::config

@@ -16,7 +16,7 @@ std::size_t edit_distance(std::string_view a, std::string_view b);
 std::string_view nearest(std::string_view word, const std::vector<std::string_view>& known);
 
 /// The remedy for an unknown word: "did you mean `x`?", or "use one of: ..." with all that are
-/// known; empty where none is.
+/// known. It is never empty.
 std::string suggestion(std::string_view word, const std::vector<std::string_view>& known);
 
 }  // namespace inquest::config

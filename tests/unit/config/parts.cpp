@@ -140,6 +140,7 @@ TEST_SUITE("config parts") {
         CHECK(nearest("beat", {"beat_interval", "boot_grace"}) == "");
         CHECK(nearest("xyz", {"off"}) == "");
         CHECK(suggestion("frobnicate", {"name", "id"}) == "use one of: name, id");
+        CHECK(suggestion("lan-a", {}) == "remove it, or define it first");
     }
 
     HostConfig two_nodes(const std::string& interface) {
