@@ -13,7 +13,7 @@ namespace inquest::writes {
 namespace {
 
 unsigned long number_after_colon(const std::string& text, int base) {
-    return std::strtoul(text.c_str() + text.rfind(':') + 1, nullptr, base);
+    return std::strtoul(text.c_str() + (text.rfind(':') + 1), nullptr, base);
 }
 
 bool is_served_at(const domain::Source& source, unsigned long port) {
