@@ -1,6 +1,7 @@
 #include "heartbeat/daemon/network/path_history.hpp"
 
 #include "heartbeat/core/detector/path_state.hpp"
+#include "heartbeat/core/detector/verdict.hpp"
 #include "heartbeat/core/settings/duration_text.hpp"
 #include "heartbeat/core/settings/text_format.hpp"
 #include "heartbeat/daemon/host/wall_time.hpp"
@@ -58,10 +59,14 @@ std::optional<Transition> PathHistory::heed(const Transition& transition, const 
         if (const MemberConfig* peer = named(cluster_.members, transition.peer))
             losses_.started_over(peer->id, transition.when);
     }
+    if (transition.kind == Kind::verdict) {
+        stopped_.erase(transition.peer);
+        if (transition.to == word(Verdict::left)) stopped_.insert(transition.peer);
+    }
     if (transition.kind == Kind::path) {
         heed_path(transition);
         const auto way = way_of_path(transition.to);
-        if (!way) return std::nullopt;
+        if (!way || (way == Way::down && stopped_.contains(transition.peer))) return std::nullopt;
         return went({.name = fmt::format("{} to {}", transition.path, transition.peer),
                      .peer = transition.peer,
                      .path = transition.path},

@@ -10,6 +10,7 @@
 
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -42,6 +43,8 @@ class PathHistory {
     std::string self_;
     JointLosses losses_;
     Flapping flapping_;
+    /// Peers that have stopped cleanly. Their silence says nothing about a path.
+    std::set<std::string> stopped_;
     /// By peer: when an alert called it partitioned last.
     std::map<std::string, Instant> cut_told_;
     Instant tick_at_{};

@@ -78,6 +78,17 @@ class Story {
 
 }  // namespace
 
+TEST_CASE("path history: clean restarts of a peer are no flapping") {
+    Story story;
+    for (int i = 0; i < 8; ++i) {
+        story.heed(story.verdict("n2", "left"));
+        CHECK_FALSE(story.path("n2", "lan-a", "silent").has_value());
+        CHECK_FALSE(story.path("n2", "lan-a", "fresh").has_value());
+        story.heed(story.verdict("n2", "alive"));
+    }
+    CHECK(story.flap("n2", "lan-a").has_value());
+}
+
 TEST_CASE("path history: the seventh change is told, in words that say what follows") {
     Story story;
     const auto told = story.flap("n2", "lan-a");
