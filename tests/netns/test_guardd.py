@@ -10,7 +10,9 @@ import time
 from collections.abc import Iterator
 from contextlib import contextmanager, suppress
 from pathlib import Path
+from resource import RLIMIT_NOFILE
 
+import guests
 import hypervisor
 import power
 import ticker
@@ -29,6 +31,7 @@ from guardd import (
     Vm,
 )
 from laboratory import Lab
+from starving import first_free_descriptor, limited, pid_of
 
 ONE = {"nodes": 1, "paths": 1, "bare": True, "vms": 2}
 MAY_RUN = ("running", "starting")  # level 0 of the line has `starting` for `unknown`
@@ -145,6 +148,21 @@ def test_lease_ends_guests_by_their_policy(lab: Lab) -> None:
         await_ticks(lab, "vm2")
         expect(boots(lab, "vm2") == 1, "what was paused has gone on")
         expect(not inquestd.presence.failures, "neither has failed")
+
+
+@needs(**ONE)
+def test_lease_ends_guests_without_a_free_descriptor(lab: Lab) -> None:
+    with guarded(lab) as (inquestd, guardd):
+        inquestd.lease = 3.0
+        inquestd.say(Vm("vm1"), Vm("vm2", when_isolated=PAUSED))
+        for guest in ("vm1", "vm2"):
+            inquestd.await_state(guest, "running")
+            await_ticks(lab, guest)
+        pid = pid_of(lab, "n1", "inquest-guardd")
+        with limited(pid, RLIMIT_NOFILE, first_free_descriptor(pid)):
+            inquestd.silent = True
+            eventually(lambda: not guests.hosts(lab, "vm1"), "one is destroyed", seen=guardd.log)
+            eventually(lambda: not guests.ticks(lab, "vm2"), "one is paused", seen=guardd.log)
 
 
 @needs(**ONE)

@@ -123,6 +123,15 @@ void LibvirtWorker::take(Job job) {
     state_->something_to_do.notify_one();
 }
 
+void LibvirtWorker::keep_connected() {
+    // A thread that holds the mutex is connecting already.
+    if (const std::unique_lock lock(state_->connection_mutex, std::try_to_lock); !lock) return;
+    const std::lock_guard lock(state_->jobs_mutex);
+    if (!state_->jobs.empty()) return;
+    state_->jobs.emplace_back([](const Connection&, const std::string&) {});
+    state_->something_to_do.notify_one();
+}
+
 void run_libvirt_events() {
     virSetErrorFunc(nullptr, say_nothing);
     virInitialize();

@@ -33,6 +33,8 @@ class LibvirtWorker {
 
     /// Jobs are begun in their order, as many at once as there are threads.
     void take(Job job);
+    /// Connects in the background, unless it has a connection.
+    void keep_connected();
 
  private:
     struct State;

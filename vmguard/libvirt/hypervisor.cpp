@@ -291,6 +291,9 @@ void LibvirtHypervisor::autostart_if_unfenced() {
 void LibvirtHypervisor::look() {
     if (dispatcher_->will_look.exchange(true)) return;
     autostart_if_unfenced();
+    // The lease may end while no descriptor is free for a new connection.
+    ending_.keep_connected();
+    ticking_.keep_connected();
     seeing_.take([dispatcher = dispatcher_, lister = lister_, proof = proof_](
                      const Connection& connection, const std::string& error) {
         dispatcher->will_look = false;

@@ -150,12 +150,14 @@ class ProxmoxHypervisor final : public vmguard::Hypervisor {
             "census",
             [asked, lister = lister_](Context& context) {
                 const service::ShortageWatch watch;
-                if (auto shortage = watch.error())
-                    return vmguard::Listing{.asked = asked, .error = std::move(shortage)};
-                const vmguard::HookState hook = keep_refusals(context);
-                vmguard::Listing listing = lister->take(context, asked);
-                listing.hook = hook;
+                vmguard::Listing listing{.asked = asked, .error = watch.error()};
+                if (!listing.error) {
+                    const vmguard::HookState hook = keep_refusals(context);
+                    listing = lister->take(context, asked);
+                    listing.hook = hook;
+                }
                 if (auto shortage = watch.error()) listing.error = std::move(shortage);
+                if (listing.error) lister->excuse_silence();
                 return listing;
             },
             [this](const vmguard::Listing& listing) {

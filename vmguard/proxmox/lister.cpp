@@ -206,13 +206,19 @@ vmguard::ListedVm VmLister::listed(const Context& context, const Context::View& 
         vm.run_state = RunState::crashed;
     // A backup, a snapshot or a migration may keep the monitor busy.
     if (departs || vm.handover || guest.settings.contains("lock")) known.answered = boot_now();
-    vm.is_silent = boot_now() - known.answered >= vmguard::qemu_silence_timeout;
+    vm.is_silent = known.is_silent = boot_now() - known.answered >= vmguard::qemu_silence_timeout;
     vm.fault = fault_of(known.status);
     vm.interrupted = vm.run_state == RunState::paused && !departs && interruptions.has(id);
     known.may_have_migrated =
         !vm.handover && (is_filed || departs || known.status == "postmigrate");
     if (!is_filed && !departs && !vm.handover) vm.registered_on = guest.node;
     return vm;
+}
+
+void VmLister::excuse_silence() {
+    for (auto& [id, known] : known_) {
+        if (!known.is_silent) known.answered = boot_now();
+    }
 }
 
 vmguard::Listing VmLister::take(const Context& context, Instant asked) {

@@ -18,6 +18,8 @@ namespace inquest::proxmox {
 class VmLister {
  public:
     vmguard::Listing take(const Context& context, Instant asked);
+    /// Call it after a failed listing, which may have asked no QEMU. A silent one stays silent.
+    void excuse_silence();
 
  private:
     struct Known {
@@ -27,6 +29,7 @@ class VmLister {
         bool may_have_migrated = false;      ///< if it is gone next, and its file is elsewhere
         Instant found;                       ///< when its QEMU was first found
         Instant answered;                    ///< when QEMU last answered, or had a reason not to
+        bool is_silent = false;              ///< in the last listing
         std::optional<Instant> powered_off;  ///< since when QEMU has had the status `shutdown`
         vmguard::ListedVm::End end = vmguard::ListedVm::End::unknown;  ///< of its last QEMU
     };

@@ -5,6 +5,7 @@
 #include "heartbeat/service/shortage_watch.hpp"
 #include "tests/unit/vmguard/tree.hpp"
 #include "tests/unit/vmguard/worlds.hpp"
+#include "vmguard/proxmox/config/container_group.hpp"
 #include "vmguard/storage/block_device.hpp"
 
 #include <doctest/doctest.h>
@@ -21,6 +22,16 @@ TEST_CASE("shortage: a missing file is none") {
     CHECK(!files::read_start(tree.root / "missing"));
     CHECK(!storage::device_identity(tree.root, "8:0").disk.empty());
     CHECK(!watch.error());
+}
+
+TEST_CASE("shortage: a VM is not taken for a container") {
+    rlimit usual{};
+    REQUIRE(::getrlimit(RLIMIT_NOFILE, &usual) == 0);
+    const rlimit none{0, usual.rlim_max};
+    ::setrlimit(RLIMIT_NOFILE, &none);
+    const bool is_container = proxmox::has_container_processes("999999999");
+    ::setrlimit(RLIMIT_NOFILE, &usual);
+    CHECK_FALSE(is_container);
 }
 
 TEST_CASE("shortage: a read that lacked a descriptor is repeated") {

@@ -16,6 +16,8 @@ std::filesystem::path container_groups() {
 bool has_container_processes(const std::string& id) {
     const std::filesystem::path groups = container_groups();
     if (groups.empty()) return false;
+    // Without a free descriptor, open() fails before it looks for the file.
+    if (std::error_code error; !std::filesystem::exists(groups / id, error) && !error) return false;
     const auto events = files::read_start(groups / id / "cgroup.events");
     if (events) return events->find("populated 0") == std::string::npos;
     // The second is the error of a group that is being removed.
