@@ -123,6 +123,18 @@ def test_no_descriptors_and_a_full_run(lab: Lab) -> None:
     expect(pids == {name: pid_of(lab, HOST, name) for name in pids}, "no process has ended")
 
 
+@needs(nodes=3, members="ledger")
+def test_files_follow_the_ledger_after_a_shortage(lab: Lab) -> None:
+    def keys(node: str) -> str:
+        return lab.must(node, "sha256sum", "/etc/inquest/keys/cluster.keys").out
+
+    before = keys(PEER)
+    with limited(pid_of(lab, PEER, "inquestd"), RLIMIT_NOFILE, 3):
+        lab.must(HOST, "inquest", "rekey")
+        expect(keys(PEER) == before != keys(HOST), "the starved node has not written the new key")
+    eventually(lambda: keys(PEER) == keys(HOST), "it repeats the write")
+
+
 @needs(**LONG)
 def test_a_starved_guard_on_libvirt(lab: Lab) -> None:
     put_on_share(lab, HOST, GUEST)

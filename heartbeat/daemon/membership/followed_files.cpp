@@ -67,7 +67,7 @@ std::optional<Error> write_lists(const std::filesystem::path& state, const std::
     const auto write = [&](const char* name, const std::string& text) {
         if (!problem) problem = files::write_own_file(state / name, text, files::Readers::owner);
     };
-    if (!before.empty() && before != sums) write("guarded.sums", before + sums);
+    if (!before.empty() && !before.ends_with(sums)) write("guarded.sums", before + sums);
     write("guarded", vms);
     write("guarded-disks", disks);
     if (before != sums) write("guarded.sums", sums);
@@ -95,7 +95,10 @@ void FollowedFiles::expect(const ClusterState* state, const std::vector<AgreedKe
 void FollowedFiles::verify(const ClusterState& state, const std::vector<AgreedKey>& keys) {
     boost::asio::post(thread_, [this, toml = config::render(state), keys] {
         const auto restore = [this](File& file, std::string text) {
-            if (const auto problem = replace(file, text)) complain_(problem->message);
+            if (const auto problem = replace(file, text)) {
+                behind_ = true;
+                fail(*problem);
+            }
             wire::wipe(text);
         };
         std::string found = followed_text(keys_.path);
@@ -139,7 +142,7 @@ void FollowedFiles::list_guarded(const ClusterState& state, MemberId self) {
         for (const VmUuid& uuid : pending) list += wire::uuid_text(uuid) + "\n";
         const auto damage = keep_damaged_lists(state_);
         if (const auto problem = write_lists(state_, list, to_text(guests::agreed_claims(vms))))
-            complain_(problem->message);
+            fail(*problem);
         else if (damage)
             complain_(*damage);
     });
@@ -150,7 +153,7 @@ void FollowedFiles::note_level(const ClusterState& state) {
     boost::asio::post(thread_, [this, text = std::string(first_version_of(state.level)) + "\n"] {
         if (const auto problem =
                 files::write_own_file(state_ / "oldest-release", text, files::Readers::owner))
-            complain_(problem->message);
+            fail(*problem);
     });
 }
 
@@ -162,13 +165,18 @@ void FollowedFiles::end_recovery() {
     boost::asio::post(thread_, [this] { daemon::end_recovery(state_); });
 }
 
+void FollowedFiles::fail(const Error& problem) {
+    has_failed_ = true;
+    complain_(problem.message);
+}
+
 /// The keys go first: with the new cluster.toml and the old keys, a start would hear no peer.
 void FollowedFiles::put(const std::string& cluster_toml, std::string keys) {
     auto problem = replace(keys_, keys);
     wire::wipe(keys);
     if (!problem) problem = replace(cluster_, cluster_toml);
     behind_ = problem.has_value();
-    if (problem) complain_(problem->message);
+    if (problem) fail(*problem);
 }
 
 std::optional<Error> FollowedFiles::replace(File& file, const std::string& text) {

@@ -4,7 +4,7 @@
 //     (vmguard/rules/hook_question.hpp).
 //
 // A thread of its own writes them, so that no disk delays a heartbeat. A failed write is reported,
-// and has no other effect. A file that was edited or damaged is kept and reported when it is
+// and the caller repeats it. A file that was edited or damaged is kept and reported when it is
 // replaced.
 #pragma once
 
@@ -58,6 +58,8 @@ class FollowedFiles {
     void end_recovery();
     /// True if the last write failed, so the files are older than the committed state.
     bool behind() const { return behind_; }
+    /// True if a write has failed since the last call.
+    bool take_failure() { return has_failed_.exchange(false); }
 
  private:
     struct File {
@@ -66,6 +68,7 @@ class FollowedFiles {
         wire::Seal expected{};  ///< of its text, unless somebody else has changed it
     };
 
+    void fail(const Error& problem);
     void put(const std::string& cluster_toml, std::string keys);
     std::optional<Error> replace(File& file, const std::string& text);
 
@@ -77,6 +80,7 @@ class FollowedFiles {
     std::optional<inquest::Level> level_;
     std::atomic<std::uint64_t> lists_asked_{0};
     std::atomic<bool> behind_{false};
+    std::atomic<bool> has_failed_{false};
     boost::asio::thread_pool thread_{1};
 };
 

@@ -11,6 +11,8 @@
 
 namespace inquest::daemon {
 
+constexpr Duration write_retry_interval = std::chrono::seconds(5);
+
 Membership::Membership(Parts parts)
     : identity_(parts.identity),
       state_(parts.state),
@@ -18,11 +20,11 @@ Membership::Membership(Parts parts)
       reason_(parts.start.mode == LedgerStart::Mode::ledger ? "" : parts.start.word),
       journal_(parts.journal),
       callbacks_(std::move(parts.callbacks)),
+      retry_timer_(parts.io),
       files_(parts.etc, parts.state,
              [this, &io = parts.io](std::string problem) {
-                 boost::asio::post(io, [this, problem = std::move(problem)] {
-                     journal_.log(Level::error, problem);
-                 });
+                 boost::asio::post(
+                     io, [this, problem = std::move(problem)] { report_file_problem(problem); });
              }),
       requests_(identity_, state_, journal_, callbacks_.domain,
                 [this, &io = parts.io] { boost::asio::post(io, callbacks_.fail); }),
@@ -30,6 +32,7 @@ Membership::Membership(Parts parts)
       recovery_(parts.start.mode == LedgerStart::Mode::ledger ? parts.start.word : ""),
       generation_began_(parts.start.generation_began) {
     if (!parts.agreement) return;
+    retry_timer_.on_expiry([this] { retry_failed_writes(); });
     runner_ = std::make_unique<AgreementRunner>(AgreementRunner::Parts{
         .io = parts.io,
         .identity = parts.identity,
@@ -125,6 +128,18 @@ void Membership::write_files_again() {
     files_.forget_written();
     if (files_.behind()) files_.write(agreement.state(), agreement.keys());
     follow_state(agreement.state());
+}
+
+void Membership::report_file_problem(const std::string& problem) {
+    if (file_problems_.empty()) retry_timer_.set(read_clocks().now + write_retry_interval);
+    if (file_problems_.insert(problem).second) journal_.log(Level::error, problem);
+}
+
+/// A write also fails on a healthy state disk: without descriptors, or with a full /etc.
+void Membership::retry_failed_writes() {
+    if (!files_.take_failure() || removed()) return file_problems_.clear();
+    write_files_again();
+    retry_timer_.set(read_clocks().now + write_retry_interval);
 }
 
 void Membership::become_removed(const std::string& why) {

@@ -8,6 +8,7 @@
 
 #include "heartbeat/agreement/agreement.hpp"
 #include "heartbeat/core/node/node.hpp"
+#include "heartbeat/daemon/host/boot_timer.hpp"
 #include "heartbeat/daemon/host/host_files.hpp"
 #include "heartbeat/daemon/host/journal.hpp"
 #include "heartbeat/daemon/host/reply.hpp"
@@ -26,6 +27,7 @@
 #include <functional>
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 #include <utility>
 #include <vector>
@@ -118,6 +120,8 @@ class Membership {
     void follow_state(const ClusterState& state);
     void verify_files();
     void write_files_again();
+    void report_file_problem(const std::string& problem);
+    void retry_failed_writes();
     void become_removed(const std::string& why);
     void report_recovery();
     LedgerContext context(const Node& node) const;
@@ -128,6 +132,8 @@ class Membership {
     std::string reason_;  ///< of the modes `ledger_lost` and `removed`
     Journal& journal_;
     Callbacks callbacks_;
+    BootTimer retry_timer_;
+    std::set<std::string> file_problems_;  ///< logged since all writes last succeeded
     FollowedFiles files_;
     LedgerRequests requests_;
     std::unique_ptr<AgreementRunner> runner_;
