@@ -98,6 +98,7 @@ def test_a_repaired_slow_bmc_arms_with_a_warning_and_fences(lab: Lab) -> None:
         bmc.delay = 7.6
         armed = lab.must("n1", "inquest", "arm")
         expect("bmc-n4 needs about" in armed.err, f"it warns: {armed}")
+        eventually(lambda: not probes(lab, ready=False), "every member has tested it again")
         table = lab.must("n1", "inquest", "fence", "status").out
         print(table)
         expect(" slow " in table, "and so does the table")
