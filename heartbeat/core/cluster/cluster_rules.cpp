@@ -315,6 +315,22 @@ Refusal make(ClusterState& state, const ClusterEntry& entry) {
         entry.body);
 }
 
+/// A refused entry leaves the state as it was. A failover commits an assignment for each VM, so an
+/// assignment saves only the VM that assign_owner() changes.
+Refusal make_or_undo(ClusterState& state, const ClusterEntry& entry) {
+    const auto* assigned = std::get_if<VmAssigned>(&entry.body);
+    if (GuardedVm* vm = assigned == nullptr ? nullptr : state.vms.vm(assigned->uuid)) {
+        GuardedVm saved = *vm;
+        const Refusal outcome = make(state, entry);
+        if (outcome != Refusal::none) *vm = std::move(saved);
+        return outcome;
+    }
+    ClusterState next = state;
+    const Refusal outcome = make(next, entry);
+    if (outcome == Refusal::none) state = std::move(next);
+    return outcome;
+}
+
 }  // namespace
 
 bool has_forgotten(const ClusterState& state, std::uint64_t after_index) {
@@ -329,9 +345,7 @@ EntryRefusal check(const ClusterState& state, const ClusterEntry& entry) {
 EntryRefusal apply(ClusterState& state, std::uint64_t index, const ClusterEntry& entry,
                    std::span<const std::byte> bytes) {
     skip_entry(state, index, bytes);
-    ClusterState next = state;
-    const Refusal outcome = make(next, entry);
-    if (outcome == Refusal::none) state = std::move(next);
+    const Refusal outcome = make_or_undo(state, entry);
     if (entry.request != RequestId{} && settles_request(outcome)) {
         state.requests.push_back({entry.request, outcome, index});
         keep_newest(state.requests, requests_max);

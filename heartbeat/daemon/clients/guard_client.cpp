@@ -22,9 +22,15 @@ constexpr Duration interval_without_ledger = 200ms;
 /// The source of a move follows the reports of its destination at this pace.
 constexpr Duration interval_of_move = 200ms;
 
+/// A desired state names all VMs, and a failover commits an entry for each lost one. This pause
+/// between two messages keeps their cost per second the same for any number of VMs.
+constexpr Duration pause_per_vm = 95us;
+constexpr Duration update_interval_min = 100ms;
+static_assert(pause_per_vm * guarded_vms_max < update_interval_min, "it must not delay a lease");
+
 /// The guard must get a renewed lease well before its current one ends.
 Duration update_interval(const ClusterState& state) {
-    return std::clamp<Duration>(state.timing.lease / 8, 100ms, 1s);
+    return std::clamp<Duration>(state.timing.lease / 8, update_interval_min, 1s);
 }
 
 }  // namespace
@@ -134,6 +140,11 @@ void GuardClient::send_lease() {
     if (is_known && socket_.protocol() >= 2) socket_.send(lease);
 }
 
+void GuardClient::on_state_changed() {
+    if (read_clocks().now >= paused_until_) return send_desired_state();
+    timer_.set(paused_until_);
+}
+
 /// Sends nothing before the guard's first status, which records that VMs may run in this boot.
 void GuardClient::send_desired_state() {
     if (!socket_.has_guard()) return;
@@ -160,6 +171,7 @@ void GuardClient::send_desired_state() {
         if (epoch != overridden_.end() && epoch->second == vm.epoch)
             vm.vetoes = wire::Vetoes::overridden;
     }
+    paused_until_ = now + pause_per_vm * std::ssize(desired.vms);
     socket_.send(desired);
 }
 

@@ -58,8 +58,10 @@ class GuardClient {
     GuardClient(boost::asio::io_context& io, std::filesystem::path socket, Journal& journal,
                 guests::ThisBoot here, Duration lease_length, Callbacks callbacks);
 
-    /// Call it whenever the committed state changes. A timer calls it too.
+    /// Sends it at once. A timer calls it too.
     void send_desired_state();
+    /// Call it whenever the committed state changes. One message covers a burst of changes.
+    void on_state_changed();
     /// Handles the guard's waiting messages. Call it before each decision to feed the watchdog.
     void receive() { socket_.receive(); }
 
@@ -109,6 +111,7 @@ class GuardClient {
     Instant preflight_heard_{};
     std::optional<std::string> untrusted_reason_;  ///< why the guard is not trusted, as logged last
     Instant silent_until_;                         ///< see may_send()
+    Instant paused_until_{};                       ///< see on_state_changed()
     BootTimer timer_;
     GuardSocket socket_;
 };

@@ -203,12 +203,13 @@ void AgreementRunner::carry(const agreement::Applied& applied) {
     callbacks_.report(event);
     if (applied.outcome != EntryRefusal::none) return;
     fence_.storage().take(applied);
+    // A failover commits hundreds of these, and they remove no VM and no member.
+    if (!std::holds_alternative<VmAssigned>(applied.entry.body)) vms_.forget_removed();
     state_changed();
 }
 
 void AgreementRunner::state_changed() {
     fence_.follow_devices();
-    vms_.forget_removed();
     disk_.forget_removed_members();
     fence_.storage().step();
     vms_.submit_requests();

@@ -162,7 +162,10 @@ class AgreementRunner final : private LedgerPort {
     void carry(ledger::Persist& persist);
     void carry(const agreement::SendMessage& message);
     void carry(const agreement::Applied& applied);
-    void carry(const agreement::StateReplaced&) { state_changed(); }
+    void carry(const agreement::StateReplaced&) {
+        vms_.forget_removed();
+        state_changed();
+    }
     void carry(const agreement::KeysChanged&) { state_changed(); }
     void carry(const agreement::Answered& answered);
     void carry(const agreement::CoordinatorChanged& changed);

@@ -46,7 +46,8 @@ void VmExchange::take(GuardReports guard) {
 
 /// A lost report is not sent again: the guard's next status replaces it a second later.
 void VmExchange::publish(const wire::DiskReport& disks) {
-    const wire::HypervisorReport report = reports_.status(port_.state().level);
+    const wire::HypervisorReport report =
+        filter_.filter(reports_.status(port_.state().level), read_clocks().now);
     vm_view_.take(port_.identity().self, report, read_clocks().now);
     vm_view_.take_disk_report(port_.identity().self, disks, read_clocks().now);
     std::vector<wire::Bytes> bodies = wire::encode(report);

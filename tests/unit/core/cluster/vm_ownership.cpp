@@ -101,7 +101,10 @@ TEST_CASE("guest rules: to whom a VM is given") {
         guests.accept(guarded(1));
         VmAssigned said = given(1, 3);
         row.change(guests, said);
+        guests.told.state.vms.list.front().is_started_early = true;  // a refusal must keep it
+        const GuardedVms before = guests.told.state.vms;
         CHECK(guests.tell(said) == row.outcome);
+        CHECK((guests.told.state.vms != before) == (row.outcome == "accepted"));
         CHECK(guests.vm(1).owner.has_value() == (row.outcome == "accepted"));
         CHECK(guests.vm(1).epoch == (row.outcome == "accepted" ? 1 : 0));
     }
