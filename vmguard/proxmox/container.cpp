@@ -28,14 +28,10 @@ constexpr Flags known_monitors("/run/inquest/proxmox/monitors/");
 
 /// Empty: the process has ended.
 std::string pid_and_start_time(int pid) {
-    constexpr int fields_to_start_time = 19;
     const std::string stat = service::without_shortage(
         [&] { return files::read_start("/proc/" + std::to_string(pid) + "/stat").value_or(""); });
-    std::istringstream fields(stat.substr(stat.rfind(')') + 1));
-    std::string state, field;
-    fields >> state;
-    for (int count = 0; count < fields_to_start_time; ++count) fields >> field;
-    return fields && state != "Z" ? std::to_string(pid) + " " + field : "";
+    const std::string start_time = start_time_in(stat);
+    return start_time.empty() ? "" : std::to_string(pid) + " " + start_time;
 }
 
 void kill_tree(int pid) {
@@ -110,25 +106,9 @@ void Container::kill_monitor() const {
     if (const int pid = monitor()) kill_tree(pid);
 }
 
-std::uint64_t Container::used_memory_mib() const {
-    constexpr std::uint64_t mib = 1024 * 1024;
-    std::uint64_t sum = 0, bytes = 0;
-    std::istringstream lines(read("memory.stat"));
-    for (std::string key; lines >> key >> bytes;) {
-        if (key == "anon" || key == "shmem") sum += bytes;
-    }
-    return sum / mib;
-}
+std::uint64_t Container::used_memory_mib() const { return used_mib_in(read("memory.stat")); }
 
-std::uint64_t Container::disk_requests() const {
-    std::uint64_t sum = 0;
-    std::istringstream counters(read("io.stat"));
-    for (std::string counter; counters >> counter;) {
-        if (counter.starts_with("rios=") || counter.starts_with("wios="))
-            sum += std::strtoull(counter.c_str() + counter.find('=') + 1, nullptr, 10);
-    }
-    return sum;
-}
+std::uint64_t Container::disk_requests() const { return disk_requests_in(read("io.stat")); }
 
 std::string Container::read(const char* file) const {
     return files::read_start(container_groups() / id_ / file).value_or("");
@@ -141,6 +121,35 @@ std::optional<Error> Container::write(const char* file, const std::string& text)
         return std::nullopt;
     const int error = errno;
     return Error{path + " cannot be written: " + std::generic_category().message(error)};
+}
+
+std::string start_time_in(const std::string& stat) {
+    constexpr int fields_to_start_time = 19;
+    std::istringstream fields(stat.substr(stat.rfind(')') + 1));
+    std::string state, field;
+    fields >> state;
+    for (int count = 0; count < fields_to_start_time; ++count) fields >> field;
+    return fields && state != "Z" ? field : "";
+}
+
+std::uint64_t used_mib_in(const std::string& memory_stat) {
+    constexpr std::uint64_t mib = 1024 * 1024;
+    std::uint64_t sum = 0, bytes = 0;
+    std::istringstream lines(memory_stat);
+    for (std::string key; lines >> key >> bytes;) {
+        if (key == "anon" || key == "shmem") sum += bytes;
+    }
+    return sum / mib;
+}
+
+std::uint64_t disk_requests_in(const std::string& io_stat) {
+    std::uint64_t sum = 0;
+    std::istringstream counters(io_stat);
+    for (std::string counter; counters >> counter;) {
+        if (counter.starts_with("rios=") || counter.starts_with("wios="))
+            sum += std::strtoull(counter.c_str() + counter.find('=') + 1, nullptr, 10);
+    }
+    return sum;
 }
 
 }  // namespace inquest::proxmox

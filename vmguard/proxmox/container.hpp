@@ -57,4 +57,11 @@ struct LxcConnection {
 };
 LxcConnection connect_to_lxc(const std::string& name);
 
+/// From the text of /proc/PID/stat; empty: the process has ended. Pure.
+std::string start_time_in(const std::string& stat);
+
+/// From the text of a control group's files. Pure.
+std::uint64_t used_mib_in(const std::string& memory_stat);
+std::uint64_t disk_requests_in(const std::string& io_stat);
+
 }  // namespace inquest::proxmox

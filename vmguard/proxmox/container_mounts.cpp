@@ -96,9 +96,18 @@ std::optional<Error> check_unmounted(const domain::Source& volume, const fs::pat
     return std::nullopt;
 }
 
-Volumes recorded_volumes(const std::string& id) {
+Volumes recorded_volumes(const std::string& id) { return parse_volumes(volume_records.text(id)); }
+
+void record_volumes(const std::string& id, Volumes volumes) {
+    volumes.merge(recorded_volumes(id));
+    volume_records.set(id, volumes_text(volumes));
+}
+
+void forget_volumes(const std::string& id) { volume_records.clear(id); }
+
+Volumes parse_volumes(const std::string& text) {
     Volumes volumes;
-    std::istringstream lines(volume_records.text(id));
+    std::istringstream lines(text);
     domain::Source one;
     for (int kind = 0; lines >> kind >> std::quoted(one.path) >> std::quoted(one.protocol) >>
                        std::quoted(one.name);) {
@@ -108,15 +117,12 @@ Volumes recorded_volumes(const std::string& id) {
     return volumes;
 }
 
-void record_volumes(const std::string& id, Volumes volumes) {
-    volumes.merge(recorded_volumes(id));
+std::string volumes_text(const Volumes& volumes) {
     std::ostringstream lines;
     for (const domain::Source& one : volumes)
         lines << static_cast<int>(one.kind) << ' ' << std::quoted(one.path) << ' '
               << std::quoted(one.protocol) << ' ' << std::quoted(one.name) << '\n';
-    volume_records.set(id, lines.str());
+    return lines.str();
 }
-
-void forget_volumes(const std::string& id) { volume_records.clear(id); }
 
 }  // namespace inquest::proxmox

@@ -33,4 +33,8 @@ Volumes recorded_volumes(const std::string& id);
 void record_volumes(const std::string& id, Volumes volumes);
 void forget_volumes(const std::string& id);
 
+/// The format of that record. Pure.
+Volumes parse_volumes(const std::string& text);
+std::string volumes_text(const Volumes& volumes);
+
 }  // namespace inquest::proxmox

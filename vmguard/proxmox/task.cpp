@@ -3,6 +3,7 @@
 #include "heartbeat/base/shortage.hpp"
 #include "heartbeat/service/clocks.hpp"
 #include "heartbeat/service/program_output.hpp"
+#include "vmguard/proxmox/config/qm_output.hpp"
 #include "vmguard/proxmox/qemu.hpp"
 #include "vmguard/proxmox/refusals.hpp"
 
@@ -11,7 +12,6 @@
 #include <cerrno>
 #include <fcntl.h>
 #include <filesystem>
-#include <sstream>
 #include <sys/file.h>
 #include <sys/wait.h>
 #include <thread>
@@ -67,17 +67,7 @@ bool Task::goes_on(Duration time) {
 std::optional<Error> Task::finish() {
     while (goes_on(std::chrono::milliseconds(200))) continue;
     if (status_ == 0) return std::nullopt;
-    std::string last = "systemd-run has failed";
-    std::istringstream lines(output_);
-    for (std::string line; std::getline(lines, line);) {
-        for (const char* lead : {"inquest: ", "kvm: ", "ERROR: "}) {
-            if (const auto at = line.find(lead);
-                at != std::string::npos && line.find("warning") == std::string::npos)
-                return Error{line.substr(at)};
-        }
-        if (!line.empty()) last = line;
-    }
-    return Error{last};
+    return Error{task_failure(output_)};
 }
 
 std::string lock_file(const std::string& id) {

@@ -18,6 +18,8 @@ namespace fs = std::filesystem;
 
 constexpr const char* no_lock = "-";
 
+}  // namespace
+
 std::optional<OpenDisk> disk_behind(const fs::path& process, const fs::path& descriptor) {
     std::error_code closed;
     OpenDisk disk{fs::read_symlink(process / "fd" / descriptor, closed), ""};
@@ -35,8 +37,6 @@ std::optional<OpenDisk> disk_behind(const fs::path& process, const fs::path& des
     const bool writes_directly = (flags & O_DIRECT) != 0 && (flags & O_ACCMODE) != O_RDONLY;
     return writes_directly || !disk.locked_inode.empty() ? std::optional(disk) : std::nullopt;
 }
-
-}  // namespace
 
 /// A process gives up its executable before it closes its files.
 bool is_living(int pid) {

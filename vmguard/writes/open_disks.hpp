@@ -22,6 +22,10 @@ struct OpenDisk {
 };
 using OpenDisks = std::set<OpenDisk>;
 
+/// `process` is /proc/PID. Nothing unless the descriptor holds a lock or writes with O_DIRECT.
+std::optional<OpenDisk> disk_behind(const std::filesystem::path& process,
+                                    const std::filesystem::path& descriptor);
+
 /// False once the process is exiting.
 bool is_living(int pid);
 

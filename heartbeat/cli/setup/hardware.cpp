@@ -55,7 +55,10 @@ Hardware find_hardware() {
 
 std::string find_bmc() {
     if (!fs::exists("/dev/ipmi0")) return "";
-    const std::string shown = service::output_of({"ipmitool", "lan", "print"}, 10s).text;
+    return bmc_address_in(service::output_of({"ipmitool", "lan", "print"}, 10s).text);
+}
+
+std::string bmc_address_in(const std::string& shown) {
     std::smatch found;
     return std::regex_search(shown, found, std::regex("IP Address +: ([1-9][0-9.]+)"))
                ? found.str(1)

@@ -23,6 +23,8 @@ Hardware find_hardware();
 
 /// The IP address of this host's own BMC; empty: not known.
 std::string find_bmc();
+/// The same from the output of `ipmitool lan print`. Pure.
+std::string bmc_address_in(const std::string& shown);
 
 bool is_virtual_machine();
 

@@ -78,4 +78,18 @@ bool names_missing_thing(std::string_view message) {
                              "needs corosync's quorum"});
 }
 
+std::string task_failure(const std::string& output) {
+    std::string last = "systemd-run has failed";
+    std::istringstream lines(output);
+    for (std::string line; std::getline(lines, line);) {
+        for (const char* lead : {"inquest: ", "kvm: ", "ERROR: "}) {
+            if (const auto at = line.find(lead);
+                at != std::string::npos && line.find("warning") == std::string::npos)
+                return line.substr(at);
+        }
+        if (!line.empty()) last = line;
+    }
+    return last;
+}
+
 }  // namespace inquest::proxmox

@@ -19,4 +19,7 @@ MoveFailure migration_failure(const std::string& output, const std::string& targ
 /// Does the message of a failed start name something that the node lacks?
 bool names_missing_thing(std::string_view message);
 
+/// The line of a failed task's output that gives the cause; never empty.
+std::string task_failure(const std::string& output);
+
 }  // namespace inquest::proxmox
