@@ -64,6 +64,19 @@ fuzz_sources(packets vmguard life_packets)
 fuzz_sources(proxmox vmguard/proxmox qmp_message)
 target_link_libraries(fuzz_proxmox PRIVATE inquest_proxmox_config)
 
+fuzz_sources(readers heartbeat/cli commands/bmc_port commands/host_checks commands/proxmox_host
+             commands/watchdog_checks setup/hardware text/doctor_check)
+fuzz_sources(readers heartbeat/reboot_reason boot_id evidence power_records run_record wall)
+fuzz_sources(readers netmon hca port_readings)
+fuzz_sources(readers vmguard migration/tls_files storage/block_device storage/host_memory
+             volume_groups writes/image_locks writes/open_disks)
+fuzz_sources(readers vmguard/proxmox container container_exits container_mounts)
+target_link_libraries(fuzz_readers PRIVATE reply_reader inquest_proxmox_config)
+# These sources also run tools and talk to daemons. The linker drops those functions, so their
+# dependencies need not be built.
+target_compile_options(fuzz_readers PRIVATE -ffunction-sections -fdata-sections)
+target_link_options(fuzz_readers PRIVATE LINKER:--gc-sections,-z,start-stop-gc)
+
 fuzz_sources(state_files heartbeat daemon/host/boot_file daemon/membership/start_files machine/marks
              reboot_reason/run_record store/rows store/write_ahead watchdog/measurement)
 fuzz_sources(state_files vmguard/rules definition_text vm_record)
