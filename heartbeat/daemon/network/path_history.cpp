@@ -66,11 +66,10 @@ std::optional<Transition> PathHistory::heed(const Transition& transition, const 
     if (transition.kind == Kind::path) {
         heed_path(transition);
         const auto way = way_of_path(transition.to);
-        if (!way || (way == Way::down && stopped_.contains(transition.peer))) return std::nullopt;
-        return went({.name = fmt::format("{} to {}", transition.path, transition.peer),
-                     .peer = transition.peer,
-                     .path = transition.path},
-                    *way, clocks);
+        const std::string name = fmt::format("{} to {}", transition.path, transition.peer);
+        const bool is_expected = way == Way::down && stopped_.contains(transition.peer);
+        if (!way || (is_expected && !flapping_.flaps(name))) return std::nullopt;
+        return went({.name = name, .peer = transition.peer, .path = transition.path}, *way, clocks);
     }
     if (transition.kind == Kind::leg && transition.to != "in-use")
         return went(
