@@ -133,6 +133,8 @@ def test_files_follow_the_ledger_after_a_shortage(lab: Lab) -> None:
         lab.must(HOST, "inquest", "rekey")
         expect(keys(PEER) == before != keys(HOST), "the starved node has not written the new key")
     eventually(lambda: keys(PEER) == keys(HOST), "it repeats the write")
+    kept = lab.must(PEER, "find", "/etc/inquest", "/var/lib/inquest", "-name", "*.replaced-*").out
+    expect(not kept, f"it takes no intact file for a damaged one: {kept}")
 
 
 @needs(**LONG)

@@ -10,6 +10,7 @@
 #include "heartbeat/files/own_file.hpp"
 #include "heartbeat/files/reading.hpp"
 #include "heartbeat/guests/agreed_claims.hpp"
+#include "heartbeat/service/shortage_watch.hpp"
 #include "heartbeat/wire/bus/agreed_keys.hpp"
 #include "heartbeat/wire/bytes/binary_text.hpp"
 #include "vmguard/domain/guarded_lists.hpp"
@@ -45,7 +46,9 @@ std::optional<std::string> keep_damaged_lists(const std::filesystem::path& state
         const auto text = files::read_own_file(state / name, bytes_max);
         return text ? std::optional(text->value_or("")) : std::nullopt;
     };
-    if (domain::is_intact({read("guarded"), read("guarded-disks"), read("guarded.sums")}))
+    const service::ShortageWatch watch;
+    if (domain::is_intact({read("guarded"), read("guarded-disks"), read("guarded.sums")}) ||
+        watch.error())
         return std::nullopt;
     std::string line = "the damaged or edited lists of guarded VMs are restored from the ledger";
     for (const char* name : {"guarded", "guarded-disks"}) {
@@ -95,10 +98,7 @@ void FollowedFiles::expect(const ClusterState* state, const std::vector<AgreedKe
 void FollowedFiles::verify(const ClusterState& state, const std::vector<AgreedKey>& keys) {
     boost::asio::post(thread_, [this, toml = config::render(state), keys] {
         const auto restore = [this](File& file, std::string text) {
-            if (const auto problem = replace(file, text)) {
-                behind_ = true;
-                fail(*problem);
-            }
+            if (const auto problem = replace(file, text)) fail(*problem);
             wire::wipe(text);
         };
         std::string found = followed_text(keys_.path);
@@ -180,7 +180,10 @@ void FollowedFiles::put(const std::string& cluster_toml, std::string keys) {
 }
 
 std::optional<Error> FollowedFiles::replace(File& file, const std::string& text) {
+    const service::ShortageWatch watch;
     const wire::Seal found = seal_and_wipe(followed_text(file.path));
+    if (const auto shortage = watch.error())
+        return Error{file.path.string() + " is not written yet: " + shortage->message};
     const wire::Seal wanted = seal_and_wipe(text);
     if (found == file.expected || found == wanted) {
         if (auto problem = files::write_own_file(file.path, text, file.readers)) return problem;
