@@ -116,7 +116,8 @@ Membership::Callbacks Daemon::membership_callbacks() {
                     io_.stop();
                 },
             .config = [this]() -> const config::HostConfig& { return config_; },
-            .update_guard = [this] { guard_->client().on_state_changed(); },
+            .update_guard = [this] { guard_->client().send_desired_state(); },
+            .update_guard_soon = [this] { guard_->client().send_soon(); },
             .domain = [this](const std::string& name) { return guard_->client().found(name); }};
 }
 

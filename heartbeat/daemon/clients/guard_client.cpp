@@ -140,7 +140,7 @@ void GuardClient::send_lease() {
     if (is_known && socket_.protocol() >= 2) socket_.send(lease);
 }
 
-void GuardClient::on_state_changed() {
+void GuardClient::send_soon() {
     if (read_clocks().now >= paused_until_) return send_desired_state();
     timer_.set(paused_until_);
 }

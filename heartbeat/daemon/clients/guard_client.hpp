@@ -58,10 +58,11 @@ class GuardClient {
     GuardClient(boost::asio::io_context& io, std::filesystem::path socket, Journal& journal,
                 guests::ThisBoot here, Duration lease_length, Callbacks callbacks);
 
-    /// Sends it at once. A timer calls it too.
+    /// Call it whenever the committed state changes. A timer calls it too.
     void send_desired_state();
-    /// Call it whenever the committed state changes. One message covers a burst of changes.
-    void on_state_changed();
+    /// One message covers a burst of calls. Only a start may wait like that: the guard must know of
+    /// a condemnation before this node declares that it starts no VM.
+    void send_soon();
     /// Handles the guard's waiting messages. Call it before each decision to feed the watchdog.
     void receive() { socket_.receive(); }
 
@@ -111,7 +112,7 @@ class GuardClient {
     Instant preflight_heard_{};
     std::optional<std::string> untrusted_reason_;  ///< why the guard is not trusted, as logged last
     Instant silent_until_;                         ///< see may_send()
-    Instant paused_until_{};                       ///< see on_state_changed()
+    Instant paused_until_{};                       ///< see send_soon()
     BootTimer timer_;
     GuardSocket socket_;
 };

@@ -203,17 +203,18 @@ void AgreementRunner::carry(const agreement::Applied& applied) {
     callbacks_.report(event);
     if (applied.outcome != EntryRefusal::none) return;
     fence_.storage().take(applied);
-    // A failover commits hundreds of these, and they remove no VM and no member.
-    if (!std::holds_alternative<VmAssigned>(applied.entry.body)) vms_.forget_removed();
-    state_changed();
+    const auto* assigned = std::get_if<VmAssigned>(&applied.entry.body);
+    state_changed(assigned != nullptr && !assigned->has_copy ? StateChange::vm_start
+                                                             : StateChange::any);
 }
 
-void AgreementRunner::state_changed() {
+void AgreementRunner::state_changed(StateChange change) {
     fence_.follow_devices();
+    if (change == StateChange::any) vms_.forget_removed();
     disk_.forget_removed_members();
     fence_.storage().step();
     vms_.submit_requests();
-    callbacks_.on_state(agreement_.state());
+    callbacks_.on_state(agreement_.state(), change);
 }
 
 void AgreementRunner::carry(const agreement::Answered& answered) {

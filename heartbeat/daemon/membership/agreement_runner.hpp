@@ -38,11 +38,16 @@
 
 namespace inquest::daemon {
 
+enum class StateChange : std::uint8_t {
+    any,
+    vm_start,  ///< a VM that runs nowhere has got an owner; a failover may commit hundreds of these
+};
+
 class AgreementRunner final : private LedgerPort {
  public:
     struct Callbacks {
         /// The committed state has changed. Also called once at the start, if there is a state.
-        std::function<void(const ClusterState&)> on_state;
+        std::function<void(const ClusterState&, StateChange)> on_state;
         std::function<void()> on_caught_up;  ///< once, when the restored log is applied
         /// The core's view of the ledger has changed. Called before any action of that step.
         std::function<void(const LedgerView&)> on_ledger_update;
@@ -156,16 +161,13 @@ class AgreementRunner final : private LedgerPort {
     void update_core();
     void carry_out();
     void arm_timer();
-    void state_changed();
+    void state_changed(StateChange change = StateChange::any);
     fencing::Context storage_context() const;
 
     void carry(ledger::Persist& persist);
     void carry(const agreement::SendMessage& message);
     void carry(const agreement::Applied& applied);
-    void carry(const agreement::StateReplaced&) {
-        vms_.forget_removed();
-        state_changed();
-    }
+    void carry(const agreement::StateReplaced&) { state_changed(); }
     void carry(const agreement::KeysChanged&) { state_changed(); }
     void carry(const agreement::Answered& answered);
     void carry(const agreement::CoordinatorChanged& changed);

@@ -44,7 +44,8 @@ Membership::Membership(Parts parts)
         .secret = parts.start.secret,
         .fenced = parts.fenced,
         .journal = parts.journal,
-        .callbacks = {.on_state = [this](const ClusterState& state) { follow_state(state); },
+        .callbacks = {.on_state = [this](const ClusterState& state,
+                                         StateChange change) { follow_state(state, change); },
                       .on_caught_up = [this] { verify_files(); },
                       .on_ledger_update = callbacks_.on_ledger_update,
                       .report = callbacks_.report,
@@ -94,8 +95,11 @@ void Membership::report_recovery() {
 }
 
 /// Rewrites the files, and reconfigures the daemon, only if their contents change.
-void Membership::follow_state(const ClusterState& state) {
-    callbacks_.update_guard();
+void Membership::follow_state(const ClusterState& state, StateChange change) {
+    if (change == StateChange::vm_start)
+        callbacks_.update_guard_soon();
+    else
+        callbacks_.update_guard();
     if (!is_member(state, identity_.self)) return;
     if (runner_->agreement().is_caught_up()) files_.list_guarded(state, identity_.self);
     files_.note_level(state);
@@ -139,6 +143,7 @@ void Membership::report_file_problem(const std::string& problem) {
 void Membership::retry_failed_writes() {
     if (!files_.take_failure() || removed()) return file_problems_.clear();
     write_files_again();
+    if (runner_->agreement().is_caught_up()) verify_files();
     retry_timer_.set(read_clocks().now + write_retry_interval);
 }
 

@@ -43,7 +43,8 @@ class Membership {
         std::function<void()> stop_heartbeats;  ///< this node was removed
         std::function<void()> fail;             ///< the process must exit with an error
         std::function<const config::HostConfig&()> config;
-        std::function<void()> update_guard;  ///< the guard's desired state may have changed
+        std::function<void()> update_guard;       ///< the guard's desired state may have changed
+        std::function<void()> update_guard_soon;  ///< the same for a change that may wait
         LedgerRequests::FindDomain domain;
     };
     struct Parts {
@@ -117,7 +118,7 @@ class Membership {
     bool is_ahead_of_ledger(const wire::PoisonPill& pill) const;
 
  private:
-    void follow_state(const ClusterState& state);
+    void follow_state(const ClusterState& state, StateChange change = StateChange::any);
     void verify_files();
     void write_files_again();
     void report_file_problem(const std::string& problem);
