@@ -101,6 +101,20 @@ class Look:
     uses_share: bool = False  # its newest QEMU has an image of the shared folder open
 
 
+def host_among(copies: tuple[str, ...], boot: int, looks: list[Look]) -> str:
+    """A migration's target has a QEMU long before it runs the guest. One that could not resume it
+    may still have that paused QEMU when the guest boots elsewhere."""
+    if not looks or looks[-1].host not in copies:
+        return "".join(copies[:1])
+    last = looks[-1]
+    if boot == last.boot:
+        return last.host
+    since_tick = itertools.takewhile(lambda look: look.count == last.count, reversed(looks))
+    if not all(last.host in look.copies for look in since_tick):
+        return last.host
+    return next((node for node in copies if node != last.host), last.host)
+
+
 @dataclass(frozen=True)
 class Migration:
     """A boot has gone on on another node. The target has had a QEMU since `begin`."""

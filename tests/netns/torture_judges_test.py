@@ -8,7 +8,9 @@ import unittest
 from dataclasses import replace
 from typing import Any
 
-from torture_history import Answer, By, Claim, Fault, History, Kind, Look, PowerLoss, Settings
+from torture_history import (
+    Answer, By, Claim, Fault, History, Kind, Look, PowerLoss, Settings, host_among,
+)
 from torture_judges import judge
 from torture_report import Downtime, Reason
 
@@ -281,6 +283,16 @@ class Truth(unittest.TestCase):
         self.assertEqual(broken(answered(down, 290, alerted)), [])
         self.assertEqual(broken(answered(down, 290, alerted, is_well=True)), ["truth"])
         self.assertEqual(judge(answered(down, 290, alerted)).alerts_due, 1)
+
+
+class Hosts(unittest.TestCase):
+    def test_a_new_boot_is_not_that_of_a_qemu_that_was_left_behind(self):
+        both = ("n1", "n2")
+        stranded = [Look(0, 1, 50, "n2", ("n2",)), Look(60, 1, 50, "n2", both)]
+        self.assertEqual(host_among(both, 1, stranded), "n2")
+        self.assertEqual(host_among(both, 2, stranded), "n1")
+        moves_at_its_start = [Look(0, 1, 50, ""), *stranded]
+        self.assertEqual(host_among(both, 2, moves_at_its_start), "n2")
 
 
 if __name__ == "__main__":

@@ -26,7 +26,7 @@ from plan import WATCHDOG_CLIENT, seconds
 from record import Record
 from ticker import last_tick
 from torture_growth import SAMPLE_EVERY, Growth
-from torture_history import Answer, By, Claim, History, Look, PowerLoss, Settings
+from torture_history import Answer, By, Claim, History, Look, PowerLoss, Settings, host_among
 from torture_usage import sample_usage
 
 LOOK_EVERY = 0.4
@@ -147,10 +147,9 @@ class Observer:
             hypervisor.write_meminfo(record, node, total, max(total - taken, 0))
         for guest, looks in self.history.looks.items():
             tick, found = newest[guest], copies[guest]
-            # A migration's target has a QEMU long before it runs the guest.
-            host = looks[-1].host if looks and looks[-1].host in found else "".join(found[:1])
             if not tick:
                 continue
+            host = host_among(found, tick.boot, looks)
             has_ticked = not looks or (tick.boot, tick.count) != (looks[-1].boot, looks[-1].count)
             # A QEMU that starts or ends has only some of its images open.
             shares = uses_share(record, host, guest) if host and has_ticked else None
