@@ -25,7 +25,7 @@ pkill -KILL inquest || true
 pkill -KILL libvirtd || true
 pkill -KILL -f 'qemu-syste[m]' || true
 pkill -KILL -f 'guard_lin[e]' || true
-while pgrep inquest >/dev/null; do sleep 0.1; done
+while pkill -KILL inquest; do sleep 0.1; done
 printf V >{WATCHDOG}
 rm -rf /var/lib/inquest /run/inquest /etc/inquest/* /share/*.log
 {COPY}

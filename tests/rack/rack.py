@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import contextlib
+import glob
 import json
 import os
 import shutil
@@ -99,7 +100,8 @@ class Rack:
         process = state.machines[node]
         assert process
         process.kill()
-        while process.alive():
+        # Its first thread ends before the others, which still hold its sockets and disks.
+        while process.alive() or len(glob.glob(f"/proc/{process.pid}/task/*")) > 1:
             time.sleep(0.01)
 
     def power_on(self, node: str) -> None:
