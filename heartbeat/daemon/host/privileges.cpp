@@ -97,3 +97,15 @@ void take_supervisor_privileges() {
 }
 
 }  // namespace inquest::daemon
+
+#if defined(__SANITIZE_THREAD__)
+#include <dlfcn.h>
+
+/// knet asks for stacks of 1 MiB. The sanitizer takes three quarters, and knet's sender needs more
+/// than the rest.
+extern "C" int pthread_attr_setstacksize(pthread_attr_t* attributes, std::size_t) noexcept {
+    using Setter = int (*)(pthread_attr_t*, std::size_t);
+    const auto set = reinterpret_cast<Setter>(::dlsym(RTLD_NEXT, "pthread_attr_setstacksize"));
+    return set(attributes, inquest::daemon::thread_stack_bytes);
+}
+#endif
