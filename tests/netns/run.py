@@ -21,6 +21,7 @@ from collections.abc import Callable
 from concurrent.futures import ThreadPoolExecutor, as_completed
 from pathlib import Path as FilePath
 
+import power
 from check import Failed, Needs, plan_of
 from laboratory import Lab
 from record import ROOT
@@ -86,7 +87,10 @@ def show_logs(lab: Lab) -> None:
         return
     for node in nodes[:8]:
         print(f"--- {node}: last lines of inquestd.log", file=sys.stderr)
-        print("\n".join(lab.log(node).splitlines()[-LOG_LINES:]), file=sys.stderr)
+        # A daemon that `inquest init` or `join` has started logs into its state folder.
+        first = power.home(lab.record(), node) / "state/inquestd.log"
+        log = (first.read_text(errors="replace") if first.is_file() else "") + lab.log(node)
+        print("\n".join(log.splitlines()[-LOG_LINES:]), file=sys.stderr)
 
 
 def run_child(name: str, test: Callable, binaries: str) -> tuple[bool, str]:
