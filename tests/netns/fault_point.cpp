@@ -49,7 +49,11 @@ struct Point {
 };
 
 std::mutex mutex;
-Point armed;          ///< the one that is counted
+/// The one that is counted. It is never freed, since a thread may be held while the program exits.
+Point& armed() {
+    static Point* const point = new Point;
+    return *point;
+}
 int met = 0;          ///< calls that were like it
 bool broken = false;  ///< EIO has begun: `armed` says for which calls
 
@@ -75,17 +79,17 @@ std::string read_point() {
 bool follow() {
     const std::string text = read_point();
     if (text.empty()) return broken;
-    if (text == armed.text) return true;
-    armed = {.text = text};
+    if (text == armed().text) return true;
+    armed() = {.text = text};
     met = 0;
     broken = false;
     const int read =
-        std::sscanf(text.c_str(), "%7s %7s %15s %255s %d", armed.action.data(), armed.when.data(),
-                    armed.call.data(), armed.part.data(), &armed.count);
+        std::sscanf(text.c_str(), "%7s %7s %15s %255s %d", armed().action.data(),
+                    armed().when.data(), armed().call.data(), armed().part.data(), &armed().count);
     return read >= 4;
 }
 
-bool is_action(const char* action) { return std::strcmp(armed.action.data(), action) == 0; }
+bool is_action(const char* action) { return std::strcmp(armed().action.data(), action) == 0; }
 
 /// Its parent is the supervisor of inquestd, and no shell or test.
 bool is_kept() {
@@ -101,8 +105,8 @@ bool is_kept() {
 /// Is the call held up? Asked again and again, without the lock: others go on meanwhile.
 bool held(const char* call, std::string_view about) {
     const std::lock_guard lock(mutex);
-    return follow() && is_action("hold") && std::strcmp(call, armed.call.data()) == 0 &&
-           about.find(armed.part.data()) != std::string_view::npos;
+    return follow() && is_action("hold") && std::strcmp(call, armed().call.data()) == 0 &&
+           about.find(armed().part.data()) != std::string_view::npos;
 }
 
 void fire() {
@@ -122,10 +126,10 @@ bool at(const char* when, const char* call, std::string_view about) {
     const int error = errno;
     const std::lock_guard lock(mutex);
     const bool meant = follow() && !is_action("hold") &&
-                       std::strcmp(when, armed.when.data()) == 0 &&
-                       std::strcmp(call, armed.call.data()) == 0 &&
-                       about.find(armed.part.data()) != std::string_view::npos;
-    if (meant && !broken && ++met == armed.count) fire();
+                       std::strcmp(when, armed().when.data()) == 0 &&
+                       std::strcmp(call, armed().call.data()) == 0 &&
+                       about.find(armed().part.data()) != std::string_view::npos;
+    if (meant && !broken && ++met == armed().count) fire();
     errno = !(meant && broken) ? error : is_action("ESTALE") ? ESTALE : EIO;
     return meant && broken;
 }
@@ -137,8 +141,8 @@ class Message {
         auto* bytes = static_cast<unsigned char*>(first.iov_base);
         if (first.iov_len <= version_at || std::memcmp(bytes, "IN", 2) != 0) return;
         const std::lock_guard lock(mutex);
-        if (!follow() || std::strcmp(armed.call.data(), "message") != 0) return;
-        if (std::memcmp(bytes, armed.part.data(), version_at) != 0) return;
+        if (!follow() || std::strcmp(armed().call.data(), "message") != 0) return;
+        if (std::memcmp(bytes, armed().part.data(), version_at) != 0) return;
         version_ = bytes + version_at;
         was_ = *version_;
         if (is_action("up")) ++*version_;
