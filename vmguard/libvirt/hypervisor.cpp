@@ -192,6 +192,7 @@ struct LibvirtHypervisor::Dispatcher {
     boost::asio::io_context& io;
     Callbacks callbacks;
     std::atomic<bool> will_look = false;
+    std::atomic<bool> is_connected = false;  ///< at the last listing
     std::atomic<bool> will_autostart = false;
     std::function<void()> look;
 };
@@ -292,11 +293,14 @@ void LibvirtHypervisor::look() {
     if (dispatcher_->will_look.exchange(true)) return;
     autostart_if_unfenced();
     // The lease may end while no descriptor is free for a new connection.
-    ending_.keep_connected();
-    ticking_.keep_connected();
+    if (dispatcher_->is_connected) {
+        ending_.keep_connected();
+        ticking_.keep_connected();
+    }
     seeing_.take([dispatcher = dispatcher_, lister = lister_, proof = proof_](
                      const Connection& connection, const std::string& error) {
         dispatcher->will_look = false;
+        dispatcher->is_connected = connection != nullptr;
         Listing listing =
             connection ? lister->take(connection) : Listing{read_clocks().now, Error{error}, {}};
         if (!listing.error)
