@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import os
+import time
 
 import hypervisor
 from check import eventually, needs
@@ -18,6 +19,11 @@ def test_restarts_of_libvirtd_cost_the_guard_no_descriptors(lab: Lab) -> None:
         def descriptors() -> int:
             return len(os.listdir(f"/proc/{guardd.ids()[0]}/fd"))
 
+        def is_steady() -> bool:
+            count = descriptors()
+            time.sleep(3)
+            return descriptors() == count
+
         def await_guests(word: str, why: str) -> None:
             eventually(lambda: inquestd.presence and inquestd.presence.guests == word, why)
 
@@ -28,8 +34,9 @@ def test_restarts_of_libvirtd_cost_the_guard_no_descriptors(lab: Lab) -> None:
             await_guests("none", "and connects again")
 
         await_guests("none", "the guard lists the domains")
+        eventually(is_steady, "it has opened the connections that stop VMs")
         before = descriptors()
         for _ in range(3):
             restart()
-        # A second connection, with its two descriptors, may have been opened for the first time.
+        # Another connection, with its two descriptors, may have been opened for the first time.
         eventually(lambda: descriptors() <= before + 2, f"it had {before}", seen=descriptors)
