@@ -47,8 +47,8 @@ REASONS = {
     "processor time at 32 nodes": "Each node still sends and checks one datagram for every peer "
     "and path, and the lab charges the switch's work to the sender. Fewer datagrams would be "
     "less evidence; see [the limits](../../docs/reference/benchmarks.md#limits).",
-    "a failover of a quarter": "Each VM takes one entry. For each entry, every node copies the "
-    "state and sends its guard the list of all VMs, so that part grows with the square of the VMs.",
+    "a failover of a quarter": "Each VM takes one entry. For each entry, the coordinator copies "
+    "the state and plans for all VMs, so that part grows with the square of the VMs.",
     "commit at the": "Five voters and the asking node flush instead of three, and all of them "
     "share this machine's disk and processors.",
 }
