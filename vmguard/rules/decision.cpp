@@ -96,8 +96,10 @@ Decision unowned(const LocalVm& vm, const HostContext& host) {
 std::optional<Decision> evicted(const LocalVm& vm, const HostContext& host, Instant since) {
     const Duration waited = host.now - since;
     if (vm.desired->goal == wire::VmGoal::run) {
-        const bool may_move = host.has_daemon && vm.is_active() && !vm.in<phase::ShuttingDown>() &&
-                              waited < evacuation_timeout;
+        const Duration timeout =
+            host.ready_peers.empty() ? evacuation_timeout : evacuation_timeout_max;
+        const bool may_move =
+            host.has_daemon && vm.is_active() && !vm.in<phase::ShuttingDown>() && waited < timeout;
         return may_move ? std::nullopt : std::optional(stop(vm, host));
     }
     const bool is_stranded =

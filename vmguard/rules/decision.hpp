@@ -11,6 +11,7 @@
 
 #include <chrono>
 #include <optional>
+#include <span>
 #include <string>
 
 namespace inquest::vmguard {
@@ -20,6 +21,8 @@ namespace inquest::vmguard {
 inline constexpr Duration shutdown_grace_default = std::chrono::seconds(60);
 /// While the machine shuts down, a VM waits this long for a node to move to.
 inline constexpr Duration evacuation_timeout = std::chrono::seconds(8);
+/// It waits this long instead while such a node is ready: a busy cluster may be slow to commit.
+inline constexpr Duration evacuation_timeout_max = std::chrono::seconds(30);
 /// A move waits this long for a report of its destination, before and after a try.
 inline constexpr Duration destination_report_timeout = std::chrono::seconds(15);
 inline constexpr Duration storage_retry_interval = std::chrono::seconds(10);
@@ -47,6 +50,9 @@ struct HostContext {
     Instant desired_at{};                     ///< when inquestd made the newest DesiredState
     std::optional<Instant> shutdown_began{};  ///< of the machine
     unsigned migrations = 0;                  ///< outgoing migrations in progress
+    /// The nodes that could take VMs. Empty unless the lease is being renewed, because a guest
+    /// needs the rest of an expiring lease to shut down.
+    std::span<const wire::MigrationPeer> ready_peers{};
 
     bool has_lost_lease() const { return !leased && !may_keep_running; }
 };

@@ -110,6 +110,13 @@ Decision report(const LocalVm& vm, const HostContext& host, const MoveError& err
     return decision;
 }
 
+Duration destination_timeout(const wire::DesiredVm& desired, const HostContext& host) {
+    if (!host.shutdown_began) return destination_report_timeout;
+    const auto is_destination = [&](const auto& peer) { return peer.node == desired.to_node; };
+    return std::ranges::any_of(host.ready_peers, is_destination) ? evacuation_timeout_max
+                                                                 : evacuation_timeout;
+}
+
 /// Waits for the destination, or gives up. Returns nullopt once the destination has reported that
 /// it is ready, at `since` or later.
 std::optional<Decision> await_destination(const LocalVm& vm, const HostContext& host,
@@ -119,8 +126,7 @@ std::optional<Decision> await_destination(const LocalVm& vm, const HostContext& 
     if (desired.move.destination == Destination::ready &&
         destination_reported_at(vm, host) >= since)
         return std::nullopt;
-    const Instant until =
-        after(waiting_since, host.shutdown_began ? evacuation_timeout : destination_report_timeout);
+    const Instant until = after(waiting_since, destination_timeout(desired, host));
     const std::string after_failure = failure.empty() ? "" : "; " + failure;
     if (desired.move.destination == Destination::unfit)
         return give_up(

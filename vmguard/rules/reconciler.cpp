@@ -95,7 +95,8 @@ HostContext Reconciler::host_context(const Clocks& now) const {
         .desired_at = desired_ ? desired_->lease.read.now : Instant(),
         .shutdown_began = shutdown_began_,
         .migrations = static_cast<unsigned>(std::ranges::count_if(
-            entries_, [](const auto& one) { return one.second.vm.pending.has(VmAction::move); }))};
+            entries_, [](const auto& one) { return one.second.vm.pending.has(VmAction::move); })),
+        .ready_peers = ready_peers(now.now)};
 }
 
 // ---- Inputs -------------------------------------------------------------------------------------
@@ -104,6 +105,7 @@ void Reconciler::receive(const wire::DesiredState& desired, const Clocks& now) {
     const bool is_first = !desired_;
     desired_ = desired;
     lease_ = desired.lease;
+    note_renewal(lease_);
     has_daemon_ = true;
     admits_vms_ = admits_vms(desired);
     expire_enrollments(now.now);

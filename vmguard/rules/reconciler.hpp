@@ -160,6 +160,8 @@ class Reconciler {
     std::optional<Error> admit(Entry& entry, const HookRequest& request, const Clocks& now);
     // reconciler_shutdown.cpp
     bool has_shutdown_work(const HostContext& host) const;
+    void note_renewal(const wire::LeaseUpdate& lease);
+    std::span<const wire::MigrationPeer> ready_peers(Instant now) const;
     void expire_enrollments(Instant now);
     // reconciler_disks.cpp
     void follow_disks(Instant now, Tasks& tasks);
@@ -180,6 +182,7 @@ class Reconciler {
     bool has_daemon_ = true;
     bool admits_vms_ =
         false;  ///< the newest DesiredState does, and its lease has not been seen to end
+    wire::LeaseUpdate last_renewal_;
     std::optional<Instant> shutdown_began_;
     std::map<std::string, Instant> enrolling_;  ///< running VMs that no DesiredState lists yet
     Instant votes_until_;

@@ -9,6 +9,9 @@ namespace {
 /// A shutdown waits so long for a silent hypervisor, or for releases that find no quorum.
 constexpr Duration shutdown_lingers = std::chrono::seconds(15);
 
+/// The end of a lease that nobody renews moves by less than this between two updates.
+constexpr Duration lease_end_jitter = std::chrono::milliseconds(100);
+
 /// A UPS tells the nodes within this time of each other. The owners then need this node's vote.
 constexpr Duration peers_awaited = std::chrono::seconds(6);
 /// `inquest vm guard` has succeeded or given up by then.
@@ -22,7 +25,11 @@ bool is_on_its_way(const LocalVm& vm, const HostContext& host) {
     Instant from = std::max(evicted_since(vm, host).value(), vm.desired_since);
     if (const auto* down = vm.in<phase::ShuttingDown>()) from = std::max(from, down->began);
     if (const auto* failed = vm.in<phase::MoveFailed>()) from = std::max(from, failed->when);
-    return host.now < after(from, evacuation_timeout + shutdown_timeout(vm, host));
+    if (vm.desired->move.destination != wire::DestinationState::ready)
+        from = std::max(from, vm.destination_was_ready);
+    const Duration wait =
+        vm.in<phase::ShuttingDown>() ? evacuation_timeout : evacuation_timeout_max;
+    return host.now < after(from, wait + shutdown_timeout(vm, host));
 }
 
 }  // namespace
@@ -70,6 +77,17 @@ void Reconciler::shut_down(const Clocks& now) {
     if (desired_ && std::any_of(desired_->vms.begin(), desired_->vms.end(), is_foreign))
         votes_until_ = after(now.now, peers_awaited);
     next_ = now.now;
+}
+
+void Reconciler::note_renewal(const wire::LeaseUpdate& lease) {
+    const Duration expected = wire::remaining(last_renewal_, lease.read);
+    if (std::chrono::abs(lease.left - expected) > lease_end_jitter) last_renewal_ = lease;
+}
+
+std::span<const wire::MigrationPeer> Reconciler::ready_peers(Instant now) const {
+    const Duration overdue_after = std::min(evacuation_timeout, last_renewal_.left / 2);
+    if (!desired_ || !has_daemon_ || now >= after(last_renewal_.read.now, overdue_after)) return {};
+    return desired_->peers;
 }
 
 bool Reconciler::has_shutdown_work(const HostContext& host) const {

@@ -20,6 +20,13 @@ struct Stopping : GuardWorld {
         clock += time;
         settle();
     }
+    /// inquestd reports each second, with a lease that is renewed or runs out.
+    void report_for(Duration time, Goal goal, bool is_renewed = true) {
+        for (const Duration until = clock + time; clock < until;) {
+            say(goal, 4, is_renewed ? 30s : wire::remaining(duty.lease, now().reading()));
+            pass(1s);
+        }
+    }
 };
 
 TEST_CASE("shutdown: a guest moves live to its destination, and the guard awaits the release") {
@@ -50,6 +57,43 @@ TEST_CASE("shutdown: a guest without a destination gets its own time after the p
     CHECK_FALSE(node.was(VmAction::start));
     node.pass(15s);
     CHECK_MESSAGE(node.reconciler.is_shutdown_done(node.now()), "also if no release is committed");
+}
+
+TEST_CASE("shutdown: a guest waits 30 s for each step of its move while another node is ready") {
+    Stopping node;
+    node.duty.peers = {{"n3", "192.0.2.3"}};
+    node.adjust = [](wire::DesiredVm& vm) { vm.shutdown_timeout = 3s; };
+    node.report_for(28s, Goal::run);
+    CHECK(node.done.empty());
+    CHECK_FALSE(node.reconciler.is_shutdown_done(node.now()));
+    SUBCASE("the move is never committed") {
+        node.report_for(3s, Goal::run);
+        CHECK(node.was(VmAction::shut_down));
+    }
+    SUBCASE("the destination confirms late") {
+        node.move.destination = wire::DestinationState::unconfirmed;
+        node.report_for(28s, Goal::leave);
+        CHECK(node.done.empty());
+        node.move.destination = wire::DestinationState::ready;
+        node.report_for(1s, Goal::leave);
+        CHECK(node.was(VmAction::move));
+    }
+}
+
+TEST_CASE("shutdown: a guest waits only 8 s for a move that cannot come") {
+    Stopping node;
+    node.duty.peers = {{"n1", "192.0.2.1"}};
+    node.report_for(1s, Goal::run);
+    SUBCASE("the lease runs out") { node.report_for(8s, Goal::run, false); }
+    SUBCASE("the other nodes shut down too") {
+        node.duty.peers.clear();
+        node.report_for(8s, Goal::run);
+    }
+    SUBCASE("the destination has gone") {
+        node.move.destination = wire::DestinationState::silent;
+        node.report_for(9s, Goal::leave);
+    }
+    CHECK(node.was(VmAction::shut_down));
 }
 
 TEST_CASE("shutdown: a VM that is given to the node meanwhile does not start") {
