@@ -50,8 +50,10 @@ def leave_the_network() -> None:
 def make_disks() -> dict[str, Path]:
     """A disk for each guest, and a blank one for a snapshot."""
     disks = {guest: ticker.disk_file(DISKS, guest) for guest in GUESTS}
+    # A guest is emulated inside an emulator, where ten ticks a second take the whole processor.
+    sector = ticker.assemble(ticks_per_second=1)
     for file in disks.values():
-        file.write_bytes(ticker.assemble().ljust(ticker.DISK_BYTES, b"\0"))
+        file.write_bytes(sector.ljust(ticker.DISK_BYTES, b"\0"))
     ticker.shared_folder(DISKS).mkdir()
     disks["overlay"] = ticker.shared_folder(DISKS) / "vm1.overlay"
     disks["overlay"].write_bytes(bytes(4 * ticker.DISK_BYTES))
