@@ -70,7 +70,8 @@ def eventually(
     pause: float = 0.05,
 ) -> Any:
     """Polls until the predicate holds and returns its value; else fails with what was `seen`."""
-    deadline = time.monotonic() + bound
+    began = time.monotonic()
+    deadline = began + bound
     while True:
         value = predicate()
         if value:
@@ -78,7 +79,8 @@ def eventually(
         if time.monotonic() > deadline:
             now = f"; seen: {seen()}" if seen else ""
             raise Failed(f"not within {bound:g} s: {why}{now}")
-        time.sleep(pause)
+        # Most polls start processes, so a long wait polls less often.
+        time.sleep(max(pause, min(4 * pause, 0.2, (time.monotonic() - began) / 10)))
 
 
 # -- what a node says

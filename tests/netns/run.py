@@ -1,8 +1,8 @@
 #!/usr/bin/python3
-"""./dev test netns: runs the tests of this folder, five at once, each with a lab of its own.
+"""./dev test netns: runs the tests of this folder, six at once, each with a lab of its own.
 
 Every test runs in a process of its own, so that one which hangs is ended at its bound and its lab
-is taken down all the same. On failure the nodes' logs are shown. A lab mostly waits, so that five
+is taken down all the same. On failure the nodes' logs are shown. A lab mostly waits, so that six
 of them leave each other enough of two cores. What fails beside another lab is run once more when
 no other lab runs: if it passes then, it is named as unsteady, with what it said at first.
 """
@@ -31,13 +31,13 @@ HERE = FilePath(__file__).resolve().parent
 LOG_LINES = 40
 
 running: set[subprocess.Popen] = set()  # whoever ends this run ends them too
-AT_ONCE = 5
+AT_ONCE = 6
 
 
-def discover() -> dict[str, Callable]:
+def discover(subject: str = "*") -> dict[str, Callable]:
     """All tests by name (`verdicts.kill_is_lost`), long ones first."""
     found: dict[str, Callable] = {}
-    for file in sorted(HERE.glob("test_*.py")):
+    for file in sorted(HERE.glob(f"test_{subject}.py")):
         module = importlib.import_module(file.stem)
         for name, value in vars(module).items():
             if name.startswith("test_") and getattr(value, "__module__", "") == file.stem:
@@ -53,7 +53,7 @@ def run_one(name: str, binaries: str) -> int:
     """The child: lab up, test, lab down."""
     # A polite end must run the teardown below; the parent sends it before it becomes impolite.
     signal.signal(signal.SIGTERM, lambda *_: sys.exit(143))
-    test = discover()[name]
+    test = discover(name.partition(".")[0])[name]
     lab = Lab(f"t{os.getpid()}")
     try:
         lab.up(plan_of(test, binaries))
@@ -134,7 +134,7 @@ def main() -> int:
     parser.add_argument("--list", action="store_true", help="show the tests' names and do nothing")
     parser.add_argument("--quick", action="store_true", help="leave out the slow tests")
     parser.add_argument(
-        "--jobs", type=int, default=AT_ONCE, metavar="N", help="so many at once (default 5)"
+        "--jobs", type=int, default=AT_ONCE, metavar="N", help="so many at once (default 6)"
     )
     parser.add_argument("--one", metavar="NAME", help=argparse.SUPPRESS)
     args = parser.parse_args()

@@ -27,7 +27,7 @@ def start_inbox(lab: Lab) -> str:
         "n2", *"openssl req -x509 -newkey ed25519 -nodes -subj /CN=mail".split(),
         *f"-addext subjectAltName=IP:{host} -keyout /tmp/key.pem -out /tmp/cert.pem".split(),
     )
-    command = f"/usr/bin/python3 -B {power.TOOLS}/inbox.py {host} /tmp"
+    command = f"/usr/bin/python3 -B {power.TOOLS_INSIDE}/inbox.py {host} /tmp"
     power.launch(lab.record(), "n2", command, "/tmp/inbox.log")
     eventually(
         lambda: lab.run("n2", "cat", "/tmp/received").code == 0, "the mail server listens", 120,
