@@ -15,14 +15,13 @@ if(NOT INQUEST_SANITIZE)
     add_subdirectory(tidy)
 endif()
 
-# What the tiers of `./dev test` run of this build: all but the unit tests, which they run under the
-# sanitizers, and what only measures.
+# All that the labs and the simulator need: neither the unit tests nor the benchmarks.
 if(NOT INQUEST_SANITIZE)
     add_custom_target(programs DEPENDS inquest inquestd inquest-fenced inquest-guardd inquest-webd
                                        inquest-hook inquest-netconsole inquest-notifyd
                                        inquest-migration
                                        inquest-sim inquest-probe-paths inquest-probe-disk
-                                       inquest-probe-bus inquest-fault-point)
+                                       inquest-probe-bus inquest-probe-bonds inquest-fault-point)
     if(TARGET inquest-probe-card)
         add_dependencies(programs inquest-probe-card)
     endif()

@@ -6,11 +6,12 @@ failed=0
 not_run=()
 stored_options=()
 fuzzes_long=
+fuzz_preset=fuzz-short
 
 # The tiers in labs mostly wait, so those that only compute run beside them. The fuzzers come last:
 # they get their time by the clock, and need the processors for themselves.
 lab_tiers=(netns compat dashboards package rack nodes)
-computing_tiers=(scenarios tidy unit sim mutants model)
+computing_tiers=(scenarios tidy unit sim sanitizers mutants model)
 all_tiers=("${lab_tiers[@]}" "${computing_tiers[@]}" fuzz)
 
 # The sections of packaging/packages.txt that a tier needs.
@@ -63,7 +64,7 @@ tier_tidy() {
     count "format" format --check
     local name
     for name in style_is_checked style_holds walls_hold purity_is_checked core_is_pure \
-        dev_waits_for_apt limits_are_true \
+        dev_waits_for_apt limits_are_true week_judge_sees \
         scripts_are_checked scripts_are_clean hook_is_installed units_start_in_one_order \
         names_keep_their_meaning results_are_stored benches_judge_rightly torture_judges_growth \
         torture_judges_see torture_judges_services ceph_agents_read_maps docs_name_real_files; do
@@ -71,13 +72,13 @@ tier_tidy() {
     done
     count "files compile alone" \
         /usr/bin/python3 tests/results/stored.py alone "${stored_options[@]}"
-    count "clang-tidy" /usr/bin/python3 tests/tidy/clang_tidy.py --root "$root" --build "$build"
+    count "clang-tidy" /usr/bin/python3 tests/results/stored.py clang-tidy "${stored_options[@]}"
 }
 
 tier_unit() {
-    build_quietly asan || { failed=$((failed + 1)) && return; }
+    build_quietly unit || { failed=$((failed + 1)) && return; }
     local log=$logs/unit.log good bad ended=0
-    ctest --test-dir "$build/asan" --no-tests=error -V -L unit -j "$(nproc)" >"$log" 2>&1 ||
+    ctest --test-dir "$build" --no-tests=error -V -L unit -j "$(nproc)" >"$log" 2>&1 ||
         ended=$?
     good=$(count_cases passed "$log")
     bad=$(count_cases failed "$log")
@@ -115,10 +116,10 @@ fuzz_one() {
 
 # All targets, as many at once as there are processors. A line for each, and why where one failed.
 tier_fuzz() {
-    build_quietly fuzz || { failed=$((failed + 1)) && return; }
+    build_quietly "$fuzz_preset" || { failed=$((failed + 1)) && return; }
     local target name ended begun=0 targets=()
     for name in tests/fuzz/*.cpp; do
-        targets+=("$build/fuzz/bin/fuzz_$(basename "$name" .cpp)")
+        targets+=("$build/$fuzz_preset/bin/fuzz_$(basename "$name" .cpp)")
     done
     rm -f "$logs"/fuzz_*.ended
     for target in "${targets[@]}"; do
@@ -169,7 +170,7 @@ trace() {
         2>"$logs/trace-$1.errors" || rm "$logs/trace-$1"
 }
 
-# Two runs of the same seeds must be the same to the byte, whatever was built how.
+# Two runs of the same seeds must be the same to the byte.
 same_trace() {
     cat "$logs"/trace-{first,"$1"}.errors
     [[ -s $logs/trace-first ]] && cmp "$logs"/trace-{first,"$1"}
@@ -177,10 +178,7 @@ same_trace() {
 
 tier_sim() {
     build_quietly programs || { failed=$((failed + 1)) && return; }
-    build_quietly asan || { failed=$((failed + 1)) && return; }
-    local seeds=${SIM_SEEDS-300} slowest
-    trace sanitized "$build/asan/bin/inquest-sim" every &
-    slowest=$!
+    local seeds=${SIM_SEEDS-300}
     trace first "$build/bin/inquest-sim" every
     trace second "$build/bin/inquest-sim" every
     trace sampled "$build/bin/inquest-sim" sampled
@@ -191,10 +189,8 @@ tier_sim() {
         "$build/bin/inquest-sim" --authenticate sampled soak tests/sim/day.timeline --skip-idle
     count "200 nodes in cells" "$build/bin/inquest-sim" cells --nodes 200
     count "cells decide as a full mesh" "$build/bin/inquest-sim" cells --compare 80
-    wait "$slowest"
     count "two runs of a seed are the same" same_trace second
     count "the same with authentication sampled" same_trace sampled
-    count "the same under the sanitizers" same_trace sanitized
 }
 
 # take_count LOG ENDED NAME: adds what a runner's closing line `N passed, M failed` says.
@@ -224,6 +220,11 @@ runner() {
 tier_mutants() {
     build_quietly programs || { failed=$((failed + 1)) && return; }
     runner mutants tests/results/stored.py mutants "${stored_options[@]}"
+}
+
+tier_sanitizers() {
+    build_quietly programs || { failed=$((failed + 1)) && return; }
+    runner sanitizers tests/results/stored.py sanitizers "${stored_options[@]}"
 }
 
 tier_model() { runner model tests/results/stored.py model "${stored_options[@]}"; }
@@ -309,7 +310,7 @@ run_possible_tiers() {
 compute_at_low_priority() {
     renice -n 19 "$BASHPID" >/dev/null
     run_possible_tiers "${computing_tiers[@]}"
-    build_quietly fuzz || true
+    build_quietly "$fuzz_preset" || true
 }
 
 # The tier `nodes` reports a failure itself.
@@ -348,16 +349,28 @@ end_lanes() {
     for group in "${lanes[@]}"; do kill -- "-$group" 2>/dev/null || true; done
 }
 
+# The tiers report a failure of the build themselves.
+first_build() { build_quietly programs || true; }
+
+# apt mostly waits, so the programs are built meanwhile.
+install_and_build() {
+    ensure build programs
+    start_lane first_build
+    ensure_tiers "${all_tiers[@]}"
+    # Two tiers would fetch at once. They report a failure themselves.
+    tests/web/fetch >/dev/null || true
+    join_lane first_build
+}
+
 run_all_tiers() {
     local tier why
     for tier in "${lab_tiers[@]}"; do
         why=$(obstacle "$tier")
         [[ -z $why ]] || not_run+=("$tier: $why")
     done
-    build_quietly programs || { failed=1 && return; }
-    # Two tiers would fetch at once. They report a failure themselves.
-    tests/web/fetch >/dev/null || true
     trap end_lanes EXIT
+    install_and_build
+    build_quietly programs || { failed=1 && return; }
     start_lane compute_at_low_priority
     say "running ${computing_tiers[*]} meanwhile; their lines follow after the labs"
     run_possible_tiers netns
@@ -375,7 +388,7 @@ verb_test() {
     local tier why tiers=()
     for tier; do
         if [[ $tier == --long ]]; then
-            fuzzes_long=yes
+            fuzzes_long=yes fuzz_preset=fuzz
             continue
         fi
         if [[ $tier == --fresh || $tier == --store ]]; then
@@ -391,8 +404,7 @@ verb_test() {
     mkdir -p "$logs"
     : >"$logs/tiers.log"
     : >"$logs/failures.log"
-    ensure_tiers "${tiers[@]:-${all_tiers[@]}}"
-    [[ ${#tiers[@]} -gt 0 ]] || run_all_tiers
+    if [[ ${#tiers[@]} -gt 0 ]]; then ensure_tiers "${tiers[@]}"; else run_all_tiers; fi
     for tier in "${tiers[@]}"; do run_tier "$tier"; done
     cat "$logs/failures.log"
     for why in "${not_run[@]}"; do echo "NOT RUN: tier $why"; done

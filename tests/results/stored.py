@@ -25,6 +25,12 @@ class Search:
     suffixes: tuple[str, ...] = ()  # of the files that count; none: all but documents
 
 
+PRODUCT = ("fence", "heartbeat", "netmon", "rdma", "vmguard")
+BUILD_RULES = ("CMakeLists.txt", "CMakePresets.json")
+LIBRARIES = (
+    "libexpected-dev", "libfmt-dev", "libsodium-dev", "libtomlplusplus-dev", "nlohmann-json3-dev",
+)
+
 SEARCHES = (
     Search(
         "model",
@@ -35,25 +41,28 @@ SEARCHES = (
     Search(
         "mutants",
         "tests/mutants/mutants.py --build build --run",
-        (
-            "build/mutants/src", "tests/mutants", "tests/scenarios", "tests/seeds",
-            "CMakeLists.txt", "CMakePresets.json",
-        ),
-        (
-            "g++", "doctest-dev", "libcli11-dev", "libexpected-dev", "libfmt-dev", "libpugixml-dev",
-            "libsodium-dev", "libtomlplusplus-dev", "nlohmann-json3-dev",
-        ),
+        ("build/mutants/src", "tests/mutants", "tests/scenarios", "tests/seeds", *BUILD_RULES),
+        ("g++", "doctest-dev", "libcli11-dev", "libpugixml-dev", *LIBRARIES),
         prepare="tests/mutants/mutants.py --build build --check",
     ),
     Search(
         "alone",
         "tests/tidy/alone.py .",
-        (
-            "fence", "heartbeat", "netmon", "rdma", "vmguard", "tests/sim", "tests/unit",
-            "tests/tidy",
-        ),
+        (*PRODUCT, "tests/sim", "tests/unit", "tests/tidy"),
         ("clang", "g++", "libboost1.81-dev", "libfmt-dev", "nlohmann-json3-dev"),
         suffixes=(".cpp", ".hpp", ".py"),
+    ),
+    Search(
+        "clang-tidy",
+        "tests/tidy/clang_tidy.py --root . --build build",
+        ("heartbeat", ".clang-tidy", "tests/tidy/clang_tidy.py", *BUILD_RULES),
+        ("clang-tidy", "g++", *LIBRARIES),
+    ),
+    Search(
+        "sanitizers",
+        "tests/unit/sanitized.py",
+        (*PRODUCT, "tests/sim", "tests/unit", "tests/CMakeLists.txt", *BUILD_RULES),
+        ("g++", "doctest-dev", "libcli11-dev", "libpugixml-dev", "libsqlite3-dev", *LIBRARIES),
     ),
 )
 
