@@ -61,7 +61,7 @@ def page(lab: Lab, settings: str = "") -> Iterator[None]:
 
 @contextlib.contextmanager
 def crowd(lab: Lab, user: int, *words: str) -> Iterator[None]:
-    argv, env = lab.command("n1", [*PYTHON, f"{power.TOOLS}/crowd.py", str(user), *words])
+    argv, env = lab.command("n1", [*PYTHON, f"{power.TOOLS_INSIDE}/crowd.py", str(user), *words])
     with subprocess.Popen(argv, env=env, stdin=subprocess.PIPE, stdout=subprocess.PIPE) as client:
         expect(client.stdout and client.stdout.readline(), f"the crowd has connected: {words}")
         yield

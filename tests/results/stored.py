@@ -62,7 +62,10 @@ SEARCHES = (
         "sanitizers",
         "tests/unit/sanitized.py",
         (*PRODUCT, "tests/sim", "tests/unit", "tests/CMakeLists.txt", *BUILD_RULES),
-        ("g++", "doctest-dev", "libcli11-dev", "libpugixml-dev", "libsqlite3-dev", *LIBRARIES),
+        (
+            "g++", "doctest-dev", "libcli11-dev", "libgnutls28-dev", "libpugixml-dev",
+            "libsqlite3-dev", "prometheus-cpp-dev", *LIBRARIES,
+        ),
     ),
 )
 
