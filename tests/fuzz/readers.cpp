@@ -22,6 +22,10 @@
 #include <filesystem>
 #include <fstream>
 
+// The readers of these sources have internal linkage.
+#include "heartbeat/cli/commands/ceph_host.cpp"
+#include "heartbeat/cli/commands/machine_faults.cpp"
+
 namespace inquest::fuzz {
 namespace {
 
@@ -207,6 +211,34 @@ void check_open_disks(Input input) {
         INQUEST_ASSERT(!disk.path.empty() && contains(input, disk.path));
 }
 
+/// A process's `status` and `limits`.
+void check_process(Input input) {
+    const auto [status, limits] = split(input, '|');
+    write_file("proc/8/limits", limits);
+    write_file("proc/8/fd/0", "");
+    if (cli::machine_look::is_live_system_process(std::string(status)))
+        INQUEST_ASSERT(contains(status, "\nUid:"));
+    cli::Json faults = cli::Json::array();
+    cli::machine_look::add_process_faults("inquestd", root() / "proc/8", std::string(status),
+                                          faults);
+    INQUEST_ASSERT(faults.empty() || contains(status, "\nState:") || contains(limits, "\nMax "));
+}
+
+/// Line endings make no difference, and no line hides a later one.
+void check_ceph_secrets(Input input) {
+    const auto login = [](Input text) {
+        write_file("etc/fence/ceph", text);
+        cli::Command command;
+        command.etc = root() / "etc";
+        FenceDevice device;
+        device.secrets = "ceph";
+        return cli::login_of(command, device);
+    };
+    input = input.substr(0, 4096);  // The reader takes only the first 16 KiB.
+    INQUEST_ASSERT(login(input) == login(with_crlf(input)));
+    INQUEST_ASSERT(login(std::string(input) + "\npassword = a==\n").at("password") == "a==");
+}
+
 constexpr Format formats[]{
     {"infiniband", check_infiniband},
     {"block", check_block},
@@ -225,6 +257,8 @@ constexpr Format formats[]{
     {"lxc", check_lxc},
     {"volumes", check_volumes},
     {"open_disks", check_open_disks},
+    {"process", check_process},
+    {"ceph_secrets", check_ceph_secrets},
 };
 
 }  // namespace
