@@ -67,9 +67,17 @@ def start_ssh(lab: Lab, node: str) -> None:
     power.launch(lab.record(), node, "ssh --serve", "/var/log/ssh.log")
 
 
+def freeze_lrm_between_rounds(lab: Lab) -> None:
+    """An LRM that is frozen within a round carries out its old orders when it goes on."""
+    status = proxmox.store(lab.name) / "nodes/n1/lrm_status"
+    written = status.stat().st_mtime_ns
+    eventually(lambda: status.stat().st_mtime_ns != written, "the LRM ends a round")
+    hypervisor.send(lab.record(), "n1", "pve-ha-lrm", signal.SIGSTOP)
+
+
 def begin_import(lab: Lab) -> int:
     """Returns while the import of vm:101 waits for the frozen LRM of n1."""
-    hypervisor.send(lab.record(), "n1", "pve-ha-lrm", signal.SIGSTOP)
+    freeze_lrm_between_rounds(lab)
     lab.must("n1", "rm", "-f", "/tmp/import")
     pid = power.launch(lab.record(), "n1", "inquest import proxmox 101 --for-real", "/tmp/import")
     await_words(lab, "n1", "cat /tmp/import", "waiting for pve-ha-")
