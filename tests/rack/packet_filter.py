@@ -8,7 +8,7 @@ from collections.abc import Iterator
 from kernel_modules import load_modules
 from rack import Rack
 
-TABLE = """
+INBOUND = """
 table ip outage {{
     chain arriving {{
         type filter hook input priority 0;
@@ -16,13 +16,25 @@ table ip outage {{
     }}
 }}
 """
+OUTBOUND = """
+table ip outage {{
+    chain leaving {{
+        type filter hook output priority 0;
+        ip daddr {{ {clients} }} tcp sport {port} drop
+    }}
+}}
+"""
 
 
 @contextlib.contextmanager
-def unreachable(rack: Rack, server: str, port: int, clients: list[str]) -> Iterator[None]:
-    """The clients, given by address, get no answer. TCP delivers what they have sent afterwards."""
+def unreachable(
+    rack: Rack, server: str, port: int, clients: list[str], both_ways: bool = False
+) -> Iterator[None]:
+    """The clients, given by address, get no answer. TCP delivers what they have sent afterwards.
+    Without `both_ways`, the server's own packets still reach them."""
+    rules = INBOUND + OUTBOUND if both_ways else INBOUND
     load_modules(rack, [server], ["nf_tables"])
-    rack.must(server, "nft", "-f", "-", text=TABLE.format(clients=", ".join(clients), port=port))
+    rack.must(server, "nft", "-f", "-", text=rules.format(clients=", ".join(clients), port=port))
     try:
         yield
     finally:
