@@ -9,7 +9,6 @@ from __future__ import annotations
 import time
 from contextlib import AbstractContextManager
 
-import founding
 import multipath
 import nfs
 import real_guests
@@ -29,7 +28,6 @@ from tickers import Disk
 HOSTS = ["n2", "n3"]
 RECOVER = 'on_storage_loss = "recover"'
 TIMEOUT = 20  # the default storage_timeout
-ISCSI_TIMEOUT = 40  # the storage_timeout that the manual asks for with iSCSI
 NFS_PORT = 2049
 NFS_LEASE = 90  # the default of Linux
 
@@ -177,15 +175,6 @@ def await_all_paths(rack: Rack) -> None:
     each(HOSTS, lambda node: multipath.await_paths(rack, node, 2))
 
 
-def change_timeout(rack: Rack, old: int, new: int) -> None:
-    def edit(shown: str) -> str:
-        line = f'storage_timeout = "{old}s"'
-        expect(line in shown, f"the configuration has {line}: {shown}")
-        return shown.replace(line, f'storage_timeout = "{new}s"')
-
-    founding.agree_on(rack, service_cluster.OBSERVER, edit)
-
-
 def lose_one_path(rack: Rack, disks: Disks, both_ways: bool) -> None:
     scene = Scene(rack, "one path" if both_ways else "one direction of a path")
     with unreachable(rack, multipath.SERVER, multipath.PORT, [address("n2")], both_ways):
@@ -229,9 +218,7 @@ def test_multipath_loses_its_paths(rack):
         expect_known_by_wwn(rack, maps)
         lose_one_path(rack, disks, both_ways=True)
         # A packet from the target restarts the initiator's timer, so reads may outlast the default.
-        change_timeout(rack, TIMEOUT, ISCSI_TIMEOUT)
         lose_one_path(rack, disks, both_ways=False)
-        change_timeout(rack, ISCSI_TIMEOUT, TIMEOUT)
         lose_everywhere(rack, "errors on all hosts", without_paths(rack, *HOSTS), disks, "n2", 1, 2)
         await_all_paths(rack)
         fail_on_n2(rack, disks)
