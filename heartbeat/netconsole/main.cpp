@@ -2,6 +2,7 @@
 #include "heartbeat/config/files.hpp"
 #include "heartbeat/netconsole/sender.hpp"
 #include "heartbeat/options/options.hpp"
+#include "heartbeat/service/instance_lock.hpp"
 #include "heartbeat/service/log_line.hpp"
 #include "heartbeat/service/shortage_watch.hpp"
 
@@ -16,6 +17,9 @@ int main(int argc, char** argv) {
     if (const auto code = parser.parse(argc, argv)) return *code;
     inquest::service::abort_without_memory();
     try {
+        // Two senders would remove each other's targets.
+        const inquest::service::InstanceLock lock("/run/inquest/netconsole.lock",
+                                                  "inquest-netconsole");
         return inquest::netconsole::run_sender(etc);
     } catch (const std::exception& failure) {
         inquest::service::log_error("inquest-netconsole", failure.what());

@@ -5,6 +5,7 @@
 #include <fmt/format.h>
 
 #include <cerrno>
+#include <csignal>
 #include <cstdlib>
 #include <cstring>
 #include <exception>
@@ -22,12 +23,20 @@ std::string holder(int fd) {
     return length > 0 ? fmt::format(" (pid {})", std::atoi(text)) : "";
 }
 
+volatile std::sig_atomic_t lock_of_stop_signals = -1;
+
+void empty_lock_and_stop(int signal) {
+    static_cast<void>(!::ftruncate(lock_of_stop_signals, 0));
+    std::signal(signal, SIG_DFL);
+    std::raise(signal);
+}
+
 }  // namespace
 
 InstanceLock::InstanceLock(const std::filesystem::path& file, std::string_view program) {
     std::error_code error;
     std::filesystem::create_directories(file.parent_path(), error);
-    fd_ = Descriptor(::open(file.c_str(), O_RDWR | O_CREAT | O_CLOEXEC, 0600));
+    fd_ = Descriptor(::open(file.c_str(), O_RDWR | O_CREAT | O_CLOEXEC | O_NOFOLLOW, 0600));
     if (!fd_.is_open()) {
         throw Failure(fmt::format("{}: {}: make the directory writable for {}", file.string(),
                                   std::strerror(errno), program));
@@ -43,6 +52,21 @@ InstanceLock::InstanceLock(const std::filesystem::path& file, std::string_view p
 
 InstanceLock::~InstanceLock() {
     if (std::uncaught_exceptions() == 0) static_cast<void>(!::ftruncate(fd_.get(), 0));
+    if (lock_of_stop_signals == fd_.get()) lock_of_stop_signals = -1;
+}
+
+void InstanceLock::empty_on_stop_signals() const {
+    lock_of_stop_signals = fd_.get();
+    std::signal(SIGTERM, empty_lock_and_stop);
+    std::signal(SIGINT, empty_lock_and_stop);
+}
+
+std::unique_ptr<InstanceLock> try_instance_lock(const std::filesystem::path& file) {
+    try {
+        return std::make_unique<InstanceLock>(file, "");
+    } catch (const Failure&) {
+        return nullptr;
+    }
 }
 
 }  // namespace inquest::service

@@ -5,6 +5,7 @@
 
 #include <cstddef>
 #include <filesystem>
+#include <memory>
 #include <string_view>
 
 namespace inquest::service {
@@ -23,8 +24,15 @@ class InstanceLock {
     InstanceLock(const InstanceLock&) = delete;
     InstanceLock& operator=(const InstanceLock&) = delete;
 
+    /// For a program that SIGTERM and SIGINT end at once: they count as an orderly exit.
+    void empty_on_stop_signals() const;
+
  private:
     Descriptor fd_;
 };
+
+/// For a program that may run twice or unprivileged, and only wants its death to show. Null: the
+/// lock is not available.
+std::unique_ptr<InstanceLock> try_instance_lock(const std::filesystem::path& file);
 
 }  // namespace inquest::service

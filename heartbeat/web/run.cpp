@@ -3,6 +3,7 @@
 #include "heartbeat/config/files.hpp"
 #include "heartbeat/config/http_names.hpp"
 #include "heartbeat/service/failure.hpp"
+#include "heartbeat/service/instance_lock.hpp"
 #include "heartbeat/service/log_line.hpp"
 #include "heartbeat/web/live.hpp"
 #include "heartbeat/web/news.hpp"
@@ -35,6 +36,10 @@ std::optional<config::HttpEndpoint> endpoint_of(const std::filesystem::path& etc
 
 int run(const Folders& folders) {
     ::signal(SIGPIPE, SIG_IGN);
+    // Its user cannot write /run/inquest. With another configuration it is not the node's service.
+    const auto lock = folders.etc == Folders().etc
+                          ? service::try_instance_lock("/run/inquest-webd/lock")
+                          : nullptr;
     const auto endpoint = endpoint_of(folders.etc);
     if (!endpoint) {
         service::log_line(program, "http is off in node.toml: nothing is served");

@@ -137,8 +137,9 @@ Server::Server(boost::asio::io_context& io, const config::HttpEndpoint& endpoint
     if (!error) listening_.bind(here, error);
     if (!error) listening_.listen(tcp::acceptor::max_listen_connections, error);
     if (error)
-        throw service::Failure(fmt::format("{}: {}: set another `http` in node.toml",
-                                           to_text(endpoint), error.message()));
+        throw service::Failure(
+            fmt::format("{}: {}: set another `http` in node.toml, unless inquest-webd runs already",
+                        to_text(endpoint), error.message()));
     accept();
 }
 

@@ -123,6 +123,25 @@ def test_no_descriptors_and_a_full_run(lab: Lab) -> None:
     expect(pids == {name: pid_of(lab, HOST, name) for name in pids}, "no process has ended")
 
 
+@needs(nodes=2, vms=1, members="ledger")
+def test_status_tells_a_death_from_a_stop(lab: Lab) -> None:
+    start_all(lab)
+    second = lab.run(HOST, "env", "PATH=/nonexistent", f"{power.BIN_INSIDE}/inquest-netconsole")
+    expect("another inquest-netconsole runs" in second.err, f"a second one is refused: {second}")
+    with harmless(lab):
+        for name in OPTIONAL:
+            kill(lab, name)
+        await_status(lab, 3, *(f"{name} has died" for name in OPTIONAL))
+        start_missing(lab, OPTIONAL)
+    with harmless(lab):
+        for name in OPTIONAL:
+            os.kill(pid_of(lab, HOST, name), signal.SIGTERM)
+        eventually(
+            lambda: not any(power.program_ids(lab.record(), HOST, name[:15]) for name in OPTIONAL),
+            "they exit",
+        )
+
+
 @needs(nodes=3, members="ledger")
 def test_files_follow_the_ledger_after_a_shortage(lab: Lab) -> None:
     def keys(node: str) -> str:
@@ -204,7 +223,7 @@ def test_each_process_is_stopped_and_killed(lab: Lab) -> None:
     for name in reversed(CORE + OPTIONAL):
         with harmless(lab):
             kill(lab, name)
-            if name in (GUARD, "inquest-fenced", "inquest-notifyd"):
+            if name in (GUARD, "inquest-fenced", *OPTIONAL):
                 await_status(lab, 3, f"{name} has died")
             if name == "inquest-keeper":
                 eventually(lambda: not power.daemon_ids(lab.record(), HOST), "inquestd ends too")
@@ -212,8 +231,6 @@ def test_each_process_is_stopped_and_killed(lab: Lab) -> None:
             start_missing(lab, OPTIONAL)
             pid_of(lab, HOST, name)
     with harmless(lab):
-        hypervisor.send(lab.record(), HOST, "inquest-notifyd", signal.SIGTERM)
-        eventually(lambda: not power.program_ids(lab.record(), HOST, "inquest-notifyd"), "it exits")
         hypervisor.end(lab.record(), HOST)
         await_status(lab, 3, "1 unknown")
         hypervisor.start(lab.record(), HOST)

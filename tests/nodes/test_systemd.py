@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import time
 
-from check import expect
+from check import eventually, expect
 from debian_node import Node
 from installing import (
     arm, await_trouble, await_watchdog, doctor, found, let_guests_be_unknown,
@@ -34,6 +34,13 @@ def hung_reboot_is_reset_in_time(node: Node) -> bool:
     return is_reset
 
 
+def await_machine_faults(node: Node, expected: list[str]) -> None:
+    def faults() -> list[str]:
+        return [fault["what"] for fault in node.ask("status")["machine_faults"]]
+
+    eventually(lambda: faults() == expected, f"status reports {expected}", 60, faults, pause=1)
+
+
 def test_a_reboot_leaves_the_armed_watchdog_alone(node):
     found(node, timeout=25)
     node.must("modprobe i6300esb")
@@ -59,6 +66,20 @@ def test_a_watchdog_that_systemd_holds_names_the_setting(node):
     expect("RuntimeWatchdogSec is 5min" in check["what"], f"doctor notices: {check}")
     override(node, "RuntimeWatchdogSec=0")
     await_watchdog(node)
+
+
+def test_status_names_a_service_until_systemd_restarts_it(node):
+    found(node)
+    node.must(r"printf '\n[netconsole]\nport = 6666\n' >>/etc/inquest/node.toml")
+    for unit in ("inquest-webd", "inquest-netconsole"):
+        drop_in = f"/etc/systemd/system/{unit}.service.d/slow.conf"
+        node.must(rf"printf '[Service]\nRestartSec=20s\n' | install -D -m 644 /dev/stdin {drop_in}")
+        node.must(f"systemctl daemon-reload && systemctl restart {unit} && sleep 5")
+        node.must(f"systemctl kill -s KILL {unit}")
+        await_machine_faults(node, [f"{unit} has died"])
+        await_machine_faults(node, [])
+        node.must(f"sleep 5 && systemctl is-active {unit} && systemctl stop {unit}")
+        await_machine_faults(node, [])
 
 
 def test_a_system_disk_in_another_machine_starts_nothing(node):

@@ -2,6 +2,7 @@
 #include "heartbeat/config/files.hpp"
 #include "heartbeat/options/options.hpp"
 #include "heartbeat/service/failure.hpp"
+#include "heartbeat/service/instance_lock.hpp"
 #include "heartbeat/service/log_line.hpp"
 #include "heartbeat/service/shortage_watch.hpp"
 #include "vmguard/libvirt/connection.hpp"
@@ -48,6 +49,8 @@ int main(int argc, char** argv) {
             migration::turn_on(etc);
         else
             migration::keep_renewing(etc, run);
+        // Taking and dropping the lock makes `status` forget a renewal that has died.
+        if (off) inquest::service::try_instance_lock(run / migration::renewal_lock_file);
         return 0;
     } catch (const std::exception& failure) {
         inquest::service::log_error("inquest-migration", failure.what());

@@ -82,6 +82,7 @@ Credentials current_credentials(const std::filesystem::path& etc) {
 
 void keep_renewing(const std::filesystem::path& etc, const std::filesystem::path& run) {
     const service::InstanceLock lock(run / renewal_lock_file, program_name);
+    lock.empty_on_stop_signals();
     Credentials loaded;
     std::string logged;
     while (config::has_managed_tls(etc)) {

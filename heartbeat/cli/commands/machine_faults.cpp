@@ -15,6 +15,7 @@
 #include <sstream>
 #include <string>
 #include <string_view>
+#include <sys/stat.h>
 #include <sys/statvfs.h>
 
 namespace inquest::cli {
@@ -40,9 +41,9 @@ constexpr std::array<Program, 9> programs{{{"inquestd"},
                                            {"inquest-guardd", "guardd.lock"},
                                            {"inquest-fenced", "fenced.lock"},
                                            {"inquest-notifyd", "notifyd.lock"},
-                                           {"inquest-webd"},
-                                           {"inquest-netconsole"},
-                                           {"inquest-migration"}}};
+                                           {"inquest-webd", "/run/inquest-webd/lock"},
+                                           {"inquest-netconsole", "netconsole.lock"},
+                                           {"inquest-migration", "migration.lock"}}};
 
 Json fault(const std::string& what, const std::string& remedy) {
     return {{"what", what}, {"remedy", remedy}};
@@ -66,11 +67,18 @@ std::optional<std::uint64_t> figure(const std::string& text, const std::string& 
     return std::nullopt;
 }
 
+/// A drop-in may give a unit another user. Without the file: root.
+std::uint64_t owner_of(const fs::path& lock) {
+    struct stat found {};
+    return ::lstat(lock.c_str(), &found) == 0 ? found.st_uid : 0;
+}
+
 /// Any user, and any container, can give a process one of our names.
-bool is_live_system_process(const std::string& status) {
+bool is_live_system_process(const std::string& status, std::uint64_t lock_owner = 0) {
     constexpr std::uint64_t dynamic_user_min = 61184, dynamic_user_max = 65519;
     const auto user = figure(status, "Uid:");
-    const bool is_system = user == 0U || (user >= dynamic_user_min && user <= dynamic_user_max);
+    const bool is_system =
+        user == 0U || user == lock_owner || (user >= dynamic_user_min && user <= dynamic_user_max);
     return is_system && field(status, "NSpid:").find('\t') == std::string::npos &&
            !field(status, "State:").starts_with('Z');
 }
@@ -126,7 +134,7 @@ void add_daemon_faults(const fs::path& run, Json& faults) {
         });
         if (program == programs.end()) continue;
         const std::string status = proc_text(entry->path() / "status");
-        if (!is_live_system_process(status)) continue;
+        if (!is_live_system_process(status, owner_of(run / program->lock))) continue;
         missing.erase(program);
         add_process_faults(program->name, entry->path(), status, faults);
     }
