@@ -26,7 +26,8 @@ std::optional<Value> parsed(std::string_view file, const Text& text, Complaints&
     complaints.push_back(
         {Severity::error, std::string(file), error.line, "",
          "is not valid TOML at column " + std::to_string(error.column) + ": " + error.what,
-         "correct the line"});
+         error.what.ends_with("could not determine value type") ? "put the value in double quotes"
+                                                                : "correct the line"});
     return std::nullopt;
 }
 

@@ -17,14 +17,15 @@ RecoveryPolicy read_recovery(const Section& table) {
     policy.fence_unguarded = table.flag("fence_unguarded").value_or(false);
     policy.probe_vlans = table.flag("probe_vlans").value_or(false);
     policy.power_on = table.flag("power_on").value_or(false);
-    const Duration timeout = table.duration("storage_timeout").value_or(policy.storage_timeout);
+    const Duration timeout =
+        table.duration("storage_timeout", "90s").value_or(policy.storage_timeout);
     if (timeout >= storage_timeout_min && timeout <= storage_timeout_max)
         policy.storage_timeout = timeout;
     else
         table.complain(*table.value().find("storage_timeout"), "storage_timeout",
                        fmt::format("is not between {} and {}", text(storage_timeout_min),
                                    text(storage_timeout_max)),
-                       "choose a time that is longer than a multipath switch, such as \"20s\"");
+                       "choose a time in that range, such as \"20s\"");
     return policy;
 }
 

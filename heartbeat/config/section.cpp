@@ -48,14 +48,16 @@ std::optional<std::int64_t> Section::number(std::string_view name, std::int64_t 
     return std::nullopt;
 }
 
-std::optional<Duration> Section::duration(std::string_view name) const {
+std::optional<Duration> Section::duration(std::string_view name, const char* example) const {
+    const std::string sample = fmt::format("such as \"{}\"", example ? example : "100ms");
     const Value* value =
-        find(name, Value::Type::text, "write a number with its unit in quotes, such as \"100ms\"");
+        find(name, Value::Type::text, "write a number with its unit in quotes, " + sample);
     if (!value) return std::nullopt;
     const auto parsed = parse_duration(value->text);
     if (parsed) return *parsed;
-    complain(*value, name, parsed.error(),
-             "write a number with its unit (ms, s, m, h), such as \"100ms\" or \"2.5s\"");
+    complain(
+        *value, name, parsed.error(),
+        "write a number with its unit (ms, s, m, h), " + sample + (example ? "" : " or \"2.5s\""));
     return std::nullopt;
 }
 

@@ -24,7 +24,8 @@ class Section {
     std::optional<bool> flag(std::string_view name) const;
     std::optional<std::int64_t> number(std::string_view name, std::int64_t least,
                                        std::int64_t most) const;
-    std::optional<Duration> duration(std::string_view name) const;
+    /// `example`: for the remedy of a key whose range excludes the usual ones.
+    std::optional<Duration> duration(std::string_view name, const char* example = nullptr) const;
     const Value* table(std::string_view name) const;
 
     /// The tables of a list such as [[path]]; empty where there is none.

@@ -98,6 +98,20 @@ def recover_from_errors(lab: Lab, name: str) -> None:
 
 
 @needs(**CLUSTER, vms=1)
+def test_a_policy_that_acts_on_storage_alone(lab: Lab) -> None:
+    guard_on_share(lab, "n1", "vm1")
+    set_recovery(lab, 'on_storage_loss = "recover"')
+    said = " ".join(lab.run("n1", "inquest", "doctor").out.split())
+    expect("only reports lost uplinks;" in said, f"doctor names what is left: {said}")
+    shown = lab.must("n1", "inquest", "config", "show").out
+    for right, wrong, hint in (('"20s"', "40", '"90s"'), ('"recover"', "recover", "double quotes")):
+        lab.write("n1", "mine.toml", wrong.join(shown.rsplit(right, 1)))
+        pushed = lab.run("n1", "inquest", "config", "push", "/etc/inquest/mine.toml")
+        expect(pushed.code == 1 and "mine.toml:" in pushed.err, f"the error names it: {pushed}")
+        expect(hint in pushed.err, f"the remedy fits the key: {pushed}")
+
+
+@needs(**CLUSTER, vms=1)
 def test_a_vm_leaves_a_storage_that_fails(lab: Lab) -> None:
     recover_from_errors(lab, "vm1")
 

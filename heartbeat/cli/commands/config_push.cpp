@@ -53,8 +53,10 @@ std::filesystem::path wanted_file(const Command& command) {
 }
 
 /// Says what is wrong with it. Error: so much that nothing should be asked for.
-wire::Exit told(const Complaints& complaints) {
-    for (const Complaint& complaint : complaints) {
+wire::Exit told(const Command& command, const Complaints& complaints) {
+    for (Complaint complaint : complaints) {
+        if (complaint.file == "cluster.toml" && !command.life.file.empty() && !command.life.guided)
+            complaint.file = command.life.file;
         const bool warning = complaint.severity == config::Severity::warning;
         say(std::string(warning ? "warning: " : "error: ") + clean(to_string(complaint)) + "\n");
     }
@@ -120,7 +122,7 @@ tl::expected<Difference, wire::Exit> difference(const Command& command, const co
     Or<ClusterState> state = agreed_settings(command);
     if (!state) return tl::unexpected(refused(state.error()));
     const auto wanted = config::read_cluster_alone(text);
-    if (!wanted) return tl::unexpected(told(wanted.error()));
+    if (!wanted) return tl::unexpected(told(command, wanted.error()));
     config::Wanted changes = config::changes_between(*state, *wanted);
     for (Complaint& complaint : device_complaints(command, *wanted, changes))
         changes.complaints.push_back(std::move(complaint));
@@ -187,7 +189,7 @@ wire::Exit run_config_diff(const Command& command) {
     const auto found = difference(command, text_of_file(wanted_file(command)));
     if (!found) return found.error();
     show(command, effects_of(*found));
-    return told(found->wanted.complaints);
+    return told(command, found->wanted.complaints);
 }
 
 /// Against an old state the differences would be wrong, and the push would leave some out.
@@ -200,7 +202,7 @@ wire::Exit run_config_push(const Command& command) {
     const auto found = difference(command, text);
     if (!found) return found.error();
     show(command, effects_of(*found));
-    if (told(found->wanted.complaints) != wire::Exit::healthy)
+    if (told(command, found->wanted.complaints) != wire::Exit::healthy)
         return refused("nothing is changed", "the file contains an invalid change",
                        "correct it; `inquest config show` prints what is agreed");
     if (!command.life.guided) note_founding_timing(*found);

@@ -108,12 +108,14 @@ void check_migration(const wire::Preflight& preflight, ordered_json& checks) {
 /// Reporting alone is a valid choice, so the line never changes the exit code.
 void check_recovery_policy(const ClusterState& state, ordered_json& checks) {
     const RecoveryPolicy policy = recovery_policy(state);
-    const bool acts = policy.on_storage_loss != OnStorageLoss::report ||
-                      policy.on_network_loss != OnNetworkLoss::report;
-    if (state.level < 3 || acts || state.vms.list.empty()) return;
+    std::vector<std::string> reported;
+    if (policy.on_storage_loss == OnStorageLoss::report) reported.emplace_back("lost storage");
+    if (policy.on_network_loss == OnNetworkLoss::report) reported.emplace_back("lost uplinks");
+    if (state.level < 3 || reported.empty() || state.vms.list.empty()) return;
     checks.push_back(check("recovery", "ok",
-                           "by default, lost storage and lost uplinks are only reported; `inquest "
-                           "setup` proposes to act on them (docs/guides/service.md)",
+                           fmt::format("by default, Inquest only reports {}; `inquest setup` "
+                                       "proposes to act (docs/guides/service.md)",
+                                       join(reported, " and ")),
                            ""));
 }
 
