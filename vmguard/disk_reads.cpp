@@ -28,7 +28,8 @@ std::vector<domain::ProbedDisk> probed_disks(const std::vector<domain::Disk>& di
         if (!disk.is_written() || !is_path || is_mapped || !source.path.starts_with('/')) continue;
         std::ifstream mounts("/proc/self/mountinfo");
         if (!mounts.is_open()) note_shortage(errno);
-        all.insert({storage::storage_name(source.path, mounts), source.path});
+        const storage::NamedStorage named = storage::name_storage(source.path, mounts);
+        all.insert({.storage = named.name, .name = source.path, .is_on_san = named.is_on_san});
     }
     for (const domain::RbdImage& image : images)
         all.insert({"pool " + image.name.substr(0, image.name.find('/')), image.name, true});

@@ -73,6 +73,7 @@ struct VmInput {
     /// How long the nodes that have room may still wait for their open fence orders to end.
     Duration room_wait{};
     bool is_on_rbd = false;
+    bool is_on_san = false;
     /// How long its disks stay locked after the fault. Duration::max(): until the dead host boots.
     std::optional<Duration> lock_wait{};
 };

@@ -3,6 +3,7 @@
 #include "heartbeat/core/cluster/fence_planning.hpp"
 #include "heartbeat/core/cluster/service_options.hpp"
 #include "heartbeat/core/settings/duration_text.hpp"
+#include "heartbeat/core/settings/path_failover.hpp"
 #include "heartbeat/forecast/outage.hpp"
 
 #include <fmt/format.h>
@@ -50,7 +51,8 @@ Outage after_hung_storage(const NodeModel& model, const HasAction& recovers) {
     if (alive.node().fence.levels.empty()) return {{}, "it has no fence device"};
     const Outage fenced = outage_of(alive, Fault::hang);
     if (!fenced.length) return fenced;
-    const Duration timeout = recovery_policy(model.state).storage_timeout;
+    Duration timeout = recovery_policy(model.state).storage_timeout;
+    if (std::ranges::any_of(model.vms, &VmInput::is_on_san)) timeout += path_failover_allowance;
     return {
         timeout + storage_noticed_within + *fenced.length,
         "it is fenced after " + text(timeout) + ", and after its healthy VMs have migrated" +

@@ -17,7 +17,7 @@ from check import ask, eventually, expect
 from chores import on_source
 from evidence import explained
 from laboratory import each
-from layout import SHARED_DISK, address, ib_address
+from layout import SHARED_DISK, address
 from packet_filter import unreachable
 from rack import Rack
 from real_guests import PATIENCE
@@ -167,7 +167,7 @@ def expect_known_by_wwn(rack: Rack, maps: list[str]) -> None:
 
 
 def without_paths(rack: Rack, *nodes: str) -> Outage:
-    sources = [source(node) for node in nodes for source in (address, ib_address)]
+    sources = [source for node in nodes for source in multipath.paths_of(node)]
     return unreachable(rack, multipath.SERVER, multipath.PORT, sources)
 
 
@@ -217,7 +217,7 @@ def test_multipath_loses_its_paths(rack):
         disks = start_on_maps(rack, maps)
         expect_known_by_wwn(rack, maps)
         lose_one_path(rack, disks, both_ways=True)
-        # A packet from the target restarts the initiator's timer, so reads may outlast the default.
+        # A packet from the target restarts the initiator's timer, so reads may outlast TIMEOUT.
         lose_one_path(rack, disks, both_ways=False)
         lose_everywhere(rack, "errors on all hosts", without_paths(rack, *HOSTS), disks, "n2", 1, 2)
         await_all_paths(rack)
@@ -228,4 +228,5 @@ def test_multipath_loses_its_paths(rack):
         hung = lose_everywhere(rack, "queued on all hosts", outage, disks, "n3", 2, 2)
         await_all_paths(rack)
         await_evidence(hung)
+        expect(forecast(rack, "n3", "storage-hangs") > 40, "the forecast allows for a path switch")
         hang_on_n3(rack, "queued on one host", without_paths(rack, "n3"), disks, 2)

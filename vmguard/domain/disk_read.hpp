@@ -10,6 +10,7 @@ struct ProbedDisk {
     std::string storage;  ///< for people: a mount point, a volume group, a device, `pool vms`
     std::string name;     ///< a path, or `pool/image`
     bool is_rbd = false;
+    bool is_on_san = false;  ///< multipath may lie below it
 
     friend auto operator<=>(const ProbedDisk&, const ProbedDisk&) = default;
 };

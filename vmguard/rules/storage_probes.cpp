@@ -1,5 +1,6 @@
 #include "vmguard/rules/storage_probes.hpp"
 
+#include "heartbeat/core/settings/path_failover.hpp"
 #include "heartbeat/wire/bytes/sanitize.hpp"
 #include "vmguard/rules/local_vm.hpp"
 #include "vmguard/rules/tasks.hpp"
@@ -184,13 +185,14 @@ std::optional<wire::DiskFault> StorageProbes::fault_of(const LocalVm& vm, Durati
                            disk->asked.value_or(now) - disk->answered < good_read_lifetime;
         if (!fails && open < storage_probe_interval) continue;
         const bool has_failed = fails && disk->answered - *disk->bad_since >= timeout;
+        const bool hangs = open >= (place.is_on_san ? timeout + path_failover_allowance : timeout);
         // A power-off that cannot free the VM would only cost the guest its memory.
-        const bool needs_fence = open >= timeout || (has_failed && disk->last.hides_writes);
+        const bool needs_fence = hangs || (has_failed && disk->last.hides_writes);
         const Fault state = needs_fence  ? Fault::hung
                             : has_failed ? Fault::failed
                                          : Fault::doubtful;
         if (worst && worst->state >= state) continue;
-        const std::string why = fails && open < timeout ? disk->last.why : "reads hang";
+        const std::string why = fails && !hangs ? disk->last.why : "reads hang";
         worst = {vm.uuid, state, wire::sanitize(place.storage, wire::storage_name_bytes_max),
                  wire::sanitize(why, wire::guard_why_bytes_max)};
     }

@@ -40,8 +40,9 @@ std::string device_storage(const fs::path& device) {
     return is_volume ? folder : device;
 }
 
-std::string name_in(const std::map<fs::path, std::string>& types, const fs::path& path, int links) {
-    if (path.string().starts_with("/dev/")) return device_storage(path);
+NamedStorage name_in(const std::map<fs::path, std::string>& types, const fs::path& path,
+                     int links) {
+    if (path.string().starts_with("/dev/")) return {device_storage(path), true};
     fs::path walked, point = "/";
     bool is_local = true;
     for (const fs::path& part : path) {
@@ -58,12 +59,13 @@ std::string name_in(const std::map<fs::path, std::string>& types, const fs::path
         return name_in(types, whole.lexically_normal(), links - 1);
     }
     // The storage is not mounted here, or the file is local.
-    return point == "/" ? path.parent_path() : point;
+    if (point == "/") return {path.parent_path()};
+    return {point, types.at(point) == "gfs2" || types.at(point) == "ocfs2"};
 }
 
 }  // namespace
 
-std::string storage_name(const fs::path& path, std::istream& mounts) {
+NamedStorage name_storage(const fs::path& path, std::istream& mounts) {
     return name_in(mount_types(mounts), path.lexically_normal(), links_followed_max);
 }
 

@@ -7,8 +7,13 @@
 
 namespace inquest::storage {
 
-/// The mount point of a file, the folder of a logical volume, or the path of any other device.
+struct NamedStorage {
+    /// The mount point of a file, the folder of a logical volume, or the path of any other device.
+    std::string name;
+    bool is_on_san = false;  ///< a device, or a cluster file system on one
+};
+
 /// `mounts`: a table like /proc/self/mountinfo. Symbolic links count on local file systems only.
-std::string storage_name(const std::filesystem::path& path, std::istream& mounts);
+NamedStorage name_storage(const std::filesystem::path& path, std::istream& mounts);
 
 }  // namespace inquest::storage

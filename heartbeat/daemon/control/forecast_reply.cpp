@@ -45,18 +45,26 @@ std::vector<forecast::ProbeInput> probe_inputs(const ReplyContext& k) {
     return all;
 }
 
+bool is_san_storage(const std::string& storage) {
+    const std::string kind = storage.substr(0, storage.find(':'));
+    return kind == "wwn" || kind == "wwid" || kind == "lvm" || kind == "dm";
+}
+
 std::vector<forecast::VmInput> vm_inputs(const ReplyContext& k, const ClusterState& state) {
-    std::set<std::uint64_t> pools;
+    std::set<std::uint64_t> pools, luns;
     if (k.preflight != nullptr) {
         for (const std::string& storage : k.preflight->storages) {
             if (storage.starts_with("rbd:")) pools.insert(digest_of(storage));
+            if (is_san_storage(storage)) luns.insert(digest_of(storage));
         }
     }
     const auto is_in_pool = [&](const AgreedDisk& disk) { return pools.contains(disk.storage); };
+    const auto is_on_lun = [&](const AgreedDisk& disk) { return luns.contains(disk.storage); };
     std::vector<forecast::VmInput> all;
     for (const GuardedVm& vm : state.vms.list)
         all.push_back({.vm = vm.uuid,
                        .is_on_rbd = std::ranges::any_of(vm.settings.disks, is_in_pool),
+                       .is_on_san = std::ranges::any_of(vm.settings.disks, is_on_lun),
                        .lock_wait = k.preflight == nullptr
                                         ? std::nullopt
                                         : guests::lock_wait_of(*k.preflight, vm.uuid)});

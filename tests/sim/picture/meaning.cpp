@@ -132,6 +132,7 @@ std::string meaning(const Event& event, const ClusterConfig& cluster) {
             return "a person pauses " + vms_of(event) + " for " + span(event.length);
         case Verb::migration_slow:
             return "migrations from " + who + " take " + span(event.length) + " longer";
+        case Verb::multipath: return who + " reaches its storage through multipath";
         case Verb::proxmox: return who + " migrates as Proxmox VE does";
         case Verb::qm_migrate: return "a person migrates " + vms_of(event) + " to " + who;
         case Verb::qm_stop: return "a person stops " + vms_of(event) + " in Proxmox VE";

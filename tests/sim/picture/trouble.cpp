@@ -53,6 +53,7 @@ bool mends(const Event& event) {
         case Verb::storage_errors:
         case Verb::uplink:
         case Verb::migration_slow:
+        case Verb::multipath:
         case Verb::proxmox:
         case Verb::stop:
         case Verb::shutdown:
@@ -183,6 +184,7 @@ bool undoes(const Event& later, const Effect& effect) {
         case Verb::storage_errors:
         case Verb::uplink:
         case Verb::migration_slow:
+        case Verb::multipath:
         case Verb::proxmox:
         case Verb::stop:
         case Verb::shutdown:
@@ -249,16 +251,16 @@ bool undoes(const Event& later, const Effect& effect) {
 
 Trouble::Kind kind_of(const Event& event) {
     if (mends(event)) return Trouble::Kind::mending;
-    const bool instant = event.verb == Verb::clock_step || event.verb == Verb::lose_disk ||
-                         event.verb == Verb::damage_disk || event.verb == Verb::reset ||
-                         event.verb == Verb::fence_fails || event.verb == Verb::fence_lies ||
-                         event.verb == Verb::fence_slow || event.verb == Verb::fence_refuses ||
-                         event.verb == Verb::storage_cut || event.verb == Verb::storage_restore ||
-                         event.verb == Verb::upgrade || event.verb == Verb::memory ||
-                         event.verb == Verb::bridge || event.verb == Verb::uplink ||
-                         event.verb == Verb::migration_slow || event.verb == Verb::proxmox ||
-                         is_of_guests(event.verb) || is_errand(event.verb) ||
-                         is_of_virsh(event.verb) || is_of_clones(event.verb);
+    const bool instant =
+        event.verb == Verb::clock_step || event.verb == Verb::lose_disk ||
+        event.verb == Verb::damage_disk || event.verb == Verb::reset ||
+        event.verb == Verb::fence_fails || event.verb == Verb::fence_lies ||
+        event.verb == Verb::fence_slow || event.verb == Verb::fence_refuses ||
+        event.verb == Verb::storage_cut || event.verb == Verb::storage_restore ||
+        event.verb == Verb::upgrade || event.verb == Verb::memory || event.verb == Verb::bridge ||
+        event.verb == Verb::uplink || event.verb == Verb::migration_slow ||
+        event.verb == Verb::proxmox || event.verb == Verb::multipath || is_of_guests(event.verb) ||
+        is_errand(event.verb) || is_of_virsh(event.verb) || is_of_clones(event.verb);
     return instant ? Trouble::Kind::instant : Trouble::Kind::lasting;
 }
 

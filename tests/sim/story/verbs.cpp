@@ -46,6 +46,9 @@ constexpr std::array entries{
           "its hypervisor has no quorum for a while: guests run on, none starts"),
     there("libvirt-hang", Verb::libvirt_hang, Shape::nodes_length, "NODE... DURATION",
           "its hypervisor answers nothing for a while: guests run on, none starts or ends"),
+    there(
+        "multipath", Verb::multipath, Shape::nodes, "NODE...",
+        "its disks are multipath devices; a guard that knows them already notices within a minute"),
     there("storage-stall", Verb::storage_stall, Shape::nodes_length, "NODE... DURATION",
           "its storage holds writes for a while: those of a guest that is killed land afterwards"),
     there("storage-errors", Verb::storage_errors, Shape::nodes_length, "NODE... DURATION",

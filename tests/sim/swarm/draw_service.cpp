@@ -16,6 +16,15 @@ Event service_fault(Dice& dice, const Scenario& scenario, Verb verb, Duration le
     return event;
 }
 
+void draw_lost_uplink(Dice& dice, Scenario& scenario, Duration length) {
+    Event event = service_fault(dice, scenario, Verb::uplink, length);
+    event.word = "off";
+    insert_event(scenario.events, event);
+    event.when += dice.length(2s, 40s);
+    event.word = "on";
+    if (dice.chance(60)) insert_event(scenario.events, event);
+}
+
 }  // namespace
 
 void draw_service(Dice& dice, Scenario& scenario, Duration length) {
@@ -29,13 +38,10 @@ void draw_service(Dice& dice, Scenario& scenario, Duration length) {
     Event power_on = service_fault(dice, scenario, Verb::fence_on, length * 7 / 5);
     power_on.nodes.resize(1);
     if (dice.chance(50)) insert_event(scenario.events, power_on);
-    if (!dice.chance(45)) return;
-    Event event = service_fault(dice, scenario, Verb::uplink, length);
-    event.word = "off";
-    insert_event(scenario.events, event);
-    event.when += dice.length(2s, 40s);
-    event.word = "on";
-    if (dice.chance(60)) insert_event(scenario.events, event);
+    if (dice.chance(45)) draw_lost_uplink(dice, scenario, length);
+    Event multipath = service_fault(dice, scenario, Verb::multipath, length);
+    multipath.when = 0s;
+    if (dice.chance(40)) insert_event(scenario.events, multipath);
 }
 
 }  // namespace inquest::sim

@@ -162,7 +162,9 @@ void Guard::probe_storages(const vmguard::Tasks& tasks, Moment now) {
     for (const auto& [uuid, definition] : tasks.disk_searches) {
         std::vector<domain::ProbedDisk> disks;
         for (const std::string& path : images_of(definition))
-            disks.push_back({storage_of(path), path});
+            disks.push_back({.storage = storage_of(path),
+                             .name = path,
+                             .is_on_san = hypervisor_.has_multipath});
         reconciler_->located(uuid, std::move(disks));
     }
     open_reads_.insert(open_reads_.end(), tasks.disk_reads.begin(), tasks.disk_reads.end());

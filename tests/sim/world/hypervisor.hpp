@@ -129,6 +129,7 @@ class Hypervisor {
     void set_memory(std::size_t mib) { memory_mib_ = static_cast<std::uint32_t>(mib); }
     bool has_bridge = true;
     bool is_proxmox = false;
+    bool has_multipath = false;
     bool is_cluster_upgraded = false;  ///< as its guard has last heard
 
     // virsh. Each returns why it failed; empty: it is done.

@@ -34,6 +34,7 @@ enum class Verb : std::uint8_t {
     storage_errors,  ///< its storage fails each read and write for a while
     uplink,          ///< whether the bridge of its guests leads out of the machine
     migration_slow,  ///< each live migration from it takes so much longer
+    multipath,       ///< its disks are multipath devices
     proxmox,         ///< its hypervisor migrates as Proxmox VE does
     invite,          ///< a machine is known as a member that may join
     join,            ///< a machine is made bare, invited where it is not, and begins to take part

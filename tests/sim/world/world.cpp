@@ -47,7 +47,7 @@ World::World(Setup setup, std::vector<Watcher*> watchers)
       strangers_answered_(setup_.cluster.members.size(), dawn),
       stays_off_(setup_.cluster.members.size(), false) {
     // Otherwise a rare busy step doubles the buffer, which a soak run takes for a leak.
-    constexpr std::size_t actions_of_a_busy_step = 4096;
+    constexpr std::size_t actions_of_a_busy_step = 64;
     actions_.reserve(actions_of_a_busy_step);
     begin_hosts();
     if (setup_.with_clients) put(Due::Kind::command, dawn + clients_.pause());

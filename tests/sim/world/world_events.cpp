@@ -140,6 +140,9 @@ void World::apply_to(const Event& event, std::size_t place) {
         case Verb::migration_slow:
             if (Guard* guard = host.guard()) guard->hypervisor().slow_migrations(event.length);
             break;
+        case Verb::multipath:
+            if (Guard* guard = host.guard()) guard->hypervisor().has_multipath = true;
+            break;
         case Verb::proxmox:
             if (Guard* guard = host.guard()) guard->hypervisor().is_proxmox = true;
             break;

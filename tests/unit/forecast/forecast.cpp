@@ -310,6 +310,8 @@ TEST_SUITE("forecast") {
         state.recovery = {.on_storage_loss = OnStorageLoss::recover};
         CHECK(after(ServiceFault::storage_fails).starts_with("25: its VMs are powered off"));
         CHECK(after(ServiceFault::storage_hangs).starts_with("28: it is fenced after 20s"));
+        inputs.vms.front().is_on_san = true;
+        CHECK(after(ServiceFault::storage_hangs).starts_with("48: it is fenced after 40s"));
         add_vm("mail", {.on_storage_loss = OnStorageLoss::report});
         CHECK(after(ServiceFault::storage_fails) ==
               "25: its VMs are powered off after 20s of errors, except mail (`--on-storage-loss "

@@ -18,7 +18,7 @@ using Outcome = domain::DiskRead::Outcome;
 
 /// The first VM is this node's own, and the second another node's. Both disks lie on /srv.
 struct Node {
-    Node() {
+    explicit Node(bool san = false) : is_on_san(san) {
         for (std::size_t i = 0; i < vms.size(); ++i) {
             vms[i].uuid = {static_cast<std::byte>(i)};
             vms[i].desired = {.goal = i == 0 ? wire::VmGoal::run : wire::VmGoal::foreign};
@@ -33,7 +33,8 @@ struct Node {
             now += 1s;
             Tasks tasks;
             probes.step({&vms.front(), &vms.back()}, now, tasks);
-            for (const auto& [vm, name] : tasks.disk_searches) probes.located(vm, {{"/srv", name}});
+            for (const auto& [vm, name] : tasks.disk_searches)
+                probes.located(vm, {{.storage = "/srv", .name = name, .is_on_san = is_on_san}});
             reads += tasks.disk_reads.size();
             open.insert(open.end(), tasks.disk_reads.begin(), tasks.disk_reads.end());
             std::erase_if(open, [&](const domain::ProbedDisk& disk) {
@@ -56,6 +57,7 @@ struct Node {
 
     bool reads_other() const { return probes.is_readable(vms.back().uuid, 20s, now); }
 
+    bool is_on_san;
     std::array<LocalVm, 2> vms;
     /// Nothing: reads hang.
     std::map<std::string, std::optional<Outcome>> answers{{"own", Outcome::good},
@@ -91,6 +93,20 @@ TEST_CASE("storage probes: a disk is lost after the timeout, and not before") {
         node.run(2s);
         CHECK(node.fault().empty());
     }
+}
+
+TEST_CASE("storage probes: on a SAN a hang gets the time of a path failover, and errors do not") {
+    Node node(true);
+    node.set_all(std::nullopt);
+    node.run(40s);
+    CHECK(node.fault() == "doubtful");
+    node.run(4s);
+    CHECK(node.fault() == "hung");
+    node.set_all(Outcome::good);
+    node.run(4s);
+    node.set_all(Outcome::failed);
+    node.run(24s);
+    CHECK(node.fault() == "failed");
 }
 
 TEST_CASE("storage probes: an error that hides the guest's writes counts as a hang") {
@@ -192,13 +208,16 @@ TEST_CASE("storage probes: the name of a storage") {
     const auto name = [](const char* path) {
         std::istringstream mounts(
             "21 1 8:1 / / rw - ext4 /dev/sda1 rw\n"
+            "30 21 253:1 / /absent/cluster rw - ocfs2 /dev/mapper/mpathb rw\n"
             "40 21 0:50 / /absent/my\\040nas rw - nfs4 192.0.2.9:/vms rw\n");
-        return storage::storage_name(path, mounts);
+        const storage::NamedStorage named = storage::name_storage(path, mounts);
+        return named.name + (named.is_on_san ? " on a SAN" : "");
     };
     CHECK(name("/absent/my nas/images/web.img") == "/absent/my nas");
     CHECK(name("/absent/my nas 2/web.img") == "/absent/my nas 2");
-    CHECK(name("/dev/vg0/web") == "/dev/vg0");
-    CHECK(name("/dev/mapper/mpatha") == "/dev/mapper/mpatha");
+    CHECK(name("/dev/vg0/web") == "/dev/vg0 on a SAN");
+    CHECK(name("/dev/mapper/mpatha") == "/dev/mapper/mpatha on a SAN");
+    CHECK(name("/absent/cluster/web.img") == "/absent/cluster on a SAN");
 }
 
 }  // namespace inquest::vmguard::storage_probes_test
