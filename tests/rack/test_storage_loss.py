@@ -28,6 +28,7 @@ from tickers import Disk
 HOSTS = ["n2", "n3"]
 RECOVER = 'on_storage_loss = "recover"'
 TIMEOUT = 20  # the default storage_timeout
+SAN_TIMEOUT = 40  # of a read that hangs on a device
 NFS_PORT = 2049
 NFS_LEASE = 90  # the default of Linux
 
@@ -76,9 +77,12 @@ def lose_everywhere(
     return scene.seconds()
 
 
-def hang_on_n3(rack: Rack, title: str, outage: Outage, disks: Disks, boot: int) -> None:
+def hang_on_n3(
+    rack: Rack, title: str, outage: Outage, disks: Disks, boot: int, timeout: int = TIMEOUT
+) -> None:
     """The guests of `disks` are in this boot on n3."""
     expected = forecast(rack, "n3", "storage-hangs")
+    expect(expected > timeout, f"the forecast includes the timeout: {expected:.0f} s")
     scene = Scene(rack, title)
     with outage:
         scene.begin()
@@ -92,7 +96,7 @@ def hang_on_n3(rack: Rack, title: str, outage: Outage, disks: Disks, boot: int) 
         disk.expect_running(boot + 1)
     condemned = scene.seconds_until("condemned n3")
     off = scene.seconds_until("has switched n3 off")
-    expect(TIMEOUT - 5 < condemned, f"the storage has had its time to return: {condemned:.0f} s")
+    expect(timeout - 5 < condemned, f"the storage has had its time to return: {condemned:.0f} s")
     freed = min(scene.seconds_until(f"{guest} belongs to n2") for guest in disks)
     expect(off <= freed, "the VMs are freed after the power-off")
     said = explained(rack, "n1", "n3")
@@ -228,5 +232,4 @@ def test_multipath_loses_its_paths(rack):
         hung = lose_everywhere(rack, "queued on all hosts", outage, disks, "n3", 2, 2)
         await_all_paths(rack)
         await_evidence(hung)
-        expect(forecast(rack, "n3", "storage-hangs") > 40, "the forecast allows for a path switch")
-        hang_on_n3(rack, "queued on one host", without_paths(rack, "n3"), disks, 2)
+        hang_on_n3(rack, "queued on one host", without_paths(rack, "n3"), disks, 2, SAN_TIMEOUT)

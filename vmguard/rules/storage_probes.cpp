@@ -176,6 +176,7 @@ std::optional<wire::DiskFault> StorageProbes::fault_of(const LocalVm& vm, Durati
     const auto known = vms_.find(vm.uuid);
     if (known == vms_.end()) return std::nullopt;
     std::optional<wire::DiskFault> worst;
+    bool has_silent_disk = false;
     for (const domain::ProbedDisk& place : known->second.disks) {
         const Disk* disk = find(place);
         if (disk == nullptr) continue;
@@ -184,6 +185,7 @@ std::optional<wire::DiskFault> StorageProbes::fault_of(const LocalVm& vm, Durati
         const bool fails = disk->bad_since && counts &&
                            disk->asked.value_or(now) - disk->answered < good_read_lifetime;
         if (!fails && open < storage_probe_interval) continue;
+        has_silent_disk = has_silent_disk || !fails;
         const bool has_failed = fails && disk->answered - *disk->bad_since >= timeout;
         const bool hangs = open >= (place.is_on_san ? timeout + path_failover_allowance : timeout);
         // A power-off that cannot free the VM would only cost the guest its memory.
@@ -196,6 +198,8 @@ std::optional<wire::DiskFault> StorageProbes::fault_of(const LocalVm& vm, Durati
         worst = {vm.uuid, state, wire::sanitize(place.storage, wire::storage_name_bytes_max),
                  wire::sanitize(why, wire::guard_why_bytes_max)};
     }
+    // Writes to the silent disk would outlast a power-off. It answers or counts as hung first.
+    if (worst && worst->state == Fault::failed && has_silent_disk) worst->state = Fault::doubtful;
     return worst;
 }
 

@@ -47,7 +47,7 @@ std::vector<forecast::ProbeInput> probe_inputs(const ReplyContext& k) {
 
 bool is_san_storage(const std::string& storage) {
     const std::string kind = storage.substr(0, storage.find(':'));
-    return kind == "wwn" || kind == "wwid" || kind == "lvm" || kind == "dm";
+    return kind == "wwn" || kind == "wwid" || kind == "serial" || kind == "lvm" || kind == "dm";
 }
 
 std::vector<forecast::VmInput> vm_inputs(const ReplyContext& k, const ClusterState& state) {

@@ -109,6 +109,24 @@ TEST_CASE("storage probes: on a SAN a hang gets the time of a path failover, and
     CHECK(node.fault() == "failed");
 }
 
+TEST_CASE("storage probes: a disk that fails waits for another one that hangs") {
+    for (const bool returns : {false, true}) {
+        Node node(true);
+        node.answers["data"] = Outcome::good;
+        node.probes.located(node.vms.front().uuid,
+                            {{.storage = "/dev/sdb", .name = "own", .is_on_san = true},
+                             {.storage = "/dev/sdc", .name = "data", .is_on_san = true}});
+        node.run(4s);
+        node.answers["own"] = Outcome::failed;
+        node.answers["data"] = std::nullopt;
+        node.run(38s);
+        CHECK(node.fault() == "doubtful");
+        if (returns) node.answers["data"] = Outcome::good;
+        node.run(6s);
+        CHECK(node.fault() == (returns ? "failed" : "hung"));
+    }
+}
+
 TEST_CASE("storage probes: an error that hides the guest's writes counts as a hang") {
     Node node;
     node.hides_writes = true;
