@@ -3,6 +3,8 @@
 #include "heartbeat/config/duration.hpp"
 #include "heartbeat/config/suggestion.hpp"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 
 namespace inquest::config {
