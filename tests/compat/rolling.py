@@ -31,6 +31,18 @@ def upgrade(lab: Lab, node: str) -> str:
     return lab.must(node, "inquest", "upgrade", "--no-install").out
 
 
+def upgrade_with_a_cut_path(lab: Lab, node: str, last: str) -> None:
+    def verdicts() -> set[str]:
+        return {peer["verdict"] for peer in status(lab, node)["peers"]}
+
+    lab.cut(node, "lan-b")
+    eventually(lambda: verdicts() == {"degraded"}, "the peers are degraded")
+    said = upgrade(lab, node)
+    expect(last in said.partition("Next")[2], f"it names a degraded node as the next: {said}")
+    lab.heal(node, "lan-b")
+    await_all(lab, "alive")
+
+
 def downgrade(lab: Lab, node: str, old: Path) -> None:
     lab.must(node, "inquest", "maintenance", "on")
     eventually(lambda: status(lab, node)["guests"] == "none", f"{node} is empty")
@@ -56,7 +68,7 @@ def roll(lab: Lab, order: str, old: Path) -> None:
     first, second, last = (f"n{digit}" for digit in order)
     with undisturbed_guests(lab):
         level, oldest = status(lab, first).get("level", 0), oldest_release(lab, first)
-        upgrade(lab, first)
+        upgrade_with_a_cut_path(lab, first, last)
         downgrade(lab, first, old)
         for node in (first, second):
             said = upgrade(lab, node)

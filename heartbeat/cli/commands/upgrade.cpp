@@ -15,10 +15,12 @@
 #include <fmt/format.h>
 
 #include <array>
+#include <chrono>
 #include <csignal>
 #include <filesystem>
 #include <functional>
 #include <string>
+#include <thread>
 #include <vector>
 
 namespace inquest::cli {
@@ -49,10 +51,24 @@ class Upgrade {
             if (const wire::Exit exit = (this->*steps[i].second)(); exit != wire::Exit::healthy)
                 return exit;
         }
+        await_versions();
         return conclude(after_);
     }
 
  private:
+    /// The health check does not wait for a peer that was degraded, as it may never answer.
+    void await_versions() {
+        const auto end = std::chrono::steady_clock::now() + std::chrono::seconds(15);
+        while (!unknown_versions(after_).empty() && std::chrono::steady_clock::now() < end) {
+            std::this_thread::sleep_for(std::chrono::milliseconds(200));
+            if (Json status = now(wire::Verb::status); !status.is_null())
+                after_ = std::move(status);
+        }
+        if (const auto unknown = unknown_versions(after_); !unknown.empty())
+            say(fmt::format("warning: the version of {} is unknown; run `inquest status` there\n",
+                            listing(unknown)));
+    }
+
     wire::Exit conclude(const Json& status) const {
         const std::vector<std::string> next = other_versions(status);
         const std::string version = text_of(status, "version");

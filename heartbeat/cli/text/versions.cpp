@@ -37,6 +37,15 @@ std::vector<std::string> other_versions(const Json& status) {
     return names;
 }
 
+std::vector<std::string> unknown_versions(const Json& status) {
+    std::vector<std::string> names;
+    for (const Json& peer : list_of(status, "peers")) {
+        if (text_of(peer, "version").empty() && text_of(peer, "standing") != "invited")
+            names.push_back(text_of(peer, "name"));
+    }
+    return names;
+}
+
 std::optional<Error> upgrade_obstacle(const Json& status) {
     if (!flag_of(status, "quorate") || text_of(status, "coordinator").empty())
         return Error{"the cluster has no quorum"};

@@ -16,6 +16,9 @@ std::string versions_sentence(const Json& status, const std::string& installed);
 /// The members that are known to run another version than this node.
 std::vector<std::string> other_versions(const Json& status);
 
+/// The members that have not reported their version to this node.
+std::vector<std::string> unknown_versions(const Json& status);
+
 /// Why this node should not go down now; nothing if the cluster can spare it.
 std::optional<Error> upgrade_obstacle(const Json& status);
 
