@@ -37,6 +37,15 @@ bool has_io_error(const LocalVm& vm) {
 
 }  // namespace
 
+bool StorageProbes::Disk::is_silent(Instant failure, Duration timeout, Instant now) const {
+    if (bad_since && last.hides_writes) return true;
+    if (!asked || now - *asked < storage_probe_interval) return false;
+    // Each read of a slow disk is late. Only the one that is late when the timeout ends counts,
+    // or each of them would cancel the VM's move.
+    const bool is_slow = answered_late > failure;
+    return !is_slow || *asked + storage_probe_interval <= after(failure, timeout);
+}
+
 bool StorageProbes::Storage::has_late_read(Instant now) const {
     return std::ranges::any_of(disks, [&](const auto& one) {
         return one.second.asked && now - *one.second.asked >= storage_probe_interval;
@@ -149,6 +158,7 @@ void StorageProbes::take(const domain::ProbedDisk& place, const domain::DiskRead
     disk.last = result;
     disk.answered = now;
     const bool is_late = now - asked >= storage_probe_interval;
+    if (is_late) disk.answered_late = now;
     if (is_late || result.outcome == ReadOutcome::failed)
         interrupt_evidence(storage.good_since, now);
     // A soft mount reports a silent server by an error.
@@ -176,7 +186,7 @@ std::optional<wire::DiskFault> StorageProbes::fault_of(const LocalVm& vm, Durati
     const auto known = vms_.find(vm.uuid);
     if (known == vms_.end()) return std::nullopt;
     std::optional<wire::DiskFault> worst;
-    bool has_silent_disk = false;
+    Instant first_failure = never;
     for (const domain::ProbedDisk& place : known->second.disks) {
         const Disk* disk = find(place);
         if (disk == nullptr) continue;
@@ -185,8 +195,8 @@ std::optional<wire::DiskFault> StorageProbes::fault_of(const LocalVm& vm, Durati
         const bool fails = disk->bad_since && counts &&
                            disk->asked.value_or(now) - disk->answered < good_read_lifetime;
         if (!fails && open < storage_probe_interval) continue;
-        has_silent_disk = has_silent_disk || !fails;
         const bool has_failed = fails && disk->answered - *disk->bad_since >= timeout;
+        if (has_failed) first_failure = std::min(first_failure, *disk->bad_since);
         const bool hangs = open >= (place.is_on_san ? timeout + path_failover_allowance : timeout);
         // A power-off that cannot free the VM would only cost the guest its memory.
         const bool needs_fence = hangs || (has_failed && disk->last.hides_writes);
@@ -198,8 +208,13 @@ std::optional<wire::DiskFault> StorageProbes::fault_of(const LocalVm& vm, Durati
         worst = {vm.uuid, state, wire::sanitize(place.storage, wire::storage_name_bytes_max),
                  wire::sanitize(why, wire::guard_why_bytes_max)};
     }
-    // Writes to the silent disk would outlast a power-off. It answers or counts as hung first.
-    if (worst && worst->state == Fault::failed && has_silent_disk) worst->state = Fault::doubtful;
+    if (!worst || worst->state != Fault::failed) return worst;
+    // A silent disk answers or counts as hung before the VM is powered off.
+    for (const domain::ProbedDisk& place : known->second.disks) {
+        const Disk* disk = find(place);
+        if (disk != nullptr && disk->is_silent(first_failure, timeout, now))
+            worst->state = Fault::doubtful;
+    }
     return worst;
 }
 

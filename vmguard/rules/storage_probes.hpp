@@ -47,6 +47,10 @@ class StorageProbes {
         std::optional<Instant> bad_since{};  ///< of the first read since the last good one
         domain::DiskRead last{};
         Instant answered{};
+        Instant answered_late{};  ///< the last answer to a late read
+
+        /// True if writes to it may outlast a power-off for a failure that began at `failure`.
+        bool is_silent(Instant failure, Duration timeout, Instant now) const;
     };
     struct Storage {
         std::map<domain::ProbedDisk, Disk> disks;

@@ -9,6 +9,7 @@
 
 #include <array>
 #include <sstream>
+#include <utility>
 
 namespace inquest::vmguard::storage_probes_test {
 namespace {
@@ -33,16 +34,44 @@ struct Node {
             now += 1s;
             Tasks tasks;
             probes.step({&vms.front(), &vms.back()}, now, tasks);
-            for (const auto& [vm, name] : tasks.disk_searches)
-                probes.located(vm, {{.storage = "/srv", .name = name, .is_on_san = is_on_san}});
+            for (const auto& [vm, name] : tasks.disk_searches) {
+                if (name == "own" && !own_disks.empty())
+                    probes.located(vm, own_disks);
+                else
+                    probes.located(vm, {{.storage = "/srv", .name = name, .is_on_san = is_on_san}});
+            }
             reads += tasks.disk_reads.size();
-            open.insert(open.end(), tasks.disk_reads.begin(), tasks.disk_reads.end());
-            std::erase_if(open, [&](const domain::ProbedDisk& disk) {
+            for (const auto& disk : tasks.disk_reads)
+                open.emplace_back(disk, now + latencies[disk.name]);
+            std::erase_if(open, [&](const auto& read) {
+                const auto& [disk, due] = read;
                 const std::optional<Outcome> outcome = answers.at(disk.name);
-                if (outcome) probes.take(disk, {*outcome, "an error", hides_writes}, now);
-                return outcome.has_value();
+                if (!outcome || now < due) return false;
+                const bool hides = hides_writes || disk.name == soft_mounted;
+                probes.take(disk, {*outcome, "an error", hides}, now);
+                return true;
             });
         }
+    }
+
+    /// Gives this node's VM the disks "own" and "data", each on a LUN of its own.
+    void add_data_disk() {
+        answers["data"] = Outcome::good;
+        own_disks = {{.storage = "/dev/sdb", .name = "own", .is_on_san = true},
+                     {.storage = "/dev/sdc", .name = "data", .is_on_san = true}};
+        probes.located(vms.front().uuid, own_disks);
+        run(4s);
+    }
+
+    /// The faults in the order in which they appear, such as "doubtful failed".
+    std::string faults_during(Duration length) {
+        std::string all;
+        std::string last;
+        for (const Instant end = now + length; now < end;) {
+            run(1s);
+            if (std::exchange(last, fault()) != fault()) all += (all.empty() ? "" : " ") + last;
+        }
+        return all;
     }
 
     void set_all(std::optional<Outcome> outcome) {
@@ -63,8 +92,11 @@ struct Node {
     std::map<std::string, std::optional<Outcome>> answers{{"own", Outcome::good},
                                                           {"other", Outcome::good}};
     bool hides_writes = false;
+    std::string soft_mounted;  ///< only the errors of this disk hide writes
+    std::map<std::string, Duration> latencies;
+    std::vector<domain::ProbedDisk> own_disks;
     StorageProbes probes;
-    std::vector<domain::ProbedDisk> open;
+    std::vector<std::pair<domain::ProbedDisk, Instant>> open;
     std::size_t reads = 0;
     Instant now = Instant() + 1h;
 };
@@ -112,11 +144,7 @@ TEST_CASE("storage probes: on a SAN a hang gets the time of a path failover, and
 TEST_CASE("storage probes: a disk that fails waits for another one that hangs") {
     for (const bool returns : {false, true}) {
         Node node(true);
-        node.answers["data"] = Outcome::good;
-        node.probes.located(node.vms.front().uuid,
-                            {{.storage = "/dev/sdb", .name = "own", .is_on_san = true},
-                             {.storage = "/dev/sdc", .name = "data", .is_on_san = true}});
-        node.run(4s);
+        node.add_data_disk();
         node.answers["own"] = Outcome::failed;
         node.answers["data"] = std::nullopt;
         node.run(38s);
@@ -125,6 +153,55 @@ TEST_CASE("storage probes: a disk that fails waits for another one that hangs") 
         node.run(6s);
         CHECK(node.fault() == (returns ? "failed" : "hung"));
     }
+}
+
+TEST_CASE("storage probes: a disk that fails stays failed beside a slow one") {
+    for (const Outcome outcome : {Outcome::good, Outcome::failed}) {
+        for (auto latency = 1s; latency < 40s; ++latency) {
+            CAPTURE(latency.count());
+            Node node(true);
+            node.add_data_disk();
+            node.answers["own"] = Outcome::failed;
+            node.answers["data"] = outcome;
+            node.latencies["data"] = latency;
+            CHECK(node.faults_during(1min) == "doubtful failed");
+            CHECK(node.faults_during(5min) == "failed");
+        }
+    }
+}
+
+TEST_CASE("storage probes: a disk whose errors come late stays failed") {
+    Node node(true);
+    node.set_all(Outcome::failed);
+    node.latencies["own"] = 7s;
+    CHECK(node.faults_during(5min) == "doubtful failed");
+}
+
+TEST_CASE("storage probes: a disk that fails waits for another one that falls silent later") {
+    Node node(true);
+    node.add_data_disk();
+    node.answers["own"] = Outcome::failed;
+    SUBCASE("after an error") {
+        node.answers["data"] = Outcome::failed;
+        node.run(4s);
+        node.answers["data"] = std::nullopt;
+    }
+    SUBCASE("after slow reads") {
+        node.latencies["data"] = 5s;
+        node.run(14s);
+        node.answers["data"] = std::nullopt;
+    }
+    SUBCASE("on a soft mount") {
+        node.run(10s);
+        node.soft_mounted = "data";
+        node.answers["data"] = Outcome::failed;
+    }
+    SUBCASE("after the timeout") {
+        node.run(2min);
+        node.answers["data"] = std::nullopt;
+        node.run(4s);
+    }
+    CHECK(node.faults_during(2min) == "doubtful hung");
 }
 
 TEST_CASE("storage probes: an error that hides the guest's writes counts as a hang") {
