@@ -20,6 +20,7 @@ int main(int argc, char** argv) {
         // Two senders would remove each other's targets.
         const inquest::service::InstanceLock lock("/run/inquest/netconsole.lock",
                                                   "inquest-netconsole");
+        lock.empty_on_stop_signals();
         return inquest::netconsole::run_sender(etc);
     } catch (const std::exception& failure) {
         inquest::service::log_error("inquest-netconsole", failure.what());
