@@ -24,6 +24,8 @@ constexpr Duration probe_step_gap_max = std::chrono::seconds(4);
 constexpr Duration good_read_lifetime = 2 * storage_probe_interval + std::chrono::seconds(1);
 /// TCP doubles the pause between its retransmissions up to this time (TCP_RTO_MAX).
 constexpr Duration retransmission_pause_max = std::chrono::minutes(2);
+/// After this time without a late read, a disk's earlier latencies no longer count.
+constexpr Duration late_read_lifetime = std::chrono::minutes(2);
 
 /// Evidence that begins later is not affected.
 void interrupt_evidence(std::optional<Instant>& good_since, Instant now) {
@@ -40,10 +42,9 @@ bool has_io_error(const LocalVm& vm) {
 bool StorageProbes::Disk::is_silent(Instant failure, Duration timeout, Instant now) const {
     if (bad_since && last.hides_writes) return true;
     if (!asked || now - *asked < storage_probe_interval) return false;
-    // Each read of a slow disk is late. Only the one that is late when the timeout ends counts,
-    // or each of them would cancel the VM's move.
-    const bool is_slow = answered_late > failure;
-    return !is_slow || *asked + storage_probe_interval <= after(failure, timeout);
+    if (*asked + storage_probe_interval <= after(failure, timeout)) return true;
+    // After the timeout a slow disk may take its usual time, or each read would cancel the move.
+    return answered_late <= failure || now - *asked > 2 * slowest;
 }
 
 bool StorageProbes::Storage::has_late_read(Instant now) const {
@@ -158,7 +159,11 @@ void StorageProbes::take(const domain::ProbedDisk& place, const domain::DiskRead
     disk.last = result;
     disk.answered = now;
     const bool is_late = now - asked >= storage_probe_interval;
-    if (is_late) disk.answered_late = now;
+    if (asked - disk.answered_late > late_read_lifetime) disk.slowest = Duration::zero();
+    if (is_late) {
+        disk.answered_late = now;
+        disk.slowest = std::max(disk.slowest, now - asked);
+    }
     if (is_late || result.outcome == ReadOutcome::failed)
         interrupt_evidence(storage.good_since, now);
     // A soft mount reports a silent server by an error.

@@ -48,6 +48,7 @@ class StorageProbes {
         domain::DiskRead last{};
         Instant answered{};
         Instant answered_late{};  ///< the last answer to a late read
+        Duration slowest{};       ///< among the recent late reads
 
         /// True if writes to it may outlast a power-off for a failure that began at `failure`.
         bool is_silent(Instant failure, Duration timeout, Instant now) const;

@@ -170,11 +170,13 @@ TEST_CASE("storage probes: a disk that fails stays failed beside a slow one") {
     }
 }
 
-TEST_CASE("storage probes: a disk whose errors come late stays failed") {
+TEST_CASE("storage probes: a disk whose errors come late stays failed, until it hangs") {
     Node node(true);
     node.set_all(Outcome::failed);
     node.latencies["own"] = 7s;
     CHECK(node.faults_during(5min) == "doubtful failed");
+    node.set_all(std::nullopt);
+    CHECK(node.faults_during(1min) == "failed doubtful hung");
 }
 
 TEST_CASE("storage probes: a disk that fails waits for another one that falls silent later") {
@@ -200,6 +202,16 @@ TEST_CASE("storage probes: a disk that fails waits for another one that falls si
         node.run(2min);
         node.answers["data"] = std::nullopt;
         node.run(4s);
+    }
+    SUBCASE("after the timeout and a few slow reads") {
+        node.latencies["data"] = 30s;
+        node.run(1min);
+        node.latencies["data"] = 0s;
+        node.run(5min);
+        node.latencies["data"] = 3s;
+        node.run(10s);
+        node.answers["data"] = std::nullopt;
+        node.run(10s);
     }
     CHECK(node.faults_during(2min) == "doubtful hung");
 }
