@@ -18,6 +18,8 @@ void JointLosses::heard(MemberId peer, PathId path, Instant now) {
     tick(now);
     Paths& paths = heard_[peer];
     if (paths.none()) {
+        // At the end of the window this peer would look as if it had been heard throughout.
+        if (loss_ && loss_->peers.contains(peer)) judge(*std::exchange(loss_, std::nullopt));
         for (Doubt& doubt : doubts_) {
             const auto away = doubt.away.find(peer);
             if (away == doubt.away.end()) continue;
@@ -36,6 +38,8 @@ void JointLosses::lost(MemberId peer, PathId path, Instant now) {
     tick(now);
     Paths& paths = heard_[peer];
     if (!paths.test(path.value)) return;
+    const bool is_repeated = loss_ && loss_->peers.contains(peer) && loss_->peers[peer][path.value];
+    if (is_repeated) judge(*std::exchange(loss_, std::nullopt));
     paths.reset(path.value);
     loss(now).peers[peer].set(path.value);
 }
@@ -52,6 +56,7 @@ void JointLosses::broke(PathId path, Instant now) {
 
 void JointLosses::started_over(MemberId peer, Instant now) {
     tick(now);
+    if (loss_) loss_->peers.erase(peer);
     for (Doubt& doubt : doubts_) doubt.away.erase(peer);
 }
 
