@@ -100,6 +100,11 @@ def test_lost_boot_file_is_refused_and_explained(lab: Lab) -> None:
         "explain on n1 says that n2's beats are refused",
     )
     expect("incarnation = 3" in " ".join(told[0].split()), f"and what to write: {told[0]}")
+    lab.stop_daemon("n2")
+    lab.must("n2", "sed", "-i", "s/^incarnation = .*/incarnation = 3/", "/var/lib/inquest/boot")
+    lab.start("n2")
+    await_all(lab, "alive")
+    expect("refused: ancient" not in checks(lab, "n1"), "no warning stays once all are heard")
 
 
 @needs()

@@ -15,6 +15,8 @@
 #include <fmt/ranges.h>
 #include <nlohmann/json.hpp>
 
+#include <algorithm>
+
 namespace inquest::daemon {
 namespace {
 
@@ -76,8 +78,13 @@ void check_peers(const NodeReport& report, ordered_json& checks) {
 }
 
 /// The refused heartbeats that need an administrator's attention.
-void check_refused(const std::map<std::string, std::uint64_t>& refused, bool agrees,
-                   ordered_json& checks) {
+void check_refused(std::map<std::string, std::uint64_t> refused, const NodeReport& report,
+                   bool agrees, ordered_json& checks) {
+    // A delayed beat from before a restart is ancient too. A lost boot file silences its node.
+    const auto is_heard = [](const PeerReport& peer) {
+        return peer.verdict == Verdict::alive || peer.verdict == Verdict::degraded;
+    };
+    if (std::ranges::all_of(report.peers, is_heard)) refused.erase("ancient");
     struct Cure {
         const char* reason;
         const char* what;
@@ -336,7 +343,7 @@ std::string doctor_reply(const ReplyContext& k) {
                                "journald or the terminal is too slow"));
     }
     const std::map<std::string, std::uint64_t> refused = refused_beats(k);
-    check_refused(refused, k.membership.follows_ledger(), checks);
+    check_refused(refused, report, k.membership.follows_ledger(), checks);
     check_lease(report.lease, report.name, checks);
     check_watchdog(k, report.watchdog, checks);
     check_takeover(k, checks);
