@@ -148,18 +148,23 @@ wire::Exit run_why_rebooted(const Command& command) {
     return wire::Exit::healthy;
 }
 
+void note_restorable_config(const Command& command, const Findings& findings) {
+    const auto is_restorable = [](const config::Complaint& one) {
+        return one.severity == config::Severity::error && one.file.ends_with("cluster.toml");
+    };
+    std::error_code hidden;
+    if (std::ranges::any_of(findings.complaints, is_restorable) &&
+        std::filesystem::exists(command.etc / "cluster.toml", hidden) &&
+        std::filesystem::exists(command.state / "ledger.db", hidden))
+        say("note: if cluster.toml is damaged, restart inquestd, which restores it\n");
+}
+
 wire::Exit run_config_check(const Command& command) {
     const std::filesystem::path folder = command.checked.value_or(command.etc);
     const Findings findings = check_folder(folder);
     print(command.json ? line(findings_json(findings)) + "\n"
                        : findings_text(screen_here(), folder, findings));
-    const auto is_restorable = [](const config::Complaint& one) {
-        return one.severity == config::Severity::error && one.file.ends_with("cluster.toml");
-    };
-    std::error_code hidden;
-    if (folder == command.etc && std::ranges::any_of(findings.complaints, is_restorable) &&
-        std::filesystem::exists(command.state / "ledger.db", hidden))
-        say("note: if cluster.toml is damaged, restart inquestd, which restores it\n");
+    if (folder == command.etc) note_restorable_config(command, findings);
     if (is_ordinary_user(folder))
         say("note: only root can check the keys, the fence agents and their secrets\n");
     return findings_exit(findings);
@@ -224,7 +229,9 @@ void add_checks_of_root(const Command& command, Json& checks) {
 /// The local checks, then the daemon's; where it cannot be asked, that is a check that failed.
 wire::Exit run_doctor(const Command& command) {
     if (const auto why = no_node_here(command)) return refused(*why);
-    Json report = {{"checks", findings_checks(check_folder(command.etc))},
+    const Findings findings = check_folder(command.etc);
+    note_restorable_config(command, findings);
+    Json report = {{"checks", findings_checks(findings)},
                    {"refused", Json::object()},
                    {"bus", Json::object()}};
     for (const Json& check : host_checks(host_signs())) report["checks"].push_back(check);

@@ -95,10 +95,12 @@ Texts read_texts(const std::filesystem::path& folder) {
     return {read_file(folder, {.name = "node.toml",
                                .how_to_make = "make it with one line, node = \"NAME\", this host's "
                                               "name in cluster.toml"}),
-            read_file(folder, {.name = "cluster.toml",
-                               .how_to_make = "copy it from another node, or write it from the "
-                                              "example in "
-                                              "/usr/share/doc/inquest/examples (packaging/etc)"})};
+            read_file(folder,
+                      {.name = "cluster.toml",
+                       .how_to_make =
+                           "on a member, create an empty one and restart inquestd, which restores "
+                           "it; else copy it from another node, or write it from the example in "
+                           "/usr/share/doc/inquest/examples (packaging/etc)"})};
 }
 
 tl::expected<HostConfig, Complaints> read_folder(const std::filesystem::path& folder) {
