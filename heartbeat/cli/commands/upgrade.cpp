@@ -37,6 +37,7 @@ class Upgrade {
 
     wire::Exit run() {
         if (const auto done = rehearse()) return *done;
+        warn_of_degraded_peers();
         using Step = wire::Exit (Upgrade::*)();
         const std::array<std::pair<const char*, Step>, 6> steps{{
             {"Checking the cluster", &Upgrade::check},
@@ -48,14 +49,29 @@ class Upgrade {
         }};
         for (std::size_t i = 0; i < steps.size(); ++i) {
             say(fmt::format("[{}/{}] {}\n", i + 1, steps.size(), steps[i].first));
-            if (const wire::Exit exit = (this->*steps[i].second)(); exit != wire::Exit::healthy)
-                return exit;
+            const wire::Exit exit = (this->*steps[i].second)();
+            if (exit == wire::Exit::healthy) continue;
+            if (flag_of(now(wire::Verb::status), "maintenance"))
+                say("note: " + node_ + " stays in maintenance mode\n");
+            return exit;
         }
         await_versions();
         return conclude(after_);
     }
 
  private:
+    void warn_of_degraded_peers() const {
+        std::vector<std::string> degraded;
+        for (const Json& peer : list_of(before_, "peers")) {
+            if (text_of(peer, "verdict") == "degraded") degraded.push_back(text_of(peer, "name"));
+        }
+        if (degraded.empty() || command_.life.keep_vms || command_.vm.live) return;
+        say(
+            fmt::format("warning: not every path works to {}, so a live migration may fail; "
+                        "with --live or --keep-vms no VM restarts\n",
+                        listing(degraded)));
+    }
+
     /// The health check does not wait for a peer that was degraded, as it may never answer.
     void await_versions() {
         const auto end = std::chrono::steady_clock::now() + std::chrono::seconds(15);
@@ -64,16 +80,17 @@ class Upgrade {
             if (Json status = now(wire::Verb::status); !status.is_null())
                 after_ = std::move(status);
         }
-        if (const auto unknown = unknown_versions(after_); !unknown.empty())
-            say(fmt::format("warning: the version of {} is unknown; run `inquest status` there\n",
-                            listing(unknown)));
     }
 
     wire::Exit conclude(const Json& status) const {
         const std::vector<std::string> next = other_versions(status);
         const std::string version = text_of(status, "version");
+        const std::vector<std::string> unknown = unknown_versions(status);
+        if (!unknown.empty())
+            say(fmt::format("warning: the version of {} is unknown; run `inquest status` there\n",
+                            listing(unknown)));
         if (command_.json)
-            print(line({{"version", version}, {"next", next}}) + "\n");
+            print(line({{"version", version}, {"next", next}, {"unknown", unknown}}) + "\n");
         else if (next.empty())
             print(versions_sentence(status, version) + "\n");
         else
@@ -149,10 +166,16 @@ class Upgrade {
         return words;
     }
 
+    /// With --json, stdout holds only the result.
+    bool apt_succeeds(std::vector<std::string> words) const {
+        if (command_.json) words.insert(words.begin(), {"sh", "-c", R"(exec "$@" >&2)", "sh"});
+        return service::succeeds(words);
+    }
+
     /// No VM moves for packages that apt would not install. Nothing: there is work to do.
     std::optional<wire::Exit> rehearse() const {
         if (command_.no_install) return std::nullopt;
-        if (command_.packages.empty() && !service::succeeds({"apt-get", "update"}))
+        if (command_.packages.empty() && !apt_succeeds({"apt-get", "update"}))
             return stopped("apt-get update failed", "check apt's sources");
         const std::vector<std::string> words = apt("--simulate");
         std::vector<const char*> call{"env", "LC_ALL=C"};
@@ -173,7 +196,7 @@ class Upgrade {
     }
 
     wire::Exit install() {
-        if (command_.no_install || service::succeeds(apt("--yes"))) return wire::Exit::healthy;
+        if (command_.no_install || apt_succeeds(apt("--yes"))) return wire::Exit::healthy;
         return stopped("apt-get failed",
                        "fix that and run the command again, or end with `inquest maintenance off`");
     }
