@@ -24,7 +24,7 @@ constexpr Duration probe_step_gap_max = std::chrono::seconds(4);
 constexpr Duration good_read_lifetime = 2 * storage_probe_interval + std::chrono::seconds(1);
 /// TCP doubles the pause between its retransmissions up to this time (TCP_RTO_MAX).
 constexpr Duration retransmission_pause_max = std::chrono::minutes(2);
-/// After this time without a late read, a disk's earlier latencies no longer count.
+/// A disk's slowest read no longer counts after this time without a similar one.
 constexpr Duration late_read_lifetime = std::chrono::minutes(2);
 
 /// Evidence that begins later is not affected.
@@ -159,10 +159,11 @@ void StorageProbes::take(const domain::ProbedDisk& place, const domain::DiskRead
     disk.last = result;
     disk.answered = now;
     const bool is_late = now - asked >= storage_probe_interval;
-    if (asked - disk.answered_late > late_read_lifetime) disk.slowest = Duration::zero();
+    if (asked - disk.slowest_seen > late_read_lifetime) disk.slowest = Duration::zero();
     if (is_late) {
         disk.answered_late = now;
         disk.slowest = std::max(disk.slowest, now - asked);
+        if (2 * (now - asked) >= disk.slowest) disk.slowest_seen = now;
     }
     if (is_late || result.outcome == ReadOutcome::failed)
         interrupt_evidence(storage.good_since, now);

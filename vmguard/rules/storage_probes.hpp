@@ -49,6 +49,7 @@ class StorageProbes {
         Instant answered{};
         Instant answered_late{};  ///< the last answer to a late read
         Duration slowest{};       ///< among the recent late reads
+        Instant slowest_seen{};   ///< the last read that took at least half as long
 
         /// True if writes to it may outlast a power-off for a failure that began at `failure`.
         bool is_silent(Instant failure, Duration timeout, Instant now) const;

@@ -203,13 +203,11 @@ TEST_CASE("storage probes: a disk that fails waits for another one that falls si
         node.answers["data"] = std::nullopt;
         node.run(4s);
     }
-    SUBCASE("after the timeout and a few slow reads") {
+    SUBCASE("after the timeout, a path switch and slow reads") {
         node.latencies["data"] = 30s;
         node.run(1min);
-        node.latencies["data"] = 0s;
-        node.run(5min);
         node.latencies["data"] = 3s;
-        node.run(10s);
+        node.run(3min);
         node.answers["data"] = std::nullopt;
         node.run(10s);
     }
