@@ -39,8 +39,12 @@ def test_what_is_lost_together_shares_something(lab: Lab) -> None:
         eventually(lambda: path_states(lab, "n1", "n3")["lan-a"] == "silent", "n3 is missed")
         lab.start("n3")
         await_all(lab, "alive")
+        lab.stop_daemon("n3")
+        eventually(lambda: path_states(lab, "n1", "n3")["lan-a"] == "silent", "n3 has left")
+        lab.start("n3")
+        await_all(lab, "alive")
     told = ask(lab, "n1", "paths")["lost_together"]
-    expect(not told, f"a node that dies says nothing of its paths: {told}")
+    expect(not told, f"a node that dies or restarts says nothing of its paths: {told}")
 
     for _ in range(TIMES):
         lab.cut("n1", "lan-[ab]")  # at one instant

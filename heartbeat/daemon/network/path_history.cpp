@@ -84,8 +84,11 @@ void PathHistory::heed_path(const Transition& transition) {
     if (peer == nullptr || path == nullptr) return;
     const PathId id(static_cast<std::uint8_t>(path - cluster_.paths.data()));
     if (transition.to == word(PathState::fresh)) losses_.heard(peer->id, id, transition.when);
-    if (is_lost(transition.to)) losses_.lost(peer->id, id, transition.when);
-    if (transition.to == word(PathState::blind)) losses_.unseen(peer->id, id, transition.when);
+    const bool is_expected = is_lost(transition.to) && stopped_.contains(transition.peer);
+    if (is_expected || transition.to == word(PathState::blind))
+        losses_.unseen(peer->id, id, transition.when);
+    else if (is_lost(transition.to))
+        losses_.lost(peer->id, id, transition.when);
 }
 
 std::optional<Transition> PathHistory::own_half(PathId path, Way way, const Clocks& clocks) {
