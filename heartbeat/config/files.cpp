@@ -98,9 +98,9 @@ Texts read_texts(const std::filesystem::path& folder) {
             read_file(folder,
                       {.name = "cluster.toml",
                        .how_to_make =
-                           "on a member, create an empty one and restart inquestd, which restores "
-                           "it; else copy it from another node, or write it from the example in "
-                           "/usr/share/doc/inquest/examples (packaging/etc)"})};
+                           "in a member's /etc/inquest, create an empty one and restart inquestd, "
+                           "which restores it; else copy it from another node, or write it from "
+                           "the example in /usr/share/doc/inquest/examples (packaging/etc)"})};
 }
 
 tl::expected<HostConfig, Complaints> read_folder(const std::filesystem::path& folder) {

@@ -51,7 +51,8 @@ class Upgrade {
             say(fmt::format("[{}/{}] {}\n", i + 1, steps.size(), steps[i].first));
             const wire::Exit exit = (this->*steps[i].second)();
             if (exit == wire::Exit::healthy) continue;
-            if (flag_of(now(wire::Verb::status), "maintenance"))
+            const Json status = now(wire::Verb::status);
+            if (status.is_null() ? std::filesystem::exists(mark_) : flag_of(status, "maintenance"))
                 say("note: " + node_ + " stays in maintenance mode\n");
             return exit;
         }
@@ -66,10 +67,8 @@ class Upgrade {
             if (text_of(peer, "verdict") == "degraded") degraded.push_back(text_of(peer, "name"));
         }
         if (degraded.empty() || command_.life.keep_vms || command_.vm.live) return;
-        say(
-            fmt::format("warning: not every path works to {}, so a live migration may fail; "
-                        "with --live or --keep-vms no VM restarts\n",
-                        listing(degraded)));
+        say("warning: not every path works to " + listing(degraded) +
+            ", so a VM may restart instead of migrating; see `inquest paths`\n");
     }
 
     /// The health check does not wait for a peer that was degraded, as it may never answer.
