@@ -20,6 +20,7 @@
 //                  action use up no restart; longer names and definitions; overcommit has a limit;
 //                  fence levels run side by side; a panic ends the wait of condemn_after;
 //                  the cluster moves VMs and powers hosts on by its recovery policy
+//       4  0.5     the rules and formats of level 3
 #pragma once
 
 #include "heartbeat/base/ids.hpp"
@@ -33,7 +34,7 @@ namespace inquest {
 using Level = std::uint8_t;
 
 /// The newest level that this program reads.
-inline constexpr Level supported_level = 3;
+inline constexpr Level supported_level = 4;
 
 /// The most that a cluster may have.
 struct ClusterLimits {
@@ -61,6 +62,7 @@ constexpr std::string_view first_version_of(Level level) {
         case 1: return "0.2";
         case 2: return "0.3";
         case 3: return "0.4";
+        case 4: return "0.5";
         default: return "a later release";
     }
 }
