@@ -20,7 +20,7 @@ from guests import await_boot, expect_no_twins, hosts, ticks, virsh
 from laboratory import Lab, each
 from plan import Plan
 from shell import need
-from test_setup import at_terminal
+from steps.setup import at_terminal
 from ticker import last_tick
 
 PAGE = "docs/guides/from-pacemaker.md"

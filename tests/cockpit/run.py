@@ -23,7 +23,7 @@ from guests import await_boot, expect_no_twins, hosts, start_guarded  # noqa: E4
 from laboratory import Lab  # noqa: E402
 from plan import Plan  # noqa: E402
 from shell import LabError  # noqa: E402
-from test_moving import TRICKLE  # noqa: E402
+from steps.moving import TRICKLE  # noqa: E402
 
 
 def end_program(lab: Lab, name: str) -> None:

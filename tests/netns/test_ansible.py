@@ -14,9 +14,9 @@ from console import tokens_on
 from guardd import Guardd
 from guests import expect_no_twins, hosts
 from laboratory import Lab
-from test_guardd import restart_libvirtd
-from test_setup import EXAMPLES, PASSWORD, address, bmcs
-from test_vm_file import define_with_a_stale_copy, exported
+from steps.guardd import restart_libvirtd
+from steps.setup import EXAMPLES, PASSWORD, address, bmcs
+from steps.vm_file import define_with_a_stale_copy, exported
 
 
 class Controller:

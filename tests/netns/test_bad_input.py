@@ -6,26 +6,12 @@ from __future__ import annotations
 import shutil
 
 import power
-from check import (
-    await_all,
-    ask,
-    events,
-    eventually,
-    expect,
-    needs,
-    plan_of,
-    tell,
-    verdict_changes,
-)
+from check import await_all, events, eventually, expect, needs, plan_of, tell, verdict_changes
 from laboratory import Lab
+from steps.bad_input import FLOOD, capture, refused
 
-FLOOD = f"{power.TOOLS_INSIDE}/flood.py"
 RATE = 20_000
 FEW = 200
-
-
-def refused(lab: Lab, node: str) -> dict[str, int]:
-    return ask(lab, node, "doctor")["refused"]
 
 
 def send(lab: Lab, kind: str, file: str, rate: int, seconds: float) -> int:
@@ -34,11 +20,6 @@ def send(lab: Lab, kind: str, file: str, rate: int, seconds: float) -> int:
     )
     expect(done.code == 0, f"flood {kind}: {done.err}")
     return int(done.out)
-
-
-def capture(lab: Lab, node: str, file: str) -> None:
-    done = lab.run(node, FLOOD, "capture", "eth0", f"/var/log/{file}", "16", timeout=90)
-    expect(done.code == 0, f"capture on {node}: {done.err}")
 
 
 def foreign_beats(lab: Lab, file: str, **other: str) -> None:

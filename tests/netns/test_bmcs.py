@@ -12,8 +12,8 @@ from drilling import results
 from fencing import push, start_fenced
 from laboratory import Lab
 from redfish import PASSWORD, SYSTEM, SYSTEMS, USER, Redfish, redfish
-from test_drill import drill_on_n1
-from test_setup import address, at_terminal, bmcs, scripted
+from steps.drill import drill_on_n1
+from steps.setup import address, at_terminal, bmcs, scripted
 
 NODES = ["n1", "n2", "n3", "n4"]
 

@@ -19,10 +19,10 @@ from chores import must, shown, start_copy
 from console import tokens_on
 from guests import await_boot, create, expect_no_twins, expect_refused, hosts, start_guarded, ticks
 from laboratory import Lab
-from test_condemnations import condemned
-from test_manual import run
-from test_proxmox import await_words, said, settled
-from test_setup import PASSWORD, at_terminal, bmcs
+from steps.condemnations import condemned
+from steps.manual import run
+from steps.proxmox import await_words, said, settled
+from steps.setup import PASSWORD, at_terminal, bmcs
 
 PAGE = "docs/guides/ceph.md"
 

@@ -11,7 +11,7 @@ from ceph_fencing import blocked, fence_by
 from check import await_all, eventually, expect, needs
 from guests import await_boot, expect_no_twins, hosts, start_guarded, ticks
 from laboratory import Lab
-from test_proxmox import await_words, said
+from steps.proxmox import await_words, said
 
 LOG = "cat /var/log/inquestd.log"
 

@@ -10,8 +10,7 @@ import power
 from agreed import coordinator, ledger, member_of, names, refused, voters
 from check import await_all, await_verdict, events, eventually, expect, needs, nobody_lost, status
 from laboratory import Lab
-
-MEMBERS = {"nodes": 3, "members": "ledger"}
+from steps.condemnations import MEMBERS
 
 
 @needs(**MEMBERS)
@@ -199,7 +198,6 @@ def test_rekey_loses_no_beat(lab: Lab) -> None:
     for node, count in before.items():
         wrong = [e for e in events(lab, node)[count:] if e["event"] == "verdict"]
         expect(not wrong, f"{node} changed its mind about somebody: {wrong}")
-
 
 
 @needs(nodes=2, members="nobody")

@@ -27,7 +27,7 @@ from chores import (
 )
 from guests import await_boot, expect_no_twins, hosts, start_guarded
 from laboratory import Lab
-from test_moving import let_move
+from steps.moving import let_move
 
 CLUSTER: dict[str, Any] = {"nodes": 3, "vms": 2, "members": "ledger"}
 DEVICE = f"{hypervisor.DISKS_INSIDE}/vm1"

@@ -27,8 +27,16 @@ from check import (
 from fault_points import Point, admit
 from laboratory import Lab
 from plan import DISK_INSIDE, DISK_PATH
-from test_leases import ALL, await_leases, await_none, both_switches_forward, both_switches_hang
-from test_leases import lease_changes, remaining
+from steps.disk_path import await_disk, condemnations, everybody_on
+from steps.leases import (
+    ALL,
+    await_leases,
+    await_none,
+    both_switches_forward,
+    both_switches_hang,
+    lease_changes,
+    remaining,
+)
 
 NETWORKS = ("lan-a", "lan-b")
 
@@ -52,27 +60,6 @@ def await_reason(lab: Lab, node: str, words: str) -> None:
         f"{node} says of its disk: {words}",
         seen=lambda: local_half(lab, node),
     )
-
-
-def on_disk(lab: Lab, node: str, peer: str) -> str:
-    return path_states(lab, node, peer)[DISK_PATH]
-
-
-def await_disk(lab: Lab, state: str, *pairs: tuple[str, str]) -> None:
-    for node, peer in pairs:
-        eventually(
-            lambda n=node, p=peer: on_disk(lab, n, p) == state,
-            f"{node} finds {peer} {state} on the disk",
-            seen=lambda n=node, p=peer: on_disk(lab, n, p),
-        )
-
-
-def everybody_on(lab: Lab) -> None:
-    await_disk(lab, "fresh", *((a, b) for a in ALL for b in ALL if a != b))
-
-
-def condemnations(lab: Lab, node: str) -> list[dict]:
-    return [peer for peer in status(lab, node)["peers"] if peer["condemned"]]
 
 
 @needs(nodes=3, members="nobody", disk=True, bound=600, slow=True)

@@ -16,7 +16,7 @@ from chores import await_findings, must, on_source, shown, source_of, start_copy
 from guardd import Vm
 from guests import await_boot, expect_no_twins, start_guarded
 from laboratory import Lab
-from test_guardd import guarded
+from steps.guardd import guarded
 
 CLUSTER: dict[str, Any] = {"nodes": 3, "vms": 2, "members": "ledger"}
 ONE: dict[str, Any] = {"nodes": 1, "paths": 1, "bare": True, "vms": 2}

@@ -2,19 +2,12 @@
 
 from __future__ import annotations
 
-from functools import partial
-
 import guarding
 import power
-from check import await_all, eventually, expect, expect_one_error, needs
-from drilling import Drill, results
+from check import eventually, expect, expect_one_error, needs
+from drilling import results
 from laboratory import Lab
-
-
-def drill_on_n1(lab: Lab, parts: str) -> Drill:
-    await_all(lab, "alive")
-    logs = power.home(lab.record(), "n1") / "log"
-    return Drill(partial(lab.must, "n1"), "/var/log", logs, f"inquest drill --only {parts}")
+from steps.drill import drill_on_n1
 
 
 # The drill stops for a node that stalls longer than path_limit.

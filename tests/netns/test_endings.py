@@ -16,7 +16,7 @@ from check import (
     status,
 )
 from laboratory import Lab
-from test_keeper import crash
+from steps.keeper import crash
 
 
 def first_event(lab: Lab, node: str) -> dict:

@@ -11,8 +11,8 @@ from check import await_all, eventually, expect, needs
 from fenced import Fenced, call, device
 from fencing import make_owner, start_fenced
 from laboratory import Lab
-from test_condemnations import agreed, condemned, cut_off
-from test_fence_agents import SOUND, checked, says
+from steps.condemnations import agreed, condemned, cut_off
+from steps.fence_agents import SOUND, checked, says
 
 NODES = ["n1", "n2", "n3"]
 

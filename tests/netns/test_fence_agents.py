@@ -9,32 +9,16 @@ import time
 from pathlib import Path
 
 from check import eventually, expect, needs
-from fenced import Fenced, Line, call, device, now, occurs_in_processes, percentile
+from fenced import Fenced, call, device, now, occurs_in_processes, percentile
 from laboratory import Lab
+from steps.fence_agents import BREEDS, BREEDS_AND_HANGS, HANGS, SOUND, checked, order, says
 
 SECRET = "correct horse&battery"
 ALONE = {"nodes": 1, "paths": 1, "bare": True}
 
 
-def order(line: Line, what: str, agent: str, **more: object) -> dict:
-    """Its last answer."""
-    first = bool(more.pop("look_first", False))
-    look = {"look_first": first} if what == "off" else {}
-    return line.answer(line.send(what, **look, **call(agent, **more)))
-
-
-def says(answer: dict, word: str, why: str = "") -> None:
-    expect(answer["answer"] == word and why in answer["why"], f"{word} ({why}): {answer}")
-
-
 # -- what an answer is worth
 
-SOUND = """
-if action == "off":
-    note("off")
-if action == "status":
-    off() if is_noted("off") else on()
-"""
 LATE = """
 if action == "off":
     time.sleep(0.5)
@@ -49,26 +33,7 @@ LIAR = """
 if action == "status":
     on()
 """
-HANGS = """
-signal.signal(signal.SIGTERM, signal.SIG_IGN)
-time.sleep(1000)
-"""
-BREEDS = """
-for session in (False, True):
-    if os.fork() == 0:
-        if session:
-            os.setsid()
-            if os.fork():
-                os._exit(0)
-        note("pids", os.getpid())
-        note("child" + str(session))
-        signal.signal(signal.SIGTERM, signal.SIG_IGN)
-        time.sleep(1000)
-while not (is_noted("childTrue") and is_noted("childFalse")):
-    time.sleep(0.01)
-"""
 BREEDS_WELL = BREEDS + SOUND
-BREEDS_AND_HANGS = BREEDS + HANGS
 BABBLES = """
 if action == "off":
     note("off")
@@ -309,17 +274,6 @@ def test_a_rehearsal_goes_as_far_as_it_may(lab: Lab) -> None:
         answer = order(line, "rehearse", "fence_told", secrets="none", plug="4", ip="x")
         says(answer, "failed", "create it with")
         expect([step["outcome"] for step in answer["steps"]] == ["good", "bad"], f"{answer}")
-
-
-def checked(one: dict, **more: object) -> dict:
-    return {
-        "device": one,
-        "proves": "power",
-        "nodes": ["n3"],
-        "plugs": {},
-        "timeout_ms": 60_000,
-        **more,
-    }
 
 
 @needs(**ALONE, bound=600)

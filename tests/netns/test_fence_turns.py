@@ -9,7 +9,7 @@ import subprocess
 from check import eventually, expect, expect_one_error, needs
 from fenced import Fenced, call, lives
 from laboratory import Lab
-from test_fence_agents import BREEDS_AND_HANGS, HANGS, SOUND, order, says
+from steps.fence_agents import BREEDS_AND_HANGS, HANGS, SOUND, order, says
 
 WAITS = """
 if action == "off":

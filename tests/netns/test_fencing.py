@@ -22,7 +22,7 @@ from check import (
 )
 from fencing import bmcs, is_on, make_fenced_cluster, make_owner, members
 from laboratory import Lab
-from test_condemnations import agreed, condemned, cut_off
+from steps.condemnations import agreed, condemned, cut_off
 from watchdog import inside
 
 RACK = {"nodes": 4, "members": "nobody", "profile": "fast"}

@@ -8,7 +8,7 @@ import time
 import hypervisor
 from check import eventually, needs
 from laboratory import Lab
-from test_guardd import guarded
+from steps.guardd import guarded
 
 
 @needs(nodes=1, paths=1, bare=True, vms=1)

@@ -32,25 +32,10 @@ from guardd import (
 )
 from laboratory import Lab
 from starving import first_free_descriptor, limited, pid_of
+from steps.guardd import boots, guarded, restart_libvirtd
 
 ONE = {"nodes": 1, "paths": 1, "bare": True, "vms": 2}
 MAY_RUN = ("running", "starting")  # level 0 of the line has `starting` for `unknown`
-
-
-@contextmanager
-def guarded(lab: Lab, node: str = "n1") -> Iterator[tuple[Inquestd, Guardd]]:
-    inquestd, guardd = Inquestd(lab, node), Guardd(lab, node)
-    # libvirtd finds out only when it starts whether there are hooks.
-    restart_libvirtd(lab, node)
-    guardd.start("--shutdown", "1", "--move", "qemu+tcp://{}/system")
-    try:
-        eventually(lambda: inquestd.presence, "the guard has come", seen=guardd.log)
-        yield inquestd, guardd
-    except BaseException:
-        print(guardd.log())
-        raise
-    finally:
-        inquestd.close()
 
 
 @needs(**ONE)
@@ -69,23 +54,9 @@ def test_the_guard_shows_systemd_that_it_does_not_hang(lab: Lab) -> None:
     expect(heard.count(b"WATCHDOG=1") == 4, f"its event loop reports again and again: {heard}")
 
 
-def restart_libvirtd(lab: Lab, node: str) -> None:
-    """It answers other nodes too from then on."""
-    file = power.home(lab.record(), node) / "libvirt/etc/libvirtd.conf"
-    if "listen_tcp" not in file.read_text():
-        file.write_text(f'{file.read_text()}listen_tls = 0\nlisten_tcp = 1\nauth_tcp = "none"\n')
-    hypervisor.end(lab.record(), node)
-    hypervisor.start(lab.record(), node, "--listen")
-
-
 def ticks(lab: Lab, guest: str) -> int:
     tick = ticker.last_tick(lab.name, guest)
     return tick.count if tick else 0
-
-
-def boots(lab: Lab, guest: str) -> int:
-    tick = ticker.last_tick(lab.name, guest)
-    return tick.boot if tick else 0
 
 
 def await_ticks(lab: Lab, guest: str) -> None:

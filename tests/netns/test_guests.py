@@ -9,10 +9,9 @@ from contextlib import contextmanager
 from check import ask, eventually, expect, expect_one_error, needs, status
 from guard_line import Domain, Guard
 from laboratory import Lab
-from test_cluster import MEMBERS
-from test_condemnations import cut_off
-from test_keeper import agree_on
-from test_watchdog import ALL, enforcing
+from steps.condemnations import MEMBERS, cut_off
+from steps.keeper import agree_on
+from steps.watchdog import ALL, enforcing
 from watchdog import guard_of
 
 DISK = "<devices><disk type='file' device='disk'><source file='/shared/{}.img'/></disk></devices>"

@@ -9,7 +9,7 @@ import hypervisor
 from check import ask, eventually, expect, needs
 from guests import expect_no_twins, hosts, start_guarded, ticks, virsh
 from laboratory import Lab, Output
-from test_guardd import restart_libvirtd
+from steps.guardd import restart_libvirtd
 
 HOOK = f"{hypervisor.HOOKS}/inquest"
 LIST = "/var/lib/inquest/guarded"

@@ -6,9 +6,9 @@ from pathlib import Path
 
 from check import await_all, await_verdict, eventually, expect, needs
 from laboratory import Lab
-from test_condemnations import arm, await_condemned
-from test_keeper import agree_on
-from test_watchdog import CLIENT, DEVICE, TIMING, terms
+from steps.condemnations import arm, await_condemned
+from steps.keeper import agree_on
+from steps.watchdog import CLIENT, DEVICE, TIMING, terms
 from watchdog import Mux, inside, name_watchdog
 
 

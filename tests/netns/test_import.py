@@ -12,7 +12,7 @@ import proxmox
 from check import ask, eventually, expect, needs, stays
 from guests import await_boot, expect_no_twins, hosts, ticks
 from laboratory import Lab
-from test_proxmox import await_words, said
+from steps.proxmox import await_words, said
 
 PAGE = "docs/guides/from-ha-manager.md"
 IMPORT = ("import", "proxmox")

@@ -21,29 +21,14 @@ from check import (
 )
 from fault_points import Point, admit
 from laboratory import Lab
+from steps.ledger_faults import MEMBERS, arms, cluster, others_of
 
-MEMBERS = ["n1", "n2", "n3"]
 BUS_FLOOD = f"{power.TOOLS_INSIDE}/bus_flood.py"
 FLOOD = 3000  # datagrams of each kind
 
 # The reserve of the ledger is 32 MiB, and taken where there is twice as much.
 SMALL_DISK = "mount -t tmpfs -o size=120m tmpfs /var/lib/inquest"
 FILL = "head -c 70m /dev/zero > /var/lib/inquest/filler"
-
-
-def cluster(lab: Lab) -> None:
-    lab.make_cluster(MEMBERS)
-    await_all(lab, "alive", MEMBERS)
-
-
-def others_of(node: str) -> list[str]:
-    return [one for one in MEMBERS if one != node]
-
-
-def arms(lab: Lab, node: str, verb: str, nodes: list[str]) -> None:
-    """A change that goes through, and that all of `nodes` know."""
-    lab.must(node, "inquest", verb)
-    await_agreement(lab, nodes, lambda said: said["armed"] == (verb == "arm"), f"{verb} is done")
 
 
 def coordinators_told(lab: Lab, node: str) -> int:

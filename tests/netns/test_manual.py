@@ -13,7 +13,7 @@ from agreed import ledger, names
 from check import ask, await_all, await_verdict, eventually, expect, needs
 from guests import create, expect_no_twins, hosts, start_guarded, virsh
 from laboratory import Lab
-from plan import DISK_INSIDE
+from steps.manual import run, shell
 
 # Pages and sections that need systemd, apt or hardware, and the test that runs them. Its source
 # holds each command, or imports `manual` and names the place in double quotes.
@@ -25,7 +25,7 @@ ELSEWHERE = {
     "README.md": "tests/nodes/test_packages.py",
     "docs/getting-started.md": "tests/nodes/test_packages.py",
     "docs/guides/install.md#build": "tests/tiers.sh",
-    "docs/guides/install.md#remove": "tests/nodes/test_packages.py",
+    "docs/guides/install.md#remove": "tests/nodes/following.py",
     "docs/guides/install.md#ask-for-help": "tests/nodes/test_packages.py",
     "docs/guides/upgrade.md#one-node-after-the-other": "tests/nodes/test_packages.py",
     "docs/guides/upgrade.md#from-010": "tests/nodes/test_last_release.py",
@@ -38,38 +38,9 @@ ELSEWHERE = {
     "docs/guides/recovery.md#a-system-disk-in-another-machine": "tests/nodes/test_systemd.py",
     "docs/guides/watchdog.md#test-it": "tests/nodes/test_watchdog_drivers.py",
 }
-# The lab's names for the manual's VMs and disk.
-STAND_INS = {r"\bweb\b": "vm1", r" db\b": " vm2", "/dev/mapper/heartbeat": DISK_INSIDE}
-# A lab has no time service, so doctor warns.
-EXIT_CODES = {"inquest doctor": (0, 3)}
-# On a busy machine one late heartbeat makes these exit with 3, so they are repeated.
-HEALTH_REPORTS = ("inquest status", "inquest paths", "inquest explain", "inquest fence status")
 THREE = ["n1", "n2", "n3"]
-FOLDER = "/var/log"  # the node's own, and it survives a power cut
 
 Steps = dict[str, Callable[[], object]]
-
-
-def shell(lab: Lab, node: str, script: str, text: str = "") -> str:
-    return lab.must(node, "sh", "-ec", f"cd {FOLDER}; {script}", text=text).out
-
-
-def run(lab: Lab, command: manual.Command, typed: str) -> None:
-    text = command.text
-    for name, stand_in in STAND_INS.items():
-        text = re.sub(name, stand_in, text)
-    if token := re.match(r"inquest join (\S+)", text):
-        carried = shell(lab, "n1", f"cat {token[1]}; rm {token[1]}")
-        shell(lab, command.node, f"cat > {token[1]}", carried)
-    argv = ("bash", "-eo", "pipefail", "-c", f"cd {FOLDER}; {text}")
-    answers = []
-
-    def succeeds() -> bool:
-        answers.append(lab.run(command.node, *argv, text=f"{typed}\n", timeout=180))
-        return answers[-1].code in EXIT_CODES.get(text, (0,))
-
-    bound = 30 if text.startswith(HEALTH_REPORTS) else 0
-    eventually(succeeds, f"`{text}` succeeds on {command.node}", bound, lambda: answers[-1])
 
 
 def follow(lab: Lab, page: str, before: Steps | None = None, typed: str = "") -> None:

@@ -8,7 +8,7 @@ from check import ask, await_all, eventually, expect, needs, path_states
 from console import CTRL_C
 from laboratory import Lab
 from plan import number
-from test_setup import at_terminal
+from steps.setup import at_terminal
 from wires import ip_batch
 
 NODES = ["n1", "n2", "n3"]

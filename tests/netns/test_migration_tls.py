@@ -3,39 +3,18 @@ start the renewal and restart libvirtd themselves."""
 
 from __future__ import annotations
 
-import hypervisor
 import power
 from check import ask, await_all, eventually, expect, expect_one_error, needs
 from fault_points import Running
 from guests import expect_no_twins, hosts, start_guarded, ticks
 from laboratory import Lab, each
-from test_guardd import boots
-from test_moving import GUEST, TRICKLE, come_in, runs_once
-from test_setup import address, scripted
+from steps.guardd import boots
+from steps.migration_tls import set_up, wizard
+from steps.moving import GUEST, TRICKLE, come_in, runs_once
+from steps.setup import address
 
 NODES = ["n1", "n2", "n3"]
-OLD_ANSWERS = "watchdog = 'none'\ntiming = 'default'\n"
 AUTHORITY = "/etc/pki/CA/cacert.pem"
-# Without the tunnel, the memory would arrive unencrypted on these ports.
-NO_PLAIN_STREAM = """
-add table inet plain
-add chain inet plain in { type filter hook input priority 0; }
-add rule inet plain in tcp dport 49152-49215 tcp flags == syn reject
-"""
-
-
-def wizard(lab: Lab, node: str, more: str = "live_migration = true") -> str:
-    said = scripted(lab, node, OLD_ANSWERS + more)
-    expect(said.code == 0, f"the wizard ends well: {said}")
-    return " ".join(said.out.split())
-
-
-def set_up(lab: Lab, node: str) -> None:
-    wizard(lab, node)
-    hypervisor.end(lab.record(), node)
-    hypervisor.start(lab.record(), node, "--listen")
-    power.launch(lab.record(), node, "inquest-migration", "/var/log/inquest-migration.log")
-    lab.must(node, "nft", NO_PLAIN_STREAM)
 
 
 def await_doctor(lab: Lab, node: str, start: str) -> None:

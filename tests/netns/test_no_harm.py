@@ -12,7 +12,7 @@ from check import eventually, events, expect, needs, stays
 from chores import await_findings, must, on_source, shown
 from guests import await_boot, expect_no_twins, hosts, ticks, virsh
 from laboratory import Lab
-from test_moving import begin, half_way
+from steps.moving import begin, half_way
 
 CLUSTER: dict[str, Any] = {"nodes": 3, "members": "ledger"}
 LONG_NAME = "сервер бухгалтерии " + "я" * 90  # 215 bytes

@@ -5,63 +5,20 @@ from __future__ import annotations
 import json
 import re
 
-import power
 from check import ask, await_all, eventually, expect, expect_one_error, needs
 from guests import await_boot, start_guarded
 from inbox import PASSWORD
-from laboratory import Lab, Output
-from test_path_health import SERVE
-from test_setup import address, at_terminal
+from laboratory import Lab
+from steps.commands import SERVE
+from steps.notify import add, await_message, notify, received, start_inbox, start_notifier
+from steps.setup import at_terminal
 
 NODES = ("n1", "n2", "n3")
-
-
-def start_notifier(lab: Lab, node: str) -> None:
-    power.launch(lab.record(), node, "inquest-notifyd", "/var/log/inquest-notifyd.log")
-    eventually(lambda: notify(lab, node, "list").code != 1, f"inquest-notifyd answers on {node}")
-
-
-def start_inbox(lab: Lab) -> str:
-    host = address(lab, "n2")
-    lab.must(
-        "n2", *"openssl req -x509 -newkey ed25519 -nodes -subj /CN=mail".split(),
-        *f"-addext subjectAltName=IP:{host} -keyout /tmp/key.pem -out /tmp/cert.pem".split(),
-    )
-    command = f"/usr/bin/python3 -B {power.TOOLS_INSIDE}/inbox.py {host} /tmp"
-    power.launch(lab.record(), "n2", command, "/tmp/inbox.log")
-    eventually(
-        lambda: lab.run("n2", "cat", "/tmp/received").code == 0, "the mail server listens", 120,
-        lambda: lab.run("n2", "cat", "/tmp/inbox.log").out, 0.5,
-    )
-    return host
 
 
 def install_sendmail(lab: Lab, node: str, host: str) -> None:
     script = f'#!/bin/sh\nexec msmtp --host={host} --from=root@example.org "$@"\n'
     lab.must(node, "install", "-m", "755", "/dev/stdin", "/usr/sbin/sendmail", text=script)
-
-
-def notify(lab: Lab, node: str, words: str, text: str = "") -> Output:
-    return lab.run(node, "inquest", "notify", *words.split(), text=text, timeout=180)
-
-
-def add(lab: Lab, words: str, secret: str = "") -> None:
-    done = notify(lab, "n1", "add " + words, secret)
-    expect(done.code == 0, f"{words}: {done}")
-
-
-def received(lab: Lab, to: str) -> list[dict]:
-    lines = lab.must("n2", "cat", "/tmp/received").out.splitlines()
-    return [one for one in map(json.loads, lines) if one["to"] == to]
-
-
-def await_message(lab: Lab, to: str, number: int) -> dict:
-    found = eventually(
-        lambda: received(lab, to)[number - 1:], f"message {number} reaches {to}", 300,
-        lambda: lab.run("n1", "cat", "/var/log/inquest-notifyd.log").out, 1,
-    )
-    print(found[0].get("subject", ""), found[0]["text"], sep="\n")
-    return found[0]
 
 
 def await_nothing_untold(lab: Lab) -> None:

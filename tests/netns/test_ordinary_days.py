@@ -5,21 +5,19 @@ from __future__ import annotations
 import os
 import signal
 import time
-from typing import Any
 
 import guarding
 import power
 from agreed import coordinator
 from check import ask, await_all, eventually, expect, needs, path_states, status, stays
 from guardd import Guardd
-from guests import await_boot, expect_no_twins, hosts, start_guarded, ticks, virsh
+from guests import await_boot, expect_no_twins, hosts, start_guarded, virsh
 from laboratory import Lab
-from test_condemnations import agreed, condemned
-from test_moving import let_move
-from ticker import last_tick
+from steps.condemnations import agreed, condemned
+from steps.moving import let_move
+from steps.ordinary_days import GUESTS, expect_running_on
 
 ALL = ["n1", "n2", "n3"]
-GUESTS: dict[str, Any] = {"nodes": 3, "vms": 1, "members": "ledger"}
 DROP_BEATS = """add table inet host
 add chain inet host in { type filter hook input priority 0; }
 add chain inet host out { type filter hook output priority 0; }
@@ -45,12 +43,6 @@ def stop_guard(lab: Lab, node: str) -> None:
     guard = Guardd(lab, node)
     guard.kill(signal.SIGTERM)
     eventually(lambda: not guard.ids(), f"the guard of {node} ends", bound=120)
-
-
-def expect_running_on(lab: Lab, boot: int) -> None:
-    expect(ticks(lab, "vm1", 30), "vm1 runs")
-    tick = last_tick(lab.name, "vm1")
-    expect(tick and tick.boot == boot, "vm1 has not restarted")
 
 
 @needs(**GUESTS, bound=420.0)

@@ -8,7 +8,7 @@ from check import ask, events, eventually, expect, needs, status
 from guardd import Guardd
 from guests import start_guarded
 from laboratory import Lab
-from test_ordinary_days import GUESTS
+from steps.ordinary_days import GUESTS
 
 
 def outage_events(lab: Lab, node: str) -> list[dict]:

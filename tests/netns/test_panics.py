@@ -9,11 +9,18 @@ import time
 from check import accusations, await_all, events, eventually, expect, needs, stays
 from guests import await_boot, expect_no_twins, hosts, start_guarded
 from laboratory import Lab
-from netconsole import NODE_TOML, PORT, READY, RECORDING
-from netconsole import broadcaster, is_early_for_a_panic, socket_in
-from test_condemnations import agreed, cut_off
-from test_keeper import agree_on
-from test_setup import scripted
+from netconsole import (
+    NODE_TOML,
+    PORT,
+    READY,
+    RECORDING,
+    broadcaster,
+    is_early_for_a_panic,
+    socket_in,
+)
+from steps.condemnations import agreed, cut_off
+from steps.keeper import agree_on
+from steps.setup import scripted
 
 CONDEMN_AFTER = 25
 

@@ -9,14 +9,13 @@ import time
 import monitoring
 from check import ask, await_all, events, eventually, expect, needs, path_states
 from laboratory import Lab
+from steps.commands import SERVE
 
 # A veth has a fixed speed of 10 Gb/s and no CRC errors, so files cover those two attributes.
 BAD_PORT = """
 echo 100 > /run/speed; mount --bind /run/speed /sys/class/net/eth1/speed
 echo 1 > /run/crc; mount --bind /run/crc /sys/class/net/eth1/statistics/rx_crc_errors
 """
-# Inside the node, because other tests use the same port on this machine's loopback.
-SERVE = "ip link set lo up; inquest-webd </dev/null >/var/log/webd.log 2>&1 &"
 FETCH = "import sys, urllib.request as web; print(web.urlopen(sys.argv[1]).read().decode())"
 
 

@@ -12,8 +12,8 @@ from console import Line
 from fault_points import Running
 from guests import await_boot, expect_no_twins, hosts, ticks
 from laboratory import Lab
-from test_moving import TRICKLE, come_in
-from test_setup import scripted
+from steps.moving import TRICKLE, come_in
+from steps.setup import scripted
 from ticker import last_tick
 
 CLUSTER: dict[str, Any] = {"nodes": 3, "vms": 2, "members": "ledger"}

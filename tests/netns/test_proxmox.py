@@ -11,12 +11,12 @@ import power
 import proxmox
 from check import ask, await_all, eventually, expect, needs, stays
 from console import tokens_on
-from guests import await_boot, expect_no_twins, hosts, start_guarded, ticks
+from guests import await_boot, hosts, start_guarded, ticks
 from laboratory import Lab
-from test_moving import TRICKLE
-from test_setup import PASSWORD, at_terminal, bmcs
+from steps.moving import TRICKLE
+from steps.proxmox import HOLD, allow, await_fit, await_words, guard, said, settled
+from steps.setup import PASSWORD, at_terminal, bmcs
 
-HOLD = "/run/hold-before-rename"
 BY_HAND = "qm start 101 --skiplock 1 --migratedfrom n1"
 DROP_SSH = """add table inet lose
 add chain inet lose in { type filter hook input priority 0; }
@@ -26,44 +26,6 @@ DROP_MEMORY = """add table inet lose
 add chain inet lose in { type filter hook input priority 0; }
 add rule inet lose in tcp dport 60100-60999 meta length > 200 drop
 """
-
-
-def said(lab: Lab, node: str, command: str) -> str:
-    done = lab.run(node, "sh", "-c", command, timeout=180)
-    return " ".join((done.out + done.err).split())
-
-
-def await_words(lab: Lab, node: str, command: str, *wanted: str) -> None:
-    eventually(
-        lambda: all(map(said(lab, node, command).__contains__, wanted)),
-        f"{node}: `{command}` says {wanted}", seen=lambda: said(lab, node, command),
-    )
-
-
-def await_fit(lab: Lab, node: str) -> None:
-    eventually(lambda: node in ask(lab, "n2", "vm", "show", "101")["fits"], f"{node} fits")
-
-
-def guard(lab: Lab, node: str, *terms: str) -> None:
-    start_guarded(lab, node, "vm1", *terms)
-    await_words(lab, node, "cat /etc/pve/qemu-server/101.conf", "snippets/inquest")
-
-
-def settled(lab: Lab, boot: int) -> str:
-    """The node on which it runs, and has its file without a lock."""
-
-    def node() -> str:
-        where = hosts(lab, "vm1")
-        text = said(lab, where[0], "cat /etc/pve/qemu-server/101.conf") if len(where) == 1 else ""
-        if "memory" not in text or "lock" in text or not ticks(lab, "vm1"):
-            return ""
-        vm = ask(lab, where[0], "vm", "show", "101")
-        return where[0] if vm["state"] == "running" and not vm["moving_to"] else ""
-
-    found = eventually(node, "vm1 settles", 120, lambda: said(lab, "n2", "inquest vm list"))
-    await_boot(lab, "vm1", boot)
-    expect_no_twins(lab)
-    return str(found)
 
 
 @needs(nodes=3, vms=1, proxmox=True, members="ledger")
@@ -153,10 +115,6 @@ def test_a_start_through_the_api_cannot_use_the_permit_of_a_migration(lab: Lab) 
     eventually(lambda: hosts(lab, "vm1") == ["n2"], "the migration is admitted")
     settled(lab, 1)
     await_words(lab, "n2", "ls /run/inquest/starts | wc -l", "0")
-
-
-def allow(lab: Lab, node: str, way: str) -> None:
-    lab.must(node, "sh", "-c", f"printf '[proxmox]\n{way} = true\n' >>/etc/inquest/node.toml")
 
 
 @needs(nodes=3, vms=1, proxmox=True, members="ledger")

@@ -8,30 +8,24 @@ import guarding
 import hypervisor
 import power
 import proxmox
-from check import ask, eventually, expect, needs, stays
+from check import ask, eventually, expect, needs
 from guests import await_boot, hosts, start_guarded
 from laboratory import Lab
-from test_proxmox import await_words, guard, said, settled
+from steps.proxmox import (
+    FILE,
+    await_words,
+    expect_no_failure,
+    expect_stays_off,
+    guard,
+    said,
+    settled,
+)
 
-FILE = "cat /etc/pve/qemu-server/{}.conf"
 BACKUP = "vzdump 101 --mode stop; echo ended $?"
 OWN_HOOK = """#!/bin/sh
 echo "$@" >>/run/own-hook.log
 exec /var/lib/vz/snippets/inquest "$@"
 """
-
-
-def expect_stays_off(lab: Lab) -> None:
-    def shown() -> str:
-        return str(ask(lab, "n2", "vm", "show", "101")["state"])
-
-    eventually(lambda: shown() == "stopped", "the cluster takes it as stopped", seen=shown)
-    stays(lab, 1, lambda: hosts(lab, "vm1"), "it stays off")
-
-
-def expect_no_failure(lab: Lab) -> None:
-    events = said(lab, "n2", "inquest events")
-    expect("crashed" not in events and "could not be" not in events, f"nothing failed: {events}")
 
 
 @needs(nodes=2, vms=1, proxmox=True, members="ledger", bound=420)

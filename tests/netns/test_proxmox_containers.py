@@ -11,8 +11,7 @@ import proxmox
 from check import ask, eventually, expect, needs, stays
 from guests import await_boot, expect_no_twins, hosts, start_guarded, ticks
 from laboratory import Lab
-from test_proxmox import await_words, said
-from test_proxmox_buttons import expect_no_failure, expect_stays_off
+from steps.proxmox import await_words, expect_no_failure, expect_stays_off, said
 from ticker import twins
 
 FILE = "cat /etc/pve/lxc/101.conf"

@@ -10,8 +10,7 @@ import power
 from check import ask, eventually, expect, needs, stays
 from guests import await_boot, hosts, start_guarded, ticks
 from laboratory import Lab
-from test_proxmox import HOLD, await_fit, await_words, guard, said, settled
-from test_proxmox_buttons import expect_no_failure
+from steps.proxmox import HOLD, await_fit, await_words, expect_no_failure, guard, said, settled
 
 
 def press(lab: Lab, source: str, target: str, vm: str = "101") -> None:

@@ -8,8 +8,8 @@ import power
 import proxmox
 from check import expect, needs
 from laboratory import Lab
-from test_notify import start_notifier
-from test_setup import scripted
+from steps.notify import start_notifier
+from steps.setup import scripted
 
 PACKAGING = power.TOOLS.parents[1] / "packaging/proxmox"
 PROGRAM = "/usr/sbin/inquest-notify-proxmox"

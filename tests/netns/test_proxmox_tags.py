@@ -7,9 +7,8 @@ from concurrent.futures import ThreadPoolExecutor
 import proxmox
 from check import ask, eventually, expect, needs
 from laboratory import Lab
-from test_proxmox import allow, await_words, said, settled
-from test_proxmox_buttons import FILE, expect_no_failure
-from test_setup import scripted
+from steps.proxmox import FILE, allow, await_words, expect_no_failure, said, settled
+from steps.setup import scripted
 
 TASKS = "cat /var/log/pve-tasks"
 

@@ -8,9 +8,10 @@ from pathlib import Path as FilePath
 from typing import Any
 
 import power
+from agreed import ledger, names, refused, voters
 from check import await_all, await_verdict, events, eventually, expect, needs, status
 from laboratory import Lab, Output
-from test_cluster import MEMBERS, ledger, names, refused, voters
+from steps.condemnations import MEMBERS
 
 RECOVER = ("inquest", "recover-quorum")
 FOR_REAL = ("--for-real", "--confirm", "lab", "--timeout", "90s")

@@ -18,9 +18,9 @@ from check import (
 from fault_points import Point, admit
 from guests import hosts, start_guarded
 from laboratory import Lab
-from test_keeper import agree_on
-from test_ledger_faults import MEMBERS, arms, cluster, others_of
-from test_ordinary_days import GUESTS
+from steps.keeper import agree_on
+from steps.ledger_faults import MEMBERS, arms, cluster, others_of
+from steps.ordinary_days import GUESTS
 
 LEASE = 5
 STATE = "/var/lib/inquest"

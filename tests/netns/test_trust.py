@@ -15,17 +15,26 @@ from pathlib import Path
 import hypervisor
 import monitoring
 import power
-from check import accusations, ask, await_all, await_verdict, events, eventually
-from check import expect, needs, stays
+from check import (
+    accusations,
+    ask,
+    await_all,
+    await_verdict,
+    events,
+    eventually,
+    expect,
+    needs,
+    stays,
+)
 from guests import virsh
 from laboratory import Lab
 from plan import BEAT_PORT, DISK_INSIDE
-from test_bad_input import FLOOD, capture, refused
-from test_disk_path import await_disk, condemnations, everybody_on
-from test_migration_tls import set_up
-from test_notify import add, await_message, notify, start_inbox, start_notifier
-from test_ordinary_user import NOBODY
-from test_setup import address
+from steps.bad_input import FLOOD, capture, refused
+from steps.commands import NOBODY
+from steps.disk_path import await_disk, condemnations, everybody_on
+from steps.migration_tls import set_up
+from steps.notify import add, await_message, notify, start_inbox, start_notifier
+from steps.setup import address
 
 PYTHON = ("/usr/bin/python3", "-B")
 CURL = ("curl", "-s", "--noproxy", "*", "--max-time", "50")

@@ -14,7 +14,7 @@ from check import ask, await_all, await_verdict, eventually, events, expect, nee
 from chores import shown
 from guests import await_boot, expect_no_twins, hosts, start_guarded, ticks
 from laboratory import Lab
-from test_condemnations import condemned
+from steps.condemnations import condemned
 
 DEVICE = """
 [[fence.device]]

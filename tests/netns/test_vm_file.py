@@ -9,8 +9,9 @@ import signal
 import power
 import proxmox
 from check import ask, eventually, expect, expect_one_error, needs
-from guests import await_boot, expect_no_twins, hosts, ticks, virsh
+from guests import await_boot, expect_no_twins, hosts, ticks
 from laboratory import Lab, Output
+from steps.vm_file import define_with_a_stale_copy, exported
 
 EVERY_KEY = """[vm.vm1]
 state = "started"
@@ -51,18 +52,6 @@ def steps(lab: Lab, node: str, text: str, *flags: str, code: int = 0) -> list[st
     result = json.loads(apply(lab, node, text, "--json", *flags, code=code).out)
     expect(result["changed"] == bool(result["changes"]), f"{result}")
     return [f"{step['action']} {step['vm']}" for step in result["changes"]]
-
-
-def exported(lab: Lab, *flags: str) -> str:
-    return lab.must("n2", "inquest", "vm", "export", *flags).out.partition("\n\n")[2]
-
-
-def define_with_a_stale_copy(lab: Lab) -> None:
-    """vm1 is stopped on n1. vm2 runs on n2, and n1 defines it too."""
-    for node, guest in (("n1", "vm1"), ("n1", "vm2"), ("n2", "vm2")):
-        expect(virsh(lab, node, "define", f"/etc/libvirt/{guest}.xml").code == 0, "it is defined")
-    expect(virsh(lab, "n2", "start", "vm2").code == 0, "vm2 starts")
-    await_boot(lab, "vm2", 1)
 
 
 @needs(nodes=3, vms=2, members="ledger")

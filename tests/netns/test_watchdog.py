@@ -6,8 +6,7 @@ from __future__ import annotations
 import json
 import os
 import signal
-from collections.abc import Iterator
-from contextlib import ExitStack, contextmanager, suppress
+from contextlib import suppress
 from datetime import datetime
 
 import power
@@ -25,24 +24,19 @@ from check import (
 )
 from fault_points import Point, admit
 from laboratory import Lab
-from test_cluster import MEMBERS
-from test_condemnations import agreed, arm, await_acquitted, await_condemned, condemned, cut_off
-from test_keeper import agree_on, crash
-from watchdog import Mux, guard_of, name_watchdog
+from steps.condemnations import (
+    MEMBERS,
+    agreed,
+    await_acquitted,
+    await_condemned,
+    condemned,
+    cut_off,
+)
+from steps.keeper import agree_on, crash
+from steps.watchdog import CLIENT, DEVICE, enforcing, terms, watchdog
+from watchdog import guard_of, name_watchdog
 
-ALL = ("n1", "n2", "n3")
-# Whoever is slow for less than the client's timeout is reset for nothing.
-CLIENT, DEVICE = 5.0, 2.0
 RESET_MS = int(1000 * (2 * CLIENT + 2 * DEVICE + 1))
-TIMING = {"lease": "5s", "watchdog": "20s", "condemn_after": "3s"}
-
-
-def watchdog(lab: Lab, node: str) -> dict:
-    return status(lab, node)["watchdog"]
-
-
-def terms(lab: Lab, observer: str, node: str) -> dict | None:
-    return next(p["terms"] for p in status(lab, observer)["peers"] if p["name"] == node)
 
 
 def receipt_time(lab: Lab, observer: str, node: str) -> float:
@@ -51,29 +45,6 @@ def receipt_time(lab: Lab, observer: str, node: str) -> float:
         if event["event"] == "agreed" and f"{node} has self-fenced" in event["reason"]:
             return datetime.fromisoformat(event["time"].replace("Z", "+00:00")).timestamp()
     raise AssertionError(f"{observer} knows of no proof for {node}")
-
-
-@contextmanager
-def enforcing(lab: Lab, *nodes: str) -> Iterator[dict[str, Mux]]:
-    """An armed cluster in which these nodes have a watchdog open, and have said so."""
-    await_all(lab, "alive")
-    agree_on(lab, TIMING)
-    with ExitStack() as stack:
-        muxes = {}
-        for node in nodes:
-            muxes[node] = stack.enter_context(Mux(lab, node, CLIENT, DEVICE))
-            name_watchdog(lab, node, f"{CLIENT:g}s", f"{DEVICE:g}s")
-            lab.stop_daemon(node)
-            lab.start(node)
-        arm(lab)
-        for node in nodes:
-            observer = "n1" if node != "n1" else "n2"
-            eventually(lambda n=node: watchdog(lab, n)["open"], f"{node} has its watchdog open")
-            eventually(
-                lambda n=node, o=observer: terms(lab, o, n) is not None,
-                f"{observer} knows by what terms {node} holds its lease",
-            )
-        yield muxes
 
 
 @needs(**MEMBERS)

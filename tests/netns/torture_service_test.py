@@ -9,8 +9,8 @@ from dataclasses import replace
 
 from torture_history import By, Claim, Fault, History, Kind, PowerLoss
 from torture_judges import judge
-from torture_judges_test import answered, broken, failover, history_of, power_cut, with_faults
 from torture_report import Downtime, Reason
+from torture_samples import answered, broken, failover, history_of, power_cut, with_faults
 
 NODES = ("n1", "n2", "n3")
 HELPS = "acts-where-it-helps"

@@ -14,7 +14,7 @@ from earlier_release import PROGRAMS
 from guarding import switched_off
 from guests import expect_no_twins, hosts, start_guarded, ticks
 from laboratory import Lab
-from test_moving import let_move
+from steps.moving import let_move
 from ticker import last_tick
 
 NODES = ["n1", "n2", "n3"]

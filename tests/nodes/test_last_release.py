@@ -11,11 +11,11 @@ import earlier_release
 import manual
 from check import eventually, expect
 from cluster import founded
+from following import remove
 from installing import doctor, type_in
 from logbook import Logbook
 from server_room import on_all
 from shell import run
-from test_packages import remove
 
 PLACES = {"inquest": "usr/bin/inquest", "inquest-hook": "etc/libvirt/hooks/qemu.d/inquest"}
 INSTALL = (

@@ -10,20 +10,10 @@ from check import eventually, expect
 from cluster import Cluster, prepare
 from console import tokens_on
 from debian_node import PATIENCE, Node
+from following import TRACES, follow
 from installing import await_tick, doctor, guard, run_guest, type_in, wizard
 from logbook import Logbook, expect_no_harm
 from server_room import NodeBmc, on_all
-
-TRACES = (
-    r"find / /run -xdev \( -path /root -o -path /var/backups -o -path /run/systemd \) -prune -o "
-    r"-iname '*inquest*' -print; pgrep -l inquest; systemctl list-units -q --state=loaded 'inq*'"
-)
-
-
-def follow(cluster: Cluster, place: str) -> str:
-    commands = manual.commands(place)
-    expect(commands, f"{place} has commands")
-    return "".join(type_in(cluster.named(one.node), one.text) for one in commands)
 
 
 def set_up(cluster: Cluster) -> None:
@@ -91,17 +81,6 @@ def upgrade(cluster: Cluster) -> None:
         expect(n3.must("dpkg-query -W inquest-guardd").endswith(".1\n"), "n3 is upgraded")
     follow(cluster, "docs/guides/install.md#ask-for-help")
     cluster.nodes[0].must("grep -q 'inquestd.*runs on n1' inquest-n1-*.txt")
-
-
-def remove(cluster: Cluster) -> None:
-    """The end of test_last_release.py, where files of the older installation could be left."""
-    n3 = cluster.nodes[2]
-    cluster.move("vm2", n3)
-    print(follow(cluster, "docs/guides/install.md#remove"), flush=True)
-    expect(not n3.run(TRACES)[1], f"nothing is left: {n3.run(TRACES)[1]}")
-    expect(not n3.must("virsh list --all --name").strip(), "the guarded VMs are undefined")
-    n3.must("grep -q virtio-vm2 /var/backups/inquest/vm2.*/domain.xml")
-    expect(not n3.is_reset_within(45), "the watchdog is off")
 
 
 def test_from_the_installation_to_an_upgrade(nodes):

@@ -6,25 +6,13 @@ from collections.abc import Iterator
 from contextlib import contextmanager
 
 import daemons
-from check import ask, await_all, eventually, expect, path_states, stays
+from check import ask, await_all, eventually, expect, path_states
 from evidence import expect_nobody_worse_than_degraded
 from laboratory import each
-from layout import BOND, BOND_PATH, LEGS, address
+from layout import BOND, BOND_PATH
+from legs import PAIR, bond_commands
 from rack import Rack
 from stage import on
-
-PAIR = ["n1", "n2"]
-
-
-def bond_commands(node: str, how: str) -> str:
-    lines = [f"link del {BOND}", f"link add {BOND} type bond {how} miimon 100"]
-    lines += [
-        line
-        for card in LEGS.values()
-        for line in (f"link set {card} down", f"link set {card} master {BOND}")
-    ]
-    lines += [f"link set {BOND} up", f"address add {address(node)}/24 dev {BOND}"]
-    return "\n".join(lines) + "\n"
 
 
 @contextmanager

@@ -3,12 +3,10 @@
 from __future__ import annotations
 
 from check import (
-    ask,
     await_all,
     await_verdict,
     eventually,
     expect,
-    path_states,
     status,
     tell,
     verdict_changes,
@@ -16,27 +14,10 @@ from check import (
 )
 from evidence import expect_no_harm, explained
 from layout import BOND_PATH, LEGS
+from legs import await_log, await_state, local_reason
 from rack import Rack
 from stage import on
 from talk import Talk
-
-
-def await_log(rack: Rack, node: str, words: str) -> None:
-    eventually(lambda: words in rack.log(node), f"{node} logs: {words}")
-
-
-def await_state(rack: Rack, node: str, peer: str, path: str, state: str) -> None:
-    eventually(
-        lambda: path_states(rack, node, peer)[path] == state,
-        f"{node} finds {peer} {state} on {path}",
-        seen=lambda: path_states(rack, node, peer),
-    )
-
-
-def local_reason(rack: Rack, node: str, path: str) -> str:
-    """Why the node's own end of a path is broken, as `inquest paths` says it."""
-    paths = {told["name"]: told for told in ask(rack, node, "paths")["paths"]}
-    return paths[path]["local"]["reason"]
 
 
 def expect_no_accusation(rack: Rack, node: str) -> None:

@@ -11,10 +11,9 @@ from check import eventually, expect
 from kernel_modules import load_modules
 from laboratory import each
 from layout import BOND_PATH, configuration, number
+from legs import PAIR, await_log, await_state, bond_commands, local_reason
 from rack import Rack
 from stage import on
-from test_lacp import PAIR, bond_commands
-from test_legs import await_log, await_state, local_reason
 
 VLAN_AWARE_BRIDGE = """
 ip address flush dev bond0

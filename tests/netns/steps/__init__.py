@@ -1,0 +1,1 @@
+"""Steps that the tests of several files share. No test imports another."""

@@ -1,0 +1,65 @@
+"""Runs `inquest setup` at a terminal or from answers, with BMCs to find."""
+
+from __future__ import annotations
+
+import contextlib
+import subprocess
+from collections.abc import Iterator
+
+import power
+from bmc import Bmc
+from check import expect
+from console import Line, answer_wizard
+from laboratory import Lab, Output
+from manual import ROOT
+
+EXAMPLES = ROOT / "packaging/unattended"
+PASSWORD = "let-me-in"
+
+
+def at_terminal(lab: Lab, node: str, answers: dict[str, str | list[str]]) -> str:
+    line = Line()
+    typed = "trap : INT; inquest setup; code=$?; stty -a; echo END=$code"
+    # A shell starts its background jobs, such as this tier, with SIGINT ignored.
+    script = ["env", "--default-signal=INT", "script", "-qE", "always"]
+    argv, env = lab.command(node, [*script, "-c", typed, "/dev/null"])
+    with line.ours, line.theirs:
+        ends = line.theirs.fileno()
+        terminal = subprocess.Popen(argv, env=env | {"TERM": "dumb"}, stdin=ends, stdout=ends)
+        try:
+            screen = answer_wizard(line, answers, r"END=\d+\n")
+        finally:
+            terminal.kill()
+            terminal.wait()
+    print(screen)
+    expect("\x1b" not in screen and PASSWORD not in screen, "no escape code, no password")
+    expect(" echo " in screen, "the terminal echoes afterwards")
+    return " ".join(screen.split())
+
+
+def scripted(lab: Lab, node: str, answers: str) -> Output:
+    lab.write(node, "answers", answers)
+    return lab.run(node, *"inquest setup --answers /etc/inquest/answers".split(), timeout=180)
+
+
+def address(lab: Lab, node: str, path: int = 0) -> str:
+    plan = lab.record().plan
+    return plan.address(node, plan.path_list()[path])
+
+
+@contextlib.contextmanager
+def bmcs(lab: Lab) -> Iterator[dict[str, str]]:
+    """The address of a BMC for each node. Fails if one of them is switched."""
+    record = lab.record()
+    anchor = record.nodes["n1"].anchor
+    assert anchor
+    enter = ("nsenter", f"--net=/proc/{anchor.pid}/ns/net")
+    with contextlib.ExitStack() as stack:
+        all_bmcs = {}
+        for port, node in enumerate(record.plan.node_names(), start=9601):
+            power.launch(record, node, "inquest-fenced", "/var/log/fenced.log")
+            # Otherwise the wizard would load softdog into this machine's kernel.
+            lab.must(node, "touch", "/run/watchdog-mux.sock")
+            all_bmcs[node] = stack.enter_context(Bmc(address(lab, "n1"), port, enter=enter))
+        yield {node: f"{bmc.address}:{bmc.port}" for node, bmc in all_bmcs.items()}
+        expect(not any(bmc.switched for bmc in all_bmcs.values()), "no BMC has switched")
