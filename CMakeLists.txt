@@ -9,6 +9,7 @@ set(INQUEST_SANITIZE "" CACHE STRING "Sanitizers of the whole build, for example
 option(INQUEST_FUZZ "Build the fuzz targets (needs clang)" OFF)
 option(INQUEST_WEB "Build inquest-webd and inquest-notifyd (need prometheus-cpp and libcurl)" ON)
 option(INQUEST_TESTS "Build the simulator and the tests (needs INQUEST_WEB)" ON)
+option(INQUEST_QUICK "Build soon, not well: no hardening and no walls (needs clang and lld)" OFF)
 option(INQUEST_UNITY "Compile each module as one file (docs/internals/build.md)" ON)
 
 if(NOT CMAKE_BUILD_TYPE)
@@ -28,6 +29,9 @@ if(NOT DEFINED CMAKE_CXX_COMPILER_LAUNCHER)
         # ccache's manual asks for these settings where headers are precompiled.
         set(CMAKE_CXX_COMPILER_LAUNCHER env CCACHE_SLOPPINESS=pch_defines,time_macros
             CCACHE_BASEDIR=${CMAKE_SOURCE_DIR} CCACHE_NOHASHDIR=true ${INQUEST_CCACHE})
+        if(INQUEST_QUICK)
+            list(INSERT CMAKE_CXX_COMPILER_LAUNCHER 1 CCACHE_PCH_EXTSUM=true)
+        endif()
     endif()
 endif()
 
@@ -56,6 +60,11 @@ if(INQUEST_SANITIZE)
     add_compile_options(-fsanitize=${INQUEST_SANITIZE} -fno-sanitize-recover=all
                         -fno-omit-frame-pointer)
     add_link_options(-fsanitize=${INQUEST_SANITIZE} $<$<CXX_COMPILER_ID:GNU>:-fuse-ld=gold>)
+elseif(INQUEST_QUICK)
+    # A program drops the header's functions that it does not call, and so needs not their modules.
+    add_compile_options(-w -ffunction-sections -fdata-sections)
+    add_link_options(-fuse-ld=lld -Wl,--gc-sections,--as-needed)
+    add_compile_definitions(_GLIBCXX_ASSERTIONS)
 else()
     include(CheckCXXCompilerFlag)
     # The same flags for archives and programs, so that they share one precompiled header.
@@ -300,4 +309,7 @@ install(FILES packaging/etc/node.toml packaging/etc/cluster.toml
 if(INQUEST_TESTS)
     enable_testing()
     add_subdirectory(tests)
+endif()
+if(INQUEST_QUICK)
+    include(packaging/dev/quick.cmake)
 endif()

@@ -7,7 +7,7 @@ file(CONFIGURE OUTPUT runner.cpp
 add_library(probe_runner STATIC ${CMAKE_CURRENT_BINARY_DIR}/runner.cpp)
 target_compile_definitions(probe_runner PUBLIC
     DOCTEST_CONFIG_SUPER_FAST_ASSERTS DOCTEST_CONFIG_USE_STD_HEADERS)
-target_compile_options(probe_runner PRIVATE -Og)
+target_compile_options(probe_runner PRIVATE ${INQUEST_COLD})
 target_link_libraries(probe_runner PUBLIC doctest::doctest)
 
 add_executable(inquest-probe-paths socket_path_probe.cpp netmon_probe.cpp)
@@ -40,7 +40,7 @@ target_link_libraries(inquest-fault-point PRIVATE ${CMAKE_DL_LIBS})
 
 foreach(probe paths bonds disk bus)
     target_precompile_headers(inquest-probe-${probe} REUSE_FROM standard_headers)
-    target_compile_options(inquest-probe-${probe} PRIVATE -Og)
+    target_compile_options(inquest-probe-${probe} PRIVATE ${INQUEST_COLD})
 endforeach()
 
 if(INQUEST_SANITIZE STREQUAL thread)
