@@ -57,3 +57,22 @@ with_progress() {
     echo "dev: $title failed: the last lines are above, all of them in $log" >&2
     return 1
 }
+
+# meanwhile COMMAND...: runs it in the background, until join_meanwhile. An early end of ./dev waits
+# for it too, since an interrupted apt leaves the machine half installed.
+# shellcheck disable=SC2154  # ./dev sets the folders
+meanwhile() {
+    mkdir -p "$logs"
+    : >"$logs/meanwhile.log"
+    set -m # a process group of its own, which Ctrl-C does not reach
+    "$@" </dev/null >/dev/null 2>>"$logs/meanwhile.log" &
+    background=$!
+    set +m
+    trap '[[ ! -e /proc/$background ]] || say "waiting for the installation to end"; wait' EXIT
+}
+
+join_meanwhile() {
+    tail -n 1 -f -s 0.1 --pid "$background" "$logs/meanwhile.log" >&2
+    trap - EXIT
+    wait "$background" || die "the installation failed: see $logs/meanwhile.log"
+}

@@ -80,13 +80,15 @@ def main() -> int:
     parser.add_argument("--cockpit", type=Path, metavar="DIR",
                         help="another release's packages, unpacked with dpkg -x")
     parser.add_argument("--picture", action="store_true", help="rewrite docs/guides/cockpit.png")
+    parser.add_argument("--bin", default="", metavar="DIR", help="binaries (default build/bin)")
+    parser.add_argument("--name", default="cockpit", help="the lab's name")
     args = parser.parse_args()
     if not ((args.cockpit or Path("/")) / "usr/lib/cockpit/cockpit-ws").exists():
         parser.error("cockpit-ws is missing; it needs the [cockpit] of packaging/packages.txt")
     room = subprocess.check_output([TREE / "tests/web/fetch"], text=True).strip()
-    lab = Lab("cockpit")
+    lab = Lab(args.name)
     try:
-        lab.up(Plan(members="ledger", vms=3, live_moves=True, cluster="prod"))
+        lab.up(Plan(members="ledger", vms=3, live_moves=True, cluster="prod", binaries=args.bin))
         start_guarded(lab, "n3", "vm1")
         login = start_cockpit(lab, args.cockpit)
         code = play(lab, login, [room, "quick" if args.quick else "all"])

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import os
 import shlex
 import subprocess
 import tempfile
@@ -12,7 +11,6 @@ from pathlib import Path
 import power
 from guests import expect_no_twins
 from laboratory import Lab
-from plan import Plan
 from upgrading import SYSTEMCTL
 
 SCRIPT = "administer.sh"
@@ -45,16 +43,10 @@ def run(lab: Lab, script: Path) -> Iterator[str]:
             yield f"exit code {code}"
 
 
-def failures(release: Path, binaries: Path) -> Iterator[str]:
+def failures(release: Path, lab: Lab) -> Iterator[str]:
     """The end of the script's trace, if it fails."""
-    lab = Lab(f"t{os.getpid()}")
-    plan = Plan(nodes=3, disk=True, vms=1, members="nobody", binaries=str(binaries))
-    try:
-        lab.up(plan)
-        for node in plan.node_names():
-            # A node with guests has an overlay on /usr/sbin, so this stays inside it.
-            lab.must(node, "install", "/dev/stdin", "/usr/sbin/systemctl", text=SYSTEMCTL)
-        yield from run(lab, release / SCRIPT)
-        expect_no_twins(lab)
-    finally:
-        lab.down()
+    for node in lab.record().plan.node_names():
+        # A node with guests has an overlay on /usr/sbin, so this stays inside it.
+        lab.must(node, "install", "/dev/stdin", "/usr/sbin/systemctl", text=SYSTEMCTL)
+    yield from run(lab, release / SCRIPT)
+    expect_no_twins(lab)

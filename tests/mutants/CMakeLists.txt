@@ -3,9 +3,6 @@
 set(python /usr/bin/python3)
 set(mutants ${CMAKE_CURRENT_SOURCE_DIR}/mutants.py)
 
-add_test(NAME mutants_fit_the_tree COMMAND ${python} ${mutants} --check)
-set_tests_properties(mutants_fit_the_tree PROPERTIES LABELS tidy)
-
 add_custom_target(hunt-mutants
                   COMMAND ${python} ${mutants} --build ${CMAKE_BINARY_DIR} --run
                   DEPENDS inquest-sim

@@ -48,7 +48,7 @@ def reports_in(folder: Path) -> dict[str, str]:
 
 def main() -> int:
     parser = argparse.ArgumentParser(description=__doc__)
-    parser.add_argument("pattern", nargs="*", help="these tests of run.py instead")
+    parser.add_argument("pattern", nargs="*", help="the labs with these words in their name instead")
     args = parser.parse_args()
     patterns = args.pattern or [word for words in SUBJECTS.values() for word in words]
     # A lab's nodes have their own /tmp and /run, and some daemons give up root.
@@ -56,8 +56,9 @@ def main() -> int:
         os.chmod(folder, 0o1777)
         options = f"log_path={folder}/report log_exe_name=1 exitcode=0 atexit_sleep_ms=0"
         options += f" suppressions={shutil.copy(HERE / 'threads.suppressions', folder)}"
+        pytest = [sys.executable, "-m", "pytest", "-q", "-n3", "--rerun-labs", "--tiers=smoke labs"]
         labs = subprocess.run(
-            [sys.executable, HERE / "run.py", "--bin", mixed_programs(), "--jobs=3", *patterns],
+            [*pytest, HERE, f"--bin={mixed_programs()}", "-k", " or ".join(patterns)],
             env={**os.environ, "TSAN_OPTIONS": options},
             check=False,
         )

@@ -47,6 +47,18 @@ def leave_the_network() -> None:
     run(["ip", "-batch", "-"], stdin="\n".join(lines) + "\n")
 
 
+@contextlib.contextmanager
+def own_network() -> Iterator[None]:
+    """Returns to this machine's network at the end."""
+    with open("/proc/thread-self/ns/net") as home:
+        try:
+            leave_the_network()
+            yield
+        finally:
+            if ctypes.CDLL(None, use_errno=True).setns(home.fileno(), CLONE_NEWNET) != 0:
+                raise LabError(f"no way back to the network: {os.strerror(ctypes.get_errno())}")
+
+
 def make_disks() -> dict[str, Path]:
     """A disk for each guest, and a blank one for a snapshot."""
     disks = {guest: ticker.disk_file(DISKS, guest) for guest in GUESTS}

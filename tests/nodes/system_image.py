@@ -8,7 +8,7 @@ from pathlib import Path
 
 from boot_image import Archive, kernel, load_order
 from debian_node import Node
-from debian_release import CODENAMES, sources
+from debian_release import CODENAMES, HOST, sources
 from shell import need, run
 
 ROOT = Path(__file__).resolve().parents[2]
@@ -126,3 +126,7 @@ def initramfs(linux: Path) -> bytes:
         archive.file(f"{place:02}-{module.name}", module)
     archive.add("TRAILER!!!", 0)
     return bytes(archive.out)
+
+
+if __name__ == "__main__":
+    image(HOST)

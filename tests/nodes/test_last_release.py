@@ -36,6 +36,8 @@ def provide(medium: Path, options: argparse.Namespace) -> None:
         (systemd / "system/system.conf.d").rename(systemd / "system.conf.d")
         Path(source, "dashboards/web/README.md").unlink()  # that release does not install it
         shutil.copytree(f"{source}/dashboards/web", medium / "last/usr/share/inquest/web")
+        rules = f"{source}/packaging/nftables/spare-guests.nft"
+        shutil.copy(rules, medium / "last/usr/share/inquest")
 
 
 def test_a_rolling_upgrade_and_a_purge(nodes):

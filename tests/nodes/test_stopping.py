@@ -4,6 +4,8 @@ from __future__ import annotations
 
 from pathlib import Path
 
+import pytest
+
 from check import eventually, expect
 from debian_node import Node
 from installing import arm, await_tick, await_watchdog, become_hypervisor, found, guard
@@ -28,6 +30,7 @@ def power_off_slowly(node: Node) -> None:
     expect(node.watchdog_resets() == 0, "the watchdog has not fired")
 
 
+@pytest.mark.nodes
 def test_restarts_and_a_poweroff_with_a_guest(node):
     found(node, TIMEOUT)
     become_hypervisor(node)

@@ -14,7 +14,6 @@ from pathlib import Path as FilePath
 sys.path.append(str(FilePath(__file__).resolve().parents[1] / "netns"))
 
 import daemons  # noqa: E402
-import run_tests  # noqa: E402
 from check import Failed  # noqa: E402
 from layout import CABLES  # noqa: E402
 from rack import WAYS, Rack  # noqa: E402
@@ -82,10 +81,6 @@ def parser() -> argparse.ArgumentParser:
     for name, does in NODE_VERBS.items():
         verb(name, does).add_argument("node", metavar="NODE")
     verb("down", "take everything away; nothing is left")
-    test = verb("test", "run the tests, on the rack that is up or on one of their own")
-    test.add_argument("pattern", nargs="*", help="only tests whose name contains one of these")
-    test.add_argument("--smoke", action="store_true", help="only the few of `./dev test rack`")
-    add_shape(test)
     return top
 
 
@@ -120,8 +115,6 @@ def perform(args: argparse.Namespace) -> int:
             do_up(rack, args)
         case "exec":
             return do_exec(rack, args)
-        case "test":
-            return run_tests.run(rack, args.pattern, args.nodes, args.bin, args.smoke)
         case "unplug" | "plug" | "deafen":
             getattr(rack, args.verb)(args.node, args.leg)
         case "rough":

@@ -1,5 +1,4 @@
-# What the rules of the house promise about the tree and the archives, as tests.
-# Debian's own python3, whatever else stands in PATH: it has flake8 and mypy.
+# The rules of the house that need the release build, as tests. test_rules.py runs each of them.
 set(python /usr/bin/python3)
 
 # modules.json: what tests/tidy/walls.py needs to know of each module.
@@ -19,24 +18,7 @@ endfunction()
 
 tidy_test(walls_hold walls.py --compiler ${CMAKE_CXX_COMPILER} --root ${CMAKE_SOURCE_DIR}
           ${CMAKE_BINARY_DIR}/modules.json)
-tidy_test(files_compile_alone alone.py ${CMAKE_SOURCE_DIR})
-tidy_test(names_keep_their_meaning hiding.py ${CMAKE_SOURCE_DIR})
-tidy_test(docs_name_real_files references.py ${CMAKE_SOURCE_DIR})
-tidy_test(limits_are_true limits.py ${CMAKE_CXX_COMPILER})
-tidy_test(results_are_stored ../results/test_stored.py)
-tidy_test(benches_judge_rightly ../bench/test_results.py)
-tidy_test(torture_judges_see ../netns/torture_judges_test.py)
-tidy_test(torture_judges_services ../netns/torture_service_test.py)
-tidy_test(torture_judges_growth ../netns/torture_growth_test.py)
-tidy_test(week_judge_sees ../netns/week_judge_test.py)
-tidy_test(ceph_agents_read_maps ../netns/ceph_agent_test.py)
-tidy_test(style_holds style.py ${CMAKE_SOURCE_DIR})
-tidy_test(style_is_checked style.py --self-test)
-tidy_test(scripts_are_clean scripts.py ${CMAKE_SOURCE_DIR})
-tidy_test(scripts_are_checked scripts.py ${CMAKE_SOURCE_DIR} --self-test)
-tidy_test(dev_waits_for_apt apt_locks.py)
 tidy_test(hook_is_installed installation.py ${CMAKE_BINARY_DIR})
-tidy_test(units_start_in_one_order units.py ${CMAKE_SOURCE_DIR})
 tidy_test(purity_is_checked purity.py --compiler ${CMAKE_CXX_COMPILER} --self-test)
 
 foreach(module inquest_base inquest_core_settings inquest_core_detector inquest_core_node

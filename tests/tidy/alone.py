@@ -3,7 +3,7 @@
 
 clang reads each file as if it were a header, which looks up every name and leaves the instantiation
 of templates to the build. Files with the same heavy headers share a precompiled header of the
-headers that all of them include, so it hides no missing include. Passes are remembered.
+headers that all of them include, so it hides no missing include.
 """
 
 from __future__ import annotations
@@ -19,14 +19,10 @@ from dataclasses import dataclass
 from functools import partial
 from pathlib import Path
 
-from clang_tidy import digest, with_headers
+from clang_tidy import FLAGS, NEVER_JOINED, with_headers
 from style import tree
 
-CLANG = [
-    *"clang++ -std=c++20 -w -x c++-header -I/usr/include/libnl3".split(),
-    *("-DBOOST_ASIO_SEPARATE_COMPILATION", '-DINQUEST_VERSION=""', '-DINQUEST_COMMIT=""'),
-    '-DRULES_README=""',
-]
+CLANG = ["clang++", "-w", "-x", "c++-header", *FLAGS]
 HEAVY = {
     "boost/asio/io_context.hpp", "chrono", "fmt/format.h", "nlohmann/json.hpp",
     "heartbeat/agreement/agreement.hpp", "heartbeat/core/cluster/cluster_state.hpp",
@@ -34,23 +30,18 @@ HEAVY = {
     "heartbeat/wire/local/guard_line.hpp", "heartbeat/wire/local/control.hpp",
 }
 INCLUDE = re.compile(r'^#include [<"](.+)[>"]', re.MULTILINE)
-# The build compiles these one by one.
-NEVER_JOINED = re.compile(r"tests/(?!sim/|unit/)|.*/main\.cpp")
 SHARING_MIN = 3
-PASSED = Path(os.environ.get("XDG_CACHE_HOME") or Path.home() / ".cache") / "inquest-alone"
 
 
 @dataclass(frozen=True)
 class Source:
     path: Path
     headers: frozenset[str]
-    mark: Path  # exists once the file has passed
 
 
-def read(root: Path, file: Path, compiler: str) -> Source:
+def read(root: Path, file: Path) -> Source:
     text = "".join(path.read_text(encoding="utf-8") for path in with_headers(root, root / file))
-    mark = PASSED / digest(compiler, *CLANG, str(file), text)
-    return Source(root / file, frozenset(INCLUDE.findall(text)), mark)
+    return Source(root / file, frozenset(INCLUDE.findall(text)))
 
 
 def errors_in(flags: list[str], source: Source) -> str:
@@ -58,13 +49,11 @@ def errors_in(flags: list[str], source: Source) -> str:
     done = subprocess.run(command, capture_output=True, text=True)
     if done.returncode != 0:
         return f"{source.path} does not compile alone:\n{done.stderr}"
-    source.mark.touch()
     return ""
 
 
 def errors_in_group(root: Path, sources: list[Source]) -> list[str]:
-    flags = [f"-I{root}", f'-DRECORDED_REPLIES="{root}/tests/unit/cli/drill/replies"']
-    flags.append('-DPACEMAKER_FILES=""')
+    flags = [f"-I{root}"]
     with tempfile.TemporaryDirectory() as folder:
         if len(sources) >= SHARING_MIN:
             shared = frozenset.intersection(*(source.headers for source in sources))
@@ -76,11 +65,9 @@ def errors_in_group(root: Path, sources: list[Source]) -> list[str]:
 
 
 def errors(root: Path, files: list[Path]) -> list[str]:
-    compiler = subprocess.check_output(["clang++", "--version"], text=True)
     groups = defaultdict(list)
-    for source in (read(root, file, compiler) for file in files):
-        if not source.mark.exists():
-            groups[source.headers & HEAVY].append(source)
+    for source in (read(root, file) for file in files):
+        groups[source.headers & HEAVY].append(source)
     with ThreadPoolExecutor(os.cpu_count()) as pool:
         largest_first = sorted(groups.values(), key=len, reverse=True)
         return sum(pool.map(partial(errors_in_group, root), largest_first), [])
@@ -100,7 +87,6 @@ def finds_planted_faults() -> bool:
 
 def main() -> int:
     root = Path(sys.argv[1]).resolve()
-    PASSED.mkdir(parents=True, exist_ok=True)
     files = [one for one in tree(root) if one.suffix == ".cpp" and not NEVER_JOINED.match(str(one))]
     found = errors(root, files)
     if not finds_planted_faults():

@@ -1,57 +1,53 @@
-#!/usr/bin/python3
-"""Runs clang-tidy over the modules named, each as one file. A module that passed is remembered.
-
-What is remembered is a digest of everything that the answer depends on: the file, the headers of
-the tree that it includes, .clang-tidy, the command line and clang-tidy itself. Nothing in it says
-where the tree lies, so that another clone on the same machine need not ask again.
-"""
+"""Runs clang-tidy over every C++ file that clang_tidy_exempt.txt does not name."""
 
 from __future__ import annotations
 
-import argparse
 import hashlib
-import json
 import os
 import re
-import shlex
 import subprocess
-import sys
-from concurrent.futures import ThreadPoolExecutor
+import tempfile
+from collections import defaultdict
 from dataclasses import dataclass
 from pathlib import Path
 
-# The build is g++'s; clang does not know all of its flags. The analyser follows each function
-# through so many states at most: with its own limit the codecs alone take it minutes.
-EXTRA = ["-Wno-unknown-warning-option", "-Wno-sign-conversion",
-         "-Xclang", "-analyzer-config", "-Xclang", "max-nodes=20000"]
-KEPT = ("-std", "-D", "-U", "-O")
-DEFAULT_FOLDERS = ["heartbeat/base", "heartbeat/core", "heartbeat/wire"]
+from style import SOURCES, tree
+
+HERE = Path(__file__).resolve().parent
+CONFIG = HERE.parents[1] / ".clang-tidy"
+EXEMPT = frozenset((HERE / "clang_tidy_exempt.txt").read_text().splitlines())
+PASSED = Path(os.environ.get("XDG_CACHE_HOME") or Path.home() / ".cache") / "inquest-tidy"
+#: The build gives these to some files.
+TEXTS = (
+    "INQUEST_VERSION INQUEST_COMMIT INQUEST_SPARE_GUESTS RULES_README RECORDED_REPLIES "
+    "PACEMAKER_FILES"
+).split()
+FLAGS = [
+    "-std=c++20", "-I/usr/include/libnl3", "-DBOOST_ASIO_SEPARATE_COMPILATION",
+    *(f'-D{name}="text"' for name in TEXTS),
+]
+# The analyser follows each function through so many states at most: with its own limit the codecs
+# alone take it minutes.
+EXTRA = "-DNDEBUG -D_GLIBCXX_ASSERTIONS -Xclang -analyzer-config -Xclang max-nodes=20000".split()
 INCLUDE = re.compile(r'^#include "([^"]+)"', re.MULTILINE)  # the tree's own, written from its root
+# The build compiles these one by one.
+NEVER_JOINED = re.compile(r"tests/(?!sim/|unit/)|.*/main\.cpp")
 
 
 @dataclass(frozen=True)
-class Job:
-    """One file, and the digest under which a pass of it is remembered."""
+class Unit:
+    """Files that are read as one, as the build reads a module."""
 
-    source: Path
-    flags: list[str]
-    digest: str
+    name: str
+    root: Path
+    files: list[Path]
 
+    def reads(self) -> list[Path]:
+        return sorted({one for file in self.files for one in with_headers(self.root, file)})
 
-def digest(*parts: str | bytes) -> str:
-    total = hashlib.sha256()
-    for part in parts:
-        data = part.encode() if isinstance(part, str) else part
-        total.update(len(data).to_bytes(8, "big") + data)
-    return total.hexdigest()
-
-
-def shared_digest(root: Path) -> str:
-    """Of what every file's answer depends on."""
-    version = subprocess.run(
-        ["clang-tidy", "--version"], check=True, capture_output=True, text=True
-    ).stdout
-    return digest(version, (root / ".clang-tidy").read_bytes(), *EXTRA)
+    def judges(self) -> list[str]:
+        names = (str(file.relative_to(self.root)) for file in self.reads())
+        return [name for name in names if name not in EXEMPT]
 
 
 def with_headers(root: Path, source: Path) -> list[Path]:
@@ -66,59 +62,38 @@ def with_headers(root: Path, source: Path) -> list[Path]:
     return sorted(found)
 
 
-def jobs(root: Path, build: Path, folders: list[str]) -> list[Job]:
-    shared = shared_digest(root)
-    found = []
-    for entry in json.loads((build / "compile_commands.json").read_text()):
-        source = Path(entry["file"])
-        if any(source.is_relative_to(build / folder) for folder in folders):
-            parts = [Path(name) for name in INCLUDE.findall(source.read_text())]
-            texts = [path.read_bytes() for part in parts for path in with_headers(root, part)]
-            flags = [word for word in shlex.split(entry["command"]) if word.startswith(KEPT)]
-            # The analyser looks into included sources only under this name.
-            unified = source.with_name(f"UnifiedSource_{source.stem}.cpp")
-            unified.write_text("".join(f'#include "{part}"  // NOLINT\n' for part in parts))
-            found.append(Job(unified, [*flags, f"-I{root}"], digest(shared, *flags, *texts)))
-    return found
+def units(root: Path) -> list[Unit]:
+    groups = defaultdict(list)
+    for file in tree(root):
+        if file.suffix in SOURCES and str(file) not in EXEMPT:
+            groups[file if NEVER_JOINED.match(str(file)) else file.parent].append(root / file)
+    return [Unit(str(name), root, files) for name, files in groups.items()]
 
 
-def tidy(job: Job, passed: Path) -> str:
-    """Nothing where the file passes; what clang-tidy says where it does not."""
-    mark = passed / job.digest
-    if mark.exists():
-        return ""
-    extra = [f"--extra-arg={argument}" for argument in EXTRA]
-    command = ["clang-tidy", "--quiet", *extra, str(job.source), "--", *job.flags]
-    result = subprocess.run(command, capture_output=True, text=True, check=False)
-    if result.returncode == 0:
-        mark.touch()
+def mark_of(unit: Unit) -> Path:
+    """A file that remembers a pass. Its name is a digest of all that the answer depends on, and
+    not of where the tree lies, so that the clones of a machine share it."""
+    total = hashlib.sha256(subprocess.check_output(["clang-tidy", "--version"]))
+    total.update(repr(unit.judges()).encode())
+    for file in (CONFIG, Path(__file__), *unit.reads()):
+        total.update(hashlib.sha256(file.read_bytes()).digest())
+    PASSED.mkdir(parents=True, exist_ok=True)
+    return PASSED / total.hexdigest()
+
+
+def findings(unit: Unit) -> str:
+    """Empty if it passes."""
+    judged = "|".join(map(re.escape, unit.judges()))
+    with tempfile.TemporaryDirectory() as folder:
+        # The analyser looks into included sources only under this name.
+        source = Path(folder, "UnifiedSource.cpp")
+        source.write_text("".join(f'#include "{file}"  // NOLINT\n' for file in unit.files))
+        done = subprocess.run(
+            ["nice", "clang-tidy", "--quiet", f"--config-file={CONFIG}",
+             f"--header-filter=/({judged})$", source, "--", *FLAGS, *EXTRA, f"-I{unit.root}"],
+            capture_output=True, text=True,
+        )
+    if done.returncode == 0:
         return ""
     # Its stderr counts the warnings of other people's headers, which are of no interest here.
-    return f"{job.source}: clang-tidy\n{result.stdout or result.stderr}"
-
-
-def main() -> int:
-    parser = argparse.ArgumentParser(description=__doc__.splitlines()[0])
-    parser.add_argument("--root", type=Path, required=True, help="the source tree")
-    parser.add_argument("--build", type=Path, required=True, help="a configured build of it")
-    parser.add_argument("folders", nargs="*", default=DEFAULT_FOLDERS)
-    arguments = parser.parse_args()
-    root, build = arguments.root.resolve(), arguments.build.resolve()
-
-    todo = jobs(root, build, arguments.folders)
-    if not todo:
-        print("clang-tidy: the build has no unity file of these folders, so nothing was shown")
-        return 1
-    passed = Path(os.environ.get("XDG_CACHE_HOME") or Path.home() / ".cache") / "inquest-tidy"
-    passed.mkdir(parents=True, exist_ok=True)
-    with ThreadPoolExecutor(os.cpu_count()) as pool:
-        answers = list(pool.map(lambda job: tidy(job, passed), todo))
-    wrong = [answer for answer in answers if answer]
-    for answer in wrong:
-        print(answer)
-    print(f"clang-tidy: {len(todo)} modules, {len(wrong)} with findings")
-    return 1 if wrong else 0
-
-
-if __name__ == "__main__":
-    sys.exit(main())
+    return f"clang-tidy objects to {unit.name}\n{done.stdout or done.stderr}"

@@ -17,8 +17,8 @@ LAB_TEST = re.compile(r"`([a-z_]+)\.([a-z]+_[a-z_]+)`")
 def missing_lab_tests(root: Path, page: str) -> list[str]:
     faults = []
     for module, test in LAB_TEST.findall((root / page).read_text(encoding="utf-8")):
-        file = root / f"tests/netns/test_{module}.py"
-        if not file.exists() or f"def test_{test}(" not in file.read_text(encoding="utf-8"):
+        files = root.glob(f"tests/netns/*/test_{module}.py")
+        if not any(f"def test_{test}(" in file.read_text(encoding="utf-8") for file in files):
             faults.append(f"{page}: there is no test {module}.{test}")
     return faults
 

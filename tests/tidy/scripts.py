@@ -22,7 +22,7 @@ from style import COLUMNS_MAX, tree
 
 EXEMPT = Path(__file__).with_name("scripts_exempt.txt")
 # The scripts of other folders import the modules of these.
-SHARED_FOLDERS = ("tests/rack", "tests/netns")
+SHARED_FOLDERS = ("tests/rack", "tests/netns", "tests/plugins")
 FLAKE8 = [sys.executable, "-m", "flake8", "--isolated", f"--max-line-length={COLUMNS_MAX}"]
 MYPY = [sys.executable, "-m", "mypy", "--follow-imports=silent", "--check-untyped-defs"]
 WEB = Path(__file__).resolve().parents[1] / "web"

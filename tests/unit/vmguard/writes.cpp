@@ -1,4 +1,4 @@
-// The kernel's evidence that a write may still land. tests/netns/test_late_writes.py has a real
+// The kernel's evidence that a write may still land. The lab test_late_writes.py has a real
 // one.
 #include "heartbeat/base/descriptor.hpp"
 #include "vmguard/writes/drain.hpp"

@@ -1,0 +1,24 @@
+"""The page in a browser, alone and in Cockpit; the alerts and dashboards with samples."""
+
+import pytest
+
+from labs import claimed_lab
+from tools import script_succeeds, succeeds
+
+pytestmark = pytest.mark.dashboards
+
+
+def test_alerts_rules_and_dashboards():
+    succeeds("tests/dashboards/run")
+
+
+def test_the_status_page():
+    print(succeeds("tests/web/run", "--quick"))
+
+
+@pytest.mark.in_lab
+@pytest.mark.timeout(900)
+def test_cockpit(binaries):
+    with claimed_lab() as lab:
+        options = ("--quick", "--name", lab.name, "--bin", binaries)
+        print(script_succeeds("tests/cockpit/run.py", *options))

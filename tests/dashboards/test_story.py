@@ -1,0 +1,147 @@
+"""One incident, told by all who watch: a switch dies, a cable, a node; all comes back. At each step
+the status page in a real browser, the alerts of a real Prometheus, every expression of every panel,
+and what the nodes have kept of it must tell the same true story.
+
+Real daemons and guests in network namespaces; needs root. The pictures are in build/web/pictures/.
+"""
+
+from __future__ import annotations
+
+import json
+import subprocess
+import time
+from pathlib import Path
+from urllib.request import urlopen
+
+import pytest
+
+import expressions
+from check import await_all, ask, eventually, expect, needs
+from guests import await_boot, expect_no_twins, start_guarded
+from laboratory import Lab
+
+TREE = Path(__file__).resolve().parents[2]
+ROOM = TREE / "build/web"
+# Series that an expression over a minute needs, with one scrape a second.
+SCRAPES = 75
+
+
+class Watchers:
+    """The page of n1, and Prometheus over all nodes."""
+
+    def __init__(self, lab: Lab) -> None:
+        self.page = f"http://{lab.serve_pages()['n1']}/"
+        self.prometheus = f"http://{lab.start_prometheus()}"
+
+    def look(self, name: str) -> dict:
+        """What the page answers, with a picture of it."""
+        look = ["node", str(TREE / "tests/web/look.mjs"), str(ROOM), self.page, f"story-{name}"]
+        return json.loads(subprocess.run(look, capture_output=True, check=True, timeout=120).stdout)
+
+    def alerts(self) -> set[str]:
+        """Those whose condition holds, whether or not it has held for long enough to be told."""
+        with urlopen(f"{self.prometheus}/api/v1/alerts", timeout=30) as reply:
+            found = json.load(reply)["data"]["alerts"]
+        return {alert["labels"]["alertname"] for alert in found}
+
+    def await_alert(self, name: str) -> None:
+        eventually(lambda: name in self.alerts(), f"Prometheus has {name}", seen=self.alerts)
+
+    def await_answers(self, name: str, *heads: str) -> str:
+        """Until the page answers so; result: all that it says then."""
+        seen: dict = {}
+
+        def answers() -> bool:
+            seen.update(self.look(name))
+            return [*seen["heads"]] == [*heads]
+
+        eventually(answers, f"the page says: {' '.join(heads)}", seen=lambda: seen["heads"])
+        return seen["text"]
+
+
+def all_is_well(lab: Lab, watchers: Watchers) -> None:
+    watchers.await_answers("1-well", "Yes.", "Yes.", "Nothing.")
+    begin = time.monotonic()
+    eventually(lambda: time.monotonic() - begin > SCRAPES, "there is a minute to look at", 120)
+    wrong = [row for row in expressions.ask_all(watchers.prometheus) if row.fault]
+    expect(not wrong, f"every panel shows something: {wrong}")
+    expect(not watchers.alerts() - {"InquestSchedulingGaps"}, f"no alert: {watchers.alerts()}")
+
+
+def a_switch_dies(lab: Lab, watchers: Watchers) -> None:
+    lab.cut_switch("sw-a")
+    said = watchers.await_answers("2-switch", "Not on every path.", "Yes.", "An incident is open.")
+    expect("lan-a" in said, f"the page names the path: {said}")
+    watchers.await_alert("InquestPathDead")
+    lab.heal_switch("sw-a")
+    await_all(lab, "alive")
+
+
+def a_cable_dies(lab: Lab, watchers: Watchers) -> None:
+    """One leg of one node; its carrier stays."""
+    lab.cut("n2", "lan-b")
+    said = watchers.await_answers("3-cable", "Not on every path.", "Yes.", "An incident is open.")
+    expect("n2" in said and "lan-b" in said, f"the page names node and path: {said}")
+    watchers.await_alert("InquestNodeOffPath")
+    lab.heal("n2", "lan-b")
+    await_all(lab, "alive")
+
+
+def a_node_dies(lab: Lab, watchers: Watchers) -> None:
+    lab.kill("n3")
+    await_boot(lab, "vm1", 2)
+    watchers.await_alert("InquestNodeFenced")
+    said = watchers.await_answers("4-node", "No.", "No.", "An incident is open.")
+    expect("n3" in said and "fenced" in said, f"the page says who is off: {said}")
+    expect_no_twins(lab)
+
+
+def all_comes_back(lab: Lab, watchers: Watchers) -> None:
+    lab.start("n3")
+    await_all(lab, "alive")
+    eventually(
+        lambda: watchers.look("5-back")["heads"][0] == "Yes.", "the page finds all reachable again"
+    )
+    eventually(
+        lambda: not watchers.alerts() & {"InquestNodeFenced", "InquestPathDead"},
+        "and no alert holds any more",
+        seen=watchers.alerts,
+    )
+
+
+def it_is_kept(lab: Lab, _: Watchers) -> None:
+    """The same story from the command line, and from the simulator with other timings."""
+    lines = lab.must("n1", "inquest", "incident", "list", "--json").out.splitlines()
+    incidents = [json.loads(line) for line in lines]
+    losses = [one["id"] for one in incidents if "n3 was lost for" in one["headline"]]
+    expect(bool(losses), f"it is told: {lines}")
+    report = ask(lab, "n1", "report")
+    expect(report["closest"][0]["node"] == "n3", f"the longest silence was n3's: {report}")
+    exported = lab.must("n1", "inquest", "incident", "export", losses[-1]).out
+    file = ROOM / "incident.json"
+    file.write_text(exported)
+    simulator = f"{lab.record().plan.binaries}/inquest-sim"
+    replay = [simulator, "replay", str(file), "--set", "condemn_after=25s"]
+    said = subprocess.run(replay, capture_output=True, text=True, timeout=120)
+    then, otherwise = said.stdout.split("\nwith condemn_after=25s:\n")
+    expect("n3 was lost after" in then, f"played again: {said}")
+    witnessed = "fence devices report it off" in exported
+    expect(("silence alone" if witnessed else "condemned after") in then, f"and its end: {said}")
+    expect("condemned after" not in otherwise, f"with more patience nobody is: {said}")
+    replay[-1] = "condemn_after=2s"
+    hasty = subprocess.run(replay, capture_output=True, text=True, timeout=120).stdout
+    expect("condemned after" in hasty.split("=2s:")[1], f"with less patience n3 is: {hasty}")
+
+
+STEPS = (all_is_well, a_switch_dies, a_cable_dies, a_node_dies, all_comes_back, it_is_kept)
+
+
+@pytest.mark.dashboards
+@needs(nodes=3, paths=2, members="ledger", vms=2, bound=1200.0)
+def test_all_tell_the_same_story(lab: Lab) -> None:
+    subprocess.run([TREE / "tests/web/fetch"], check=True, stdout=subprocess.DEVNULL)
+    for node, guest in (("n3", "vm1"), ("n2", "vm2")):
+        start_guarded(lab, node, guest)
+    watchers = Watchers(lab)
+    for step in STEPS:
+        step(lab, watchers)

@@ -1,0 +1,195 @@
+"""fence_ceph and inquest-ceph against a stand-in for librados and librbd. It needs no lab."""
+
+from __future__ import annotations
+
+import errno
+import importlib.machinery
+import json
+import sys
+import types
+import unittest
+from datetime import datetime, timezone
+from pathlib import Path
+from typing import Any
+from unittest import mock
+
+AGENTS = Path(__file__).resolve().parents[3] / "fence/ceph"
+OWN, OTHER = "192.0.2.2", "198.51.100.2"
+FAR = "2040-01-01T00:00:00.000000+0000"
+LOST = "192.0.2.3"
+FIRST_MAP = 10  # the monitors have trimmed older maps; each map dates from its epoch in seconds
+
+
+def load(script: str) -> Any:
+    module = types.ModuleType(script)
+    importlib.machinery.SourceFileLoader(script, str(AGENTS / script)).exec_module(module)
+    return module
+
+
+def pool(number: int, name: str) -> dict[str, Any]:
+    return {
+        "pool": number, "pool_name": name, "flags_names": "hashpspool", "size": 3, "min_size": 2,
+        "application_metadata": {"rbd": {}},
+    }
+
+
+def at(address: str) -> dict[str, Any]:
+    return {"public_addrs": {"addrvec": [{"addr": f"{address}:3300"}]}}
+
+
+def mon_status(**changes: object) -> bytes:
+    """With the keys of Monitor::get_mon_status. The lost node has the monitor of rank 2."""
+    monitors = [{"rank": rank, **at(f"192.0.2.{rank + 1}")} for rank in range(3)]
+    return json.dumps({
+        "name": "a", "rank": 0, "state": "leader", "election_epoch": 4, "quorum": [0, 1, 2],
+        "quorum_age": 100, "monmap": {"mons": monitors}, **changes,
+    }).encode()
+
+
+class Monitors:
+    """The map has the keys of OSDMap::dump. A range is an address of the type `cidr` whose nonce
+    is the length of the prefix."""
+
+    def __init__(self) -> None:
+        self.osd_map: dict[str, Any] = {
+            "modified": "2030-01-01T00:00:00.000000+0000", "flags": "sortbitwise", "osds": [],
+            "pools": [pool(1, "vms"), pool(2, "data")], "blocklist": {}, "range_blocklist": {},
+        }
+        self.notes: dict[str, str] = {}
+        self.marks: list[tuple[list[str], bool]] = []
+        self.may_block = self.keeps_notes = True
+        self.blocklist_commands = 0  # Monitor::handle_command logs each, whatever its result
+
+    def mon_command(self, request: str, _given: bytes) -> tuple[int, bytes, str]:
+        command = json.loads(request)
+        if command["prefix"] == "osd blocklist":
+            self.blocklist_commands += 1
+            assert command["addr"].startswith("none/"), "these tests block nothing"
+            return -errno.EINVAL if self.may_block else -errno.EACCES, b"", "refused"
+        if command["prefix"].startswith("config-key") and not self.keeps_notes:
+            return -errno.EACCES, b"", "access denied"
+        if command["prefix"] == "config-key set":
+            self.notes[command["key"]] = command["val"]
+            return 0, b"", ""
+        if command["prefix"] == "osd down":
+            self.marks.append((command["ids"], command["definitely_dead"]))
+            return 0, b"", ""
+        if "epoch" in command:
+            if command["epoch"] < FIRST_MAP:
+                return -errno.ENOENT, b"", "there is no map"
+            instant = datetime.fromtimestamp(command["epoch"], timezone.utc)
+            return 0, json.dumps({"modified": instant.isoformat()}).encode(), ""
+        answers = {
+            "report": {"osdmap_first_committed": FIRST_MAP}, "config get": "1.000000",
+            "osd dump": self.osd_map, "config-key dump": self.notes, "mon dump": {"mons": []},
+            "health": {"status": "HEALTH_OK", "checks": {}}, "quorum_status": {"quorum_names": []},
+        }
+        return 0, json.dumps(answers[command["prefix"]]).encode(), ""
+
+
+class CephAgents(unittest.TestCase):
+    def setUp(self) -> None:
+        self.monitors = Monitors()
+        rados, rbd = mock.MagicMock(Error=OSError), mock.MagicMock(Error=OSError)
+        rados.Rados().mon_command = self.monitors.mon_command
+        rados.Rados().get_addrs.return_value = f"{OWN}:0/1234"
+        self.image = rbd.Image().__enter__()
+        self.image.watchers_list.return_value = []
+        self.enterContext(mock.patch.dict(sys.modules, rados=rados, rbd=rbd))
+        self.enterContext(mock.patch.object(sys, "path", [str(AGENTS), *sys.path]))
+        self.enterContext(mock.patch("threading.Timer"))
+        self.enterContext(mock.patch("ceph_client.is_local", {OWN, OTHER}.__contains__))
+        self.agent, self.asker = load("fence_ceph"), load("inquest-ceph")
+
+    def act(self, action: str) -> int:
+        options = {"action": action, "nodename": "n2", "plug": f"{OWN},{OTHER}"}
+        return int(self.agent.act(options)[0])
+
+    def ask(self, what: str, **question: object) -> Any:
+        answer: dict[str, Any] = {}
+        self.asker.QUESTIONS[what](self.asker.Client({}), question, answer)
+        return answer
+
+    def calls_election(self, *statuses: bytes) -> bool:
+        recovery = sys.modules["ceph_recovery"]
+        answers = [*statuses, b"started responding to quorum, initiated new election"]
+        with mock.patch.object(recovery, "ask_monitor", side_effect=answers) as asked:
+            with mock.patch("time.sleep"):
+                recovery.call_election("socket", {LOST})
+        return mock.call("socket", "quorum enter") in asked.call_args_list
+
+    def test_the_first_remaining_monitor_calls_the_election(self):
+        self.assertTrue(self.calls_election(mon_status()))
+        second = mon_status(rank=1, state="peon")
+        self.assertTrue(self.calls_election(second, second))
+        self.assertFalse(self.calls_election(second, mon_status(rank=1, election_epoch=5)))
+
+    def test_no_election_that_could_not_help(self):
+        self.assertFalse(self.calls_election(mon_status(state="electing", quorum=[])))
+        self.assertFalse(self.calls_election(mon_status(quorum=[0, 1])))
+        self.assertFalse(self.calls_election(mon_status(quorum=[0, 2])))
+        self.assertFalse(self.calls_election(mon_status(quorum_age=1)))
+
+    def test_only_old_osds_of_that_node_are_marked_dead(self):
+        up_from = {0: 50, 1: FIRST_MAP - 1, 2: 100, 3: 50, 4: 0}
+        self.monitors.osd_map["osds"] = [
+            *({"osd": osd, "up_from": epoch, **at(LOST)} for osd, epoch in up_from.items()),
+            {"osd": 5, "up_from": 50, **at(OWN)},
+        ]
+        self.monitors.osd_map["osd_xinfo"] = [
+            {"osd": 0, "dead_epoch": 40}, {"osd": 3, "dead_epoch": 60},
+        ]
+        options = {"action": "mark-dead", "plug": LOST, "started_before": "100"}
+        self.agent.act(options)
+        self.agent.act(options | {"started_before": "5"})
+        for wrong, words in (({"plug": OWN}, "this host"), ({"started_before": ""}, "1970")):
+            with self.assertRaisesRegex(self.agent.Refused, words):
+                self.agent.act(options | wrong)
+        self.assertEqual(self.monitors.marks, [(["0", "1"], True)])
+
+    def test_routine_questions_send_no_blocklist_command(self):
+        self.assertEqual(self.act("status"), 0)
+        self.assertEqual(self.ask("images", images=["vms/web"])["images"]["vms/web"]["state"],
+                         "ready")
+        self.assertEqual(self.monitors.blocklist_commands, 0)
+
+    def test_missing_caps_are_still_found(self):
+        self.assertTrue(self.ask("cluster")["cluster"]["may_block"])
+        self.monitors.may_block = False
+        for action in ("monitor", "off", "on"):
+            with self.assertRaisesRegex(self.agent.Refused, "may not change the blocklist"):
+                self.act(action)
+        self.assertFalse(self.ask("cluster")["cluster"]["may_block"])
+        self.assertFalse(self.ask("images", images=[], tests_caps=True)["may_break_locks"])
+
+    def test_the_probe_fails_for_a_user_that_may_only_read(self):
+        self.monitors.keeps_notes = False
+        self.assertEqual(self.act("status"), 0)
+        self.monitors.may_block = False
+        with self.assertRaisesRegex(self.agent.Refused, "may not change the blocklist"):
+            self.act("status")
+
+    def test_a_full_data_pool_makes_the_image_full(self):
+        self.monitors.osd_map["pools"][1]["flags_names"] = "hashpspool,full,full_quota"
+        self.image.data_pool_id.return_value = 2
+        found = self.ask("images", images=["vms/web"])["images"]["vms/web"]
+        self.assertEqual((found["state"], found["full_pool"]), ("full", "data"))
+        self.image.data_pool_id.return_value = 1
+        self.assertEqual(self.ask("images", images=["vms/web"])["images"]["vms/web"]["state"],
+                         "ready")
+
+    def test_a_range_keeps_a_node_blocked_and_is_no_cut(self):
+        self.monitors.osd_map["range_blocklist"] = {
+            "cidr:[2001:db8::]:0/32": FAR, "cidr:192.0.2.9:0/24": FAR,
+        }
+        with self.assertRaisesRegex(self.agent.Refused, f"{OWN} is blocked by the range"):
+            self.act("on")
+        self.assertEqual(self.ask("cluster")["cluster"]["ranges"], {OWN: "192.0.2.9/24"})
+        self.monitors.osd_map["range_blocklist"] = {"cidr:128.0.0.0:0/1": FAR}
+        self.assertEqual(self.act("status"), 0)
+
+    def test_a_range_of_addresses_that_do_not_reach_ceph_is_ignored(self):
+        self.monitors.osd_map["range_blocklist"] = {"cidr:198.51.100.0:0/24": FAR}
+        self.assertEqual(self.act("on"), 0)
+        del self.monitors.osd_map["range_blocklist"]  # early releases of Ceph 16 have none
+        self.assertEqual(self.act("on"), 0)

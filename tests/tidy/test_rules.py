@@ -1,0 +1,84 @@
+"""The rules of the source tree."""
+
+from __future__ import annotations
+
+import re
+from pathlib import Path
+
+import pytest
+
+import clang_tidy
+from tools import BUILD, ROOT, script_succeeds, succeeds
+
+SCRIPTS = {
+    "scripts_are_clean": "scripts.py ROOT",
+    "scripts_are_checked": "scripts.py ROOT --self-test",
+    "style_holds": "style.py ROOT",
+    "style_is_checked": "style.py --self-test",
+    "names_keep_their_meaning": "hiding.py ROOT",
+    "docs_name_real_files": "references.py ROOT",
+    "limits_are_true": "limits.py g++",
+    "units_start_in_one_order": "units.py ROOT",
+    "dev_waits_for_apt": "apt_locks.py",
+    # The benchmarks and the rack have modules of the same name, so this needs its own process.
+    "benches_judge_rightly": "../bench/test_results.py",
+}
+OF_THE_BUILD = re.findall(r"tidy_test\((\w+)", (ROOT / "tests/tidy/CMakeLists.txt").read_text())
+
+
+@pytest.mark.lint
+def test_format():
+    succeeds("./dev", "fmt", "--check")
+
+
+@pytest.mark.lint
+@pytest.mark.parametrize("name", SCRIPTS)
+def test_sources(name):
+    script, *words = SCRIPTS[name].split()
+    script_succeeds(f"tests/tidy/{script}", *(ROOT if word == "ROOT" else word for word in words))
+
+
+@pytest.mark.lint
+def test_no_test_is_imported():
+    imports = re.compile(r"^\s*(from|import) [\w.]*\b(test_\w+|\w+_test)\b", re.MULTILINE)
+    assert not [file for file in ROOT.glob("tests/**/*.py") if imports.search(file.read_text())]
+
+
+@pytest.mark.walls
+@pytest.mark.parametrize("name", OF_THE_BUILD)
+def test_release_build(name):
+    options = ("--output-on-failure", "--no-tests=error")
+    succeeds("ctest", "--test-dir", BUILD, *options, "-R", f"^{name}$")
+
+
+@pytest.mark.walls
+@pytest.mark.parametrize("unit", clang_tidy.units(ROOT), ids=lambda unit: unit.name)
+def test_clang_tidy(unit, pytestconfig):
+    mark = clang_tidy.mark_of(unit)
+    if mark.exists() and not pytestconfig.getoption("fresh"):
+        pytest.skip("unchanged since it passed on this machine: --fresh runs it again")
+    mark.unlink(missing_ok=True)
+    if findings := clang_tidy.findings(unit):
+        pytest.fail(findings, pytrace=False)
+    mark.touch()
+
+
+@pytest.mark.walls
+def test_clang_tidy_sees_new_files_and_no_exempt_one(tmp_path):
+    exempt = min(name for name in clang_tidy.EXEMPT if name.endswith(".hpp"))
+    planted = {
+        exempt: "int OldName();\n",
+        "fence/new.cpp": f'#include "{exempt}"\nint InSource();\n',
+        "rdma/new.hpp": "int InHeader();\n",
+        "tests/unit/new/new.cpp": "int InTest();\n",
+    }
+    for name, text in planted.items():
+        Path(tmp_path, name).parent.mkdir(parents=True, exist_ok=True)
+        Path(tmp_path, name).write_text(text)
+    said = "".join(map(clang_tidy.findings, clang_tidy.units(tmp_path)))
+    assert set(re.findall(r"for function '(\w+)'", said)) == {"InSource", "InHeader", "InTest"}
+
+
+@pytest.mark.alone
+def test_files_compile_alone():
+    script_succeeds("tests/tidy/alone.py", ROOT)
