@@ -29,16 +29,20 @@ COMMANDS = {
     "history_n3": f"history n3 {EVER}",
     "history_n4": f"history n4 {EVER}",
     "incident_list": f"incident list {EVER}",
+    "incident_show": "incident show {incident}",
     "report": f"report {EVER}",
     "status_matrix": "status --matrix",
+    "vm_apply_check": "vm apply /etc/inquest/vms.toml --check",
     "whyrebooted": "why-rebooted",
 }
 # These exist only after a heartbeat was refused for a reason that this cluster does not cause.
 AFTER_A_REFUSAL = (".refused.replayed", ".refused.unknown-member", ".beat.refused")
 VM_SETTINGS = (
     "name uuid wanted priority group nodes on_isolation restarts window_ms probes memory_mib vcpus "
-    "shutdown_timeout_ms"
+    "shutdown_timeout_ms on_shutdown migration_timeout_ms overrides"
 ).split()
+# The other fields of a VM's `service` are settings.
+SERVICE_STATE = ("placed_by_hand", "automatic_moves")
 
 
 def cause_rare_series(lab: Lab) -> None:
@@ -70,6 +74,13 @@ def boot(lab: Lab, release: Path, binaries: Path) -> None:
     for guest in plan.guest_names():
         await_boot(lab, guest, 1, bound=180)
     lab.serve_pages("n1")
+    if (release / "vms.toml").exists():
+        lab.write("n1", "vms.toml", (release / "vms.toml").read_text())
+    if (release / "json/notify_list.json").exists():
+        power.launch(lab.record(), "n1", "inquest-notifyd", "/var/log/inquest-notifyd.log")
+        eventually(
+            lambda: lab.run("n1", "inquest", "notify", "list").code != 1, "inquest-notifyd answers"
+        )
     if "inquest_fence_attempts_total" in (release / "metrics.txt").read_text():
         cause_rare_series(lab)
     eventually(
@@ -79,12 +90,16 @@ def boot(lab: Lab, release: Path, binaries: Path) -> None:
     expect_no_twins(lab)
 
 
+def recorded(release: Path, name: str) -> list[Any]:
+    return list(map(json.loads, (release / f"json/{name}.json").read_text().splitlines()))
+
+
 def both(release: Path, lab: Lab, name: str) -> tuple[list[Any], list[Any]]:
     """The JSON lines of one command, then and today."""
-    words = COMMANDS.get(name, name.replace("_", " ")).split()
-    then = (release / f"json/{name}.json").read_text().splitlines()
+    incident = recorded(release, "incident_list")[0]["id"]
+    words = COMMANDS.get(name, name.replace("_", " ")).format(incident=incident).split()
     today = lab.run("n1", "inquest", *words, "--json").out.splitlines()
-    return list(map(json.loads, then)), list(map(json.loads, today))
+    return recorded(release, name), list(map(json.loads, today))
 
 
 def fields(value: Any, path: str = "") -> Iterator[str]:
@@ -112,6 +127,9 @@ def agreed_state(release: Path, lab: Lab) -> Iterator[str]:
     for before, now in zip(then["vms"], today["vms"], strict=True):
         known = [key for key in VM_SETTINGS if key in before]
         yield from (f"{before['name']}: {key}" for key in known if before[key] != now[key])
+        for key, value in before.get("service", {}).items():
+            if key not in SERVICE_STATE and value != now["service"][key]:
+                yield f"{before['name']}: service.{key}"
     if then["armed"] != today["armed"]:
         yield "armed"
     with tarfile.open(release / "n1.tar.gz") as tar:
@@ -123,11 +141,57 @@ def agreed_state(release: Path, lab: Lab) -> Iterator[str]:
 
 
 def past_events(release: Path, lab: Lab) -> Iterator[str]:
-    for name in ("events_since_1h", *(file.stem for file in release.glob("json/history_*"))):
+    patterns = ("json/events_*", "json/history_*", "json/incident_show.json")
+    for name in (file.stem for pattern in patterns for file in release.glob(pattern)):
         then, today = both(release, lab, name)
         for event in then:
             if not any(event.items() <= kept.items() for kept in today):
                 yield f"{name}: {event}"
+
+
+def vm_file(release: Path, lab: Lab) -> Iterator[str]:
+    """The exported file still matches the VMs, and today's export has the same values."""
+    if not (release / "vms.toml").exists():
+        return
+    applied = lab.run("n1", "inquest", *COMMANDS["vm_apply_check"].split())
+    if applied.code != 0:
+        yield f"vm apply --check: {applied}"
+    exports = {
+        "vm export --with-state": (release / "vms.toml").read_text(),
+        "vm export": recorded(release, "vm_export")[0]["text"],
+    }
+    for command, then in exports.items():
+        today = lab.run("n1", "inquest", *command.split())
+        if tomllib.loads(today.out) != tomllib.loads(then):
+            yield f"{command}: {today}"
+
+
+def notification_targets(release: Path, lab: Lab) -> Iterator[str]:
+    """Each target has its settings, and gets a test message."""
+    if not (release / "json/notify_list.json").exists():
+        return
+    (then,), (today,) = both(release, lab, "notify_list")
+    settings = {target["name"]: json.loads(target["settings"]) for target in today["targets"]}
+    for target in then["targets"]:
+        if json.loads(target["settings"]) != settings.get(target["name"]):
+            yield f"{target['name']}: settings"
+        if (sent := lab.run("n1", "inquest", "notify", "test", target["name"])).code != 0:
+            yield f"{target['name']}: {sent}"
+
+
+def plugin_fields(line: str) -> set[str]:
+    """The state, and each label of the performance data with its unit and limits."""
+    summary, _, performance = line.partition(" | ")
+    return {summary.partition(" - ")[0], *re.sub(r"=[\d.]+", "=N", performance).split()}
+
+
+def plugin_line(release: Path, lab: Lab) -> Iterator[str]:
+    if not (release / "check.txt").exists():
+        return
+    today = lab.run("n1", "inquest", "check")
+    yield from sorted(plugin_fields((release / "check.txt").read_text()) - plugin_fields(today.out))
+    if today.code != recorded(release, "check")[0]["code"] or len(today.out.splitlines()) != 1:
+        yield f"check: {today}"
 
 
 def series(text: str) -> set[str]:
@@ -154,4 +218,13 @@ def routes(release: Path, _: Lab) -> Iterator[str]:
             yield today
 
 
-CHECKS = (agreed_state, past_events, json_fields, metrics, routes)
+CHECKS = (
+    agreed_state,
+    past_events,
+    json_fields,
+    vm_file,
+    notification_targets,
+    plugin_line,
+    metrics,
+    routes,
+)

@@ -33,7 +33,7 @@ struct Release {
     std::uint8_t guard_line_level;
 };
 
-constexpr std::array<Release, 2> releases{{{"0995000", 0}, {"389b6ca", 1}}};
+constexpr std::array<Release, 3> releases{{{"0995000", 0}, {"389b6ca", 1}, {"095efd3", 2}}};
 
 std::vector<Bytes> recorded(const Release& release, const std::string& wanted) {
     std::vector<Bytes> all;
