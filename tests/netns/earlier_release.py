@@ -9,15 +9,24 @@ from pathlib import Path
 from shell import run
 
 ROOT = Path(__file__).resolve().parents[2]
-LAST = "389b6ca"
-LAST_VERSION = "0.3.0"
-PROGRAMS = "inquest inquestd inquest-fenced inquest-guardd inquest-hook inquest-webd".split()
+LAST = "095efd3"
+LAST_VERSION = "0.4.0"
+PROGRAMS = (
+    "inquest inquestd inquest-fenced inquest-guardd inquest-hook inquest-webd "
+    "inquest-migration inquest-netconsole inquest-notifyd"
+).split()
 
 
 def export(commit: str, folder: Path) -> None:
     folder.mkdir(parents=True, exist_ok=True)
     script = 'git -C "$1" archive "$2" | tar -x -C "$3"'
     run(["bash", "-o", "pipefail", "-c", script, "bash", str(ROOT), commit, str(folder)])
+
+
+def targets(build: Path) -> list[str]:
+    """Releases before the last one lack some of the programs."""
+    rules = (build / "build.ninja").read_text()
+    return [name for name in PROGRAMS if f"\nbuild {name}:" in rules]
 
 
 def programs(commit: str = LAST) -> Path:
@@ -29,7 +38,8 @@ def programs(commit: str = LAST) -> Path:
         export(commit, source)
         run(["cmake", "-S", str(source), "--preset", "release", "-G", "Ninja"], timeout=600)
         jobs = f"-j{len(os.sched_getaffinity(0))}"
-        run(["ninja", "-C", str(source / "build"), jobs, *PROGRAMS], timeout=7200)
-        (source / "build/bin").rename(folder / "bin")
+        build = source / "build"
+        run(["ninja", "-C", str(build), jobs, *targets(build)], timeout=7200)
+        (build / "bin").rename(folder / "bin")
         shutil.rmtree(source)
     return folder / "bin"
