@@ -16,10 +16,17 @@ from wires import inside
 
 TIMES = 3
 CHANGES = 7
+# The counts are exact, so a slow machine must not change them. A peer that stalls for path_limit
+# adds a loss. A node that stalls for half a beat_interval is blind, and counts none.
+PATIENT = {"beat_interval": "1s", "path_limit": "3s", "condemn_after": "10s"}
 
 
 def doctor(lab: Lab, node: str) -> str:
     return " ".join(lab.run(node, "inquest", "doctor").out.split())  # its lines are broken
+
+
+def is_silent(lab: Lab, peer: str) -> bool:
+    return set(path_states(lab, "n1", peer).values()) == {"silent"}
 
 
 def await_state(lab: Lab, path: str, state: str) -> None:
@@ -31,16 +38,16 @@ def await_state(lab: Lab, path: str, state: str) -> None:
     )
 
 
-@needs(nodes=3, paths=3, bound=600)
+@needs(nodes=3, paths=3, timing=PATIENT, bound=600)
 def test_what_is_lost_together_shares_something(lab: Lab) -> None:
     await_all(lab, "alive")
     for _ in range(TIMES):
         lab.kill("n3")
-        eventually(lambda: path_states(lab, "n1", "n3")["lan-a"] == "silent", "n3 is missed")
+        eventually(lambda: is_silent(lab, "n3"), "n3 is missed")
         lab.start("n3")
         await_all(lab, "alive")
         lab.stop_daemon("n3")
-        eventually(lambda: path_states(lab, "n1", "n3")["lan-a"] == "silent", "n3 has left")
+        eventually(lambda: is_silent(lab, "n3"), "n3 has left")
         lab.start("n3")
         await_all(lab, "alive")
     told = ask(lab, "n1", "paths")["lost_together"]
@@ -63,7 +70,7 @@ def test_what_is_lost_together_shares_something(lab: Lab) -> None:
     expect(sentence in doctor(lab, "n1"), "`doctor` says so")
 
 
-@needs(nodes=3, bound=600)
+@needs(nodes=3, timing=PATIENT, bound=600)
 def test_one_that_flaps_is_told_of_once(lab: Lab) -> None:
     await_all(lab, "alive")
     for change in range(CHANGES + 2):
