@@ -28,6 +28,7 @@ HOST, PEER, GUEST = "n1", "n2", "vm1"
 GUARD = "inquest-guardd"
 CORE = ["inquestd", "inquest-keeper", "inquest-holder", "inquest-fenced", GUARD]
 OPTIONAL = ["inquest-webd", "inquest-notifyd", "inquest-netconsole", "inquest-migration"]
+LIBVIRT_CLIENTS = [GUARD, "inquest-migration"]
 LONG: dict[str, Any] = {"nodes": 3, "vms": 1, "members": "ledger", "on_request": True, "bound": 600}
 # A connection stays in the listener's queue after its client has gone.
 CONNECT = f"""import socket
@@ -113,7 +114,8 @@ def test_no_descriptors_and_a_full_run(lab: Lab) -> None:
         with ExitStack() as limits:
             for name in others:
                 # At 0 even poll() fails, which libvirt's client retries without a pause.
-                limits.enter_context(limited(pids[name], RLIMIT_NOFILE, 3 if name == GUARD else 0))
+                limit = 3 if name in LIBVIRT_CLIENTS else 0
+                limits.enter_context(limited(pids[name], RLIMIT_NOFILE, limit))
             with limited(daemon, RLIMIT_NOFILE, 0):
                 lab.must(HOST, "python3", "-c", CONNECT)
                 expect_no_spin(pids)
