@@ -11,7 +11,6 @@ from __future__ import annotations
 import base64
 import os
 import re
-import shlex
 import shutil
 import struct
 import subprocess
@@ -29,7 +28,7 @@ from plan import Plan, number
 from record import Record
 from shell import LabError, need, run
 
-AGENTS = power.TOOLS.parents[1] / "fence/ceph"
+AGENTS = f"{power.TREE_INSIDE}/fence/ceph"
 SECRET = "00000000-0000-4000-a000-000000000001"
 SWITCH = "switch"
 FAST_COMMITS = "paxos propose interval = 0.05"
@@ -173,7 +172,7 @@ def boot_script(record: Record) -> str:
     """Follows guarding.boot_script. It installs the agent as the package does."""
     conf = "/etc/pve" if record.plan.proxmox else folder(record.name)
     return f"""mkdir -p /etc/ceph $stage/run/ceph; ln -sf {conf}/ceph.conf /etc/ceph
-        install -D -m 755 -t /usr/sbin/ceph.d {shlex.quote(str(AGENTS))}/*ceph*
+        install -D -m 755 -t /usr/sbin/ceph.d $stage{AGENTS}/*ceph*
         ln -sf ceph.d/fence_ceph ceph.d/inquest-ceph /usr/sbin
     """
 

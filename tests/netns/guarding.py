@@ -3,7 +3,6 @@ inquest-guardd, libvirt's hook, a power strip that all can ask, and a watchdog."
 
 from __future__ import annotations
 
-import shlex
 import shutil
 import socket
 import sys
@@ -82,7 +81,7 @@ def install_hook(record: Record, node: str) -> None:
 
 def boot_script(record: Record) -> str:
     """The agents lie where all agents lie; as root's own, whoever owns the tree."""
-    agents = " ".join(shlex.quote(str(power.TOOLS / one)) for one in (AGENT, STORAGE_AGENT))
+    agents = " ".join(f"$stage{power.TOOLS_INSIDE}/{one}" for one in (AGENT, STORAGE_AGENT))
     return "\n".join(
         [
             power.overlaid("/usr/sbin"),

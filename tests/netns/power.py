@@ -23,6 +23,7 @@ TOOLS = FilePath(__file__).resolve().parent
 BINARIES = TOOLS.parents[1] / "build" / "bin"
 BIN_INSIDE = "/run/lab/bin"
 TOOLS_INSIDE = "/run/lab/tools"
+TREE_INSIDE = "/run/lab/tree"
 SEARCH_PATH = f"{BIN_INSIDE}:/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"
 
 # A node sees neither this machine's watchdogs nor their hardware, which the wizard would offer.
@@ -36,9 +37,11 @@ done
 stage={home}/stage
 mount -t tmpfs -o mode=755 tmpfs $stage
 mkdir -p $stage/etc $stage/etc.work $stage/lib $stage/lib.work
-mkdir -p $stage/run/lab/bin $stage/run/lab/tools $stage/run/inquest $stage/run/lock
+mkdir -p $stage/run/lab/bin $stage/run/lab/tools $stage/run/lab/tree
+mkdir -p $stage/run/inquest $stage/run/lock
 [ -z {binaries} ] || mount --bind {binaries} $stage/run/lab/bin
 mount --bind {tools} $stage/run/lab/tools
+mount --rbind {tree} $stage/run/lab/tree
 [ -z {disk} ] || {{ touch $stage/run/lab/disk; mount --bind {disk} $stage/run/lab/disk; }}
 mount -t overlay -o lowerdir=/etc,upperdir=$stage/etc,workdir=$stage/etc.work overlay /etc
 mount -t overlay -o lowerdir=/var/lib,upperdir=$stage/lib,workdir=$stage/lib.work overlay /var/lib
@@ -160,6 +163,7 @@ def boot(record: Record, node: str, more: str = "") -> Process:
         node=node,
         home=place,
         tools=shlex.quote(str(TOOLS)),
+        tree=shlex.quote(str(TOOLS.parents[1])),
         binaries=shlex.quote(binaries),
         disk=shlex.quote(str(disk(record.name)) if record.plan.disk else ""),
         more=more,

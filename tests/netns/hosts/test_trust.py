@@ -13,7 +13,6 @@ from collections.abc import Iterator
 from pathlib import Path
 
 import hypervisor
-import monitoring
 import power
 from check import (
     accusations,
@@ -60,7 +59,7 @@ def page(lab: Lab, settings: str = "") -> Iterator[None]:
     """inquest-webd in n1, with these lines at the top of its node.toml."""
     copy = f"mkdir -p /tmp/web; cd /tmp/web; cp /etc/inquest/*.toml .; cat - {NODE_TOML} >node.toml"
     lab.must("n1", "sh", "-ec", f"ip link set lo up; {copy}", text=settings + "\n")
-    command = f"inquest-webd --etc /tmp/web --page {monitoring.TREE}/dashboards/web"
+    command = f"inquest-webd --etc /tmp/web --page {power.TREE_INSIDE}/dashboards/web"
     pid = power.launch(lab.record(), "n1", command, "/var/log/inquest-webd.log")
     eventually(lambda: http_status(lab, "/metrics") == "200", "the page is served")
     yield
@@ -186,7 +185,7 @@ def text_stays_text(lab: Lab) -> None:
         expect_plain(lab.run("n1", "inquest", *words, ODD_NAME + "\u009d0;").err, f"{words}")
     expect_plain(lab.must("n1", "sh", "-c", "cat /var/log/inquest*.log").out, "the log")
     expect_plain(lab.must("n1", *CURL, PAGE + "/metrics").out, "/metrics")
-    complete = f"""source {monitoring.TREE}/packaging/completion/inquest
+    complete = f"""source {power.TREE_INSIDE}/packaging/completion/inquest
         _get_comp_words_by_ref() {{ cur=; words=(inquest vm stop); cword=3; }}
         _inquest inquest; printf %s "$COMPREPLY" """
     typed = lab.must("n1", "bash", "-c", complete).out

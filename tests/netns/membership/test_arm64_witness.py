@@ -7,7 +7,6 @@ this machine's. So this shows that both kinds agree on tokens, heartbeats and th
 from __future__ import annotations
 
 import platform
-import shlex
 import shutil
 from pathlib import Path
 
@@ -44,7 +43,7 @@ def install(lab: Lab) -> None:
     root = str(BUILD / "roots" / PLATFORM)
     compiler = "/usr/bin/aarch64-linux-gnu-gcc -shared -fPIC -x c - -o".split()
     run(["chroot", root, *compiler, SHIM], stdin=SHIM_SOURCE)
-    options = f"-cpu cortex-a72 -L {shlex.quote(root)} -E LD_PRELOAD={SHIM}"
+    options = f"-cpu cortex-a72 -L {power.TREE_INSIDE}/build/roots/{PLATFORM} -E LD_PRELOAD={SHIM}"
     lab.must(WITNESS, "mount", "-t", "tmpfs", "tmpfs", power.BIN_INSIDE)
     for program in map(Path, ("usr/bin/inquest", "usr/sbin/inquestd")):
         # The lab finds a daemon by the name of its process.

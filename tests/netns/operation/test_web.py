@@ -8,6 +8,7 @@ import time
 from pathlib import Path as FilePath
 
 import monitoring
+import power
 from check import accusations, all_verdicts, ask, await_all, eventually, expect, needs
 from laboratory import Lab
 
@@ -118,7 +119,7 @@ def test_strangers_cost_no_beat(lab: Lab) -> None:
 @needs(members="ledger")
 def test_nobody_may_serve_it(lab: Lab) -> None:
     """Its unit gives it no rights: the files and the socket that `inquest init` left must do."""
-    page = f"{monitoring.TREE}/dashboards/web"
+    page = f"{power.TREE_INSIDE}/dashboards/web"
     nobody = "setpriv --reuid=65534 --regid=65534 --clear-groups --bounding-set=-all"
     served = f"cp -r {page} /tmp/page && chmod -R a+rX /tmp/page && ip link set lo up && "
     served += f"({nobody} inquest-webd --page /tmp/page </dev/null >/var/log/webd.log 2>&1 &)"
