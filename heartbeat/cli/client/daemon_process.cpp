@@ -88,8 +88,11 @@ Done start_daemon(const Folders& folders, Waiting& waiting) {
         if (!started) return tl::unexpected(started.error());
         child = *started;
     }
+    bool is_child_gone = false;
     while (!Client::connect(folders.run)) {
-        if (has_ended(child))
+        // The child may have lost the lock to the inquestd of an interrupted command.
+        is_child_gone = is_child_gone || has_ended(child);
+        if (is_child_gone && daemon_pid(folders) <= 0)
             return tl::unexpected(not_started(last_line(log_file(folders)),
                                               "correct that; then run the same command again"));
         if (!waiting.goes_on("inquestd to answer"))

@@ -2,6 +2,7 @@
 
 #include "heartbeat/config/files.hpp"
 #include "heartbeat/files/kept_copy.hpp"
+#include "heartbeat/files/reading.hpp"
 
 #include <fmt/format.h>
 
@@ -91,13 +92,14 @@ void collect(const fs::path& folder, std::initializer_list<std::string_view> nam
 
 Traces traces(const Folders& folders) {
     Traces found;
+    // First, because an inquestd that is starting makes its ledger and then removes this file.
+    found.begun = begun(folders.state / "begin");
+    if (found.begun != Traces::Begun::nothing)
+        found.begin_text = first_line(folders.state / "begin");
     found.configured = is_there(folders.etc / "cluster.toml");
     found.ledger = is_there(folders.state / "ledger.db");
     found.member = found.ledger || is_there(folders.state / "member");
     found.removed = is_there(folders.state / "removed");
-    found.begun = begun(folders.state / "begin");
-    if (found.begun != Traces::Begun::nothing)
-        found.begin_text = first_line(folders.state / "begin");
     if (const auto config = config::read_folder(folders.etc)) {
         found.cluster = config->cluster.name;
         found.self = config->self;
@@ -187,9 +189,19 @@ tl::expected<void, wire::ErrorMessage> write_node_files(const Folders& folders,
          {std::pair<fs::path, mode_t>{folders.etc, 0755}, {folders.etc / "keys", 0700}}) {
         if (const int error = make_folder(folder, mode)) return not_written(folder, error);
     }
-    const std::array<NewFile, 4> in_order{
-        {{folders.state / "begin", files.begin, Readers::owner},
-         {folders.etc / "keys/cluster.keys", files.keys, Readers::owner},
+    // The inquestd of an interrupted command may be starting. It removes `begin` only once.
+    const fs::path begin = folders.state / "begin";
+    const Result<std::string> before = files::read_start(begin);
+    const bool is_taken_over = !is_there(begin) && is_there(folders.state / "ledger.db");
+    if (is_taken_over && !files.begin.starts_with("restore ")) return {};
+    if (before && *before == files.begin) {
+        if (const Result<void> synced = files::sync_folder_of(begin); !synced)
+            return not_written(begin, synced.error().value());
+    } else if (auto written = write_file({begin, files.begin, Readers::owner}); !written) {
+        return written;
+    }
+    const std::array<NewFile, 3> in_order{
+        {{folders.etc / "keys/cluster.keys", files.keys, Readers::owner},
          {folders.etc / "cluster.toml", files.cluster, Readers::everybody},
          {folders.etc / "node.toml", files.node, Readers::everybody}}};
     for (const NewFile& file : in_order) {

@@ -47,6 +47,20 @@ TEST_SUITE("cli life") {
         CHECK(traces(place.folders()).begun == Traces::Begun::founding);
     }
 
+    TEST_CASE("a repeat does not bring back the mark that a starting inquestd removes") {
+        const Place place;
+        const std::filesystem::path begin = place.root / "state/begin";
+        REQUIRE(write_node_files(place.folders(), files));
+        std::filesystem::create_hard_link(begin, place.root / "first");
+        REQUIRE(write_node_files(place.folders(), files));
+        CHECK(std::filesystem::equivalent(begin, place.root / "first"));
+
+        place.put("state/ledger.db", "");
+        std::filesystem::remove(begin);
+        REQUIRE(write_node_files(place.folders(), files));
+        CHECK_FALSE(std::filesystem::exists(begin));
+    }
+
     TEST_CASE("a beginning is repeated where it was cut off, and only there") {
         struct Row {
             const char* why;
