@@ -57,6 +57,8 @@ void JointLosses::broke(PathId path, Instant now) {
 void JointLosses::started_over(MemberId peer, Instant now) {
     tick(now);
     if (loss_) loss_->peers.erase(peer);
+    // The end of an empty window would cut the next loss in two.
+    if (loss_ && loss_->peers.empty() && loss_->here.none()) loss_.reset();
     for (Doubt& doubt : doubts_) doubt.away.erase(peer);
 }
 

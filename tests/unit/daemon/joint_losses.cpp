@@ -106,6 +106,18 @@ TEST_CASE("joint losses: what four times the same says of the paths") {
     }
 }
 
+TEST_CASE("joint losses: a peer's restart does not split a loss that follows it") {
+    for (int instants = 0; instants < 45; ++instants) {
+        CAPTURE(instants);
+        std::string story = "-3a !3 +3a";
+        for (int i = 0; i < instants; ++i) story += " +2c";
+        Teller teller;
+        teller.report("+2a +2b +2c +3a");
+        for (int i = 0; i < 3; ++i) teller.report(story + " -2a -2b . +2a +2b .");
+        CHECK(teller.found() == "ab 3/3");
+    }
+}
+
 TEST_CASE("joint losses: several times, and seldom one alone") {
     const std::string both = " -2a -2b . +2a +2b .";
     const std::string one = " -2a . +2a .";
