@@ -127,7 +127,7 @@ void describe(CLI::App& app, Command& command) {
     app.add_option("--authenticate", command.authentication,
                    "check every datagram, or every 64th and all that are damaged; the runs are the "
                    "same (default: every; swarm: sampled)")
-        ->transform(CLI::CheckedTransformer(ways));
+        ->transform(CLI::CheckedTransformer(ways).description("{every,sampled}"));
     describe_run(app, command);
     describe_swarm(app, command);
     describe_cells(app, command);

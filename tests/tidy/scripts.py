@@ -84,6 +84,14 @@ def javascript_faults(root: Path, files: list[Path]) -> Iterator[str]:
         yield from (one for one in re.split(r"\n(?! )", report) if not one.startswith(exempt))
 
 
+def batches(files: list[Path]) -> list[list[Path]]:
+    """Folders have modules of the same name, so mypy takes one at a time, with those below it."""
+    found: dict[tuple[str, ...], list[Path]] = {}
+    for file in files:
+        found.setdefault(file.parent.parts[:2], []).append(file)
+    return list(found.values())
+
+
 def faults(root: Path, files: list[Path], cache: Path) -> Iterator[str]:
     python = [file for file in files if language(root / file) == "python"]
     shell = [file for file in files if language(root / file) == "shell"]
@@ -93,10 +101,9 @@ def faults(root: Path, files: list[Path], cache: Path) -> Iterator[str]:
     yield from tool_faults(root, FLAKE8, python)
     for file in python:
         yield from annotation_faults(root, file)
-    # Folders have modules of the same name, so mypy takes one folder at a time.
     mypy = [*MYPY, "--scripts-are-modules", f"--cache-dir={cache}"]
-    for folder in sorted({file.parent for file in python}):
-        yield from tool_faults(root, mypy, [file for file in python if file.parent == folder])
+    for batch in batches(python):
+        yield from tool_faults(root, mypy, batch)
 
 
 def missed_faults(cache: Path) -> list[str]:

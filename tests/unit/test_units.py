@@ -29,14 +29,15 @@ def cases() -> Iterator[object]:
     """A program that lists nothing gets one case, which fails."""
     for program in PROGRAMS:
         for number, name in list(enumerate(names_in(QUICK / program), 1)) or [(0, "not built")]:
-            yield pytest.param(program, number, id=f"{program}: {name}")
+            yield pytest.param(program, number, name, id=f"{program}: {name}")
 
 
-@pytest.mark.parametrize(("program", "number"), list(cases()))
-def test_case(program, number):
+@pytest.mark.parametrize(("program", "number", "name"), list(cases()))
+def test_case(program, number, name):
     assert number, f"{program} lists no test: run ./dev build quick"
-    said = succeeds(QUICK / program, f"--first={number}", f"--last={number}")
-    assert re.search(r"test cases: +1 \| +1 passed", said), said
+    said = succeeds(QUICK / program, f"--first={number}", f"--last={number}", "--duration")
+    # doctest's own count includes the cases that it has left out.
+    assert re.findall(r"(?m)^\d+\.\d+ s: (.*)", said) == [name]
 
 
 @pytest.mark.sanitizers
