@@ -116,7 +116,7 @@ def verdicts(lab: Nodes, node: str) -> dict[str, str]:
     return {peer["name"]: peer["verdict"] for peer in status(lab, node)["peers"]}
 
 
-def path_states(lab: Lab, node: str, peer: str) -> dict[str, str]:
+def path_states(lab: Nodes, node: str, peer: str) -> dict[str, str]:
     """How `node` hears `peer`: {"lan-a": "fresh", ...}"""
     row = next(p for p in status(lab, node)["peers"] if p["name"] == peer)
     return {path["name"]: path["state"] for path in row["paths"]}

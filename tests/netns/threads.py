@@ -48,7 +48,7 @@ def reports_in(folder: Path) -> dict[str, str]:
 
 def main() -> int:
     parser = argparse.ArgumentParser(description=__doc__)
-    parser.add_argument("pattern", nargs="*", help="the labs with these words in their name instead")
+    parser.add_argument("pattern", nargs="*", help="other labs, by a part of their name")
     args = parser.parse_args()
     patterns = args.pattern or [word for words in SUBJECTS.values() for word in words]
     # A lab's nodes have their own /tmp and /run, and some daemons give up root.

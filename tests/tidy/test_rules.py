@@ -23,6 +23,8 @@ SCRIPTS = {
     # The benchmarks and the rack have modules of the same name, so this needs its own process.
     "benches_judge_rightly": "../bench/test_results.py",
 }
+#: Too slow for every run, and seldom broken by an edit.
+IN_FULL = ("names_keep_their_meaning", "dev_waits_for_apt", "benches_judge_rightly")
 OF_THE_BUILD = re.findall(r"tidy_test\((\w+)", (ROOT / "tests/tidy/CMakeLists.txt").read_text())
 
 
@@ -31,8 +33,10 @@ def test_format():
     succeeds("./dev", "fmt", "--check")
 
 
-@pytest.mark.lint
-@pytest.mark.parametrize("name", SCRIPTS)
+@pytest.mark.parametrize("name", [
+    pytest.param(name, marks=pytest.mark.walls if name in IN_FULL else pytest.mark.lint)
+    for name in SCRIPTS
+])
 def test_sources(name):
     script, *words = SCRIPTS[name].split()
     script_succeeds(f"tests/tidy/{script}", *(ROOT if word == "ROOT" else word for word in words))

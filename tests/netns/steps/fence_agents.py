@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from typing import Any
+
 from check import expect
 from fenced import Line, call
 
@@ -32,7 +34,7 @@ while not (is_noted("childTrue") and is_noted("childFalse")):
 BREEDS_AND_HANGS = BREEDS + HANGS
 
 
-def order(line: Line, what: str, agent: str, **more: object) -> dict:
+def order(line: Line, what: str, agent: str, **more: Any) -> dict:
     """Its last answer."""
     first = bool(more.pop("look_first", False))
     look = {"look_first": first} if what == "off" else {}
@@ -43,7 +45,7 @@ def says(answer: dict, word: str, why: str = "") -> None:
     expect(answer["answer"] == word and why in answer["why"], f"{word} ({why}): {answer}")
 
 
-def checked(one: dict, **more: object) -> dict:
+def checked(one: dict, **more: Any) -> dict:
     return {
         "device": one,
         "proves": "power",
