@@ -17,10 +17,10 @@ import pacemaker
 import power
 from check import ask, await_all, eventually, expect, status
 from guests import await_boot, expect_no_twins, hosts, ticks, virsh
+from lab_steps.setup import at_terminal
 from laboratory import Lab, each
 from plan import Plan
 from shell import need
-from steps.setup import at_terminal
 from ticker import last_tick
 
 PAGE = "docs/guides/from-pacemaker.md"

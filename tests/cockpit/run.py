@@ -20,10 +20,10 @@ import power  # noqa: E402
 from check import Failed, eventually  # noqa: E402
 from cockpit_node import NODE, start_cockpit  # noqa: E402
 from guests import await_boot, expect_no_twins, hosts, start_guarded  # noqa: E402
+from lab_steps.moving import TRICKLE  # noqa: E402
 from laboratory import Lab  # noqa: E402
 from plan import Plan  # noqa: E402
 from shell import LabError  # noqa: E402
-from steps.moving import TRICKLE  # noqa: E402
 
 
 def end_program(lab: Lab, name: str) -> None:

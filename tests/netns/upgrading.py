@@ -13,8 +13,8 @@ from check import await_all, events, expect, tell, verdict_changes
 from earlier_release import PROGRAMS
 from guarding import switched_off
 from guests import expect_no_twins, hosts, start_guarded, ticks
+from lab_steps.moving import let_move
 from laboratory import Lab
-from steps.moving import let_move
 from ticker import last_tick
 
 NODES = ["n1", "n2", "n3"]

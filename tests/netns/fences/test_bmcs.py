@@ -10,10 +10,10 @@ from check import eventually, events, expect, expect_one_error, needs, status
 from console import tokens_on
 from drilling import results
 from fencing import push, start_fenced
+from lab_steps.drill import drill_on_n1
+from lab_steps.setup import address, at_terminal, bmcs, scripted
 from laboratory import Lab
 from redfish import PASSWORD, SYSTEM, SYSTEMS, USER, Redfish, redfish
-from steps.drill import drill_on_n1
-from steps.setup import address, at_terminal, bmcs, scripted
 
 NODES = ["n1", "n2", "n3", "n4"]
 

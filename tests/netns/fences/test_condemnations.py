@@ -3,8 +3,7 @@
 from __future__ import annotations
 
 from check import await_all, await_verdict, eventually, events, expect, needs, status, stays
-from laboratory import Lab
-from steps.condemnations import (
+from lab_steps.condemnations import (
     MEMBERS,
     agreed,
     arm,
@@ -13,6 +12,7 @@ from steps.condemnations import (
     condemned,
     cut_off,
 )
+from laboratory import Lab
 
 FAST = {**MEMBERS, "profile": "fast"}
 

@@ -11,9 +11,9 @@ import power
 from agreed import member_of
 from check import ask, await_all, eventually, expect, needs, status, stays
 from guests import await_boot, expect_no_twins, hosts, start_guarded
+from lab_steps.ordinary_days import expect_running_on
 from laboratory import Lab
 from plan import WATCHDOG_CLIENT, WATCHDOG_DEVICE
-from steps.ordinary_days import expect_running_on
 
 GUESTS: dict[str, Any] = {"nodes": 3, "vms": 1, "members": "ledger"}
 DROP_BUS = """add table inet host

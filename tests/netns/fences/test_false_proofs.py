@@ -10,9 +10,9 @@ from agreed import ask_daemon
 from check import await_all, eventually, expect, needs
 from fenced import Fenced, call, device
 from fencing import make_owner, start_fenced
+from lab_steps.condemnations import agreed, condemned, cut_off
+from lab_steps.fence_agents import SOUND, checked, says
 from laboratory import Lab
-from steps.condemnations import agreed, condemned, cut_off
-from steps.fence_agents import SOUND, checked, says
 
 NODES = ["n1", "n2", "n3"]
 

@@ -10,8 +10,8 @@ from pathlib import Path
 
 from check import eventually, expect, needs
 from fenced import Fenced, call, device, now, occurs_in_processes, percentile
+from lab_steps.fence_agents import BREEDS, BREEDS_AND_HANGS, HANGS, SOUND, checked, order, says
 from laboratory import Lab
-from steps.fence_agents import BREEDS, BREEDS_AND_HANGS, HANGS, SOUND, checked, order, says
 
 SECRET = "correct horse&battery"
 ALONE = {"nodes": 1, "paths": 1, "bare": True}

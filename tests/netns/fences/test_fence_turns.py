@@ -8,8 +8,8 @@ import subprocess
 
 from check import eventually, expect, expect_one_error, needs
 from fenced import Fenced, call, lives
+from lab_steps.fence_agents import BREEDS_AND_HANGS, HANGS, SOUND, order, says
 from laboratory import Lab
-from steps.fence_agents import BREEDS_AND_HANGS, HANGS, SOUND, order, says
 
 WAITS = """
 if action == "off":

@@ -21,8 +21,8 @@ from check import (
     stays,
 )
 from fencing import bmcs, is_on, make_fenced_cluster, make_owner, members
+from lab_steps.condemnations import agreed, condemned, cut_off
 from laboratory import Lab
-from steps.condemnations import agreed, condemned, cut_off
 from watchdog import inside
 
 RACK = {"nodes": 4, "members": "nobody", "profile": "fast"}

@@ -5,10 +5,10 @@ from __future__ import annotations
 from pathlib import Path
 
 from check import await_all, await_verdict, eventually, expect, needs
+from lab_steps.condemnations import arm, await_condemned
+from lab_steps.keeper import agree_on
+from lab_steps.watchdog import CLIENT, DEVICE, TIMING, terms
 from laboratory import Lab
-from steps.condemnations import arm, await_condemned
-from steps.keeper import agree_on
-from steps.watchdog import CLIENT, DEVICE, TIMING, terms
 from watchdog import Mux, inside, name_watchdog
 
 

@@ -5,9 +5,8 @@ from __future__ import annotations
 from datetime import datetime, timedelta
 
 from check import ask, await_all, eventually, expect, needs, status
-from laboratory import Lab
-from steps.condemnations import MEMBERS
-from steps.leases import (
+from lab_steps.condemnations import MEMBERS
+from lab_steps.leases import (
     ALL,
     await_leases,
     await_none,
@@ -16,6 +15,7 @@ from steps.leases import (
     lease_changes,
     remaining,
 )
+from laboratory import Lab
 
 
 def when(event: dict) -> datetime:

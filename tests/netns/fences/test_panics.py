@@ -8,6 +8,9 @@ import time
 
 from check import accusations, await_all, events, eventually, expect, needs, stays
 from guests import await_boot, expect_no_twins, hosts, start_guarded
+from lab_steps.condemnations import agreed, cut_off
+from lab_steps.keeper import agree_on
+from lab_steps.setup import scripted
 from laboratory import Lab
 from netconsole import (
     NODE_TOML,
@@ -18,9 +21,6 @@ from netconsole import (
     is_early_for_a_panic,
     socket_in,
 )
-from steps.condemnations import agreed, cut_off
-from steps.keeper import agree_on
-from steps.setup import scripted
 
 CONDEMN_AFTER = 25
 

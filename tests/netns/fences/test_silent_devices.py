@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from check import await_all, await_verdict, eventually, expect, needs
 from fencing import bmcs, fence_toml, make_owner, members, push, start_fenced
+from lab_steps.condemnations import agreed, condemned, cut_off
 from laboratory import Lab
-from steps.condemnations import agreed, condemned, cut_off
 
 
 def with_dead_bmcs_first(text: str) -> str:

@@ -13,8 +13,8 @@ from agreed import member_of
 from check import ask, await_all, await_verdict, eventually, events, expect, needs, stays
 from chores import shown
 from guests import await_boot, expect_no_twins, hosts, start_guarded, ticks
+from lab_steps.condemnations import condemned
 from laboratory import Lab
-from steps.condemnations import condemned
 
 DEVICE = """
 [[fence.device]]

@@ -23,8 +23,7 @@ from check import (
     status,
 )
 from fault_points import Point, admit
-from laboratory import Lab
-from steps.condemnations import (
+from lab_steps.condemnations import (
     MEMBERS,
     agreed,
     await_acquitted,
@@ -32,8 +31,9 @@ from steps.condemnations import (
     condemned,
     cut_off,
 )
-from steps.keeper import agree_on, crash
-from steps.watchdog import CLIENT, DEVICE, enforcing, terms, watchdog
+from lab_steps.keeper import agree_on, crash
+from lab_steps.watchdog import CLIENT, DEVICE, enforcing, terms, watchdog
+from laboratory import Lab
 from watchdog import guard_of, name_watchdog
 
 RESET_MS = int(1000 * (2 * CLIENT + 2 * DEVICE + 1))

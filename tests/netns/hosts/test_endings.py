@@ -15,8 +15,8 @@ from check import (
     needs,
     status,
 )
+from lab_steps.keeper import crash
 from laboratory import Lab
-from steps.keeper import crash
 
 
 def first_event(lab: Lab, node: str) -> dict:

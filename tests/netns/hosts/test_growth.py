@@ -7,8 +7,8 @@ import time
 
 import hypervisor
 from check import eventually, needs
+from lab_steps.guardd import guarded
 from laboratory import Lab
-from steps.guardd import guarded
 
 
 @needs(nodes=1, paths=1, bare=True, vms=1)

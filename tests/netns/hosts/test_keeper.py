@@ -18,9 +18,9 @@ from check import (
     status,
     verdict_changes,
 )
+from lab_steps.condemnations import MEMBERS, agreed, arm
+from lab_steps.keeper import agree_on, crash
 from laboratory import Lab
-from steps.condemnations import MEMBERS, agreed, arm
-from steps.keeper import agree_on, crash
 
 # So long that no slow machine brings a daemon back too late.
 PATIENT = {"condemn_after": "25s", "restart_grace": "25s", "watchdog": "55s"}

@@ -12,10 +12,10 @@ from agreed import coordinator
 from check import ask, await_all, eventually, expect, needs, path_states, status, stays
 from guardd import Guardd
 from guests import await_boot, expect_no_twins, hosts, start_guarded, virsh
+from lab_steps.condemnations import agreed, condemned
+from lab_steps.moving import let_move
+from lab_steps.ordinary_days import GUESTS, expect_running_on
 from laboratory import Lab
-from steps.condemnations import agreed, condemned
-from steps.moving import let_move
-from steps.ordinary_days import GUESTS, expect_running_on
 
 ALL = ["n1", "n2", "n3"]
 DROP_BEATS = """add table inet host

@@ -26,14 +26,14 @@ from check import (
     stays,
 )
 from guests import virsh
+from lab_steps.bad_input import FLOOD, capture, refused
+from lab_steps.commands import NOBODY
+from lab_steps.disk_path import await_disk, condemnations, everybody_on
+from lab_steps.migration_tls import set_up
+from lab_steps.notify import add, await_message, notify, start_inbox, start_notifier
+from lab_steps.setup import address
 from laboratory import Lab
 from plan import BEAT_PORT, DISK_INSIDE
-from steps.bad_input import FLOOD, capture, refused
-from steps.commands import NOBODY
-from steps.disk_path import await_disk, condemnations, everybody_on
-from steps.migration_tls import set_up
-from steps.notify import add, await_message, notify, start_inbox, start_notifier
-from steps.setup import address
 
 PYTHON = ("/usr/bin/python3", "-B")
 CURL = ("curl", "-s", "--noproxy", "*", "--max-time", "50")

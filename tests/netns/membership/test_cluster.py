@@ -9,8 +9,8 @@ import signal
 import power
 from agreed import coordinator, ledger, member_of, names, refused, voters
 from check import await_all, await_verdict, events, eventually, expect, needs, nobody_lost, status
+from lab_steps.condemnations import MEMBERS
 from laboratory import Lab
-from steps.condemnations import MEMBERS
 
 
 @needs(**MEMBERS)

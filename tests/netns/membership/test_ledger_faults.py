@@ -20,8 +20,8 @@ from check import (
     verdict_changes,
 )
 from fault_points import Point, admit
+from lab_steps.ledger_faults import MEMBERS, arms, cluster, others_of
 from laboratory import Lab
-from steps.ledger_faults import MEMBERS, arms, cluster, others_of
 
 BUS_FLOOD = f"{power.TOOLS_INSIDE}/bus_flood.py"
 FLOOD = 3000  # datagrams of each kind

@@ -10,8 +10,8 @@ from typing import Any
 import power
 from agreed import ledger, names, refused, voters
 from check import await_all, await_verdict, events, eventually, expect, needs, status
+from lab_steps.condemnations import MEMBERS
 from laboratory import Lab, Output
-from steps.condemnations import MEMBERS
 
 RECOVER = ("inquest", "recover-quorum")
 FOR_REAL = ("--for-real", "--confirm", "lab", "--timeout", "90s")

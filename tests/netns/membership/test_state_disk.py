@@ -17,10 +17,10 @@ from check import (
 )
 from fault_points import Point, admit
 from guests import hosts, start_guarded
+from lab_steps.keeper import agree_on
+from lab_steps.ledger_faults import MEMBERS, arms, cluster, others_of
+from lab_steps.ordinary_days import GUESTS
 from laboratory import Lab
-from steps.keeper import agree_on
-from steps.ledger_faults import MEMBERS, arms, cluster, others_of
-from steps.ordinary_days import GUESTS
 
 LEASE = 5
 STATE = "/var/lib/inquest"

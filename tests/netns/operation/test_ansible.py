@@ -13,10 +13,10 @@ from check import expect, needs, status
 from console import tokens_on
 from guardd import Guardd
 from guests import expect_no_twins, hosts
+from lab_steps.guardd import restart_libvirtd
+from lab_steps.setup import EXAMPLES, PASSWORD, address, bmcs
+from lab_steps.vm_file import define_with_a_stale_copy, exported
 from laboratory import Lab
-from steps.guardd import restart_libvirtd
-from steps.setup import EXAMPLES, PASSWORD, address, bmcs
-from steps.vm_file import define_with_a_stale_copy, exported
 
 
 class Controller:

@@ -6,8 +6,8 @@ import guarding
 import power
 from check import eventually, expect, expect_one_error, needs
 from drilling import results
+from lab_steps.drill import drill_on_n1
 from laboratory import Lab
-from steps.drill import drill_on_n1
 
 
 # The drill stops for a node that stalls longer than path_limit.

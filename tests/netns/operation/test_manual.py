@@ -12,8 +12,8 @@ import power
 from agreed import ledger, names
 from check import ask, await_all, await_verdict, eventually, expect, needs
 from guests import create, expect_no_twins, hosts, start_guarded, virsh
+from lab_steps.manual import run, shell
 from laboratory import Lab
-from steps.manual import run, shell
 
 # Pages and sections that need systemd, apt or hardware, and the test that runs them. Its source
 # holds each command, or imports `manual` and names the place in double quotes.

@@ -8,10 +8,10 @@ import re
 from check import ask, await_all, eventually, expect, expect_one_error, needs
 from guests import await_boot, start_guarded
 from inbox import PASSWORD
+from lab_steps.commands import SERVE
+from lab_steps.notify import add, await_message, notify, received, start_inbox, start_notifier
+from lab_steps.setup import at_terminal
 from laboratory import Lab
-from steps.commands import SERVE
-from steps.notify import add, await_message, notify, received, start_inbox, start_notifier
-from steps.setup import at_terminal
 
 NODES = ("n1", "n2", "n3")
 

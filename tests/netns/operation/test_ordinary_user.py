@@ -9,8 +9,8 @@ import signal
 
 import power
 from check import ask, await_all, eventually, expect, expect_one_error, needs, status
+from lab_steps.commands import NOBODY
 from laboratory import Lab, Output
-from steps.commands import NOBODY
 
 PLUGIN_LINE = r"INQUEST (OK|WARNING|CRITICAL|UNKNOWN) - [^|\n]+(\|( \w+=[\d.]+s?;;;0(;\d+)?)+)?\n"
 # Runs its arguments while nine users hold 20 idle connections each.

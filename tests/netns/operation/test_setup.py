@@ -8,9 +8,9 @@ import power
 from check import await_all, eventually, expect, expect_one_error, needs, status
 from console import CTRL_C, tokens_on
 from guests import start_guarded
+from lab_steps.setup import EXAMPLES, PASSWORD, address, at_terminal, bmcs, scripted
 from laboratory import Lab
 from plan import DISK_INSIDE
-from steps.setup import EXAMPLES, PASSWORD, address, at_terminal, bmcs, scripted
 
 
 def shrink_to_nothing(lab: Lab) -> None:

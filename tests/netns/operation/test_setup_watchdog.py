@@ -7,8 +7,8 @@ import tomllib
 
 import power
 from check import ask, eventually, expect, needs, status
+from lab_steps.setup import PASSWORD, at_terminal, bmcs, scripted
 from laboratory import Lab
-from steps.setup import PASSWORD, at_terminal, bmcs, scripted
 from watchdog import Mux
 
 DROP_IN = "/etc/systemd/system/inquestd.service.d/watchdog.conf"

@@ -7,8 +7,8 @@ import shutil
 
 import power
 from check import await_all, events, eventually, expect, needs, plan_of, tell, verdict_changes
+from lab_steps.bad_input import FLOOD, capture, refused
 from laboratory import Lab
-from steps.bad_input import FLOOD, capture, refused
 
 RATE = 20_000
 FEW = 200

@@ -25,10 +25,8 @@ from check import (
     status,
 )
 from fault_points import Point, admit
-from laboratory import Lab
-from plan import DISK_INSIDE, DISK_PATH
-from steps.disk_path import await_disk, condemnations, everybody_on
-from steps.leases import (
+from lab_steps.disk_path import await_disk, condemnations, everybody_on
+from lab_steps.leases import (
     ALL,
     await_leases,
     await_none,
@@ -37,6 +35,8 @@ from steps.leases import (
     lease_changes,
     remaining,
 )
+from laboratory import Lab
+from plan import DISK_INSIDE, DISK_PATH
 
 NETWORKS = ("lan-a", "lan-b")
 

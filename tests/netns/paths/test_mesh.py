@@ -6,9 +6,9 @@ from itertools import combinations, permutations
 
 from check import ask, await_all, eventually, expect, needs, path_states
 from console import CTRL_C
+from lab_steps.setup import at_terminal
 from laboratory import Lab
 from plan import number
-from steps.setup import at_terminal
 from wires import ip_batch
 
 NODES = ["n1", "n2", "n3"]

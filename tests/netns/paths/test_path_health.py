@@ -8,8 +8,8 @@ import time
 
 import monitoring
 from check import ask, await_all, events, eventually, expect, needs, path_states
+from lab_steps.commands import SERVE
 from laboratory import Lab
-from steps.commands import SERVE
 
 # A veth has a fixed speed of 10 Gb/s and no CRC errors, so files cover those two attributes.
 BAD_PORT = """

@@ -11,8 +11,8 @@ import power
 import proxmox
 from check import ask, eventually, expect, needs, stays
 from guests import await_boot, expect_no_twins, hosts, ticks
+from lab_steps.proxmox import await_words, said
 from laboratory import Lab
-from steps.proxmox import await_words, said
 
 PAGE = "docs/guides/from-ha-manager.md"
 IMPORT = ("import", "proxmox")

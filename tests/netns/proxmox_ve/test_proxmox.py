@@ -14,10 +14,10 @@ import proxmox
 from check import ask, await_all, eventually, expect, needs, stays
 from console import tokens_on
 from guests import await_boot, hosts, start_guarded, ticks
+from lab_steps.moving import TRICKLE
+from lab_steps.proxmox import HOLD, allow, await_fit, await_words, guard, said, settled
+from lab_steps.setup import PASSWORD, at_terminal, bmcs
 from laboratory import Lab
-from steps.moving import TRICKLE
-from steps.proxmox import HOLD, allow, await_fit, await_words, guard, said, settled
-from steps.setup import PASSWORD, at_terminal, bmcs
 
 BY_HAND = "qm start 101 --skiplock 1 --migratedfrom n1"
 DROP_SSH = """add table inet lose

@@ -10,8 +10,7 @@ import power
 import proxmox
 from check import ask, eventually, expect, needs
 from guests import await_boot, hosts, start_guarded
-from laboratory import Lab
-from steps.proxmox import (
+from lab_steps.proxmox import (
     FILE,
     await_words,
     expect_no_failure,
@@ -20,6 +19,7 @@ from steps.proxmox import (
     said,
     settled,
 )
+from laboratory import Lab
 
 BACKUP = "vzdump 101 --mode stop; echo ended $?"
 OWN_HOOK = """#!/bin/sh

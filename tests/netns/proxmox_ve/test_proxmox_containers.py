@@ -10,8 +10,8 @@ import power
 import proxmox
 from check import ask, eventually, expect, needs, stays
 from guests import await_boot, expect_no_twins, hosts, start_guarded, ticks
+from lab_steps.proxmox import await_words, expect_no_failure, expect_stays_off, said
 from laboratory import Lab
-from steps.proxmox import await_words, expect_no_failure, expect_stays_off, said
 from ticker import twins
 
 FILE = "cat /etc/pve/lxc/101.conf"

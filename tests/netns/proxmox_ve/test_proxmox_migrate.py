@@ -9,8 +9,8 @@ import hypervisor
 import power
 from check import ask, eventually, expect, needs, stays
 from guests import await_boot, hosts, start_guarded, ticks
+from lab_steps.proxmox import HOLD, await_fit, await_words, expect_no_failure, guard, said, settled
 from laboratory import Lab
-from steps.proxmox import HOLD, await_fit, await_words, expect_no_failure, guard, said, settled
 
 
 def press(lab: Lab, source: str, target: str, vm: str = "101") -> None:

@@ -7,9 +7,9 @@ import json
 import power
 import proxmox
 from check import expect, needs
+from lab_steps.notify import start_notifier
+from lab_steps.setup import scripted
 from laboratory import Lab
-from steps.notify import start_notifier
-from steps.setup import scripted
 
 PACKAGING = power.TOOLS.parents[1] / "packaging/proxmox"
 PROGRAM = "/usr/sbin/inquest-notify-proxmox"

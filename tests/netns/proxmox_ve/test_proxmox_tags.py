@@ -6,9 +6,9 @@ from concurrent.futures import ThreadPoolExecutor
 
 import proxmox
 from check import ask, eventually, expect, needs
+from lab_steps.proxmox import FILE, allow, await_words, expect_no_failure, said, settled
+from lab_steps.setup import scripted
 from laboratory import Lab
-from steps.proxmox import FILE, allow, await_words, expect_no_failure, said, settled
-from steps.setup import scripted
 
 TASKS = "cat /var/log/pve-tasks"
 

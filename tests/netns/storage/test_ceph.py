@@ -18,11 +18,11 @@ from check import await_all, await_verdict, eventually, events, expect, needs, s
 from chores import must, shown, start_copy
 from console import tokens_on
 from guests import await_boot, create, expect_no_twins, expect_refused, hosts, start_guarded, ticks
+from lab_steps.condemnations import condemned
+from lab_steps.manual import run
+from lab_steps.proxmox import await_words, said, settled
+from lab_steps.setup import PASSWORD, at_terminal, bmcs
 from laboratory import Lab
-from steps.condemnations import condemned
-from steps.manual import run
-from steps.proxmox import await_words, said, settled
-from steps.setup import PASSWORD, at_terminal, bmcs
 
 PAGE = "docs/guides/ceph.md"
 

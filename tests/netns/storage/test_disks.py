@@ -15,8 +15,8 @@ from check import eventually, events, expect, needs, stays
 from chores import await_findings, must, on_source, shown, source_of, start_copy
 from guardd import Vm
 from guests import await_boot, expect_no_twins, start_guarded
+from lab_steps.guardd import guarded
 from laboratory import Lab
-from steps.guardd import guarded
 
 CLUSTER: dict[str, Any] = {"nodes": 3, "vms": 2, "members": "ledger"}
 ONE: dict[str, Any] = {"nodes": 1, "paths": 1, "bare": True, "vms": 2}

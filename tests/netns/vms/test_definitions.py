@@ -26,8 +26,8 @@ from chores import (
     start_copy,
 )
 from guests import await_boot, expect_no_twins, hosts, start_guarded
+from lab_steps.moving import let_move
 from laboratory import Lab
-from steps.moving import let_move
 
 CLUSTER: dict[str, Any] = {"nodes": 3, "vms": 2, "members": "ledger"}
 DEVICE = f"{hypervisor.DISKS_INSIDE}/vm1"

@@ -30,9 +30,9 @@ from guardd import (
     Inquestd,
     Vm,
 )
+from lab_steps.guardd import boots, guarded, restart_libvirtd
 from laboratory import Lab
 from starving import first_free_descriptor, limited, pid_of
-from steps.guardd import boots, guarded, restart_libvirtd
 
 ONE = {"nodes": 1, "paths": 1, "bare": True, "vms": 2}
 MAY_RUN = ("running", "starting")  # level 0 of the line has `starting` for `unknown`

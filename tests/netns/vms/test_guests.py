@@ -8,10 +8,10 @@ from contextlib import contextmanager
 
 from check import ask, eventually, expect, expect_one_error, needs, status
 from guard_line import Domain, Guard
+from lab_steps.condemnations import MEMBERS, cut_off
+from lab_steps.keeper import agree_on
+from lab_steps.watchdog import ALL, enforcing
 from laboratory import Lab
-from steps.condemnations import MEMBERS, cut_off
-from steps.keeper import agree_on
-from steps.watchdog import ALL, enforcing
 from watchdog import guard_of
 
 DISK = "<devices><disk type='file' device='disk'><source file='/shared/{}.img'/></disk></devices>"

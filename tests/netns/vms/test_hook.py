@@ -8,8 +8,8 @@ import signal
 import hypervisor
 from check import ask, eventually, expect, needs
 from guests import expect_no_twins, hosts, start_guarded, ticks, virsh
+from lab_steps.guardd import restart_libvirtd
 from laboratory import Lab, Output
-from steps.guardd import restart_libvirtd
 
 HOOK = f"{hypervisor.HOOKS}/inquest"
 LIST = "/var/lib/inquest/guarded"

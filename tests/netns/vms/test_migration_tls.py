@@ -7,11 +7,11 @@ import power
 from check import ask, await_all, eventually, expect, expect_one_error, needs
 from fault_points import Running
 from guests import expect_no_twins, hosts, start_guarded, ticks
+from lab_steps.guardd import boots
+from lab_steps.migration_tls import set_up, wizard
+from lab_steps.moving import GUEST, TRICKLE, come_in, runs_once
+from lab_steps.setup import address
 from laboratory import Lab, each
-from steps.guardd import boots
-from steps.migration_tls import set_up, wizard
-from steps.moving import GUEST, TRICKLE, come_in, runs_once
-from steps.setup import address
 
 NODES = ["n1", "n2", "n3"]
 AUTHORITY = "/etc/pki/CA/cacert.pem"

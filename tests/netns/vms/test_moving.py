@@ -12,10 +12,10 @@ from check import await_all, eventually, expect, needs, stays
 from fault_points import Running
 from guardd import Guardd
 from guests import expect_no_twins, hosts, ticks, virsh
+from lab_steps.guardd import restart_libvirtd
+from lab_steps.keeper import agree_on
+from lab_steps.moving import GUEST, TRICKLE, begin, half_way, let_move, runs_once, start_guard
 from laboratory import Lab
-from steps.guardd import restart_libvirtd
-from steps.keeper import agree_on
-from steps.moving import GUEST, TRICKLE, begin, half_way, let_move, runs_once, start_guard
 from ticker import last_tick
 
 CLUSTER = {"nodes": 3, "vms": 1, "members": "ledger"}

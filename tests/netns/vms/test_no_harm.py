@@ -11,8 +11,8 @@ import ticker
 from check import eventually, events, expect, needs, stays
 from chores import await_findings, must, on_source, shown
 from guests import await_boot, expect_no_twins, hosts, ticks, virsh
+from lab_steps.moving import begin, half_way
 from laboratory import Lab
-from steps.moving import begin, half_way
 
 CLUSTER: dict[str, Any] = {"nodes": 3, "members": "ledger"}
 LONG_NAME = "сервер бухгалтерии " + "я" * 90  # 215 bytes

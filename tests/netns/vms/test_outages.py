@@ -7,8 +7,8 @@ import signal
 from check import ask, events, eventually, expect, needs, status
 from guardd import Guardd
 from guests import start_guarded
+from lab_steps.ordinary_days import GUESTS
 from laboratory import Lab
-from steps.ordinary_days import GUESTS
 
 
 def outage_events(lab: Lab, node: str) -> list[dict]:

@@ -11,9 +11,9 @@ from chores import await_findings, must, shown
 from console import Line
 from fault_points import Running
 from guests import await_boot, expect_no_twins, hosts, ticks
+from lab_steps.moving import TRICKLE, come_in
+from lab_steps.setup import scripted
 from laboratory import Lab
-from steps.moving import TRICKLE, come_in
-from steps.setup import scripted
 from ticker import last_tick
 
 CLUSTER: dict[str, Any] = {"nodes": 3, "vms": 2, "members": "ledger"}

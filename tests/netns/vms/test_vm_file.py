@@ -10,8 +10,8 @@ import power
 import proxmox
 from check import ask, eventually, expect, expect_one_error, needs
 from guests import await_boot, expect_no_twins, hosts, ticks
+from lab_steps.vm_file import define_with_a_stale_copy, exported
 from laboratory import Lab, Output
-from steps.vm_file import define_with_a_stale_copy, exported
 
 EVERY_KEY = """[vm.vm1]
 state = "started"

@@ -3,9 +3,9 @@
 from __future__ import annotations
 
 from check import eventually, path_states, status
+from lab_steps.leases import ALL
 from laboratory import Lab
 from plan import DISK_PATH
-from steps.leases import ALL
 
 
 def on_disk(lab: Lab, node: str, peer: str) -> str:
@@ -15,9 +15,9 @@ def on_disk(lab: Lab, node: str, peer: str) -> str:
 def await_disk(lab: Lab, state: str, *pairs: tuple[str, str]) -> None:
     for node, peer in pairs:
         eventually(
-            lambda n=node, p=peer: on_disk(lab, n, p) == state,
+            lambda: on_disk(lab, node, peer) == state,
             f"{node} finds {peer} {state} on the disk",
-            seen=lambda n=node, p=peer: on_disk(lab, n, p),
+            seen=lambda: on_disk(lab, node, peer),
         )
 
 

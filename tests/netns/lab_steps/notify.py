@@ -6,8 +6,8 @@ import json
 
 import power
 from check import eventually, expect
+from lab_steps.setup import address
 from laboratory import Lab, Output
-from steps.setup import address
 
 
 def start_notifier(lab: Lab, node: str) -> None:

@@ -9,8 +9,8 @@ from check import eventually, expect, stays
 from fault_points import Running
 from guardd import Guardd
 from guests import hosts, start_guarded, ticks, virsh
+from lab_steps.guardd import restart_libvirtd
 from laboratory import Lab
-from steps.guardd import restart_libvirtd
 from ticker import last_tick, twins
 
 GUEST = "vm1"

@@ -5,8 +5,8 @@ from __future__ import annotations
 import hypervisor
 import power
 from check import expect
+from lab_steps.setup import scripted
 from laboratory import Lab
-from steps.setup import scripted
 
 OLD_ANSWERS = "watchdog = 'none'\ntiming = 'default'\n"
 # Without the tunnel, the memory would arrive unencrypted on these ports.

@@ -6,9 +6,9 @@ from collections.abc import Iterator
 from contextlib import ExitStack, contextmanager
 
 from check import await_all, eventually, status
+from lab_steps.condemnations import arm
+from lab_steps.keeper import agree_on
 from laboratory import Lab
-from steps.condemnations import arm
-from steps.keeper import agree_on
 from watchdog import Mux, name_watchdog
 
 ALL = ("n1", "n2", "n3")
@@ -40,9 +40,9 @@ def enforcing(lab: Lab, *nodes: str) -> Iterator[dict[str, Mux]]:
         arm(lab)
         for node in nodes:
             observer = "n1" if node != "n1" else "n2"
-            eventually(lambda n=node: watchdog(lab, n)["open"], f"{node} has its watchdog open")
+            eventually(lambda: watchdog(lab, node)["open"], f"{node} has its watchdog open")
             eventually(
-                lambda n=node, o=observer: terms(lab, o, n) is not None,
+                lambda: terms(lab, observer, node) is not None,
                 f"{observer} knows by what terms {node} holds its lease",
             )
         yield muxes

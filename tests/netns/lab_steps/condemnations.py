@@ -17,13 +17,13 @@ def condemned(lab: Lab, observer: str, node: str) -> dict | None:
 
 def await_condemned(lab: Lab, node: str, *observers: str) -> None:
     for observer in observers:
-        eventually(lambda o=observer: condemned(lab, o, node), f"{observer} has {node} condemned")
+        eventually(lambda: condemned(lab, observer, node), f"{observer} has {node} condemned")
 
 
 def await_acquitted(lab: Lab, node: str, *observers: str) -> None:
     for observer in observers:
         eventually(
-            lambda o=observer: condemned(lab, o, node) is None,
+            lambda: condemned(lab, observer, node) is None,
             f"{observer} has {node} condemned no more",
         )
 

@@ -16,12 +16,12 @@ def remaining(lab: Lab, node: str) -> int:
 
 def await_leases(lab: Lab, *nodes: str) -> None:
     for node in nodes:
-        eventually(lambda n=node: remaining(lab, n) > 0, f"{node} holds a lease")
+        eventually(lambda: remaining(lab, node) > 0, f"{node} holds a lease")
 
 
 def await_none(lab: Lab, *nodes: str) -> None:
     for node in nodes:
-        eventually(lambda n=node: remaining(lab, n) == 0, f"{node} holds no lease any more")
+        eventually(lambda: remaining(lab, node) == 0, f"{node} holds no lease any more")
 
 
 def lease_changes(lab: Lab, node: str) -> list[dict]:
