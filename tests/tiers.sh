@@ -173,7 +173,7 @@ prepare_tiers() {
     if has_tier package nodes; then ensure build programs package; fi
     meanwhile fetch_for_tiers
     for preset in "${presets[@]}"; do build_quietly "$preset"; done
-    if has_tier package nodes; then build_packages; fi
+    if has_tier package nodes; then ./dev package >/dev/null; fi
     join_meanwhile
     if has_tier arm64; then ./dev package --arch arm64; fi
 }
