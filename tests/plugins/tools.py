@@ -21,7 +21,8 @@ def succeeds(*command: object) -> str:
     __tracebackhide__ = True
     words = list(map(str, command))
     with subprocess.Popen(
-        ["nice", *words], cwd=ROOT, text=True, errors="replace", process_group=0,
+        ["setpriv", "--pdeathsig", "TERM", "nice", *words],
+        cwd=ROOT, text=True, errors="replace", process_group=0,
         stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.PIPE,
     ) as child:
         try:
