@@ -39,9 +39,9 @@ END
 """
 INSTALL = """set -euo pipefail
 die() { echo "$*" >&2; exit 1; }
-without_services() { "$@"; }
 source packaging/dev/progress.sh
 source packaging/dev/apt.sh
+without_services() { "$@"; }
 logs=$1 install_packages "$2"
 """
 
