@@ -126,6 +126,7 @@ read_test_arguments() {
         programs=programs
     fi
     [[ -z $binaries ]] || programs=
+    [[ ${#tiers[@]} -gt 0 || -z $selects ]] || options+=(--name-other-tiers)
     [[ ${#tiers[@]} -gt 0 ]] || read -ra tiers <<<"${tiers_of[quick]} ${selects:+labs}"
 }
 

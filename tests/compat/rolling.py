@@ -5,7 +5,6 @@ from __future__ import annotations
 
 import argparse
 import itertools
-import os
 import signal
 import sys
 import time
@@ -15,6 +14,7 @@ from pathlib import Path
 import earlier_release
 from check import await_all, eventually, expect, status
 from laboratory import Lab
+from labs import claimed_lab, remove_orphans
 from plan import Plan
 from power import BINARIES
 from record import folder
@@ -86,7 +86,13 @@ def roll(lab: Lab, order: str, old: Path) -> None:
 
 
 def passes(order: str, old: Path) -> bool:
-    lab, began = Lab(f"t{os.getpid()}"), time.monotonic()
+    remove_orphans()
+    with claimed_lab() as lab:
+        return passes_in(lab, order, old)
+
+
+def passes_in(lab: Lab, order: str, old: Path) -> bool:
+    began = time.monotonic()
     try:
         lab.up(Plan(vms=2, disk=True, members="ledger", binaries=str(old)))
         roll(lab, order, old)
@@ -95,8 +101,6 @@ def passes(order: str, old: Path) -> bool:
             print(log, *log.read_text().splitlines()[-60:], sep="\n")
         print(f"{traceback.format_exc()}FAIL  {order}", flush=True)
         return False
-    finally:
-        lab.down()
     print(f"PASS  {order}  {time.monotonic() - began:.0f} s", flush=True)
     return True
 

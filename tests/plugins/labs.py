@@ -3,9 +3,11 @@
 from __future__ import annotations
 
 import contextlib
+import faulthandler
 import fcntl
 import os
 import secrets
+import signal
 from collections.abc import Generator, Iterator
 from pathlib import Path
 from typing import Any
@@ -21,6 +23,7 @@ from shell import LabError
 #: A file for each lab of a test, which the test's process keeps locked.
 CLAIMS = Path("/run/inquest-lab-tests")
 LOG_LINES = 40
+TEARDOWN_SECONDS = 600
 
 
 def take_down(claim: Path) -> None:
@@ -64,6 +67,17 @@ def pytest_configure(config: pytest.Config) -> None:
     """Also a worker that replaces a crashed one comes here."""
     remove_orphans()
     config.add_cleanup(remove_orphans)
+    for number in (signal.SIGTERM, signal.SIGHUP):
+        if signal.getsignal(number) == signal.SIG_DFL:
+            signal.signal(number, signal.default_int_handler)
+
+
+@pytest.hookimpl(hookwrapper=True)
+def pytest_runtest_teardown() -> Generator[None, Any, None]:
+    """pytest-timeout stops its timer when a test fails."""
+    faulthandler.dump_traceback_later(TEARDOWN_SECONDS, exit=True, file=2)
+    yield
+    faulthandler.cancel_dump_traceback_later()
 
 
 @pytest.fixture

@@ -50,6 +50,20 @@ def test_crashes(lab):
     note(lab.name)
     os._exit(1)
 """
+ENDED = """
+@needs(nodes=1, bare=True)
+def test_is_terminated(lab):
+    note(lab.name)
+    os.kill(os.getpid(), 15)
+    time.sleep(60)
+"""
+TWO_TIERS = """
+def test_disk(): pass
+@pytest.mark.sim
+def test_disk_in_worlds(): pass
+@pytest.mark.sim
+def test_other(): pass
+"""
 TIMED = """
 @pytest.mark.parametrize("turn", range(4))
 def test_it(turn):
@@ -106,6 +120,21 @@ def test_a_test_that_hangs_or_crashes_leaves_no_lab(tmp_path):
     names = (tmp_path / "notes").read_text().split()
     assert len(names) >= 2
     assert not [name for name in names if folder(name).exists() or leftovers(name)]
+
+
+@pytest.mark.in_lab
+def test_a_terminated_run_leaves_no_lab(tmp_path):
+    code, lines = run(tmp_path, {"test_a.py": ENDED})
+    assert (code, lines[-1]) == (2, "0 passed, 0 failed, 1 not run")
+    assert not folder((tmp_path / "notes").read_text().strip()).exists()
+
+
+def test_a_selection_names_its_matches_in_other_tiers(tmp_path):
+    options = ("--tiers=unit", "--name-other-tiers", "-k", "disk")
+    assert run(tmp_path, {"test_a.py": TWO_TIERS}, *options)[1][-3:] == [
+        "SKIPPED, in another tier: add `sim`", "    test_a.py::test_disk_in_worlds",
+        "1 passed, 0 failed, 1 skipped",
+    ]
 
 
 def test_nothing_runs_beside_the_rack(tmp_path):

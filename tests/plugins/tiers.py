@@ -19,6 +19,7 @@ TIERS = (
 def pytest_addoption(parser: pytest.Parser) -> None:
     add = parser.getgroup("inquest").addoption
     add("--tiers", metavar="'TIER...'", help="only the tests of these tiers")
+    add("--name-other-tiers", action="store_true", help="skip their tests, instead of hiding them")
     add("--bin", type=Path, metavar="DIR", help="the programs to test (default build/bin)")
     add("--on-request", action="store_true", help="also the labs that otherwise run only if named")
     add("--long", action="store_true", help="fuzz each target for 3 minutes")
@@ -75,8 +76,15 @@ def pytest_itemcollected(item: pytest.Item) -> None:
 
 
 def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Item]) -> None:
-    if tiers := config.getoption("tiers"):
-        others = [item for item in items if tier_of(item) not in tiers.split()]
+    if not (tiers := config.getoption("tiers")):
+        return
+    others = [item for item in items if tier_of(item) not in tiers.split()]
+    if config.getoption("name_other_tiers"):
+        for item in others:
+            tier, verb = tier_of(item), item.path.parent.name
+            why = f"in another tier: add `{tier}`" if tier else f"run by `./dev {verb} test`"
+            item.add_marker(pytest.mark.skip(reason=why))
+    else:
         config.hook.pytest_deselected(items=others)
         items[:] = [item for item in items if tier_of(item) in tiers.split()]
 
@@ -93,7 +101,10 @@ def kernel_features(item: pytest.Item) -> tuple[str, ...]:
 def is_requested(item: pytest.Item) -> bool:
     option = item.config.option
     is_named = any(item.path.name in argument for argument in item.config.args)
-    return bool(option.on_request or option.keyword or getattr(option, "lf", False) or is_named)
+    is_matched = option.keyword and not option.keyword.lstrip().startswith("not ")
+    cache = getattr(item.config, "cache", None)
+    has_failed = cache and option.lf and item.nodeid in cache.get("cache/lastfailed", {})
+    return bool(option.on_request or is_matched or has_failed or is_named)
 
 
 @pytest.hookimpl(tryfirst=True)

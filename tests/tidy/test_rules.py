@@ -48,6 +48,12 @@ def test_no_test_is_imported():
     assert not [file for file in ROOT.glob("tests/**/*.py") if imports.search(file.read_text())]
 
 
+@pytest.mark.lint
+@pytest.mark.parametrize("name, lines", [("clang_tidy", 1956), ("scripts", 161)])
+def test_the_lists_of_exempt_files_do_not_grow(name, lines):
+    assert (ROOT / f"tests/tidy/{name}_exempt.txt").read_text().count("\n") <= lines
+
+
 @pytest.mark.walls
 @pytest.mark.parametrize("name", OF_THE_BUILD)
 def test_release_build(name):

@@ -1,4 +1,3 @@
-#!/usr/bin/python3
 """./dev demo: real guests on three nodes survive a dead switch and a dead node. With --all follow
 the faults of a network and the life of a cluster.
 

@@ -83,7 +83,7 @@ def probes(lab: Lab, ready: bool = True) -> list[dict[str, Any]]:
     return [one for one in (status(lab, "n1") or {}).get("fence", []) if one["ready"] is ready]
 
 
-@needs(nodes=4, members="ledger")
+@needs(nodes=4, members="ledger", bound=400.0)
 def test_a_repaired_slow_bmc_arms_with_a_warning_and_fences(lab: Lab) -> None:
     with redfish(lab, "n1") as bmc:
         give_n4_a_bmc(lab, bmc, "outdated-secret")
@@ -98,7 +98,8 @@ def test_a_repaired_slow_bmc_arms_with_a_warning_and_fences(lab: Lab) -> None:
         bmc.delay = 7.6
         armed = lab.must("n1", "inquest", "arm")
         expect("bmc-n4 needs about" in armed.err, f"it warns: {armed}")
-        eventually(lambda: not probes(lab, ready=False), "every member has tested it again")
+        # A probe that was under way, or ran out of time, is repeated after up to 75 s.
+        eventually(lambda: not probes(lab, ready=False), "each has tested it again", bound=180.0)
         table = lab.must("n1", "inquest", "fence", "status").out
         print(table)
         expect(" slow " in table, "and so does the table")
