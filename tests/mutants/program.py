@@ -20,13 +20,14 @@ FOLDERS = (
 # Header and source of each: the pure part of a module, and the worlds of the unit tests.
 PAIRS = (
     "heartbeat/machine/marks", "tests/unit/ledger/world", "tests/unit/ledger/trouble",
-    "tests/unit/agreement/world",
+    "tests/unit/agreement/world", "heartbeat/watchdog/drivers",
 )
 # Further sources of those worlds.
 PARTS = ("tests/unit/agreement/world_invariants.cpp",)
 # Unit tests of rules that no simulated world reaches: all its members run one release, and
 # propose only sound entries.
 UNITS = (
+    "config/truncation", "watchdog/drivers",
     "core/cluster/levels", "agreement/levels", "guests/duties", "vmguard/reconciler",
     "vmguard/migrations", "vmguard/hook_answers",
     "vmguard/following", "vmguard/domain_claims", "core/cluster/self_fencing",
