@@ -37,6 +37,9 @@ CUTS = Model("orders.pml", "orders.pml", "goal of cuts")
 TAKEOVER = Model("orders.pml", "orders.pml", "goal of takeover")
 LEVELS = Model("levels.pml", "levels.pml", "goal of levels")
 POWER_ON = Model("power_on.pml", "power_on.pml", "goal of power-on")
+WRONG_DEVICE = Model("wrong_device.pml", "wrong_device.pml", "goal of wrong-device")
+SUCCESSOR = Model("successor.pml", "successor.pml", "goal of successor")
+RESTORED = Model("restored.pml", "restored.pml", "goal of restored")
 HANDOVER = Model("handover.pml", "handover.pml", "goal of handover")
 REQUESTS = Model("requests.pml", "requests.pml", "goal of requests")
 DISARMING = Model("disarming.pml", "disarming.pml", "goal of disarming")
@@ -90,6 +93,24 @@ CONFIGURATIONS = (
         "a host with two feeds is powered on, gets the guest, and is fenced again",
         (),
         model=POWER_ON,
+    ),
+    Configuration(
+        "wrong-device",
+        "a contradicted power device is repaired, with an order under way",
+        (),
+        model=WRONG_DEVICE,
+    ),
+    Configuration(
+        "successor",
+        "a member that is only cut off is removed, and a successor unfences itself",
+        (),
+        model=SUCCESSOR,
+    ),
+    Configuration(
+        "restored",
+        "one of three voters goes back to a copy of its disk",
+        (),
+        model=RESTORED,
     ),
     Configuration(
         "handover",
@@ -433,6 +454,26 @@ DROPPED = (
             "power-on", "DROP_POWER_ON_IS_OPEN", ONE_GUEST),
     Dropped("power-on-is-fresh", "a member powers a host on long after the order",
             "power-on", "DROP_POWER_ON_IS_FRESH", ONE_GUEST),
+    Dropped("on-needs-repair", "any `on` ends a contradiction",
+            "wrong-device", "DROP_ON_NEEDS_REPAIR", "condemned_first"),
+    Dropped("contradicted-gets-no-order", "a contradicted device is still run",
+            "wrong-device", "DROP_CONTRADICTED_GETS_NO_ORDER", "condemned_first"),
+    Dropped("contradicted-is-no-receipt", "the result of a running order counts",
+            "wrong-device", "DROP_CONTRADICTED_IS_NO_RECEIPT", ONE_GUEST),
+    Dropped("end-awaits-orders", "a contradiction ends before that result",
+            "wrong-device", "DROP_END_AWAITS_ORDERS", ONE_GUEST),
+    Dropped("cut-outlives-member", "`remove` counts as a proof",
+            "successor", "DROP_CUT_OUTLIVES_MEMBER", ONE_GUEST),
+    Dropped("invitation-ends-power", "the old BMC's `off` counts beside a successor",
+            "successor", "DROP_INVITATION_ENDS_POWER", ONE_GUEST),
+    Dropped("successor-has-booted", "the same hardware is a proof without a reboot",
+            "successor", "DROP_SUCCESSOR_HAS_BOOTED", ONE_GUEST),
+    Dropped("restored-hears-all", "a copy asks only a majority, itself included",
+            "restored", "DROP_RESTORED_HEARS_ALL", ONE_GUEST),
+    Dropped("restored-knows-log", "a copy votes by its own log",
+            "restored", "DROP_RESTORED_KNOWS_LOG", ONE_GUEST),
+    Dropped("restored-knows-term", "a copy votes in a term that it has forgotten",
+            "restored", "DROP_RESTORED_KNOWS_TERM", ONE_GUEST),
     Dropped("shared-before-start", "Y admits a migration before it is the co-owner",
             "handover", "DROP_SHARED_BEFORE_START", ONE_GUEST),
     Dropped("offer-is-recorded", "X offers the guest without a record, and reads a stale entry",
