@@ -66,6 +66,8 @@ class Cut:
         used = self.notes.of("uses").get(self.node, set())
         if self.is_own:
             used = self.note_routes(self.node)
+        elif used.isdisjoint(self.plug) and (used <= self.noted or self.plug <= self.noted):
+            return set()  # the note is of a removed machine of that name, or of its successor
         if missing := ", ".join(sorted(used - self.plug)):
             raise Refused(f"{self.node} reaches Ceph from {missing}: add that to its plug")
         return used
@@ -108,6 +110,12 @@ class Cut:
         self.notes.write("cut", self.node, set())
         self.osd_map = self.client.command("osd dump")
         if left := sorted((self.plug | ours) & blocked(self.osd_map).keys()):
+            for node, addresses in self.notes.of("cut").items():
+                if left[0] in addresses:
+                    raise Refused(
+                        f"{left[0]} is blocked for another reason, the cut of {node}: if that "
+                        f"machine is gone, run fence_ceph with action=on and nodename={node}"
+                    )
             raise Refused(f"{left[0]} is blocked for another reason: see `ceph osd blocklist ls`")
         if ranges := blocking_ranges(self.osd_map, self.check_plug()):
             address, entry = min(ranges.items())

@@ -84,6 +84,7 @@ void Agreement::step(Instant now, const Event& event, Actions& out) {
 }
 
 void Agreement::finish(Step& step) {
+    replica_.lacks_entries = restored_.lacks_entries(replica_);
     if (auto version = tail_.scan(replica_); !version_needed_) version_needed_ = std::move(version);
     if (version_needed_ && !replica_.outdated) {
         replica_.outdated = version_needed_;
@@ -106,7 +107,9 @@ Instant Agreement::next_deadline() const {
     if (orders_.has_new_orders()) return replica_.now;
     Instant next = std::min(
         {raft_deadline(replica_), orders_.next_deadline(replica_), requests_.next_deadline()});
-    if (!is_suspended()) next = std::min({next, power_.next_deadline(), vms_.next_deadline()});
+    if (!is_suspended())
+        next = std::min(
+            {next, power_.next_deadline(), vms_.next_deadline(), restored_.next_deadline()});
     if (coordinator() != no_member_id)
         next = std::min(next, coordinates() ? coordinate_due_ : reporter_.next_deadline());
     return next;
@@ -125,6 +128,7 @@ void Agreement::on(Step& step, const Wake& wake) {
     orders_.issue(step);
     if (is_suspended()) return;
     follow_heartbeats(step);
+    restored_.ask_if_due(step);
     vms_.report_if_due(step, reporter_);
     coordinate(step);
     reporter_.report_if_due(step);
@@ -184,16 +188,20 @@ void Agreement::on(Step& step, const Reachability& reachability) {
 void Agreement::follow_heartbeats(Step& step) {
     if (leadership_.must_step_down(replica_)) step_raft(step, ledger::StepDown{});
     power_.poll(step);
+    devices_.poll(step);
 }
 
 void Agreement::on(Step& step, const PowerResult& result) {
     const std::optional<PowerOffReport> seen = power_.take(replica_, result);
     if (is_suspended()) return;
+    devices_.take(replica_, result);
     follow_heartbeats(step);
     if (seen) power_.broadcast(step, *seen);
 }
 
 void Agreement::on(Step&, const FenceResult& result) { orders_.take(result); }
+
+void Agreement::on(Step&, const OwnBmc& own) { devices_.take(own); }
 
 void Agreement::on(Step&, const DeviceProbe& probe) { attempts_.take(state(), probe); }
 
@@ -208,8 +216,16 @@ void Agreement::on(Step& step, const placement::HypervisorStatus& seen) {
 
 // ---- Other members ------------------------------------------------------------------------------
 
+/// A restored voter may need the answers of all voters, also of one whose disk is full.
+void Agreement::answer_while_suspended(Step& step, const Heard& heard) {
+    if (heard.channel != Channel::request || state().member(heard.from) == nullptr) return;
+    const auto request = decode_request(heard.body);
+    if (const auto* query = request ? std::get_if<LogQuery>(&*request) : nullptr)
+        step.reply(heard.from, restored_.answer(replica_, heard.from, *query));
+}
+
 void Agreement::on(Step& step, const Heard& heard) {
-    if (is_suspended()) return;
+    if (is_suspended()) return answer_while_suspended(step, heard);
     switch (heard.channel) {
         case Channel::ledger:
         case Channel::snapshot: {
@@ -228,6 +244,8 @@ void Agreement::on(Step& step, const Heard& heard) {
             if (!answer) break;
             if (const auto* clock = std::get_if<ClockReport>(&*answer))
                 return reporter_.take(replica_, heard.from, *clock);
+            if (const auto* status = std::get_if<LogStatus>(&*answer))
+                return restored_.take(replica_, heard.from, *status);
             return requests_.take(step, heard.from, std::get<Reply>(*answer), reporter_);
         }
     }
@@ -235,6 +253,7 @@ void Agreement::on(Step& step, const Heard& heard) {
 }
 
 void Agreement::receive(Step& step, const ledger::Message& message) {
+    if (restored_.ignores(replica_, message)) return;
     if (leadership_.ignores(replica_, message)) return;
     if (!version_needed_) version_needed_ = version_needed(message);
     if (version_needed_) return;
@@ -247,6 +266,10 @@ void Agreement::receive(Step& step, MemberId from, const Request& request) {
     const bool is_for_us = is_member && coordinates();
     if (const auto* seen = std::get_if<PowerOffReport>(&request))
         return power_.take(replica_, *seen);
+    if (const auto* query = std::get_if<LogQuery>(&request); query != nullptr && is_member) {
+        step_raft(step, ledger::FollowerRestored{from});
+        return step.reply(from, restored_.answer(replica_, from, *query));
+    }
     if (const auto* level = std::get_if<LevelReport>(&request)) {
         if (is_for_us) followers_.take(replica_, from, *level);
         return;
@@ -263,6 +286,7 @@ void Agreement::receive(Step& step, MemberId from, const Request& request) {
     const auto* entry = std::get_if<ClusterEntry>(&request);
     if (entry != nullptr && entry->asked_by == from) {
         if (std::holds_alternative<PowerReported>(entry->body)) return power_.record(step, *entry);
+        if (is_member && devices_.record(step, *entry)) return;
         if (is_for_us && entry->request != RequestId{})
             return step.reply(from, Admission{step, keys_, followers_}.admit(*entry));
     }

@@ -14,9 +14,11 @@
 #pragma once
 
 #include "heartbeat/agreement/condemnations.hpp"
+#include "heartbeat/agreement/device_checks.hpp"
 #include "heartbeat/agreement/events.hpp"
 #include "heartbeat/agreement/leadership.hpp"
 #include "heartbeat/agreement/requests.hpp"
+#include "heartbeat/agreement/restored_voter.hpp"
 #include "heartbeat/agreement/settings.hpp"
 #include "heartbeat/placement/plans.hpp"
 
@@ -62,6 +64,9 @@ class Agreement {
     /// Until then the state may name this node as the owner of a VM that it has lost, so the
     /// caller starts no VM.
     bool is_caught_up() const { return replica_.is_caught_up(); }
+    /// True while this node runs on a copy of its disk, and does not have the newest ledger.
+    bool lacks_entries() const { return replica_.lacks_entries; }
+    std::vector<MemberId> awaited_voters() const { return restored_.awaited(replica_); }
 
     std::optional<RequestStatus> request_status(RequestId request) const {
         return requests_.status(state(), request);
@@ -109,8 +114,10 @@ class Agreement {
     void on(Step& step, const PowerResult& result);
     void on(Step& step, const DeviceProbe& probe);
     void on(Step& step, const PanicAnnounced& panic);
+    void on(Step& step, const OwnBmc& own);
     void receive(Step& step, const ledger::Message& message);
     void receive(Step& step, MemberId from, const Request& request);
+    void answer_while_suspended(Step& step, const Heard& heard);
     void follow_heartbeats(Step& step);
     void coordinate(Step& step);
     void finish(Step& step);
@@ -129,6 +136,7 @@ class Agreement {
     Replica replica_;
     LogTail tail_;
     Leadership leadership_;
+    RestoredVoter restored_;
     ProgressReporter reporter_;
     Followers followers_;
     Requests requests_;
@@ -137,6 +145,7 @@ class Agreement {
     Condemnations condemnations_;
     GrantAges grant_ages_;
     PowerEvidence power_;
+    DeviceChecks devices_;
     FenceAttempts attempts_;
     FenceOrders orders_;
     VmOwnership vms_;

@@ -65,6 +65,8 @@ bool awaits_acquittal(const Condemnations::Context& context, MemberId member,
     const AcquitProposal* heard = heard_again(context, member);
     if (heard == nullptr) return false;
     const Replica& replica = context.fencing.step.replica();
+    if (!replica.state.member(member)->condemnation->freed_vms.empty())
+        return waits.ended < self_report_grace;
     const EntryRefusal refusal = check(replica.state, acquittal(context, *heard));
     if (has_applied_revocations(context, member)) return refusal == EntryRefusal::too_soon;
     return (refusal == EntryRefusal::none || refusal == EntryRefusal::too_soon) &&

@@ -54,12 +54,17 @@ struct PanicAnnounced {
     MemberId member;
 };
 
+/// The host has read the identity of its own BMC, in-band.
+struct OwnBmc {
+    BmcIdentity identity;
+};
+
 /// Proposals are the current conclusions of this node's core; only a coordinator appends them. The
 /// caller reports the hypervisor on every change and once a second. A report older than
 /// report_age_max counts as none, and the node then gets no VM.
 using Event = std::variant<Heard, Wake, ledger::Persisted, Ask, DiskStatus, Proposals, FenceResult,
                            placement::HypervisorStatus, Reachability, PowerResult, DeviceProbe,
-                           PanicAnnounced>;
+                           PanicAnnounced, OwnBmc>;
 
 // ---- Actions ------------------------------------------------------------------------------------
 

@@ -207,6 +207,9 @@ void FenceAttempts::advance(const Context& context, const AwaitsAcquittal& await
         for (const FenceAttempt* attempt : attempts_of(condemnation)) {
             timed.insert(attempt->index);
             if (is_suspended) stopwatches_.erase({attempt->index, Since::begun});
+            // It fails when its receipt proves false.
+            if (condemnation.receipt == Receipt::power_off)
+                stopwatches_.erase({attempt->index, Since::ended});
         }
         if (condemnation.abandoned) timed.insert(condemnation.abandoned->index);
         const FenceWaits waits = waits_of(*target, step.now());

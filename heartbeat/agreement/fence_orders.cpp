@@ -1,5 +1,6 @@
 #include "heartbeat/agreement/fence_orders.hpp"
 
+#include "heartbeat/core/cluster/contradiction_rules.hpp"
 #include "heartbeat/core/cluster/fence_planning.hpp"
 #include "heartbeat/core/cluster/fence_rules.hpp"
 
@@ -134,6 +135,13 @@ void FenceOrders::issue(Step& step) {
         if (is_gone) step.emit(DropFence{issued.first});
         return is_gone;
     });
+    for (const auto& [id, order] : orders) {
+        if (contradiction_of(*replica.state.member(order.target), order.device.name) == nullptr)
+            continue;
+        const auto [issued, is_new] = issued_.try_emplace(id);
+        if (!is_new && !issued->second) step.emit(DropFence{id});
+        issued->second = FenceResult{id, FenceStatus::failed, "it does not switch this node"};
+    }
     if (replica.status != Replica::Status::member || replica.coordinator() == no_member_id) return;
     if (lacks_read_barrier ? !follows_leader : !has_recent_read_barrier(replica, replica.now))
         return;

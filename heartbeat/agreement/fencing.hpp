@@ -2,6 +2,7 @@
 #pragma once
 
 #include "heartbeat/base/ids.hpp"
+#include "heartbeat/core/cluster/cluster_state.hpp"
 #include "heartbeat/core/cluster/fence_attempt.hpp"
 #include "heartbeat/core/settings/fence_topology.hpp"
 
@@ -54,6 +55,7 @@ struct PowerResult {
     std::string device;
     MemberId target;
     Power power = Power::unknown;
+    BmcIdentity identity{};  ///< if the device was asked for it too
 };
 
 }  // namespace inquest::agreement

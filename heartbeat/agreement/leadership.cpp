@@ -24,11 +24,13 @@ bool is_dispensable(const Replica& replica) {
 }  // namespace
 
 bool campaigns_late(const Replica& replica) {
+    if (replica.lacks_entries) return true;
     return replica.is_on_another_machine() ||
            (!replica.reachability.may_lead && replica.coordinator() == no_member_id);
 }
 
 Instant raft_deadline(const Replica& replica) {
+    if (replica.lacks_entries) return never;
     const Instant due = replica.is_suspended() ? never : replica.raft.next_deadline();
     return campaigns_late(replica) ? after(due, 2 * replica.settings.ledger.election_max) : due;
 }

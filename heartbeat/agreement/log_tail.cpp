@@ -81,6 +81,7 @@ LedgerView LogTail::view(const Replica& replica) const {
     // majority that condemns.
     view.grants =
         replica.status == Replica::Status::member && ledger::contains(view.voters, replica.self());
+    if (replica.lacks_entries) view.grants = false;
     view.voters_settled = replica.voters_settled();
     view.may_send_beats = !replica.is_on_another_machine();
     for (const AgreedMember& member : state.members) {

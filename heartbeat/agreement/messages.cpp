@@ -15,8 +15,10 @@ constexpr std::uint8_t a_power_off_report = 5;
 constexpr std::uint8_t a_detailed_resource_report = 6;
 constexpr std::uint8_t a_finding = 7;
 constexpr std::uint8_t a_grant_age = 8;
+constexpr std::uint8_t a_log_query = 9;
 constexpr std::uint8_t a_reply = 1;
 constexpr std::uint8_t a_clock = 2;
+constexpr std::uint8_t a_log_status = 3;
 
 template <typename Pack>
 void fields(Pack& pack, typename Pack::template Of<ProgressReport>& report) {
@@ -86,6 +88,22 @@ void fields(Pack& pack, typename Pack::template Of<ClockReport>& clock) {
     pack.number(clock.wall_seconds);
 }
 
+template <typename Pack>
+void fields(Pack& pack, typename Pack::template Of<LogQuery>& query) {
+    pack.number(query.nonce);
+}
+
+template <typename Pack>
+void fields(Pack& pack, typename Pack::template Of<LogStatus>& status) {
+    pack.number(status.nonce);
+    pack.number(status.term);
+    pack.number(status.last_term);
+    pack.number(status.last_index);
+    pack.list(status.voters, 2 * voters_max, [&](auto& voter) { pack.number(voter); });
+    pack.word(status.leads_without_asker, 2);
+    pack.number(status.level);
+}
+
 /// Behind version and kind there is nothing but the message.
 template <typename Message, typename Any>
 std::optional<Any> decode_as(std::span<const std::byte> bytes, Message message = {}) {
@@ -125,6 +143,9 @@ wire::Bytes encode(const Request& request) {
     } else if (const auto* age = std::get_if<GrantAgeReport>(&request)) {
         writer.number(a_grant_age);
         fields(writer, *age);
+    } else if (const auto* query = std::get_if<LogQuery>(&request)) {
+        writer.number(a_log_query);
+        fields(writer, *query);
     } else {
         writer.number(a_level);
         fields(writer, std::get<LevelReport>(request));
@@ -142,6 +163,7 @@ std::optional<Request> decode_request(std::span<const std::byte> bytes) {
     if (kind == a_level) return decode_as<LevelReport, Request>(bytes.subspan(2));
     if (kind == a_power_off_report) return decode_as<PowerOffReport, Request>(bytes.subspan(2));
     if (kind == a_grant_age) return decode_as<GrantAgeReport, Request>(bytes.subspan(2));
+    if (kind == a_log_query) return decode_as<LogQuery, Request>(bytes.subspan(2));
     if (kind != an_entry) return std::nullopt;
     const auto entry = wire::decode_entry(bytes.subspan(2));
     return entry ? std::optional<Request>(*entry) : std::nullopt;
@@ -154,6 +176,9 @@ wire::Bytes encode(const Answer& answer) {
     if (const auto* reply = std::get_if<Reply>(&answer)) {
         writer.number(a_reply);
         fields(writer, *reply);
+    } else if (const auto* status = std::get_if<LogStatus>(&answer)) {
+        writer.number(a_log_status);
+        fields(writer, *status);
     } else {
         writer.number(a_clock);
         fields(writer, std::get<ClockReport>(answer));
@@ -165,6 +190,7 @@ std::optional<Answer> decode_answer(std::span<const std::byte> bytes) {
     switch (kind_of(bytes)) {
         case a_reply: return decode_as<Reply, Answer>(bytes.subspan(2));
         case a_clock: return decode_as<ClockReport, Answer>(bytes.subspan(2));
+        case a_log_status: return decode_as<LogStatus, Answer>(bytes.subspan(2));
         default: return std::nullopt;
     }
 }

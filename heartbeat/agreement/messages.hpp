@@ -5,6 +5,7 @@
 #include "heartbeat/agreement/host_reports.hpp"
 #include "heartbeat/agreement/request.hpp"
 #include "heartbeat/core/cluster/cluster_entry.hpp"
+#include "heartbeat/ledger/entry.hpp"
 #include "heartbeat/wire/bytes/packing.hpp"
 
 #include <cstdint>
@@ -52,10 +53,30 @@ struct GrantAgeReport {
     friend bool operator==(const GrantAgeReport&, const GrantAgeReport&) = default;
 };
 
-/// ResourceReport, FindingReport and PowerOffReport go to all members; the others go to the
-/// coordinator.
+/// A restored member asks each member for a LogStatus (restored_voter.hpp).
+struct LogQuery {
+    std::uint64_t nonce = 0;
+
+    friend bool operator==(const LogQuery&, const LogQuery&) = default;
+};
+
+struct LogStatus {
+    std::uint64_t nonce = 0;  ///< of the query
+    ledger::Term term;
+    ledger::Term last_term;
+    ledger::Index last_index;
+    std::vector<MemberId> voters{};  ///< during a change, the old and the new ones
+    /// The sender leads, and a majority without the asker has answered it since the first query.
+    bool leads_without_asker = false;
+    Level level = 0;  ///< of the cluster
+
+    friend bool operator==(const LogStatus&, const LogStatus&) = default;
+};
+
+/// ResourceReport, FindingReport, PowerOffReport and LogQuery go to all members; the others go to
+/// the coordinator.
 using Request = std::variant<ClusterEntry, ProgressReport, ResourceReport, LevelReport,
-                             PowerOffReport, FindingReport, GrantAgeReport>;
+                             PowerOffReport, FindingReport, GrantAgeReport, LogQuery>;
 
 /// The coordinator's reply to a request that is not applied yet: it is refused, or waits.
 struct Reply {
@@ -74,7 +95,7 @@ struct ClockReport {
     friend bool operator==(const ClockReport&, const ClockReport&) = default;
 };
 
-using Answer = std::variant<Reply, ClockReport>;
+using Answer = std::variant<Reply, ClockReport, LogStatus>;
 
 wire::Bytes encode(const Request& request);
 wire::Bytes encode(const Answer& answer);

@@ -1,5 +1,6 @@
 #include "heartbeat/agreement/power_monitor.hpp"
 
+#include "heartbeat/core/cluster/contradiction_rules.hpp"
 #include "heartbeat/core/cluster/fence_planning.hpp"
 #include "heartbeat/core/cluster/fence_rules.hpp"
 #include "heartbeat/core/cluster/vm_rules.hpp"
@@ -26,6 +27,7 @@ bool is_awaited(const ClusterState& state, const AgreedMember& member,
 }  // namespace
 
 bool PowerMonitor::reported_on(const Notes& notes, const AgreedMember& member) {
+    if (contradiction_of(member, notes.device.name) != nullptr) return false;
     return notes.answered_on.value_or(has_reported_on(member, notes.device.name));
 }
 
@@ -34,6 +36,7 @@ PowerMonitor::Notes& PowerMonitor::notes_of(const AgreedMember& member, const Fe
     Notes& notes = notes_[{member.id, device.name}];
     if (notes.incarnation != member.incarnation || notes.device != device)
         notes = {.device = device, .incarnation = member.incarnation};
+    if (contradiction_of(member, device.name) != nullptr) notes = {device, member.incarnation};
     if (notes.answered_on == has_reported_on(member, device.name)) notes.answered_on.reset();
     if (!notes.answered_on) notes.report_due.reset();
     return notes;
@@ -44,6 +47,7 @@ PowerMonitor::Notes& PowerMonitor::notes_of(const AgreedMember& member, const Fe
 Instant PowerMonitor::next_question(const Notes& notes, const AgreedMember& target,
                                     const Reachability& reachability) const {
     if (notes.awaited || !may_run_device(notes.device, self_)) return never;
+    if (contradiction_of(target, notes.device.name) != nullptr) return never;
     const auto paced = [&](Duration pause) {
         return notes.asked ? after(*notes.asked, pause) : Instant{};
     };
@@ -192,6 +196,7 @@ std::optional<std::size_t> PowerMonitor::fence_level_reporting_off(const Cluster
     std::optional<std::size_t> first;
     for (std::size_t level = 0; level < member.fence.levels.size(); ++level) {
         const FenceLevel& parts = member.fence.levels[level];
+        if (is_contradicted(member, parts)) continue;
         const PowerDevices devices = power_devices(state, parts);
         if (devices.empty() || !std::all_of(devices.begin(), devices.end(), says_off)) continue;
         // The other levels cannot finish without an enforced lease, or without a trusted watchdog.

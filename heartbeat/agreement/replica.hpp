@@ -63,6 +63,7 @@ struct Replica {
     DiskStatus::Space space = DiskStatus::Space::enough;
     std::optional<std::string> outdated;  ///< the version that this node needs to take part again
     Reachability reachability;            ///< whose heartbeats the core hears
+    bool lacks_entries = false;           ///< RestoredVoter: it neither campaigns nor grants leases
 
     std::uint64_t restored_last;  ///< the last surviving entry of the restored log
     std::uint64_t last_write_requested = 0;

@@ -1,5 +1,7 @@
 #include "heartbeat/agreement/self_reports.hpp"
 
+#include "heartbeat/core/cluster/condemnation_rules.hpp"
+
 namespace inquest::agreement {
 namespace {
 
@@ -23,8 +25,7 @@ std::optional<ClusterEntry::Body> due_for_boot(const ClusterState& state, const 
                                                const OwnStatus& own) {
     if (self.condemnation) {
         const bool is_asked_for = self.condemnation->receipt == Receipt::none &&
-                                  self.condemnation->requested_by.empty() &&
-                                  own.guests == RunningVms::none;
+                                  !is_power_off_requested(self) && own.guests == RunningVms::none;
         if (!is_asked_for) return std::nullopt;
         return NoVmsDeclared{own.self, self.condemnation->index};
     }

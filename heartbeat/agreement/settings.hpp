@@ -28,6 +28,7 @@ struct Settings {
     /// This boot. Nothing: it cannot be distinguished from other boots.
     std::optional<IncarnationBegun> boot{};
     LedgerObserver* observer = nullptr;  ///< must outlive the agreement
+    HardwareId hardware{};
 };
 
 }  // namespace inquest::agreement

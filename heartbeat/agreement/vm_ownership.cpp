@@ -203,9 +203,10 @@ bool VmOwnership::has_applied_revocations(const Replica& replica, const Follower
                                           MemberId member) const {
     const AgreedMember* known = replica.state.member(member);
     // A manual fence may have replaced a condemnation that had its receipt.
-    const bool is_fenced = known != nullptr && known->condemnation &&
-                           (is_fenced_or_manual(*known->condemnation) ||
-                            !known->condemnation->fenced_storages.empty());
+    const bool is_fenced =
+        known != nullptr && known->condemnation &&
+        (is_fenced_or_manual(*known->condemnation) || !known->condemnation->freed_vms.empty() ||
+         !known->condemnation->fenced_storages.empty());
     return !is_fenced || replica.state.vms.list.empty() || member == replica.self() ||
            followers.has_applied(replica, member, changed_at_);
 }

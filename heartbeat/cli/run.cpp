@@ -209,6 +209,11 @@ void add_fence_device_checks(const Command& command, Json& checks) {
     if (!host || host->cluster.devices.empty()) return;
     const Or<Json> status = ask(command, {.verb = wire::Verb::status});
     if (!status) return;
+    for (const char* list : {"contradicted", "removed_machines"}) {
+        for (const Json& one : list_of(*status, list))
+            checks.push_back(doctor_check("fencing of " + text_of(one, "node"), "warning",
+                                          text_of(one, "what"), text_of(one, "remedy")));
+    }
     for (const FalsePowerOff& one : false_power_offs(*status, host->cluster.devices))
         checks.push_back(doctor_check("fencing of " + one.node, "warning", one.what, one.remedy));
     for (const BmcLossWarning& one : bmc_loss_warnings(*host, *status))
@@ -311,6 +316,7 @@ wire::Exit dispatch(const Command& command) {
         case Verb::fence_test: return run_fence_test(command);
         case Verb::fence_off: return run_fence_off(command);
         case Verb::fence_on: return run_fence_on(command);
+        case Verb::fence_confirm: return run_fence_confirm(command);
         case Verb::config_show: return run_config_show(command);
         case Verb::config_diff: return run_config_diff(command);
         case Verb::config_push: return run_config_push(command);

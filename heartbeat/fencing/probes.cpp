@@ -1,5 +1,7 @@
 #include "heartbeat/fencing/probes.hpp"
 
+#include "heartbeat/core/cluster/contradiction_rules.hpp"
+#include "heartbeat/core/cluster/contradiction_text.hpp"
 #include "heartbeat/core/cluster/fence_planning.hpp"
 #include "heartbeat/core/cluster/storage_cover.hpp"
 #include "heartbeat/wire/local/fence_line.hpp"
@@ -73,7 +75,12 @@ void Probes::update_from(const ClusterState& state, Instant now) {
         else
             one.due = now + random_.below(first_within);
         one.askers = askers_of(state, one);
+        const std::string gap_before = one.gap;
         if (state.level >= 1) one.gap = storage_fence_gap(state, one.device, one.target);
+        const AgreedMember& target = *state.member(one.target);
+        if (const Contradiction* found = contradiction_of(target, one.device.name))
+            one.gap = contradiction_cause(target, *found);
+        if (one.answers && one.gap != gap_before) one.due = now;
     }
     all_ = std::move(wanted);
 }
@@ -110,6 +117,7 @@ std::optional<Fenceability> Probes::take(const std::string& device, MemberId tar
     const bool ready = answers && one->gap.empty();
     if (one->ready != ready) one->since = now;
     one->ready = ready;
+    one->answers = answers;
     one->why = answers && !ready ? one->gap : reply;
     one->seen = now;
     one->asked = false;

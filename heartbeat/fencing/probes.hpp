@@ -32,10 +32,11 @@ struct Fenceability {
     Instant seen{};                  ///< when that was
     Instant since{};                 ///< since when it is so
     Instant due{};                   ///< when it is asked next
-    std::string gap{};               ///< why its cut would free no VM, however well it answers
+    std::string gap{};               ///< why it would free no VM, however well it answers
     bool asked = false;              ///< and has not answered yet
     Duration took{};                 ///< how long the last probe ran
     std::vector<MemberId> askers{};  ///< all who probe it, in the order of their turns
+    bool answers = false;            ///< at the last probe, also if it is not `ready`
 };
 
 class Probes {

@@ -2,7 +2,8 @@
 
 #include "heartbeat/core/cluster/fence_planning.hpp"
 #include "heartbeat/core/cluster/lists.hpp"
-#include "heartbeat/core/settings/digest.hpp"
+#include "heartbeat/core/cluster/removed_machine_rules.hpp"
+#include "heartbeat/core/cluster/storage_cover.hpp"
 
 #include <fmt/format.h>
 
@@ -10,34 +11,22 @@
 #include <utility>
 
 namespace inquest::fencing {
-namespace {
-
-/// True if a storage that the device covers is among those that were cut.
-bool has_cut(const Condemnation& condemnation, const FenceDevice& device) {
-    return device.proves == FenceProof::storage &&
-           std::any_of(device.covers.begin(), device.covers.end(), [&](const auto& storage) {
-               return std::binary_search(condemnation.fenced_storages.begin(),
-                                         condemnation.fenced_storages.end(), digest_of(storage));
-           });
-}
-
-}  // namespace
 
 std::vector<StandingCuts::Cut> StandingCuts::cuts_in(const ClusterState& state) const {
     std::vector<Cut> all;
     for (const AgreedMember& member : state.members) {
         if (member.id == self_ || !member.condemnation) continue;
-        for (const FenceLevel& level : member.fence.levels) {
-            for (const FenceMethod& part : level) {
-                const FenceDevice* device = state.device(part.device);
-                if (device == nullptr || !may_run_device(*device, self_)) continue;
-                if (!has_cut(*member.condemnation, *device)) continue;
-                Cut cut{*device, member.id, member.name, member.condemnation->index};
-                if (find_in(all, [&](const Cut& each) { return each.is_same(cut); }) == nullptr)
-                    all.push_back(std::move(cut));
-            }
-        }
+        for (const FenceDevice& device : devices_that_cut(state, member))
+            all.push_back({device, member.id, member.name, member.condemnation->index});
     }
+    const AgreedMember* self = state.member(self_);
+    for (const RemovedMachine& machine : state.removed_machines) {
+        // A device would take a successor for the machine itself.
+        if (self == nullptr || predecessor_of(state, *self) == &machine) continue;
+        for (const FenceDevice& device : machine.cuts)
+            all.push_back({device, machine.id, machine.name, machine.condemnation});
+    }
+    std::erase_if(all, [&](const Cut& cut) { return !may_run_device(cut.device, self_); });
     return all;
 }
 
@@ -57,7 +46,7 @@ void StandingCuts::update_from(const Context& context, StepWriter& out) {
 void StandingCuts::step(const Context& context, StepWriter& out) {
     for (Cut& cut : cuts_) {
         if (cut.command || context.now < cut.due) continue;
-        const AgreedMember& target = *context.state.member(cut.target);
+        const AgreedMember target{.id = cut.target, .name = cut.node};
         if (!cut.is_doubted)
             cut.command = out.run(DeviceCommand::Action::status, cut.device, target);
         else if (out.confirm(context))

@@ -19,7 +19,8 @@ StorageFencing::StorageFencing(MemberId self, Incarnation incarnation, std::stri
       cuts_(self),
       unfencing_(self, incarnation, saved),
       ceph_(self),
-      power_on_(self) {}
+      power_on_(self),
+      removed_(self) {}
 
 Steps StorageFencing::step(const Context& context) {
     if (std::exchange(followed_, context.state.index) != context.state.index) {
@@ -30,6 +31,7 @@ Steps StorageFencing::step(const Context& context) {
     unfencing_.step(context, out_);
     ceph_.step(context, out_);
     power_on_.step(context, out_);
+    removed_.step(context, out_);
     return out_.take();
 }
 
@@ -38,6 +40,7 @@ void StorageFencing::take(const CommandResult& result, Instant now) {
     unfencing_.take(result, now, out_);
     ceph_.take(result, now);
     power_on_.take(result);
+    removed_.take(result);
 }
 
 void StorageFencing::take(const agreement::Applied& applied) {
@@ -52,7 +55,8 @@ void StorageFencing::take(const agreement::Applied& applied) {
 }
 
 Instant StorageFencing::next_deadline(Instant now) const {
-    const Instant due = std::min(cuts_.next_deadline(), unfencing_.next_deadline());
+    const Instant due =
+        std::min({cuts_.next_deadline(), unfencing_.next_deadline(), removed_.next_deadline()});
     const Instant poll = now + poll_interval;
     if (due <= now) return poll;
     return power_on_.is_waiting() ? std::min(due, poll) : due;

@@ -9,6 +9,7 @@
 #include "heartbeat/agreement/agreement.hpp"
 #include "heartbeat/fencing/ceph_recovery.hpp"
 #include "heartbeat/fencing/power_on.hpp"
+#include "heartbeat/fencing/removed_machines.hpp"
 #include "heartbeat/fencing/standing_cuts.hpp"
 #include "heartbeat/fencing/steps.hpp"
 #include "heartbeat/fencing/unfencing.hpp"
@@ -45,6 +46,7 @@ class StorageFencing {
     Unfencing unfencing_;
     CephRecovery ceph_;
     PowerOnOrders power_on_;
+    RemovedMachines removed_;
     std::optional<std::uint64_t> followed_;  ///< the index of the state at the last step
     std::uint64_t condemned_at_ = 0;         ///< this boot's newest condemnation
 };

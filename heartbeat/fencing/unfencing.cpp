@@ -2,6 +2,7 @@
 
 #include "heartbeat/core/cluster/fence_planning.hpp"
 #include "heartbeat/core/cluster/lists.hpp"
+#include "heartbeat/core/cluster/removed_machine_rules.hpp"
 #include "heartbeat/wire/local/fence_line.hpp"
 
 #include <fmt/format.h>
@@ -107,6 +108,11 @@ void Unfencing::update_from(const Context& context, StepWriter& out) {
             const FenceDevice* settings = context.state.device(part.device);
             if (settings == nullptr || settings->proves != FenceProof::storage) continue;
             const std::string key = key_of(*settings, *self);
+            // The ledger gives a successor no VM on this storage, and its other VMs may start.
+            if (predecessor_of(context.state, *self) != nullptr) {
+                access_[key] = Access::doubtful;
+                continue;
+            }
             const auto is_same = [&](const Device& other) { return other.key == key; };
             if (find_in(planned, is_same) != nullptr) continue;
             Device* known = find_in(devices_, is_same);

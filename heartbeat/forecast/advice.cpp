@@ -64,6 +64,7 @@ bool make_room(NodeModel& model) {
 }
 
 bool repair_devices(NodeModel& model) {
+    model.node().contradictions.clear();
     bool has_changed = false;
     for (auto& [name, device] : model.devices) {
         if (device.is_ready) continue;

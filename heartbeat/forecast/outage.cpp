@@ -1,5 +1,6 @@
 #include "heartbeat/forecast/outage.hpp"
 
+#include "heartbeat/core/cluster/contradiction_rules.hpp"
 #include "heartbeat/core/cluster/fence_planning.hpp"
 #include "heartbeat/core/cluster/vm_rules.hpp"
 #include "heartbeat/core/settings/duration_text.hpp"
@@ -60,6 +61,8 @@ std::string why_no_proof(const NodeModel& model, Fault fault, const FencingRepla
     for (const FenceDevice& device : model.state.devices) {
         if (!may_run_device(device, model.survivor()))
             causes.push_back("no other node that is up may run " + device.name);
+        else if (contradiction_of(model.node(), device.name) != nullptr)
+            causes.push_back(device.name + " does not switch this machine");
         else if (std::ranges::count(replay.failed_devices, device.name) > 0)
             causes.push_back(why_failed(model, device, fault));
         else if (device.proves == FenceProof::storage)

@@ -45,7 +45,12 @@ struct SnapshotTaken {
 /// A leader becomes a follower, so that the others elect a new one.
 struct StepDown {};
 
-using Event =
-    std::variant<Received, Wake, Persisted, Propose, ProposeChange, SnapshotTaken, StepDown>;
+/// That follower runs on a copy of its disk, which may lack what it has acknowledged.
+struct FollowerRestored {
+    MemberId follower;
+};
+
+using Event = std::variant<Received, Wake, Persisted, Propose, ProposeChange, SnapshotTaken,
+                           StepDown, FollowerRestored>;
 
 }  // namespace inquest::ledger

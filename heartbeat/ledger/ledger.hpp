@@ -104,6 +104,7 @@ class Ledger {
     void on(const ProposeChange& proposal);
     void on(const SnapshotTaken& taken);
     void on(const StepDown&);
+    void on(const FollowerRestored& restored);
 
     // Messages, of this term.
     void on(const Message& message, const VoteRequest& request);

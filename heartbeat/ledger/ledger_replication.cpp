@@ -97,6 +97,12 @@ void Ledger::feed_all() {
     }
 }
 
+void Ledger::on(const FollowerRestored& restored) {
+    const auto known = followers_.find(restored.follower);
+    if (known != followers_.end())
+        known->second = {.next = log_.last() + 1, .heard = known->second.heard};
+}
+
 Instant Ledger::heard(MemberId follower) const {
     const auto known = followers_.find(follower);
     return known != followers_.end() && known->second.answered ? known->second.heard : Instant{};

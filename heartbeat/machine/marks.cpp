@@ -1,5 +1,7 @@
 #include "heartbeat/machine/marks.hpp"
 
+#include "heartbeat/core/settings/digest.hpp"
+
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -60,6 +62,15 @@ bool is_same_machine(const Marks& noted, const Marks& found) {
         return noted.product == found.product;
     if (!noted.cards.empty()) return 2 * in_both(noted.cards, found.cards) >= noted.cards.size();
     return noted.installation == found.installation;
+}
+
+HardwareId hardware_id(const Marks& marks) {
+    if (!is_product(marks.product) && marks.cards.empty())
+        return HardwareId(marks.installation.empty() ? 0 : digest_of(marks.installation));
+    Digest digest;
+    digest.add(marks.product);
+    for (const std::string& card : marks.cards) digest.add(card);
+    return HardwareId(digest.value());
 }
 
 std::string difference(const Marks& noted, const Marks& found) {

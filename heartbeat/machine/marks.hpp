@@ -33,6 +33,9 @@ bool is_product(std::string_view uuid);
 /// installation. Machines that each have several cards, and none in common, are two.
 bool is_same_machine(const Marks& noted, const Marks& found);
 
+/// Equal only on the same hardware, with the same cards. 0 without any mark.
+HardwareId hardware_id(const Marks& marks);
+
 /// The difference for a person: "its product uuid was ..., and is ... here".
 std::string difference(const Marks& noted, const Marks& found);
 

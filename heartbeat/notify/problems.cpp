@@ -202,6 +202,29 @@ void add_unfenceable(const json& status, Observation& seen) {
     }
 }
 
+/// A false fence is told at once, also while its node is absent. Release 0.4 has neither list.
+void add_missing_proofs(const json& status, Observation& seen) {
+    for (const json& one : status.value("contradicted", json::array())) {
+        const std::string node = text_at(one, "node"), device = text_at(one, "device");
+        const bool is_false = one.at("evidence") == "false-fence";
+        Problem problem = warning(fmt::format("contradicted:{}:{}", node, device), "",
+                                  is_false ? node + " kept running after it was fenced"
+                                           : fmt::format("{} does not switch {}", device, node),
+                                  text_at(one, "what"), text_at(one, "remedy"));
+        problem.is_failure = problem.is_notable = is_false;
+        if (is_false) problem.grace = 0s;
+        std::erase_if(seen.problems,
+                      [&](const Problem& old) { return old.key == "fence:" + node; });
+        seen.problems.push_back(std::move(problem));
+    }
+    for (const json& one : status.value("removed_machines", json::array())) {
+        const std::string node = text_at(one, "node");
+        seen.problems.push_back(warning("removed:" + node, "",
+                                        "the removed machine " + node + " is not proven off",
+                                        text_at(one, "what"), text_at(one, "remedy")));
+    }
+}
+
 Problem own_lack_of_quorum(const json& status, const std::string& self, bool had_quorum) {
     Problem problem = node_failure(self, self + " has no quorum", had_quorum ? 15s : boot_grace);
     problem.why =
@@ -243,6 +266,7 @@ Observation observe(const json& status, const json& vms, const json& paths, bool
     add_findings(vms, seen);
     add_own_warnings(status, paths, seen);
     add_unfenceable(status, seen);
+    add_missing_proofs(status, seen);
     std::erase_if(seen.problems, [&](const Problem& one) {
         return !one.is_failure && seen.absent.contains(one.node);
     });

@@ -16,6 +16,8 @@ std::string refusal_text(EntryRefusal refusal, const AgreedMember& member) {
         {EntryRefusal::old_incarnation, "has not booted since it joined"},
         {EntryRefusal::condemned, "is condemned"},
         {EntryRefusal::being_fenced, "waits until a fence order against its last boot has expired"},
+        {EntryRefusal::predecessor,
+         "waits until the removed machine in its place is proven off: see `inquest fence status`"},
         {EntryRefusal::in_maintenance, "is in maintenance"},
         {EntryRefusal::drifted, "would start it from outdated disks"},
         {EntryRefusal::no_self_fencing, "has no watchdog open, so it may run no guarded VM"},

@@ -56,6 +56,7 @@ enum class Verb : std::uint8_t {
     fence_test,
     fence_off,
     fence_on,
+    fence_confirm,
     watchdog_test,
     config_show,
     config_diff,

@@ -262,6 +262,10 @@ void describe_condemned(CLI::App& app, Command& command) {
     confirm->add_option("--confirm", typed.confirm,
                         "the node's name, to skip the confirmation prompt");
     confirm->add_flag("--revoke", typed.revoke, "withdraw the confirmation");
+    confirm
+        ->add_flag("--removed", typed.removed,
+                   "the removed machine of that name, not its successor")
+        ->excludes("--revoke");
     add_timeout(confirm, typed);
     CLI::App* release = add_verb(
         app, command, "release", Verb::release, "resume fencing that is on hold",
@@ -302,6 +306,13 @@ void describe_fence(CLI::App& app, Command& command) {
                             "ended, but not for its boot.");
     on->add_option("node", typed.name, "the node's name")->required();
     add_timeout(on, typed);
+    CLI::App* confirm =
+        add_verb(*fence, command, "confirm", Verb::fence_confirm,
+                 "use a node's contradicted power devices again",
+                 "Run it once you have checked that these devices switch that very machine.\n"
+                 "They count again when they report the running node as on.");
+    confirm->add_option("node", typed.name, "the node's name")->required();
+    add_timeout(confirm, typed);
 }
 
 void describe_config(CLI::App& config, Command& command) {

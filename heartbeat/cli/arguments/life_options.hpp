@@ -26,6 +26,7 @@ struct LifeOptions {
     bool yes = false;
     bool anyway = false;    ///< arm: though a fence device is not ready; invite: --force
     bool revoke = false;    ///< confirm-off: the word is taken back
+    bool removed = false;   ///< confirm-off: the removed machine of that name
     bool on = false;        ///< maintenance
     bool keep_vms = false;  ///< maintenance: guarded VMs stay where they are
     bool dry_run = false;   ///< the default, said aloud

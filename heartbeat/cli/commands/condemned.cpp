@@ -66,6 +66,49 @@ wire::Exit revoke_word(const Command& command) {
     return wire::Exit::healthy;
 }
 
+bool has_removed_machine(const Json& status, const std::string& name) {
+    return std::ranges::any_of(list_of(status, "removed_machines"),
+                               [&](const Json& one) { return text_of(one, "node") == name; });
+}
+
+bool has_missing_member(const Json& status, const std::string& name) {
+    return std::ranges::any_of(list_of(status, "peers"), [&](const Json& peer) {
+        return text_of(peer, "name") == name && text_of(peer, "standing") == "joined" &&
+               !is_heard(peer);
+    });
+}
+
+/// `consequence` begins the question at a terminal.
+Or<Agreed> agree_that_off(const Command& command, const std::string& consequence, bool is_removed) {
+    const std::string& name = command.life.name;
+    const std::string what = "nothing is confirmed";
+    const std::string prompt =
+        consequence +
+        "If it is still running, their disks will be corrupted. Check its power LEDs and cables.\n"
+        "Type the node's name (" +
+        name + ") if you have seen that it is off: ";
+    const std::string& given = command.life.confirm;
+    if (given.empty() ? !is_typed(prompt, name) : given != name)
+        return tl::unexpected(wire::ErrorReply{
+            {what, "another name was typed", "type the node's name, or give it with --confirm"},
+            wire::Exit::failed});
+    Waiting waiting(command.life.timeout);
+    return agree(command, wire::ConfirmOffChange{name, user(), is_removed}, what, waiting);
+}
+
+wire::Exit confirm_removed_machine(const Command& command) {
+    const std::string& name = command.life.name;
+    const Or<Agreed> agreed = agree_that_off(
+        command,
+        "This is about the REMOVED machine " + name + ", whose VMs now run on other nodes.\n",
+        true);
+    if (!agreed) return refused(agreed.error());
+    print(command.json ? line({{"confirmed", name}}) + "\n"
+                       : "the removed machine " + name +
+                             " is confirmed off. A successor may now use its storage.\n");
+    return wire::Exit::healthy;
+}
+
 }  // namespace
 
 wire::Exit run_confirm_off(const Command& command) {
@@ -73,6 +116,16 @@ wire::Exit run_confirm_off(const Command& command) {
     const std::string& name = command.life.name;
     const std::string what = "nothing is confirmed";
     const Or<Json> peer = condemned_peer(command, what, /*or_in_maintenance=*/true);
+    const Or<Json> status = ask(command, {.verb = wire::Verb::status});
+    if (!status) return refused(status.error());
+    if (has_removed_machine(*status, name)) {
+        if (command.life.removed || !has_missing_member(*status, name))
+            return confirm_removed_machine(command);
+        say("This is about the member " + name + ". For the removed machine, add --removed.\n");
+    } else if (command.life.removed) {
+        return refused(what, "no removed machine " + name + " awaits a proof",
+                       "see `inquest fence status`");
+    }
     if (!peer) return refused(peer.error());
     if (is_heard(*peer))
         return refused(what, name + " is heard: it is not off",
@@ -80,17 +133,8 @@ wire::Exit run_confirm_off(const Command& command) {
     const std::string prompt =
         (flag_of(*peer, "maintenance") ? name + " is in maintenance mode.\n" : "") +
         "The cluster will assume that the machine " + name +
-        " is off and stays off, and may start its VMs on other nodes.\n"
-        "If it is still running, their disks will be corrupted. Check its power LEDs and cables.\n"
-        "Type the node's name (" +
-        name + ") if you have seen that it is off: ";
-    const std::string& given = command.life.confirm;
-    if (given.empty() ? !is_typed(prompt, name) : given != name)
-        return refused(what, "another name was typed",
-                       "type the node's name, or give it with "
-                       "--confirm");
-    Waiting waiting(command.life.timeout);
-    const Or<Agreed> agreed = agree(command, wire::ConfirmOffChange{name, user()}, what, waiting);
+        " is off and stays off, and may start its VMs on other nodes.\n";
+    const Or<Agreed> agreed = agree_that_off(command, prompt, false);
     if (!agreed) return refused(agreed.error());
     const bool is_cut_off =
         text_of(object_of(*peer, "condemned"), "receipt") == word(Receipt::storage_cut);

@@ -48,7 +48,8 @@ wire::Exit run_confirm_machine(const Command& command) {
     std::error_code error;
     std::filesystem::remove(where.state / watchdog::measurement_file, error);
     say("this machine is " + node +
-        " from now on; next: `systemctl start inquestd`. Guarded VMs of the previous machine start "
+        " from now on; next: `systemctl start inquestd`. It votes once it has the newest ledger, "
+        "from a coordinator or from all voters. Guarded VMs of the previous machine start "
         "elsewhere once that one is proven off: `inquest explain " +
         node + "` on another node\n");
     return wire::Exit::healthy;

@@ -137,6 +137,18 @@ std::string part_detail(const Json& part) {
     return detail;
 }
 
+/// A device may answer well, and belong to another machine.
+void fail_if_contradicted(const Json& status, const std::string& node, const std::string& device,
+                          wire::AgentReport& answer) {
+    for (const Json& one : list_of(status, "contradicted")) {
+        if (text_of(one, "node") != node || text_of(one, "device") != device ||
+            flag_of(one, "repaired") || answer.answer != wire::AgentOutcome::ready)
+            continue;
+        answer.answer = wire::AgentOutcome::failed;
+        answer.why = text_of(one, "what");
+    }
+}
+
 /// What is known to fail is not tried on a node that runs.
 wire::Exit go_on_for_real(const Command& command, const Json& test) {
     const std::string& name = command.life.name;
@@ -238,6 +250,7 @@ wire::Exit run_fence_test(const Command& command) {
         return refused(what, "no node switches itself off", "run it on another node");
     Or<FenceLine> fenced = FenceLine::connect(command.run);
     if (!fenced) return refused(fenced.error());
+    const Json status = ask(command, {.verb = wire::Verb::status}).value_or(Json::object());
     std::optional<wire::ErrorReply> trouble;
     const Json test =
         fence_test(config->cluster, config->self, target->id, [&](const FenceDevice& device) {
@@ -247,6 +260,7 @@ wire::Exit run_fence_test(const Command& command) {
                 fenced->rehearse(wire::call_of(device, target->id, name));
             if (answer) {
                 warn_if_slow(device, name, *answer);
+                fail_if_contradicted(status, name, device.name, *answer);
                 return std::move(*answer);
             }
             trouble = answer.error();

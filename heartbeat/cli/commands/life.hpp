@@ -30,6 +30,7 @@ wire::Exit run_release(const Command& command);
 wire::Exit run_fence_test(const Command& command);
 wire::Exit run_fence_off(const Command& command);
 wire::Exit run_fence_on(const Command& command);
+wire::Exit run_fence_confirm(const Command& command);
 wire::Exit run_watchdog_test(const Command& command);
 wire::Exit run_config_show(const Command& command);
 wire::Exit run_config_diff(const Command& command);

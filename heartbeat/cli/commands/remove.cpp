@@ -3,6 +3,7 @@
 // Steps: 1. the removal is agreed on, and with it a new key, for the removed node knows the old
 // ones; 2. the coordinator lets the key sign when all that remain have it, whether this command
 // still waits or not. Given again after a kill it finds the node gone, and waits for the key.
+#include "heartbeat/cli/client/agreed_config.hpp"
 #include "heartbeat/cli/client/agreeing.hpp"
 #include "heartbeat/cli/client/asking.hpp"
 #include "heartbeat/cli/client/catching_up.hpp"
@@ -10,6 +11,7 @@
 #include "heartbeat/cli/client/key_change.hpp"
 #include "heartbeat/cli/commands/bad_disks.hpp"
 #include "heartbeat/cli/commands/life.hpp"
+#include "heartbeat/config/fence_objections.hpp"
 #include "heartbeat/core/settings/receipt.hpp"
 
 #include <algorithm>
@@ -61,13 +63,14 @@ std::optional<wire::ErrorReply> in_the_way(const Command& command, const std::st
         wire::Exit::failed};
 }
 
-/// The cluster does not renew the storage cut of a removed node, and a new node with the same
-/// addresses lifts it.
+/// Below level 4 the cluster does not renew the storage cut of a removed node, and a new node with
+/// the same addresses lifts it.
 std::optional<wire::ErrorReply> ask_about_storage_cut(const Command& command,
                                                       const std::string& node,
                                                       const std::string& what) {
     const Or<Json> status = ask(command, {.verb = wire::Verb::status});
     if (!status) return status.error();
+    if (status->value("level", 0) >= 4) return std::nullopt;
     const bool is_only_cut = std::ranges::any_of(list_of(*status, "peers"), [&](const Json& peer) {
         const Json& condemned = object_of(peer, "condemned");
         return text_of(peer, "name") == node && text_of(condemned, "person").empty() &&
@@ -80,6 +83,27 @@ std::optional<wire::ErrorReply> ask_about_storage_cut(const Command& command,
     if (may_go_on("Is " + node + " switched off?")) return std::nullopt;
     return wire::ErrorReply{{what, "it may still run VMs", "switch it off, and remove it then"},
                             wire::Exit::failed};
+}
+
+/// Names the devices that only this node has used, and a storage cut that stays.
+void tell_what_is_left(const Command& command, const Or<ClusterState>& before) {
+    const std::string& node = command.life.name;
+    const AgreedMember* gone = before ? before->member(node) : nullptr;
+    if (gone == nullptr) return;
+    for (const FenceDevice& device : before->devices) {
+        const auto uses_it = [&](const AgreedMember& member) {
+            return config::names_device(member.fence, device.name);
+        };
+        if (uses_it(*gone) && std::ranges::count_if(before->members, uses_it) == 1)
+            say("The fence device " + device.name +
+                " stays, with the settings of the old machine. `inquest setup` on a successor asks "
+                "for its BMC; `inquest config push` changes or removes a device.\n");
+    }
+    const Json status = ask(command, {.verb = wire::Verb::status}).value_or(Json::object());
+    for (const Json& one : list_of(status, "removed_machines")) {
+        if (text_of(one, "node") == node)
+            say("warning: " + text_of(one, "what") + ": " + text_of(one, "remedy") + "\n");
+    }
 }
 
 wire::Exit has_left(const Command& command) {
@@ -109,9 +133,11 @@ wire::Exit run_remove(const Command& command) {
     if (const auto obstacle = in_the_way(command, node, what)) return refused(*obstacle);
     if (const auto declined = ask_about_bad_disks(command, node, what)) return refused(*declined);
     if (const auto declined = ask_about_storage_cut(command, node, what)) return refused(*declined);
+    const Or<ClusterState> settings = agreed_settings(command);
     waiting.renew();  // the time at a prompt does not count
     const Or<Agreed> agreed = agree(command, wire::RemoveChange{node}, what, waiting);
     if (!agreed) return refused(agreed.error());
+    tell_what_is_left(command, settings);
     return wait_for_key_without(command, node, waiting);
 }
 

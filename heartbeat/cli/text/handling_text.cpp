@@ -172,6 +172,11 @@ wire::ErrorMessage sentence(EntryRefusal refusal) {
             return {"", "that node may still run a VM that it has lost", "see `inquest vm list`"};
         case EntryRefusal::old_arming:
             return {"", "the cluster was armed or disarmed meanwhile", "see `inquest status`"};
+        case EntryRefusal::contradicted:
+            return {"", "its power device does not switch that node", "see `inquest fence status`"};
+        case EntryRefusal::predecessor:
+            return {"", "the removed machine in that node's place is not proven off",
+                    "see `inquest fence status`"};
         case EntryRefusal::moving:
             return {"", "a move of a VM has not ended",
                     "wait for it, or end it with `inquest vm move VM --cancel`"};

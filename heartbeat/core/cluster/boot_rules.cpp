@@ -4,6 +4,7 @@
 #include "heartbeat/core/cluster/fence_rules.hpp"
 #include "heartbeat/core/cluster/host_failures.hpp"
 #include "heartbeat/core/cluster/move_rules.hpp"
+#include "heartbeat/core/cluster/removed_machine_rules.hpp"
 #include "heartbeat/core/cluster/unfencing_rules.hpp"
 #include "heartbeat/core/cluster/vm_rules.hpp"
 
@@ -53,9 +54,15 @@ EntryRefusal begin_incarnation(ClusterState& state, const IncarnationBegun& begu
     member->self_fencing.reset();
     member->enforcement = Enforcement::on;
     member->reported_on.clear();
+    member->bmc = {};
+    if (begun.machine != member->machine) {
+        member->hardware = {};
+        member->confirmed_bmc = {};
+    }
     member->incarnation = begun.incarnation;
     member->boot_tag = begun.boot_tag;
     member->machine = begun.machine;
+    forget_earlier_boots(state, *member);
     clear_fenced_ownerships(state, begun.member);
     return Refusal::none;
 }

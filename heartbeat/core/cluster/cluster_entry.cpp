@@ -104,12 +104,17 @@ bool is_one_of(const ClusterEntry& entry) {
 }  // namespace
 
 bool is_node_report(const ClusterEntry& entry) {
+    const auto* off = std::get_if<RemovedMachineOff>(&entry.body);
     return is_one_of<IncarnationBegun, SelfFencingSet, NoVmsDeclared, FenceResultRecorded,
                      UnfencingBegun, OrderEnded, VmReleased, VmFailed, VmRedefined, VmDrifted,
-                     VmMoveFailed, VmUnguardDone, EnforcementSet, VmHandover>(entry);
+                     VmMoveFailed, VmUnguardDone, EnforcementSet, VmHandover>(entry) ||
+           (off != nullptr && off->user.empty());
 }
 
 Level level_of(const ClusterEntry& entry) {
+    if (is_one_of<HardwareReported, DevicesContradicted, DevicesConfirmed, ContradictionEnded,
+                  RemovedMachineOff>(entry))
+        return 4;
     if (entry.asked_after != 0) return 3;
     if (std::visit([](const auto& body) { return needs_level_3(body); }, entry.body)) return 3;
     const auto listed = [](const auto& body) { return members_listed(body); };

@@ -372,16 +372,66 @@ struct PowerOnSet {
     friend bool operator==(const PowerOnSet&, const PowerOnSet&) = default;
 };
 
-using EntryVariant =
-    std::variant<Founded, PathSet, TimingSet, Invited, Joined, VoteSet, Removed, KeyAdded,
-                 KeyTakesOver, ArmedSet, MaintenanceSet, IncarnationBegun, Reinvited, Recovered,
-                 Condemned, Acquitted, ConfirmedOff, HoldLifted, SelfFencingSet, SelfFenceElapsed,
-                 NoVmsDeclared, FenceDeviceSet, FenceDeviceDropped, FencePlanSet, FenceRateLimitSet,
-                 FenceBegun, FenceResultRecorded, ConfirmationRevoked, DefinitionPart, VmGuarded,
-                 VmUnguarded, VmTargetSet, VmAssigned, VmReleased, VmFailed, LevelSet, VmRedefined,
-                 VmDrifted, AddressSet, NoChange, UnfencingBegun, OrderEnded, VmUnguardDone,
-                 HoldSet, EnforcementSet, PowerReported, VmMoveFailed, OvercommitSet,
-                 RecoveryPolicySet, VmMoveOrdered, PowerOnSet, VmHandover, NotifyTarget, Notified>;
+/// What a boot has read of its own machine.
+struct HardwareReported {
+    MemberId member;
+    Incarnation incarnation;
+    HardwareId hardware{};
+    BmcIdentity bmc{};
+
+    friend bool operator==(const HardwareReported&, const HardwareReported&) = default;
+};
+
+/// These power devices do not switch that member.
+struct DevicesContradicted {
+    MemberId member;
+    Incarnation incarnation;          ///< that was heard
+    std::uint32_t configuration = 0;  ///< its hash when the devices answered
+    std::vector<std::string> devices{};
+    Contradiction::Evidence evidence = Contradiction::Evidence::says_off;
+    BmcIdentity reported{};
+
+    friend bool operator==(const DevicesContradicted&, const DevicesContradicted&) = default;
+};
+
+/// An administrator has checked that the contradicted devices switch that member.
+struct DevicesConfirmed {
+    MemberId member;
+    std::string user;
+
+    friend bool operator==(const DevicesConfirmed&, const DevicesConfirmed&) = default;
+};
+
+/// A contradicted device has said "on" while its member was heard.
+struct ContradictionEnded {
+    MemberId member;
+    std::string device;
+    std::uint64_t index = 0;  ///< of the contradiction, when the device answered
+    BmcIdentity reported{};
+
+    friend bool operator==(const ContradictionEnded&, const ContradictionEnded&) = default;
+};
+
+/// The receipt for a RemovedMachine.
+struct RemovedMachineOff {
+    MemberId member;
+    Receipt receipt = Receipt::none;
+    Duration waited{};   ///< of self_fence_elapsed
+    std::string user{};  ///< of operator_confirmed
+
+    friend bool operator==(const RemovedMachineOff&, const RemovedMachineOff&) = default;
+};
+
+using EntryVariant = std::variant<
+    Founded, PathSet, TimingSet, Invited, Joined, VoteSet, Removed, KeyAdded, KeyTakesOver,
+    ArmedSet, MaintenanceSet, IncarnationBegun, Reinvited, Recovered, Condemned, Acquitted,
+    ConfirmedOff, HoldLifted, SelfFencingSet, SelfFenceElapsed, NoVmsDeclared, FenceDeviceSet,
+    FenceDeviceDropped, FencePlanSet, FenceRateLimitSet, FenceBegun, FenceResultRecorded,
+    ConfirmationRevoked, DefinitionPart, VmGuarded, VmUnguarded, VmTargetSet, VmAssigned,
+    VmReleased, VmFailed, LevelSet, VmRedefined, VmDrifted, AddressSet, NoChange, UnfencingBegun,
+    OrderEnded, VmUnguardDone, HoldSet, EnforcementSet, PowerReported, VmMoveFailed, OvercommitSet,
+    RecoveryPolicySet, VmMoveOrdered, PowerOnSet, VmHandover, NotifyTarget, Notified,
+    HardwareReported, DevicesContradicted, DevicesConfirmed, ContradictionEnded, RemovedMachineOff>;
 
 struct ClusterEntry {
     /// The payload. Copying, comparing and destroying so large a variant is compiled once, in

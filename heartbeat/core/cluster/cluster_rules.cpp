@@ -4,6 +4,7 @@
 #include "heartbeat/core/cluster/boot_rules.hpp"
 #include "heartbeat/core/cluster/cluster_state.hpp"
 #include "heartbeat/core/cluster/condemnation_rules.hpp"
+#include "heartbeat/core/cluster/contradiction_rules.hpp"
 #include "heartbeat/core/cluster/expected_votes.hpp"
 #include "heartbeat/core/cluster/fence_rules.hpp"
 #include "heartbeat/core/cluster/handover_rules.hpp"
@@ -14,6 +15,7 @@
 #include "heartbeat/core/cluster/move_rules.hpp"
 #include "heartbeat/core/cluster/power_on_rules.hpp"
 #include "heartbeat/core/cluster/recovery_rules.hpp"
+#include "heartbeat/core/cluster/removed_machine_rules.hpp"
 #include "heartbeat/core/cluster/self_fencing_rules.hpp"
 #include "heartbeat/core/cluster/unfencing_rules.hpp"
 #include "heartbeat/core/cluster/unguard_rules.hpp"
@@ -162,6 +164,24 @@ Refusal make(ClusterState& state, const FenceResultRecorded& payload) {
 Refusal make(ClusterState& state, const PowerReported& payload) {
     return record_power(state, payload);
 }
+// contradiction_rules.hpp has those about devices that do not switch their node.
+Refusal make(ClusterState& state, const HardwareReported& payload) {
+    return record_hardware(state, payload);
+}
+Refusal make(ClusterState& state, const DevicesContradicted& payload) {
+    return contradict(state, payload);
+}
+Refusal make(ClusterState& state, const DevicesConfirmed& payload) {
+    return confirm_devices(state, payload);
+}
+Refusal make(ClusterState& state, const ContradictionEnded& payload) {
+    return end_contradiction(state, payload);
+}
+
+Refusal make(ClusterState& state, const RemovedMachineOff& payload) {
+    return prove_removed_off(state, payload);
+}
+
 // unfencing_rules.hpp has those about a node that lifts its own storage cut.
 Refusal make(ClusterState& state, const UnfencingBegun& payload) {
     return begin_unfencing(state, payload);
@@ -273,6 +293,8 @@ bool speaks_for_another(const ClusterEntry& entry) {
     if (const auto* payload = std::get_if<VmUnguardDone>(&entry.body))
         return payload->member != entry.asked_by;
     if (const auto* payload = std::get_if<UnfencingBegun>(&entry.body))
+        return payload->member != entry.asked_by;
+    if (const auto* payload = std::get_if<HardwareReported>(&entry.body))
         return payload->member != entry.asked_by;
     if (const auto* payload = std::get_if<PowerOnSet>(&entry.body))
         return payload->step.by != entry.asked_by;

@@ -45,6 +45,10 @@ using ClusterUuid = std::array<std::byte, 16>;
 
 /// A random id of the machine that owns a state folder; 0: unknown.
 using MachineId = Strong<std::uint64_t, struct MachineIdTag>;
+/// A digest of a machine's firmware UUID and network cards; 0: unknown.
+using HardwareId = Strong<std::uint64_t, struct HardwareIdTag>;
+/// A digest of a BMC's GUID; 0: unknown.
+using BmcIdentity = Strong<std::uint64_t, struct BmcIdentityTag>;
 
 /// A random id, chosen by the requester; 0: none.
 using RequestId = Strong<std::uint64_t, struct RequestIdTag>;
@@ -125,6 +129,8 @@ struct Condemnation {  // NOLINT(clang-analyzer-optin.performance.Padding): at m
     /// Attempts at other fence levels that go on beside `attempt`, oldest first (attempts.hpp).
     std::vector<FenceAttempt> earlier{};
     bool was_found_on = false;  ///< as in FenceBegun, of its first attempt
+    /// The VMs that a power-off has freed, also if that receipt has proved false.
+    std::vector<VmUuid> freed_vms{};
 
     friend bool operator==(const Condemnation&, const Condemnation&) = default;
 };
@@ -152,6 +158,34 @@ constexpr std::string_view word(PowerOn::Stage stage) {
         case PowerOn::Stage::ordered: return "ordered";
         case PowerOn::Stage::done: return "done";
         case PowerOn::Stage::failed: return "failed";
+    }
+    return "?";
+}
+
+/// Evidence that a power device does not switch this member (contradiction_rules.hpp).
+struct Contradiction {
+    /// Ascending by weight.
+    enum class Evidence : std::uint8_t {
+        says_off,        ///< its whole fence level, while the member was heard
+        other_identity,  ///< than that of the member's own BMC
+        false_fence,     ///< the member has outlived its power-off
+    };
+
+    std::string device;
+    Evidence evidence = Evidence::says_off;
+    std::uint64_t index = 0;    ///< of its last change
+    bool is_repaired = false;   ///< changed or confirmed, so that it only has to say "on"
+    BmcIdentity reported{};     ///< the other identity
+    std::vector<VmUuid> vms{};  ///< that may have run twice
+
+    friend bool operator==(const Contradiction&, const Contradiction&) = default;
+};
+
+constexpr std::string_view word(Contradiction::Evidence evidence) {
+    switch (evidence) {
+        case Contradiction::Evidence::says_off: return "says-off";
+        case Contradiction::Evidence::other_identity: return "other-identity";
+        case Contradiction::Evidence::false_fence: return "false-fence";
     }
     return "?";
 }
@@ -192,6 +226,10 @@ struct AgreedMember {
     std::vector<std::int64_t> failures{};
     std::optional<PowerOn> power_on{};
     std::optional<std::int64_t> powered_on_at{};  ///< by the last automatic order
+    HardwareId hardware{};                        ///< of `machine`
+    BmcIdentity bmc{};                            ///< as `incarnation` reads it in-band
+    BmcIdentity confirmed_bmc{};  ///< another identity, which an administrator has accepted
+    std::vector<Contradiction> contradictions{};
 
     friend bool operator==(const AgreedMember&, const AgreedMember&) = default;
 };
@@ -207,6 +245,23 @@ struct Tombstone {
     std::uint64_t index = 0;  ///< of the entry that removed it
 
     friend bool operator==(const Tombstone&, const Tombstone&) = default;
+};
+
+/// The machine of a removed member, while only a storage cut keeps it from the disks of its former
+/// VMs (removed_machine_rules.hpp).
+struct RemovedMachine {
+    MemberId id;
+    std::string name;
+    std::uint64_t condemnation = 0;  ///< its index
+    HardwareId hardware{};
+    std::uint32_t boot_tag = 0;
+    /// From the commit of the condemnation. Nothing: waiting proves nothing.
+    std::optional<Duration> self_fence_wait{};
+    /// As they were defined at the removal, with the machine's plugs.
+    std::vector<FenceDevice> cuts{};
+    std::vector<FenceDevice> power{};  ///< of one fence level; empty once a node is invited
+
+    friend bool operator==(const RemovedMachine&, const RemovedMachine&) = default;
 };
 
 /// A recovery from lost quorum: `survivor` continued alone. The members that it removed are the
@@ -265,6 +320,7 @@ struct ClusterState {
     std::optional<std::uint16_t> overcommit_percent{};
     std::optional<RecoveryPolicy> recovery{};  ///< nothing: never set, so the defaults apply
     std::vector<NotifyTarget> notify_targets{};
+    std::vector<RemovedMachine> removed_machines{};  ///< oldest first
 
     bool founded() const { return generation > 0; }
     const AgreedMember* member(MemberId id) const;

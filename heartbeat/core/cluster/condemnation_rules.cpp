@@ -1,5 +1,6 @@
 #include "heartbeat/core/cluster/condemnation_rules.hpp"
 
+#include "heartbeat/core/cluster/contradiction_rules.hpp"
 #include "heartbeat/core/cluster/fence_planning.hpp"
 #include "heartbeat/core/cluster/fence_rules.hpp"
 #include "heartbeat/core/cluster/host_failures.hpp"
@@ -48,9 +49,7 @@ bool is_purely_manual(const Condemned& condemned) {
 /// A manual request needs neither arming nor testimony, but the member must have a fence device.
 EntryRefusal check_manual_request(const AgreedMember& member, const Condemned& condemned) {
     if (!is_purely_manual(condemned)) return Refusal::malformed;
-    const auto& levels = member.fence.levels;
-    return std::any_of(levels.begin(), levels.end(), has_device) ? Refusal::none
-                                                                 : Refusal::no_fence_device;
+    return check_fence_devices(member);
 }
 
 /// A node in maintenance mode is not condemned automatically, so `confirm-off` both condemns it and
@@ -82,20 +81,6 @@ Condemnation* current_condemnation(AgreedMember* member, std::uint64_t index) {
     return current ? &*member->condemnation : nullptr;
 }
 
-/// True if the node has stopped its VMs itself, as its watchdog or its own report confirms. Then no
-/// start elsewhere depends on a device's answer.
-bool has_fenced_itself(const Condemnation& condemnation) {
-    for (const FenceAttempt* attempt : attempts_of(condemnation)) {
-        for (const FenceTask& task : attempt->tasks) {
-            if (task.method.kind == FenceMethod::Kind::self_fencing &&
-                task.result == FenceStatus::done)
-                return true;
-        }
-    }
-    return condemnation.receipt == Receipt::no_vms ||
-           condemnation.receipt == Receipt::self_fence_elapsed;
-}
-
 /// After a receipt that no device gave, answers of devices are no longer recorded. An open order is
 /// abandoned, so that it delays an acquittal only until its timeout.
 void abandon_after_receipt(const ClusterState& state, Condemnation& current) {
@@ -121,6 +106,23 @@ bool is_being_fenced(const ClusterState& state, const Condemnation& condemnation
 }
 
 }  // namespace
+
+bool has_fenced_itself(const Condemnation& condemnation) {
+    for (const FenceAttempt* attempt : attempts_of(condemnation)) {
+        for (const FenceTask& task : attempt->tasks) {
+            if (task.method.kind == FenceMethod::Kind::self_fencing &&
+                task.result == FenceStatus::done)
+                return true;
+        }
+    }
+    return condemnation.receipt == Receipt::no_vms ||
+           condemnation.receipt == Receipt::self_fence_elapsed;
+}
+
+bool is_power_off_requested(const AgreedMember& condemned) {
+    return !condemned.condemnation->requested_by.empty() &&
+           check_fence_devices(condemned) != Refusal::contradicted;
+}
 
 bool is_only_cut_off(const ClusterState& state, const AgreedMember& member) {
     if (state.level < 3 || !member.condemnation) return false;
@@ -166,6 +168,8 @@ EntryRefusal acquit(ClusterState& state, const Acquitted& acquitted) {
     const Condemnation* current = current_condemnation(member, acquitted.condemnation);
     if (current == nullptr) return Refusal::no_condemnation;
     if (is_being_fenced(state, *current)) return Refusal::being_fenced;
+    // After a false fence only the lack of a lease ends a second copy that the guard cannot end.
+    if (!current->freed_vms.empty() && !has_fenced_itself(*current)) return Refusal::being_fenced;
     if (current->abandoned && acquitted.waited < order_lifetime(*current->abandoned))
         return Refusal::too_soon;
     // The node is still cut off from its storage, so its VMs are recovered elsewhere.
@@ -257,8 +261,7 @@ EntryRefusal declare_no_vms(ClusterState& state, const NoVmsDeclared& declared) 
         current_condemnation(state.member(declared.member), declared.condemnation);
     if (current == nullptr) return Refusal::no_condemnation;
     if (current->receipt != Receipt::none) return Refusal::already;
-    // `inquest fence off` asks for a power-off, also of a node without VMs.
-    if (!current->requested_by.empty()) return Refusal::being_fenced;
+    if (is_power_off_requested(*state.member(declared.member))) return Refusal::being_fenced;
     current->receipt = Receipt::no_vms;
     abandon_after_receipt(state, *current);
     return Refusal::none;

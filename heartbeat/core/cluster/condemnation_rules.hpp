@@ -9,6 +9,13 @@
 
 namespace inquest {
 
+/// True if the node has stopped its VMs itself, as its watchdog or its own report confirms. Then no
+/// start elsewhere depends on a device's answer.
+bool has_fenced_itself(const Condemnation& condemnation);
+
+/// `inquest fence off` asks for a power-off, also of a node without VMs, while a device can do it.
+bool is_power_off_requested(const AgreedMember& condemned);
+
 /// True if the member's machine may still run VMs that it has lost to a storage cut. A boot on
 /// another machine would lift that cut for both. Always false below cluster level 3.
 bool is_only_cut_off(const ClusterState& state, const AgreedMember& member);

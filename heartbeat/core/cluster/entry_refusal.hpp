@@ -70,6 +70,8 @@ enum class EntryRefusal : std::uint8_t {
     too_many_disks,    ///< of one VM, or of all together
     old_arming,        ///< the cluster was armed or disarmed once more meanwhile
     moving,            ///< another move of that VM has not ended yet
+    contradicted,      ///< a power device does not switch that node
+    predecessor,       ///< a removed machine of that name or address is not proven off
 };
 
 constexpr std::string_view word(EntryRefusal refusal) {
@@ -134,6 +136,8 @@ constexpr std::string_view word(EntryRefusal refusal) {
         case EntryRefusal::too_many_disks: return "too-many-disks";
         case EntryRefusal::old_arming: return "old-arming";
         case EntryRefusal::moving: return "moving";
+        case EntryRefusal::contradicted: return "contradicted";
+        case EntryRefusal::predecessor: return "predecessor";
     }
     return "?";
 }

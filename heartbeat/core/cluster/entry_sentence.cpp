@@ -1,4 +1,6 @@
 #include "heartbeat/core/cluster/cluster_entry.hpp"
+#include "heartbeat/core/cluster/contradiction_rules.hpp"
+#include "heartbeat/core/cluster/contradiction_text.hpp"
 #include "heartbeat/core/cluster/fence_planning.hpp"
 #include "heartbeat/core/cluster/move_rules.hpp"
 #include "heartbeat/core/cluster/vm_rules.hpp"
@@ -154,6 +156,36 @@ class Teller {
     std::string operator()(const PowerReported& seen) const {
         return fmt::format("{} reports {} {}", seen.device.name, name(seen.member),
                            seen.is_on ? "on" : "off, although it is heard");
+    }
+    std::string operator()(const HardwareReported& seen) const {
+        return fmt::format("{} has identified its hardware", name(seen.member));
+    }
+    std::string operator()(const DevicesContradicted& entry) const {
+        std::string text =
+            fmt::format("{} is no longer fenced by {}", name(entry.member), listing(entry.devices));
+        ClusterState changed = before_;
+        if (contradict(changed, entry) != EntryRefusal::none) return text;
+        const AgreedMember& member = *changed.member(entry.member);
+        const Contradiction* known = contradiction_of(member, entry.devices.front());
+        if (known == nullptr) return text;
+        const std::string disks = disks_to_check(changed, *known);
+        return text + ": " + contradiction_cause(member, *known) +
+               (disks.empty() ? "" : "; " + disks);
+    }
+    std::string operator()(const DevicesConfirmed& confirmed) const {
+        return fmt::format("{} vouches for the power devices of {}", confirmed.user,
+                           name(confirmed.member));
+    }
+    std::string operator()(const ContradictionEnded& ended) const {
+        return fmt::format("{} reports {} on, and counts again", ended.device, name(ended.member));
+    }
+    std::string operator()(const RemovedMachineOff& off) const {
+        const Tombstone* gone = before_.tombstone(off.member);
+        const std::string proof = off.receipt == Receipt::power_off ? "its fence devices report off"
+                                  : off.user.empty() ? "its lease and its watchdog have run out"
+                                                     : off.user + " has seen it off";
+        return fmt::format("the removed machine {} runs no VM: {}",
+                           gone == nullptr ? name(off.member) : gone->name, proof);
     }
     std::string operator()(const SelfFencingSet& set) const {
         return fmt::format("{} resets itself within {} of its last lease ({} watchdog{})",

@@ -1,5 +1,6 @@
 #include "heartbeat/core/cluster/fence_planning.hpp"
 
+#include "heartbeat/core/cluster/contradiction_rules.hpp"
 #include "heartbeat/core/cluster/fence_rules.hpp"
 #include "heartbeat/core/cluster/vm_rules.hpp"
 
@@ -73,6 +74,7 @@ bool reports_off(const ClusterState& state, const AgreedMember& target, const Fe
 std::optional<FenceBegun> begin(const ClusterState& state, const AgreedMember& target,
                                 const FenceContext& context, std::size_t fence_level) {
     if (is_futile(state, target, target.fence.levels[fence_level])) return std::nullopt;
+    if (is_contradicted(target, target.fence.levels[fence_level])) return std::nullopt;
     FenceBegun begun{.member = target.id,
                      .condemnation = target.condemnation->index,
                      .number = next_attempt_number(*target.condemnation, state.level),
@@ -283,6 +285,8 @@ bool is_receipt_needed(const ClusterState& state, const AgreedMember& member) {
     // At cluster level 0, `inquest fence off` cannot fence a condemned node later.
     if (state.level < 1 || !current.requested_by.empty() || !current.fenced_storages.empty())
         return true;
+    // After a false fence the node may run second copies, although it owns nothing.
+    if (!current.freed_vms.empty()) return true;
     return owns_any(state, member.id) || awaits_device(current);
 }
 

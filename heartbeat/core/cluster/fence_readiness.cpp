@@ -1,5 +1,7 @@
 #include "heartbeat/core/cluster/fence_readiness.hpp"
 
+#include "heartbeat/core/cluster/contradiction_rules.hpp"
+
 #include <algorithm>
 #include <optional>
 
@@ -31,6 +33,7 @@ std::optional<bool> would_do(const FenceMethod& part, const AgreedMember& member
 
 std::optional<bool> would_do(const FenceLevel& level, const AgreedMember& member,
                              std::span<const DeviceSight> sights) {
+    if (is_contradicted(member, level)) return false;
     bool is_known = true;
     for (const FenceMethod& part : level) {
         const auto good = would_do(part, member, sights);

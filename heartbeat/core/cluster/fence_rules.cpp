@@ -1,6 +1,8 @@
 #include "heartbeat/core/cluster/fence_rules.hpp"
 
+#include "heartbeat/core/cluster/contradiction_rules.hpp"
 #include "heartbeat/core/cluster/fence_planning.hpp"
+#include "heartbeat/core/cluster/handover_rules.hpp"
 #include "heartbeat/core/cluster/host_failures.hpp"
 #include "heartbeat/core/cluster/lists.hpp"
 #include "heartbeat/core/cluster/storage_cover.hpp"
@@ -70,11 +72,29 @@ void add_fenced_storages(const ClusterState& state, MemberId member, const Fence
                           fenced_storages.end());
 }
 
+void note_freed_vms(const ClusterState& state, MemberId member, std::vector<VmUuid>& freed) {
+    std::erase_if(freed, [&](const VmUuid& uuid) { return state.vms.vm(uuid) == nullptr; });
+    for (const GuardedVm& vm : state.vms.list) {
+        const bool is_its =
+            is_co_owner(vm, member) || (is_owned(state, vm) && vm.owner->member == member);
+        if (is_its && std::ranges::count(freed, vm.uuid) == 0) freed.push_back(vm.uuid);
+    }
+}
+
+void fail_if_contradicted(const AgreedMember& member, FenceTask& task) {
+    if (task.result != FenceStatus::done || contradiction_of(member, task.method.device) == nullptr)
+        return;
+    task.result = FenceStatus::failed;
+    task.why = "it does not switch this node";
+}
+
 void conclude(const ClusterState& state, MemberId member, const FenceAttempt& attempt,
               Condemnation& condemnation) {
     if (!is_complete(attempt)) return;
     const Receipt receipt = receipt_of(attempt);
     if (receipt == Receipt::storage_cut && condemnation.receipt != Receipt::none) return;
+    if (receipt == Receipt::power_off && state.level >= 4)
+        note_freed_vms(state, member, condemnation.freed_vms);
     if (receipt != Receipt::storage_cut || state.level < 1) {
         condemnation.receipt = receipt;
         return;
@@ -169,6 +189,7 @@ EntryRefusal set_device(ClusterState& state, const FenceDeviceSet& set) {
         [](const FenceDevice& device, const std::string& name) { return device.name < name; });
     if (position != state.devices.end() && position->name == set.device.name) {
         if (*position == set.device) return Refusal::already;
+        follow_device_change(state, *position, set.device);
         *position = set.device;
         for (AgreedMember& member : state.members) std::erase(member.reported_on, set.device.name);
         return Refusal::none;
@@ -184,6 +205,9 @@ EntryRefusal drop_device(ClusterState& state, const FenceDeviceDropped& dropped)
     for (const AgreedMember& member : state.members) {
         if (uses_device(member.fence, dropped.name)) return Refusal::device_in_use;
     }
+    for (AgreedMember& member : state.members)
+        std::erase_if(member.contradictions,
+                      [&](const Contradiction& one) { return one.device == dropped.name; });
     state.devices.erase(state.devices.begin() + (device - state.devices.data()));
     return Refusal::none;
 }
@@ -215,6 +239,9 @@ EntryRefusal set_storm_guard(ClusterState& state, const FenceRateLimitSet& set) 
 
 /// If only that member could run a device, any member may now try it. At worst it fails.
 void forget_in_devices(ClusterState& state, MemberId gone) {
+    for (RemovedMachine& machine : state.removed_machines) {
+        for (FenceDevice& device : machine.cuts) std::erase(device.run_by, gone);
+    }
     for (FenceDevice& device : state.devices) {
         std::erase(device.run_by, gone);
         std::erase_if(device.plugs, [&](const FencePlug& plug) { return plug.member == gone; });
@@ -235,6 +262,7 @@ EntryRefusal record_power(ClusterState& state, const PowerReported& seen) {
     if (device == nullptr || *device != seen.device || device->proves != FenceProof::power ||
         !uses_device(member->fence, name))
         return Refusal::no_device;
+    if (contradiction_of(*member, name) != nullptr) return Refusal::contradicted;
     if (has_reported_on(*member, name) == seen.is_on) return Refusal::already;
     if (seen.is_on)
         member->reported_on.insert(std::ranges::lower_bound(member->reported_on, name), name);
@@ -292,6 +320,8 @@ EntryRefusal begin_fence(ClusterState& state, const FenceBegun& begun) {
         return Refusal::storm;
     const FenceTopology& plan = state.member(begun.member)->fence;
     if (begun.fence_level >= plan.levels.size()) return Refusal::malformed;
+    if (is_contradicted(*state.member(begun.member), plan.levels[begun.fence_level]))
+        return Refusal::contradicted;
     auto tasks = tasks_of(state, plan.levels[begun.fence_level], begun);
     if (!tasks) return Refusal::invalid_executor;
     FenceAttempt attempt{.index = state.index,
@@ -332,8 +362,20 @@ EntryRefusal record_fence_result(ClusterState& state, const FenceResultRecorded&
         return Refusal::malformed;
     task.result = answered.result;
     task.why = answered.why;
+    fail_if_contradicted(*state.member(answered.member), task);
     conclude(state, answered.member, *attempt, *current);
     return Refusal::none;
+}
+
+void void_contradicted_results(const ClusterState& state, AgreedMember& member) {
+    Condemnation& current = *member.condemnation;
+    for (FenceAttempt* attempt : attempts_of(current)) {
+        for (FenceTask& task : attempt->tasks) fail_if_contradicted(member, task);
+    }
+    if (current.receipt != Receipt::power_off) return;
+    current.receipt = Receipt::none;
+    for (const FenceAttempt* attempt : attempts_of(current))
+        conclude(state, member.id, *attempt, current);
 }
 
 EntryRefusal expire_attempt(const ClusterState& state, Condemnation& condemnation,

@@ -1,5 +1,6 @@
 #include "heartbeat/core/cluster/fence_story.hpp"
 
+#include "heartbeat/core/cluster/contradiction_rules.hpp"
 #include "heartbeat/core/cluster/fence_planning.hpp"
 #include "heartbeat/core/cluster/vm_rules.hpp"
 #include "heartbeat/core/settings/duration_text.hpp"
@@ -93,6 +94,9 @@ std::string why_held(const ClusterState& state, Hold hold) {
 std::string why_nothing(const ClusterState& state, const AgreedMember& member) {
     if (member.fence.levels.empty()) return "it has no fence device";
     if (!asks_devices(member.fence)) return "none of its fencing levels has a device";
+    if (check_fence_devices(member) == EntryRefusal::contradicted)
+        return "no fence device is run, because none switches this machine (`inquest fence "
+               "status`)";
     const bool is_manual = !member.condemnation->requested_by.empty();
     if (state.armed == Armed::no && !is_manual)
         return "no fence device is run, because the cluster is not armed";

@@ -4,6 +4,7 @@
 #include "heartbeat/core/cluster/fence_rules.hpp"
 #include "heartbeat/core/cluster/key_rules.hpp"
 #include "heartbeat/core/cluster/lists.hpp"
+#include "heartbeat/core/cluster/removed_machine_rules.hpp"
 #include "heartbeat/core/cluster/unguard_rules.hpp"
 #include "heartbeat/core/cluster/vm_rules.hpp"
 
@@ -92,6 +93,8 @@ EntryRefusal invite_member(ClusterState& state, const Invited& invited) {
         return refusal;
     state.members.push_back(member);
     state.newest_id = member.id;
+    // The new machine may have taken over the outlets, or the address of the BMC.
+    for (RemovedMachine& machine : state.removed_machines) machine.power.clear();
     return Refusal::none;
 }
 
@@ -157,6 +160,8 @@ EntryRefusal remove_member(ClusterState& state, const Removed& removed) {
     if (!others_vote(state, removed.member)) return Refusal::last_member;
     if (owns_any(state, removed.member)) return Refusal::owned;
     if (state.level >= 3 && receives_any(state, *member)) return Refusal::moving;
+    if (const Refusal refusal = keep_unproven_cut(state, *member); refusal != Refusal::none)
+        return refusal;
     clear_fenced_ownerships(state, removed.member);
     state.tombstones.push_back({member->id, member->name, state.index});
     keep_newest(state.tombstones, tombstones_max);

@@ -1,6 +1,7 @@
 #include "heartbeat/core/cluster/power_on_rules.hpp"
 
 #include "heartbeat/core/cluster/attempts.hpp"
+#include "heartbeat/core/cluster/contradiction_rules.hpp"
 #include "heartbeat/core/cluster/fence_planning.hpp"
 #include "heartbeat/core/cluster/recovery_rules.hpp"
 #include "heartbeat/core/cluster/service_options.hpp"
@@ -50,6 +51,7 @@ std::vector<const FenceDevice*> devices_to_power_on(const ClusterState& state,
     }
     for (const FenceLevel& level : member.fence.levels) {
         if (!devices.empty()) break;
+        if (is_contradicted(member, level)) continue;
         for (const FenceDevice* device : power_devices(state, level)) add(device);
     }
     return devices;

@@ -1,5 +1,6 @@
 #include "heartbeat/core/cluster/recovery_rules.hpp"
 
+#include "heartbeat/core/cluster/contradiction_rules.hpp"
 #include "heartbeat/core/cluster/fence_rules.hpp"
 #include "heartbeat/core/cluster/vm_rules.hpp"
 
@@ -89,7 +90,7 @@ EntryRefusal check_lost_storage(const ClusterState& state, const Condemned& entr
     if (member.condemnation) return EntryRefusal::condemned;
     if (is_exempt_from_fencing(state, member)) return EntryRefusal::in_maintenance;
     if (!owns_any(state, member.id)) return EntryRefusal::not_owner;
-    if (std::ranges::none_of(member.fence.levels, has_device)) return EntryRefusal::no_fence_device;
+    if (check_fence_devices(member) != EntryRefusal::none) return EntryRefusal::no_fence_device;
     if (!member.failures.empty() &&
         are_within(member.failures.back(), entry.wall_seconds, storage_fence_pause))
         return EntryRefusal::too_soon;

@@ -1,5 +1,7 @@
 #include "heartbeat/core/cluster/storage_cover.hpp"
 
+#include "heartbeat/core/settings/digest.hpp"
+
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -17,6 +19,8 @@ std::vector<std::string_view> words_of(std::string_view plug) {
     return words;
 }
 
+}  // namespace
+
 /// The name of a Fibre Channel port has eight groups too, of two digits each.
 bool is_ip_address(std::string_view word) {
     const auto count = [&](char letter) { return std::count(word.begin(), word.end(), letter); };
@@ -24,7 +28,37 @@ bool is_ip_address(std::string_view word) {
     return word.find("::") != std::string_view::npos || (count(':') == 7 && word.find(':') > 2);
 }
 
-}  // namespace
+std::vector<std::string_view> plug_words(const FenceDevice& device, MemberId member) {
+    const auto found = std::ranges::find(device.plugs, member, &FencePlug::member);
+    if (found == device.plugs.end()) return {};
+    std::vector<std::string_view> words = words_of(found->plug);
+    std::erase(words, std::string_view());
+    return words;
+}
+
+std::vector<FenceDevice> devices_that_cut(const ClusterState& state, const AgreedMember& member) {
+    const auto is_cut = [&](const std::string& storage) {
+        return std::ranges::binary_search(member.condemnation->fenced_storages, digest_of(storage));
+    };
+    std::vector<FenceDevice> all;
+    for (const FenceLevel& level : member.fence.levels) {
+        for (const FenceMethod& part : level) {
+            const FenceDevice* device = state.device(part.device);
+            if (device != nullptr && device->proves == FenceProof::storage &&
+                std::ranges::any_of(device->covers, is_cut) &&
+                std::ranges::count(all, *device) == 0)
+                all.push_back(*device);
+        }
+    }
+    if (!all.empty()) return all;
+    // An administrator has changed its fence levels since.
+    for (const FenceDevice& device : state.devices) {
+        if (std::ranges::any_of(device.covers, is_cut) && !plug_words(device, member.id).empty() &&
+            all.size() < fence_parts_max)
+            all.push_back(device);
+    }
+    return all;
+}
 
 std::string storage_fence_gap(const ClusterState& state, const FenceDevice& device,
                               MemberId member) {

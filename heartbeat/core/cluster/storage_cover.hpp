@@ -15,4 +15,11 @@ namespace inquest {
 std::string storage_fence_gap(const ClusterState& state, const FenceDevice& device,
                               MemberId member);
 
+/// The outlets, keys or addresses in that member's plug. They point into the device.
+std::vector<std::string_view> plug_words(const FenceDevice& device, MemberId member);
+bool is_ip_address(std::string_view word);
+
+/// The devices of a condemned member's plan that cover a storage from which it is cut off.
+std::vector<FenceDevice> devices_that_cut(const ClusterState& state, const AgreedMember& member);
+
 }  // namespace inquest

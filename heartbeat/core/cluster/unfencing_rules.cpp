@@ -3,6 +3,7 @@
 #include "heartbeat/core/cluster/fence_planning.hpp"
 #include "heartbeat/core/cluster/fence_rules.hpp"
 #include "heartbeat/core/cluster/lists.hpp"
+#include "heartbeat/core/cluster/removed_machine_rules.hpp"
 
 #include <algorithm>
 
@@ -14,6 +15,7 @@ EntryRefusal begin_unfencing(ClusterState& state, const UnfencingBegun& begun) {
     if (member->incarnation != begun.incarnation) return EntryRefusal::old_incarnation;
     if (member->condemnation) return EntryRefusal::condemned;
     if (member->pending_fence) return EntryRefusal::being_fenced;
+    if (predecessor_of(state, *member) != nullptr) return EntryRefusal::predecessor;
     if (begun.applied < member->revocation_index) return EntryRefusal::loss_not_applied;
     const FenceDevice* device = state.device(begun.device);
     if (device == nullptr || device->proves != FenceProof::storage) return EntryRefusal::no_device;

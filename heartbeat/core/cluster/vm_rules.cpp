@@ -3,6 +3,7 @@
 #include "heartbeat/core/cluster/cluster_state.hpp"
 #include "heartbeat/core/cluster/handover_rules.hpp"
 #include "heartbeat/core/cluster/move_rules.hpp"
+#include "heartbeat/core/cluster/removed_machine_rules.hpp"
 #include "heartbeat/core/cluster/vm_options.hpp"
 
 #include <algorithm>
@@ -145,6 +146,7 @@ EntryRefusal check_owner(const ClusterState& state, const GuardedVm& vm, MemberI
     if (member->condemnation) return Refusal::condemned;
     if (member->pending_fence) return Refusal::being_fenced;
     const bool is_new_here = has_copy == HasCopy::no;
+    if (is_new_here && awaits_predecessor(state, *member, vm)) return Refusal::predecessor;
     if (is_new_here && member->maintenance == Maintenance::on) return Refusal::in_maintenance;
     if (member->role == Role::witness || (is_new_here && !is_allowed_on(vm, id)))
         return Refusal::not_allowed;

@@ -20,7 +20,8 @@
 //                  action use up no restart; longer names and definitions; overcommit has a limit;
 //                  fence levels run side by side; a panic ends the wait of condemn_after;
 //                  the cluster moves VMs and powers hosts on by its recovery policy
-//       4  0.5     the rules and formats of level 3
+//       4  0.5     a contradicted power device gets no order and gives no receipt; an unproven
+//                  storage cut outlives its member
 #pragma once
 
 #include "heartbeat/base/ids.hpp"

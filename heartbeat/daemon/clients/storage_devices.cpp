@@ -1,5 +1,6 @@
 #include "heartbeat/daemon/clients/storage_devices.hpp"
 
+#include "heartbeat/core/cluster/removed_machine_rules.hpp"
 #include "heartbeat/files/own_file.hpp"
 #include "heartbeat/service/clocks.hpp"
 
@@ -49,6 +50,9 @@ StorageDevices::StorageDevices(boost::asio::io_context& io, Fencing& fencing, Fe
 void StorageDevices::step() {
     const fencing::Context context = parts_.context();
     const fencing::Steps steps = decisions_.step(context);
+    const AgreedMember* self = context.state.member(parts_.self);
+    if (self != nullptr && predecessor_of(context.state, *self) != nullptr)
+        awaits_boot_unfencing_ = true;
     if (!awaits_boot_unfencing_ && context.has_coordinator)
         awaits_boot_unfencing_ = !own_access().has_access();
     for (const fencing::CommandId order : steps.cancel) {

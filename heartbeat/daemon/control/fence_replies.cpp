@@ -1,6 +1,10 @@
 #include "heartbeat/daemon/control/fence_replies.hpp"
 
+#include "heartbeat/config/fence_objections.hpp"
 #include "heartbeat/config/split_outlets.hpp"
+#include "heartbeat/core/cluster/contradiction_text.hpp"
+#include "heartbeat/core/cluster/removed_machine_rules.hpp"
+#include "heartbeat/core/settings/duration_text.hpp"
 #include "heartbeat/daemon/host/json_text.hpp"
 #include "heartbeat/daemon/host/wall_time.hpp"
 
@@ -62,8 +66,55 @@ ordered_json fenceable(const ReplyContext& k) {
     return all;
 }
 
+ordered_json contradicted_devices(const ReplyContext& k) {
+    ordered_json all = ordered_json::array();
+    if (k.membership.runner() == nullptr) return all;
+    const ClusterState& state = k.membership.runner()->agreement().state();
+    for (const AgreedMember& member : state.members) {
+        for (const Contradiction& one : member.contradictions) {
+            if (!config::names_device(member.fence, one.device)) continue;
+            const std::string disks = disks_to_check(state, one);
+            all.push_back(
+                {{"node", member.name},
+                 {"device", one.device},
+                 {"evidence", word(one.evidence)},
+                 {"repaired", one.is_repaired},
+                 {"what", one.device + " is not used: " + contradiction_cause(member, one)},
+                 {"remedy", (disks.empty() ? "" : disks + ". For the device: ") +
+                                contradiction_remedy(member, one)}});
+        }
+    }
+    return all;
+}
+
+ordered_json removed_machines(const ReplyContext& k) {
+    ordered_json all = ordered_json::array();
+    if (k.membership.runner() == nullptr) return all;
+    const ClusterState& state = k.membership.runner()->agreement().state();
+    for (const RemovedMachine& machine : state.removed_machines) {
+        std::string what =
+            "the removed machine " + machine.name +
+            " is only cut off from its storage, and may still run VMs. The cut stays";
+        for (const AgreedMember& member : state.members) {
+            if (predecessor_of(state, member) == &machine)
+                what += ", and its successor " + member.name + " takes no VM there";
+        }
+        std::string remedy =
+            "switch it off, and run `inquest confirm-off " + machine.name + " --removed`";
+        if (machine.self_fence_wait)
+            remedy += ", or wait for its watchdog, which takes about " +
+                      format_duration(*machine.self_fence_wait / 9 * 10);
+        all.push_back({{"node", machine.name}, {"what", what}, {"remedy", remedy}});
+    }
+    return all;
+}
+
 ordered_json fence_warnings(const ReplyContext& k) {
     ordered_json all = ordered_json::array();
+    for (const auto list : {contradicted_devices, removed_machines}) {
+        for (const ordered_json& one : list(k))
+            all.push_back({{"what", one.at("what")}, {"remedy", one.at("remedy")}});
+    }
     for (const Problem& problem : config::split_outlets(k.config.cluster))
         all.push_back({{"what", problem.what}, {"remedy", problem.remedy}});
     if (const AgreementRunner* runner = k.membership.runner()) {

@@ -23,6 +23,11 @@ void add_fence_of_others(nlohmann::ordered_json& all,
 /// For each node: whether its fencing levels would work, by all members' recent probes.
 nlohmann::ordered_json fenceable(const ReplyContext& k);
 
+/// The power devices that do not switch their node.
+nlohmann::ordered_json contradicted_devices(const ReplyContext& k);
+/// Those that are only cut off from their storage.
+nlohmann::ordered_json removed_machines(const ReplyContext& k);
+
 /// Levels that could report a node off while it runs, and devices that are too slow.
 nlohmann::ordered_json fence_warnings(const ReplyContext& k);
 

@@ -252,6 +252,8 @@ ordered_json brief_status(const NodeReport& report, const ReplyContext& k) {
             {"path_warnings", path_warnings(k)},
             {"fence", fence_seen_here(k)},
             {"fenceable", fenceable(k)},
+            {"contradicted", contradicted_devices(k)},
+            {"removed_machines", removed_machines(k)},
             {"fence_warnings", fence_warnings(k)}};
 }
 

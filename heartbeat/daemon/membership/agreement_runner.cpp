@@ -2,6 +2,7 @@
 
 #include "heartbeat/core/cluster/cluster_rules.hpp"
 #include "heartbeat/core/cluster/fence_story.hpp"
+#include "heartbeat/core/settings/text_format.hpp"
 #include "heartbeat/daemon/host/wall_time.hpp"
 #include "heartbeat/service/clocks.hpp"
 
@@ -89,6 +90,13 @@ void AgreementRunner::take(GuardReports guard) {
 
 std::optional<std::string> AgreementRunner::error() const {
     if (auto disk = disk_error(disk_of(identity_.self))) return disk;
+    std::vector<std::string> awaited;
+    for (const MemberId voter : agreement_.awaited_voters()) awaited.push_back(name_of(voter));
+    if (!awaited.empty())
+        return fmt::format(
+            "this node's ledger comes from another machine, so it does not vote until a "
+            "coordinator or all voters have answered; it waits for {}",
+            listing(awaited));
     return admission_.error();
 }
 
@@ -187,6 +195,7 @@ void AgreementRunner::carry(const agreement::Applied& applied) {
     if (!settles_request(applied.outcome)) return;
     // A definition takes up to a thousand parts, and only its sender waits for them.
     if (std::holds_alternative<DefinitionPart>(applied.entry.body)) return vms_.submit_requests();
+    if (std::holds_alternative<HardwareReported>(applied.entry.body)) return state_changed();
     // An "on" follows every boot, and is not worth an event.
     if (const auto* seen = std::get_if<PowerReported>(&applied.entry.body); seen && seen->is_on)
         return state_changed();

@@ -79,6 +79,7 @@ class Translator {
     }
 
     Answer operator()(const wire::ConfirmOffChange& change) const {
+        if (change.is_removed) return confirm_removed(change);
         const AgreedMember* node = state_.member(change.node);
         if (node != nullptr && !node->condemnation && node->maintenance == Maintenance::on &&
             state_.level >= 3)
@@ -92,6 +93,13 @@ class Translator {
         if (!member) return tl::unexpected(member.error());
         return AskedChange{ConfirmedOff{(*member)->id, (*member)->condemnation->index, change.user},
                            {}};
+    }
+
+    Answer operator()(const wire::ConfirmDevicesChange& change) const {
+        const auto member = member_of(change.node);
+        if (!member) return tl::unexpected(member.error());
+        if (state_.level < 4) return AskedChange{NoChange{}, {}};
+        return AskedChange{DevicesConfirmed{*member, change.user}, {}};
     }
 
     Answer operator()(const wire::WithdrawWordChange& change) const {
@@ -245,6 +253,16 @@ class Translator {
     static Answer answer(guests::VmAnswer sentence) {
         if (!sentence) return tl::unexpected(std::move(sentence.error()));
         return AskedChange{std::move(sentence->body), {}, sentence->more};
+    }
+
+    Answer confirm_removed(const wire::ConfirmOffChange& change) const {
+        for (const RemovedMachine& machine : state_.removed_machines) {
+            if (machine.name == change.node)
+                return AskedChange{
+                    RemovedMachineOff{machine.id, Receipt::operator_confirmed, {}, change.user},
+                    {}};
+        }
+        return AskedChange{NoChange{}, {}};
     }
 
     /// A member that never joined keeps its id, and gets this new secret.

@@ -6,6 +6,7 @@
 #include "heartbeat/daemon/host/wall_time.hpp"
 #include "heartbeat/daemon/membership/ledger_port.hpp"
 #include "heartbeat/daemon/membership/recovering.hpp"
+#include "heartbeat/machine/reading.hpp"
 #include "heartbeat/service/clocks.hpp"
 #include "heartbeat/service/failure.hpp"
 #include "heartbeat/wire/bus/agreed_keys.hpp"
@@ -39,10 +40,8 @@ agreement::Settings settings_of(const Identity& identity, const Timing& timing) 
     return settings;
 }
 
-agreement::Agreement open_agreement(const Identity& identity, const Timing& timing,
-                                    std::vector<AgreedKey> keys, ledger::Restored restored) {
-    agreement::Settings settings = settings_of(identity, timing);
-    settings.keys_of_file = std::move(keys);
+agreement::Agreement open_agreement(const agreement::Settings& settings,
+                                    ledger::Restored restored) {
     auto agreement = agreement::Agreement::open(settings, std::move(restored), read_clocks().now);
     if (!agreement)
         throw service::Failure(agreement.error() +
@@ -51,10 +50,8 @@ agreement::Agreement open_agreement(const Identity& identity, const Timing& timi
 }
 
 /// Replays the committed entries into the state. Their events were reported by an earlier run.
-agreement::Agreement opened(const Identity& identity, const Timing& timing,
-                            std::vector<AgreedKey> keys, ledger::Restored restored) {
-    agreement::Agreement agreement =
-        open_agreement(identity, timing, std::move(keys), std::move(restored));
+agreement::Agreement opened(const agreement::Settings& settings, ledger::Restored restored) {
+    agreement::Agreement agreement = open_agreement(settings, std::move(restored));
     agreement::Actions past;
     agreement.step(read_clocks().now, ledger::Persisted{}, past);
     for (const agreement::Action& action : past) {
@@ -122,8 +119,10 @@ MembershipStart load_membership(const Identity& identity, const std::filesystem:
     if (!found.start.opened) return found;
 
     if (scratch.empty()) carry_out_recovery(state, identity, found);
-    found.agreement = opened(identity, found.files.config.cluster.timing, wire::agreed_keys(*keys),
-                             std::move(found.start.opened->restored));
+    agreement::Settings settings = settings_of(identity, found.files.config.cluster.timing);
+    settings.keys_of_file = wire::agreed_keys(*keys);
+    settings.hardware = machine::hardware_id(machine::read_marks(etc));
+    found.agreement = opened(settings, std::move(found.start.opened->restored));
     const ClusterState& agreed = found.agreement->state();
     if (was_removed(agreed, identity.self)) {
         found.start.mode = LedgerStart::Mode::removed;

@@ -285,6 +285,47 @@ void fields(Pack& pack, typename Pack::template Of<PowerOnSet>& set) {
 }
 
 template <typename Pack>
+void fields(Pack& pack, typename Pack::template Of<HardwareReported>& seen) {
+    pack.number(seen.member);
+    pack.number(seen.incarnation);
+    pack.number(seen.hardware);
+    pack.number(seen.bmc);
+}
+
+template <typename Pack>
+void fields(Pack& pack, typename Pack::template Of<DevicesContradicted>& entry) {
+    pack.number(entry.member);
+    pack.number(entry.incarnation);
+    pack.number(entry.configuration);
+    pack.list(entry.devices, fence_levels_max * fence_parts_max,
+              [&](auto& device) { pack.text(device, fence_name_bytes_max); });
+    pack.word(entry.evidence, word_count<Contradiction::Evidence>());
+    pack.number(entry.reported);
+}
+
+template <typename Pack>
+void fields(Pack& pack, typename Pack::template Of<DevicesConfirmed>& confirmed) {
+    pack.number(confirmed.member);
+    pack.text(confirmed.user, name_bytes_max);
+}
+
+template <typename Pack>
+void fields(Pack& pack, typename Pack::template Of<ContradictionEnded>& ended) {
+    pack.number(ended.member);
+    pack.text(ended.device, fence_name_bytes_max);
+    pack.number(ended.index);
+    pack.number(ended.reported);
+}
+
+template <typename Pack>
+void fields(Pack& pack, typename Pack::template Of<RemovedMachineOff>& off) {
+    pack.number(off.member);
+    pack.word(off.receipt, receipts);
+    pack.length(off.waited);
+    pack.text(off.user, name_bytes_max);
+}
+
+template <typename Pack>
 void envelope(Pack& pack, typename Pack::template Of<ClusterEntry>& entry) {
     pack.number(entry.request);
     pack.number(entry.asked_by);

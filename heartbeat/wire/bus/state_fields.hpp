@@ -142,6 +142,8 @@ void fields(Pack& pack, typename Pack::template Of<Condemnation>& condemnation) 
               [&](auto& attempt) { fields(pack, attempt); });
     pack.must(condemnation.attempt || condemnation.earlier.empty());
     pack.word(condemnation.was_found_on, truth_values);
+    if (pack.level() < 4) return;
+    pack.list(condemnation.freed_vms, limits_at(4).vms, [&](auto& vm) { pack.fixed(vm); });
 }
 
 template <typename Pack>
@@ -179,6 +181,32 @@ void fields(Pack& pack, typename Pack::template Of<Watchdog>& watchdog) {
 }
 
 template <typename Pack>
+void fields(Pack& pack, typename Pack::template Of<Contradiction>& known) {
+    pack.text(known.device, fence_name_bytes_max);
+    pack.word(known.evidence, word_count<Contradiction::Evidence>());
+    pack.number(known.index);
+    pack.word(known.is_repaired, truth_values);
+    pack.number(known.reported);
+    pack.list(known.vms, limits_at(4).vms, [&](auto& vm) { pack.fixed(vm); });
+}
+
+template <typename Pack>
+void fields(Pack& pack, typename Pack::template Of<RemovedMachine>& machine) {
+    pack.number(machine.id);
+    pack.text(machine.name, name_bytes_max);
+    pack.number(machine.condemnation);
+    pack.number(machine.hardware);
+    pack.number(machine.boot_tag);
+    pack.optional(machine.self_fence_wait, [&](auto& wait) {
+        pack.length(wait);
+        pack.must(wait > Duration::zero() && wait <= 4 * reset_within_max);
+    });
+    pack.list(machine.cuts, fence_levels_max * fence_parts_max,
+              [&](auto& one) { fields(pack, one); });
+    pack.list(machine.power, fence_parts_max, [&](auto& one) { fields(pack, one); });
+}
+
+template <typename Pack>
 void fields(Pack& pack, typename Pack::template Of<AgreedMember>& member) {
     pack.number(member.id);
     pack.text(member.name, name_bytes_max);
@@ -213,6 +241,11 @@ void fields(Pack& pack, typename Pack::template Of<AgreedMember>& member) {
     pack.list(member.failures, host_failures_max, [&](auto& when) { pack.number(when); });
     pack.optional(member.power_on, [&](auto& step) { fields(pack, step); });
     pack.optional(member.powered_on_at, [&](auto& when) { pack.number(when); });
+    if (pack.level() < 4) return;
+    pack.number(member.hardware);
+    pack.number(member.bmc);
+    pack.number(member.confirmed_bmc);
+    pack.list(member.contradictions, fence_devices_max, [&](auto& one) { fields(pack, one); });
 }
 
 template <typename Pack>
@@ -269,6 +302,8 @@ void fields(Pack& pack, typename Pack::template Of<ClusterState>& state) {
     pack.optional(state.overcommit_percent, [&](auto& percent) { pack.number(percent); });
     pack.optional(state.recovery, [&](auto& policy) { fields(pack, policy); });
     pack.list(state.notify_targets, notify_targets_max, [&](auto& one) { fields(pack, one); });
+    if (pack.level() < 4) return;
+    pack.list(state.removed_machines, members_max, [&](auto& one) { fields(pack, one); });
 }
 
 }  // namespace inquest::wire

@@ -38,7 +38,8 @@ constexpr std::array<std::string_view, std::variant_size_v<Change>> change_kinds
     "recovery",
     "power-on",
     "notify-target",
-    "notified"};
+    "notified",
+    "confirm-devices"};
 static_assert(!change_kinds.back().empty());
 
 /// "bmc-n3+pdu-a+pdu-b+self".
@@ -156,6 +157,13 @@ void change_fields(Pack& pack, typename Pack::template Of<PathChange>& change) {
 
 template <typename Pack>
 void change_fields(Pack& pack, typename Pack::template Of<ConfirmOffChange>& change) {
+    pack.field("node", change.node, name_form);
+    pack.field("person", change.user, name_form);
+    pack.optional("removed", change.is_removed, form::Flag<>{});
+}
+
+template <typename Pack>
+void change_fields(Pack& pack, typename Pack::template Of<ConfirmDevicesChange>& change) {
     pack.field("node", change.node, name_form);
     pack.field("person", change.user, name_form);
 }

@@ -30,6 +30,7 @@
 //   {"kind":"recovery","on_storage_loss":"recover","storage_timeout_ns":..,"fence_unguarded":false,
 //    "on_network_loss":"migrate","probe_vlans":false,"power_on":true}
 //   {"kind":"power-on","node":"n4","person":"alice"}
+//   {"kind":"confirm-devices","node":"n4","person":"alice"}
 //   {"kind":"notify-target","name":"mail","settings":".."}
 //   {"kind":"notified","target":"mail","topics":".."}
 #pragma once
@@ -99,7 +100,8 @@ struct PathChange {
 /// An administrator confirms that a condemned node is powered off.
 struct ConfirmOffChange {
     std::string node;
-    std::string user;  ///< who confirms it
+    std::string user;         ///< who confirms it
+    bool is_removed = false;  ///< the removed machine of that name is meant
 
     friend bool operator==(const ConfirmOffChange&, const ConfirmOffChange&) = default;
 };
@@ -232,6 +234,14 @@ struct PowerOnChange {
     friend bool operator==(const PowerOnChange&, const PowerOnChange&) = default;
 };
 
+/// An administrator confirms that the contradicted power devices switch this node.
+struct ConfirmDevicesChange {
+    std::string node;
+    std::string user;
+
+    friend bool operator==(const ConfirmDevicesChange&, const ConfirmDevicesChange&) = default;
+};
+
 /// Changes nothing. Once it is handled, the daemon has applied all that was committed before it.
 struct BarrierChange {
     friend bool operator==(const BarrierChange&, const BarrierChange&) = default;
@@ -243,6 +253,6 @@ using Change =
                  FenceDeviceDropChange, FencePlanChange, FenceRateLimitChange, WithdrawWordChange,
                  SwitchOffChange, VmGuardChange, VmUnguardChange, VmTargetChange, AddressChange,
                  BarrierChange, OvercommitChange, RecoveryChange, PowerOnChange, NotifyTarget,
-                 Notified>;
+                 Notified, ConfirmDevicesChange>;
 
 }  // namespace inquest::wire

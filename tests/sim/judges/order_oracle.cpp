@@ -61,6 +61,8 @@ void OrderOracle::apply_entry(const World& world, const agreement::Applied& appl
         cut_before[member.id] = storages_cut(&member);
         if (storages_cut(&member) > 0) cut_stood_until_[member.id] = world.now();
     }
+    for (const RemovedMachine& machine : state_.removed_machines)
+        cut_stood_until_[machine.id] = world.now();
     apply(state_, applied.index, applied.entry, {});
     for (const AgreedMember& member : state_.members) {
         if (storages_cut(&member) > cut_before[member.id]) cut_at_[member.id] = applied.index;
@@ -80,8 +82,10 @@ void OrderOracle::judge_acquittal(const World& world, const Acquitted& acquitted
 void OrderOracle::ordered(const World& world, const StorageWork& work) {
     using Action = fencing::DeviceCommand::Action;
     const MemberId target = work.order.target;
+    const bool is_removed =
+        std::ranges::count(state_.removed_machines, target, &RemovedMachine::id) > 0;
     if (work.order.action == Action::off)
-        judge_reason(world, work.by, storages_cut(state_.member(target)) > 0,
+        judge_reason(world, work.by, is_removed || storages_cut(state_.member(target)) > 0,
                      cut_stood_until_[target], "cuts " + work.order.node + " off");
     if (work.order.action == Action::power_on)
         judge_reason(world, work.by, false, power_on_ordered_[target],

@@ -142,6 +142,13 @@ std::string meaning(const Event& event, const ClusterConfig& cluster) {
             return "a disk of " + vms_of(event) + " moves to " + event.word + " storage";
         case Verb::clone: return "a copy of " + who + " boots on another machine";
         case Verb::clone_confirmed: return "a copy of " + who + " takes its place";
+        case Verb::fence_swap: return "the BMCs of " + who + " are swapped";
+        case Verb::fence_mend: return who + "'s fence devices are mended";
+        case Verb::bmc_identity: return who + "'s BMC tells its identity";
+        case Verb::fence_confirm: return "a person vouches for the devices of " + who;
+        case Verb::fence_plan: return who + " gets its fencing levels";
+        case Verb::replace: return "a bare machine replaces " + who;
+        case Verb::disk_copy: return who + "'s system disk is copied";
         case Verb::damage_disk: return who + "'s ledger is damaged: its next daemon will not start";
         case Verb::disk_stall: return who + "'s disk writes nothing for " + span(event.length);
         case Verb::disk_fail: return who + "'s state disk fails for " + span(event.length);

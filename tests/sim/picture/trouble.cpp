@@ -104,6 +104,13 @@ bool mends(const Event& event) {
         case Verb::pivot:
         case Verb::clone:
         case Verb::clone_confirmed:
+        case Verb::fence_swap:
+        case Verb::fence_mend:
+        case Verb::bmc_identity:
+        case Verb::fence_confirm:
+        case Verb::fence_plan:
+        case Verb::replace:
+        case Verb::disk_copy:
         case Verb::disk_stall:
         case Verb::disk_fail:
         case Verb::cut:
@@ -235,6 +242,13 @@ bool undoes(const Event& later, const Effect& effect) {
         case Verb::pivot:
         case Verb::clone:
         case Verb::clone_confirmed:
+        case Verb::fence_swap:
+        case Verb::fence_mend:
+        case Verb::bmc_identity:
+        case Verb::fence_confirm:
+        case Verb::fence_plan:
+        case Verb::replace:
+        case Verb::disk_copy:
         case Verb::disk_stall:
         case Verb::disk_fail:
         case Verb::cut:
@@ -255,6 +269,8 @@ Trouble::Kind kind_of(const Event& event) {
         event.verb == Verb::clock_step || event.verb == Verb::lose_disk ||
         event.verb == Verb::damage_disk || event.verb == Verb::reset ||
         event.verb == Verb::fence_fails || event.verb == Verb::fence_lies ||
+        event.verb == Verb::fence_swap || event.verb == Verb::fence_mend ||
+        event.verb == Verb::bmc_identity || event.verb == Verb::disk_copy ||
         event.verb == Verb::fence_slow || event.verb == Verb::fence_refuses ||
         event.verb == Verb::storage_cut || event.verb == Verb::storage_restore ||
         event.verb == Verb::upgrade || event.verb == Verb::memory || event.verb == Verb::bridge ||

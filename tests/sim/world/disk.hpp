@@ -14,6 +14,7 @@
 #include <cstdint>
 #include <deque>
 #include <optional>
+#include <utility>
 
 namespace inquest::sim {
 
@@ -45,6 +46,11 @@ class Disk {
     /// All that was handed over is there: a daemon ends in peace.
     void finish();
     void lose() { lost_ = true; }
+    void copy() { copy_ = content_.kept; }
+    /// The copy takes its place, if there is one. Pre: no daemon runs.
+    void restore_copy() {
+        if (copy_) content_ = {.kept = *std::exchange(copy_, std::nullopt), .lost = true};
+    }
     /// A block that was written is wrong from now on. Whoever has it open goes on; the next daemon
     /// sees it (heartbeat/store) and does not start.
     void damage() { damaged_ = true; }
@@ -61,6 +67,7 @@ class Disk {
     Moment done_at(Moment now);
 
     LedgerDisk content_;
+    std::optional<ledger::Restored> copy_;
     Random random_;
     std::deque<ledger::Persist> writes_;  ///< in their order; the first is under way
     Moment first_done_{};

@@ -20,6 +20,21 @@ void FenceYard::be_faulty(std::size_t target, const std::string& device, Fault f
 
 void FenceYard::be_slow(std::size_t target, Duration by) { slow_.push_back({target, by}); }
 
+void FenceYard::swap(const Nodes& machines) {
+    for (std::size_t i = 0; i < machines.size(); ++i)
+        swapped_[machines[i]] = machines[(i + 1) % machines.size()];
+}
+
+void FenceYard::mend(std::size_t target) {
+    std::erase_if(faulty_, [&](const Faulty& each) { return each.target == target; });
+    swapped_.erase(target);
+}
+
+std::size_t FenceYard::switched(std::size_t target, const FenceDevice& device) const {
+    const bool is_swapped = device.proves == FenceProof::power && swapped_.contains(target);
+    return is_swapped ? swapped_.at(target) : target;
+}
+
 bool FenceYard::is(std::size_t asker, std::size_t target, const std::string& device,
                    Fault fault) const {
     return std::any_of(faulty_.begin(), faulty_.end(), [&](const Faulty& each) {

@@ -49,6 +49,16 @@ class FenceYard {
     void be_faulty(std::size_t target, const std::string& device, Fault fault, Nodes askers = {});
     /// All devices of that machine take so much longer.
     void be_slow(std::size_t target, Duration by);
+    /// The power devices of each machine switch the next one.
+    void swap(const Nodes& machines);
+    void mend(std::size_t target);
+    void give_identity(std::size_t machine) { identities_[machine] = BmcIdentity(machine + 1); }
+
+    /// The machine that this device of the target really switches.
+    std::size_t switched(std::size_t target, const FenceDevice& device) const;
+    BmcIdentity identity(std::size_t machine) const {
+        return identities_.contains(machine) ? identities_.at(machine) : BmcIdentity{};
+    }
     bool fails(std::size_t asker, std::size_t target, const std::string& device) const {
         return is(asker, target, device, Fault::fails);
     }
@@ -82,6 +92,8 @@ class FenceYard {
 
     std::vector<Faulty> faulty_;
     std::vector<Slow> slow_;
+    std::map<std::size_t, std::size_t> swapped_;
+    std::map<std::size_t, BmcIdentity> identities_;
     std::map<std::uint32_t, FenceWork> works_;
     std::uint32_t next_work_ = 0;
 };

@@ -71,6 +71,13 @@ enum class Verb : std::uint8_t {
     pivot,                 ///< a block job moves a disk of a running VM
     clone,                 ///< a copy of a member's system disk boots on another machine
     clone_confirmed,       ///< the same, and a person runs `inquest confirm-machine` there
+    fence_swap,            ///< the power devices of each switch the next one
+    fence_mend,            ///< its fence devices work again, and switch this machine
+    bmc_identity,          ///< it can read its BMC's identity, and so can the others
+    fence_confirm,         ///< a person vouches for its contradicted power devices
+    fence_plan,            ///< a person gives it the fencing levels of that name again
+    replace,               ///< a bare machine takes its cables; the old one runs on
+    disk_copy,             ///< its ledger is copied, and its next clone boots with that
     fence_fails,           ///< a fence device of a machine does not answer
     fence_lies,            ///< it says that it has switched the machine off, and does nothing
     fence_slow,            ///< the fence devices of a machine take so much longer
@@ -165,7 +172,7 @@ constexpr bool is_of_virsh(Verb verb) {
 }
 
 constexpr bool is_of_clones(Verb verb) {
-    return verb == Verb::clone || verb == Verb::clone_confirmed;
+    return verb == Verb::clone || verb == Verb::clone_confirmed || verb == Verb::replace;
 }
 
 /// Is it something that people ask of the cluster, rather than something that befalls it?
@@ -174,7 +181,8 @@ constexpr bool is_errand(Verb verb) {
            verb == Verb::remove || verb == Verb::rekey || verb == Verb::maintenance ||
            verb == Verb::arm || verb == Verb::disarm || verb == Verb::confirm_off ||
            verb == Verb::revoke || verb == Verb::release || verb == Verb::fence_off ||
-           verb == Verb::fence_on || verb == Verb::recovery || is_of_vms(verb);
+           verb == Verb::fence_on || verb == Verb::recovery || verb == Verb::fence_confirm ||
+           verb == Verb::fence_plan || is_of_vms(verb);
 }
 
 /// Is it something that happens to the world, rather than a question to it?

@@ -22,7 +22,7 @@ machine::Marks marks_of(MachineId machine) {
 void World::boot_clone(std::size_t place, Verb verb) {
     Host& host = hosts_[place];
     const MachineId other(host.machine().value + hosts_.size());
-    const bool is_confirmed = verb == Verb::clone_confirmed;
+    const bool is_confirmed = verb != Verb::clone;
     if (!is_confirmed && !machine::is_same_machine(marks_of(host.machine()), marks_of(other))) {
         for (Watcher* watcher : watchers_)
             watcher->refused(*this, place, "the clone's state folder belongs to another machine");
@@ -36,6 +36,8 @@ void World::boot_clone(std::size_t place, Verb verb) {
         formers_.push_back(std::move(former));
     }
     befall(place, Verb::power_off);
+    host.scribe().disk().restore_copy();
+    if (verb == Verb::replace) befall(place, Verb::reset);
     befall(place, Verb::start);
 }
 

@@ -157,6 +157,13 @@ void World::apply_to(const Event& event, std::size_t place) {
         case Verb::fence_refuses:
             fences_.be_faulty(place, event.word, FenceYard::Fault::refuses, event.to);
             break;
+        case Verb::fence_swap: fences_.swap(event.nodes); break;
+        case Verb::fence_mend: fences_.mend(place); break;
+        case Verb::bmc_identity:
+            fences_.give_identity(place);
+            if (host.runs()) step_agreement(place, agreement::OwnBmc{fences_.identity(place)});
+            break;
+        case Verb::disk_copy: host.scribe().disk().copy(); break;
         case Verb::storage_cut: cut_storage_by_hand(place); break;
         case Verb::storage_restore: restore_storage(place); break;
         case Verb::lose_disk: host.lose_disk(); break;
@@ -209,6 +216,9 @@ void World::apply_to(const Event& event, std::size_t place) {
         case Verb::pivot:
         case Verb::clone:
         case Verb::clone_confirmed:
+        case Verb::replace:
+        case Verb::fence_confirm:
+        case Verb::fence_plan:
         case Verb::cut:
         case Verb::filter_beats:
         case Verb::filter_bus:
@@ -255,6 +265,8 @@ void World::start(std::size_t place) {
     if (!host.runs()) return keep(place);
     // What is known to be committed is told at once.
     step_agreement(place, ledger::Persisted{});
+    if (const BmcIdentity own = fences_.identity(place); own != BmcIdentity{})
+        step_agreement(place, agreement::OwnBmc{own});
     host.read_links(now_, actions_);
     carry_out(place);
     arm(place);

@@ -46,11 +46,12 @@ void World::switch_off_by_fence(std::uint32_t number) {
         fences_.work(number).was_off = is_cut(work.target, work.order.device);
         return cut_storage(work.target, work.order.device);
     }
+    const std::size_t switched = fences_.switched(work.target, work.order.device);
     for (FormerMachine& former : formers_) {
-        if (former.place == work.target) former.ends_at = std::min(former.ends_at, now_);
+        if (former.place == switched) former.ends_at = std::min(former.ends_at, now_);
     }
-    stays_off_[work.target] = true;
-    if (hosts_[work.target].power() != Host::Power::off) befall(work.target, Verb::power_off);
+    stays_off_[switched] = true;
+    if (hosts_[switched].power() != Host::Power::off) befall(switched, Verb::power_off);
 }
 
 void World::record_fence_result(std::uint32_t number) {
@@ -100,14 +101,19 @@ void World::answer_power(std::uint32_t number) {
         return put(Due::Kind::power_answer, host.paused_until(), work.by, number);
     fences_.forget(number);
     const FenceDevice& device = work.order.device;
+    const std::size_t switched = fences_.switched(work.target, device);
     const bool is_off =
-        hosts_[work.target].power() == Host::Power::off || fences_.lies(work.target, device.name);
+        hosts_[switched].power() == Host::Power::off || fences_.lies(work.target, device.name);
     const Power power = work.refused || work.takes >= device.timeout ? Power::unknown
                         : is_off                                     ? Power::off
                                                                      : Power::on;
     for (Watcher* watcher : watchers_) watcher->power_reported(*this, work, power);
     if (work.is_probe) answer_probe(work, power);
-    step_agreement(work.by, agreement::PowerResult{device.name, work.order.target, power});
+    const bool tells_identity =
+        work.is_probe && power != Power::unknown && device.name.starts_with("bmc");
+    step_agreement(work.by, agreement::PowerResult{
+                                device.name, work.order.target, power,
+                                tells_identity ? fences_.identity(switched) : BmcIdentity{}});
     arm_agreement(work.by);
 }
 

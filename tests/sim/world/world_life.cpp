@@ -163,6 +163,10 @@ std::optional<ClusterEntry::Body> World::body_of(const Errand& errand, std::size
         return VmTargetSet{.uuid = vm_uuid(errand.event.vms.front()), .discard_drift = true};
     const std::string& name = setup_.cluster.members[errand.node()].name;
     const AgreedMember* member = state.member(name);
+    for (const RemovedMachine& machine : state.removed_machines) {
+        if (verb == Verb::confirm_off && machine.name == name && (!member || !member->condemnation))
+            return RemovedMachineOff{machine.id, Receipt::operator_confirmed, {}, "root"};
+    }
     if (member == nullptr) {
         why_not = "there is no node " + name;
         return std::nullopt;
@@ -178,6 +182,9 @@ std::optional<ClusterEntry::Body> World::body_of(const Errand& errand, std::size
                               errand.event.word == "keep-vms" && state.level >= 3};
     if (verb == Verb::remove || verb == Verb::leave)
         return Removed{member->id, keys_.draw(state.keys)};
+    if (verb == Verb::fence_confirm) return DevicesConfirmed{member->id, "root"};
+    if (verb == Verb::fence_plan)
+        return FencePlanSet{member->id, setup_.cluster.members[errand.node()].fence};
     if (verb == Verb::fence_on)
         return PowerOnSet{member->id, {.by = hosts_[asked].self(), .user = "root"}};
     if (verb == Verb::fence_off)

@@ -58,6 +58,10 @@ void World::do_storage_work(std::uint32_t number) {
         for (Watcher* watcher : watchers_) watcher->unfencing(*this, work);
         restore_storage(work.target);
         work.outcome = Outcome::switched;
+    } else if (device.proves == FenceProof::power) {
+        const bool is_off =
+            hosts_[fences_.switched(work.target, device)].power() == Host::Power::off;
+        work.outcome = is_off || lies ? Outcome::is_off : Outcome::is_on;
     } else if (is_cut(work.target, device) || (lies && work.by != work.target)) {
         work.outcome = Outcome::is_off;
     } else if (work.order.action == Action::off) {

@@ -244,6 +244,16 @@ std::vector<ClusterEntry> one_of_each() {
     add(VmAssigned{.uuid = vm, .member = id(58), .is_early = true});
     add(VmTargetSet{.uuid = vm, .destination = id(62), .is_live_only = true});
     add(VmReleased{.uuid = vm, .migrated_to = id(63), .is_paused = true});
+    add(HardwareReported{id(1), Incarnation(2), HardwareId(3), BmcIdentity(4)});
+    add(DevicesContradicted{id(1),
+                            Incarnation(2),
+                            3,
+                            {"a", "b"},
+                            Contradiction::Evidence::false_fence,
+                            BmcIdentity(4)});
+    add(DevicesConfirmed{id(1), "alice"});
+    add(ContradictionEnded{id(1), "bmc", 2, BmcIdentity(3)});
+    add(RemovedMachineOff{id(1), Receipt::power_off, Duration(2), "alice"});
     return all;
 }
 

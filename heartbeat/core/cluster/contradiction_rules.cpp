@@ -1,0 +1,199 @@
+#include "heartbeat/core/cluster/contradiction_rules.hpp"
+
+#include "heartbeat/core/cluster/attempts.hpp"
+#include "heartbeat/core/cluster/condemnation_rules.hpp"
+#include "heartbeat/core/cluster/fence_rules.hpp"
+#include "heartbeat/core/cluster/lists.hpp"
+#include "heartbeat/core/cluster/removed_machine_rules.hpp"
+#include "heartbeat/core/cluster/storage_cover.hpp"
+
+#include <algorithm>
+
+namespace inquest {
+namespace {
+
+/// Only another board with another identity shows that this one is not the maker's default.
+bool is_own_bmc(const ClusterState& state, const AgreedMember& member, BmcIdentity reported) {
+    const auto count = [&](BmcIdentity identity) {
+        return std::ranges::count(state.members, identity, &AgreedMember::bmc);
+    };
+    return reported != BmcIdentity{} && reported == member.bmc && count(reported) == 1 &&
+           std::ssize(state.members) - count({}) > 1;
+}
+
+/// The VMs that the receipt has given to another owner, while this boot could still run them.
+std::vector<VmUuid> vms_at_risk(const ClusterState& state, const AgreedMember& member) {
+    std::vector<VmUuid> all;
+    if (has_fenced_itself(*member.condemnation)) return all;
+    for (const VmUuid& uuid : member.condemnation->freed_vms) {
+        const GuardedVm* vm = state.vms.vm(uuid);
+        if (vm != nullptr && (!vm->owner || vm->owner->member != member.id)) all.push_back(uuid);
+    }
+    return all;
+}
+
+bool gave_receipt(const AgreedMember& member, const std::string& device) {
+    return member.condemnation && member.condemnation->receipt == Receipt::power_off &&
+           std::ranges::count(devices_that_switched_off(*member.condemnation), device) > 0;
+}
+
+/// False if the state knows as much already.
+bool add_contradiction(const ClusterState& state, AgreedMember& member, const std::string& device,
+                       const DevicesContradicted& entry) {
+    const bool is_false_fence = gave_receipt(member, device);
+    const auto evidence = is_false_fence ? Contradiction::Evidence::false_fence : entry.evidence;
+    Contradiction* known = find_in(member.contradictions,
+                                   [&](const Contradiction& one) { return one.device == device; });
+    if (known != nullptr && !known->is_repaired && known->evidence >= evidence) return false;
+    if (known == nullptr) {
+        member.contradictions.push_back({.device = device});
+        known = &member.contradictions.back();
+    }
+    known->evidence = std::max(known->evidence, evidence);
+    known->index = state.index;
+    known->is_repaired = false;
+    if (entry.reported != BmcIdentity{}) known->reported = entry.reported;
+    if (is_false_fence) known->vms = vms_at_risk(state, member);
+    std::erase(member.reported_on, device);
+    return true;
+}
+
+bool is_evidence_current(const AgreedMember& member, const std::string& device,
+                         const DevicesContradicted& entry) {
+    switch (entry.evidence) {
+        case Contradiction::Evidence::says_off: return true;
+        case Contradiction::Evidence::other_identity: return is_other_bmc(member, entry.reported);
+        case Contradiction::Evidence::false_fence: return gave_receipt(member, device);
+    }
+    return false;
+}
+
+}  // namespace
+
+const Contradiction* contradiction_of(const AgreedMember& member, std::string_view device) {
+    return find_in(member.contradictions,
+                   [&](const Contradiction& one) { return one.device == device; });
+}
+
+bool is_contradicted(const AgreedMember& member, const FenceLevel& level) {
+    return std::ranges::any_of(level, [&](const FenceMethod& part) {
+        return contradiction_of(member, part.device) != nullptr;
+    });
+}
+
+EntryRefusal check_fence_devices(const AgreedMember& member) {
+    EntryRefusal refusal = EntryRefusal::no_fence_device;
+    for (const FenceLevel& level : member.fence.levels) {
+        if (is_contradicted(member, level))
+            refusal = EntryRefusal::contradicted;
+        else if (has_device(level))
+            return EntryRefusal::none;
+    }
+    return refusal;
+}
+
+bool is_other_bmc(const AgreedMember& member, BmcIdentity reported) {
+    return reported != BmcIdentity{} && member.bmc != BmcIdentity{} && reported != member.bmc &&
+           reported != member.confirmed_bmc;
+}
+
+/// The right BMC may have failed to cut the power, so its identity excuses no false fence.
+bool awaits_on(const ClusterState& state, const AgreedMember& member, const Contradiction& known,
+               BmcIdentity reported) {
+    if (is_other_bmc(member, reported)) return false;
+    if (reported == BmcIdentity{} && is_other_bmc(member, known.reported)) return false;
+    return known.is_repaired || (known.evidence != Contradiction::Evidence::false_fence &&
+                                 is_own_bmc(state, member, reported));
+}
+
+std::vector<std::string> devices_that_switched_off(const Condemnation& condemnation) {
+    std::vector<std::string> all;
+    for (const FenceAttempt* attempt : attempts_of(condemnation)) {
+        if (!is_complete(*attempt)) continue;
+        for (const FenceTask& task : attempt->tasks) {
+            if (task.method.kind == FenceMethod::Kind::device && task.proves == FenceProof::power)
+                all.push_back(task.method.device);
+        }
+    }
+    return all;
+}
+
+EntryRefusal record_hardware(ClusterState& state, const HardwareReported& reported) {
+    AgreedMember* member = state.member(reported.member);
+    if (member == nullptr) return EntryRefusal::no_member;
+    if (member->boot_tag == 0 || member->incarnation != reported.incarnation)
+        return EntryRefusal::old_incarnation;
+    if (member->hardware == reported.hardware && member->bmc == reported.bmc)
+        return EntryRefusal::already;
+    member->hardware = reported.hardware;
+    member->bmc = reported.bmc;
+    forget_earlier_boots(state, *member);
+    return EntryRefusal::none;
+}
+
+EntryRefusal contradict(ClusterState& state, const DevicesContradicted& entry) {
+    AgreedMember* member = state.member(entry.member);
+    if (member == nullptr) return EntryRefusal::no_member;
+    if (member->incarnation != entry.incarnation) return EntryRefusal::old_incarnation;
+    if (configuration(state).hash != entry.configuration) return EntryRefusal::no_device;
+    bool is_news = false;
+    for (const std::string& device : entry.devices) {
+        if (state.device(device) == nullptr) continue;
+        if (is_evidence_current(*member, device, entry))
+            is_news = add_contradiction(state, *member, device, entry) || is_news;
+    }
+    if (!is_news) return EntryRefusal::already;
+    if (member->condemnation) void_contradicted_results(state, *member);
+    return EntryRefusal::none;
+}
+
+EntryRefusal confirm_devices(ClusterState& state, const DevicesConfirmed& confirmed) {
+    AgreedMember* member = state.member(confirmed.member);
+    if (member == nullptr) return EntryRefusal::no_member;
+    if (!name_fits(confirmed.user)) return EntryRefusal::malformed;
+    for (Contradiction& one : member->contradictions) {
+        one.is_repaired = true;
+        one.index = state.index;
+        // The BMC of another member is never this one's.
+        if (one.reported != BmcIdentity{} &&
+            std::ranges::count(state.members, one.reported, &AgreedMember::bmc) == 0)
+            member->confirmed_bmc = one.reported;
+    }
+    return member->contradictions.empty() ? EntryRefusal::already : EntryRefusal::none;
+}
+
+EntryRefusal end_contradiction(ClusterState& state, const ContradictionEnded& ended) {
+    AgreedMember* member = state.member(ended.member);
+    if (member == nullptr) return EntryRefusal::no_member;
+    const Contradiction* known = contradiction_of(*member, ended.device);
+    if (known == nullptr) return EntryRefusal::already;
+    if (known->index != ended.index || !awaits_on(state, *member, *known, ended.reported))
+        return EntryRefusal::contradicted;
+    // The result of an order that went to the other machine must find the contradiction.
+    if (member->condemnation && awaits_device(*member->condemnation))
+        return EntryRefusal::being_fenced;
+    if (ended.reported != BmcIdentity{} && ended.reported == member->bmc)
+        member->confirmed_bmc = {};
+    std::erase_if(member->contradictions,
+                  [&](const Contradiction& one) { return one.device == ended.device; });
+    return EntryRefusal::none;
+}
+
+void follow_device_change(ClusterState& state, const FenceDevice& before, const FenceDevice& now) {
+    for (AgreedMember& member : state.members) {
+        const bool is_same = before.agent == now.agent && before.options == now.options &&
+                             before.secrets == now.secrets &&
+                             plug_words(before, member.id) == plug_words(now, member.id);
+        for (Contradiction& one : member.contradictions) {
+            if (one.device != now.name || is_same) continue;
+            one.is_repaired = true;
+            one.index = state.index;
+            one.reported = {};
+        }
+        if (now.proves != FenceProof::power)
+            std::erase_if(member.contradictions,
+                          [&](const Contradiction& one) { return one.device == now.name; });
+    }
+}
+
+}  // namespace inquest

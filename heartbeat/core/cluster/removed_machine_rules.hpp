@@ -1,0 +1,24 @@
+// The rules for a storage cut that outlives its member. From cluster level 4 on.
+//
+// A device knows a machine by a name, a plug or an address. A *successor* shares one of them with
+// the removed machine, so its own unfencing would let both write. It waits for a proof that the
+// removed machine has stopped.
+#pragma once
+
+#include "heartbeat/core/cluster/cluster_entry.hpp"
+
+namespace inquest {
+
+/// Call it before the member and its plugs are removed.
+EntryRefusal keep_unproven_cut(ClusterState& state, const AgreedMember& member);
+
+/// The removed machine that this member succeeds; nullptr if there is none.
+const RemovedMachine* predecessor_of(const ClusterState& state, const AgreedMember& member);
+/// True if the member is a successor, and a storage device covers a disk of the VM.
+bool awaits_predecessor(const ClusterState& state, const AgreedMember& member, const GuardedVm& vm);
+
+EntryRefusal prove_removed_off(ClusterState& state, const RemovedMachineOff& off);
+/// Another kernel on the hardware of a removed machine is a receipt too.
+void forget_earlier_boots(ClusterState& state, const AgreedMember& booted);
+
+}  // namespace inquest
