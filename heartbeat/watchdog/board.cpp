@@ -61,4 +61,14 @@ std::vector<BoardWatchdog> free_beside_mux(const std::filesystem::path& root) {
     return found;
 }
 
+std::string driver_of_mux(const std::filesystem::path& root) {
+    const std::filesystem::path folder = root / "sys/class/watchdog/watchdog0";
+    // ipmi_watchdog provides /dev/watchdog without an entry here.
+    if (std::error_code error; !std::filesystem::exists(folder, error) && !error)
+        return std::string(ipmi_identity);
+    std::string identity;
+    std::getline(std::ifstream(folder / "identity"), identity);
+    return identity;
+}
+
 }  // namespace inquest::watchdog

@@ -19,4 +19,7 @@ struct BoardWatchdog {
 /// front of /sys.
 std::vector<BoardWatchdog> free_beside_mux(const std::filesystem::path& root = "/");
 
+/// The identity of the device that watchdog-mux feeds; empty: it cannot be read.
+std::string driver_of_mux(const std::filesystem::path& root = "/");
+
 }  // namespace inquest::watchdog

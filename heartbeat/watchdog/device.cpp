@@ -7,6 +7,7 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <array>
 #include <cerrno>
 #include <cstdint>
@@ -79,7 +80,8 @@ tl::expected<WatchdogDevice, std::string> open_device(const wire::OpenWatchdog& 
         disarm(fd.get());
         return tl::unexpected(fmt::format("{}: {}", order.path, unfit));
     }
-    const auto wanted = std::chrono::floor<std::chrono::seconds>(order.timeout);
+    const auto wanted = std::chrono::floor<std::chrono::seconds>(
+        std::min(order.timeout, timeout_max(identity, order.reset_time)));
     int seconds = static_cast<int>(wanted.count());
     // Some devices have one timeout only; what counts is what is read back.
     static_cast<void>(::ioctl(fd.get(), WDIOC_SETTIMEOUT, &seconds));

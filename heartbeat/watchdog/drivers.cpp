@@ -2,9 +2,29 @@
 
 #include "heartbeat/core/settings/watchdog_timing.hpp"
 
+#include <algorithm>
 #include <linux/watchdog.h>
 
 namespace inquest::watchdog {
+namespace {
+
+/// The drivers that fire at their timeout, by the source of Linux 6.12. Not among them: iTCO_wdt,
+/// which allows for the timer's second round only on the first chips; wdat_wdt, whose table often
+/// describes that same timer; and sbsa_gwdt, which has two rounds with action=1.
+constexpr std::string_view punctual_drivers[] = {
+    softdog_identity,               // one timer of the kernel
+    ipmi_identity,                  // one countdown; a pretimeout lies within it
+    "HPE iLO2+ HW Watchdog Timer",  // the same
+    "SP5100 TCO timer",             // one counter, set to count seconds
+    "i6300ESB timer",               // two stages, and each gets half of the timeout
+};
+
+/// How often the timeout may pass before the device fires.
+int rounds_of(std::string_view identity) {
+    return std::ranges::count(punctual_drivers, identity) > 0 ? 1 : 2;
+}
+
+}  // namespace
 
 std::string why_unfit(std::string_view identity, std::uint32_t options,
                       std::string_view ipmi_action) {
@@ -23,10 +43,21 @@ std::string why_unfit(std::string_view identity, std::uint32_t options,
     return "";
 }
 
-Duration promised_reset(const wire::WatchdogIsOpen& open) {
-    // On many boards Intel's TCO timer resets the machine only when it runs out a second time.
-    const int rounds = open.identity == "iTCO_wdt" ? 2 : 1;
+Duration promised_reset(const wire::WatchdogIsOpen& open, std::string_view mux_driver) {
+    const int rounds =
+        open.kind == WatchdogKind::shared ? rounds_of(mux_driver) : rounds_of(open.identity);
     return reset_within(rounds * open.timeout, open.reset_time, open.behind);
+}
+
+Duration timeout_max(std::string_view identity, Duration reset_time) {
+    return device_timeout(reset_within_max, reset_time) / rounds_of(identity);
+}
+
+Watchdog terms_for_vms(const Watchdog& open, const wire::WatchdogIsOpen& device,
+                       const Watchdog& committed, RunningVms guests) {
+    Watchdog counted_once = open;
+    counted_once.reset_within = reset_within(device.timeout, device.reset_time, device.behind);
+    return guests != RunningVms::none && committed == counted_once ? committed : open;
 }
 
 }  // namespace inquest::watchdog

@@ -1,6 +1,7 @@
 // The ways in which watchdog drivers differ, by the identity that they report. Pure.
 #pragma once
 
+#include "heartbeat/core/node/running_vms.hpp"
 #include "heartbeat/wire/local/watchdog_line.hpp"
 
 #include <cstdint>
@@ -19,7 +20,18 @@ inline constexpr std::string_view softdog_identity = "Software Watchdog";
 std::string why_unfit(std::string_view identity, std::uint32_t options,
                       std::string_view ipmi_action);
 
-/// The time from the last feed that a lease allowed to the reset, as other nodes count it.
-Duration promised_reset(const wire::WatchdogIsOpen& open);
+/// The time from the last feed that a lease allowed to the reset, as other nodes count it. The
+/// timeout counts twice unless the driver is known to fire at it. For watchdog-mux, `mux_driver`
+/// decides (board.hpp).
+Duration promised_reset(const wire::WatchdogIsOpen& open, std::string_view mux_driver);
+
+/// The longest timeout of this driver whose promise the ledger accepts.
+Duration timeout_max(std::string_view identity, Duration reset_time);
+
+/// The terms under which VMs run here: those of the `open` watchdog, with one exception. Release
+/// 0.4 counted most timeouts once. VMs that it left running keep its `committed` terms until the
+/// longer ones are committed, which a full disk can delay.
+Watchdog terms_for_vms(const Watchdog& open, const wire::WatchdogIsOpen& device,
+                       const Watchdog& committed, RunningVms guests);
 
 }  // namespace inquest::watchdog

@@ -1,7 +1,10 @@
 #include "heartbeat/watchdog/measurement.hpp"
 
+#include "heartbeat/watchdog/drivers.hpp"
+
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <charconv>
 #include <cstdint>
 #include <map>
@@ -52,6 +55,18 @@ std::optional<Measurement> parse_measurement(const std::string& text) {
                        .promised = *promised,
                        .took = *took,
                        .survived = survived == "true"};
+}
+
+Measurement with_present_promise(Measurement test, const wire::OpenWatchdog& order,
+                                 const std::string& mux_driver) {
+    const wire::WatchdogIsOpen open{
+        .kind = order.door == WatchdogDoor::mux ? WatchdogKind::shared : WatchdogKind::hardware,
+        .timeout = test.timeout,
+        .identity = test.identity,
+        .reset_time = order.reset_time,
+        .behind = order.behind};
+    test.promised = std::max(test.promised, promised_reset(open, mux_driver));
+    return test;
 }
 
 }  // namespace inquest::watchdog

@@ -33,4 +33,8 @@ std::string settings_of(const wire::OpenWatchdog& order);
 std::string to_text(const Measurement& measurement);
 std::optional<Measurement> parse_measurement(const std::string& text);
 
+/// The record with the promise that this release makes, if an earlier one has recorded less.
+Measurement with_present_promise(Measurement test, const wire::OpenWatchdog& order,
+                                 const std::string& mux_driver);
+
 }  // namespace inquest::watchdog

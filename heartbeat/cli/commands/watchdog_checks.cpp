@@ -6,6 +6,7 @@
 #include "heartbeat/files/reading.hpp"
 #include "heartbeat/reboot_reason/boot_id.hpp"
 #include "heartbeat/service/program_output.hpp"
+#include "heartbeat/watchdog/board.hpp"
 #include "heartbeat/watchdog/device.hpp"
 #include "heartbeat/watchdog/measurement.hpp"
 
@@ -33,9 +34,12 @@ std::string timeout_at(const std::string& occasion, const std::string& shown) {
     return "";
 }
 
-Json recorded_check(const fs::path& file, const std::string& settings, const std::string& boot_id) {
-    const auto record = files::read_start(file);
-    if (record) return measurement_check(*record, settings, boot_id);
+Json recorded_check(const fs::path& file, const wire::OpenWatchdog& order,
+                    const std::string& boot_id) {
+    auto record = files::read_start(file);
+    if (const auto test = watchdog::parse_measurement(record.value_or("")))
+        record = to_text(with_present_promise(*test, order, watchdog::driver_of_mux()));
+    if (record) return measurement_check(*record, watchdog::settings_of(order), boot_id);
     if (record.error() == std::errc::no_such_file_or_directory)
         return doctor_check(test_name, "ok",
                             "not run yet; `inquest watchdog test` measures how long a reset takes");
@@ -115,8 +119,7 @@ Json watchdog_checks(const fs::path& etc, const fs::path& state) {
         checks.push_back(
             systemd_watchdog_check(service::output_of({"systemctl", "show"}, 10s).text));
     const auto order = watchdog::order_for(*config->watchdog, config->cluster.timing);
-    checks.push_back(recorded_check(state / watchdog::measurement_file,
-                                    watchdog::settings_of(order), boot.text));
+    checks.push_back(recorded_check(state / watchdog::measurement_file, order, boot.text));
     return checks;
 }
 

@@ -9,6 +9,7 @@
 #include "heartbeat/core/settings/text_format.hpp"
 #include "heartbeat/files/reading.hpp"
 #include "heartbeat/reboot_reason/boot_id.hpp"
+#include "heartbeat/watchdog/board.hpp"
 #include "heartbeat/watchdog/device.hpp"
 #include "heartbeat/watchdog/drivers.hpp"
 #include "heartbeat/watchdog/measurement.hpp"
@@ -120,11 +121,12 @@ wire::Exit measure(const wire::OpenWatchdog& order, const fs::path& file,
     const sigset_t cancelling = block_signals();
     auto device = watchdog::open_watchdog(order);
     if (!device) return refused(not_tested, device.error(), "then run the command again");
-    watchdog::Measurement test{.boot_id = boot_id,
-                               .settings = watchdog::settings_of(order),
-                               .identity = device->told.identity,
-                               .timeout = device->told.timeout,
-                               .promised = watchdog::promised_reset(device->told)};
+    watchdog::Measurement test{
+        .boot_id = boot_id,
+        .settings = watchdog::settings_of(order),
+        .identity = device->told.identity,
+        .timeout = device->told.timeout,
+        .promised = watchdog::promised_reset(device->told, watchdog::driver_of_mux())};
     say(clean(test.identity) + " should reset this machine within " +
         format_duration(test.allowed()) +
         "; Ctrl-C cancels. `inquest doctor` shows the result after the boot.\n");

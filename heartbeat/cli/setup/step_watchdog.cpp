@@ -8,6 +8,8 @@
 #include "heartbeat/config/files.hpp"
 #include "heartbeat/core/settings/text_format.hpp"
 #include "heartbeat/service/program_output.hpp"
+#include "heartbeat/watchdog/board.hpp"
+#include "heartbeat/watchdog/drivers.hpp"
 #include "heartbeat/watchdog/trust.hpp"
 
 #include <algorithm>
@@ -44,8 +46,12 @@ bool is_untrusted_for_sleep(const config::WatchdogConfig& chosen) {
 }
 
 bool offer_to_trust_mux(const Session& session, const config::HostConfig& host) {
-    const Timing& timing = host.cluster.timing;
-    const Duration wait = timing.lease + *config::reset_within(*host.watchdog, timing);
+    const wire::WatchdogIsOpen mux{.kind = WatchdogKind::shared,
+                                   .timeout = host.watchdog->device_timeout,
+                                   .reset_time = host.watchdog->reset_time,
+                                   .behind = host.watchdog->client_timeout};
+    const Duration wait =
+        host.cluster.timing.lease + watchdog::promised_reset(mux, watchdog::driver_of_mux());
     tell(
         "If you trust watchdog-mux, the other nodes assume that it has reset this node after "
         "about " +

@@ -111,7 +111,7 @@ wire::LeaseUpdate LeaseEnforcer::vm_lease() const {
     wire::LeaseUpdate lease = lease_without_ledger();
     const AgreedMember* self = membership_.own_member();
     if (self == nullptr || membership_.runner()->awaits_storage() ||
-        !may_run_vms(*self, core_.identity().incarnation, watchdog_.watchdog()))
+        !may_run_vms(*self, core_.identity().incarnation, watchdog_.terms_for_vms(*self)))
         lease.left = {};
     return lease;
 }

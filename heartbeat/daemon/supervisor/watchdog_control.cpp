@@ -6,6 +6,7 @@
 #include "heartbeat/daemon/supervisor/holder.hpp"
 #include "heartbeat/files/own_file.hpp"
 #include "heartbeat/service/local_socket.hpp"
+#include "heartbeat/watchdog/board.hpp"
 #include "heartbeat/watchdog/device.hpp"
 #include "heartbeat/watchdog/drivers.hpp"
 #include "heartbeat/watchdog/trust.hpp"
@@ -150,7 +151,7 @@ void WatchdogControl::accept(const wire::WatchdogIsOpen& open) {
     const bool is_trusted = !doubt_ || !open.trusted_because.empty();
     watchdog_ = Watchdog{.kind = open.kind,
                          .trusted = is_trusted ? Trusted::yes : Trusted::no,
-                         .reset_within = watchdog::promised_reset(open)};
+                         .reset_within = watchdog::promised_reset(open, watchdog::driver_of_mux())};
     device_ = fmt::format("{}, {}", open.identity, text(open.timeout));
     error_.reset();
     journal_.log(Level::notice,
@@ -163,6 +164,11 @@ void WatchdogControl::accept(const wire::WatchdogIsOpen& open) {
                                  is_trusted ? "trusted because: " + open.trusted_because
                                             : "its reset does not count as fencing"));
     if (doubt_ && is_trusted) *doubt_ += "; trusted because: " + open.trusted_because;
+}
+
+std::optional<Watchdog> WatchdogControl::terms_for_vms(const AgreedMember& self) const {
+    if (!watchdog_ || !self.self_fencing) return watchdog_;
+    return watchdog::terms_for_vms(*watchdog_, opened_, self.self_fencing->watchdog, guests_);
 }
 
 void WatchdogControl::start_feeder() {

@@ -65,6 +65,8 @@ class WatchdogControl {
     RunningVms guests() const { return guests_; }
     /// The watchdog's terms, as reported to the members; nothing while none is open.
     const std::optional<Watchdog>& watchdog() const { return watchdog_; }
+    /// The terms that must be committed for VMs to run here; see watchdog/drivers.hpp.
+    std::optional<Watchdog> terms_for_vms(const AgreedMember& self) const;
     /// "iTCO_wdt, 4 s"; empty while none is open.
     const std::string& device() const { return device_; }
     /// Why the watchdog could not be opened.

@@ -322,3 +322,27 @@ def test_a_feed_that_fails_is_reported(lab: Lab) -> None:
     checks = json.loads(lab.run("n3", "inquest", "doctor", "--json").out)["checks"]
     (found,) = (check for check in checks if check["name"] == "watchdog")
     expect(found["state"] == "failed" and "cannot be fed" in found["what"], f"doctor too: {found}")
+
+
+@needs(**MEMBERS)
+def test_an_open_watchdog_gets_a_longer_promise_while_guests_run(lab: Lab) -> None:
+    """As in an upgrade from 0.4: the next daemon counts the same open watchdog twice."""
+    with enforcing(lab, "n3") as muxes:
+        guard = guard_of(lab, "n3", "some")
+        eventually(lambda: status(lab, "n3")["guests"] == "some", "n3 learns of its guests")
+        lab.must("n3", "sh", "-ec", """
+            mkdir -p /run/class/watchdog/watchdog0
+            echo wdat_wdt >/run/class/watchdog/watchdog0/identity
+            cp -a /sys/class/net /run/class
+            mount --bind /run/class /sys/class""")
+        lab.stop_daemon("n3")
+        lab.start("n3")
+        eventually(lambda: status(lab, "n3"), "the next daemon answers")
+        guard = guard_of(lab, "n3", "some")
+        eventually(
+            lambda: (terms(lab, "n1", "n3") or {})["reset_within_ms"] == RESET_MS + 2000 * DEVICE,
+            "the others wait for the doubled timeout",
+        )
+        eventually(lambda: guard.duty and guard.duty.lease_ms > 0, "the guests have their lease")
+        expect(muxes["n3"].starved_at is None, "the watchdog was fed all the while")
+        expect(not muxes["n3"].left_in_peace, "and has stayed open")

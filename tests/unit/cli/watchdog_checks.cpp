@@ -59,5 +59,12 @@ TEST_CASE("doctor: an unfinished, outdated or damaged watchdog test does not pas
               "warning");
 }
 
+TEST_CASE("doctor: a test of release 0.4 is judged by the present promise") {
+    auto test = reset_after(7200ms);
+    CHECK(judged(with_present_promise(test, {.reset_time = 1s}, "")) == "failed");
+    test.identity = "wdat_wdt";
+    CHECK(judged(with_present_promise(test, {.reset_time = 1s}, "")) == "ok");
+}
+
 }  // namespace
 }  // namespace inquest::cli::watchdog_checks_test

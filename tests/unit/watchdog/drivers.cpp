@@ -10,9 +10,32 @@ namespace {
 
 using namespace std::chrono_literals;
 
-TEST_CASE("watchdog drivers: the timeout of iTCO_wdt counts twice") {
-    CHECK(promised_reset({.timeout = 4s, .identity = "i6300ESB timer", .reset_time = 1s}) == 9s);
-    CHECK(promised_reset({.timeout = 4s, .identity = "iTCO_wdt", .reset_time = 1s}) == 17s);
+TEST_CASE("watchdog drivers: a timeout counts twice unless the driver is known to fire at it") {
+    const auto check = [](const std::string& driver, Duration alone, Duration behind_mux) {
+        CAPTURE(driver);
+        wire::WatchdogIsOpen open{.timeout = 4s, .identity = driver, .reset_time = 1s};
+        CHECK(promised_reset(open, "") == alone);
+        CHECK(promised_reset({WatchdogKind::shared, 10s, "watchdog-mux", 1s, 60s, ""}, driver) ==
+              behind_mux);
+        open.timeout = timeout_max(driver, 1s);
+        CHECK(promised_reset(open, "") == reset_within_max - 1s);
+    };
+    for (const char* driver : {"i6300ESB timer", "SP5100 TCO timer", "IPMI", "Software Watchdog"})
+        check(driver, 9s, 141s);
+    for (const char* driver : {"iTCO_wdt", "wdat_wdt", "SBSA Generic Watchdog", "new", ""})
+        check(driver, 17s, 161s);
+}
+
+TEST_CASE("watchdog drivers: only running VMs keep the terms that release 0.4 has committed") {
+    const wire::WatchdogIsOpen device{.timeout = 4s, .identity = "wdat_wdt", .reset_time = 1s};
+    const Watchdog open{WatchdogKind::hardware, Trusted::yes, 17s};
+    const Watchdog old{WatchdogKind::hardware, Trusted::yes, 9s};
+    CHECK(terms_for_vms(open, device, old, RunningVms::some) == old);
+    CHECK(terms_for_vms(open, device, old, RunningVms::unknown) == old);
+    CHECK(terms_for_vms(open, device, old, RunningVms::none) == open);
+    for (const Watchdog& other : {open, Watchdog{WatchdogKind::hardware, Trusted::yes, 7s},
+                                  Watchdog{WatchdogKind::hardware, Trusted::no, 9s}})
+        CHECK(terms_for_vms(open, device, other, RunningVms::some) == open);
 }
 
 TEST_CASE("watchdog drivers: IPMI is fit where its action stops the machine") {
