@@ -3,6 +3,7 @@
 #include "heartbeat/config/complaint.hpp"
 #include "heartbeat/config/duration.hpp"
 #include "heartbeat/config/fence_changes.hpp"
+#include "heartbeat/config/fence_detour.hpp"
 #include "heartbeat/config/recovery_table.hpp"
 #include "heartbeat/core/cluster/expected_votes.hpp"
 
@@ -70,7 +71,7 @@ class Comparison {
             if (warning.key == "timing.boot_grace") result_.complaints.push_back(warning);
         }
         compare_members();
-        for (Wanted::Change& change : fence_changes(state_, wanted_.cluster))
+        for (Wanted::Change& change : fence_steps(state_, wanted_.cluster))
             result_.changes.push_back(std::move(change));
         // Last, because a cluster below level 3 refuses it. A file without the key changes nothing.
         const std::optional<std::uint16_t> percent = wanted_.cluster.overcommit_percent;

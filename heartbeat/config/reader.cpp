@@ -4,6 +4,7 @@
 #include "heartbeat/config/document.hpp"
 #include "heartbeat/config/node_document.hpp"
 #include "heartbeat/config/node_reader.hpp"
+#include "heartbeat/config/truncation.hpp"
 
 #include <optional>
 #include <string>
@@ -12,6 +13,17 @@
 
 namespace inquest::config {
 namespace {
+
+Complaint syntax_complaint(std::string_view file, const SyntaxError& error) {
+    return {Severity::error,
+            std::string(file),
+            error.line,
+            "",
+            "is not valid TOML at column " + std::to_string(error.column) + ": " + error.what,
+            error.what.ends_with("could not determine value type")
+                ? "put the value in double quotes"
+                : "correct the line"};
+}
 
 /// The file's tree; nothing after a complaint.
 std::optional<Value> parsed(std::string_view file, const Text& text, Complaints& complaints) {
@@ -22,12 +34,7 @@ std::optional<Value> parsed(std::string_view file, const Text& text, Complaints&
     auto document =
         file == "node.toml" ? parse_node_document(*text, complaints) : parse_document(*text);
     if (document) return std::move(*document);
-    const SyntaxError& error = document.error();
-    complaints.push_back(
-        {Severity::error, std::string(file), error.line, "",
-         "is not valid TOML at column " + std::to_string(error.column) + ": " + error.what,
-         error.what.ends_with("could not determine value type") ? "put the value in double quotes"
-                                                                : "correct the line"});
+    complaints.push_back(syntax_complaint(file, document.error()));
     return std::nullopt;
 }
 
@@ -51,6 +58,15 @@ tl::expected<HostConfig, Complaints> judged(HostConfig config, Complaints compla
     return config;
 }
 
+tl::expected<HostConfig, Complaints> judged_alone(const std::optional<Value>& document,
+                                                  Complaints complaints) {
+    HostConfig config;
+    if (document) read_cluster(*document, config, complaints);
+    config.interfaces.resize(config.cluster.paths.size());
+    config.devices.resize(config.cluster.paths.size());
+    return judged(std::move(config), std::move(complaints));
+}
+
 }  // namespace
 
 tl::expected<HostConfig, Complaints> read(const Texts& texts) {
@@ -68,13 +84,17 @@ tl::expected<HostConfig, Complaints> read(const Texts& texts) {
 }
 
 tl::expected<HostConfig, Complaints> read_cluster_alone(const Text& cluster) {
-    HostConfig config;
     Complaints complaints;
     const auto document = parsed("cluster.toml", cluster, complaints);
-    if (document) read_cluster(*document, config, complaints);
-    config.interfaces.resize(config.cluster.paths.size());
-    config.devices.resize(config.cluster.paths.size());
-    return judged(std::move(config), std::move(complaints));
+    return judged_alone(document, std::move(complaints));
+}
+
+tl::expected<HostConfig, Complaints> read_pushed(const Text& cluster, const std::string& agreed) {
+    if (!cluster || !is_truncated(*cluster)) return read_cluster_alone(cluster);
+    const auto document = completed_document(*cluster, agreed);
+    if (!document)
+        return tl::unexpected(Complaints{syntax_complaint("cluster.toml", document.error())});
+    return judged_alone(*document, {});
 }
 
 }  // namespace inquest::config

@@ -28,4 +28,8 @@ tl::expected<HostConfig, Complaints> read(const Texts& texts);
 /// nobody, and no path has an interface.
 tl::expected<HostConfig, Complaints> read_cluster_alone(const Text& cluster);
 
+/// The same for a file to push. If it is truncated, `agreed` supplies what it lacks
+/// (truncation.hpp).
+tl::expected<HostConfig, Complaints> read_pushed(const Text& cluster, const std::string& agreed);
+
 }  // namespace inquest::config

@@ -11,6 +11,7 @@
 #include "heartbeat/cli/commands/life.hpp"
 #include "heartbeat/config/agreed.hpp"
 #include "heartbeat/config/reader.hpp"
+#include "heartbeat/config/truncation.hpp"
 #include "heartbeat/core/cluster/fence_story.hpp"
 #include "heartbeat/core/settings/fence_text.hpp"
 #include "heartbeat/core/settings/text_format.hpp"
@@ -113,6 +114,17 @@ Complaints slower_watchdogs(const ClusterState& state, const Timing& wanted) {
     return all;
 }
 
+Complaint truncation_warning() {
+    return {config::Severity::warning,
+            "cluster.toml",
+            0,
+            "",
+            "is truncated, so the fencing and other settings that it lacks are kept, and an "
+            "unfinished entry is ignored",
+            "copy it again, or end it with the line `" + std::string(config::end_mark) +
+                "` if it is complete"};
+}
+
 struct Difference {
     ClusterState state;
     config::Wanted wanted;
@@ -121,7 +133,8 @@ struct Difference {
 tl::expected<Difference, wire::Exit> difference(const Command& command, const config::Text& text) {
     Or<ClusterState> state = agreed_settings(command);
     if (!state) return tl::unexpected(refused(state.error()));
-    const auto wanted = config::read_cluster_alone(text);
+    if (text && config::is_truncated(*text)) told(command, {truncation_warning()});
+    const auto wanted = config::read_pushed(text, config::render(*state));
     if (!wanted) return tl::unexpected(told(command, wanted.error()));
     config::Wanted changes = config::changes_between(*state, *wanted);
     for (Complaint& complaint : device_complaints(command, *wanted, changes))
@@ -138,9 +151,12 @@ tl::expected<Difference, wire::Exit> difference(const Command& command, const co
 
 std::vector<std::string> effects_of(const Difference& found) {
     std::vector<std::string> all;
+    ClusterState state = found.state;
     for (const config::Wanted::Change& change : found.wanted.changes) {
-        for (std::string& effect : config::effects(found.state, change))
-            all.push_back(std::move(effect));
+        for (std::string& effect : config::effects(state, change)) all.push_back(std::move(effect));
+        // A plan may change twice (config/fence_detour.hpp).
+        if (const auto* set = std::get_if<FencePlanSet>(&change))
+            state.member(set->member)->fence = set->plan;
     }
     return all;
 }
@@ -180,7 +196,7 @@ wire::Exit ask_for_all(const Command& command, const Difference& found, Waiting&
 wire::Exit run_config_show(const Command& command) {
     const Or<Json> reply = ask(command, {.verb = wire::Verb::state_text});
     if (!reply) return refused(reply.error());
-    const std::string text = long_text_of(*reply, "cluster_toml");
+    const std::string text = config::with_marks(long_text_of(*reply, "cluster_toml"));
     print(command.json ? line({{"cluster_toml", text}}) + "\n" : text);
     return wire::Exit::healthy;
 }

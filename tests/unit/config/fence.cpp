@@ -184,6 +184,26 @@ TEST_SUITE("config fence") {
         CHECK(changes_between(state, *read).changes.empty());
     }
 
+    TEST_CASE("a push exchanges two BMCs while one node does without its own") {
+        ClusterState state = agreed_cluster();
+        state.devices = {{.name = "a", .agent = "fence_ipmilan", .options = {{"ip", "192.0.2.8"}}},
+                         {.name = "b", .agent = "fence_ipmilan", .options = {{"ip", "192.0.2.9"}}}};
+        state.members[0].fence.levels = {*parse_level("a"), *parse_level("self")};
+        state.members[1].fence.levels = {*parse_level("b"), *parse_level("self")};
+        HostConfig wanted = *read_cluster_alone(render(state));
+        SUBCASE("by their addresses") {
+            std::swap(wanted.cluster.devices[0].options, wanted.cluster.devices[1].options);
+        }
+        SUBCASE("by the levels") {
+            std::swap(wanted.cluster.members[0].fence, wanted.cluster.members[1].fence);
+        }
+        const Wanted found = changes_between(state, wanted);
+        CHECK(effects(state, found.changes.at(0)).at(0) ==
+              "n2 is switched off by self instead of b, then self");
+        CHECK(
+            (std::get<FencePlanSet>(found.changes.back()).plan == wanted.cluster.members[1].fence));
+    }
+
     TEST_CASE("a push adds devices before the plans that name them, and drops them behind") {
         ClusterState state = agreed_cluster();
         FenceDevice old{.name = "old", .agent = "fence_apc"};
