@@ -12,11 +12,17 @@
 namespace inquest::cli::setup {
 namespace {
 
+Or<wire::AgentReport> rehearse_bmc(const Session& session, const FenceDevice& device,
+                                   const AgreedMember& node) {
+    tell("Asking " + device.name + " for the power state of " + node.name + "...");
+    auto fenced = FenceLine::connect(session.command.run);
+    if (!fenced) return tl::unexpected(fenced.error());
+    return fenced->rehearse(wire::call_of(device, node.id, node.name));
+}
+
 wire::AgentReport test_bmc(const Session& session, const FenceDevice& device,
                            const AgreedMember& node) {
-    tell("Asking " + device.name + " for the power state of " + node.name + "...");
-    return must(must(FenceLine::connect(session.command.run))
-                    .rehearse(wire::call_of(device, node.id, node.name)));
+    return must(rehearse_bmc(session, device, node));
 }
 
 bool reports_off(const wire::AgentReport& answer) {
@@ -98,6 +104,13 @@ Reported test_login(const Session& session, FenceDevice& device, const AgreedMem
     if (device.agent == redfish_agent) return test_redfish_login(session, device, node, origin);
     if (config::lacks_cipher_suite(device)) return find_cipher_suite(session, device, node, origin);
     return show_power_state(device, node, test_bmc(session, device, node));
+}
+
+Reported test_unchanged(const Session& session, const FenceDevice& device,
+                        const AgreedMember& node) {
+    const auto answer = rehearse_bmc(session, device, node);
+    return show_power_state(
+        device, node, answer.value_or(wire::AgentReport{.why = "inquest-fenced does not answer"}));
 }
 
 }  // namespace inquest::cli::setup

@@ -19,4 +19,8 @@ enum class DeviceOrigin : std::uint8_t { typed, stored };
 Reported test_login(const Session& session, FenceDevice& device, const AgreedMember& node,
                     DeviceOrigin origin);
 
+/// Tests the device as it is, and prints the result. It asks nothing, and never ends the wizard.
+Reported test_unchanged(const Session& session, const FenceDevice& device,
+                        const AgreedMember& node);
+
 }  // namespace inquest::cli::setup

@@ -38,6 +38,10 @@ class Dialogue {
     /// False also for answers that come through a pipe.
     bool is_at_terminal() const;
     bool has_answer(const std::string& key) const { return answers_.contains(key); }
+    /// What the answer file says; empty if it lacks the key.
+    std::string written_answer(const std::string& key) const {
+        return has_answer(key) ? answers_.at(key).text : "";
+    }
     /// The answer file will say yes to this question.
     bool will_confirm(const std::string& key) const;
 

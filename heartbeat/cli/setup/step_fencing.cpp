@@ -3,6 +3,7 @@
 #include "heartbeat/cli/setup/bmc_login.hpp"
 #include "heartbeat/cli/setup/hardware.hpp"
 #include "heartbeat/cli/setup/steps.hpp"
+#include "heartbeat/cli/setup/stored_bmc.hpp"
 #include "heartbeat/config/ceph_device.hpp"
 #include "heartbeat/config/fence_objections.hpp"
 #include "heartbeat/core/cluster/fence_planning.hpp"
@@ -64,6 +65,13 @@ std::string usual_user(const ClusterState& state) {
     return "";
 }
 
+/// A device that is being replaced takes no address and no password away from its successor.
+ClusterState state_without(const Session& session, const std::string& device) {
+    ClusterState state = session.state();
+    std::erase_if(state.devices, [&](const FenceDevice& one) { return one.name == device; });
+    return state;
+}
+
 /// An empty `port` is the usual one of either protocol. `system` is the machine at a Redfish BMC;
 /// empty: the whole BMC; nothing: it is not asked yet, and may differ from those in use.
 std::optional<Error> taken_address(const ClusterState& state, const std::string& host,
@@ -102,9 +110,11 @@ tl::expected<Reported, Error> find_protocol(const Session& session, const Agreed
                                             const std::string& host, const std::string& user,
                                             bool is_shared, std::string& last_port,
                                             FenceDevice& device) {
-    const Question question{
-        "bmc.redfish_port", "HTTPS port for Redfish, or none", last_port,
-        [&](const std::string& typed) { return taken_address(session.state(), host, typed); }};
+    const Question question{"bmc.redfish_port", "HTTPS port for Redfish, or none", last_port,
+                            [&](const std::string& typed) {
+                                return taken_address(state_without(session, device.name), host,
+                                                     typed);
+                            }};
     std::string port =
         is_shared || session.has_answer(question.key) ? session.ask(question) : "none";
     if (port == "none") {
@@ -127,8 +137,8 @@ tl::expected<Reported, Error> find_protocol(const Session& session, const Agreed
     if (const std::string uri = ask_systems_uri(session); !uri.empty())
         device.options.push_back({"systems_uri", uri});
     device.options.push_back({"username", user});
-    if (const auto taken =
-            taken_address(session.state(), host, port, config::redfish_system(device)))
+    if (const auto taken = taken_address(state_without(session, device.name), host, port,
+                                         config::redfish_system(device)))
         return tl::unexpected(*taken);
     return test_login(session, device, self, DeviceOrigin::typed);
 }
@@ -144,11 +154,28 @@ bool is_accepted(const Session& session, Reported power, bool is_other) {
     return session.confirms({"bmc.keep_untested", "Keep this address?", "no"});
 }
 
-std::optional<FenceDevice> ask_own_bmc(const Session& session, const ClusterState& state,
-                                       const AgreedMember& self) {
+/// A secrets file that one of the `others` uses is never replaced.
+void ask_own_password(const Session& session, const ClusterState& others, const FenceDevice& before,
+                      FenceDevice& device) {
+    const bool had_own = !before.secrets.empty() && before.secrets != common_secrets;
+    device.secrets = had_own ? before.secrets : device.name;
+    if (session.confirms({"bmc.same_password", "Is one password valid for all BMCs? (yes/no)",
+                          had_own ? "no" : "yes"}))
+        device.secrets = common_secrets;
+    if (!std::filesystem::exists(secrets_file(session, device)))
+        ask_password(session, device, "bmc.password", "");
+    else if (std::ranges::count(others.devices, device.secrets, &FenceDevice::secrets) == 0)
+        ask_password(session, device, "bmc.password",
+                     device.secrets == before.secrets ? "keep" : "");
+}
+
+/// The result has the name, the runners and the timeout of `before`.
+std::optional<FenceDevice> ask_own_bmc(const Session& session, const AgreedMember& self,
+                                       const FenceDevice& before) {
+    const ClusterState state = state_without(session, before.name);
     const std::string found = find_bmc();
     std::string address = session.is_scripted() && !session.has_answer("bmc.password") ? "" : found;
-    std::string user = usual_user(state);
+    std::string user = usual_user(session.state());
     std::string redfish_port = "none";
     for (;;) {
         address = session.ask({"bmc.address", "Address of this node's BMC",
@@ -159,23 +186,17 @@ std::optional<FenceDevice> ask_own_bmc(const Session& session, const ClusterStat
         if (address == "none") return std::nullopt;
         user = session.ask({"bmc.user", "IPMI user", user});
         const auto [host, port] = host_and_port(address);
-        FenceDevice device{
-            .name = bmc_name(self), .agent = ipmi_agent, .run_by = all_but_witnesses(state)};
+        FenceDevice device{.name = before.name,
+                           .agent = ipmi_agent,
+                           .run_by = before.run_by,
+                           .timeout = before.timeout};
         device.options = {{"ip", host},
                           {"ipport", port.empty() ? "623" : port},
                           {"lanplus", "1"},
                           {"power_wait", "0"},
                           {"privlvl", "operator"},
                           {"username", user}};
-        device.secrets = session.confirms({"bmc.same_password",
-                                           "Is one password valid for all BMCs? (yes/no)", "yes"})
-                             ? common_secrets
-                             : device.name;
-        const bool is_in_use =
-            std::any_of(state.devices.begin(), state.devices.end(),
-                        [&](const FenceDevice& other) { return other.secrets == device.secrets; });
-        if (!is_in_use || !std::filesystem::exists(secrets_file(session, device)))
-            ask_password(session, device, "bmc.password", "");
+        ask_own_password(session, state, before, device);
         const bool is_shared = taken_address(state, host, port, "").has_value();
         if (is_shared) redfish_port = port.empty() ? "443" : port;
         const auto tested =
@@ -197,6 +218,48 @@ std::optional<FenceDevice> ask_own_bmc(const Session& session, const ClusterStat
         if (session.is_scripted())
             stop("the BMC fails its test", "correct bmc.address, bmc.user or bmc.password");
     }
+}
+
+void review_own_bmc(const Session& session, const ClusterState& state, const AgreedMember& self,
+                    const FenceDevice& stored) {
+    const StoredBmc verdict = judge_stored_bmc(session, state, self, stored);
+    if (verdict == StoredBmc::keep) return;
+    const auto device =
+        verdict == StoredBmc::replace ? ask_own_bmc(session, self, stored) : std::nullopt;
+    if (!device) return remove_stored_bmc(session, self.id, stored);
+    if (*device == stored) return;
+    session.change(FenceDeviceSet{*device});
+    tell("Stored the new settings of " + device->name + ".");
+}
+
+/// Levels that an administrator has chosen get a BMC only if nothing in them switches the power.
+bool has_room_for_bmc(const ClusterState& state, const AgreedMember& self) {
+    return self.fence.levels.size() < fence_levels_max &&
+           std::ranges::none_of(state.devices, [&](const FenceDevice& device) {
+               return device.name == bmc_name(self) ||
+                      (device.proves == FenceProof::power &&
+                       config::names_device(self.fence, device.name));
+           });
+}
+
+void add_own_bmc(const Session& session, const ClusterState& state, const AgreedMember& self) {
+    FenceTopology plan = self.fence;
+    if (!plan.levels.empty()) {
+        const std::string written = session.written_answer("bmc.address");
+        if (written.empty() || written == "none")
+            return tell("Fencing of this node is configured.");
+        if (!has_room_for_bmc(state, self))
+            return tell("Warning: bmc.address is not used, because this node is fenced by " +
+                        describe(plan) + ". Change that with `inquest config push`.");
+    }
+    tell("The other nodes power this node off through its BMC before they start its VMs.");
+    const auto device =
+        ask_own_bmc(session, self, {.name = bmc_name(self), .run_by = all_but_witnesses(state)});
+    if (!device) return;
+    session.change(FenceDeviceSet{*device});
+    if (plan.levels.empty()) return;
+    plan.levels.insert(plan.levels.begin(), FenceLevel{{.device = device->name}});
+    session.change(FencePlanSet{self.id, plan});
 }
 
 bool has_logged_in(Reported power) { return power == Reported::on || power == Reported::off; }
@@ -391,11 +454,10 @@ void set_up_fencing(const Session& session) {
     if (const std::string shared = bmc_port_here(session.command); !shared.empty())
         tell("On this node " + shared +
              ". If that cable fails, fencing needs a later level, such as the watchdog.");
-    if (!self.fence.levels.empty() || state.device(bmc_name(self)) != nullptr)
-        return tell("Fencing of this node is configured.");
-    tell("The other nodes power this node off through its BMC before they start its VMs.");
-    if (const auto device = ask_own_bmc(session, state, self))
-        session.change(FenceDeviceSet{*device});
+    const std::vector<FenceDevice> stored = stored_bmcs(session, state, self);
+    if (stored.empty()) return add_own_bmc(session, state, self);
+    review_own_bmc(session, state, self, stored.front());
+    for (std::size_t i = 1; i < stored.size(); ++i) test_unchanged(session, stored[i], self);
 }
 
 }  // namespace inquest::cli::setup

@@ -1,6 +1,7 @@
 // Sets each node's fencing levels from its BMC, Ceph and its watchdog.
 #include "heartbeat/cli/commands/bmc_loss.hpp"
 #include "heartbeat/cli/setup/steps.hpp"
+#include "heartbeat/cli/setup/stored_bmc.hpp"
 #include "heartbeat/config/ceph_device.hpp"
 #include "heartbeat/config/fence_objections.hpp"
 #include "heartbeat/core/cluster/vm_rules.hpp"
@@ -86,8 +87,11 @@ void set_fence_levels(const Session& session) {
     const ClusterState state = session.state();
     if (state.members.size() < 2) return;
     for (const AgreedMember& member : state.members) {
-        // The first node's wizard may have ended before it had another node.
-        if (member.id == session.host().self || state.armed == Armed::no)
+        // The first node's wizard may have ended before it had another node. A device that may be
+        // inherited waits for the test by its own node.
+        const bool is_untested =
+            may_be_inherited(state, member) && state.device(bmc_name(member)) != nullptr;
+        if (member.id == session.host().self || (state.armed == Armed::no && !is_untested))
             set_levels_of(session, state, member);
     }
 }
