@@ -1,9 +1,11 @@
 #include "fence/orders.hpp"
 
 #include "fence/agent_metadata.hpp"
+#include "fence/identity_call.hpp"
 #include "fence/runnable.hpp"
 #include "fence/secrets_file.hpp"
 #include "heartbeat/config/fence_agents.hpp"
+#include "heartbeat/wire/local/fence_identity.hpp"
 
 #include <fmt/format.h>
 
@@ -28,7 +30,14 @@ const wire::AgentCall* call_in(const wire::AgentJob& order) {
     if (const auto* const rehearse = std::get_if<wire::FenceRehearse>(&order))
         return &rehearse->call;
     if (const auto* const ceph = std::get_if<wire::FenceCephAction>(&order)) return &ceph->call;
+    if (const auto* const identify = std::get_if<wire::FenceIdentify>(&order))
+        return &identify->call;
     return nullptr;
+}
+
+bool reads_identity(const wire::AgentJob& order) {
+    return std::holds_alternative<wire::FenceIdentify>(order) ||
+           std::holds_alternative<wire::FenceIdentifyHost>(order);
 }
 
 /// Orders of one queue run one at a time. A Ceph action must not wait for the cut, which itself
@@ -69,10 +78,12 @@ std::string_view asks(const wire::AgentJob& order) {
 
 Schedule::Kind kind_of(const wire::AgentJob& order) {
     if (std::holds_alternative<wire::FenceOff>(order)) return Schedule::Kind::off;
+    if (reads_identity(order)) return Schedule::Kind::identity;
     return call_in(order) != nullptr ? Schedule::Kind::question : Schedule::Kind::notice;
 }
 
 Duration timeout_of(const wire::AgentJob& order) {
+    if (std::holds_alternative<wire::FenceIdentifyHost>(order)) return wire::identify_timeout;
     const wire::AgentCall* const call = call_in(order);
     return call != nullptr ? call->timeout : std::get<wire::FenceNotify>(order).timeout;
 }
@@ -133,7 +144,8 @@ bool Orders::take(Owner owner, const wire::AgentJob& ordered) {
 void Orders::owner_left(Owner owner) {
     const auto all = orders_;
     for (const auto& [ticket, order] : all) {
-        if (order->owner == owner && kind_of(order->order) == Schedule::Kind::question)
+        if (order->owner == owner &&
+            (kind_of(order->order) == Schedule::Kind::question || reads_identity(order->order)))
             stop(order, "the client no longer waits for the result", ProcessEnd::How::given_up);
     }
 }
@@ -151,7 +163,10 @@ void Orders::next_turn() {
     for (const Schedule::Ticket ticket : turn.end) {
         const auto found = orders_.find(ticket);
         if (found != orders_.end())
-            stop(Handle(found->second), "preempted by a power-off", ProcessEnd::How::given_up);
+            stop(Handle(found->second),
+                 reads_identity(found->second->order) ? "the device was busy"
+                                                      : "preempted by a power-off",
+                 ProcessEnd::How::given_up);
     }
     for (const Schedule::Ticket ticket : turn.begin) {
         const auto found = orders_.find(ticket);
@@ -175,6 +190,7 @@ void Orders::watch(const Handle& order) {
 }
 
 void Orders::begin(const Handle& order) {
+    if (reads_identity(order->order)) return begin_identifying(order);
     if (const wire::AgentCall* const call = call_in(order->order))
         return begin_asking(order, *call);
     begin_notice(order, std::get<wire::FenceNotify>(order->order));
@@ -285,11 +301,33 @@ void Orders::begin_notice(const Handle& order, const wire::FenceNotify& notice) 
     answer(order, AgentOutcome::begun, "");
 }
 
+void Orders::begin_identifying(const Handle& order) {
+    const wire::AgentCall* const call = call_in(order->order);
+    if (call != nullptr && !prepare(order, *call)) return;
+    auto asked =
+        call != nullptr ? identity_call(*call, order->secrets.pairs()) : host_identity_call();
+    if (!asked) return conclude(order, AgentOutcome::failed, asked.error());
+    // Only SIGINT makes ipmitool close its session, which the next order may need.
+    Launch launch{.program = ipmitool_file,
+                  .environment = agent_environment(),
+                  .input = asked->input,
+                  .secrets = {},
+                  .limit = order->left(),
+                  .arguments = asked->arguments,
+                  .stop_signal = SIGINT};
+    wipe(asked->input);
+    for (const FenceOption& secret : order->secrets.pairs()) launch.secrets.push_back(secret.value);
+    order->process = processes_.start(
+        std::move(launch), [this, order](const ProcessEnd& end) { on_agent_exit(order, end); });
+    order->has_begun = true;
+}
+
 void Orders::on_agent_exit(const Handle& order, const ProcessEnd& end) {
     order->process.reset();
     if (order->is_answered) return;
     if (!order->stopped_because.empty())
         return conclude(order, AgentOutcome::failed, order->stopped_because);
+    if (reads_identity(order->order)) return follow(order, identity_result(end));
     const Step next = std::visit(
         [&](auto& plan) -> Step {
             if constexpr (std::is_same_v<std::decay_t<decltype(plan)>, std::monostate>) {
@@ -335,6 +373,8 @@ void Orders::answer(const Handle& order, AgentOutcome word, const std::string& w
 }
 
 void Orders::log(const Order& order, const wire::AgentReport& said) const {
+    // inquestd logs an identity when it changes.
+    if (reads_identity(order.order)) return;
     std::string whom;
     if (const wire::AgentCall* const call = call_in(order.order)) {
         whom = fmt::format("device={} agent={} node={}", call->device.name, call->device.agent,

@@ -52,6 +52,7 @@ class Orders {
     void begin(const Handle& order);
     void begin_asking(const Handle& order, const wire::AgentCall& call);
     void begin_notice(const Handle& order, const wire::FenceNotify& notice);
+    void begin_identifying(const Handle& order);
     bool prepare(const Handle& order, const wire::AgentCall& call);
     void watch(const Handle& order);
     void follow(const Handle& order, const Step& step);

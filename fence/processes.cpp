@@ -47,6 +47,7 @@ struct Processes::Running {
 
     Id id = 0;
     pid_t pid = 0;
+    int stop_signal = SIGTERM;
     Clock::time_point since = Clock::now();
     Clock::duration took{};
     Ended ended;
@@ -116,13 +117,14 @@ Processes::Id Processes::start(Launch launch, Ended ended) {
     running->id = ++last_;
     running->ended = std::move(ended);
     running->secrets = std::move(launch.secrets);
+    running->stop_signal = launch.stop_signal;
     running_[running->id] = running;
     spawn(running, launch);
     return running->id;
 }
 
 void Processes::spawn(const Handle& running, Launch& launch) {
-    Spawned made = fence::spawn(launch.program, launch.environment, launch.input);
+    Spawned made = fence::spawn(launch.program, launch.arguments, launch.environment, launch.input);
     wipe(launch.input);
     if (made.pid == 0) {
         running->end.how = ProcessEnd::How::not_started;
@@ -184,7 +186,7 @@ void Processes::end(Id id, ProcessEnd::How why) {
     running->life = Running::Life::told_to_end;
     running->is_ours = true;
     running->end.how = why;
-    running->signal_all(SIGTERM);
+    running->signal_all(running->stop_signal);
     running->limit.expires_after(grace);
     watch(running);
 }

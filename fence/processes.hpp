@@ -15,6 +15,7 @@
 #include <boost/asio/steady_timer.hpp>
 
 #include <chrono>
+#include <csignal>
 #include <cstddef>
 #include <cstdint>
 #include <functional>
@@ -33,6 +34,8 @@ struct Launch {
     std::vector<std::string> secrets;      ///< values that are taken out of what it writes
     Duration limit{};
     std::size_t output_bytes_max = 4096;  ///< of the beginning, and again of the end
+    std::vector<std::string> arguments{};
+    int stop_signal = SIGTERM;
 };
 
 class Processes {
@@ -54,7 +57,7 @@ class Processes {
 
     /// `ended` is called once, later, also where the program cannot be started.
     Id start(Launch launch, Ended ended);
-    /// SIGTERM, and SIGKILL after `grace`.
+    /// Its `stop_signal`, and SIGKILL after `grace`.
     void end(Id id, ProcessEnd::How why);
 
  private:

@@ -17,7 +17,7 @@ void Schedule::ended(Ticket ticket) {
 
 Schedule::Turn Schedule::turn() {
     turn_ = {};
-    for (const Kind kind : {Kind::off, Kind::question, Kind::notice}) {
+    for (const Kind kind : {Kind::off, Kind::question, Kind::notice, Kind::identity}) {
         for (Entry& entry : entries_) {
             if (entry.kind != kind || entry.state != Entry::State::waiting || !may_begin(entry))
                 continue;
@@ -32,6 +32,7 @@ Schedule::Turn Schedule::turn() {
 bool Schedule::may_begin(const Entry& entry) {
     if (entry.kind == Kind::notice) return running(Kind::notice) < notices_max;
     if (!device_is_free(entry)) return false;
+    if (entry.kind == Kind::identity) return running(Kind::identity) < identities_max;
     if (running(Kind::off) + running(Kind::question) < agents_max) return true;
     // One place a turn is enough: each end of an order has a turn of its own.
     const bool makes_place = std::any_of(entries_.begin(), entries_.end(), [](const Entry& other) {
@@ -53,9 +54,9 @@ bool Schedule::device_is_free(const Entry& entry) {
                                 other.state != Entry::State::waiting;
         if (!in_the_way) continue;
         is_free = false;
-        if (entry.kind != Kind::off || other.kind == Kind::off ||
-            other.state == Entry::State::ending)
-            continue;
+        const bool makes_way =
+            entry.kind != other.kind && (entry.kind == Kind::off || other.kind == Kind::identity);
+        if (!makes_way || other.state == Entry::State::ending) continue;
         other.state = Entry::State::ending;
         turn_.end.push_back(other.ticket);
     }

@@ -4,7 +4,8 @@
 // way for nothing but an earlier power-off of the same device; whatever else runs on its device is
 // ended for it, and where there is no place left, something that only asks is ended. `on` makes way
 // like a question, since it is ordered until it is done. Notices to people have places of their
-// own, so that no alert waits for a device and no device for an alert.
+// own, so that no alert waits for a device and no device for an alert. So have the readings
+// of a BMC's identity, which make way for every other order of their device.
 #pragma once
 
 #include <cstddef>
@@ -14,13 +15,14 @@
 
 namespace inquest::fence {
 
-inline constexpr std::size_t orders_max = 128;  ///< running and waiting
-inline constexpr std::size_t agents_max = 16;   ///< at once
-inline constexpr std::size_t notices_max = 4;   ///< at once
+inline constexpr std::size_t orders_max = 128;    ///< running and waiting
+inline constexpr std::size_t agents_max = 16;     ///< at once
+inline constexpr std::size_t notices_max = 4;     ///< at once
+inline constexpr std::size_t identities_max = 4;  ///< at once
 
 class Schedule {
  public:
-    enum class Kind : std::uint8_t { off, question, notice };
+    enum class Kind : std::uint8_t { off, question, notice, identity };
     using Ticket = std::uint64_t;
 
     /// False: there are too many.

@@ -86,8 +86,8 @@ std::vector<char*> pointers(const std::vector<std::string>& texts) {
 
 }  // namespace
 
-Spawned spawn(const std::string& program, const std::vector<std::string>& environment,
-              std::string_view input) {
+Spawned spawn(const std::string& program, std::vector<std::string> arguments,
+              const std::vector<std::string>& environment, std::string_view input) {
     Spawned made;
     Pipes pipes;
     if (!pipes.are_open()) {
@@ -98,7 +98,7 @@ Spawned spawn(const std::string& program, const std::vector<std::string>& enviro
         made.error = E2BIG;
         return made;
     }
-    const std::vector<std::string> arguments{program};
+    arguments.insert(arguments.begin(), program);
     const std::vector<char*> argv = pointers(arguments);
     const std::vector<char*> envp = pointers(environment);
     const pid_t parent = ::getpid();

@@ -20,7 +20,7 @@ struct Spawned {
 
 /// Its own process group, no signal blocked or ignored, ordinary priority, no core file, and dead
 /// when this process is.
-Spawned spawn(const std::string& program, const std::vector<std::string>& environment,
-              std::string_view input);
+Spawned spawn(const std::string& program, std::vector<std::string> arguments,
+              const std::vector<std::string>& environment, std::string_view input);
 
 }  // namespace inquest::fence

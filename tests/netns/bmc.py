@@ -16,6 +16,7 @@ import subprocess
 import tempfile
 import threading
 import time
+import uuid
 from collections.abc import Callable
 from pathlib import Path
 
@@ -32,7 +33,7 @@ startlan 1
   allowed_auths_user md5
   allowed_auths_operator md5
   allowed_auths_admin md5
-  guid a123456789abcdefa123456789abcdef
+  guid {guid}
 endlan
 chassis_control "{switch} 0x20"
 user 1 true "" "none" user 10
@@ -71,6 +72,7 @@ class Bmc:
         self.address, self.port, self.user, self.password = address, port, user, password
         self.on_off, self.on_on = on_off, on_on
         self.off_takes = off_takes  # seconds from the order until the power is gone
+        self.guid = uuid.uuid4().hex
         self.power = True
         self.switched: list[tuple[float, str]] = []  # (time.time(), "off" or "on")
         self.problem = ""
@@ -158,6 +160,7 @@ class Bmc:
                 user=self.user,
                 password=self.password,
                 switch=switch,
+                guid=self.guid,
             )
         )
         switch.write_text(SWITCH.format(socket=self._folder / "power.sock"))

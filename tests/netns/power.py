@@ -26,7 +26,7 @@ TOOLS_INSIDE = "/run/lab/tools"
 TREE_INSIDE = "/run/lab/tree"
 SEARCH_PATH = f"{BIN_INSIDE}:/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"
 
-# A node sees neither this machine's watchdogs nor their hardware, which the wizard would offer.
+# A node sees neither this machine's watchdogs nor its BMC, which the wizard would offer.
 # /run is mounted last: the lab's own folder lies below it and disappears with that.
 BOOT = """
 echo {node} > /proc/sys/kernel/hostname
@@ -34,6 +34,7 @@ mount -t sysfs sysfs /sys
 for hidden in class/watchdog bus/platform/devices bus/pci/devices; do
     [ ! -d /sys/$hidden ] || mount -t tmpfs tmpfs /sys/$hidden
 done
+[ ! -e /dev/ipmi0 ] || mount --bind /dev/null /dev/ipmi0
 stage={home}/stage
 mount -t tmpfs -o mode=755 tmpfs $stage
 mkdir -p $stage/etc $stage/etc.work $stage/lib $stage/lib.work

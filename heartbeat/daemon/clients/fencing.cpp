@@ -5,6 +5,7 @@
 #include "heartbeat/core/cluster/fence_planning.hpp"
 #include "heartbeat/service/clocks.hpp"
 #include "heartbeat/service/local_socket.hpp"
+#include "heartbeat/wire/local/fence_identity.hpp"
 
 #include <boost/asio/post.hpp>
 #include <fmt/format.h>
@@ -155,6 +156,32 @@ std::uint64_t Fencing::run_ceph_action(wire::CephAction action, const FenceDevic
                return made;
            });
     return last_number_;
+}
+
+void Fencing::identify(const agreement::PowerQuery& query, JobDone answered) {
+    submit(
+        {.id = {},
+         .expected = wire::AgentOutcome::done,
+         .deadline = read_clocks().now + wire::identify_timeout + fence_answer_time / 2,
+         .device = query.device.name,
+         .node = query.node,
+         .on_done = std::move(answered)},
+        [&](wire::AgentJobId number) -> wire::AgentJob {
+            wire::FenceIdentify made{number, wire::call_of(query.device, query.target, query.node)};
+            made.call.timeout = wire::identify_timeout;
+            return made;
+        });
+}
+
+void Fencing::identify_host(const std::string& node, JobDone answered) {
+    submit(
+        {.id = {},
+         .expected = wire::AgentOutcome::done,
+         .deadline = read_clocks().now + wire::identify_timeout + fence_answer_time / 2,
+         .device = "",
+         .node = node,
+         .on_done = std::move(answered)},
+        [](wire::AgentJobId number) -> wire::AgentJob { return wire::FenceIdentifyHost{number}; });
 }
 
 void Fencing::give_up(std::uint64_t number) {

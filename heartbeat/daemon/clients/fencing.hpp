@@ -51,6 +51,9 @@ class Fencing {
     std::uint64_t run_ceph_action(wire::CephAction action, const FenceDevice& device,
                                   MemberId target, const std::string& node,
                                   std::int64_t condemned_at, JobDone answered);
+    /// Read the identity of a device's BMC, and of this host's. `answered` is called once, later.
+    void identify(const agreement::PowerQuery& query, JobDone answered);
+    void identify_host(const std::string& node, JobDone answered);
     void give_up(std::uint64_t number);
     /// Runs the alert program, for at most ten seconds and only a few at a time. Alerts beyond that
     /// limit are only logged.

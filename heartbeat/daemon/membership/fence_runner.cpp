@@ -37,6 +37,7 @@ FenceRunner::FenceRunner(boost::asio::io_context& io, LedgerPort& port, Journal&
       fencing_(io, socket, journal, port.state(),
                [this](const agreement::FenceResult& result) { take_result(result); }),
       ceph_actions_(io, socket, journal, port.state(), {}),
+      identities_(io, socket, journal, port.state()),
       probes_(port.identity().self, random_id()),
       storage_(io, fencing_, ceph_actions_, journal,
                {.self = port.identity().self,
@@ -56,12 +57,17 @@ void FenceRunner::run(const agreement::FenceRequest& request) {
 }
 
 void FenceRunner::run(const agreement::PowerQuery& query) {
-    fencing_.probe(
-        query.device, query.target, query.node,
-        [this, device = query.device.name, target = query.target](
-            bool answers, const std::string& output, Duration) {
-            port_.step(agreement::PowerResult{device, target, fencing::power_of(answers, output)});
-        });
+    fencing_.probe(query.device, query.target, query.node,
+                   [this, query](bool answers, const std::string& output, Duration) {
+                       port_.step(agreement::PowerResult{
+                           query.device.name, query.target,
+                           fencing::power_of(answers && is_current(query.device), output)});
+                   });
+}
+
+bool FenceRunner::is_current(const FenceDevice& device) const {
+    const FenceDevice* agreed = port_.state().device(device.name);
+    return agreed != nullptr && *agreed == device;
 }
 
 void FenceRunner::take_result(const agreement::FenceResult& result) {
@@ -101,6 +107,9 @@ void FenceRunner::run_probes() {
     const Instant now = read_clocks().now;
     for (const agreement::PowerQuery& query : probes_.due(now)) start_probe(query, 1);
     repeat_requests(now);
+    identities_.read_own_if_due(port_.identity().self, [this](BmcIdentity identity) {
+        port_.step(agreement::OwnBmc{identity});
+    });
 }
 
 void FenceRunner::start_probe(const agreement::PowerQuery& query, int repeats_left) {
@@ -108,18 +117,40 @@ void FenceRunner::start_probe(const agreement::PowerQuery& query, int repeats_le
     const auto done = [this, query, began, repeats_left](bool answers, const std::string& output,
                                                          Duration took) {
         // A device that was changed meanwhile gets a probe of its own.
-        const FenceDevice* device = port_.state().device(query.device.name);
-        if (device == nullptr || *device != query.device) return;
+        if (!is_current(query.device)) return;
         // It may have begun before the repair, and `arm` would take its failure for the retry's.
         if (!answers && began < retry_requested_ && repeats_left > 0) {
             start_probe(query, repeats_left - 1);
             return;
         }
-        if (const auto seen =
-                probes_.take(device->name, query.target, answers, output, read_clocks().now, took))
-            publish(*seen);
+        take_probe(query, answers, output, took, {});
     };
     fencing_.probe(query.device, query.target, query.node, done);
+}
+
+void FenceRunner::take_probe(const agreement::PowerQuery& query, bool answers,
+                             const std::string& output, Duration took, BmcIdentity identity) {
+    const auto seen =
+        probes_.take(query.device.name, query.target, answers, output, read_clocks().now, took);
+    if (!seen) return;
+    publish(*seen);
+    port_.step(agreement::PowerResult{query.device.name, query.target,
+                                      fencing::power_of(answers, output), identity});
+    if (answers) identify_if_due(query);
+}
+
+/// The identity goes out with a second probe, because the power state of the first is old by then.
+void FenceRunner::identify_if_due(const agreement::PowerQuery& query) {
+    const auto subject = identities_.subject_of(query);
+    identities_.read_if_due(query, [this, query, subject](BmcIdentity identity) {
+        const auto done = [this, query, subject, identity](bool answers, const std::string& output,
+                                                           Duration took) {
+            const bool is_valid = identities_.subject_of(query) == subject;
+            if (is_current(query.device))
+                take_probe(query, answers, output, took, is_valid ? identity : BmcIdentity{});
+        };
+        if (is_current(query.device)) fencing_.probe(query.device, query.target, query.node, done);
+    });
 }
 
 void FenceRunner::retry_own_probes(Instant now) {
@@ -180,8 +211,6 @@ void FenceRunner::publish(const fencing::Fenceability& seen) {
     power_history_.take(seen.target, seen.device.name, seen.why, seen.seen);
     for (const AgreedMember& member : port_.state().members) report_readiness(member.id);
     port_.step(DeviceProbe{port_.identity().self, seen.target, seen.device.name, ready});
-    port_.step(
-        agreement::PowerResult{seen.device.name, seen.target, fencing::power_of(ready, seen.why)});
 }
 
 void FenceRunner::take_report(const bus::Message& message) {

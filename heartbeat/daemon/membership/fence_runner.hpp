@@ -7,6 +7,7 @@
 
 #include "heartbeat/agreement/agreement.hpp"
 #include "heartbeat/bus/carrier.hpp"
+#include "heartbeat/daemon/clients/bmc_identities.hpp"
 #include "heartbeat/daemon/clients/fencing.hpp"
 #include "heartbeat/daemon/clients/storage_devices.hpp"
 #include "heartbeat/daemon/host/journal.hpp"
@@ -70,6 +71,10 @@ class FenceRunner {
     bool lacks_results_of(MemberId peer) const;
     void resend_results(MemberId peer);
     void start_probe(const agreement::PowerQuery& query, int repeats_left);
+    void take_probe(const agreement::PowerQuery& query, bool answers, const std::string& output,
+                    Duration took, BmcIdentity identity);
+    void identify_if_due(const agreement::PowerQuery& query);
+    bool is_current(const FenceDevice& device) const;
     void retry_own_probes(Instant now);
     bool awaits_watchdog(MemberId member, Instant now) const;
     void publish(const fencing::Fenceability& seen);
@@ -81,6 +86,7 @@ class FenceRunner {
     Fencing fencing_;
     /// A connection of its own: an older inquest-fenced closes it, which must fail no fencing.
     Fencing ceph_actions_;
+    BmcIdentities identities_;
     fencing::Probes probes_;
     fencing::FenceView view_;
     fencing::PowerHistory power_history_;

@@ -12,7 +12,7 @@ namespace {
 
 /// In the order of AgentJob's alternatives.
 constexpr std::array<std::string_view, std::variant_size_v<AgentJob>> job_kinds{
-    "off", "on", "probe", "rehearse", "give-up", "notify", "ceph"};
+    "off", "on", "probe", "rehearse", "give-up", "notify", "ceph", "identify", "identify-host"};
 constexpr Duration took_max = std::chrono::hours(24);
 constexpr std::size_t step_bytes_max = 40;
 

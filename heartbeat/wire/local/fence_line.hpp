@@ -9,6 +9,8 @@
 //   {"order":"rehearse","id":9,"device":{..},"node":"n3","plug":"","timeout_ms":20000}
 //   {"order":"ceph","id":12,"device":{..},"node":"n3","plug":"192.0.2.3","timeout_ms":15000,
 //    "action":"mark-dead","started_before":1767225600}
+//   {"order":"identify","id":13,"device":{..},"node":"n3","plug":"","timeout_ms":10000}
+//   {"order":"identify-host","id":14}
 //   {"order":"give-up","id":7}
 //   {"order":"notify","id":10,"program":"/usr/local/bin/page","environment":{"INQUEST_EVENT":
 //    "fence"},"timeout_ms":10000}
@@ -149,15 +151,32 @@ struct FenceCephAction {
     friend bool operator==(const FenceCephAction&, const FenceCephAction&) = default;
 };
 
+/// Asks a BMC over the network which machine it belongs to. Every other job of the device goes
+/// first. `why` of its `done` is the identity (fence_identity.hpp). The inquest-fenced of 0.4
+/// closes the connection on which this job or the next arrives.
+struct FenceIdentify {
+    AgentJobId id;
+    AgentCall call;
+
+    friend bool operator==(const FenceIdentify&, const FenceIdentify&) = default;
+};
+
+/// Asks the same of this host's own BMC, in-band.
+struct FenceIdentifyHost {
+    AgentJobId id;
+
+    friend bool operator==(const FenceIdentifyHost&, const FenceIdentifyHost&) = default;
+};
+
 using AgentJob = std::variant<FenceOff, FenceOn, FenceProbe, FenceRehearse, FenceGiveUp,
-                              FenceNotify, FenceCephAction>;
+                              FenceNotify, FenceCephAction, FenceIdentify, FenceIdentifyHost>;
 
 enum class AgentOutcome : std::uint8_t {
     begun,   ///< the job's first process runs; the final report follows
     off,     ///< the device's status says so: the proof
     ready,   ///< a probe or a rehearsal: the device could do it
     failed,  ///< whatever else happened, a time-out included
-    done,    ///< an alert program or a Ceph action has succeeded, or the node is unfenced
+    done,    ///< a job of any other kind has succeeded
 };
 
 constexpr std::string_view word(AgentOutcome outcome) {

@@ -30,9 +30,10 @@ void check_turns(const std::vector<Row>& rows) {
             schedule.ended(std::stoull(whom));
         else
             REQUIRE(schedule.add(++last,
-                                 what == "off"   ? Kind::off
-                                 : what == "ask" ? Kind::question
-                                                 : Kind::notice,
+                                 what == "off"        ? Kind::off
+                                 : what == "ask"      ? Kind::question
+                                 : what == "identify" ? Kind::identity
+                                                      : Kind::notice,
                                  whom));
         const Schedule::Turn turn = schedule.turn();
         CHECK(turn.begin == row.begin);
@@ -97,6 +98,17 @@ TEST_CASE("there is an end to what may wait") {
     schedule.ended(1);
     CHECK(schedule.turn().begin == Tickets{2});
     CHECK(schedule.add(orders_max + 1, Kind::off, "a"));
+}
+
+TEST_CASE("the reading of an identity makes way for every other order of its device") {
+    check_turns({
+        {"the device is free", "identify a", {1}, {}},
+        {"a second reading waits", "identify a", {}, {}},
+        {"a probe ends the first", "ask a", {}, {1}},
+        {"and overtakes the second", "ended 1", {3}, {}},
+        {"which follows", "ended 3", {2}, {}},
+        {"until a power-off comes", "off a", {}, {2}},
+    });
 }
 
 }  // namespace

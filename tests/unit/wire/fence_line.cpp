@@ -64,6 +64,11 @@ TEST_CASE("an order to inquest-fenced is the same on both sides") {
          R"({"action":"mark-dead","device":)" + device_text +
              R"(,"id":12,"node":"n3","order":"ceph","plug":"4","started_before":1000,)"
              R"("timeout_ms":20000})"},
+        {"whose BMC is it?", FenceIdentify{AgentJobId(13), bmc_call()},
+         R"({"device":)" + device_text +
+             R"(,"id":13,"node":"n3","order":"identify","plug":"4","timeout_ms":20000})"},
+        {"and this host's?", FenceIdentifyHost{AgentJobId(14)},
+         R"({"id":14,"order":"identify-host"})"},
         {"never mind", FenceGiveUp{AgentJobId(1)}, R"({"id":1,"order":"give-up"})"},
         {"tell people",
          FenceNotify{AgentJobId(10), "/usr/local/bin/page", {{"INQUEST_EVENT", "a=b c"}}, 10s},

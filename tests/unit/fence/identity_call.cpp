@@ -1,0 +1,56 @@
+// How a BMC is asked for its identity, and which answers count.
+#include "fence/identity_call.hpp"
+
+#include "heartbeat/wire/local/fence_identity.hpp"
+
+#include <doctest/doctest.h>
+
+#include <string>
+#include <vector>
+
+namespace inquest::fence::identity_call_test {
+namespace {
+
+std::string called(const std::string& agent, const std::vector<FenceOption>& options,
+                   const std::vector<FenceOption>& secrets = {}, const std::string& plug = "") {
+    const auto call = identity_call({.device = {"bmc", agent, options, ""}, .plug = plug}, secrets);
+    if (!call) return "none";
+    std::string text;
+    for (const std::string& argument : call->arguments) text += argument + " ";
+    return text + "<" + call->input;
+}
+
+TEST_CASE("an identity is read with the agent's login, and the password on standard input") {
+    CHECK(called("fence_ipmilan",
+                 {{"cipher", "3"}, {"ip", "a"}, {"lanplus", "True"}, {"login", "u"}},
+                 {{"passwd", "\"p w\""}}) ==
+          "-I lanplus -H a -U u -C 3 -f /dev/stdin raw 0x06 0x37 <p w");
+    CHECK(called("fence_idrac", {{"ip", "a"}}, {{"ipaddr", "b"}}) ==
+          "-I lan -H b -P  raw 0x06 0x37 <");
+    CHECK(called("fence_ilo4", {{"ip", "a"}, {"port-as-ip", "1"}}, {}, "c")
+              .starts_with("-I lanplus -H c "));
+}
+
+TEST_CASE("no identity is read where the agent may reach another controller") {
+    CHECK(called("fence_redfish", {{"ip", "a"}}) == "none");
+    CHECK(called("fence_ipmilan", {}) == "none");
+    for (const char* name : {"target", "ipmitool_path", "hexadecimal-kg", "passwd_script"})
+        CHECK(called("fence_ipmilan", {{"ip", "a"}}, {{name, "x"}}) == "none");
+}
+
+TEST_CASE("only a whole GUID that is set is an identity") {
+    const std::string start = " a1 23 45 67 89 ab cd ef a1 23 45 67 89 ab cd";
+    const std::uint64_t digest =
+        wire::guid_digest(identity_result({.output = start + " ef\n"}).why);
+    CHECK(digest != 0);
+    CHECK(digest == wire::guid_digest(start + " ef"));
+    CHECK(digest != wire::guid_digest(start + " ee"));
+    for (const std::string& text : {std::string(), start, start + " ef 00", start + " **",
+                                    std::string(32, '0'), std::string(32, 'f')})
+        CHECK(wire::guid_digest(text) == 0);
+    CHECK(identity_result({.number = 1, .output = start + " ef"}).answer ==
+          wire::AgentOutcome::failed);
+}
+
+}  // namespace
+}  // namespace inquest::fence::identity_call_test
