@@ -6,8 +6,10 @@
 #include "vmguard/storage/pool_volume.hpp"
 #include "vmguard/storage/storage_name.hpp"
 
+#include <algorithm>
 #include <cerrno>
 #include <fstream>
+#include <iterator>
 #include <set>
 
 namespace inquest::vmguard {
@@ -59,12 +61,16 @@ void DiskReads::forget_unused_disks() {
 void DiskReads::search(const VmUuid& vm, const std::string& definition,
                        const Hypervisor& hypervisor) {
     std::vector<domain::Disk> disks = hypervisor.host_disks(vm);
+    const auto is_unprobed = [](const domain::Disk& disk) { return !disk.is_probed; };
+    std::erase_if(disks, is_unprobed);
     for (const domain::Disk& disk : disks) {
         if (disk.source.kind != domain::Source::Kind::block) continue;
         activated_paths_.insert(disk.source.path);
         users_[disk.source.path].insert(vm);
     }
     for (domain::Disk& disk : driver_.disks_of(definition)) disks.push_back(std::move(disk));
+    std::ranges::remove_copy_if(driver_.extra_disks_of(definition), std::back_inserter(disks),
+                                is_unprobed);
     lanes_.take("disk search", [this, vm, definition, disks, find = hypervisor.image_finder()] {
         const std::vector<domain::RbdImage> images =
             service::without_shortage([&] { return find(definition); });

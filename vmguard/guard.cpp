@@ -113,7 +113,9 @@ void Guard::receive_listing(const Listing& listing) {
     if (std::exchange(silence_, listing.error) != listing.error) reconciler_.repeat_preflight();
     reconciler_.receive_listing(listing, read_clocks());
     for (const ListedVm& vm : listing.vms) {
-        if (reconciler_.is_guarded(vm.uuid)) writes_.update_from(vm, listing.asked);
+        if (reconciler_.is_guarded(vm.uuid))
+            writes_.update_from(vm, writes::LendLocks(driver_.may_lack_locks(vm.live)),
+                                listing.asked);
     }
     act_soon();
 }

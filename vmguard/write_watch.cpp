@@ -16,6 +16,8 @@ namespace {
 /// A change of the listed VM renews its record at once. A QEMU that starts opens its disks without
 /// such a change, so the next listing renews it once more.
 constexpr Duration record_lasts = std::chrono::seconds(10);
+/// A disk that QEMU opens again loses its lent lock.
+constexpr Duration lent_locks_last = std::chrono::seconds(2);
 constexpr Duration ended_vm_kept = std::chrono::minutes(10);
 
 std::string write_lane(const VmUuid& uuid) { return "writes " + uuid_text(uuid); }
@@ -33,7 +35,7 @@ std::vector<VmUuid> WriteWatch::recorded_vms() const {
     return vms;
 }
 
-void WriteWatch::update_from(const ListedVm& vm, Instant now) {
+void WriteWatch::update_from(const ListedVm& vm, writes::LendLocks lend, Instant now) {
     if (!is_active(vm.run_state) || vm.pid == 0) return;
     if (!recordings_.contains(vm.uuid)) {
         std::erase_if(recordings_, [&](const auto& one) {
@@ -44,21 +46,23 @@ void WriteWatch::update_from(const ListedVm& vm, Instant now) {
     const bool has_changed = last.vm != vm;
     if (last.is_running || (!has_changed && now < last.due)) return;
     last.vm = vm;
-    last.due = has_changed ? now : after(now, record_lasts);
+    const Duration lasts = lend == writes::LendLocks::yes ? lent_locks_last : record_lasts;
+    last.due = has_changed ? now : after(now, lasts);
     last.is_running = true;
-    record(vm);
+    record(vm, lend);
 }
 
-void WriteWatch::record(const ListedVm& vm) {
-    lanes_.take(write_lane(vm.uuid), [this, records = records_, uuid = vm.uuid, pid = vm.pid] {
-        return [this, uuid, error = records.update(uuid_text(uuid), pid)] {
-            Recording& last = recordings_[uuid];
-            last.is_running = false;
-            if (std::exchange(last.error, error) != error && error)
-                log_(fmt::format("vm={} disks=unrecorded why=\"{}\"", journal_name(uuid),
-                                 error->message));
-        };
-    });
+void WriteWatch::record(const ListedVm& vm, writes::LendLocks lend) {
+    lanes_.take(write_lane(vm.uuid),
+                [this, records = records_, uuid = vm.uuid, pid = vm.pid, lend] {
+                    return [this, uuid, error = records.update(uuid_text(uuid), pid, lend)] {
+                        Recording& last = recordings_[uuid];
+                        last.is_running = false;
+                        if (std::exchange(last.error, error) != error && error)
+                            log_(fmt::format("vm={} disks=unrecorded why=\"{}\"",
+                                             journal_name(uuid), error->message));
+                    };
+                });
 }
 
 void WriteWatch::forget(const VmUuid& uuid) {

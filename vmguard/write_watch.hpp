@@ -27,7 +27,7 @@ class WriteWatch {
 
     /// The VMs whose writes an earlier guard has not seen end.
     std::vector<VmUuid> recorded_vms() const;
-    void update_from(const ListedVm& vm, Instant now);
+    void update_from(const ListedVm& vm, writes::LendLocks lend, Instant now);
     /// Pre: the VM's processes have ended. `mount_check` is the hypervisor's, and may be empty.
     void check(const VmUuid& uuid, const std::vector<domain::Disk>& disks,
                const Hypervisor::StorageJob& mount_check, const Checked& done);
@@ -42,7 +42,7 @@ class WriteWatch {
         std::optional<Error> error;  ///< as logged last
     };
 
-    void record(const ListedVm& vm);
+    void record(const ListedVm& vm, writes::LendLocks lend);
 
     writes::OpenDiskRecords records_;
     StorageLanes& lanes_;

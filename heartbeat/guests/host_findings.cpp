@@ -3,6 +3,7 @@
 #include "heartbeat/base/shell_word.hpp"
 #include "heartbeat/core/cluster/vm_rules.hpp"
 #include "vmguard/domain/back_end.hpp"
+#include "vmguard/domain/extra_disks.hpp"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -168,6 +169,8 @@ std::vector<HostFinding> host_findings(const wire::Preflight& preflight, const C
         std::vector<std::string> vms;
     };
     std::map<std::pair<What, std::string>, Affected> causes;
+    const bool cuts_storage =
+        std::ranges::count(state.devices, FenceProof::storage, &FenceDevice::proves) > 0;
     for (const wire::VmFault& fault : preflight.faults) {
         const GuardedVm* vm = state.vms.vm(fault.vm);
         if (vm == nullptr || (is_lacking(fault.what) && !is_allowed_on(*vm, self))) continue;
@@ -175,6 +178,7 @@ std::vector<HostFinding> host_findings(const wire::Preflight& preflight, const C
         if (fault.what == What::backing_off || fault.what == What::needs_restart) continue;
         // A user who restricts the VM to named nodes has checked their devices.
         if (fault.what == What::host_device && !vm->settings.allowed.empty()) continue;
+        if (!cuts_storage && fault.about.ends_with(domain::uncovered_remedy)) continue;
         Affected& affected = causes[{fault.what, fault.about}];
         affected.back_end = &domain::back_end_of(vm->settings.definition.text());
         affected.vms.push_back(vm->name);

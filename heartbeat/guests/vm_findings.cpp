@@ -4,6 +4,7 @@
 #include "heartbeat/guests/desired_state.hpp"
 #include "heartbeat/guests/vm_view.hpp"
 #include "vmguard/domain/back_end.hpp"
+#include "vmguard/domain/extra_disks.hpp"
 
 #include <fmt/format.h>
 
@@ -174,6 +175,10 @@ std::vector<VmFinding> findings_of(const ClusterState& state, const VmView& view
                                    const GuardedVm& vm, Instant now) {
     std::vector<VmFinding> findings = quick_findings(state, view, vm, now);
     if (auto finding = of_unknown_disks(state, vm)) findings.push_back(std::move(*finding));
+    if (std::ranges::any_of(vm.settings.disks, domain::is_uncovered))
+        findings.push_back({"uncovered", vm.owner ? name_of(state, vm.owner->member) : "",
+                            "it writes a folder or other storage that no storage cut covers",
+                            domain::uncovered_remedy, false});
     return findings;
 }
 

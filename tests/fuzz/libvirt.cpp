@@ -1,5 +1,6 @@
 // Domain XML, qemu.conf, libvirt's messages, and the question that the hook makes of a domain.
 #include "tests/fuzz/formats.hpp"
+#include "vmguard/domain/extra_disks.hpp"
 #include "vmguard/hook_request.hpp"
 #include "vmguard/libvirt/xml/comparing.hpp"
 #include "vmguard/libvirt/xml/consoles.hpp"
@@ -16,6 +17,7 @@ namespace {
 void read_parts(Input xml, Input other) {
     vmguard::size_of(xml);
     vmguard::needs_of(xml);
+    domain::extra_disks_of(xml);
     vmguard::filters_of(xml);
     vmguard::firmware_files(xml);
     vmguard::huge_page_kib_of(xml);

@@ -34,6 +34,7 @@ void check_corosync(Input input) {
 }
 
 void check_mappings(Input input) {
+    proxmox::parse_folder_mappings(std::string(input), "n1");
     for (const std::string& name : proxmox::parse_migratable_mappings(std::string(input)))
         INQUEST_ASSERT(input.find(name) != Input::npos);
 }

@@ -1,6 +1,7 @@
 #include "vmguard/domain/claims.hpp"
 
 #include "heartbeat/core/settings/digest.hpp"
+#include "vmguard/domain/extra_disks.hpp"
 
 #include <algorithm>
 #include <array>
@@ -36,6 +37,7 @@ std::uint64_t name_key(const Source& source) {
 void Claimant::claim_agreed(const std::vector<AgreedDisk>& agreed,
                             const std::vector<Disk>& disks) const {
     for (const AgreedDisk& disk : agreed) {
+        if (is_extra(disk)) continue;
         claims.push_back({uuid, disk.disk, disk.shareable ? Use::shareable : Use::written, name});
         if (disk.storage != disk.disk) claims.push_back({uuid, disk.storage, Use::below, name});
     }

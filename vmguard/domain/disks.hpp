@@ -52,10 +52,15 @@ struct Disk {
     std::vector<Source> backing;
     /// `virsh blockcopy` writes here too, and the domain may go on with it alone.
     Source mirror;
+    bool is_probed = true;  ///< the storage probes read it
+    /// QEMU writes it through io_uring, and may take no image lock.
+    bool needs_lent_lock = false;
 
     bool is_drive() const { return device == Device::cdrom || device == Device::floppy; }
     /// The guest writes to it: no medium, and not read-only.
     bool is_written() const { return !is_readonly && !is_drive(); }
+    /// Its writes are known to pass the host's page cache.
+    bool has_host_cache() const { return cache.starts_with("write") || cache == "unsafe"; }
 
     friend bool operator==(const Disk&, const Disk&) = default;
 };

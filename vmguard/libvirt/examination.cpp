@@ -1,6 +1,7 @@
 #include "vmguard/libvirt/examination.hpp"
 
 #include "heartbeat/files/own_file.hpp"
+#include "vmguard/domain/extra_disks.hpp"
 #include "vmguard/libvirt/console_store.hpp"
 #include "vmguard/libvirt/firmware_state.hpp"
 #include "vmguard/libvirt/xml/comparing.hpp"
@@ -141,6 +142,18 @@ void examine_disks(const Examined& vm, std::vector<wire::VmFault>& faults,
             faults.push_back({What::own_disk, name, vm.uuid});
         else if (domain::is_another_disk(identity, vm.disks))
             faults.push_back({What::other_disk, name, vm.uuid});
+    }
+}
+
+void examine_extra_disks(const Examined& vm, std::vector<wire::VmFault>& faults,
+                         std::set<std::string>& storages) {
+    for (const domain::Disk& disk :
+         domain::extra_disks_of(vm.live.empty() ? vm.definition : vm.live)) {
+        const domain::Identity identity = storage::identify(disk.source);
+        if (domain::can_be_cut(disk, identity))
+            storages.insert(identity.storage);
+        else
+            faults.push_back({What::unfit, domain::extra_disk_warning(disk, identity), vm.uuid});
     }
 }
 
@@ -302,6 +315,7 @@ PreflightResult libvirt_examination(const Connection& connection, const std::vec
         if (std::string why = vm.live.empty() ? "" : restart_reason(connection, vm); !why.empty())
             faults.push_back({What::needs_restart, std::move(why), vm.uuid});
         examine_disks(vm, faults, storages, lock_waits);
+        examine_extra_disks(vm, faults, storages);
         if (std::string missing = FirmwareState(state, vm.definition).missing(); !missing.empty())
             faults.push_back({What::no_firmware_state, std::move(missing), vm.uuid});
         const std::string passwords = vm.is_defined ? lister.passwords(vm.uuid) : "";

@@ -28,6 +28,9 @@ class Finder {
                     {has_pool ? name : "rbd/" + name, login_of(holder), disk.is_shareable});
             };
             if (disk.source.protocol == "rbd") add(disk.source.name, element);
+            const pugi::xml_node store = element.child("source").child("dataStore");
+            if (const domain::Source data = domain::disk_of(store).source; data.protocol == "rbd")
+                add(data.name, store);
             if (disk.source.kind != domain::Source::Kind::volume) continue;
             const XmlDocument pool(pool_xml(disk.source.pool));
             if (std::string_view(pool.root.attribute("type").value()) == "rbd")

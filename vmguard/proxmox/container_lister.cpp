@@ -78,6 +78,7 @@ vmguard::ListedVm ContainerLister::listed(const Context& context, const Survey& 
     if (!runs && !is_filed && !announced_stops.has(id)) return vm;
     const Assessment assessment = assess(cluster, id);
     if (!guest.settings.empty()) vm.defined = to_text(assessment.summary);
+    vm.extra_disks = assessment.extra_disks;
     if (!runs) return add_end(vm), vm;
 
     Known& known = known_[id];

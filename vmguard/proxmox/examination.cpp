@@ -1,5 +1,6 @@
 #include "vmguard/proxmox/examination.hpp"
 
+#include "vmguard/domain/extra_disks.hpp"
 #include "vmguard/proxmox/config/assessment.hpp"
 #include "vmguard/proxmox/config/container_group.hpp"
 #include "vmguard/proxmox/config/protection.hpp"
@@ -82,6 +83,13 @@ void examine_storage(const Survey& cluster, const Assessment& vm, const VmUuid& 
         const domain::Identity identity = storage::identify(disk.source);
         if (identity.is_known()) preflight.storages.push_back(identity.storage);
         if (!disk.source.path.empty()) read(disk.source);
+    }
+    for (const domain::Disk& disk : vm.extra_disks) {
+        const domain::Identity identity = storage::identify(disk.source);
+        if (domain::can_be_cut(disk, identity))
+            preflight.storages.push_back(identity.storage);
+        else
+            add(What::unfit, domain::extra_disk_warning(disk, identity));
     }
 }
 
@@ -185,7 +193,8 @@ vmguard::Candidate candidate(Context& context, const std::string& id) {
             .vcpus = vm.summary.vcpus,
             .live = runs ? text : "",
             .problems = vm.problems,
-            .notes = vm.notes};
+            .notes = vm.notes,
+            .extra_disks = vm.extra_disks};
 }
 
 vmguard::PreflightResult examination(Context& context, const std::vector<vmguard::Examined>& vms) {

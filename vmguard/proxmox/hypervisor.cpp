@@ -119,11 +119,14 @@ class ProxmoxHypervisor final : public vmguard::Hypervisor {
 
     /// Without the VM's file any device may be one of its disks.
     std::vector<domain::Disk> host_disks(const VmUuid& uuid) const override {
-        return context_->with_survey(
-            [id = id_of(uuid)](const Survey& cluster) -> std::vector<domain::Disk> {
-                if (!cluster.guest(id).settings.empty()) return assess(cluster, id).host_disks;
-                return {{.source = {.kind = domain::Source::Kind::block}}};
-            });
+        return context_->with_survey([id = id_of(uuid)](
+                                         const Survey& cluster) -> std::vector<domain::Disk> {
+            if (cluster.guest(id).settings.empty())
+                return {{.source = {.kind = domain::Source::Kind::block}, .needs_lent_lock = true}};
+            Assessment vm = assess(cluster, id);
+            vm.host_disks.insert(vm.host_disks.end(), vm.extra_disks.begin(), vm.extra_disks.end());
+            return vm.host_disks;
+        });
     }
 
     StorageJob mount_check(const VmUuid& uuid) const override {

@@ -141,8 +141,11 @@ vmguard::ListedVm VmLister::listed(const Context& context, const Context::View& 
     vmguard::ListedVm vm{.uuid = *vmguard::parse_uuid(domain::uuid_of_id(id)), .name = id};
     vm.end = known.end;
     vm.autostart = is_filed && is_on(guest.settings, "onboot");
-    if (!guest.settings.empty() && (is_filed || known.qemu))
-        vm.defined = to_text(assess(view.cluster, id).summary);
+    if (!guest.settings.empty() && (is_filed || known.qemu)) {
+        const Assessment assessment = assess(view.cluster, id);
+        vm.defined = to_text(assessment.summary);
+        vm.extra_disks = assessment.extra_disks;
+    }
     if (orphans.has(id) && (known.qemu || (lock_vm(id, {}).is_open() && !Qemu::of(id))))
         orphans.clear(id);
     if (!known.qemu) {

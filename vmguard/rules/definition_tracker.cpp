@@ -1,11 +1,13 @@
 #include "vmguard/rules/definition_tracker.hpp"
 
 #include "vmguard/domain/back_end.hpp"
+#include "vmguard/domain/extra_disks.hpp"
 #include "vmguard/rules/driver_traits.hpp"
 
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <iterator>
 
 namespace inquest::vmguard {
 namespace {
@@ -102,10 +104,18 @@ void DefinitionTracker::look_at(const LocalVm& vm, const Step& step) {
               .actual = actual,
               .disks = step.format.disks_of(runs ? actual.live : current(vm)),
               .agreed_disks = step.format.disks_of(vm.text.definition),
+              .extra_disks = step.format.extra_disks_of(runs ? actual.live : current(vm)),
               .moved = moved_disks(step.format, vm.text.definition, current(vm)),
               .jobs = block_jobs(step.format, actual.live),
               .only_live = runs ? step.format.only_live(actual.live, current(vm)) : "",
               .has_firmware_state = step.format.has_firmware_state(current(vm))};
+    std::ranges::copy(actual.extra_disks, std::back_inserter(look.extra_disks));
+    // What was attached to the running VM alone counts until its writes have ended.
+    if (!runs && vm.writes.may_land()) {
+        for (const domain::Disk& disk : look_.extra_disks) {
+            if (std::ranges::count(look.extra_disks, disk) == 0) look.extra_disks.push_back(disk);
+        }
+    }
     const bool is_same_owner =
         look_.desired && look_.desired->ownership_index == vm.desired->ownership_index;
     if (!is_same_owner || before != definition_.current || look.jobs != look_.jobs)
@@ -155,6 +165,22 @@ std::vector<AgreedDisk> DefinitionTracker::disks_to_agree(const LocalVm& vm,
     return vm.desired->disks;
 }
 
+/// Only a running VM shows that an extra disk is gone. One that is not identified yet counts as
+/// uncovered, unless the ledger has entries from an earlier guard.
+std::vector<AgreedDisk> DefinitionTracker::with_extra_disks(std::vector<AgreedDisk> drives,
+                                                            const LocalVm& vm,
+                                                            const Step& step) const {
+    const bool are_identified = step.identities.knows(look_.extra_disks, step.now);
+    std::vector<AgreedDisk> extra;
+    if (look_.actual.live.empty() || !are_identified)
+        std::ranges::copy_if(vm.desired->disks, std::back_inserter(extra), domain::is_extra);
+    if (are_identified || extra.empty())
+        std::ranges::copy(domain::extra_entries(look_.extra_disks, step.identities.at(step.now)),
+                          std::back_inserter(extra));
+    std::erase_if(drives, domain::is_extra);
+    return domain::with_extra(std::move(drives), extra, step.desired.disks_max);
+}
+
 wire::DefinitionProposal DefinitionTracker::proposal(const LocalVm& vm, const Step& step) const {
     const wire::DesiredVm& desired = *vm.desired;
     wire::DefinitionProposal next{
@@ -173,7 +199,7 @@ wire::DefinitionProposal DefinitionTracker::proposal(const LocalVm& vm, const St
         next.about = look_.moved;
         if (!reached || !step.identities.knows(look_.disks, step.now)) return next;
     }
-    next.disks = disks_to_agree(vm, step);
+    next.disks = with_extra_disks(disks_to_agree(vm, step), vm, step);
     // Beyond the highest limit the VM stays marked; below a higher level it goes on without disks.
     if (next.disks.size() > step.desired.disks_max) {
         const bool is_refused = next.disks.size() > written_disks_max;

@@ -53,6 +53,7 @@ class DefinitionTracker {
     /// The disks that it is started from or runs on.
     const std::vector<domain::Disk>& disks() const { return look_.disks; }
     const std::vector<domain::Disk>& agreed_disks() const { return look_.agreed_disks; }
+    const std::vector<domain::Disk>& extra_disks() const { return look_.extra_disks; }
     const Definition& definition() const { return definition_; }
 
  private:
@@ -62,6 +63,7 @@ class DefinitionTracker {
         ListedVm actual;
         std::vector<domain::Disk> disks;
         std::vector<domain::Disk> agreed_disks;
+        std::vector<domain::Disk> extra_disks;
         std::string moved;
         std::string jobs;
         std::string only_live;
@@ -72,6 +74,8 @@ class DefinitionTracker {
     void look_at(const LocalVm& vm, const Step& step);
     bool is_reached(const Step& step) const;
     std::vector<AgreedDisk> disks_to_agree(const LocalVm& vm, const Step& step) const;
+    std::vector<AgreedDisk> with_extra_disks(std::vector<AgreedDisk> drives, const LocalVm& vm,
+                                             const Step& step) const;
     wire::DefinitionProposal proposal(const LocalVm& vm, const Step& step) const;
     void propose(LocalVm& vm, const Step& step);
     void save_firmware(const LocalVm& vm, const Step& step);

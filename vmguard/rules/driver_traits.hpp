@@ -49,6 +49,10 @@ class DriverTraits {
     using Text = std::string_view;
 
     virtual std::vector<domain::Disk> disks_of(Text definition) const = 0;
+    /// Those of domain/extra_disks.hpp, as far as the definition shows them.
+    virtual std::vector<domain::Disk> extra_disks_of(Text definition) const = 0;
+    /// May the VM's QEMU have opened a disk without an image lock?
+    virtual bool may_lack_locks(Text live) const = 0;
     virtual Size size_of(Text definition) const = 0;
     virtual std::string name_of(Text definition) const = 0;
     virtual std::vector<Need> things_needed(Text definition) const = 0;

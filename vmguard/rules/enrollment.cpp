@@ -1,5 +1,6 @@
 #include "vmguard/rules/enrollment.hpp"
 
+#include "vmguard/domain/extra_disks.hpp"
 #include "vmguard/rules/driver_traits.hpp"
 #include "vmguard/rules/vm_record.hpp"
 
@@ -47,6 +48,28 @@ std::string note_on(const Need& need, const domain::Identify& identify) {
     return "";
 }
 
+/// Extra disks get warnings, where drives get refusals.
+void add_extra_disks(const DriverTraits& format, const Enrollment& enrollment,
+                     const domain::Identify& identify, wire::VmLookupResult& answer) {
+    const Candidate& vm = enrollment.candidate;
+    std::vector<domain::Disk> disks =
+        format.extra_disks_of(vm.live.empty() ? vm.definition : vm.live);
+    disks.insert(disks.end(), vm.extra_disks.begin(), vm.extra_disks.end());
+    answer.disks =
+        domain::with_extra(answer.disks, domain::extra_entries(disks, identify), written_disks_max);
+    for (const domain::Disk& disk : disks)
+        answer.notes.push_back(domain::extra_disk_warning(disk, identify(disk.source)));
+    std::erase_if(disks, [](const domain::Disk& disk) {
+        return disk.source.kind == domain::Source::Kind::directory ||
+               disk.source == domain::unknown_source();
+    });
+    const std::string uuid = uuid_text(answer.uuid);
+    auto taken = domain::collision(enrollment.claims, uuid, disks, identify);
+    for (const domain::Disk& drive : format.disks_of(vm.definition)) disks.push_back(drive);
+    if (!taken) taken = domain::collision(enrollment.extra_claims, uuid, disks, identify);
+    if (taken) answer.notes.push_back(to_text(*taken) + "; give each VM its own disk");
+}
+
 }  // namespace
 
 wire::VmLookupResult assess_enrollment(const DriverTraits& format, const Enrollment& enrollment,
@@ -70,6 +93,7 @@ wire::VmLookupResult assess_enrollment(const DriverTraits& format, const Enrollm
     }
     for (const Need& need : format.things_needed(enrollment.candidate.definition))
         add(answer.notes, note_on(need, identify));
+    add_extra_disks(format, enrollment, identify, answer);
     return answer;
 }
 

@@ -98,6 +98,7 @@ struct ListedVm {
     /// A migration is under way that resumes the guest on its destination.
     bool needs_co_owner = false;
     std::string migrated_by{};  ///< the task and its user, unless the guard has begun it
+    std::vector<domain::Disk> extra_disks{};  ///< that its definition does not show
 
     friend bool operator==(const ListedVm&, const ListedVm&) = default;
 };
@@ -205,6 +206,7 @@ struct Candidate {
     std::string live{};                   ///< its definition as it runs
     std::vector<std::string> problems{};  ///< that the definition does not show
     std::vector<std::string> notes{};
+    std::vector<domain::Disk> extra_disks{};  ///< that its definition does not show
 };
 
 /// A guarded VM, as input to an examination: this node's preflight check of its prerequisites.

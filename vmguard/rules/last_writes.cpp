@@ -1,11 +1,19 @@
 #include "vmguard/rules/last_writes.hpp"
 
+#include "vmguard/domain/disk_read.hpp"
+
 #include <chrono>
 
 namespace inquest::vmguard {
 namespace {
 
 constexpr Duration write_check_pause = std::chrono::milliseconds(500);
+
+/// The other reasons end by themselves, such as the mounts of a container during its backup.
+bool is_held_by_kernel(const Error& pending) {
+    return pending.message.starts_with(domain::kernel_has_writes) ||
+           pending.message.starts_with(domain::kernel_may_have_writes);
+}
 
 }  // namespace
 
@@ -19,6 +27,7 @@ void LastWrites::mark_in_flight() {
     if (check_ == Check::running) check_ = Check::outdated;
     next_check_ = {};
     pending_.reset();
+    stuck_since_.reset();
 }
 
 bool LastWrites::begin_check(Instant now) {
@@ -33,6 +42,10 @@ void LastWrites::checked(const std::optional<Error>& pending, Instant now) {
     if (!counts) return;
     may_land_ = pending.has_value();
     pending_ = pending;
+    checked_ = now;
+    stuck_since_ = pending && is_held_by_kernel(*pending)
+                       ? std::optional(stuck_since_.value_or(now))
+                       : std::nullopt;
     next_check_ = after(now, write_check_pause);
 }
 

@@ -22,6 +22,10 @@ class LastWrites {
     bool begin_check(Instant now);
     /// `pending`: why a write may still land; nothing if none can.
     void checked(const std::optional<Error>& pending, Instant now);
+    /// For how long all checks have found writes that the kernel holds, or may hold.
+    Duration stuck_for() const {
+        return stuck_since_ ? checked_ - *stuck_since_ : Duration::zero();
+    }
     Instant next_check() const { return next_check_; }
 
  private:
@@ -30,6 +34,8 @@ class LastWrites {
     bool may_land_ = false;
     Check check_ = Check::none;
     Instant next_check_;
+    Instant checked_;
+    std::optional<Instant> stuck_since_;
     std::optional<Error> pending_;
 };
 

@@ -6,6 +6,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <iterator>
 #include <optional>
 
 namespace inquest::vmguard {
@@ -52,9 +53,12 @@ void Reconciler::check_writes(Entry& entry, Instant now, Tasks& tasks) {
     if (vm.writes.next_check() > now) next_ = std::min(next_, vm.writes.next_check());
     if (!vm.writes.begin_check(now)) return;
     const std::vector<domain::Disk>& followed = entry.tracker.disks();
-    tasks.write_checks[vm.uuid] =
-        followed.empty() ? driver_->disks_of(defined.empty() ? vm.text.definition : defined)
-                         : followed;
+    const std::string& definition = defined.empty() ? vm.text.definition : defined;
+    std::vector<domain::Disk>& disks = tasks.write_checks[vm.uuid];
+    disks = followed.empty() ? driver_->disks_of(definition) : followed;
+    const std::vector<domain::Disk>& extra = entry.tracker.extra_disks();
+    std::ranges::copy(extra.empty() ? driver_->extra_disks_of(definition) : extra,
+                      std::back_inserter(disks));
 }
 
 void Reconciler::follow_disks(Instant now, Tasks& tasks) {
@@ -133,6 +137,9 @@ std::optional<Enrollment> Reconciler::enrollment(Candidate candidate, Instant as
     Enrollment enrollment;
     for (const auto& [uuid, entry] : entries_) {
         const LocalVm& vm = entry.vm;
+        if (vm.desired)
+            domain::Claimant{enrollment.extra_claims, uuid_text(uuid), vm.desired->name}
+                .claim_agreed({}, entry.tracker.extra_disks());
         if (!vm.desired || !vm.actual || vm.actual->name != candidate.name) continue;
         if (!vm.has_definition()) return std::nullopt;
         candidate.definition = definition_to_enroll(*driver_, entry.tracker.definition(),

@@ -1,4 +1,5 @@
 // Connects the storage probes with the VMs and with the status report.
+#include "heartbeat/core/settings/path_failover.hpp"
 #include "heartbeat/wire/bytes/sanitize.hpp"
 #include "vmguard/rules/reconciler.hpp"
 
@@ -25,6 +26,13 @@ bool outlasts_power_off(const LocalVm& vm, const wire::VmStatus& seen, Instant n
            now >= after(vm.desired_since, destination_report_timeout + storage_release_patience);
 }
 
+/// Reads may pass a write that is stuck. Only a VM that is to run is worth a fencing.
+bool has_hung_writes(const LocalVm& vm, Duration timeout) {
+    return vm.desired && is_ours(*vm.desired) && !vm.desired->is_stopped &&
+           vm.desired->goal != wire::VmGoal::stop && vm.may_have_writes_in_flight() &&
+           vm.writes.stuck_for() >= timeout + path_failover_allowance;
+}
+
 }  // namespace
 
 void Reconciler::located(const VmUuid& uuid, std::vector<domain::ProbedDisk> disks) {
@@ -48,6 +56,11 @@ void Reconciler::probe_storages(Instant now, Tasks& tasks) {
         vm.disk_fault = vm.desired && is_ours(*vm.desired)
                             ? storage_probes_.fault_of(vm, desired_->storage_timeout, now)
                             : std::nullopt;
+        const bool is_lost =
+            vm.disk_fault && vm.disk_fault->state != wire::DiskFault::State::doubtful;
+        if (!is_lost && has_hung_writes(vm, desired_->storage_timeout))
+            vm.disk_fault = {uuid, wire::DiskFault::State::hung, storage_probes_.storage_of(uuid),
+                             "the writes of an ended QEMU hang"};
     }
 }
 

@@ -224,6 +224,17 @@ std::optional<wire::DiskFault> StorageProbes::fault_of(const LocalVm& vm, Durati
     return worst;
 }
 
+std::string StorageProbes::storage_of(const VmUuid& vm) const {
+    const auto known = vms_.find(vm);
+    if (known == vms_.end() || known->second.disks.empty()) return "its storage";
+    std::set<std::string> seen;
+    std::string names;
+    for (const domain::ProbedDisk& disk : known->second.disks) {
+        if (seen.insert(disk.storage).second) names += (names.empty() ? "" : " or ") + disk.storage;
+    }
+    return wire::sanitize(names, wire::storage_name_bytes_max);
+}
+
 bool StorageProbes::is_readable(const VmUuid& vm, Duration timeout, Instant now) const {
     const auto known = vms_.find(vm);
     if (known == vms_.end() || known->second.disks.empty()) return false;

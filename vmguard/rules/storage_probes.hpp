@@ -33,6 +33,8 @@ class StorageProbes {
 
     /// The worst fault among the VM's disks.
     std::optional<wire::DiskFault> fault_of(const LocalVm& vm, Duration timeout, Instant now) const;
+    /// The names of the storages of its disks, for a person.
+    std::string storage_of(const VmUuid& vm) const;
     /// True if each of its disks has just been read, and their storages throughout `timeout`.
     bool is_readable(const VmUuid& vm, Duration timeout, Instant now) const;
 

@@ -8,16 +8,17 @@
 #include "vmguard/writes/image_locks.hpp"
 #include "vmguard/writes/send_queues.hpp"
 #include "vmguard/writes/smb_handles.hpp"
+#include "vmguard/writes/unlocked_writes.hpp"
 #include "vmguard/writes/unsent_data.hpp"
 
 #include <algorithm>
 #include <array>
 #include <cerrno>
 #include <chrono>
-#include <cstdio>
 #include <fcntl.h>
 #include <fstream>
 #include <linux/magic.h>
+#include <set>
 #include <sys/stat.h>
 #include <sys/sysmacros.h>
 #include <sys/vfs.h>
@@ -31,9 +32,7 @@ namespace {
 constexpr auto check_interval = std::chrono::milliseconds(20);
 constexpr auto check_limit = std::chrono::milliseconds(300);
 
-std::string still_writing(const std::string& path) {
-    return "the kernel still has writes for " + path;
-}
+std::string still_writing(const std::string& path) { return domain::kernel_has_writes + path; }
 
 std::optional<Error> after_error(const std::string& path, int error) {
     if (storage::is_refusal(error)) return std::nullopt;
@@ -47,13 +46,6 @@ std::optional<Error> check_lock(const std::string& path, LockState state) {
         case LockState::unreadable: return Error{"/proc/locks cannot be read"};
     }
     return std::nullopt;
-}
-
-std::string inode_name(const struct stat& file) {
-    std::array<char, 64> text{};
-    std::snprintf(text.data(), text.size(), "%02x:%02x:%lu", major(file.st_dev), minor(file.st_dev),
-                  file.st_ino);
-    return text.data();
 }
 
 /// The counter leaves out requests that wait in the queue, so a read has to pass the queue first.
@@ -136,18 +128,39 @@ std::optional<Error> check_source(const domain::Source& named, const OpenDisks& 
     return check_disk({source.path, ""});
 }
 
+/// Writes out what the host's cache has of a file, a device or a folder. The kernel reports a
+/// failed write-back once, and does not repeat it.
+std::optional<Error> flush_cache(const std::string& path) {
+    std::optional<AsOwnerOf> owner;
+    if (::access(path.c_str(), R_OK) != 0 && errno == EACCES) owner.emplace(path);
+    struct stat found {};
+    if (::stat(path.c_str(), &found) != 0) return after_error(path, errno);
+    const bool is_folder = S_ISDIR(found.st_mode);
+    if (!is_folder && !S_ISREG(found.st_mode) && !S_ISBLK(found.st_mode)) return std::nullopt;
+    const Descriptor file(::open(path.c_str(), O_RDONLY | O_CLOEXEC));
+    if (!file.is_open()) return after_error(path, errno);
+    if ((is_folder ? ::syncfs(file.get()) : ::fsync(file.get())) == 0) return std::nullopt;
+    // A device that has failed the writes has ended them, and fails each further flush.
+    if (S_ISBLK(found.st_mode) || errno == EINVAL || errno == EROFS) return std::nullopt;
+    return after_error(path, errno);
+}
+
 /// A device without a name is covered if the record has a device for each one of the definition.
 /// Otherwise the writes of every dead QEMU count as this VM's.
 std::optional<Error> check_unnamed_devices(const OpenDisks& recorded,
                                            const std::vector<domain::Disk>& defined) {
-    std::ptrdiff_t devices = 0, unnamed = 0;
+    std::set<std::string> drives;
+    std::ptrdiff_t unnamed = 0;
     for (const domain::Disk& disk : defined) {
         if (!disk.is_written() || disk.source.kind != domain::Source::Kind::block) continue;
-        ++devices;
+        // The last close of a device waits for its cached writes.
+        if (disk.has_host_cache()) continue;
+        drives.insert(disk.target);
         if (disk.source.path.empty()) ++unnamed;
     }
     const auto is_device = [](const OpenDisk& disk) { return disk.path.starts_with("/dev/"); };
-    if (unnamed == 0 || std::count_if(recorded.begin(), recorded.end(), is_device) >= devices)
+    if (unnamed == 0 ||
+        std::count_if(recorded.begin(), recorded.end(), is_device) >= std::ssize(drives))
         return std::nullopt;
     return check_lock("a disk of an ended QEMU, which may be this VM's", state_of_all_locks());
 }
@@ -159,11 +172,14 @@ std::optional<Error> check_once(const OpenDisks& recorded,
     }
     for (const domain::Disk& disk : defined) {
         if (!disk.is_written()) continue;
+        if (auto why = disk.has_host_cache() ? flush_cache(disk.source.path) : std::nullopt)
+            return why;
         for (const domain::Source& source : {disk.source, disk.mirror}) {
             if (auto why = check_source(source, recorded)) return why;
         }
     }
-    return check_unnamed_devices(recorded, defined);
+    if (auto why = check_unnamed_devices(recorded, defined)) return why;
+    return unlocked_writes(recorded, defined);
 }
 
 }  // namespace

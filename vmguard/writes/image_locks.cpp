@@ -3,12 +3,15 @@
 #include "vmguard/writes/open_disks.hpp"
 
 #include <algorithm>
+#include <array>
+#include <cstdio>
 #include <cstdlib>
 #include <filesystem>
 #include <fstream>
 #include <optional>
 #include <set>
 #include <sstream>
+#include <sys/sysmacros.h>
 
 namespace inquest::writes {
 namespace {
@@ -40,6 +43,13 @@ Holders living_holders() {
 
 }  // namespace
 
+std::string inode_name(const struct stat& file) {
+    std::array<char, 64> text{};
+    std::snprintf(text.data(), text.size(), "%02x:%02x:%lu", major(file.st_dev), minor(file.st_dev),
+                  file.st_ino);
+    return text.data();
+}
+
 /// The NFS 3 client of Linux 6.1 lists an open file description lock as POSIX.
 std::string locked_inode(std::string_view line) {
     const std::size_t place = std::min(line.find(": OFDLCK "), line.find(": POSIX "));
@@ -49,7 +59,8 @@ std::string locked_inode(std::string_view line) {
     long first = 0, last = 0;
     words >> skipped >> skipped >> mode >> skipped >> inode >> first >> last;
     const bool covers = first <= write_lock_byte && write_lock_byte <= last;
-    return words && mode == "READ" && covers ? inode : "";
+    const bool is_lent = first == lent_lock_byte && last >= first;
+    return words && mode == "READ" && (covers || is_lent) ? inode : "";
 }
 
 /// The table is read twice: the kernel hands it out page by page, and a line can slip between two

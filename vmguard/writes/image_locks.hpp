@@ -7,13 +7,20 @@
 
 #include <string>
 #include <string_view>
+#include <sys/stat.h>
 
 namespace inquest::writes {
 
 inline constexpr long write_lock_byte = 101;
+/// Of lent_locks.hpp. No QEMU tests this byte, so the lock blocks nothing. It borders on QEMU's own
+/// locks, with which the kernel merges it.
+inline constexpr long lent_lock_byte = 99;
+
+/// As /proc/locks writes it.
+std::string inode_name(const struct stat& file);
 
 /// The locked inode, such as `00:05:412`, if this line of /proc/locks or of an fdinfo file is
-/// QEMU's write lock. Otherwise empty.
+/// QEMU's write lock or a lent one. Otherwise empty.
 std::string locked_inode(std::string_view line);
 
 enum class LockState { released, orphaned, unreadable };

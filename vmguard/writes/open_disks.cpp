@@ -3,6 +3,7 @@
 #include "heartbeat/base/shortage.hpp"
 #include "heartbeat/files/own_file.hpp"
 #include "vmguard/writes/image_locks.hpp"
+#include "vmguard/writes/lent_locks.hpp"
 
 #include <cerrno>
 #include <cstdint>
@@ -44,13 +45,19 @@ bool is_living(int pid) {
     return !fs::read_symlink("/proc/" + std::to_string(pid) + "/exe", error).empty();
 }
 
-std::optional<OpenDisks> open_disks_of(int pid) {
+std::optional<OpenDisks> open_disks_of(int pid, LendLocks lend) {
     const fs::path process = "/proc/" + std::to_string(pid);
     OpenDisks disks;
     std::error_code error;
     for (fs::directory_iterator entry(process / "fd", error), end; !error && entry != end;
          entry.increment(error)) {
-        if (const auto disk = disk_behind(process, entry->path().filename())) disks.insert(*disk);
+        const fs::path descriptor = entry->path().filename();
+        std::optional<OpenDisk> disk = disk_behind(process, descriptor);
+        if (disk && disk->locked_inode.empty() && lend == LendLocks::yes) {
+            lend_lock(pid, std::atoi(descriptor.c_str()), disk->path);
+            disk = disk_behind(process, descriptor);
+        }
+        if (disk) disks.insert(*disk);
     }
     return !error && is_living(pid) ? std::optional(disks) : std::nullopt;
 }
@@ -63,9 +70,9 @@ std::vector<std::string> OpenDiskRecords::vms() const {
     return names;
 }
 
-std::optional<Error> OpenDiskRecords::update(const std::string& vm, int pid) const {
+std::optional<Error> OpenDiskRecords::update(const std::string& vm, int pid, LendLocks lend) const {
     const std::uint64_t shortages = Shortages::count;
-    const std::optional<OpenDisks> disks = open_disks_of(pid);
+    const std::optional<OpenDisks> disks = open_disks_of(pid, lend);
     if (!disks || Shortages::count != shortages) {
         std::error_code error;
         const fs::path program = fs::read_symlink("/proc/" + std::to_string(pid) + "/exe", error);

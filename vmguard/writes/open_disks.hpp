@@ -29,8 +29,11 @@ std::optional<OpenDisk> disk_behind(const std::filesystem::path& process,
 /// False once the process is exiting.
 bool is_living(int pid);
 
+/// Whether a disk without a lock gets one (lent_locks.hpp), which may wait for storage.
+enum class LendLocks : bool { no, yes };
+
 /// Nothing if the process is exiting or cannot be inspected.
-std::optional<OpenDisks> open_disks_of(int pid);
+std::optional<OpenDisks> open_disks_of(int pid, LendLocks lend = LendLocks::no);
 
 /// One file for each VM whose writes are not known to have ended. The files outlive the guard, and
 /// no boot.
@@ -41,7 +44,8 @@ class OpenDiskRecords {
     /// Throws std::filesystem::filesystem_error if the folder exists and cannot be read.
     std::vector<std::string> vms() const;
     /// Returns the error, if any. The last record stands if the process is exiting.
-    std::optional<Error> update(const std::string& vm, int pid) const;
+    std::optional<Error> update(const std::string& vm, int pid,
+                                LendLocks lend = LendLocks::no) const;
     /// Empty if there is no record; nothing if it cannot be read.
     std::optional<OpenDisks> read(const std::string& vm) const;
     void remove(const std::string& vm) const;

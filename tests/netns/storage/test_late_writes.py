@@ -10,7 +10,6 @@ from collections.abc import Iterator
 import guarding
 import hypervisor
 import power
-import proxmox
 import ticker
 from check import ask, eventually, expect, needs, stays
 from guests import await_boot, expect_no_twins, hosts, start_guarded, ticks
@@ -84,6 +83,5 @@ def test_a_late_write_holds_its_vm(lab: Lab) -> None:
 
 @needs(nodes=2, vms=1, proxmox=True, members="ledger")
 def test_a_late_write_holds_its_vm_on_proxmox(lab: Lab) -> None:
-    file = proxmox.file_of(lab.name, "vm1")
-    file.write_text(file.read_text().replace("size=1M", "aio=io_uring,size=1M"))
+    """Its QEMU takes no image lock, so the guard has lent it one."""
     kill_over_a_stalled_write(lab, "101")

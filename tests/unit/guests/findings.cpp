@@ -1,6 +1,7 @@
 // What `inquest doctor` says of VMs that could not run on this node, or would be harmed.
 #include "heartbeat/guests/host_findings.hpp"
 #include "tests/unit/core/cluster/vm_states.hpp"
+#include "vmguard/domain/extra_disks.hpp"
 
 #include <doctest/doctest.h>
 
@@ -62,6 +63,16 @@ TEST_CASE("what a VM lacks matters only where it may run, and a bad habit everyw
     CHECK(said_of({{{What::no_file, "/srv/vm1", uuid(1)}}}, told).empty());
     CHECK(said_of({{{What::stays_crashed, "on_crash=preserve", uuid(1)}}}, told)
               .starts_with("vm1: on_crash=preserve "));
+}
+
+TEST_CASE("storage that no cut covers is a finding only where a device cuts storage") {
+    VmsTold told = with_vms(1);
+    const domain::Disk disk = domain::extra_disk("-readconfig", domain::unknown_source());
+    const wire::Preflight preflight{{{What::unfit, extra_disk_warning(disk, {}), uuid(1)}}};
+    told.told.state.devices.clear();
+    CHECK(said_of(preflight, told).empty());
+    told.told.state.devices.emplace_back().proves = FenceProof::storage;
+    CHECK(said_of(preflight, told).starts_with("vm1: -readconfig may name storage"));
 }
 
 TEST_CASE("every fault has a sentence and a remedy") {

@@ -1,6 +1,7 @@
 // The guard's rules for a VM that changes: snapshots, pivots and edits.
 #include "heartbeat/core/settings/digest.hpp"
 #include "tests/unit/vmguard/worlds.hpp"
+#include "vmguard/domain/extra_disks.hpp"
 #include "vmguard/libvirt/xml/comparing.hpp"
 #include "vmguard/libvirt/xml/format.hpp"
 #include "vmguard/libvirt/xml/marking.hpp"
@@ -140,6 +141,36 @@ TEST_CASE("following: a VM that nothing changes keeps its definition, and learns
     CHECK(host.agreed == as_guarded(base));
     CHECK(host.duty.disks.size() == 1);
     CHECK(host.marks == 0);
+}
+
+TEST_CASE("following: the extra disks of a VM that 0.4 has guarded are agreed without a drift") {
+    Host host;
+    SUBCASE("in libvirt's XML") {
+        host.agreed = host.seen.live = host.seen.defined =
+            as_guarded(vm(disk("/srv/base") + "<filesystem><source dir='/srv/a'/></filesystem>"));
+    }
+    SUBCASE("beside the definition, as on Proxmox VE") {
+        host.seen.extra_disks = {domain::extra_disk("-readconfig", domain::unknown_source())};
+    }
+    const std::string before = host.agreed;
+    host.pass(1s);
+    CHECK(host.duty.disks.size() == 2);
+    CHECK(std::ranges::any_of(host.duty.disks, domain::is_uncovered));
+    CHECK(host.agreed == before);
+    CHECK(host.marks == 0);
+    CHECK(host.state() == wire::VmState::running);
+}
+
+TEST_CASE("following: only a running VM shows that an extra disk is gone") {
+    Host host;
+    host.end();
+    host.become(Goal::stop);
+    host.duty.disks = domain::with_extra(host.duty.disks,
+                                         domain::extra_entries({domain::Disk{}}, identity_of), 2);
+    host.pass(1s);
+    CHECK(host.duty.disks.size() == 2);
+    host.become(Goal::run);
+    CHECK(host.duty.disks.size() == 1);
 }
 
 TEST_CASE("following: a snapshot is marked first, and agreed on when others reach it") {
@@ -361,8 +392,8 @@ TEST_CASE("offer: names what hinders a domain, and what other nodes would lack")
         {disk("/local/web"), "/local/web is on this node alone", ""},
         {drive("/local/cloud-init.iso"), "eject it first, or move it", ""},
         {drive("/srv/cloud-init.iso"), "", ""},
-        {"<filesystem><source dir='/projects'/></filesystem>", "", "/projects"},
-        {"<filesystem><source dir='/srv/projects'/></filesystem>", "", ""},
+        {"<filesystem><source dir='/projects'/><readonly/></filesystem>", "", "/projects"},
+        {"<filesystem><source dir='/srv/projects'/></filesystem>", "", "no storage cut"},
         {"<serial type='file'><source path='/var/log/web.log'/></serial>", "", "in /var/log,"},
         {"<hostdev type='pci'><source><address domain='0x0000' bus='0x1a' slot='0x00' "
          "function='0x1'/></source></hostdev>",

@@ -76,6 +76,27 @@ TEST_CASE("last writes: a VM that another node keeps is not undefined before") {
     CHECK(node.was(VmAction::undefine));
 }
 
+TEST_CASE("last writes: those that the kernel holds for long count as hung storage") {
+    GuardWorld node = running();
+    node.pending_writes = Error{held};
+    node.run_state = RunState::off;
+    std::size_t expected = 0;
+    SUBCASE("of a VM that is to run") { expected = 1; }
+    SUBCASE("not of one that is to stop") { node.say(Goal::stop, 4, 1h); }
+    SUBCASE("not a mount") { node.pending_writes = Error{"/dev/rbd0 is still mounted"}; }
+    const Instant ended = node.now().now;
+    const auto faults_after = [&](Duration time) {
+        while (node.now().now < ended + node.duty.storage_timeout + time) node.settle();
+        return node.reconciler.status(node.now()).disk_faults;
+    };
+    CHECK(faults_after(17s).empty());
+    const auto faults = faults_after(23s);
+    CHECK(faults.size() == expected);
+    for (const wire::DiskFault& fault : faults) CHECK(fault.state == wire::DiskFault::State::hung);
+    let_writes_end(node);
+    CHECK(faults_after(24s).empty());
+}
+
 TEST_CASE("last writes: a check that hangs proves nothing, and is not repeated") {
     GuardWorld node = running();
     node.write_check_hangs = true;

@@ -25,11 +25,35 @@ Assessment assessed(const std::string& file) {
         "rbd: ceph\n\tpool vms\n\tkrbd 0\n\nrbd: mapped\n\tkrbd\n");
     cluster.migratable_mappings = parse_migratable_mappings(
         "vgpu\n\tmap node=n1,path=0000:01:00\n\tlive-migration-capable 1\n\nhba\n\tmap node=n1\n");
+    cluster.folder_mappings =
+        parse_folder_mappings("share\n\tmap node=n1,path=/a\n\tmap node=n2,path=/b\n", "n1");
     cluster.guests["100"].settings = parse_vm_file(file);
     return assess(cluster, "100");
 }
 
 }  // namespace
+
+TEST_CASE("proxmox: raw drives and shared folders are extra disks, and leave the summary alone") {
+    const std::string plain = "efidisk0: nas:100/efi.qcow2\nscsi0: ceph:vm-100-disk-0\n";
+    const Assessment vm = assessed(plain + "args: -drive file=/x,if=virtio\nvirtiofs0: share");
+    REQUIRE(vm.extra_disks.size() == 2);
+    CHECK(domain::text_of(vm.extra_disks[0].source) == "file /x");
+    CHECK(domain::text_of(vm.extra_disks[1].source) == "dir /a");
+    CHECK(vm.host_disks.at(0).has_host_cache());
+    CHECK(vm.problems.empty());
+    CHECK(to_text(vm.summary) == to_text(assessed(plain).summary));
+    CHECK(assessed(plain + "args: -cpu host").extra_disks.empty());
+}
+
+TEST_CASE("proxmox: a disk needs a lent lock where the kernel writes it through io_uring") {
+    const auto needs = [](const std::string& volume) {
+        return assessed("scsi0: " + volume).host_disks.at(0).needs_lent_lock;
+    };
+    for (const char* volume : {"mapped:a", "/dev/sdb", "odd:100/a.raw", "lun:a,aio=io_uring"})
+        CHECK(needs(volume));
+    for (const char* volume : {"ceph:a", "lun:a", "nas:100/a.raw", "mapped:a,aio=native"})
+        CHECK_FALSE(needs(volume));
+}
 
 TEST_CASE("proxmox: the summary has the current disks, and no secret") {
     const Assessment vm = assessed(

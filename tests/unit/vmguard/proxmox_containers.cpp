@@ -88,6 +88,15 @@ TEST_CASE("containers: what only this node has ties it") {
     CHECK(passed.notes.size() == 1);
 }
 
+TEST_CASE("containers: raw mounts and passed devices are extra disks if they may hold data") {
+    const Assessment container = assessed(
+        "dev0: /dev/dri/card0\ndev1: /dev/sdb\nlxc.mount.entry: /a a none bind\n"
+        "lxc.mount.entry: /b b none bind,ro\nlxc.mount.entry: /dev/net/tun dev/net/tun none bind");
+    REQUIRE(container.extra_disks.size() == 2);
+    CHECK(container.extra_disks[0].source.path == "/dev/sdb");
+    CHECK(container.extra_disks[1].source.path == "/a");
+}
+
 TEST_CASE("containers: no storage cut covers a shared bind mount") {
     const Assessment container = assessed("mp0: /mnt/pve/nas/files,mp=/srv,shared=1");
     CHECK(container.problems.empty());

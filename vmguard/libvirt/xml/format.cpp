@@ -1,5 +1,6 @@
 #include "vmguard/libvirt/xml/format.hpp"
 
+#include "vmguard/domain/extra_disks.hpp"
 #include "vmguard/libvirt/xml/comparing.hpp"
 #include "vmguard/libvirt/xml/consoles.hpp"
 #include "vmguard/libvirt/xml/marking.hpp"
@@ -14,6 +15,13 @@ namespace {
 class LibvirtXml final : public DriverTraits {
  public:
     std::vector<domain::Disk> disks_of(Text xml) const override { return domain::disks_of(xml); }
+    std::vector<domain::Disk> extra_disks_of(Text xml) const override {
+        return domain::extra_disks_of(xml);
+    }
+    /// Only a raw argument can switch the locks off.
+    bool may_lack_locks(Text live) const override {
+        return live.find("<qemu:arg") != Text::npos && live.find("locking") != Text::npos;
+    }
     Size size_of(Text xml) const override { return vmguard::size_of(xml); }
     std::string name_of(Text xml) const override { return vmguard::name_of(xml); }
     std::vector<Need> things_needed(Text xml) const override { return needs_of(xml).things; }

@@ -201,6 +201,10 @@ std::vector<FirmwareFile> firmware_files(std::string_view xml) {
     std::vector<FirmwareFile> files;
     const pugi::xml_node source = os.child("nvram").child("source");
     std::string nvram = source ? source.attribute("file").value() : os.child_value("nvram");
+    if (const pugi::xml_node store = os.child("varstore"))
+        nvram = store.attribute("path") ? std::string(store.attribute("path").value())
+                                        : fmt::format("/var/lib/libvirt/qemu/varstore/{}.json",
+                                                      read.root.child_value("name"));
     const bool is_uefi = says(os, "firmware", "efi") || says(loader, "type", "pflash");
     if (nvram.empty() && !source && is_uefi && !says(loader, "stateless", "yes"))
         nvram =

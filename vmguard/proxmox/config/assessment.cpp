@@ -1,8 +1,11 @@
 #include "vmguard/proxmox/config/assessment.hpp"
 
+#include "vmguard/domain/extra_disks.hpp"
+#include "vmguard/domain/raw_arguments.hpp"
 #include "vmguard/proxmox/config/protection.hpp"
 
 #include <algorithm>
+#include <sstream>
 #include <string_view>
 #include <strings.h>
 
@@ -77,6 +80,26 @@ domain::CephLogin ceph_login(const Keys& storage, const std::string& name) {
             {"username", value_of(storage, "username")}};
 }
 
+/// Cache and I/O mode as qemu-server's Drive.pm and OVMF.pm choose them. swtpm writes the TPM
+/// state, through the host's cache. The probes take a path from the summary.
+domain::Disk host_disk(const std::string& drive, const Keys& options, const Keys& storage,
+                       const std::string& file) {
+    const bool is_path = file.starts_with('/'), is_tpm = drive.starts_with("tpmstate");
+    domain::Disk disk{
+        .target = drive,
+        .cache = is_tpm || drive.starts_with("efidisk") ? "writeback" : value_of(options, "cache"),
+        .source = is_path ? Source{.kind = Source::Kind::block, .path = file}
+                          : host_source(storage, file.substr(file.find(':') + 1)),
+        .is_probed = !is_path && !is_tpm};
+    const std::string type = value_of(storage, "type"), aio = value_of(options, "aio");
+    const bool uses_ring = aio.empty() ? type != "lvm" : aio == "io_uring";
+    const bool is_in_kernel =
+        disk.source.kind == Source::Kind::file || disk.source.kind == Source::Kind::block;
+    disk.needs_lent_lock =
+        uses_ring && is_in_kernel && !disk.has_host_cache() && type != "nfs" && type != "cifs";
+    return disk;
+}
+
 void add_drive(const Survey& cluster, const std::string& drive, const Keys& options,
                Assessment& vm) {
     const std::string file = value_of(options, options.contains("volume") ? "volume" : "file");
@@ -103,10 +126,7 @@ void add_drive(const Survey& cluster, const std::string& drive, const Keys& opti
         vm.images.push_back({.name = disk.source.name,
                              .login = ceph_login(storage, name),
                              .is_mapped = is_on(storage, "krbd") || drive.starts_with("tpmstate")});
-    // swtpm writes the TPM state, not QEMU.
-    if (!is_path && !drive.starts_with("tpmstate"))
-        vm.host_disks.push_back(
-            {.target = drive, .source = host_source(storage, file.substr(file.find(':') + 1))});
+    vm.host_disks.push_back(host_disk(drive, options, storage, file));
     const std::string type = value_of(storage, "type");
     const Source on_host = host_source(storage, file.substr(file.find(':') + 1));
     if (!is_local && on_host.kind == Source::Kind::file &&
@@ -235,8 +255,46 @@ Assessment assess_container(const Survey& cluster, const std::string& id) {
     }
     if (settings.contains("lxc.mount.entry"))
         container.notes.emplace_back(
-            "Inquest does not check what its lxc.mount.entry mounts; use mpN or devN instead");
+            "Inquest does not check that every node has what its lxc.mount.entry mounts; use mpN "
+            "or devN instead");
     return container;
+}
+
+/// `entry` is a line of fstab(5), which may follow an equals sign.
+bool mounts_storage(const std::string& entry) {
+    std::string source, place, type, options;
+    std::istringstream(entry.substr(entry.starts_with('=') ? 1 : 0)) >> source >> place >> type >>
+        options;
+    static const std::set<std::string> in_memory{"cgroup", "cgroup2", "devpts", "mqueue",
+                                                 "proc",   "sysfs",   "tmpfs"};
+    const bool is_readonly = ("," + options + ",").find(",ro,") != std::string::npos;
+    return !in_memory.contains(type) && !domain::holds_no_data(source) &&
+           (!is_readonly || source.starts_with("/dev/"));
+}
+
+std::vector<domain::Disk> extra_disks_of(const Survey& cluster, const Keys& settings) {
+    auto disks = domain::disks_in_arguments(domain::split_arguments(value_of(settings, "args")));
+    const auto add = [&](const std::string& key, Source::Kind kind, const std::string& path) {
+        if (domain::holds_no_data(path)) return;
+        disks.push_back(domain::extra_disk(key, path.starts_with('/')
+                                                    ? Source{.kind = kind, .path = path}
+                                                    : domain::unknown_source()));
+    };
+    for (const auto& [key, value] : settings) {
+        if (is_numbered(key, {"virtiofs"}))
+            add(key, Source::Kind::directory,
+                value_of(cluster.folder_mappings,
+                         value_of(parse_options(value, "dirid"), "dirid")));
+        if (is_numbered(key, {"dev"}) && !is_on(parse_options(value, "path"), "deny-write"))
+            add(key, Source::Kind::block, value_of(parse_options(value, "path"), "path"));
+    }
+    std::istringstream entries(value_of(settings, "lxc.mount.entry"));
+    for (std::string entry; std::getline(entries, entry);) {
+        if (mounts_storage(entry))
+            add("lxc.mount.entry", Source::Kind::directory,
+                entry.substr(0, entry.find_first_of(" \t")));
+    }
+    return disks;
 }
 
 }  // namespace
@@ -245,6 +303,7 @@ Assessment assess(const Survey& cluster, const std::string& id) {
     const Keys& settings = cluster.guest(id).settings;
     Assessment vm =
         cluster.guest(id).is_container ? assess_container(cluster, id) : assess_vm(cluster, id);
+    vm.extra_disks = extra_disks_of(cluster, settings);
     vm.problems.insert(vm.problems.end(), vm.ties.begin(), vm.ties.end());
     if (cluster.in_ha.contains(id)) vm.problems.push_back(ha_conflict(cluster, id));
     if (is_on(settings, "template"))

@@ -28,6 +28,7 @@ struct Assessment {
     std::string local_resources{};  ///< the keys that rule out a live migration: `serial0, usb1`
     /// What the host mounts writable for a container: devices, image files, folders and RBD images.
     std::set<domain::Source> mounts{};
+    std::vector<domain::Disk> extra_disks{};  ///< as in domain/extra_disks.hpp
 };
 
 Assessment assess(const Survey& cluster, const std::string& id);

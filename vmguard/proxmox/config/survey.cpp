@@ -53,6 +53,8 @@ Survey read_all(const std::function<bool(const std::string&)>& wanted) {
     }
     found.migratable_mappings =
         parse_migratable_mappings(read_pve("/etc/pve/mapping/pci.cfg", Missing::is_empty));
+    found.folder_mappings = parse_folder_mappings(
+        read_pve("/etc/pve/mapping/directory.cfg", Missing::is_empty), found.self);
     const json places = json::parse(read_pve("/etc/pve/.vmlist")).value("ids", json::object());
     for (const auto& [id, place] : places.items()) {
         if (!domain::is_vm_id(id)) continue;

@@ -32,6 +32,7 @@ struct Survey {
     std::map<std::string, Keys> storages;
     std::set<std::string> in_ha;                ///< the IDs that pve-ha-manager manages
     std::set<std::string> migratable_mappings;  ///< of PCI devices that can migrate live
+    Keys folder_mappings;                       ///< the paths on this node, by their names
 
     /// An empty one where there is none.
     const Guest& guest(const std::string& id) const;

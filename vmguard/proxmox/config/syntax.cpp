@@ -39,7 +39,11 @@ Keys parse_vm_file(const std::string& text) {
     std::istringstream lines(text);
     for (std::string line; std::getline(lines, line) && !line.starts_with('[');) {
         const auto [key, value] = key_and_value(line);
-        if (!value.empty() && !key.starts_with('#')) keys[key] = value;
+        if (value.empty() || key.starts_with('#')) continue;
+        if (key == "lxc.mount.entry" && keys.contains(key))
+            keys[key] += "\n" + value;
+        else
+            keys[key] = value;
     }
     return keys;
 }
@@ -81,6 +85,21 @@ std::set<std::string> parse_migratable_mappings(const std::string& text) {
         if (is_on(keys, "live-migration-capable")) names.insert(name);
     }
     return names;
+}
+
+Keys parse_folder_mappings(const std::string& text, const std::string& node) {
+    Keys folders;
+    std::string name;
+    std::istringstream lines(text);
+    for (std::string line; std::getline(lines, line);) {
+        const auto [key, value] = key_and_value(line);
+        const Keys place = parse_options(value, "");
+        if (line.find_first_not_of(" \t#") == 0)
+            name = key;
+        else if (key == "map" && value_of(place, "node") == node)
+            folders[name] = value_of(place, "path");
+    }
+    return folders;
 }
 
 std::map<std::string, Keys> parse_corosync_nodes(const std::string& text) {

@@ -14,7 +14,8 @@ std::string value_of(const Keys& keys, const std::string& key);
 bool is_on(const Keys& keys, const std::string& key);
 unsigned count_of(const Keys& keys, const std::string& key, unsigned otherwise);
 
-/// A VM's current settings, without pending changes and snapshots.
+/// A VM's current settings, without pending changes and snapshots. `lxc.mount.entry` may be
+/// repeated, and has one line for each.
 Keys parse_vm_file(const std::string& text);
 
 /// `san:vm-100-disk-0,cache=none`. A part without a name gets the name `first`.
@@ -25,6 +26,9 @@ std::map<std::string, Keys> parse_sections(const std::string& text);
 
 /// The names in mapping/pci.cfg that have `live-migration-capable`.
 std::set<std::string> parse_migratable_mappings(const std::string& text);
+
+/// The folders of mapping/directory.cfg on that node, by their names.
+Keys parse_folder_mappings(const std::string& text, const std::string& node);
 
 /// The nodes of corosync.conf by their names.
 std::map<std::string, Keys> parse_corosync_nodes(const std::string& text);

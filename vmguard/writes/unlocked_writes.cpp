@@ -1,0 +1,74 @@
+#include "vmguard/writes/unlocked_writes.hpp"
+
+#include "vmguard/domain/disk_read.hpp"
+#include "vmguard/writes/closed_rings.hpp"
+#include "vmguard/writes/image_locks.hpp"
+
+#include <algorithm>
+#include <cstdint>
+#include <linux/magic.h>
+#include <set>
+#include <string>
+#include <sys/stat.h>
+#include <sys/vfs.h>
+
+namespace inquest::writes {
+namespace {
+
+/// NFS and CIFS have proofs that need no lock.
+bool has_own_proof(const std::string& path) {
+    struct statfs system {};
+    if (::statfs(path.c_str(), &system) != 0) return false;
+    const auto type = static_cast<std::uint32_t>(system.f_type);
+    return type == NFS_SUPER_MAGIC || type == CIFS_SUPER_MAGIC || type == SMB2_SUPER_MAGIC;
+}
+
+bool is_record_complete(const OpenDisks& recorded, const std::vector<domain::Disk>& defined) {
+    using Kind = domain::Source::Kind;
+    std::set<std::pair<std::string, std::string>> direct;
+    for (const domain::Disk& disk : defined) {
+        const bool is_path = disk.source.kind == Kind::file || disk.source.kind == Kind::block;
+        if (disk.needs_lent_lock || (disk.is_written() && is_path && !disk.has_host_cache()))
+            direct.emplace(disk.target, disk.source.path);
+    }
+    return recorded.size() >= direct.size();
+}
+
+/// A snapshot may put a new file under the old name, so the inode counts. Disks whose path is not
+/// known can only be counted.
+bool has_unseen_disk(const OpenDisks& recorded, const std::vector<domain::Disk>& defined) {
+    return std::ranges::any_of(defined, [&](const domain::Disk& disk) {
+        if (!disk.needs_lent_lock) return false;
+        struct stat found {};
+        if (::stat(disk.source.path.c_str(), &found) != 0)
+            return !is_record_complete(recorded, defined);
+        return std::ranges::count(recorded, inode_name(found), &OpenDisk::locked_inode) == 0 &&
+               !has_own_proof(disk.source.path);
+    });
+}
+
+}  // namespace
+
+std::optional<Error> unlocked_writes(const OpenDisks& recorded,
+                                     const std::vector<domain::Disk>& defined,
+                                     const std::filesystem::path& proc) {
+    if (std::ranges::none_of(defined, &domain::Disk::needs_lent_lock)) return std::nullopt;
+    const auto unlocked = std::ranges::find_if(recorded, [](const OpenDisk& disk) {
+        return disk.locked_inode.empty() && !has_own_proof(disk.path);
+    });
+    if (unlocked == recorded.end() && !has_unseen_disk(recorded, defined)) return std::nullopt;
+    switch (closed_rings(proc)) {
+        case ClosedRings::drained: break;
+        case ClosedRings::busy:
+            return Error{std::string(domain::kernel_has_writes) +
+                         "an ended process, which may be this VM's"};
+        case ClosedRings::invisible:
+            // Without a record, each failed start would hold its VM for ever.
+            if (unlocked == recorded.end()) break;
+            return Error{std::string(domain::kernel_may_have_writes) + unlocked->path +
+                         ", which has no lock"};
+    }
+    return std::nullopt;
+}
+
+}  // namespace inquest::writes

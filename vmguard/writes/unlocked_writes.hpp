@@ -1,0 +1,20 @@
+// Judges the io_uring disks of a dead QEMU that have got no lock: the guard could not lend one, or
+// has never seen them open.
+#pragma once
+
+#include "heartbeat/base/error.hpp"
+#include "vmguard/domain/disks.hpp"
+#include "vmguard/writes/open_disks.hpp"
+
+#include <filesystem>
+#include <optional>
+#include <vector>
+
+namespace inquest::writes {
+
+/// Why a write to such a disk may still land. May wait for storage.
+std::optional<Error> unlocked_writes(const OpenDisks& recorded,
+                                     const std::vector<domain::Disk>& defined,
+                                     const std::filesystem::path& proc = "/proc");
+
+}  // namespace inquest::writes
