@@ -84,7 +84,9 @@ def found(record: Record) -> None:
     (files / "ha").mkdir()
     (files / "ha/resources.cfg").touch()
     for guest in plan.guest_names():
-        text = f"memory: 16\nname: {guest}\nvirtio0: san:vm-{vm_id(guest)}-disk-0,size=1M\n"
+        # io_uring is the default on nearly every storage but LVM.
+        disk = f"san:vm-{vm_id(guest)}-disk-0,aio=io_uring,size=1M"
+        text = f"memory: 16\nname: {guest}\nvirtio0: {disk}\n"
         (files / f"nodes/n1/qemu-server/{vm_id(guest)}.conf").write_text(text)
 
 

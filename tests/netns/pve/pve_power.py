@@ -5,18 +5,18 @@ from __future__ import annotations
 import contextlib
 import os
 import re
+import shlex
 import subprocess
 import sys
 import time
 from pathlib import Path
 
+from pve_drives import drive_arguments, drives, storage_of, storage_section
 from pve_node import (
-    NODE, PVE, RUN, Refused, change, conf_file, is_quorate, load, locked, pid_of, qmp, save,
-    sections,
+    NODE, RUN, Refused, change, conf_file, is_quorate, load, locked, pid_of, qmp, save, sections,
 )
 
 Options = dict[str, str]
-KEYRING = "/etc/pve/priv/ceph/pool.keyring"
 
 
 def list_failed_task(refusal: Exception) -> None:
@@ -53,19 +53,14 @@ def unlocked(vm: str, options: Options) -> Options:
     return conf
 
 
-def storage_section(name: str) -> str:
-    sections = (PVE / "storage.cfg").read_text().split("\n\n")
-    return next((one for one in sections if f": {name}\n" in one), "")
-
-
 def need_storage(conf: Options, node: str) -> None:
-    name = conf["virtio0"].partition(":")[0]
-    section = storage_section(name)
-    nodes = re.search(r"\tnodes (\S+)", section)
-    if "\tdisable" in section:
-        raise Refused(f"storage '{name}' is disabled")
-    if nodes and node not in nodes[1].split(","):
-        raise Refused(f"storage '{name}' is not available on node '{node}'")
+    for name in filter(None, map(storage_of, drives(conf).values())):
+        section = storage_section(name)
+        nodes = re.search(r"\tnodes (\S+)", section)
+        if "\tdisable" in section:
+            raise Refused(f"storage '{name}' is disabled")
+        if nodes and node not in nodes[1].split(","):
+            raise Refused(f"storage '{name}' is not available on node '{node}'")
 
 
 def run_hook(vm: str, conf: Options, phase: str) -> None:
@@ -101,23 +96,16 @@ def devices(vm: str, conf: Options) -> str:
 
 
 def launch(vm: str, conf: Options, options: Options) -> None:
-    storage, _, volume = conf["virtio0"].split(",")[0].partition(":")
-    disk = f"/run/lab/disks/vm{int(volume.split('-')[1]) - 100}"
-    if folder := re.search(r"\tpath (\S+)", storage_section(storage)):
-        disk = f"{folder[1]}/images/{volume}"
-    if storage == "pool":
-        disk = f"rbd:vms/{volume}:conf=/etc/pve/ceph.conf:keyring={KEYRING}"
-    disk += "".join(f",{one}" for one in conf["virtio0"].split(",") if one.startswith("aio="))
     words = f"""qemu-system-x86_64 -name guest={conf["name"]},debug-threads=on -nodefaults
         -display none -m {options.get("memory", conf["memory"])} -no-shutdown -daemonize
-        -pidfile /var{RUN}/{vm}.pid -drive if=virtio,format=raw,cache=none,file={disk}
+        -pidfile /var{RUN}/{vm}.pid {drive_arguments(conf)}
         -qmp unix:{RUN}/{vm}.qmp,server=on,wait=off
         -chardev socket,id=events,path=/run/qmeventd.sock,reconnect=1
         -mon events,mode=control"""
     words += f" -S -incoming {options['stateuri']}" if "stateuri" in options else ""
     words += " -S" if "paused" in options else ""
     words += devices(vm, conf)
-    if subprocess.call(words.split()) != 0:
+    if subprocess.call(shlex.split(words)) != 0:
         raise Refused("start failed: QEMU exited with code 1")
 
 
