@@ -65,7 +65,7 @@ bool is_incoming_copy(const LocalVm& vm) {
 Decision foreign(const LocalVm& vm, const HostContext& host) {
     const std::string& owner = vm.desired->owner;
     if (!vm.is_active()) return no_action(vm, "");
-    if (owner.empty()) return power_off("a storage fence has taken it from this node");
+    if (owner.empty()) return power_off("fencing has taken it from this node");
     // The move was called off too late: this is the only copy, and its release will name this node.
     if (is_incoming_copy(vm) && vm.actual->handover->complete && !host.has_lost_lease())
         return no_action(vm, "it has migrated in");

@@ -111,7 +111,10 @@ void DefinitionTracker::look_at(const LocalVm& vm, const Step& step) {
               .has_firmware_state = step.format.has_firmware_state(current(vm))};
     std::ranges::copy(actual.extra_disks, std::back_inserter(look.extra_disks));
     // What was attached to the running VM alone counts until its writes have ended.
-    if (!runs && vm.writes.may_land()) {
+    // Proxmox VE shows only the file, which may have been edited since the start.
+    const bool shows_only_file = runs && actual.pid != 0 && actual.pid == look_.actual.pid &&
+                                 !domain::back_end_of(vm.text.definition).defines_on_each_node;
+    if (shows_only_file || (!runs && vm.writes.may_land())) {
         for (const domain::Disk& disk : look_.extra_disks) {
             if (std::ranges::count(look.extra_disks, disk) == 0) look.extra_disks.push_back(disk);
         }

@@ -2,6 +2,7 @@
 
 #include "vmguard/domain/disk_read.hpp"
 
+#include <algorithm>
 #include <chrono>
 
 namespace inquest::vmguard {
@@ -22,6 +23,11 @@ std::string LastWrites::reason() const {
            (pending_ ? pending_->message : "its storage has not confirmed the last writes yet");
 }
 
+Duration LastWrites::stuck_for(Instant now) const {
+    return std::max(check_ == Check::none ? Duration::zero() : now - begun_,
+                    stuck_since_ ? checked_ - *stuck_since_ : Duration::zero());
+}
+
 void LastWrites::mark_in_flight() {
     may_land_ = true;
     if (check_ == Check::running) check_ = Check::outdated;
@@ -33,6 +39,7 @@ void LastWrites::mark_in_flight() {
 bool LastWrites::begin_check(Instant now) {
     if (!may_land_ || check_ != Check::none || now < next_check_) return false;
     check_ = Check::running;
+    begun_ = now;
     return true;
 }
 

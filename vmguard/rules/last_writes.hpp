@@ -22,10 +22,8 @@ class LastWrites {
     bool begin_check(Instant now);
     /// `pending`: why a write may still land; nothing if none can.
     void checked(const std::optional<Error>& pending, Instant now);
-    /// For how long all checks have found writes that the kernel holds, or may hold.
-    Duration stuck_for() const {
-        return stuck_since_ ? checked_ - *stuck_since_ : Duration::zero();
-    }
+    /// For how long a check has hung, or all checks have found writes that the kernel may hold.
+    Duration stuck_for(Instant now) const;
     Instant next_check() const { return next_check_; }
 
  private:
@@ -34,6 +32,7 @@ class LastWrites {
     bool may_land_ = false;
     Check check_ = Check::none;
     Instant next_check_;
+    Instant begun_;
     Instant checked_;
     std::optional<Instant> stuck_since_;
     std::optional<Error> pending_;

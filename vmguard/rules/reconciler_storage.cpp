@@ -27,10 +27,10 @@ bool outlasts_power_off(const LocalVm& vm, const wire::VmStatus& seen, Instant n
 }
 
 /// Reads may pass a write that is stuck. Only a VM that is to run is worth a fencing.
-bool has_hung_writes(const LocalVm& vm, Duration timeout) {
+bool has_hung_writes(const LocalVm& vm, Duration timeout, Instant now) {
     return vm.desired && is_ours(*vm.desired) && !vm.desired->is_stopped &&
            vm.desired->goal != wire::VmGoal::stop && vm.may_have_writes_in_flight() &&
-           vm.writes.stuck_for() >= timeout + path_failover_allowance;
+           vm.writes.stuck_for(now) >= timeout + path_failover_allowance;
 }
 
 }  // namespace
@@ -58,7 +58,7 @@ void Reconciler::probe_storages(Instant now, Tasks& tasks) {
                             : std::nullopt;
         const bool is_lost =
             vm.disk_fault && vm.disk_fault->state != wire::DiskFault::State::doubtful;
-        if (!is_lost && has_hung_writes(vm, desired_->storage_timeout))
+        if (!is_lost && has_hung_writes(vm, desired_->storage_timeout, now))
             vm.disk_fault = {uuid, wire::DiskFault::State::hung, storage_probes_.storage_of(uuid),
                              "the writes of an ended QEMU hang"};
     }

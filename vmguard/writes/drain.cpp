@@ -136,6 +136,7 @@ std::optional<Error> flush_cache(const std::string& path) {
     struct stat found {};
     if (::stat(path.c_str(), &found) != 0) return after_error(path, errno);
     const bool is_folder = S_ISDIR(found.st_mode);
+    if (is_folder && !storage::is_shared(path)) return std::nullopt;
     if (!is_folder && !S_ISREG(found.st_mode) && !S_ISBLK(found.st_mode)) return std::nullopt;
     const Descriptor file(::open(path.c_str(), O_RDONLY | O_CLOEXEC));
     if (!file.is_open()) return after_error(path, errno);
@@ -174,6 +175,10 @@ std::optional<Error> check_once(const OpenDisks& recorded,
         if (!disk.is_written()) continue;
         if (auto why = disk.has_host_cache() ? flush_cache(disk.source.path) : std::nullopt)
             return why;
+        // Other programs may keep the queue of such a device busy.
+        if (!disk.is_probed && disk.has_host_cache() &&
+            disk.source.kind == domain::Source::Kind::block)
+            continue;
         for (const domain::Source& source : {disk.source, disk.mirror}) {
             if (auto why = check_source(source, recorded)) return why;
         }

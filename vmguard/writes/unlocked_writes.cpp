@@ -7,7 +7,6 @@
 #include <algorithm>
 #include <cstdint>
 #include <linux/magic.h>
-#include <set>
 #include <string>
 #include <sys/stat.h>
 #include <sys/vfs.h>
@@ -23,30 +22,6 @@ bool has_own_proof(const std::string& path) {
     return type == NFS_SUPER_MAGIC || type == CIFS_SUPER_MAGIC || type == SMB2_SUPER_MAGIC;
 }
 
-bool is_record_complete(const OpenDisks& recorded, const std::vector<domain::Disk>& defined) {
-    using Kind = domain::Source::Kind;
-    std::set<std::pair<std::string, std::string>> direct;
-    for (const domain::Disk& disk : defined) {
-        const bool is_path = disk.source.kind == Kind::file || disk.source.kind == Kind::block;
-        if (disk.needs_lent_lock || (disk.is_written() && is_path && !disk.has_host_cache()))
-            direct.emplace(disk.target, disk.source.path);
-    }
-    return recorded.size() >= direct.size();
-}
-
-/// A snapshot may put a new file under the old name, so the inode counts. Disks whose path is not
-/// known can only be counted.
-bool has_unseen_disk(const OpenDisks& recorded, const std::vector<domain::Disk>& defined) {
-    return std::ranges::any_of(defined, [&](const domain::Disk& disk) {
-        if (!disk.needs_lent_lock) return false;
-        struct stat found {};
-        if (::stat(disk.source.path.c_str(), &found) != 0)
-            return !is_record_complete(recorded, defined);
-        return std::ranges::count(recorded, inode_name(found), &OpenDisk::locked_inode) == 0 &&
-               !has_own_proof(disk.source.path);
-    });
-}
-
 }  // namespace
 
 std::optional<Error> unlocked_writes(const OpenDisks& recorded,
@@ -56,7 +31,11 @@ std::optional<Error> unlocked_writes(const OpenDisks& recorded,
     const auto unlocked = std::ranges::find_if(recorded, [](const OpenDisk& disk) {
         return disk.locked_inode.empty() && !has_own_proof(disk.path);
     });
-    if (unlocked == recorded.end() && !has_unseen_disk(recorded, defined)) return std::nullopt;
+    // A recorded lock is not enough: QEMU may have opened the disk again since.
+    const bool has_other_proofs = std::ranges::all_of(defined, [](const domain::Disk& disk) {
+        return !disk.needs_lent_lock || has_own_proof(disk.source.path);
+    });
+    if (unlocked == recorded.end() && has_other_proofs) return std::nullopt;
     switch (closed_rings(proc)) {
         case ClosedRings::drained: break;
         case ClosedRings::busy:

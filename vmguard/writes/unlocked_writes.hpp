@@ -1,5 +1,5 @@
-// Judges the io_uring disks of a dead QEMU that have got no lock: the guard could not lend one, or
-// has never seen them open.
+// Judges the io_uring disks of a dead QEMU that may have no lock: the guard could not lend one, or
+// has not seen them open.
 #pragma once
 
 #include "heartbeat/base/error.hpp"

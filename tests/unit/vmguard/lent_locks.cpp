@@ -49,7 +49,7 @@ TEST_CASE("lent locks: a kernel worker shows the requests of a closed ring") {
     CHECK(closed_rings(proc.root) == ClosedRings::invisible);
 }
 
-TEST_CASE("lent locks: an io_uring disk without one counts until the closed rings have drained") {
+TEST_CASE("lent locks: an io_uring disk counts until the closed rings have drained") {
     const storage::Tree proc;
     proc.put("image", "");
     const std::string path = proc.root / "image";
@@ -69,10 +69,10 @@ TEST_CASE("lent locks: an io_uring disk without one counts until the closed ring
     CHECK(holds({unlocked}));
     CHECK(holds({replaced}));
     CHECK(holds({}));
-    CHECK_FALSE(holds({locked}));
+    CHECK(holds({locked}));
     disk.source.path.clear();
     CHECK(holds({}));
-    CHECK_FALSE(holds({locked}));
+    CHECK(holds({locked}));
     disk.needs_lent_lock = false;
     CHECK_FALSE(holds({unlocked}));
 }
