@@ -63,6 +63,14 @@ void drop_cut_entry(Value& table, int cut_line) {
 
 void complete_table(Value& table, const Value& agreed);
 
+/// A script may have appended text after the cut.
+bool lacks_key(const Value& have, const Value& agreed) {
+    return std::ranges::any_of(agreed.fields, [&](const Field& field) {
+        const Value* own = have.find(field.name);
+        return own == nullptr || lacks_key(*own, field.value);
+    });
+}
+
 void complete_entries(Field& list, const Value& agreed) {
     for (const Value& entry : agreed.items) {
         if (entry.type != Value::Type::table) continue;
@@ -71,6 +79,8 @@ void complete_entries(Field& list, const Value& agreed) {
             list.value.items.push_back(entry);
         else if (list.name == "node")
             complete_table(*found, entry);
+        else if (lacks_key(*found, entry))
+            *found = entry;
     }
 }
 

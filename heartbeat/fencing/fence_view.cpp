@@ -1,5 +1,6 @@
 #include "heartbeat/fencing/fence_view.hpp"
 
+#include "heartbeat/core/cluster/contradiction_text.hpp"
 #include "heartbeat/core/cluster/fence_attempt.hpp"
 #include "heartbeat/core/settings/text_format.hpp"
 #include "heartbeat/wire/local/fence_line.hpp"
@@ -146,6 +147,10 @@ std::vector<FenceView::Change> FenceView::judge(const ClusterState& state,
         for (const RemoteProbe& one : remote_probes_) {
             if (one.target == member.id)
                 add(one.device, one.ready, one.seen, name_of(state, one.by), one.why);
+        }
+        for (const Contradiction& one : member.contradictions) {
+            if (failures.text().empty())
+                failures.add(one.device, "any node", contradiction_cause(member, one));
         }
         const FenceReadiness found = readiness_in(state, member, sights);
         readiness_[member.id] = found;

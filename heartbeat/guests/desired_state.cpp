@@ -61,10 +61,12 @@ bool is_fenced_by_power(const ClusterState& state, const GuardedVm& vm) {
     return owner != nullptr && is_confirmed_by_power(state, owner->fence);
 }
 
-/// A storage fence has freed the VM from this boot, where it may still execute.
-bool is_lost_to_storage_fence(const ClusterState& state, const GuardedVm& vm,
-                              const ThisBoot& here) {
+/// A storage cut or a false power-off has freed the VM from this boot, where it may still execute.
+bool is_lost_to_fence(const ClusterState& state, const GuardedVm& vm, const ThisBoot& here) {
     const AgreedMember* self = state.member(here.self);
+    if (self != nullptr && self->condemnation && self->incarnation == here.incarnation &&
+        std::ranges::count(self->condemnation->freed_vms, vm.uuid) > 0)
+        return true;
     return vm.owner && is_this_boot(*vm.owner, here) && self != nullptr && self->condemnation &&
            are_disks_fenced(self->condemnation->fenced_storages, vm);
 }
@@ -193,7 +195,7 @@ std::uint64_t DefinitionDigests::of(const GuardedVm& vm) {
 wire::VmGoal goal_of(const ClusterState& state, const GuardedVm& vm, const ThisBoot& here) {
     using Goal = wire::VmGoal;
     if (!is_owned(state, vm))
-        return is_lost_to_storage_fence(state, vm, here) ? Goal::foreign : Goal::unowned;
+        return is_lost_to_fence(state, vm, here) ? Goal::foreign : Goal::unowned;
     if (is_co_owned_here(vm, here)) return Goal::arrive;
     if (!is_this_boot(*vm.owner, here))
         return is_moving_to(vm, here.self) ? Goal::arrive : Goal::foreign;

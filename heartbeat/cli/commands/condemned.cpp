@@ -71,11 +71,11 @@ bool has_removed_machine(const Json& status, const std::string& name) {
                                [&](const Json& one) { return text_of(one, "node") == name; });
 }
 
-bool has_missing_member(const Json& status, const std::string& name) {
-    return std::ranges::any_of(list_of(status, "peers"), [&](const Json& peer) {
-        return text_of(peer, "name") == name && text_of(peer, "standing") == "joined" &&
-               !is_heard(peer);
-    });
+bool has_joined_member(const Json& status, const std::string& name) {
+    return text_of(status, "node") == name ||
+           std::ranges::any_of(list_of(status, "peers"), [&](const Json& peer) {
+               return text_of(peer, "name") == name && text_of(peer, "standing") == "joined";
+           });
 }
 
 /// `consequence` begins the question at a terminal.
@@ -119,7 +119,7 @@ wire::Exit run_confirm_off(const Command& command) {
     const Or<Json> status = ask(command, {.verb = wire::Verb::status});
     if (!status) return refused(status.error());
     if (has_removed_machine(*status, name)) {
-        if (command.life.removed || !has_missing_member(*status, name))
+        if (command.life.removed || !has_joined_member(*status, name))
             return confirm_removed_machine(command);
         say("This is about the member " + name + ". For the removed machine, add --removed.\n");
     } else if (command.life.removed) {

@@ -16,6 +16,7 @@
 #include "heartbeat/cli/text/status_text.hpp"
 #include "heartbeat/config/fence_objections.hpp"
 #include "heartbeat/config/files.hpp"
+#include "heartbeat/core/cluster/contradiction_rules.hpp"
 #include "heartbeat/files/own_file.hpp"
 
 #include <fmt/format.h>
@@ -41,6 +42,7 @@ wire::Exit report(const Command& command, const Or<Agreed>& agreed, const std::s
 /// inquestd skips such a device, so the node is fenced as if it had none.
 bool is_skipped(const ClusterState& state, const Json& readiness) {
     const AgreedMember* node = state.member(text_of(readiness, "node"));
+    if (node != nullptr && contradiction_of(*node, text_of(readiness, "device"))) return true;
     return node != nullptr &&
            std::any_of(state.devices.begin(), state.devices.end(), [&](const FenceDevice& device) {
                return device.name == text_of(readiness, "device") &&

@@ -118,10 +118,15 @@ Assessment fence_step(const StepContext& step, const MemberConfig& peer) {
     const std::string& node = peer.name;
     const NameSet devices = runnable_devices(step.host, peer.id);
     if (devices.empty()) return {Grade::untested, "it has no fence device that this node may run"};
-    if (step.console.run_inquest({"fence", "test", node}) != wire::Exit::healthy)
-        return {Grade::failed, "`inquest fence test " + node + "` has failed"};
+    const wire::Exit tested = step.console.run_inquest({"fence", "test", node});
     const Or<Json> status = ask(step.command.run, {.verb = wire::Verb::status});
     if (!status) throw DrillStopped{clean(status.error().error.what)};
+    for (const Json& one : list_of(*status, "contradicted")) {
+        if (text_of(one, "node") == node)
+            return {Grade::failed, text_of(one, "what") + "; " + text_of(one, "remedy")};
+    }
+    if (tested != wire::Exit::healthy)
+        return {Grade::failed, "`inquest fence test " + node + "` has failed"};
     for (const FalsePowerOff& one : false_power_offs(*status, step.host.cluster.devices)) {
         if (one.node == node) return {Grade::failed, one.what + "; " + one.remedy};
     }

@@ -259,6 +259,9 @@ void add_own_bmc(const Session& session, const ClusterState& state, const Agreed
     session.change(FenceDeviceSet{*device});
     if (plan.levels.empty()) return;
     plan.levels.insert(plan.levels.begin(), FenceLevel{{.device = device->name}});
+    if (config::names_device(self.fence, ceph_device) && plan.levels.size() < fence_levels_max)
+        plan.levels.insert(plan.levels.begin(),
+                           FenceLevel{{.device = device->name}, {.device = ceph_device}});
     session.change(FencePlanSet{self.id, plan});
 }
 

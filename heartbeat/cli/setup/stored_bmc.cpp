@@ -4,6 +4,8 @@
 #include "heartbeat/cli/setup/hardware.hpp"
 #include "heartbeat/cli/setup/steps.hpp"
 #include "heartbeat/config/fence_objections.hpp"
+#include "heartbeat/core/cluster/contradiction_rules.hpp"
+#include "heartbeat/core/cluster/contradiction_text.hpp"
 
 #include <algorithm>
 #include <string>
@@ -93,10 +95,13 @@ StoredBmc judge_stored_bmc(const Session& session, const ClusterState& state,
 
     const Reported power = test_unchanged(session, device, self);
     const bool is_elsewhere = !is_written && host_names_another_bmc(host);
-    if (power == Reported::on && !is_elsewhere && (is_written || !is_inherited))
+    const Contradiction* known = contradiction_of(self, device.name);
+    const bool is_unused = known != nullptr && !known->is_repaired;
+    if (is_unused) tell("The cluster does not use it: " + contradiction_cause(self, *known) + ".");
+    if (power == Reported::on && !is_unused && !is_elsewhere && (is_written || !is_inherited))
         return StoredBmc::keep;
     if (is_inherited) tell("It may be the BMC of the removed node " + self.name + ".");
-    const bool is_wrong = power == Reported::off || (is_inherited && is_elsewhere);
+    const bool is_wrong = is_unused || power == Reported::off || (is_inherited && is_elsewhere);
     if (session.is_at_terminal()) {
         const Question keep{"bmc.keep_untested", "Keep " + device.name + " as it is?",
                             is_wrong || is_inherited ? "no" : "yes"};
@@ -105,6 +110,7 @@ StoredBmc judge_stored_bmc(const Session& session, const ClusterState& state,
     if (is_inherited && (is_written || is_elsewhere) && session.has_answer("bmc.password"))
         return StoredBmc::replace;
     if (is_wrong && self.fence.levels.empty()) return StoredBmc::remove;
+    if (is_inherited && !is_written && find_bmc() != host) return StoredBmc::remove;
     tell("Warning: nothing shows that " + device.name +
          " belongs to this machine. To change it, run `inquest setup` at a terminal, or set "
          "bmc.address.");

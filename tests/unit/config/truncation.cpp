@@ -76,6 +76,10 @@ TEST_CASE("a truncated file still makes the changes that it has in full") {
     CHECK(pushed(cut_at(edited("\"40s\"", "40s"), "[[node]]")).starts_with("refused"));
 }
 
+TEST_CASE("text after a cut does not make a cut device whole") {
+    CHECK(pushed(cut_at(shown(), "ipport") + "\n[[node]]\n").empty());
+}
+
 TEST_CASE("a file with both marks or with none is not truncated") {
     const std::string removal = "n3 has priority 0 instead of 25";
     CHECK(shown().starts_with("# Written by inquestd"));
