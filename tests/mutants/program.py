@@ -29,7 +29,7 @@ PARTS = ("tests/unit/agreement/world_invariants.cpp",)
 UNITS = (
     "config/truncation", "watchdog/drivers",
     "core/cluster/levels", "agreement/levels", "guests/duties", "vmguard/reconciler",
-    "vmguard/migrations", "vmguard/hook_answers",
+    "vmguard/migrations", "vmguard/hook_answers", "vmguard/extra_disks",
     "vmguard/following", "vmguard/domain_claims", "core/cluster/self_fencing",
     "agreement/power_monitor", "agreement/fencing",
     "vmguard/permits", "vmguard/last_writes", "vmguard/consoles", "vmguard/nothing_dropped",
@@ -37,6 +37,8 @@ UNITS = (
     "fencing/unfencing", "vmguard/unguard", "vmguard/moves", "vmguard/no_crash",
     "core/cluster/moves", "placement/plans", "core/cluster/handover", "vmguard/handover",
     "core/cluster/holds", "core/cluster/enforcement", "core/cluster/overlapping_levels",
+    "core/cluster/contradictions", "core/cluster/removed_machines", "agreement/device_checks",
+    "agreement/restored_voter",
 )
 SWITCH_HEADER = "mutants/active.hpp"
 NAME = "inquest-sim-mutants"

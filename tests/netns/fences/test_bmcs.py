@@ -146,8 +146,8 @@ def test_a_bmc_that_reports_a_running_node_off_is_named(lab: Lab) -> None:
     with redfish(lab, "n1") as bmc:
         bmc.power = "Off"
         give_n4_a_bmc(lab, bmc, PASSWORD)
-        eventually(lambda: len(probes(lab)) == 3, "every member has probed")
-        words = "bmc-n4 reports n4 off while it runs"
+        eventually(lambda: len(probes(lab, ready=False)) == 3, "no member counts on it")
+        words = "it has reported n4 off while n4 was running"
         doctor = lab.run("n1", "inquest", "doctor", "--json")
         expect(doctor.code == 3 and words in doctor.out, f"doctor warns: {doctor}")
         drill = drill_on_n1(lab, "fence")

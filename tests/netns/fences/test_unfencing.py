@@ -3,15 +3,18 @@ before."""
 
 from __future__ import annotations
 
+import shutil
 import signal
 from datetime import datetime
 from pathlib import Path
 
 import guarding
 import hypervisor
+import power
 from agreed import member_of
 from check import ask, await_all, await_verdict, eventually, events, expect, needs, stays
 from chores import shown
+from fencing import push
 from guests import await_boot, expect_no_twins, hosts, start_guarded, ticks
 from lab_steps.condemnations import condemned
 from laboratory import Lab
@@ -120,7 +123,7 @@ def test_unfencing_a_node_that_was_cut_off_is_let_in_by_its_next_boot(lab: Lab) 
 
 
 @needs(nodes=3, vms=1, members="ledger", bound=300.0)
-def test_remove_warns_of_a_node_that_is_only_cut_off(lab: Lab) -> None:
+def test_the_cut_of_a_removed_node_stays_until_it_is_proven_off(lab: Lab) -> None:
     start_guarded(lab, "n1", "vm1")
     cut_off_by_the_switch(lab)
     move_to_n3(lab)
@@ -128,6 +131,28 @@ def test_remove_warns_of_a_node_that_is_only_cut_off(lab: Lab) -> None:
     await_boot(lab, "vm1", 3)
     removed = lab.must("n1", "inquest", "remove", "n3")
     expect("n3 is only cut off from its storage" in removed.err, f"it warns: {removed}")
+    expect("The fence device zone stays" in removed.err, f"and names the device: {removed}")
+
+    lifts = len(let_in(lab))
+    for part in ("etc", "state"):
+        folder = power.home(lab.record(), "n3") / part
+        shutil.rmtree(folder)
+        folder.mkdir()
+    (power.home(lab.record(), "n3") / "etc/machine-marks").write_text("another-mainboard\n")
+    lab.start("n3")
+    token = lab.must("n1", "inquest", "invite", "n3", *lab.record().plan.placed("n3")).out
+    lab.must("n3", "inquest", "join", "-", text=token)
+    agreed = lab.must("n1", "inquest", "config", "show").out
+    agreed = agreed.replace('"fence_zone"', '"fence_zone"\nplugs = {n3 = "n3"}')
+    push(lab, agreed + '[node.fence]\nlevels = ["zone"]\n')
+    stays(lab, 8, lambda: len(let_in(lab)) > lifts, "the successor lifts no cut")
+    said = " ".join(lab.run("n1", "inquest", "fence", "status").out.split())
+    expect("its successor n3 takes no VM there" in said, f"and the cluster says why: {said}")
+    confirm = ("inquest", "confirm-off", "n3", "--confirm", "n3")
+    unclear = lab.run("n1", *confirm)
+    expect(unclear.code == 1 and "add --removed" in unclear.err, f"it does not guess: {unclear}")
+    lab.must("n1", *confirm, "--removed")
+    eventually(lambda: not (zone(lab) / "n3").exists(), "now it unfences itself")
 
 
 @needs(nodes=3, vms=2, members="ledger")

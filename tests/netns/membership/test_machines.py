@@ -94,3 +94,27 @@ def test_a_disarmed_cluster_admits_other_hardware_as_its_advice_says(lab: Lab) -
     lab.must("n1", "inquest", "arm")
     await_boot(lab, "vm1", 2)
     expect_no_twins(lab)
+
+
+@needs(nodes=3, members="ledger")
+def test_a_restored_voter_does_not_vote_with_its_old_ledger(lab: Lab) -> None:
+    lab.kill("n2")
+    lab.stop_daemon("n3")
+    shutil.copytree(folder(lab, "n3", "state"), folder(lab, "n3", "backup"))
+    lab.start("n3")
+    lab.must("n1", "inquest", "maintenance", "on", "n2")
+    lab.stop_daemon("n3")
+    lab.cut("n1", "lan-*")
+    for file in folder(lab, "n3", "state").glob("ledger.db*"):
+        file.unlink()
+    shutil.copytree(folder(lab, "n3", "backup"), folder(lab, "n3", "state"), dirs_exist_ok=True)
+    (folder(lab, "n3", "etc") / "machine-marks").write_text("another-mainboard\n")
+    (folder(lab, "n3", "etc") / "boot-id").write_text("another-boot\n")
+    lab.must("n3", "inquest", "confirm-machine", "--yes")
+    lab.start("n3")
+    lab.start("n2")
+    eventually(lambda: status(lab, "n3")["trouble"].endswith("it waits for n1"), "n3 says why")
+    stays(lab, 8.0, lambda: status(lab, "n2")["coordinator"], "n2 and n3 elect nobody")
+    lab.heal_all()
+    eventually(lambda: status(lab, "n2")["maintenance"], "the newest ledger wins")
+    eventually(lambda: status(lab, "n3")["lease_remaining_ms"], "n3 is a member again")

@@ -314,6 +314,10 @@ std::vector<std::size_t> able_majority(const World& world, const ledger::Voters&
             if (a != b && world.bus().paths(a, b).empty()) return {};
         }
     }
+    // A clone may have forgotten an entry that only a missing voter has.
+    if (able.size() < voters.size())
+        std::erase_if(able,
+                      [&](std::size_t place) { return !world.host(place).told().may_send_beats; });
     return able.size() >= ledger::majority(voters.size()) ? able : std::vector<std::size_t>{};
 }
 

@@ -49,7 +49,7 @@ class Disk {
     void copy() { copy_ = content_.kept; }
     /// The copy takes its place, if there is one. Pre: no daemon runs.
     void restore_copy() {
-        if (copy_) content_ = {.kept = *std::exchange(copy_, std::nullopt), .lost = true};
+        if (copy_) content_ = {.kept = *std::exchange(copy_, std::nullopt), .is_copy = true};
     }
     /// A block that was written is wrong from now on. Whoever has it open goes on; the next daemon
     /// sees it (heartbeat/store) and does not start.
