@@ -58,13 +58,8 @@ bool can_elect(const World& world, const Nodes& group) {
     };
     return std::ranges::any_of(group, [&](std::size_t candidate) {
         const ledger::Membership& membership = log_of(candidate).membership();
-        const auto is_voter = [&](std::size_t host) {
-            return membership.votes(world.host(host).self());
-        };
-        const bool has_all =
-            std::ranges::count_if(group, is_voter) == std::ssize(membership.now.voters);
         const auto votes = std::ranges::count_if(group, [&](std::size_t voter) {
-            return is_voter(voter) && (has_all || world.host(voter).told().may_send_beats) &&
+            return membership.votes(world.host(voter).self()) &&
                    log_of(voter).last() <= log_of(candidate).last();
         });
         return 2 * static_cast<std::size_t>(votes) > membership.now.voters.size();

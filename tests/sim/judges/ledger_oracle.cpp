@@ -314,10 +314,12 @@ std::vector<std::size_t> able_majority(const World& world, const ledger::Voters&
             if (a != b && world.bus().paths(a, b).empty()) return {};
         }
     }
-    // A clone may have forgotten an entry that only a missing voter has.
-    if (able.size() < voters.size())
-        std::erase_if(able,
-                      [&](std::size_t place) { return !world.host(place).told().may_send_beats; });
+    // A clone that no coordinator has filled waits for all voters.
+    std::erase_if(able, [&, has_all = able.size() == voters.size()](std::size_t place) {
+        const Host& host = world.host(place);
+        return !has_all && host.scribe().disk().was_cloned() && !host.told().may_send_beats &&
+               host.scribe().agreement().lacks_entries();
+    });
     return able.size() >= ledger::majority(voters.size()) ? able : std::vector<std::size_t>{};
 }
 

@@ -82,10 +82,13 @@ void OrderOracle::judge_acquittal(const World& world, const Acquitted& acquitted
 void OrderOracle::ordered(const World& world, const StorageWork& work) {
     using Action = fencing::DeviceCommand::Action;
     const MemberId target = work.order.target;
-    const bool is_removed =
-        std::ranges::count(state_.removed_machines, target, &RemovedMachine::id) > 0;
+    const bool is_kept = std::ranges::any_of(state_.removed_machines, [&](const auto& one) {
+        return one.id == target && std::ranges::count(one.cuts, work.order.device) > 0;
+    });
+    if (work.order.action == Action::off && work.order.device.proves == FenceProof::power)
+        judge_reason(world, work.by, false, {}, "switches " + work.order.node + " off");
     if (work.order.action == Action::off)
-        judge_reason(world, work.by, is_removed || storages_cut(state_.member(target)) > 0,
+        judge_reason(world, work.by, is_kept || storages_cut(state_.member(target)) > 0,
                      cut_stood_until_[target], "cuts " + work.order.node + " off");
     if (work.order.action == Action::power_on)
         judge_reason(world, work.by, false, power_on_ordered_[target],

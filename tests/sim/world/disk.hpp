@@ -49,8 +49,10 @@ class Disk {
     void copy() { copy_ = content_.kept; }
     /// The copy takes its place, if there is one. Pre: no daemon runs.
     void restore_copy() {
-        if (copy_) content_ = {.kept = *std::exchange(copy_, std::nullopt), .is_copy = true};
+        if (copy_) content_ = {.kept = *std::exchange(copy_, std::nullopt), .replaced = {content_}};
+        was_cloned_ = true;
     }
+    bool was_cloned() const { return was_cloned_; }
     /// A block that was written is wrong from now on. Whoever has it open goes on; the next daemon
     /// sees it (heartbeat/store) and does not start.
     void damage() { damaged_ = true; }
@@ -76,6 +78,7 @@ class Disk {
     std::uint64_t durable_ = 0;
     std::uint32_t life_ = 0;
     bool damaged_ = false;
+    bool was_cloned_ = false;
     bool lost_ = false;  ///< the next daemon finds nothing
 };
 

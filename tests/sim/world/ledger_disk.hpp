@@ -11,8 +11,8 @@ namespace inquest::sim {
 
 struct LedgerDisk {
     ledger::Restored kept = ledger::blank();
-    bool lost = false;     ///< once; what it had acknowledged before cannot be seen any more
-    bool is_copy = false;  ///< the same, but it has an older ledger in its place
+    bool lost = false;  ///< once; what it had acknowledged before cannot be seen any more
+    std::vector<LedgerDisk> replaced{};  ///< the disk of which this is an older copy
 
     void write(const ledger::Persist& persist) {
         auto& entries = kept.entries;
@@ -37,7 +37,7 @@ struct LedgerDisk {
 
     /// Is this entry here, itself or in the snapshot, or was it perhaps?
     bool holds(ledger::Index index, ledger::Term term) const {
-        if (lost || is_copy) return true;
+        if (lost || (!replaced.empty() && replaced.front().holds(index, term))) return true;
         if (index <= kept.snapshot.index) return true;
         if (index > last()) return false;
         return kept.entries[static_cast<std::size_t>(index - kept.snapshot.index - 1)].term == term;
