@@ -52,6 +52,8 @@ wire::Exit run_confirm_machine(const Command& command) {
         "from a coordinator or from all voters. Guarded VMs of the previous machine start "
         "elsewhere once that one is proven off: `inquest explain " +
         node + "` on another node\n");
+    say("If that one still owns VMs, run `inquest confirm-off " + node +
+        "` on another node first. Otherwise its fencing may switch this machine off.\n");
     return wire::Exit::healthy;
 }
 

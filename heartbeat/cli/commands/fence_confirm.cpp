@@ -3,6 +3,7 @@
 #include "heartbeat/cli/client/asking.hpp"
 #include "heartbeat/cli/client/confirming.hpp"
 #include "heartbeat/cli/commands/life.hpp"
+#include "heartbeat/cli/text/fence_status_text.hpp"
 
 namespace inquest::cli {
 namespace {
@@ -22,9 +23,8 @@ Or<void> await_confirmed_devices(const Command& command, const std::string& what
         }
         if (!is_awaited) return {};
         if (!waiting.goes_on("the devices to report the running node as on"))
-            return tl::unexpected(
-                waiting.ended(what, "they count as soon as they do: see `inquest fence status`",
-                              wire::Exit::failed));
+            return tl::unexpected(waiting.ended(
+                what, "the confirmation stays, see `inquest fence status`", wire::Exit::failed));
     }
 }
 
@@ -32,7 +32,13 @@ Or<void> await_confirmed_devices(const Command& command, const std::string& what
 
 wire::Exit run_fence_confirm(const Command& command) {
     const std::string& name = command.life.name;
-    const std::string what = "the power devices of " + name + " do not count yet";
+    const std::string what = "the power devices of " + name + " do not count";
+    const Or<Json> status = ask(command, {.verb = wire::Verb::status});
+    if (!status) return refused(status.error());
+    if (!is_node_running(*status, name))
+        return refused(
+            "nothing is confirmed", "no node " + name + " is heard",
+            "a device counts only once it reports its running node as on: see `inquest status`");
     Waiting waiting(command.life.timeout);
     const Or<Agreed> agreed =
         agree(command, wire::ConfirmDevicesChange{name, user()}, what, waiting);

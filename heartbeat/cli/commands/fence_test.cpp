@@ -13,6 +13,7 @@
 #include "heartbeat/cli/client/terminal.hpp"
 #include "heartbeat/cli/commands/fence_off.hpp"
 #include "heartbeat/cli/commands/life.hpp"
+#include "heartbeat/cli/text/fence_status_text.hpp"
 #include "heartbeat/cli/text/table.hpp"
 #include "heartbeat/config/files.hpp"
 #include "heartbeat/config/power_off_time.hpp"
@@ -142,7 +143,8 @@ void fail_if_contradicted(const Json& status, const std::string& node, const std
                           wire::AgentReport& answer) {
     for (const Json& one : list_of(status, "contradicted")) {
         if (text_of(one, "node") != node || text_of(one, "device") != device ||
-            flag_of(one, "repaired") || answer.answer != wire::AgentOutcome::ready)
+            (flag_of(one, "repaired") && is_node_running(status, node)) ||
+            answer.answer != wire::AgentOutcome::ready)
             continue;
         answer.answer = wire::AgentOutcome::failed;
         answer.why = text_of(one, "what");

@@ -90,6 +90,9 @@ void tell_what_is_left(const Command& command, const Or<ClusterState>& before) {
     const std::string& node = command.life.name;
     const AgreedMember* gone = before ? before->member(node) : nullptr;
     if (gone == nullptr) return;
+    if (!gone->fence.levels.empty())
+        say("The fencing levels and plugs of " + node +
+            " are deleted. A successor needs its own.\n");
     for (const FenceDevice& device : before->devices) {
         const auto uses_it = [&](const AgreedMember& member) {
             return config::names_device(member.fence, device.name);

@@ -78,14 +78,6 @@ bool is_unfenceable(const Json& status) {
                        [](const Json& one) { return text_of(one, "state") == "unfenceable"; });
 }
 
-bool is_node_running(const Json& status, const std::string& node) {
-    for (const Json& peer : list_of(status, "peers")) {
-        const std::string verdict = text_of(peer, "verdict");
-        if (text_of(peer, "name") == node) return verdict == "alive" || verdict == "degraded";
-    }
-    return node == text_of(status, "node");
-}
-
 /// The reason why a slow device is not ready precedes its answer.
 bool probe_says_off(const Json& probe) {
     return (flag_of(probe, "ready") || flag_of(probe, "slow")) && !flag_of(probe, "outdated") &&
@@ -93,6 +85,14 @@ bool probe_says_off(const Json& probe) {
 }
 
 }  // namespace
+
+bool is_node_running(const Json& status, const std::string& node) {
+    for (const Json& peer : list_of(status, "peers")) {
+        const std::string verdict = text_of(peer, "verdict");
+        if (text_of(peer, "name") == node) return verdict == "alive" || verdict == "degraded";
+    }
+    return node == text_of(status, "node");
+}
 
 std::string fence_status_text(const Screen& screen, const Json& status) {
     Column nodes{"node", {}}, devices{"device", {}}, from{"from", {}}, states{"state", {}},

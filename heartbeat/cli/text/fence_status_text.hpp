@@ -17,6 +17,8 @@ std::string fence_status_text(const Screen& screen, const Json& status);
 /// Degraded where a device is not ready.
 wire::Exit fence_status_exit(const Json& status);
 
+bool is_node_running(const Json& status, const std::string& node);
+
 /// A power device that reports a running node off. It would confirm a fence without stopping it.
 struct FalsePowerOff {
     std::string node;

@@ -173,7 +173,7 @@ wire::ErrorMessage sentence(EntryRefusal refusal) {
         case EntryRefusal::old_arming:
             return {"", "the cluster was armed or disarmed meanwhile", "see `inquest status`"};
         case EntryRefusal::contradicted:
-            return {"", "its power device does not switch that node", "see `inquest fence status`"};
+            return {"", "its power device is contradicted", "see `inquest fence status`"};
         case EntryRefusal::predecessor:
             return {"", "the removed machine in that node's place is not proven off",
                     "see `inquest fence status`"};

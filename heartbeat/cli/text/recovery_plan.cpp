@@ -114,7 +114,7 @@ std::string plan_text(const Screen& screen, const RecoveryPlan& plan) {
             row(screen, "left out",
                 listed_or_none(plan.left_out) + ": no longer members, and their votes are void");
     text += row(screen, "MUST BE OFF", must_be_off(plan));
-    if (!plan.seen.empty()) text += row(screen, "seen from here", listed_or_none(plan.seen));
+    if (!plan.seen.empty()) text += row(screen, "seen here", listed_or_none(plan.seen));
     if (!plan.deaf.empty())
         text +=
             row(screen, "DEAF on", listed_or_none(plan.deaf) + ": no node could be heard there");

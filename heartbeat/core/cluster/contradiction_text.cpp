@@ -21,7 +21,11 @@ std::string contradiction_cause(const AgreedMember& member, const Contradiction&
 }
 
 std::string contradiction_remedy(const AgreedMember& member, const Contradiction& known) {
-    if (known.is_repaired) return fmt::format("boot {}, and wait a minute", member.name);
+    if (known.is_repaired)
+        return fmt::format(
+            "that follows by itself when {0} is heard. If it is lost and its VMs wait, switch it "
+            "off by hand, and run `inquest confirm-off {0}`",
+            member.name);
     return fmt::format(
         "correct its address or plug, with `inquest setup` on {0} or `inquest config push`. If you "
         "have mended it in another way, run `inquest fence confirm {0}`",

@@ -95,7 +95,7 @@ std::string why_nothing(const ClusterState& state, const AgreedMember& member) {
     if (member.fence.levels.empty()) return "it has no fence device";
     if (!asks_devices(member.fence)) return "none of its fencing levels has a device";
     if (check_fence_devices(member) == EntryRefusal::contradicted)
-        return "no fence device is run, because none switches this machine (`inquest fence "
+        return "no fence device is run, because its power devices are contradicted (`inquest fence "
                "status`)";
     const bool is_manual = !member.condemnation->requested_by.empty();
     if (state.armed == Armed::no && !is_manual)

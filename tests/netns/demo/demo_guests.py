@@ -10,7 +10,7 @@ import time
 from check import await_all, events
 from demo_stage import Stage, Step
 from guarding import switched_off
-from guests import await_boot, hosts, start_guarded, virsh
+from guests import await_boot, expect_refused, hosts, start_guarded, virsh
 from laboratory import Lab
 from ticker import twins
 
@@ -85,6 +85,7 @@ def wrong_node(lab: Lab, stage: Stage) -> tuple[str, str]:
     stage.tell("n3 has power again, and an administrator starts vm1 there by hand:")
     lab.start("n3")
     await_all(lab, "alive")
+    expect_refused(lambda: virsh(lab, "n3", "start", "vm1"), hosts(lab, "vm1")[0])
     print(stage.paint("\nn3# virsh start vm1", "1"))
     done = virsh(lab, "n3", "start", "vm1")
     print(textwrap.indent(re.sub(r"internal error: .*status 1:", "...", done.err).strip(), "  "))
