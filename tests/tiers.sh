@@ -44,7 +44,7 @@ Only when named:
   --on-request  also the long labs that otherwise run only when named
   --long        fuzz for 10 million executions or 3 minutes a target (FUZZ_SECONDS=N)
   --fresh       run clang-tidy also on what has passed on this machine
-  --store       does nothing
+  --store       accepted for older scripts, and ignored
 END
 }
 

@@ -29,7 +29,9 @@ def fence_n3_by_its_bmc(lab: Lab) -> None:
 
 @needs(nodes=3, vms=1, members="ledger", bound=420.0)
 def test_the_second_copy_ends_and_the_device_waits_for_a_person(lab: Lab) -> None:
-    enter = ("nsenter", f"--net=/proc/{lab.record().nodes['n1'].anchor.pid}/ns/net")
+    anchor = lab.record().nodes["n1"].anchor
+    assert anchor is not None
+    enter = ("nsenter", f"--net=/proc/{anchor.pid}/ns/net")
     with Bmc(address(lab, "n1"), 9603, enter=enter) as bmc:
         add(lab, f"mail --mail admin@example.org --smtp smtp://{start_inbox(lab)}")
         start_notifier(lab, "n1")
