@@ -69,7 +69,8 @@ def pytest_configure(config: pytest.Config) -> None:
     config.add_cleanup(remove_orphans)
     for number in (signal.SIGTERM, signal.SIGHUP):
         if signal.getsignal(number) == signal.SIG_DFL:
-            signal.signal(number, signal.default_int_handler)
+            with contextlib.suppress(ValueError):  # xdist may run a worker off the main thread
+                signal.signal(number, signal.default_int_handler)
 
 
 @pytest.hookimpl(hookwrapper=True)
