@@ -78,7 +78,8 @@ target_compile_options(fuzz_readers PRIVATE -ffunction-sections -fdata-sections)
 target_link_options(fuzz_readers PRIVATE LINKER:--gc-sections,-z,start-stop-gc)
 
 fuzz_sources(state_files heartbeat daemon/host/boot_file daemon/membership/start_files machine/marks
-             reboot_reason/run_record store/rows store/write_ahead watchdog/measurement)
+             reboot_reason/run_record store/rows store/write_ahead watchdog/drivers
+             watchdog/measurement)
 fuzz_sources(state_files vmguard/rules definition_text vm_record)
 target_link_libraries(fuzz_state_files PRIVATE inquest_domain)
 
