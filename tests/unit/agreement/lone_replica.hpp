@@ -9,6 +9,7 @@ namespace inquest::test {
 class LoneStep final : public agreement::Step {
  public:
     using Step::Step;
+    virtual ~LoneStep() = default;
     agreement::Blocker propose(const ClusterEntry&) override { return agreement::Blocker::busy; }
     bool is_in_flight(RequestId) const override { return false; }
 };

@@ -19,9 +19,9 @@ struct Copy {
         replica.lacks_entries = voter.lacks_entries(replica);
     }
     /// In term 5.
-    void hear(int from, std::uint64_t last, std::vector<MemberId> voters = {id(1), id(2), id(3)}) {
+    void hear(int from, std::uint64_t last, std::vector<MemberId> voting = {id(1), id(2), id(3)}) {
         voter.take(replica, id(from),
-                   {0, ledger::Term(5), ledger::Term(4), ledger::Index(last), std::move(voters)});
+                   {0, ledger::Term(5), ledger::Term(4), ledger::Index(last), std::move(voting)});
         replica.lacks_entries = voter.lacks_entries(replica);
     }
     bool votes(std::uint64_t term, std::uint64_t last) {
