@@ -46,7 +46,7 @@ fuzz_sources(host heartbeat/cli/text doctor_check lldp subnet_managers)
 fuzz_sources(host heartbeat reboot_reason/power_records)
 fuzz_sources(host netmon link_message)
 fuzz_sources(host vmguard/storage block_device identify nfs_locks pool_volume shared_file)
-fuzz_sources(host vmguard/writes image_locks open_disks smb_handles unsent_data)
+fuzz_sources(host vmguard/writes image_locks lent_locks open_disks smb_handles unsent_data)
 target_link_libraries(fuzz_host PRIVATE reply_reader inquest_domain PkgConfig::NETLINK)
 
 fuzz_sources(http heartbeat/web address host_check route)

@@ -8,7 +8,7 @@ import guarding
 import hypervisor
 import proxmox
 import ticker
-from check import ask, eventually, expect, needs
+from check import ask, eventually, expect, needs, stays
 from guests import await_boot, expect_no_twins, hosts, start_guarded
 from laboratory import Lab
 from service_lab import put_on_share, set_recovery
@@ -59,6 +59,9 @@ def test_extra_disks_and_a_lent_lock_block_nothing(lab: Lab) -> None:
 
     eventually(lambda: findings() == ["uncovered"], "no cut covers the folder", seen=findings)
     lab.must("n1", "qm", "set", "101", "--delete", "virtiofs0")
+    stays(lab, 5, lambda: not findings(), "the running guest still has the folder")
+    hypervisor.send(lab.record(), "n1", hypervisor.QEMU, signal.SIGKILL)
+    await_boot(lab, "vm1", 2)
     eventually(lambda: not findings(), "the ledger follows", seen=findings)
 
     await_lent_lock(lab, "n1")
@@ -67,9 +70,9 @@ def test_extra_disks_and_a_lent_lock_block_nothing(lab: Lab) -> None:
     eventually(lambda: lab.run("n1", "inquest", "vm", "move", "101", "n2", "--live").code == 0,
                "it migrates once the guard has examined it without the folder")
     await_lent_lock(lab, "n2")
-    await_boot(lab, "vm1", 1)
-    hypervisor.send(lab.record(), "n2", hypervisor.QEMU, signal.SIGKILL)
     await_boot(lab, "vm1", 2)
+    hypervisor.send(lab.record(), "n2", hypervisor.QEMU, signal.SIGKILL)
+    await_boot(lab, "vm1", 3)
     expect_no_twins(lab)
 
 
