@@ -35,6 +35,7 @@ def start(rack: FilePath, node: str, port: int) -> Process:
         LAN.format(
             address="127.0.0.1",
             port=port,
+            guid=f"{port:032x}",
             user=USER,
             password=PASSWORD,
             switch=f"{sys.executable} {CHASSIS} {node}",
