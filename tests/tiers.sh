@@ -189,6 +189,8 @@ verb_test() {
     local tiers=() options=() files=() programs binaries='' marks workers ended=0
     read_test_arguments "$@"
     marks=${tiers[*]}
+    [[ ! -e $build || -w $build ]] ||
+        die "test: $build belongs to another user: use sudo, or make it yours with chown -R"
     [[ $EUID -eq 0 ]] || skip_tiers_without_packages
     prepare_tiers
     [[ $programs != quick ]] || binaries=$build/quick/bin
