@@ -1,8 +1,10 @@
 #include "vmguard/write_watch.hpp"
 
+#include "heartbeat/files/own_file.hpp"
 #include "heartbeat/service/shortage_watch.hpp"
 #include "vmguard/journal_name.hpp"
 #include "vmguard/rules/vm_record.hpp"
+#include "vmguard/writes/cached_paths.hpp"
 #include "vmguard/writes/drain.hpp"
 
 #include <fmt/format.h>
@@ -24,12 +26,41 @@ std::string write_lane(const VmUuid& uuid) { return "writes " + uuid_text(uuid);
 
 }  // namespace
 
+std::optional<Error> WriteWatch::Records::update(const ListedVm& vm, writes::LendLocks lend) const {
+    const std::string name = uuid_text(vm.uuid);
+    for (const std::optional<Error>& error :
+         {writes::record_cached_paths(cached_paths / name, vm.extra_disks),
+          helpers.update(name, vm.pid, lend), disks.update(name, vm.pid, lend)}) {
+        if (error) return error;
+    }
+    return std::nullopt;
+}
+
+/// The helpers come first, since they fill the cache that is written out.
+std::optional<Error> WriteWatch::Records::check(const std::string& vm,
+                                                const std::vector<domain::Disk>& defined) const {
+    if (auto why = helpers.end(vm)) return why;
+    const auto recorded = disks.read(vm);
+    const auto all = writes::with_cached_paths(cached_paths / vm, defined);
+    if (!recorded || !all) return Error{"the record of its open disks cannot be read"};
+    return writes::pending_writes(*recorded, *all);
+}
+
+void WriteWatch::Records::remove(const std::string& vm) const {
+    helpers.remove(vm);
+    files::remove_own_file(cached_paths / vm);
+    disks.remove(vm);
+}
+
 WriteWatch::WriteWatch(const std::filesystem::path& run, StorageLanes& lanes, Log log)
-    : records_(run / "guard.open"), lanes_(lanes), log_(std::move(log)) {}
+    : records_{writes::OpenDiskRecords(run / "guard.open"),
+               writes::HelperRecords(run / "guard.helpers"), run / "guard.cached"},
+      lanes_(lanes),
+      log_(std::move(log)) {}
 
 std::vector<VmUuid> WriteWatch::recorded_vms() const {
     std::vector<VmUuid> vms;
-    for (const std::string& name : records_.vms()) {
+    for (const std::string& name : records_.disks.vms()) {
         if (const auto uuid = parse_uuid(name)) vms.push_back(*uuid);
     }
     return vms;
@@ -53,16 +84,15 @@ void WriteWatch::update_from(const ListedVm& vm, writes::LendLocks lend, Instant
 }
 
 void WriteWatch::record(const ListedVm& vm, writes::LendLocks lend) {
-    lanes_.take(write_lane(vm.uuid),
-                [this, records = records_, uuid = vm.uuid, pid = vm.pid, lend] {
-                    return [this, uuid, error = records.update(uuid_text(uuid), pid, lend)] {
-                        Recording& last = recordings_[uuid];
-                        last.is_running = false;
-                        if (std::exchange(last.error, error) != error && error)
-                            log_(fmt::format("vm={} disks=unrecorded why=\"{}\"",
-                                             journal_name(uuid), error->message));
-                    };
-                });
+    lanes_.take(write_lane(vm.uuid), [this, records = records_, vm, lend] {
+        return [this, uuid = vm.uuid, error = records.update(vm, lend)] {
+            Recording& last = recordings_[uuid];
+            last.is_running = false;
+            if (std::exchange(last.error, error) != error && error)
+                log_(fmt::format("vm={} disks=unrecorded why=\"{}\"", journal_name(uuid),
+                                 error->message));
+        };
+    });
 }
 
 void WriteWatch::forget(const VmUuid& uuid) {
@@ -77,11 +107,8 @@ void WriteWatch::check(const VmUuid& uuid, const std::vector<domain::Disk>& disk
     lanes_.take(write_lane(uuid),
                 [records = records_, vm = uuid_text(uuid), disks, mount_check, done] {
                     const service::ShortageWatch watch;
-                    const auto recorded = records.read(vm);
                     std::optional<Error> pending = mount_check ? mount_check() : std::nullopt;
-                    if (!pending)
-                        pending = recorded ? writes::pending_writes(*recorded, disks)
-                                           : Error{"the record of its open disks cannot be read"};
+                    if (!pending) pending = records.check(vm, disks);
                     if (auto shortage = watch.error()) pending = std::move(shortage);
                     if (!pending) records.remove(vm);
                     return [done, pending] { done(pending); };

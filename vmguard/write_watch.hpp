@@ -5,6 +5,7 @@
 #include "heartbeat/base/error.hpp"
 #include "vmguard/lanes/storage_lanes.hpp"
 #include "vmguard/rules/hypervisor.hpp"
+#include "vmguard/writes/helpers.hpp"
 #include "vmguard/writes/open_disks.hpp"
 
 #include <filesystem>
@@ -28,7 +29,7 @@ class WriteWatch {
     /// The VMs whose writes an earlier guard has not seen end.
     std::vector<VmUuid> recorded_vms() const;
     void update_from(const ListedVm& vm, writes::LendLocks lend, Instant now);
-    /// Pre: the VM's processes have ended. `mount_check` is the hypervisor's, and may be empty.
+    /// Pre: the guest has ended. `mount_check` is the hypervisor's, and may be empty.
     void check(const VmUuid& uuid, const std::vector<domain::Disk>& disks,
                const Hypervisor::StorageJob& mount_check, const Checked& done);
     /// Its writes have ended without a check.
@@ -42,9 +43,21 @@ class WriteWatch {
         std::optional<Error> error;  ///< as logged last
     };
 
+    /// A lane works on a copy.
+    struct Records {
+        writes::OpenDiskRecords disks;
+        writes::HelperRecords helpers;
+        std::filesystem::path cached_paths;
+
+        std::optional<Error> update(const ListedVm& vm, writes::LendLocks lend) const;
+        std::optional<Error> check(const std::string& vm,
+                                   const std::vector<domain::Disk>& defined) const;
+        void remove(const std::string& vm) const;
+    };
+
     void record(const ListedVm& vm, writes::LendLocks lend);
 
-    writes::OpenDiskRecords records_;
+    Records records_;
     StorageLanes& lanes_;
     Log log_;
     std::map<VmUuid, Recording> recordings_;

@@ -105,6 +105,7 @@ void DefinitionTracker::look_at(const LocalVm& vm, const Step& step) {
               .disks = step.format.disks_of(runs ? actual.live : current(vm)),
               .agreed_disks = step.format.disks_of(vm.text.definition),
               .extra_disks = step.format.extra_disks_of(runs ? actual.live : current(vm)),
+              .agreed_extra_disks = step.format.extra_disks_of(vm.text.definition),
               .moved = moved_disks(step.format, vm.text.definition, current(vm)),
               .jobs = block_jobs(step.format, actual.live),
               .only_live = runs ? step.format.only_live(actual.live, current(vm)) : "",
@@ -124,6 +125,7 @@ void DefinitionTracker::look_at(const LocalVm& vm, const Step& step) {
     if (!is_same_owner || before != definition_.current || look.jobs != look_.jobs)
         changed_ = step.now;
     look_ = std::move(look);
+    extra_storage_.follow(extra_disks_seen(vm));
 }
 
 /// Asks the other nodes about each disk that is not agreed yet. An image of a storage service has
@@ -168,23 +170,20 @@ std::vector<AgreedDisk> DefinitionTracker::disks_to_agree(const LocalVm& vm,
     return vm.desired->disks;
 }
 
-/// Only a running VM shows that an extra disk is gone. One that is not identified yet counts as
-/// uncovered, unless the ledger has entries from an earlier guard.
+ExtraStorage::Seen DefinitionTracker::extra_disks_seen(const LocalVm& vm) const {
+    return {look_.actual, look_.extra_disks, look_.agreed_extra_disks, vm.desired->disks,
+            !domain::back_end_of(vm.text.definition).defines_on_each_node};
+}
+
 std::vector<AgreedDisk> DefinitionTracker::with_extra_disks(std::vector<AgreedDisk> drives,
-                                                            const LocalVm& vm,
-                                                            const Step& step) const {
-    const bool are_identified = step.identities.knows(look_.extra_disks, step.now);
-    std::vector<AgreedDisk> extra;
-    if (look_.actual.live.empty() || !are_identified)
-        std::ranges::copy_if(vm.desired->disks, std::back_inserter(extra), domain::is_extra);
-    if (are_identified || extra.empty())
-        std::ranges::copy(domain::extra_entries(look_.extra_disks, step.identities.at(step.now)),
-                          std::back_inserter(extra));
+                                                            const LocalVm& vm, const Step& step) {
+    const std::vector<AgreedDisk> extra = extra_storage_.entries(
+        extra_disks_seen(vm), step.identities, step.now, after(changed_, reach_patience));
     std::erase_if(drives, domain::is_extra);
     return domain::with_extra(std::move(drives), extra, step.desired.disks_max);
 }
 
-wire::DefinitionProposal DefinitionTracker::proposal(const LocalVm& vm, const Step& step) const {
+wire::DefinitionProposal DefinitionTracker::proposal(const LocalVm& vm, const Step& step) {
     const wire::DesiredVm& desired = *vm.desired;
     wire::DefinitionProposal next{
         .uuid = vm.uuid, .epoch = desired.epoch, .digest = desired.digest};

@@ -9,6 +9,7 @@
 
 #include "heartbeat/base/error.hpp"
 #include "vmguard/rules/definition.hpp"
+#include "vmguard/rules/extra_storage.hpp"
 #include "vmguard/rules/identities.hpp"
 #include "vmguard/rules/local_vm.hpp"
 #include "vmguard/rules/tasks.hpp"
@@ -64,6 +65,7 @@ class DefinitionTracker {
         std::vector<domain::Disk> disks;
         std::vector<domain::Disk> agreed_disks;
         std::vector<domain::Disk> extra_disks;
+        std::vector<domain::Disk> agreed_extra_disks;
         std::string moved;
         std::string jobs;
         std::string only_live;
@@ -74,9 +76,10 @@ class DefinitionTracker {
     void look_at(const LocalVm& vm, const Step& step);
     bool is_reached(const Step& step) const;
     std::vector<AgreedDisk> disks_to_agree(const LocalVm& vm, const Step& step) const;
+    ExtraStorage::Seen extra_disks_seen(const LocalVm& vm) const;
     std::vector<AgreedDisk> with_extra_disks(std::vector<AgreedDisk> drives, const LocalVm& vm,
-                                             const Step& step) const;
-    wire::DefinitionProposal proposal(const LocalVm& vm, const Step& step) const;
+                                             const Step& step);
+    wire::DefinitionProposal proposal(const LocalVm& vm, const Step& step);
     void propose(LocalVm& vm, const Step& step);
     void save_firmware(const LocalVm& vm, const Step& step);
     void remark(const LocalVm& vm, const Step& step) const;
@@ -84,6 +87,7 @@ class DefinitionTracker {
     Definition definition_;
     Definition stored_;
     Look look_;
+    ExtraStorage extra_storage_;
     Instant changed_;  ///< its definition, its block jobs or its owner, last
     Instant ran_;      ///< here, last
     wire::DefinitionProposal proposed_;

@@ -12,9 +12,10 @@
 
 namespace inquest::writes {
 
-/// Why a write to such a disk may still land. May wait for storage.
+/// Why a write to such a disk may still land. May wait for storage. `root` has /proc, /sys and
+/// /dev. Pre: each recorded disk has passed its own check.
 std::optional<Error> unlocked_writes(const OpenDisks& recorded,
                                      const std::vector<domain::Disk>& defined,
-                                     const std::filesystem::path& proc = "/proc");
+                                     const std::filesystem::path& root = "/");
 
 }  // namespace inquest::writes

@@ -6,6 +6,7 @@ import signal
 
 import guarding
 import hypervisor
+import power
 import proxmox
 import ticker
 from check import ask, eventually, expect, needs, stays
@@ -59,7 +60,11 @@ def test_extra_disks_and_a_lent_lock_block_nothing(lab: Lab) -> None:
 
     eventually(lambda: findings() == ["uncovered"], "no cut covers the folder", seen=findings)
     lab.must("n1", "qm", "set", "101", "--delete", "virtiofs0")
-    stays(lab, 5, lambda: not findings(), "the running guest still has the folder")
+    stays(lab, 3, lambda: not findings(), "the running guest still has the folder")
+    hypervisor.send(lab.record(), "n1", "inquest-guardd", signal.SIGKILL)
+    eventually(lambda: not power.program_ids(lab.record(), "n1", "inquest-guardd"), "it has ended")
+    guarding.start_services(lab.record(), "n1")
+    stays(lab, 5, lambda: "uncovered" not in findings(), "a new guard keeps it too")
     hypervisor.send(lab.record(), "n1", hypervisor.QEMU, signal.SIGKILL)
     await_boot(lab, "vm1", 2)
     eventually(lambda: not findings(), "the ledger follows", seen=findings)

@@ -90,7 +90,8 @@ struct Host {
     void carry_out(const Tasks& tasks) {
         if (tasks.records) guard.records_written(std::nullopt, now());
         for (const auto& source : tasks.sources)
-            guard.identified(source, identity_of(source), now());
+            guard.identified(
+                source, source.path == failing ? domain::Identity{} : identity_of(source), now());
         for (const auto& check : tasks.write_checks)
             guard.checked_writes(check.first, std::nullopt, now());
         for (const auto& [uuid, record] : tasks.definitions)
@@ -130,6 +131,7 @@ struct Host {
     ActionRequest started;
     std::string known_to_peers;  ///< a disk outside /srv
     std::vector<wire::DiskQuestion> questions_of_peers;
+    std::optional<std::string> failing;  ///< a path whose stat fails
     int marks = 0;
     bool commits = true;
     bool syncs_definitions = true;
@@ -171,6 +173,50 @@ TEST_CASE("following: only a running VM shows that an extra disk is gone") {
     CHECK(host.duty.disks.size() == 2);
     host.become(Goal::run);
     CHECK(host.duty.disks.size() == 1);
+}
+
+TEST_CASE("following: an extra disk whose storage fails keeps its entry, and a new one gets none") {
+    const auto pmem = [](const std::string& path) {
+        return "<memory model='nvdimm'><source><path>" + path + "</path></source></memory>";
+    };
+    Host host;
+    host.agreed = host.seen.live = host.seen.defined =
+        as_guarded(vm(disk("/srv/base") + pmem("/srv/a")));
+    host.pass(1s);
+    REQUIRE(host.duty.disks.size() == 2);
+    host.failing = "/srv/a";
+    bool is_new = false, restarts = false;
+    SUBCASE("known") {}
+    SUBCASE("known to the last guard") { restarts = true; }
+    SUBCASE("new") { is_new = true; }
+    SUBCASE("attached while no guard ran") { is_new = restarts = true; }
+    if (restarts) host.guard = Reconciler(libvirt_xml(), {}, 1s, host.records);
+    if (is_new) {
+        host.failing = "/srv/b";
+        host.seen.live = as_guarded(vm(disk("/srv/base") + pmem("/srv/a") + pmem("/srv/b")));
+    }
+    host.pass(identity_lasts + 1s);
+    CHECK(host.duty.disks.size() == (is_new ? 3U : 2U));
+    CHECK(std::ranges::any_of(host.duty.disks, domain::is_uncovered) == is_new);
+}
+
+TEST_CASE(
+    "following: a new guard keeps the extra disks that a file has lost, until the next start") {
+    const std::vector<domain::Disk> none;
+    const auto ledger = domain::extra_entries({domain::Disk{}}, identity_of);
+    ExtraStorage storage;
+    Identities identities;
+    const auto kept = [&](int pid, bool shows_only_file) {
+        const ListedVm listed{.run_state = RunState::running, .live = base, .pid = pid};
+        const ExtraStorage::Seen seen{listed, none, none, ledger, shows_only_file};
+        storage.follow(seen);
+        return storage.entries(seen, identities, {}, {}).size();
+    };
+    SUBCASE("on Proxmox VE") {
+        for (const int pid : {7, 0, 7}) CHECK(kept(pid, true) == 1);
+        CHECK(kept(8, true) == 0);
+    }
+    SUBCASE("libvirt shows the running VM") { CHECK(kept(7, false) == 0); }
 }
 
 TEST_CASE("following: a snapshot is marked first, and agreed on when others reach it") {

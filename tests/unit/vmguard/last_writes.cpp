@@ -83,6 +83,10 @@ TEST_CASE("last writes: those that the kernel holds for long count as hung stora
     std::size_t expected = 0;
     SUBCASE("of a VM that is to run") { expected = 1; }
     SUBCASE("not of one that is to stop") { node.say(Goal::stop, 4, 1h); }
+    SUBCASE("and a check that hangs") {
+        node.write_check_hangs = true;
+        expected = 1;
+    }
     SUBCASE("not a mount") { node.pending_writes = Error{"/dev/rbd0 is still mounted"}; }
     const Instant ended = node.now().now;
     const auto faults_after = [&](Duration time) {
@@ -93,6 +97,7 @@ TEST_CASE("last writes: those that the kernel holds for long count as hung stora
     const auto faults = faults_after(23s);
     CHECK(faults.size() == expected);
     for (const wire::DiskFault& fault : faults) CHECK(fault.state == wire::DiskFault::State::hung);
+    if (node.write_check_hangs) node.reconciler.checked_writes(web, std::nullopt, node.now());
     let_writes_end(node);
     CHECK(faults_after(24s).empty());
 }

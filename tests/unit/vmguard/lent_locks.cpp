@@ -2,6 +2,7 @@
 #include "vmguard/writes/lent_locks.hpp"
 
 #include "tests/unit/vmguard/tree.hpp"
+#include "vmguard/domain/disk_read.hpp"
 #include "vmguard/writes/closed_rings.hpp"
 #include "vmguard/writes/image_locks.hpp"
 #include "vmguard/writes/unlocked_writes.hpp"
@@ -9,15 +10,16 @@
 #include <doctest/doctest.h>
 
 #include <sstream>
+#include <sys/sysmacros.h>
 
 namespace inquest::writes::lent_locks_test {
 namespace {
 
 constexpr const char* idle_stack = "[<0>] worker_thread+0x204/0x310\n[<0>] kthread+0x107/0x130";
 
-void put_worker(const storage::Tree& proc, const char* name, const char* stack) {
-    proc.put("7/comm", name);
-    proc.put("7/stack", stack);
+void put_worker(const storage::Tree& tree, const char* name, const char* stack) {
+    tree.put("proc/7/comm", name);
+    tree.put("proc/7/stack", stack);
 }
 
 }  // namespace
@@ -35,37 +37,37 @@ TEST_CASE("lent locks: none is lent on NFS or CIFS, or where the mount is not kn
 }
 
 TEST_CASE("lent locks: a kernel worker shows the requests of a closed ring") {
-    const storage::Tree proc;
-    CHECK(closed_rings(proc.root) == ClosedRings::invisible);
-    put_worker(proc, "kworker/u8:4-iou_exit", "");
-    CHECK(closed_rings(proc.root) == ClosedRings::invisible);
-    put_worker(proc, "kworker/u8:4-iou_exit", idle_stack);
-    CHECK(closed_rings(proc.root) == ClosedRings::drained);
-    put_worker(proc, "kworker/u8:4+events_unbound", "[<0>] io_ring_exit_work+0x169/0x350");
-    CHECK(closed_rings(proc.root) == ClosedRings::busy);
-    put_worker(proc, "kworker/u8:4+iou_exit", "");
-    CHECK(closed_rings(proc.root) == ClosedRings::busy);
-    proc.link("7/exe", "a-users-program");
-    CHECK(closed_rings(proc.root) == ClosedRings::invisible);
+    const storage::Tree tree;
+    CHECK(closed_rings(tree.root / "proc") == ClosedRings::invisible);
+    put_worker(tree, "kworker/u8:4-iou_exit", "");
+    CHECK(closed_rings(tree.root / "proc") == ClosedRings::invisible);
+    put_worker(tree, "kworker/u8:4-iou_exit", idle_stack);
+    CHECK(closed_rings(tree.root / "proc") == ClosedRings::drained);
+    put_worker(tree, "kworker/u8:4+events_unbound", "[<0>] io_ring_exit_work+0x169/0x350");
+    CHECK(closed_rings(tree.root / "proc") == ClosedRings::busy);
+    put_worker(tree, "kworker/u8:4+iou_exit", "");
+    CHECK(closed_rings(tree.root / "proc") == ClosedRings::busy);
+    tree.link("proc/7/exe", "a-users-program");
+    CHECK(closed_rings(tree.root / "proc") == ClosedRings::invisible);
 }
 
 TEST_CASE("lent locks: an io_uring disk counts until the closed rings have drained") {
-    const storage::Tree proc;
-    proc.put("image", "");
-    const std::string path = proc.root / "image";
+    const storage::Tree tree;
+    tree.put("image", "");
+    const std::string path = tree.root / "image";
     struct stat file {};
     REQUIRE(::stat(path.c_str(), &file) == 0);
     domain::Disk disk{.source = {.kind = domain::Source::Kind::block, .path = path},
                       .needs_lent_lock = true};
     const auto holds = [&](const OpenDisks& recorded) {
-        return unlocked_writes(recorded, {disk}, proc.root).has_value();
+        return unlocked_writes(recorded, {disk}, tree.root).has_value();
     };
     const OpenDisk locked{path, inode_name(file)}, unlocked{path, ""}, replaced{path, "00:00:1"};
     CHECK(holds({unlocked}));
-    put_worker(proc, "kworker/u8:4-iou_exit", idle_stack);
+    put_worker(tree, "kworker/u8:4-iou_exit", idle_stack);
     CHECK_FALSE(holds({unlocked}));
 
-    put_worker(proc, "kworker/u8:4+iou_exit", "");
+    put_worker(tree, "kworker/u8:4+iou_exit", "");
     CHECK(holds({unlocked}));
     CHECK(holds({replaced}));
     CHECK(holds({}));
@@ -75,6 +77,38 @@ TEST_CASE("lent locks: an io_uring disk counts until the closed rings have drain
     CHECK(holds({locked}));
     disk.needs_lent_lock = false;
     CHECK_FALSE(holds({unlocked}));
+}
+
+TEST_CASE("lent locks: the stuck ring of another process holds no VM whose own disks are idle") {
+    const storage::Tree tree;
+    put_worker(tree, "kworker/u8:4+iou_exit", "");
+    tree.put("image", "");
+    const std::string path = tree.root / "image";
+    struct stat file {};
+    REQUIRE(::stat(path.c_str(), &file) == 0);
+    domain::Disk disk{.source = {.kind = domain::Source::Kind::block}, .needs_lent_lock = true};
+    const auto verdict = [&](const OpenDisks& recorded) -> std::string {
+        const auto why = unlocked_writes(recorded, {disk}, tree.root);
+        return !why                                                  ? "free"
+               : why->message.starts_with(domain::kernel_has_writes) ? "hung"
+                                                                     : "held";
+    };
+    const std::string device = "dev/block/" + std::to_string(major(file.st_dev)) + ":" +
+                               std::to_string(minor(file.st_dev));
+    const OpenDisk locked{path, inode_name(file)}, unlocked{path, ""}, replaced{path, "00:00:1"};
+    tree.put("sys/" + device + "/inflight", "3 0");
+    // No read has passed the device's queue.
+    CHECK(verdict({locked}) == "held");
+    tree.put(device, "");
+    CHECK(verdict({locked}) == "free");
+    CHECK(verdict({}) == "held");
+    disk.source.path = path;
+    CHECK(verdict({locked}) == "free");
+    CHECK(verdict({replaced}) == "held");
+    CHECK(verdict({unlocked}) == "hung");
+    // QEMU may have opened the disk again.
+    tree.put("sys/" + device + "/inflight", "0 1");
+    CHECK(verdict({locked}) == "held");
 }
 
 }  // namespace inquest::writes::lent_locks_test
