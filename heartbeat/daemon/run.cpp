@@ -82,10 +82,10 @@ int run(const Folders& folders, Descriptor supervisor) {
                             .boot_tag = wire::boot_tag(boot_id),
                             .seed = std::random_device{}(),
                             .machine = machine.value};
-    Daemon inquestd(
-        {load_membership(identity, folders.etc, folders.state, std::move(*files), scratch),
-         identity, folders.etc, folders.run, journal, folders.state, boot_id,
-         SupervisorLine(std::move(supervisor))});
+    Daemon inquestd({load_membership(identity, machine::hardware_id(marks), folders.etc,
+                                     folders.state, std::move(*files), scratch),
+                     identity, folders.etc, folders.run, journal, folders.state, boot_id,
+                     SupervisorLine(std::move(supervisor))});
     return inquestd.run();
 }
 

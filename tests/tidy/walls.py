@@ -42,7 +42,7 @@ MAY_INCLUDE = {
                        "forecast"],
     "daemon_events": ["daemon_host", "store"],
     "daemon_host": ["config", "reboot_reason", "service", "threads", "wire"],
-    "daemon_membership": ["bus", "daemon_clients", "machine", "store"],
+    "daemon_membership": ["bus", "daemon_clients", "store"],
     "daemon_network": ["daemon_host", "netmon", "rdma"],
     "daemon_node": ["daemon_control", "netconsole"],
     "daemon_supervisor": ["daemon_host", "paths", "watchdog"],

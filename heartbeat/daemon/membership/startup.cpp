@@ -6,7 +6,6 @@
 #include "heartbeat/daemon/host/wall_time.hpp"
 #include "heartbeat/daemon/membership/ledger_port.hpp"
 #include "heartbeat/daemon/membership/recovering.hpp"
-#include "heartbeat/machine/reading.hpp"
 #include "heartbeat/service/clocks.hpp"
 #include "heartbeat/service/failure.hpp"
 #include "heartbeat/wire/bus/agreed_keys.hpp"
@@ -106,7 +105,8 @@ void carry_out_recovery(const std::filesystem::path& state, const Identity& iden
 
 }  // namespace
 
-MembershipStart load_membership(const Identity& identity, const std::filesystem::path& etc,
+MembershipStart load_membership(const Identity& identity, HardwareId hardware,
+                                const std::filesystem::path& etc,
                                 const std::filesystem::path& state, HostFiles files,
                                 const std::filesystem::path& scratch) {
     auto keys = config::read_keys(etc);
@@ -121,7 +121,7 @@ MembershipStart load_membership(const Identity& identity, const std::filesystem:
     if (scratch.empty()) carry_out_recovery(state, identity, found);
     agreement::Settings settings = settings_of(identity, found.files.config.cluster.timing);
     settings.keys_of_file = wire::agreed_keys(*keys);
-    settings.hardware = machine::hardware_id(machine::read_marks(etc));
+    settings.hardware = hardware;
     found.agreement = opened(settings, std::move(found.start.opened->restored));
     const ClusterState& agreed = found.agreement->state();
     if (was_removed(agreed, identity.self)) {

@@ -25,7 +25,8 @@ struct MembershipStart {
 
 /// Also carries out a pending `init`, `join` or recovery. `scratch` is empty, or a folder for a
 /// copy of a ledger that cannot be written. Throws Failure.
-MembershipStart load_membership(const Identity& identity, const std::filesystem::path& etc,
+MembershipStart load_membership(const Identity& identity, HardwareId hardware,
+                                const std::filesystem::path& etc,
                                 const std::filesystem::path& state, HostFiles files,
                                 const std::filesystem::path& scratch);
 
