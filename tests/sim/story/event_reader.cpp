@@ -229,7 +229,9 @@ const VerbEntry* known_verb(const Line& line, Margin& margin) {
     if (!entry) {
         Names::List known;
         for (const VerbEntry& each : verbs()) known.push_back(each.word);
-        margin.note(line.number, word, "is no verb", config::suggestion(word, known));
+        margin.note(line.number, word, "is no verb",
+                    config::nearest(word, known).empty() ? "see the verbs in tests/sim/GRAMMAR.md"
+                                                         : config::suggestion(word, known));
     } else if (!entry->verb) {
         margin.note(line.number, word, "is not in the world yet",
                     fmt::format("it waits for {}", entry->waits_for));

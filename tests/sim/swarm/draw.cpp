@@ -11,6 +11,7 @@
 #include "tests/sim/swarm/draw_guests.hpp"
 #include "tests/sim/swarm/draw_incidents.hpp"
 #include "tests/sim/swarm/draw_life.hpp"
+#include "tests/sim/swarm/draw_machines.hpp"
 #include "tests/sim/swarm/draw_panics.hpp"
 #include "tests/sim/swarm/draw_proxmox.hpp"
 #include "tests/sim/swarm/draw_service.hpp"
@@ -36,6 +37,7 @@ constexpr std::uint64_t panics_salt = 0x70616e6963732121;
 constexpr std::uint64_t service_salt = 0x7365727669636521;
 constexpr std::uint64_t guests_salt = 0x6865616c74682121;
 constexpr std::uint64_t proxmox_salt = 0x70726f786d6f7821;
+constexpr std::uint64_t machines_salt = 0x6d616368696e6573;
 
 /// Each part has dice of its own, so that the others stay the same whatever it draws.
 using Part = void (*)(Dice&, Scenario&, Duration);
@@ -97,6 +99,7 @@ Scenario draw(std::uint64_t seed, const Drawing& drawing) {
     draw_part(draw_service, service_salt, scenario, length);
     draw_part(draw_guests, guests_salt, scenario, length);
     if (scenario.level >= 3) draw_part(draw_proxmox, proxmox_salt, scenario, length);
+    if (scenario.level >= 4) draw_part(draw_machines, machines_salt, scenario, length);
     scenario.length = scenario.events.back().when;
     // Most bounds are over within the shorter one; an alert needs the longer one.
     if (scenario.furniture.vms > 0) scenario.overtime = kinds.chance(25) ? 6min : 2min;

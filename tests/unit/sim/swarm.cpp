@@ -57,9 +57,6 @@ TEST_CASE("drawn clusters are sound, and every verb of the world comes up") {
     CHECK(sizes == std::set<std::size_t>{3, 4, 5, 6, 7});
     // All but the two questions, and devices that lie: nothing can be kept with those.
     // Drawn worlds have no corosync to cut.
-    // Only the timelines of tests/seeds have these.
-    verbs.insert({Verb::fence_swap, Verb::fence_mend, Verb::bmc_identity, Verb::fence_confirm,
-                  Verb::fence_plan, Verb::replace, Verb::disk_copy});
     CHECK(verbs.size() == static_cast<std::size_t>(Verb::end) + 1 - 4);
 }
 

@@ -207,7 +207,7 @@ TEST_SUITE("sim.timeline") {
             const std::string text = wrong(line);
             CAPTURE(text);
             CHECK_FALSE(text.empty());
-            CHECK(text.size() < 1200);
+            CHECK(text.size() < 1000);
             for (const char letter : text)
                 CHECK((letter == '\n' || (letter >= ' ' && letter <= '~')));
         }
