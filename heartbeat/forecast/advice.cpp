@@ -154,12 +154,13 @@ bool trust_watchdog(NodeModel& model) {
            rely_on(model, {terms->watchdog.kind, Trusted::yes, terms->watchdog.reset_within});
 }
 
+/// The driver is unknown here, and the timeout of most counts twice.
 bool use_board_watchdog(NodeModel& model) {
     const std::optional<SelfFencing>& terms = model.node().self_fencing;
     const Duration timeout = device_timeout(Timing{}.watchdog, reset_time_default);
     return (!terms || terms->watchdog.kind != WatchdogKind::hardware) &&
            rely_on(model, {WatchdogKind::hardware, Trusted::yes,
-                           reset_within(timeout, reset_time_default)});
+                           reset_within(2 * timeout, reset_time_default)});
 }
 
 /// Timings that are slower than the defaults have a reason, and need their longer lease.

@@ -135,7 +135,7 @@ TEST_SUITE("forecast") {
         CHECK(after(Fault::power_and_bmc) ==
               "never: its BMC has no power, and its watchdog is not trusted");
         CHECK(advice() ==
-              Words{"power-strip 13", "board-watchdog 40", "trust-watchdog 172", "panic 4"});
+              Words{"power-strip 13", "board-watchdog 48", "trust-watchdog 172", "panic 4"});
     }
 
     TEST_CASE_FIXTURE(Rack, "a VM that keeps running rules the watchdog out") {

@@ -47,4 +47,14 @@ TEST_CASE("beside watchdog-mux the board's watchdog is free, unless the mux hold
     }
 }
 
+TEST_CASE("watchdog-mux has the first watchdog, or else the BMC's") {
+    const reboot_reason::Folder root;
+    CHECK(driver_of_mux(root.path()) == "IPMI");
+    const std::filesystem::path first = root.path() / "sys/class/watchdog/watchdog0";
+    std::filesystem::create_directories(first);
+    CHECK(driver_of_mux(root.path()).empty());
+    std::ofstream(first / "identity") << "iTCO_wdt\n";
+    CHECK(driver_of_mux(root.path()) == "iTCO_wdt");
+}
+
 }  // namespace inquest::watchdog::board_test
