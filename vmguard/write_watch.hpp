@@ -5,7 +5,7 @@
 #include "heartbeat/base/error.hpp"
 #include "vmguard/lanes/storage_lanes.hpp"
 #include "vmguard/rules/hypervisor.hpp"
-#include "vmguard/writes/helpers.hpp"
+#include "vmguard/writes/device_processes.hpp"
 #include "vmguard/writes/open_disks.hpp"
 
 #include <filesystem>

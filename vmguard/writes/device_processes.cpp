@@ -1,10 +1,11 @@
-#include "vmguard/writes/helpers.hpp"
+#include "vmguard/writes/device_processes.hpp"
 
 #include "heartbeat/base/descriptor.hpp"
 #include "heartbeat/base/shortage.hpp"
 #include "heartbeat/files/own_file.hpp"
 #include "vmguard/domain/disk_read.hpp"
 #include "vmguard/writes/drain.hpp"
+#include "vmguard/writes/unlocked_writes.hpp"
 
 #include <algorithm>
 #include <cerrno>
@@ -114,6 +115,15 @@ std::vector<Process> helpers_of(int qemu, const std::filesystem::path& root) {
     return helpers_among(pids);
 }
 
+/// Those of an earlier QEMU stay on the record until they have ended.
+void add_survivors(const std::string& record, std::vector<Process>& helpers) {
+    std::istringstream lines(record.substr(record.find('\n') + 1));
+    for (Process one; lines >> one.pid >> one.started >> one.name;) {
+        if (std::ranges::count(helpers, one.pid, &Process::pid) == 0 && is_still_there(one))
+            helpers.push_back(one);
+    }
+}
+
 /// Leaves those in `helpers` that are there after `time`.
 void await_helpers(std::vector<Process>& helpers, std::chrono::milliseconds time) {
     const auto end = std::chrono::steady_clock::now() + time;
@@ -150,14 +160,16 @@ std::optional<Error> HelperRecords::update(const std::string& vm, int qemu, Lend
                                            const std::filesystem::path& root) const {
     const std::uint64_t shortages = Shortages::count;
     const std::optional<Process> owner = process_with(qemu);
-    const std::vector<Process> helpers = helpers_of(qemu, root);
+    const files::FileText before = files::read_private(folder_ / vm);
+    std::vector<Process> helpers = helpers_of(qemu, root);
+    add_survivors(before.value_or(""), helpers);
     if (Shortages::count != shortages)
         return Error{"cannot list the helpers of process " + std::to_string(qemu)};
     if (helpers.empty() || !owner || !is_living(qemu)) return std::nullopt;
     std::string text = std::to_string(qemu) + " " + owner->started + "\n";
     for (const Process& helper : helpers)
         text += std::to_string(helper.pid) + " " + helper.started + " " + helper.name + "\n";
-    const bool is_recorded = files::read_private(folder_ / vm) == text;
+    const bool is_recorded = before == text;
     if (auto error = is_recorded ? std::nullopt : files::write_private(folder_ / vm, text))
         return error;
     // Its io_uring requests outlive it, as QEMU's do.
@@ -184,7 +196,13 @@ std::optional<Error> HelperRecords::end(const std::string& vm,
     if (auto why = end_helpers(clients, grace)) return why;
     // The storage daemon serves swtpm, and never ends by itself.
     if (auto why = end_helpers(daemons, grace)) return why;
-    return pending_writes(*disks, {});
+    if (auto why = pending_writes(*disks, {})) return why;
+    std::vector<domain::Disk> unlocked;
+    for (const OpenDisk& disk : *disks) {
+        if (disk.locked_inode.empty())
+            unlocked.push_back({.source = {.path = disk.path}, .needs_lent_lock = true});
+    }
+    return unlocked_writes(*disks, unlocked);
 }
 
 void HelperRecords::remove(const std::string& vm) const {

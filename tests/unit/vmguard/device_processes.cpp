@@ -1,5 +1,5 @@
 // What writes for a guest beside its QEMU. Forks of this program play the processes.
-#include "vmguard/writes/helpers.hpp"
+#include "vmguard/writes/device_processes.hpp"
 
 #include "tests/unit/vmguard/tree.hpp"
 #include "vmguard/domain/extra_disks.hpp"
