@@ -23,7 +23,8 @@ namespace {
 
 namespace asio = boost::asio;
 
-/// A device that does not answer a probe within this time is not ready.
+/// A device that does not answer a probe within this time is not ready. Its next probe gets the
+/// time of an order, since every device that can give a receipt must be checked.
 constexpr Duration probe_timeout = std::chrono::seconds(20);
 
 /// By then Ceph's own timers have done the work of a Ceph action.
@@ -89,7 +90,17 @@ void Fencing::ask(const agreement::FenceRequest& order) {
 
 std::uint64_t Fencing::probe(const FenceDevice& device, MemberId target, const std::string& node,
                              JobDone on_done) {
-    const Duration timeout = std::min(device.timeout, probe_timeout);
+    const Duration timeout = slow_probes_.contains({device.name, target})
+                                 ? device.timeout
+                                 : std::min(device.timeout, probe_timeout);
+    on_done = [this, key = std::pair(device.name, target), done = std::move(on_done)](
+                  bool answers, const std::string& output, Duration took) {
+        if (took >= probe_timeout / 2)
+            slow_probes_.insert(key);
+        else if (answers)
+            slow_probes_.erase(key);
+        done(answers, output, took);
+    };
     submit({.id = {},
             .expected = wire::AgentOutcome::ready,
             .deadline = read_clocks().now + timeout + fence_answer_time / 2,

@@ -20,6 +20,7 @@
 #include <map>
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 
 namespace inquest::daemon {
@@ -92,6 +93,8 @@ class Fencing {
     Connection connection_;
     std::map<std::uint64_t, Job> jobs_;  ///< by job number
     std::uint64_t last_number_ = 0;
+    /// By device and target: the last probe took half the usual limit or more.
+    std::set<std::pair<std::string, MemberId>> slow_probes_;
     std::optional<std::string> connection_error_;
 };
 
