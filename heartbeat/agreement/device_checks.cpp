@@ -26,6 +26,15 @@ DevicesContradicted contradiction_entry(const ClusterState& state, const AgreedM
             std::move(devices), evidence,           reported};
 }
 
+bool has_power_off_receipt(const AgreedMember& member) {
+    return member.condemnation && member.condemnation->receipt == Receipt::power_off;
+}
+
+DevicesContradicted false_fence_entry(const ClusterState& state, const AgreedMember& member) {
+    return contradiction_entry(state, member, devices_that_switched_off(*member.condemnation),
+                               Contradiction::Evidence::false_fence);
+}
+
 }  // namespace
 
 DeviceChecks::Answers& DeviceChecks::answers_of(const AgreedMember& member,
@@ -96,7 +105,8 @@ void DeviceChecks::check_device(Step& step, const AgreedMember& member, const Fe
     const Contradiction* known = contradiction_of(member, device.name);
     const bool is_known =
         known != nullptr && !known->is_repaired && known->evidence >= other_identity;
-    if (is_other_bmc(member, answers.identity) && !is_known)
+    // A fenced node may come back with a new board, whose identity the state does not have yet.
+    if (!has_power_off_receipt(member) && is_other_bmc(member, answers.identity) && !is_known)
         findings_.emplace_back(
             contradiction_entry(state, member, {device.name}, other_identity, answers.identity));
     if (known == nullptr || !awaits_on(state, member, *known, answers.identity)) return;
@@ -115,13 +125,10 @@ void DeviceChecks::check_own_node(Step& step, const AgreedMember& self) {
     const BmcIdentity bmc = own_bmc_ == BmcIdentity{} ? self.bmc : own_bmc_;
     if (self.hardware != settings.hardware || self.bmc != bmc)
         findings_.emplace_back(HardwareReported{self.id, self.incarnation, settings.hardware, bmc});
-    if (!self.condemnation || self.condemnation->receipt != Receipt::power_off)
-        return own_receipt_seen_.reset();
+    if (!has_power_off_receipt(self)) return own_receipt_seen_.reset();
     if (!own_receipt_seen_) own_receipt_seen_ = step.now();
     if (step.now() >= after(*own_receipt_seen_, settling_time(step.state())))
-        findings_.emplace_back(contradiction_entry(step.state(), self,
-                                                   devices_that_switched_off(*self.condemnation),
-                                                   Contradiction::Evidence::false_fence));
+        findings_.emplace_back(false_fence_entry(step.state(), self));
 }
 
 void DeviceChecks::poll(Step& step) {
@@ -141,6 +148,9 @@ void DeviceChecks::poll(Step& step) {
     });
     for (const AgreedMember& member : state.members) {
         if (member.id == replica.self()) check_own_node(step, member);
+        if (ledger::contains(replica.reachability.falsely_fenced, member.id) &&
+            has_power_off_receipt(member))
+            findings_.emplace_back(false_fence_entry(state, member));
         if (member.id == replica.self() || !is_heard(member.id)) continue;
         for (const FenceLevel& level : member.fence.levels) {
             check_level(step, member, level);

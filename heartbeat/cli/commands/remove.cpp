@@ -12,6 +12,8 @@
 #include "heartbeat/cli/commands/bad_disks.hpp"
 #include "heartbeat/cli/commands/life.hpp"
 #include "heartbeat/config/fence_objections.hpp"
+#include "heartbeat/core/cluster/contradiction_rules.hpp"
+#include "heartbeat/core/cluster/contradiction_text.hpp"
 #include "heartbeat/core/settings/receipt.hpp"
 
 #include <algorithm>
@@ -85,6 +87,23 @@ std::optional<wire::ErrorReply> ask_about_storage_cut(const Command& command,
                             wire::Exit::failed};
 }
 
+/// Nothing fences a removed node.
+std::optional<wire::ErrorReply> ask_about_false_fence(const Or<ClusterState>& state,
+                                                      const std::string& node,
+                                                      const std::string& what) {
+    const AgreedMember* member = state ? state->member(node) : nullptr;
+    if (member == nullptr || !may_run_freed_vms(*member)) return std::nullopt;
+    say("warning: " + node +
+        " has outlived its power-off, and may still run second copies of VMs: switch that machine "
+        "off\n");
+    for (const Contradiction& known : member->contradictions) {
+        if (!known.vms.empty()) say("warning: " + disks_to_check(*state, known) + "\n");
+    }
+    if (may_go_on("Is " + node + " switched off?")) return std::nullopt;
+    return wire::ErrorReply{{what, "it may still run VMs", "switch it off, and remove it then"},
+                            wire::Exit::failed};
+}
+
 /// Names the devices that only this node has used, and a storage cut that stays.
 void tell_what_is_left(const Command& command, const Or<ClusterState>& before) {
     const std::string& node = command.life.name;
@@ -137,6 +156,8 @@ wire::Exit run_remove(const Command& command) {
     if (const auto declined = ask_about_bad_disks(command, node, what)) return refused(*declined);
     if (const auto declined = ask_about_storage_cut(command, node, what)) return refused(*declined);
     const Or<ClusterState> settings = agreed_settings(command);
+    if (const auto declined = ask_about_false_fence(settings, node, what))
+        return refused(*declined);
     waiting.renew();  // the time at a prompt does not count
     const Or<Agreed> agreed = agree(command, wire::RemoveChange{node}, what, waiting);
     if (!agreed) return refused(agreed.error());

@@ -68,6 +68,24 @@ bool is_evidence_current(const AgreedMember& member, const std::string& device,
     return false;
 }
 
+/// The options without those of the login and the timing, which choose no machine.
+std::vector<FenceOption> addressing_options(const FenceDevice& device) {
+    constexpr std::string_view others[] = {"auth",     "cipher",   "delay",      "lanplus",
+                                           "login",    "method",   "power_wait", "privlvl",
+                                           "retry_on", "username", "verbose"};
+    std::vector<FenceOption> options = device.options;
+    std::erase_if(options, [&](const FenceOption& one) {
+        return one.name.ends_with("timeout") || one.name.starts_with("ssl") ||
+               std::ranges::count(others, one.name) > 0;
+    });
+    return options;
+}
+
+bool switch_same_machine(const FenceDevice& a, const FenceDevice& b, MemberId member) {
+    return a.agent == b.agent && addressing_options(a) == addressing_options(b) &&
+           plug_words(a, member) == plug_words(b, member);
+}
+
 }  // namespace
 
 const Contradiction* contradiction_of(const AgreedMember& member, std::string_view device) {
@@ -181,9 +199,7 @@ EntryRefusal end_contradiction(ClusterState& state, const ContradictionEnded& en
 
 void follow_device_change(ClusterState& state, const FenceDevice& before, const FenceDevice& now) {
     for (AgreedMember& member : state.members) {
-        const bool is_same = before.agent == now.agent && before.options == now.options &&
-                             before.secrets == now.secrets &&
-                             plug_words(before, member.id) == plug_words(now, member.id);
+        const bool is_same = switch_same_machine(before, now, member.id);
         for (Contradiction& one : member.contradictions) {
             if (one.device != now.name || is_same) continue;
             one.is_repaired = true;
@@ -194,6 +210,28 @@ void follow_device_change(ClusterState& state, const FenceDevice& before, const 
             std::erase_if(member.contradictions,
                           [&](const Contradiction& one) { return one.device == now.name; });
     }
+    inherit_contradictions(state, now);
+}
+
+void inherit_contradictions(ClusterState& state, const FenceDevice& added) {
+    if (added.proves != FenceProof::power) return;
+    for (AgreedMember& member : state.members) {
+        const Contradiction* known = find_in(member.contradictions, [&](const Contradiction& one) {
+            const FenceDevice* device = state.device(one.device);
+            return device != nullptr && one.device != added.name &&
+                   switch_same_machine(*device, added, member.id);
+        });
+        if (known == nullptr || contradiction_of(member, added.name) != nullptr) continue;
+        Contradiction inherited = *known;
+        inherited.device = added.name;
+        member.contradictions.push_back(std::move(inherited));
+    }
+}
+
+bool may_run_freed_vms(const AgreedMember& member) {
+    const auto& current = member.condemnation;
+    return current && current->receipt == Receipt::none && !current->freed_vms.empty() &&
+           !has_fenced_itself(*current);
 }
 
 }  // namespace inquest

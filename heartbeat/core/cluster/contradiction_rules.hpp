@@ -28,5 +28,9 @@ EntryRefusal confirm_devices(ClusterState& state, const DevicesConfirmed& confir
 EntryRefusal end_contradiction(ClusterState& state, const ContradictionEnded& ended);
 /// A change that can make the device reach another machine counts as its repair.
 void follow_device_change(ClusterState& state, const FenceDevice& before, const FenceDevice& now);
+/// Another name is no repair.
+void inherit_contradictions(ClusterState& state, const FenceDevice& added);
+/// After a false fence, until another receipt: the member owns nothing, and may run second copies.
+bool may_run_freed_vms(const AgreedMember& member);
 
 }  // namespace inquest

@@ -195,6 +195,7 @@ EntryRefusal set_device(ClusterState& state, const FenceDeviceSet& set) {
         return Refusal::none;
     }
     if (state.devices.size() >= limits_at(state.level).fence_devices) return Refusal::no_room;
+    inherit_contradictions(state, set.device);
     state.devices.insert(position, set.device);
     return Refusal::none;
 }

@@ -1,6 +1,7 @@
 #include "heartbeat/core/cluster/vm_rules.hpp"
 
 #include "heartbeat/core/cluster/cluster_state.hpp"
+#include "heartbeat/core/cluster/contradiction_rules.hpp"
 #include "heartbeat/core/cluster/handover_rules.hpp"
 #include "heartbeat/core/cluster/move_rules.hpp"
 #include "heartbeat/core/cluster/removed_machine_rules.hpp"
@@ -93,6 +94,7 @@ bool owns_any(const ClusterState& state, MemberId member) {
 
 bool is_exempt_from_fencing(const ClusterState& state, const AgreedMember& member) {
     if (member.maintenance == Maintenance::off) return false;
+    if (may_run_freed_vms(member) && !member.keeps_vms) return false;
     return state.level < 3 || member.keeps_vms || !owns_any(state, member.id);
 }
 

@@ -118,9 +118,11 @@ class Node {
         std::optional<Instant> partitioned_since;  ///< found partitioned, without a break
         std::optional<Instant> fenced_at;          ///< when its receipt was committed
         VoterReachability voter_reachability{};
-        bool discards_grants = false;       ///< it uses other voters or another key
-        std::optional<Grant> last_grant{};  ///< the newest that this daemon has sent
-        Stopwatch since_grant{};            ///< since it sent that grant, or since `met`
+        bool discards_grants = false;             ///< it uses other voters or another key
+        std::optional<Grant> last_grant{};        ///< the newest that this daemon has sent
+        Stopwatch since_grant{};                  ///< since it sent that grant, or since `met`
+        std::optional<Instant> powered_off_at{};  ///< since when its receipt is a power-off
+        bool has_outlived_power_off = false;
 
         Instant shown_since() const {
             return shown_verdict == Verdict::fenced ? fenced_at.value_or(since) : since;
@@ -184,6 +186,7 @@ class Node {
     bool is_frozen(std::size_t index, Instant now) const;
     void record_receipt_times(Instant now);
     bool contradicts_fence_device(std::size_t index) const;
+    void check_power_off(std::size_t index, Incarnation boot, Instant sent_after);
     Incarnation heard_incarnation(std::size_t index) const;
     bool is_heard_itself(Instant now) const;
     bool is_back(std::size_t index, const KnownCondemnation& known, Instant now) const;

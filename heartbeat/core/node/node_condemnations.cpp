@@ -60,7 +60,24 @@ void Node::record_receipt_times(Instant now) {
         const bool is_fenced = known != nullptr && known->stage == KnownCondemnation::Stage::fenced;
         std::optional<Instant>& since = peers_[index].fenced_at;
         since = !is_fenced ? std::nullopt : since ? since : std::optional(now);
+        Peer& peer = peers_[index];
+        if (is_fenced && known->receipt == Receipt::power_off) {
+            peer.powered_off_at = peer.powered_off_at.value_or(now);
+        } else {
+            peer.powered_off_at.reset();
+            peer.has_outlived_power_off = false;
+        }
     }
+}
+
+/// A beat may arrive late, but it was sent after the beat that it echoes.
+void Node::check_power_off(std::size_t index, Incarnation boot, Instant sent_after) {
+    // Longer than a host runs on the charge of its power supply.
+    constexpr Duration hold_up_time = std::chrono::seconds(2);
+    Peer& peer = peers_[index];
+    const KnownCondemnation* known = condemnation(index);
+    if (known == nullptr || !peer.powered_off_at || boot != known->incarnation) return;
+    if (sent_after > *peer.powered_off_at + hold_up_time) peer.has_outlived_power_off = true;
 }
 
 /// True if the peer is heard although a fence device has reported it off. With other receipts the

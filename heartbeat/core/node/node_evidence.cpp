@@ -103,6 +103,7 @@ void Node::note_echo(std::size_t index, const BeatHeard& heard) {
             continue;
         if (const auto trip = sent_.round_trip(*row.echo, heard.arrived)) {
             peers_[index].evidence.round_trip(heard.path, *trip);
+            check_power_off(index, heard.beat.incarnation, heard.arrived - *trip);
         }
     }
 }

@@ -99,6 +99,8 @@ Reachability Node::reachability() const {
         const bool is_lost = assessment.verdict == Verdict::lost;
         if (assessment.verdict == Verdict::alive || assessment.verdict == Verdict::degraded)
             all.heard.push_back(roster_.id(index));
+        if (peers_[index].has_outlived_power_off && heard_incarnation(index) != Incarnation{})
+            all.falsely_fenced.push_back(roster_.id(index));
         if (is_lost || (assessment.verdict == Verdict::suspect && assessment.quorate))
             all.missed.push_back(roster_.id(index));
         if (is_lost) all.lost.push_back(roster_.id(index));

@@ -81,6 +81,8 @@ struct Reachability {
     FixedVector<MemberId, members_max> missed;  ///< suspect or lost; empty without a quorum
     FixedVector<MemberId, members_max> lost;
     bool may_lead = true;  ///< false: this node hears no member, or its lease has ended
+    /// Heard members whose boot has provably sent a beat after its power-off receipt.
+    FixedVector<MemberId, members_max> falsely_fenced{};
 
     friend bool operator==(const Reachability&, const Reachability&) = default;
 };

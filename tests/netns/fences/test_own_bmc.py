@@ -110,3 +110,6 @@ def test_the_wizard_tests_a_stored_bmc_and_a_truncated_push_keeps_it(lab: Lab) -
         old.power = True
         wizard(old)
         expect('levels = ["bmc-n3", "self"]' in shown(lab, "n3"), "and another one added")
+
+        said = str(scripted(lab, "n3", replace_n3(lab) + "watchdog = 'none'\n"))
+        expect(port_of_n3() == 0, f"a script inherits no BMC, even one that says on: {said}")

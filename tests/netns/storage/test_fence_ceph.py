@@ -87,6 +87,24 @@ def test_a_missing_route_does_not_hide_an_incomplete_plug(lab: Lab) -> None:
 
 
 @needs(nodes=2, vms=1, members="nobody", ceph="apart")
+def test_a_removed_machine_and_its_successor_are_told_apart(lab: Lab) -> None:
+    key = make_key(lab)
+    own, old = set(addresses(lab, "n2")), "203.0.113.9"
+    ends(agent(lab, "n1", "off", key=key, nodename="gone"), 0)
+    ends(agent(lab, "n2", "on", key=key), 1, "action=on and nodename=gone")
+    expect(set(blocked(lab)) == own, f"a new name lifts no cut: {blocked(lab)}")
+    ends(agent(lab, "n1", "on", key=key, nodename="gone"), 0)
+    expect(not blocked(lab), f"the remedy works: {blocked(lab)}")
+
+    ends(agent(lab, "n1", "off", key=key, plug=old), 0)
+    ends(agent(lab, "n2", "status", key=key), 0)
+    unblock(lab, old)
+    ends(agent(lab, "n1", "off", key=key, plug=old), 0)
+    expect(set(blocked(lab)) == {old}, f"the old machine's cut is renewed: {blocked(lab)}")
+    ends(agent(lab, "n1", "off", key=key, plug="203.0.113.10"), 1, "reaches Ceph from")
+
+
+@needs(nodes=2, vms=1, members="nobody", ceph="apart")
 def test_it_fails_in_one_line_and_by_its_deadline(lab):
     key = make_key(lab)
     (reader,) = ceph_line.command(

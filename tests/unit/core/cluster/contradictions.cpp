@@ -1,5 +1,6 @@
 // Power devices that do not switch their node.
 #include "heartbeat/core/cluster/power_on_rules.hpp"
+#include "heartbeat/core/cluster/vm_rules.hpp"
 #include "tests/unit/core/cluster/proof_states.hpp"
 
 #include <doctest/doctest.h>
@@ -57,18 +58,37 @@ TEST_CASE("contradictions: none below level 4, or about earlier settings") {
     CHECK(cluster.tell(late) == "no-device");
 }
 
-TEST_CASE("contradictions: an `on` counts after a change of the address, not of the timeout") {
+TEST_CASE("contradictions: an `on` counts after a change of the address, not of the login") {
     ProofCluster cluster(plan({"bmc-n3"}));
     cluster.accept(cluster.contradicted());
     const ContradictionEnded early{id(3), "bmc-n3", cluster.told.state.index};
     FenceDevice device = bmc(3);
     device.timeout = 20s;
+    device.options.insert(device.options.begin(), FenceOption{"cipher", "3"});
+    device.secrets = "other";
     cluster.accept(FenceDeviceSet{device});
     CHECK(says_on(cluster) == "contradicted");
     device.options = {{"ip", "192.0.2.113"}};
     cluster.accept(FenceDeviceSet{device});
     CHECK(cluster.tell(early) == "contradicted");
     CHECK(says_on(cluster) == "accepted");
+}
+
+TEST_CASE("contradictions: another name is no repair") {
+    ProofCluster cluster(plan({"bmc-n3"}));
+    cluster.accept(cluster.contradicted());
+    FenceDevice device = bmc(3);
+    device.name = "ipmi-n3";
+    SUBCASE("at once") {}
+    SUBCASE("after a mistyped address") {
+        FenceDevice mistyped = device;
+        mistyped.options = {{"ip", "192.0.2.113"}};
+        cluster.accept(FenceDeviceSet{mistyped});
+    }
+    cluster.accept(FenceDeviceSet{device});
+    cluster.accept(FencePlanSet{id(3), plan({"ipmi-n3"})});
+    cluster.accept(FenceDeviceDropped{"bmc-n3"});
+    CHECK(cluster.tell(wish()) == "contradicted");
 }
 
 TEST_CASE("contradictions: an identity counts only if the boards differ") {
@@ -115,6 +135,9 @@ TEST_CASE("contradictions: a false fence loses its receipt, and names the VMs") 
     CHECK(sentence(entry(found), cluster.told.state).ends_with("vm1, which may have run twice"));
     cluster.accept(found);
     CHECK(condemnation(cluster.told).receipt == Receipt::none);
+    AgreedMember drained = cluster.target();
+    drained.maintenance = Maintenance::on;
+    CHECK_FALSE(is_exempt_from_fencing(cluster.told.state, drained));
     CHECK(says_on(cluster, 3) == "contradicted");
     CHECK(cluster.tell(Acquitted{id(3), condemnation(cluster.told).index}) == "being-fenced");
     cluster.accept(NoVmsDeclared{id(3), condemnation(cluster.told).index});
