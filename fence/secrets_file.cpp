@@ -121,7 +121,8 @@ tl::expected<std::string, std::string> read_safely(int folder, const std::string
         return tl::unexpected(std::string("it is a link: put the file itself there"));
     if (!fd.is_open() || ::fstat(fd.get(), &status) != 0) {
         return tl::unexpected(
-            fmt::format("{}: create it with mode 0600, owned by root, and a line `password=...`",
+            fmt::format("{}: create it with mode 0600, owned by root, and a line `password=...` "
+                        "(for Ceph `key=...`)",
                         std::strerror(errno)));
     }
     if (!S_ISREG(status.st_mode))

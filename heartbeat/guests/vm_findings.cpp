@@ -150,6 +150,8 @@ std::vector<VmFinding> quick_findings(const ClusterState& state, const VmView& v
     std::vector<VmFinding> findings;
     const bool owned = is_owned(state, vm);
     for (const auto& [member, remark] : view.remarks(vm.uuid, now)) {
+        // The file belongs with the owner, not with a fenced node's copy that is about to end.
+        if (remark.what == Remark::misplaced && (!owned || vm.owner->member != member)) continue;
         if (remark.what != Remark::edited || !owned)
             findings.push_back(of_remark(state, vm, name_of(state, member), remark));
     }

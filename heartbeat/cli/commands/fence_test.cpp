@@ -151,6 +151,25 @@ void fail_if_contradicted(const Json& status, const std::string& node, const std
     }
 }
 
+/// Pre: the node runs. One dead feed of two says nothing against its device.
+void fail_levels_that_say_off(const ClusterConfig& cluster, Json& test) {
+    const std::string why = "it reports " + text_of(test, "node") +
+                            " off while that node runs: check its address and plug";
+    for (Json& level : test["levels"]) {
+        std::vector<Json*> feeds;
+        for (Json& part : level["parts"]) {
+            const FenceDevice* device = device_of(cluster, text_of(part, "part"));
+            if (device != nullptr && device->proves == FenceProof::power) feeds.push_back(&part);
+        }
+        const bool are_off = std::ranges::all_of(feeds, [](const Json* part) {
+            return flag_of(*part, "ready") &&
+                   wire::power_reply_of(part_detail(*part)) == wire::PowerReply::off;
+        });
+        if (!are_off) continue;
+        for (Json* part : feeds) part->update({{"ready", false}, {"why", why}});
+    }
+}
+
 /// What is known to fail is not tried on a node that runs.
 wire::Exit go_on_for_real(const Command& command, const Json& test) {
     const std::string& name = command.life.name;
@@ -254,7 +273,7 @@ wire::Exit run_fence_test(const Command& command) {
     if (!fenced) return refused(fenced.error());
     const Json status = ask(command, {.verb = wire::Verb::status}).value_or(Json::object());
     std::optional<wire::ErrorReply> trouble;
-    const Json test =
+    Json test =
         fence_test(config->cluster, config->self, target->id, [&](const FenceDevice& device) {
             if (trouble) return wire::AgentReport{};
             say(fmt::format("Testing {} for {}...\n", device.name, name));
@@ -269,6 +288,9 @@ wire::Exit run_fence_test(const Command& command) {
             return wire::AgentReport{};
         });
     if (trouble) return refused(*trouble);
+    const Json later = ask(command, {.verb = wire::Verb::status}).value_or(Json::object());
+    if (is_node_running(status, name) && is_node_running(later, name))
+        fail_levels_that_say_off(config->cluster, test);
     // The test's own result stands even if inquestd does not answer.
     if (fence_test_exit(test) != wire::Exit::healthy)
         static_cast<void>(ask(command, {.verb = wire::Verb::probe}));

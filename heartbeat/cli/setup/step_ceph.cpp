@@ -131,8 +131,14 @@ void set_up_ceph(const Session& session) {
         "Ceph's blocklist fences a node without a BMC, and frees its RBD images at once. It stops "
         "every Ceph client of that node until the node has rebooted.");
     if (!has_ceph_plug(state, self) && !session.confirms({"ceph", "Fence through Ceph too?",
-                                                          session.is_scripted() ? "no" : "yes"}))
+                                                          session.is_scripted() ? "no" : "yes"})) {
+        if (state.device(ceph_device) != nullptr)
+            tell(
+                "Warning: the other nodes fence through Ceph. If this node has the addresses of "
+                "one that was fenced, Ceph blocks it until you run `inquest setup` with `ceph = "
+                "true`.");
         return;
+    }
     const auto ceph = ceph::ask_cluster({}, ceph_timeout);
     if (!ceph && session.has_answer("ceph")) stop(ceph.error().why, "see `ceph status`");
     if (!ceph) return tell("SKIPPED: " + ceph.error().why + ". See docs/guides/ceph.md.");

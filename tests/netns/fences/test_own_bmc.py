@@ -93,6 +93,8 @@ def test_the_wizard_tests_a_stored_bmc_and_a_truncated_push_keeps_it(lab: Lab) -
             fencing.start_fenced(lab, node)
         wizard(old)
         old.power = False
+        tested = lab.run("n1", "inquest", "fence", "test", "n3")
+        expect(tested.code == 1 and "n3 off while" in " ".join(tested.out.split()), f"{tested}")
         said = wizard(old)
         expect("it reports off" in said and "Warning: nothing shows" in said, f"it warns: {said}")
         wizard(new, replace_n3(lab))

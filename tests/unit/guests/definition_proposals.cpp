@@ -145,5 +145,19 @@ TEST_CASE("findings: a VM beside another of its group, and outside its nodes") {
     CHECK((kinds(1) + kinds(2)).empty());
 }
 
+TEST_CASE("findings: only the owner is told to fetch a VM's file") {
+    VmsTold cluster;
+    cluster.accept(guarded(1));
+    cluster.accept(given(1, 3));
+    wire::DiskReport report;
+    report.remarks.push_back({uuid(1), wire::VmRemark::What::misplaced, "n1"});
+    for (const int node : {2, 3}) {
+        guests::VmView view;
+        view.take_disk_report(id(node), report, {});
+        CHECK(guests::findings_of(cluster.told.state, view, cluster.vm(1), {}).empty() ==
+              (node == 2));
+    }
+}
+
 }  // namespace
 }  // namespace inquest::test::definition_proposals_test
