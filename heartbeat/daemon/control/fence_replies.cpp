@@ -5,6 +5,7 @@
 #include "heartbeat/core/cluster/contradiction_text.hpp"
 #include "heartbeat/core/cluster/removed_machine_rules.hpp"
 #include "heartbeat/core/settings/duration_text.hpp"
+#include "heartbeat/core/settings/text_format.hpp"
 #include "heartbeat/daemon/host/json_text.hpp"
 #include "heartbeat/daemon/host/wall_time.hpp"
 
