@@ -160,12 +160,23 @@ if(INQUEST_SANITIZE MATCHES address AND CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
 endif()
 
 # Gives `target` (and whoever links it) the sight of `folder`, a path from the root, and of no
-# other folder.
+# other folder. A further argument that is true hides the folders below it.
 function(inquest_view target folder scope)
     set(view ${CMAKE_BINARY_DIR}/view/${target})
     cmake_path(GET folder PARENT_PATH parent)
     file(MAKE_DIRECTORY ${view}/${parent})
-    file(CREATE_LINK ${CMAKE_SOURCE_DIR}/${folder} ${view}/${folder} SYMBOLIC)
+    set(shown ${folder})
+    if(ARGN)
+        if(IS_SYMLINK ${view}/${folder})
+            file(REMOVE ${view}/${folder})
+        endif()
+        file(MAKE_DIRECTORY ${view}/${folder})
+        file(GLOB shown CONFIGURE_DEPENDS RELATIVE ${CMAKE_SOURCE_DIR}
+             ${CMAKE_SOURCE_DIR}/${folder}/*.hpp)
+    endif()
+    foreach(one ${shown})
+        file(CREATE_LINK ${CMAKE_SOURCE_DIR}/${one} ${view}/${one} SYMBOLIC)
+    endforeach()
     target_include_directories(${target} ${scope} ${view})
 endfunction()
 
@@ -185,16 +196,16 @@ function(inquest_link_first program)
     endforeach()
 endfunction()
 
-# inquest_module(NAME [COLD|WARM] [USES MODULE...] [LIBS LIBRARY...] [EXCEPT FILE...]
+# inquest_module(NAME [COLD|WARM] [FLAT] [USES MODULE...] [LIBS LIBRARY...] [EXCEPT FILE...]
 #                [PROGRAM NAME])
 #
 # The module of the current folder: a static library of the folder's .cpp files (but those of
 # EXCEPT), or only its headers where there are none. USES names the modules that it may include.
 # LIBS are libraries of others; those who use the module do not see their headers. With PROGRAM the
 # folder's main.cpp becomes an executable of that name, linked to the module. A WARM module is
-# optimised less, and a COLD one least.
+# optimised less, and a COLD one least. The users of a FLAT module do not see its subfolders.
 function(inquest_module name)
-    cmake_parse_arguments(PARSE_ARGV 1 module "COLD;WARM" "PROGRAM" "USES;LIBS;EXCEPT")
+    cmake_parse_arguments(PARSE_ARGV 1 module "COLD;WARM;FLAT" "PROGRAM" "USES;LIBS;EXCEPT")
     cmake_path(RELATIVE_PATH CMAKE_CURRENT_SOURCE_DIR BASE_DIRECTORY ${CMAKE_SOURCE_DIR}
                OUTPUT_VARIABLE folder)
     file(GLOB sources CONFIGURE_DEPENDS *.cpp)
@@ -214,7 +225,7 @@ function(inquest_module name)
         elseif(module_WARM)
             target_compile_options(${name} PRIVATE ${INQUEST_WARM})
         endif()
-        inquest_view(${name} ${folder} PUBLIC)
+        inquest_view(${name} ${folder} PUBLIC ${module_FLAT})
         target_link_libraries(${name} PUBLIC ${module_USES} PRIVATE ${module_LIBS})
     else()
         add_library(${name} INTERFACE)
@@ -243,9 +254,11 @@ add_subdirectory(heartbeat/core)
 add_subdirectory(heartbeat/ledger)
 add_subdirectory(heartbeat/placement)
 add_subdirectory(heartbeat/wire)
+add_subdirectory(heartbeat/api)
 add_subdirectory(heartbeat/agreement)
 add_subdirectory(heartbeat/fencing)
 add_subdirectory(heartbeat/config)
+add_subdirectory(heartbeat/vm_options)
 add_subdirectory(heartbeat/paths)
 add_subdirectory(heartbeat/bus)
 add_subdirectory(heartbeat/store)
@@ -253,6 +266,7 @@ add_subdirectory(heartbeat/reboot_reason)
 add_subdirectory(heartbeat/machine)
 add_subdirectory(heartbeat/watchdog)
 add_subdirectory(heartbeat/incidents)
+add_subdirectory(heartbeat/health)
 add_subdirectory(heartbeat/netconsole)
 add_subdirectory(heartbeat/notify)
 add_subdirectory(netmon)
@@ -283,7 +297,7 @@ endforeach()
 if(INQUEST_WEB)
     pkg_check_modules(PROMETHEUS REQUIRED IMPORTED_TARGET prometheus-cpp-core)
     add_subdirectory(heartbeat/notifyd)
-    add_subdirectory(heartbeat/web)
+    add_subdirectory(dashboards/webd)
     install(TARGETS inquest-webd inquest-notifyd DESTINATION ${CMAKE_INSTALL_SBINDIR})
 endif()
 # libvirt runs every program of this folder; an administrator's own hook is another file.

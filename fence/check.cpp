@@ -9,6 +9,7 @@
 #include <boost/asio/io_context.hpp>
 
 #include <cstdio>
+#include <filesystem>
 #include <map>
 #include <optional>
 #include <sys/prctl.h>
@@ -72,6 +73,22 @@ class Agents {
     std::map<std::string, Metadata> known_;
 };
 
+wire::DeviceComplaint secrets_error(const wire::CheckedDevice& checked, const Folders& folders,
+                                    const std::string& why) {
+    constexpr const char* what = "its secrets cannot be used";
+    const auto& device = checked.device;
+    const std::filesystem::path file = folders.etc / "fence" / device.secrets;
+    std::error_code failure;
+    if (!is_secrets_name(device.secrets) || std::filesystem::symlink_status(file, failure).type() !=
+                                                std::filesystem::file_type::not_found)
+        return error(device.name, what, why,
+                     "do that on this node, then run `inquest config check`");
+    return error(device.name, what, file.string() + ": " + failure.message(),
+                 "on this node run `install -D -m 0600 /dev/stdin " + file.string() +
+                     "`, type the line `" + (device.agent == "fence_ceph" ? "key" : "password") +
+                     "=...`, and press Ctrl-D");
+}
+
 void check_one(const wire::CheckedDevice& checked, const Folders& folders, Agents& agents,
                Complaints& complaints) {
     const std::string& name = checked.device.name;
@@ -79,8 +96,7 @@ void check_one(const wire::CheckedDevice& checked, const Folders& folders, Agent
     if (!checked.device.secrets.empty()) {
         const auto read = read_secrets(folders.etc / "fence", checked.device.secrets);
         if (!read)
-            complaints.push_back(
-                error(name, "its secrets cannot be used", read.error(), "see there"));
+            complaints.push_back(secrets_error(checked, folders, read.error()));
         else
             for (const FenceOption& pair : read->pairs()) secrets.push_back(pair.name);
     }

@@ -247,7 +247,7 @@ bool Orders::prepare(const Handle& order, const wire::AgentCall& call) {
 
 void Orders::follow(const Handle& order, const Step& step) {
     if (const auto* const end = std::get_if<Conclude>(&step))
-        return conclude(order, end->answer, end->why);
+        return conclude(order, end->answer, end->why, end->power);
     if (const auto* const run = std::get_if<RunAgent>(&step)) return run_agent(order, *run);
     order->pause.expires_after(std::get<Pause>(step).length);
     order->pause.async_wait([this, order](boost::system::error_code error) {
@@ -353,19 +353,25 @@ void Orders::stop(const Handle& order, const std::string& why, ProcessEnd::How h
 
 // ---- Answers ------------------------------------------------------------------------------------
 
-void Orders::conclude(const Handle& order, AgentOutcome word, const std::string& why) {
+void Orders::conclude(const Handle& order, AgentOutcome word, const std::string& why,
+                      wire::PowerReply power) {
     order->is_answered = true;
     order->deadline.cancel();
     order->pause.cancel();
-    answer(order, word, why);
+    answer(order, word, why, power);
     orders_.erase(order->ticket);
     schedule_.ended(order->ticket);
     next_turn();
 }
 
-void Orders::answer(const Handle& order, AgentOutcome word, const std::string& why) {
-    wire::AgentReport said{
-        .id = order->id(), .answer = word, .why = why, .took = order->took(), .steps = {}};
+void Orders::answer(const Handle& order, AgentOutcome word, const std::string& why,
+                    wire::PowerReply power) {
+    wire::AgentReport said{.id = order->id(),
+                           .answer = word,
+                           .why = why,
+                           .took = order->took(),
+                           .steps = {},
+                           .power = power};
     if (const auto* const rehearsal = std::get_if<Rehearsal>(&order->plan))
         said.steps = rehearsal->steps();
     if (word != AgentOutcome::begun) log(*order, said);
@@ -383,8 +389,7 @@ void Orders::log(const Order& order, const wire::AgentReport& said) const {
         whom = fmt::format("program={}", std::get<wire::FenceNotify>(order.order).program);
     }
     // Probes come every minute, and inquestd logs when their result changes.
-    if (std::holds_alternative<wire::FenceProbe>(order.order) &&
-        wire::power_reply_of(said.why) == wire::PowerReply::on)
+    if (std::holds_alternative<wire::FenceProbe>(order.order) && said.power == wire::PowerReply::on)
         return;
     std::string why = wire::sanitize(said.why, wire::agent_why_bytes_max);
     std::replace(why.begin(), why.end(), '"', '\'');

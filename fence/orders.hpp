@@ -59,8 +59,10 @@ class Orders {
     void run_agent(const Handle& order, const RunAgent& run);
     void on_agent_exit(const Handle& order, const ProcessEnd& end);
     void stop(const Handle& order, const std::string& why, ProcessEnd::How how);
-    void conclude(const Handle& order, wire::AgentOutcome answer, const std::string& why);
-    void answer(const Handle& order, wire::AgentOutcome answer, const std::string& why);
+    void conclude(const Handle& order, wire::AgentOutcome answer, const std::string& why,
+                  wire::PowerReply power = wire::PowerReply::none);
+    void answer(const Handle& order, wire::AgentOutcome answer, const std::string& why,
+                wire::PowerReply power = wire::PowerReply::none);
     void log(const Order& order, const wire::AgentReport& answer) const;
 
     boost::asio::io_context& io_;

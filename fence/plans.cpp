@@ -1,5 +1,7 @@
 #include "fence/plans.hpp"
 
+#include "heartbeat/wire/bus/released_sentences.hpp"
+
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -51,7 +53,8 @@ Step OffOperation::on_agent_exit(const ProcessEnd& end, Duration left) {
         case State::verifying: return on_status(end, left);
         case State::precheck_monitor:
             if (end.was_good())
-                return Conclude{AgentOutcome::off, std::string(wire::was_off_before)};
+                return Conclude{AgentOutcome::off, wire::was_off_before,
+                                wire::PowerReply::already_off};
             return become(State::switching, left);
         case State::verifying_monitor:
             if (end.was_good()) return Conclude{AgentOutcome::off, "status said off"};
@@ -73,8 +76,8 @@ Step OffOperation::on_status(const ProcessEnd& end, Duration left) {
     const bool was_polled = std::exchange(was_polled_, !precheck);
     switch (agent_status(end)) {
         case AgentStatus::off:
-            return Conclude{AgentOutcome::off,
-                            precheck ? std::string(wire::was_off_before) : "status said off"};
+            if (!precheck) return Conclude{AgentOutcome::off, "status said off"};
+            return Conclude{AgentOutcome::off, wire::was_off_before, wire::PowerReply::already_off};
         case AgentStatus::off_by_code_alone:
             last_ = doubt;
             return become(precheck ? State::precheck_monitor : State::verifying_monitor, left);
@@ -108,7 +111,8 @@ Step OnOperation::on_agent_exit(const ProcessEnd& end, Duration left) {
         return paused(left);
     }
     switch (agent_status(end)) {
-        case AgentStatus::on: return Conclude{AgentOutcome::done, "status says on"};
+        case AgentStatus::on:
+            return Conclude{AgentOutcome::done, wire::status_on, wire::PowerReply::on};
         case AgentStatus::unclear:
             return Conclude{AgentOutcome::done, "on succeeded, and status does not contradict it"};
         // The agent has just exited with 0, so exit code 2 is not an interpreter error.
@@ -132,13 +136,16 @@ Step ProbeOperation::begin(Duration left) { return RunAgent{AgentAction::status,
 
 Step ProbeOperation::on_agent_exit(const ProcessEnd& end, Duration left) {
     if (is_confirming_) {
-        if (end.was_good()) return Conclude{AgentOutcome::ready, wire::status_off};
+        if (end.was_good())
+            return Conclude{AgentOutcome::ready, wire::status_off, wire::PowerReply::off};
         return Conclude{AgentOutcome::failed,
                         described(fmt::format("{}, and monitor", doubt), end)};
     }
     switch (agent_status(end)) {
-        case AgentStatus::on: return Conclude{AgentOutcome::ready, wire::status_on};
-        case AgentStatus::off: return Conclude{AgentOutcome::ready, wire::status_off};
+        case AgentStatus::on:
+            return Conclude{AgentOutcome::ready, wire::status_on, wire::PowerReply::on};
+        case AgentStatus::off:
+            return Conclude{AgentOutcome::ready, wire::status_off, wire::PowerReply::off};
         case AgentStatus::off_by_code_alone:
             is_confirming_ = true;
             return RunAgent{AgentAction::monitor, left};

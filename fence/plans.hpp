@@ -31,6 +31,7 @@ struct Pause {
 struct Conclude {
     wire::AgentOutcome answer = wire::AgentOutcome::failed;
     std::string why;
+    wire::PowerReply power = wire::PowerReply::none;
 };
 using Step = std::variant<RunAgent, Pause, Conclude>;
 

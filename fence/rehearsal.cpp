@@ -47,6 +47,7 @@ Step Rehearsal::on_agent_exit(const ProcessEnd& end, Duration left) {
     if (answer == nullptr) return step;
     note("status", answer->answer == AgentOutcome::ready ? Outcome::good : Outcome::bad, end.took,
          answer->why);
+    steps_.back().power = answer->power;
     return conclude();
 }
 

@@ -41,7 +41,10 @@ void Changes::judge(const Table& table, std::vector<Change>& changes, std::span<
         told.ever = true;
         told.fault = judgement.fault;
         told.reason = judgement.reason;
-        changes.push_back({told.wanted.path, good, std::move(judgement.reason), reopen});
+        const Link* const link = link_of(table, told.wanted);
+        changes.push_back({told.wanted.path, good, std::move(judgement.reason), reopen,
+                           link == nullptr ? "" : link->name,
+                           is_routed(table, told.wanted.address)});
     }
 }
 

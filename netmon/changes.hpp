@@ -15,8 +15,10 @@ namespace inquest::netmon {
 struct Change {
     PathId path;
     bool good = false;
-    std::string reason;   ///< why not good, for a person; empty when good
-    bool reopen = false;  ///< good, and a socket opened before would be deaf: open it (anew)
+    std::string reason;        ///< why not good, for a person; empty when good
+    bool reopen = false;       ///< the caller must open the path's socket, or reopen it
+    std::string interface {};  ///< the link that bears the path; empty: none
+    bool is_routed = false;    ///< as routed.hpp defines it
 };
 
 /// The core's event for `change`, whose reason it borrows.

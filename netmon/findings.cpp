@@ -60,20 +60,25 @@ void check_lacp(const Link& bond, const std::vector<const Link*>& legs, Findings
         found.push_back({bond.name, "no switch has answered its LACP: only one leg is in use",
                          "enable LACP on its switch ports, or use active-backup"});
     if (told.rate == LacpRate::slow)
-        found.push_back({bond.name,
-                         "lacp_rate is slow: a leg whose switch hangs drops frames for 90 s",
-                         fmt::format("`ip link set {} type bond lacp_rate fast`, while it is down",
-                                     bond.name)});
+        found.push_back(
+            {.name = bond.name,
+             .what = "lacp_rate is slow: a leg whose switch hangs drops frames for 90 s",
+             .remedy = fmt::format("set `bond-lacp-rate 1` (fast) for {} in "
+                                   "/etc/network/interfaces, and restart the bond",
+                                   bond.name),
+             .is_slow_lacp = true});
     std::vector<std::string> slow;
     for (const Link* leg : legs) {
         if (switch_is_slow(*leg)) slow.push_back(leg->name);
     }
     if (!slow.empty())
-        found.push_back({bond.name,
-                         fmt::format("the switch at {} asks for slow LACP: it notices a dead leg "
-                                     "after 90 s",
-                                     listed(slow)),
-                         "set the LACP timeout of its ports to short (fast) on the switch"});
+        found.push_back(
+            {.name = bond.name,
+             .what = fmt::format("the switch at {} asks for slow LACP: it notices a dead leg "
+                                 "after 90 s",
+                                 listed(slow)),
+             .remedy = "set the LACP timeout of its ports to short (fast) on the switch",
+             .is_slow_lacp = true});
 }
 
 void check_legs(const Table& table, const Link& bond, const std::vector<const Link*>& legs,
@@ -87,6 +92,7 @@ void check_legs(const Table& table, const Link& bond, const std::vector<const Li
         found.push_back({bond.name,
                          fmt::format("{}: {}; {}", leg->name, trouble, runs_on(table, bond)),
                          "fix that leg before another one fails"});
+        found.back().is_leg_down = true;
     }
 }
 

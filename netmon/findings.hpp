@@ -19,6 +19,8 @@ struct Finding {
     std::string what;
     std::string remedy;        ///< empty: the finding only describes
     bool joins_paths = false;  ///< one fault would take two paths
+    bool is_leg_down = false;
+    bool is_slow_lacp = false;
 };
 
 /// A path and the link that bears it. A routed path has one of these for each of its links.

@@ -25,11 +25,12 @@ struct KnownLeg {
 };
 
 struct LegChange {
-    enum class To { broken, good, gone, in_use };
+    /// `chosen`: Inquest has ordered the bond to use this leg.
+    enum class To { broken, good, gone, in_use, chosen };
     To to = To::good;
     std::string bond;
     std::string leg;
-    std::string reason;         ///< of `broken`, for a person
+    std::string reason;         ///< of `broken` and `chosen`, for a person
     std::vector<PathId> paths;  ///< that go over the bond
 };
 

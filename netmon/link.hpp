@@ -118,6 +118,9 @@ struct Link {
     FrameCounters counters;
     /// IPoIB only. A child interface has its parent's, and a bond that of its active leg.
     Guid guid;
+    LinkIndex peer{};  ///< the other end of a veth, if that is in this network namespace
+    /// The tag of a VLAN interface. Other links have 0.
+    std::uint16_t vlan = 0;
 
     bool is_ipoib() const { return guid != no_guid; }
 };

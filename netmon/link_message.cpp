@@ -153,6 +153,9 @@ void add_kind(const Attributes<IFLA_INFO_MAX>& info, Link& link) {
     link.kind = info.text(IFLA_INFO_KIND);
     if (link.kind == "bond" && info.has(IFLA_INFO_DATA))
         link.bond = bond_of(Attributes<IFLA_BOND_MAX>(info.at(IFLA_INFO_DATA)));
+    if (link.kind == "vlan")
+        link.vlan =
+            Attributes<IFLA_VLAN_MAX>(info.at(IFLA_INFO_DATA)).value<std::uint16_t>(IFLA_VLAN_ID);
     if (info.text(IFLA_INFO_SLAVE_KIND) == "bond" && info.has(IFLA_INFO_SLAVE_DATA))
         link.leg = leg_of(Attributes<leg_partner_churn>(info.at(IFLA_INFO_SLAVE_DATA)));
 }
@@ -183,6 +186,7 @@ std::optional<Link> link_of(nlmsghdr& message) {
     // A number of another network namespace says nothing here.
     if (stands_on_its_link(link.kind) && !said.has(IFLA_LINK_NETNSID))
         link.lower = said.link(IFLA_LINK);
+    if (link.kind == "veth" && !said.has(IFLA_LINK_NETNSID)) link.peer = said.link(IFLA_LINK);
     return link;
 }
 

@@ -3,10 +3,9 @@
 #include "netmon/link_message.hpp"
 #include "netmon/netlink.hpp"
 
-#include <netlink/addr.h>
+#include <netlink/attr.h>
 #include <netlink/errno.h>
-#include <netlink/object.h>
-#include <netlink/route/addr.h>
+#include <netlink/msg.h>
 #include <netlink/route/rtnl.h>
 
 #include <arpa/inet.h>
@@ -14,6 +13,7 @@
 #include <functional>
 #include <linux/if_addr.h>
 #include <linux/rtnetlink.h>
+#include <optional>
 #include <string>
 #include <sys/socket.h>
 #include <utility>
@@ -33,33 +33,25 @@ AddressState address_state(unsigned flags) {
     return (flags & IFA_F_TENTATIVE) != 0 ? AddressState::tentative : AddressState::usable;
 }
 
-std::string text_of(nl_addr* address) {
+/// libnl's own parser takes a lock that the event loop would share with the survey's thread.
+std::optional<Address> address_in(nlmsghdr& header) {
+    std::array<nlattr*, IFA_MAX + 1> parts{};
+    if (nlmsg_parse(&header, sizeof(ifaddrmsg), parts.data(), IFA_MAX, nullptr) < 0)
+        return std::nullopt;
+    const auto& fixed = *static_cast<const ifaddrmsg*>(nlmsg_data(&header));
+    // Where there are both, IFA_ADDRESS may be the other end of a point-to-point link.
+    const nlattr* const local = parts[IFA_LOCAL] != nullptr ? parts[IFA_LOCAL] : parts[IFA_ADDRESS];
     std::array<char, INET6_ADDRSTRLEN> text{};
-    if (address == nullptr ||
-        inet_ntop(nl_addr_get_family(address), nl_addr_get_binary_addr(address), text.data(),
-                  text.size()) == nullptr) {
-        return {};
-    }
-    return text.data();
-}
-
-Address address_of(rtnl_addr* seen) {
-    return {.link = LinkIndex(rtnl_addr_get_ifindex(seen)),
-            .text = text_of(rtnl_addr_get_local(seen)),
-            .state = address_state(rtnl_addr_get_flags(seen)),
-            .prefix_bits = rtnl_addr_get_prefixlen(seen)};
+    if (local == nullptr || nla_len(local) != (fixed.ifa_family == AF_INET ? 4 : 16) ||
+        inet_ntop(fixed.ifa_family, nla_data(local), text.data(), text.size()) == nullptr)
+        return std::nullopt;
+    return Address{.link = LinkIndex(static_cast<int>(fixed.ifa_index)),
+                   .text = text.data(),
+                   .state = address_state(fixed.ifa_flags),
+                   .prefix_bits = fixed.ifa_prefixlen};
 }
 
 using Sink = std::function<void(Notice)>;
-
-void take_address(nl_object* object, void* argument) {
-    auto& [sink, is_gone] = *static_cast<std::pair<const Sink&, bool>*>(argument);
-    const Address address = address_of(reinterpret_cast<rtnl_addr*>(object));
-    if (is_gone)
-        sink(AddressGone{address});
-    else
-        sink(address);
-}
 
 /// For surveys and notices alike.
 void take(nl_msg& message, const Sink& sink) {
@@ -68,10 +60,10 @@ void take(nl_msg& message, const Sink& sink) {
         if (auto link = link_of(header)) sink(std::move(*link));
     } else if (header.nlmsg_type == RTM_DELLINK) {
         if (const auto link = link_of(header)) sink(LinkGone{link->index});
-    } else if (header.nlmsg_type == RTM_NEWADDR || header.nlmsg_type == RTM_DELADDR) {
-        std::pair<const Sink&, bool> told{sink, header.nlmsg_type == RTM_DELADDR};
-        // What libnl cannot read is not ours.
-        static_cast<void>(nl_msg_parse(&message, take_address, &told));
+    } else if (header.nlmsg_type == RTM_NEWADDR) {
+        if (const auto address = address_in(header)) sink(*address);
+    } else if (header.nlmsg_type == RTM_DELADDR) {
+        if (const auto address = address_in(header)) sink(AddressGone{*address});
     }
 }
 

@@ -12,10 +12,10 @@ namespace {
 using UplinkKind = UplinkState::Kind;
 
 /// The veths of containers (LXC, Docker, libvirt, systemd-nspawn), and those of Proxmox VE's
-/// firewall bridges and SDN zones.
+/// firewall bridges. `pr_` leads up to the bridge of an SDN network, whose end `ln_` leads out.
 bool is_inner_veth(const Link& port) {
-    constexpr std::array<std::string_view, 8> prefixes{"veth", "vnet", "vb-", "ve-",
-                                                       "fwpr", "fwln", "pr_", "ln_"};
+    constexpr std::array<std::string_view, 7> prefixes{"veth", "vnet", "vb-", "ve-",
+                                                       "fwpr", "fwln", "pr_"};
     return std::ranges::any_of(prefixes,
                                [&](std::string_view one) { return port.name.starts_with(one); });
 }
@@ -46,6 +46,7 @@ UplinkState follow_bridge(const Table& table, const Link& bridge, int depth_left
     for (const Link* port : uplink_ports(table, bridge)) {
         const UplinkState one = follow_link(table, *port, depth_left);
         if (one.kind == UplinkKind::good) all.ports.push_back(port);
+        all.cards.insert(all.cards.end(), one.cards.begin(), one.cards.end());
         if (one.kind == UplinkKind::lost) all.why += (all.why.empty() ? "" : ", ") + one.why;
         is_any_opaque = is_any_opaque || one.kind == UplinkKind::opaque;
     }
@@ -54,7 +55,13 @@ UplinkState follow_bridge(const Table& table, const Link& bridge, int depth_left
         return {UplinkKind::absent, bridge.name + " has no uplink port"};
     if (all.ports.empty()) return {UplinkKind::lost, all.why};
     if (bridge.admin == Admin::down) return {UplinkKind::lost, bridge.name + " is switched off"};
-    return {UplinkKind::good, "", all.ports};
+    return {UplinkKind::good, "", all.ports, all.cards};
+}
+
+/// Proxmox VE joins the bridge of an SDN network to that of its zone by a pair of veths.
+const Link* lower_link(const Table& table, const Link& link) {
+    const Link* peer = link.name.starts_with("ln_") ? table.link(link.peer) : nullptr;
+    return table.link(peer != nullptr ? peer->master : link.lower);
 }
 
 /// `depth_left` ends a ring, which the table may hold between two notifications.
@@ -62,9 +69,13 @@ UplinkState follow_link(const Table& table, const Link& link, int depth_left) {
     if (depth_left == 0) return {UplinkKind::opaque};
     if (link.kind == "bridge") return follow_bridge(table, link, depth_left - 1);
     if (!has_telling_carrier(link)) return {UplinkKind::opaque};
-    if (const Link* lower = table.link(link.lower)) {
+    std::vector<const Link*> cards{&link};
+    if (const Link* lower = lower_link(table, link)) {
         UplinkState state = follow_link(table, *lower, depth_left - 1);
         if (state.kind != UplinkKind::good) return state;
+        cards = state.cards;
+    } else if (link.name.starts_with("ln_")) {
+        return {UplinkKind::absent, link.name + " leads to no bridge"};
     }
     if (link.admin == Admin::down) return {UplinkKind::lost, link.name + " is switched off"};
     if (link.bond) {
@@ -74,13 +85,13 @@ UplinkState follow_link(const Table& table, const Link& link, int depth_left) {
     if (link.carrier == Carrier::lost) return {UplinkKind::lost, link.name + " has no carrier"};
     if (link.carrier == Carrier::dormant)
         return {UplinkKind::lost, link.name + " waits for authentication such as 802.1X"};
-    return {UplinkKind::good, "", {&link}};
+    return {UplinkKind::good, "", {&link}, cards};
 }
 
 }  // namespace
 
 UplinkState follow_uplink(const Table& table, std::string_view name) {
-    constexpr int depth_max = 8;
+    constexpr int depth_max = 12;
     const Link* link = table.link(name);
     if (link == nullptr) return {UplinkKind::absent, std::string(name) + " does not exist"};
     return follow_link(table, *link, depth_max);

@@ -22,10 +22,11 @@ struct UplinkState {
     /// If `good`: the working ports of the bridge, or else the link itself. The guests' frames pass
     /// them with the tags that the bridge has added.
     std::vector<const Link*> ports{};
+    std::vector<const Link*> cards{};  ///< the cards and bonds that those ports stand on
 };
 
-/// Follows bridges, VLAN interfaces, macvlans and bonds down to the cards. One working port of a
-/// bridge is enough.
+/// Follows bridges, those of SDN zones too, VLAN interfaces, macvlans and bonds down to the cards.
+/// One working port of a bridge is enough.
 UplinkState follow_uplink(const Table& table, std::string_view name);
 
 }  // namespace inquest::netmon

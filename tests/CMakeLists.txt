@@ -12,6 +12,7 @@ if(NOT INQUEST_SANITIZE)
     add_subdirectory(mutants)
     add_subdirectory(netns)
     add_subdirectory(rack)
+    add_subdirectory(redundancy)
     add_subdirectory(tidy)
 endif()
 
@@ -19,7 +20,7 @@ endif()
 if(NOT INQUEST_SANITIZE)
     add_custom_target(programs DEPENDS inquest inquestd inquest-fenced inquest-guardd inquest-webd
                                        inquest-hook inquest-netconsole inquest-notifyd
-                                       inquest-migration
+                                       inquest-migration inquest-redundancy
                                        inquest-sim inquest-probe-paths inquest-probe-disk
                                        inquest-probe-bus inquest-probe-bonds inquest-fault-point)
     if(TARGET inquest-probe-card)

@@ -2,7 +2,7 @@
 // connections to other hypervisors.
 #include "heartbeat/service/clocks.hpp"
 #include "heartbeat/service/shortage_watch.hpp"
-#include "heartbeat/wire/bus/lock_veto.hpp"
+#include "heartbeat/wire/bus/released_sentences.hpp"
 #include "vmguard/ceph/asking.hpp"
 #include "vmguard/guard.hpp"
 #include "vmguard/life_probe.hpp"
@@ -20,6 +20,12 @@ constexpr Duration ceph_patience = 20s;
 constexpr Duration sound_images_examined_each = 1min;
 constexpr Duration faulty_images_examined_each = 10s;
 
+wire::VmFault::What image_fault_kind(const ceph::ImageState& state) {
+    using Kind = wire::VmFault::What;
+    if (state.is == ceph::ImageState::Is::full) return Kind::full_pool;
+    return ceph::fails_start(state) ? Kind::unusable : Kind::unfit;
+}
+
 std::vector<wire::VmFault> image_faults(const std::vector<Examined>& vms,
                                         const domain::ImageFinder& find, ceph::CapsSchedule& caps) {
     std::vector<domain::RbdImage> images;
@@ -34,26 +40,27 @@ std::vector<wire::VmFault> image_faults(const std::vector<Examined>& vms,
         ceph::ask_images(images, ceph_patience, caps.due(images, now));
     caps.take(states, now);
     for (std::size_t i = 0; i < states.size(); ++i) {
-        if (std::string finding = ceph::finding_of(states[i]); !finding.empty())
-            faults.insert({ceph::fails_start(states[i]) ? wire::VmFault::What::unusable
-                                                        : wire::VmFault::What::unfit,
-                           std::move(finding), owners[i]});
+        if (const domain::Defect found = ceph::finding_of(states[i]); !found.what.empty())
+            faults.insert({image_fault_kind(states[i]), found.what, owners[i], found.remedy});
     }
     return {faults.begin(), faults.end()};
 }
 
-std::optional<std::string> storage_veto(const Tasks::Probe& probe,
-                                        const domain::ImageFinder& find) {
+std::optional<SignOfLife> as_sign(const std::optional<std::string>& text) {
+    return text ? std::optional(SignOfLife{*text}) : std::nullopt;
+}
+
+std::optional<SignOfLife> storage_veto(const Tasks::Probe& probe, const domain::ImageFinder& find) {
     if (probe.tests_locks && writes::has_locked_image(domain::disks_of(probe.definition)))
-        return std::string(wire::disk_is_locked);
-    return ceph::veto_of(ceph::ask_images(find(probe.definition), ceph_patience));
+        return SignOfLife{std::string(wire::disk_is_locked), wire::VmReason::disk_locked};
+    return as_sign(ceph::veto_of(ceph::ask_images(find(probe.definition), ceph_patience)));
 }
 
 }  // namespace
 
 /// The addresses come last, since storage may take long.
 void Guard::probe(const Tasks::Probe& probe) {
-    const auto conclude = [this, uuid = probe.uuid](const std::optional<std::string>& life) {
+    const auto conclude = [this, uuid = probe.uuid](const std::optional<SignOfLife>& life) {
         reconciler_.probed(uuid, life, read_clocks());
         act_soon();
     };
@@ -63,11 +70,12 @@ void Guard::probe(const Tasks::Probe& probe) {
         return [this, veto, conclude, probe] {
             if (veto || probe.addresses.empty()) return conclude(veto);
             const service::ShortageWatch watch;
-            probe_life(
-                io_, probe.addresses, [conclude, watch](const std::optional<std::string>& life) {
-                    conclude(life || !watch.error() ? life
-                                                    : "this host lacks the resources to probe it");
-                });
+            probe_life(io_, probe.addresses,
+                       [conclude, watch](const std::optional<std::string>& life) {
+                           conclude(as_sign(life || !watch.error()
+                                                ? life
+                                                : "this host lacks the resources to probe it"));
+                       });
         };
     });
 }
@@ -101,6 +109,7 @@ void Guard::examine_images() {
         });
         return [this, faults, caps] {
             caps_ = caps;
+            reconciler_.examined_images(faults);
             images_due_ = after(read_clocks().now, faults.empty() ? sound_images_examined_each
                                                                   : faulty_images_examined_each);
             if (std::exchange(image_faults_, faults) != faults) reconciler_.repeat_preflight();
@@ -112,7 +121,7 @@ void Guard::examine_images() {
 /// Each peer has its own lane, so one that hangs holds up no other.
 void Guard::test_peers() {
     for (const wire::MigrationPeer& peer : peers_.begin_due(read_clocks().now)) {
-        const Hypervisor::StorageJob test = hypervisor_->connection_test(peer.address);
+        const Hypervisor::StorageJob test = hypervisor_->connection_test(peer);
         if (!test) continue;
         lanes_.take("peer " + peer.node, [this, peer, test] {
             return [this, peer, error = service::without_shortage(test)] {

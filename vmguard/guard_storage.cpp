@@ -45,11 +45,12 @@ void Guard::ask_storage(const Tasks& tasks) {
     for (const auto& check : tasks.write_checks) {
         std::vector<domain::Disk> disks = hypervisor_->host_disks(check.first);
         disks.insert(disks.end(), check.second.begin(), check.second.end());
-        writes_.check(check.first, disks, hypervisor_->mount_check(check.first),
-                      [this, uuid = check.first](const std::optional<Error>& pending) {
-                          reconciler_.checked_writes(uuid, pending, read_clocks());
-                          act_soon();
-                      });
+        writes_.check(
+            check.first, disks, hypervisor_->mount_check(check.first),
+            [this, uuid = check.first](const std::optional<domain::PendingWrite>& pending) {
+                reconciler_.checked_writes(uuid, pending, read_clocks());
+                act_soon();
+            });
     }
     for (const VmUuid& uuid : tasks.flushed) writes_.forget(uuid);
     for (const auto& save : tasks.saves) {

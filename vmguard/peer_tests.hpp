@@ -15,7 +15,8 @@ namespace inquest::vmguard {
 
 class PeerTests {
  public:
-    /// Only a node that owns a VM tests. A peer that returns is tested again.
+    /// Only a node that owns a VM tests. A peer that returns, or whose paths change, is tested
+    /// again.
     void update_from(const wire::DesiredState& desired);
     /// The peers to test now; `finish` is to follow for each.
     std::vector<wire::MigrationPeer> begin_due(Instant now);
@@ -27,12 +28,14 @@ class PeerTests {
 
  private:
     struct Test {
+        wire::MigrationPeer peer;
+        wire::MigrationPeer tested;  ///< the peer as it was at the last test
         Instant due;
         bool is_running = false;
         bool has_result = false;
         std::optional<Error> error;
     };
-    std::map<wire::MigrationPeer, Test> tests_;
+    std::map<std::string, Test> tests_;  ///< by node
 };
 
 }  // namespace inquest::vmguard

@@ -37,8 +37,8 @@ std::optional<Error> WriteWatch::Records::update(const ListedVm& vm, writes::Len
 }
 
 /// The helpers come first, since they fill the cache that is written out.
-std::optional<Error> WriteWatch::Records::check(const std::string& vm,
-                                                const std::vector<domain::Disk>& defined) const {
+std::optional<domain::PendingWrite> WriteWatch::Records::check(
+    const std::string& vm, const std::vector<domain::Disk>& defined) const {
     if (auto why = helpers.end(vm)) return why;
     const auto recorded = disks.read(vm);
     const auto all = writes::with_cached_paths(cached_paths / vm, defined);
@@ -104,15 +104,15 @@ void WriteWatch::forget(const VmUuid& uuid) {
 
 void WriteWatch::check(const VmUuid& uuid, const std::vector<domain::Disk>& disks,
                        const Hypervisor::StorageJob& mount_check, const Checked& done) {
-    lanes_.take(write_lane(uuid),
-                [records = records_, vm = uuid_text(uuid), disks, mount_check, done] {
-                    const service::ShortageWatch watch;
-                    std::optional<Error> pending = mount_check ? mount_check() : std::nullopt;
-                    if (!pending) pending = records.check(vm, disks);
-                    if (auto shortage = watch.error()) pending = std::move(shortage);
-                    if (!pending) records.remove(vm);
-                    return [done, pending] { done(pending); };
-                });
+    lanes_.take(write_lane(uuid), [records = records_, vm = uuid_text(uuid), disks, mount_check,
+                                   done] {
+        const service::ShortageWatch watch;
+        std::optional<domain::PendingWrite> pending = mount_check ? mount_check() : std::nullopt;
+        if (!pending) pending = records.check(vm, disks);
+        if (auto shortage = watch.error()) pending = std::move(shortage);
+        if (!pending) records.remove(vm);
+        return [done, pending] { done(pending); };
+    });
 }
 
 }  // namespace inquest::vmguard

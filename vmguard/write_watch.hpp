@@ -3,6 +3,7 @@
 #pragma once
 
 #include "heartbeat/base/error.hpp"
+#include "vmguard/domain/pending_write.hpp"
 #include "vmguard/lanes/storage_lanes.hpp"
 #include "vmguard/rules/hypervisor.hpp"
 #include "vmguard/writes/device_processes.hpp"
@@ -21,7 +22,7 @@ class WriteWatch {
  public:
     using Log = std::function<void(const std::string&)>;
     /// Receives the reason why a write may still land, or nothing if none can.
-    using Checked = std::function<void(const std::optional<Error>&)>;
+    using Checked = std::function<void(const std::optional<domain::PendingWrite>&)>;
 
     /// `run`: the guard's folder below /run.
     WriteWatch(const std::filesystem::path& run, StorageLanes& lanes, Log log);
@@ -50,8 +51,8 @@ class WriteWatch {
         std::filesystem::path cached_paths;
 
         std::optional<Error> update(const ListedVm& vm, writes::LendLocks lend) const;
-        std::optional<Error> check(const std::string& vm,
-                                   const std::vector<domain::Disk>& defined) const;
+        std::optional<domain::PendingWrite> check(const std::string& vm,
+                                                  const std::vector<domain::Disk>& defined) const;
         void remove(const std::string& vm) const;
     };
 

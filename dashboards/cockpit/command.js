@@ -22,11 +22,11 @@ export function failure_text(program, { problem, message }) {
  * or 4 (no quorum).
  * @param {string[]} argv
  */
-export async function output_lines(argv) {
+export async function output_lines(argv, full_answers = [3, 4]) {
     const { output, failure } = await result_of(
         cockpit.spawn(argv, { superuser: 'try', err: 'message' }),
     );
-    if (failure && !(output && [3, 4].includes(failure.exit_status ?? 0)))
+    if (failure && !(output && full_answers.includes(failure.exit_status ?? 0)))
         throw new Error(failure_text(argv[0], failure));
     return output.split('\n').filter(Boolean);
 }

@@ -1,13 +1,14 @@
-// The buttons, the next steps, the list of VMs and the notices.
+// The buttons, the list of VMs and the notices.
 /** @import { Action, View, Vm } from './types.js' */
 /** @import { Notice } from './source.js' */
-/** @import { Step } from './steps.js' */
 import { attribute, element, keep, prose, rebuild, say } from '../web/elements.js';
+import { item_name } from '../web/health.js';
 import { mark } from '../web/marks.js';
+import { vm_label } from '../web/phrases.js';
 import { open_action } from './dialog.js';
 import { by_id } from './layout.js';
 import { arm, disarm, doctor, members, node_actions } from './node_actions.js';
-import { next_steps } from './steps.js';
+import { remedy_actions } from './remedies.js';
 import { guard, vm_actions } from './vm_actions.js';
 
 const filter_from = 8;
@@ -21,21 +22,21 @@ function show_buttons(place, actions) {
     const update = (button, action) => {
         say(button, action.label);
         attribute(button, 'aria-label', action.title);
+        button.classList.toggle('danger', Boolean(action.is_dangerous));
         button.onclick = () => open_action(action);
     };
     const make = () => element('button', { type: 'button' });
     keep(place, actions, (/** @type {Action} */ action) => action.title, make, update);
 }
 
-/** @param {Step[]} steps */
-function show_steps(steps) {
-    /** @type {(row: HTMLElement, step: Step) => void} */
-    const update = (row, step) => {
-        say(row.children[0], step.text);
-        show_buttons(row.children[1], step.action ? [step.action] : []);
-    };
-    by_id('steps').hidden = steps.length === 0;
-    keep(by_id('step-list'), steps, (/** @type {Step} */ step) => step.text, make_row, update);
+/** @type {(view: View, can_act: boolean) => void} */
+function show_remedies(view, can_act) {
+    const items = new Map(view.items.map((item) => [item_name(item), item]));
+    for (const row of by_id('items').children) {
+        const item = items.get(row.getAttribute('data-item') ?? '');
+        const place = row.querySelector('.buttons') ?? row.children[0].appendChild(make_buttons());
+        show_buttons(place, can_act && item ? remedy_actions(view, item) : []);
+    }
 }
 
 /** @param {Vm} vm */
@@ -48,14 +49,14 @@ function show_vms(view, can_act) {
     filter.oninput = () => show_vms(view, can_act);
     const shown = view.vms
         .filter((vm) =>
-            `${vm.name} ${vm_state(vm)}`.toLowerCase().includes(filter.value.toLowerCase()),
+            `${vm_label(vm)} ${vm_state(vm)}`.toLowerCase().includes(filter.value.toLowerCase()),
         )
         .sort((a, b) => a.name.localeCompare(b.name, 'en', { numeric: true }));
     /** @type {(row: HTMLElement, vm: Vm) => void} */
     const update = (row, vm) => {
-        rebuild(row.children[0], [vm_state(vm), vm.why], () => [
+        rebuild(row.children[0], [vm_label(vm), vm_state(vm), vm.why], () => [
             mark(vm.state),
-            element('b', {}, vm.name),
+            element('b', {}, vm_label(vm)),
             ` ${vm_state(vm)}`,
             vm.why && element('p', { class: 'why' }, prose(vm.why)),
         ]);
@@ -80,7 +81,7 @@ export function show_controls(view, is_administrator) {
         const place = row.querySelector('.buttons') ?? row.appendChild(make_buttons());
         show_buttons(place, can_act && member ? node_actions(member) : []);
     }
-    show_steps(can_act ? next_steps(view) : []);
+    show_remedies(view, can_act);
     show_vms(view, can_act);
 }
 

@@ -11,9 +11,8 @@ export async function lay_out() {
     const parts = /** @type {HTMLTemplateElement} */ (by_id('parts'));
     document.body.append(...page.body.children, parts.content);
 
-    by_id('announced').after(by_id('notices'));
+    by_id('health').after(by_id('notices'));
     by_id('pulse').after(by_id('cluster-actions'));
-    by_id('answers').after(by_id('steps'));
     by_id('nodes-title').textContent = 'Nodes';
     const first_column = document.createElement('div');
     first_column.append(by_id('nodes'), by_id('vms'), by_id('past'));

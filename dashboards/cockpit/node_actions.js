@@ -8,7 +8,7 @@ export const members = ({ status }) =>
         .sort((a, b) => a.name.localeCompare(b.name, 'en', { numeric: true }));
 
 /** @param {Member} node */
-export const is_reachable = (node) => ['alive', 'degraded', 'partitioned'].includes(node.verdict);
+const is_reachable = (node) => ['alive', 'degraded', 'partitioned'].includes(node.verdict);
 
 /** @type {Action} */
 export const arm = {
@@ -87,11 +87,12 @@ export const release = (name) => ({
     effect: `Fencing resumes. It can switch ${name} off, with everything that still runs there.`,
     subject: name,
     is_destructive: true,
+    is_dangerous: true,
     words: () => ['release', '--', name],
 });
 
 /**
- * The command itself warns, and asks for the name.
+ * Only an item of the list offers it. The command itself warns, and asks for the name.
  * @type {(name: string) => Action}
  */
 export const confirm_off = (name) => ({
@@ -99,6 +100,7 @@ export const confirm_off = (name) => ({
     title: `Confirm off: ${name}`,
     effect: `Use this when no fence device can prove that ${name} is off, and you have seen it.`,
     subject: name,
+    is_dangerous: true,
     words: () => ['confirm-off', '--', name],
 });
 
@@ -106,10 +108,8 @@ export const confirm_off = (name) => ({
 export function node_actions(node) {
     const { name, condemned, maintenance } = node;
     const is_away = !is_reachable(node) && node.verdict !== 'suspect';
-    const may_run = condemned ? ['', 'storage_cut'].includes(condemned.receipt) : maintenance;
     return [
         condemned?.held && !condemned.receipt ? release(name) : [],
-        is_away && may_run ? confirm_off(name) : [],
         is_away && condemned?.receipt !== '' ? power_on(name) : [],
         maintenance ? end_maintenance(name) : begin_maintenance(name),
     ].flat();

@@ -38,9 +38,20 @@ function without_webd(endpoint) {
         : { text: `\`http\` is off in node.toml. ${effect}` };
 }
 
+/**
+ * The command also prints a list when inquestd is silent, and then exits with 1. Without a list the
+ * page says that the health is not known.
+ * @param {Receiver} receive
+ */
+async function poll_health(receive) {
+    const [list] = await output_lines(['inquest', '--json', 'health'], [1, 3, 4]).catch(() => []);
+    if (list) receive('health', list);
+}
+
 export class Source {
     endpoint = configured_endpoint();
     streamed_at = performance.now();
+    listed_at = performance.now();
 
     /** @param {(notice: Notice | null) => void} report */
     constructor(report) {
@@ -71,8 +82,12 @@ export class Source {
     async stream(receive) {
         for (;;) {
             await follow_stream(await this.endpoint, (kind, json) => {
-                this.streamed_at = performance.now();
-                this.report(null);
+                if (kind === 'health') {
+                    this.listed_at = performance.now();
+                } else {
+                    this.streamed_at = performance.now();
+                    this.report(null);
+                }
                 receive(kind, json);
             });
             this.streamed_at = -Infinity;
@@ -85,7 +100,9 @@ export class Source {
     async poll(receive) {
         for (;;) {
             await sleep(poll_ms);
-            if (this.is_streaming() || cockpit.hidden) continue;
+            if (cockpit.hidden) continue;
+            if (performance.now() - this.listed_at > stale_after_ms) await poll_health(receive);
+            if (this.is_streaming()) continue;
             const notice = await this.poll_once(receive).catch((error) => ({
                 text: 'The state of the cluster cannot be read on this node.',
                 detail: error.message,

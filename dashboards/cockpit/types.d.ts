@@ -1,4 +1,5 @@
 // The parts of Cockpit's API and of Inquest's JSON that this page uses.
+import type { Item } from '../web/health.js';
 
 export interface Failure {
     problem?: string | null;
@@ -35,13 +36,12 @@ export interface Member {
     role?: string;
     standing?: string;
     maintenance?: boolean;
-    since?: string;
     condemned?: { entry: number; held: boolean; receipt: string } | null;
-    power_on?: { entry: number; stage: string } | null;
 }
 
 export interface Vm {
     name: string;
+    guest_name?: string;
     uuid?: string;
     owner: string | null;
     state: string;
@@ -65,6 +65,7 @@ export interface View {
         peers: Member[];
     };
     vms: Vm[];
+    items: Item[];
     /** Newest first. */
     incidents: Incident[];
     is_silent: boolean;
@@ -86,6 +87,8 @@ export interface Action {
     /** The name that confirms a harmful step. Without it, no answer of this action does harm. */
     subject?: string;
     is_destructive?: boolean;
+    /** A mistake can cost data, so its button is red. */
+    is_dangerous?: boolean;
     /** It changes nothing, and its exit code grades what it has found. */
     is_report?: boolean;
     fields?: () => Field[] | Promise<Field[]>;

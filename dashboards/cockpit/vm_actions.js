@@ -3,6 +3,7 @@
 import { output_lines } from './command.js';
 import { members } from './node_actions.js';
 
+const move_back_within_ms = 24 * 3600 * 1000;
 const list_domains = 'virsh --readonly -c qemu:///system list --all --persistent --uuid --name';
 
 /** @type {(view: View) => Promise<Field>} */
@@ -80,7 +81,7 @@ const stop = ({ name }) => ({
 });
 
 /** @type {(vm: Vm, node: string) => Action} */
-export const move_back = ({ name, owner }, node) => ({
+const move_back = ({ name, owner }, node) => ({
     label: 'Move back',
     title: `Move back ${name} to ${node}`,
     effect: `${name} migrates live from ${owner}. If only a restart can move it, you are asked.`,
@@ -124,10 +125,25 @@ const unguard = ({ name }) => ({
     words: () => ['vm', 'unguard', '--', name],
 });
 
+/**
+ * After a failover, once the VM's former node can run it again.
+ * @type {(view: View, vm: Vm) => Action[]}
+ */
+function way_back(view, vm) {
+    const now = Date.parse(view.status.time);
+    const last = view.incidents
+        .filter(({ end }) => end === null || now - Date.parse(end) < move_back_within_ms)
+        .flatMap((incident) => incident.reassigned ?? [])
+        .find((one) => one.vm === vm.name && one.to === vm.owner);
+    if (!last || last.from === vm.owner || vm.state !== 'running') return [];
+    return vm.fits?.includes(last.from) ? [move_back(vm, last.from)] : [];
+}
+
 /** @type {(view: View, vm: Vm) => Action[]} */
 export function vm_actions(view, vm) {
     if (vm.wanted === 'stopped') return [start(view, vm), unguard(vm)];
     if (vm.moving_to) return [cancel_move(vm), stop(vm), unguard(vm)];
     const is_down = !vm.owner || ['failed', 'saved', 'stopped'].includes(vm.state);
-    return [is_down ? start(view, vm) : move(view, vm), stop(vm), unguard(vm)];
+    const first = is_down ? [start(view, vm)] : [...way_back(view, vm), move(view, vm)];
+    return [...first, stop(vm), unguard(vm)];
 }

@@ -51,7 +51,7 @@ export async function follow_stream(endpoint, receive) {
         rest = messages.pop() ?? '';
         for (const message of messages) {
             const [, kind, json] =
-                message.match(/^event: (status|paths|vms|happening)\ndata: (.*)$/s) ?? [];
+                message.match(/^event: (health|status|paths|vms|happening)\ndata: (.*)$/s) ?? [];
             if (kind) receive(kind, json);
         }
     });

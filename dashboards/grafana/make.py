@@ -100,8 +100,8 @@ class Panel:
 FIRING = Panel(
     "timeline", "Alerts", 24,
     "What Prometheus alerts of. docs/reference/alerts.md has a section for each.",
-    {"{{alertname}} {{node}}{{peer}}{{path}}{{vm}}":
-     f"max by (alertname, node, peer, path, vm) ({ALERTS})"},
+    {"{{alertname}} {{node}}{{peer}}{{path}}{{vm}}{{code}} {{subject}}":
+     f"max by (alertname, node, peer, path, vm, code, subject) ({ALERTS})"},
     height=5, words=NONE | {"firing": "red"}, empty="No alert")
 
 # ---- The dashboards: file, title, what it is for, panels -----------------------------------------
@@ -124,6 +124,11 @@ DASHBOARDS = {
               }, height=6,
               columns={"majority": NO_YES, "mode": OBSERVES_ARMED, "nodes that answer": {}},
               steps={"transparent": None, "orange": 1}),
+        Panel("table", "Findings", 24,
+              "The items of `inquest health`, which also has their causes and remedies.",
+              {"": f"max by (severity, code, subject, muted) (inquest_finding {MAJORITY}"
+                   f' or inquest_finding{{code=~"no-quorum|node-removed"}} {HERE})'},
+              height=6, empty="None"),
         FIRING,
         Panel("timeline", "Verdicts", 24,
               "What members with a majority say of each node; the worst where they differ.",

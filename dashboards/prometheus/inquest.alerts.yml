@@ -343,10 +343,14 @@ groups:
             switches, a filter, or a table of addresses. `inquest status --matrix` names the directions.
           runbook_url: docs/reference/alerts.md#inquestpathcut
 
+      # A dead peer is silent on every path. This rule and the next leave it out until its silence
+      # has left their window.
       - alert: InquestPathFlapping
         expr: |
-          max by (cluster, path) (
+          max by (cluster, path) ((
             increase(inquest_path_flaps_total[15m])
+            unless on (instance, peer) max_over_time(inquest_peer_verdict{
+              verdict=~"suspect|lost|hung|held|fenced|left|unknown"}[16m]) == 1)
               * on (instance) group_left (cluster) inquest_node_info) > 3
         labels: {severity: ticket}
         annotations:
@@ -358,8 +362,10 @@ groups:
 
       - alert: InquestPathLoss
         expr: |
-          max by (cluster, path) (
+          max by (cluster, path) ((
             avg_over_time(inquest_path_loss_ratio[10m])
+            unless on (instance, peer) max_over_time(inquest_peer_verdict{
+              verdict=~"suspect|lost|hung|held|fenced|left|unknown"}[16m]) == 1)
               * on (instance) group_left (cluster) inquest_node_info) > 0.02
           unless on (cluster, path) cluster_path:inquest_path_up:max == 0
           unless on (cluster, path) cluster_node_path:inquest_path_up:both == 0
@@ -384,7 +390,7 @@ groups:
         annotations:
           summary: "{{ $labels.path }} is getting worse ({{ $labels.cause }}), seen by {{ $value }} node(s)"
           description: >-
-            The path loses heartbeats, or a port below it counts errors or has slowed down. Run
+            The path loses heartbeats or full-size frames, or a port below it counts errors or has slowed down. Run
             `inquest paths` on a node whose inquest_path_warning is 1; it names the port or the peer.
           runbook_url: docs/reference/alerts.md#inquestpathdegrading
 
@@ -826,3 +832,71 @@ groups:
             Somebody speaks to it who is not of this cluster, has another key, or runs another version.
             `inquest doctor` on {{ $labels.node }} says what to do.
           runbook_url: docs/reference/alerts.md#inquestbeatsrefused
+
+  - name: inquest-findings
+    rules:
+      # The items that have outlasted their code's delay. `node` repeats the subject for the joins.
+      - record: cluster:inquest_finding_due:max
+        expr: |
+          label_replace(max by (cluster, code, subject, severity) ((
+            inquest_finding_due == 1 and on (instance) inquest_quorate == 1
+            or inquest_finding_due{code=~"no-quorum|node-removed"} == 1)
+            * on (instance) group_left (cluster) inquest_node_info), "node", "$1", "subject", "(.+)")
+
+      # Every code alerts here, also a new one, except while an alert above is pending or firing for it.
+      - alert: InquestFinding
+        expr: |
+          max without (node) (cluster:inquest_finding_due:max
+          unless (cluster:inquest_finding_due:max{code=~"node-(suspect|lost|failed|fenced|condemned)"}
+            and on (cluster, node) ALERTS{alertname=~"InquestNode(Held|Hung|Lost|Isolated|Suspect|Partitioned|Fenced)"})
+          unless (cluster:inquest_finding_due:max{code=~"no-(quorum|lease)"}
+            and on (cluster, node) ALERTS{alertname=~"InquestNode(Held|Hung|Lost|Isolated|Suspect|Partitioned|Fenced)"})
+          unless (cluster:inquest_finding_due:max{code=~"node-(stopped|degraded)"}
+            and on (cluster, node) ALERTS{alertname=~"InquestNode(Gone|Degraded|Partitioned)"})
+          unless (cluster:inquest_finding_due:max{code="state-disk"}
+            and on (cluster, node) ALERTS{alertname="InquestStateDiskFails"})
+          unless (cluster:inquest_finding_due:max{code="watchdog-not-open"}
+            and on (cluster, node) ALERTS{alertname="InquestWatchdogClosed"})
+          unless (cluster:inquest_finding_due:max{code="watchdog-no-holder"}
+            and on (cluster, node) ALERTS{alertname="InquestHolderMissing"})
+          unless (cluster:inquest_finding_due:max{code="node-unfenceable"}
+            and on (cluster, node) ALERTS{alertname="InquestNodeUnfenceable"})
+          unless (cluster:inquest_finding_due:max{code=~"no-(quorum|lease|coordinator)"}
+            and on (cluster) ALERTS{alertname=~"InquestNo(Quorum|Coordinator)"})
+          unless (cluster:inquest_finding_due:max{code="config-differs"}
+            and on (cluster) ALERTS{alertname="InquestConfigDiffers"})
+          unless (cluster:inquest_finding_due:max{code="not-armed"}
+            and on (cluster) ALERTS{alertname="InquestNotArmed"})
+          unless (cluster:inquest_finding_due:max{code=~"path-down|link-down"}
+            and on (cluster) ALERTS{alertname=~"Inquest(PathDead|PathCut|OwnLinkDown|NodeOffPath|NodePartitioned)"})
+          unless (cluster:inquest_finding_due:max{code=~"path-(unreliable|flapping|mtu)"}
+            and on (cluster) ALERTS{alertname=~"InquestPath(Degrading|Loss|Flapping)"})
+          unless (cluster:inquest_finding_due:max{code="leg-down"}
+            and on (cluster) ALERTS{alertname="InquestBondLegDown"})
+          unless (cluster:inquest_finding_due:max{code="bus-down"}
+            and on (cluster) ALERTS{alertname="InquestBusLinkDown"})
+          unless (cluster:inquest_finding_due:max{code="fence-device-failed"}
+            and on (cluster) ALERTS{alertname="InquestFirstFenceLevelFails"})
+          unless (cluster:inquest_finding_due:max{code="fence-device-slow"}
+            and on (cluster) ALERTS{alertname="InquestFenceDeviceSlow"})
+          unless (cluster:inquest_finding_due:max{code="vm-no-failover"}
+            and on (cluster) ALERTS{alertname="InquestVmsHomeless"})
+          unless (cluster:inquest_finding_due:max{code=~"vm-(down|failed|stopping|waiting|paused)"}
+            and on (cluster) ALERTS{alertname=~"InquestVms(Down|Failed|Waiting|Paused)"})
+          unless (cluster:inquest_finding_due:max{code="vm-unknown"}
+            and on (cluster) ALERTS{alertname="InquestVmsUnknown"})
+          unless (cluster:inquest_finding_due:max{code=~"vm-(storage-lost|no-uplink|qemu-silent|unhealthy|started-early)"}
+            and on (cluster) ALERTS{alertname="InquestServiceDown"})
+          unless (cluster:inquest_finding_due:max{code=~"vm-(storage-full|second-writer|unreachable|changing|not-agreed)"}
+            and on (cluster) ALERTS{alertname="InquestVmsAtRisk"})
+          unless (cluster:inquest_finding_due:max{code=~"vm-(cached|misplaced|no-hook|firmware|group|keep-running)"}
+            and on (cluster) ALERTS{alertname="InquestVmsAtRisk"})
+          )
+        for: 30s
+        labels:
+          severity: '{{ if eq $labels.severity "critical" }}page{{ else }}ticket{{ end }}'
+        annotations:
+          summary: "{{ $labels.cluster }}: {{ $labels.code }} {{ $labels.subject }}"
+          description: >-
+            `inquest health` on any node shows this item with its cause and its remedy.
+          runbook_url: docs/reference/alerts.md#inquestfinding

@@ -1,6 +1,6 @@
 // What holds for the whole cluster, and how long this node may go on alone.
 import { attribute, element, keep, rebuild } from './elements.js';
-import { length } from './phrases.js';
+import { length, plural } from './phrases.js';
 
 function votes(status) {
     const text = status.voters
@@ -32,21 +32,25 @@ function watchdog({ watchdog: dog }) {
         : { name: 'Watchdog', tone: 'bad', text: 'not fed: this machine will be reset' };
 }
 
-export function show_facts(list, status) {
+function last_day(incidents, now) {
+    const count = incidents.filter(({ end }) => !end || now - Date.parse(end) < 86400000).length;
+    return { name: 'Last 24 hours', text: count > 0 ? plural(count, 'incident') : 'no incident' };
+}
+
+export function show_facts(list, status, incidents) {
     const facts = [
         votes(status),
         {
             name: 'Mode',
-            tone: status.armed ? 'good' : 'warn',
             text: status.armed ? 'armed' : 'observing',
         },
         {
             name: 'Coordinator',
-            tone: status.coordinator ? 'good' : 'warn',
             text: status.coordinator ?? 'none',
         },
         lease(status),
         watchdog(status),
+        incidents && last_day(incidents, Date.parse(status.time)),
     ].filter(Boolean);
     const make = () => element('div', {}, element('dt', {}), element('dd', {}));
     keep(

@@ -1,5 +1,5 @@
 // How long each node's VMs would be down after each fault, why, and what would help most.
-import { element, prose, rebuild } from './elements.js';
+import { element, prose, rebuild, say } from './elements.js';
 import { capital, listed, sentence } from './phrases.js';
 
 /**
@@ -148,6 +148,8 @@ export function show_forecast(section, { forecast, advice }) {
     if (section.hidden) return;
     const best = advice.slice(0, advice_max);
     const up = forecast.filter((node) => !node.down);
+    const which = up.length < forecast.length ? 'another' : 'a';
+    say(section.children[0], `If ${which} node fails, its VMs are started elsewhere after`);
     rebuild(section.querySelector('div'), [forecast, best], () => [
         times(forecast),
         reasons(up),

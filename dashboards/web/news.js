@@ -28,7 +28,8 @@ export class News {
         } catch {
             return; // cut off in the middle; the next one is a second away
         }
-        this.heard_at = performance.now();
+        // The list also comes while inquestd is silent.
+        if (kind !== 'health') this.heard_at = performance.now();
         this.take(kind, told);
     }
 

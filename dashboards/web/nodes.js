@@ -1,11 +1,13 @@
 // Each node with its verdict, the guarded VMs that run on it, and whether it could be proven off.
+// The list of findings decides a node's mark.
 import { attribute, element, keep, prose, rebuild } from './elements.js';
 import { mark, tone_of } from './marks.js';
-import { length, listed, sentence } from './phrases.js';
+import { length, sentence, vm_label } from './phrases.js';
 
 const many = 10;
+const present = ['this node', 'alive', 'degraded', 'partitioned'];
 
-/// This node judges itself in other words than its peers.
+/// A node has no verdict on itself.
 function own_standing(status) {
     const reason =
         status.trouble ||
@@ -13,7 +15,7 @@ function own_standing(status) {
         (status.isolated ? 'it receives no heartbeats on any path' : '');
     return {
         name: status.node,
-        verdict: status.isolated ? 'isolated' : 'alive',
+        verdict: status.isolated ? 'isolated' : 'this node',
         reason,
         condemned: status.condemned,
         maintenance: status.maintenance,
@@ -22,7 +24,7 @@ function own_standing(status) {
 }
 
 const receipts = {
-    power_off: 'switched off',
+    power_off: 'proven off',
     storage_cut: 'cut off from all storage',
     rebooted: 'it has booted since',
     self_fence_elapsed: 'its lease and its watchdog have run out',
@@ -30,54 +32,69 @@ const receipts = {
     operator: 'confirmed by an operator',
 };
 
-function condemned_text({ condemned, self_fence_left_ms: left_ms }) {
+function condemned_text({ condemned }) {
     if (!condemned) return '';
     if (condemned.receipt) {
         const by = condemned.receipt === 'power_off' && condemned.switched_by;
         const open = condemned.fencing ? `; ${condemned.fencing}` : '';
         return `fenced: ${receipts[condemned.receipt] ?? condemned.receipt}${by ? ` by ${by}` : ''}${open}`;
     }
-    return (
-        `condemned${condemned.fencing ? `: ${condemned.fencing}` : ''}` +
-        (left_ms > 0 ? `; its lease and watchdog run out within ${length(left_ms)}` : '')
-    );
+    return `condemned${condemned.fencing ? `: ${condemned.fencing}` : ''}`;
 }
 
-const remarks = (node, stranded) =>
+const remarks = (node) =>
     [
         node.reason,
         condemned_text(node),
         node.maintenance && 'in maintenance',
         node.relayed && 'its heartbeats are relayed',
         node.config_differs && 'its configuration differs',
-        stranded.length > 0 && `without it there is no room for ${listed(stranded)}`,
     ].filter(Boolean);
 
 const fence_words = {
     ready: 'can be fenced',
-    'later-level': 'can be fenced, but not by its first level',
-    unfenceable: 'cannot be fenced',
     unknown: 'fence devices not checked yet',
     unplanned: 'no fence device',
 };
 
-/// Null where it has no meaning: nobody fences who is off, or has left.
-function fence_of(status, node) {
-    if (['fenced', 'left'].includes(node.verdict)) return null;
+/// What the list says of a node's fencing goes before the last probe.
+const fence_findings = {
+    'node-unfenceable': 'cannot be fenced',
+    'false-fence': 'wrong fence device',
+    'fence-device-wrong': 'wrong fence device',
+    'fence-device-says-off': 'its fence device says off',
+    'fence-device-failed': 'a fence device fails',
+    'power-cut-no-failover': 'not fenced after a power cut',
+};
+
+const word_of = (item) => (item.mute ? 'muted' : item.severity);
+
+/// Null for a node that is away: its item says what becomes of it.
+function fence_of(status, node, items) {
+    if (!present.includes(node.verdict) || !status.quorate) return null;
+    for (const [code, text] of Object.entries(fence_findings)) {
+        const is_meant = (one) => one.code === code && one.node === node.name;
+        const item = items.find((one) => is_meant(one) || one.effects.some(is_meant));
+        if (item) return { word: word_of(item), text };
+    }
     const state = status.fenceable.find((one) => one.node === node.name)?.state ?? 'unknown';
-    const is_watched = ['unplanned', 'unfenceable'].includes(state) && node.terms?.trusted;
-    return is_watched
-        ? { word: 'later-level', text: 'its watchdog alone resets it' }
-        : { word: state, text: fence_words[state] ?? state };
+    return { word: state, text: fence_words[state] ?? state };
 }
 
-function facts_of(status, node, guests, now) {
-    const stranded = guests.rooms.find((room) => room.node === node.name)?.stranded ?? [];
+/// The list begins with its worst item.
+function health_of(node, items) {
+    const item = items.find((one) => one.node === node.name && word_of(one) !== 'advice');
+    if (item) return word_of(item);
+    return present.includes(node.verdict) && !node.maintenance ? 'ok' : 'off';
+}
+
+function facts_of(status, node, guests, items, now) {
     const verdict = node.standing === 'invited' ? 'invited' : node.verdict;
     const is_news = verdict !== 'alive' && node.since;
     return {
         name: node.name,
         verdict,
+        health: health_of(node, items),
         age: is_news ? length(now - Date.parse(node.since)) : '',
         role: [
             status.coordinator === node.name && 'coordinator',
@@ -87,9 +104,9 @@ function facts_of(status, node, guests, now) {
             .join(', '),
         vms: guests.vms
             .filter((vm) => vm.owner === node.name)
-            .map(({ name, state }) => ({ name, state })),
-        fence: fence_of(status, node),
-        remarks: remarks(node, stranded),
+            .map(({ name, guest_name, state }) => ({ name, guest_name, state })),
+        fence: fence_of(status, node, items),
+        remarks: remarks(node),
     };
 }
 
@@ -102,7 +119,7 @@ const vm_button = (vm) =>
             'data-key': `vm ${vm.name}`,
         },
         mark(vm.state),
-        element('span', {}, vm.name),
+        element('span', {}, vm_label(vm)),
         element('span', { class: vm.state === 'running' ? 'unseen' : 'state' }, ` ${vm.state}`),
     );
 
@@ -113,10 +130,10 @@ const node_line = (facts) => [
         element(
             'button',
             { type: 'button', class: 'node', 'data-key': `node ${facts.name}` },
-            mark(facts.verdict),
+            mark(facts.health),
             element('b', {}, facts.name),
             ' ',
-            element('span', { class: `verdict tone-${tone_of(facts.verdict)}` }, facts.verdict),
+            element('span', { class: 'verdict' }, facts.verdict),
         ),
         facts.age && element('span', { class: 'role' }, ` for ${facts.age}`),
         facts.role && element('span', { class: 'role' }, ` ${facts.role}`),
@@ -151,14 +168,14 @@ export class Nodes {
     }
 
     /// Of many nodes, those that are not well stand first.
-    show(status, guests, now) {
+    show(status, guests, items, now) {
         const peers = new Map(status.peers.map((peer) => [peer.name, peer]));
         const all = status.matrix.members.map((name) =>
-            facts_of(status, peers.get(name) ?? own_standing(status), guests, now),
+            facts_of(status, peers.get(name) ?? own_standing(status), guests, items, now),
         );
         const is_many = all.length > many;
-        const is_plain = (facts) => facts.verdict === 'alive' && facts.remarks.length === 0;
-        const rank = (facts) => (is_plain(facts) ? 2 : Number(tone_of(facts.verdict) !== 'bad'));
+        const is_plain = (facts) => facts.health === 'ok' && facts.remarks.length === 0;
+        const rank = (facts) => (is_plain(facts) ? 2 : Number(tone_of(facts.health) !== 'bad'));
         const shown = is_many ? [...all].sort((one, other) => rank(one) - rank(other)) : all;
         attribute(this.list, 'data-many', is_many ? 'yes' : null);
         keep(
@@ -178,7 +195,7 @@ export class Nodes {
         this.homeless.hidden = vms.length === 0;
         rebuild(
             this.homeless,
-            vms.map(({ name, state, why }) => [name, state, why]),
+            vms.map((vm) => [vm_label(vm), vm.state, vm.why]),
             () => [
                 element('h3', {}, 'On no node'),
                 element(

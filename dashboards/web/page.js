@@ -1,14 +1,13 @@
 // Puts the page together: news comes in, and each part of the page shows what concerns it.
-import { could_fail_over, happened, reachable, with_warnings } from './answers.js';
 import { cabling } from './cabling.js';
 import { follow_charts } from './charts.js';
 import { show_diagram } from './diagram.js';
-import { attribute, element, prose, rebuild, say } from './elements.js';
+import { say } from './elements.js';
 import { Panel } from './explanation.js';
 import { show_facts } from './facts.js';
 import { show_forecast } from './forecast.js';
+import { headline, items_of, show_health } from './health.js';
 import { History } from './history.js';
-import { mark, tone_of } from './marks.js';
 import { Matrix } from './matrix.js';
 import { News } from './news.js';
 import { Nodes } from './nodes.js';
@@ -17,10 +16,11 @@ import { clock, length } from './phrases.js';
 import { offer_themes } from './theme.js';
 import { whole_guests, whole_status } from './told.js';
 
-const more_max = 3;
+// inquest-webd waits 5 s for an inquestd that hangs.
+const list_expires_ms = 12000;
 const by_id = (id) => document.getElementById(id);
 
-const known = { status: null, paths: null, vms: null, ahead_ms: 0 };
+const known = { status: null, paths: null, vms: null, health: null, health_at: 0, ahead_ms: 0 };
 const panel = new Panel(by_id('panel'));
 const matrix = new Matrix(by_id('matrix'), by_id('legend'), (listener, speaker) =>
     panel.pair(known.status, known.paths, listener, speaker),
@@ -33,47 +33,39 @@ export const observers = new Set();
 /// By the daemon's clock: the browser's may be wrong.
 const now = () => Date.now() + known.ahead_ms;
 
-function show_answer(id, { word, head, text, more = [] }) {
-    const place = by_id(id);
-    attribute(place.parentElement, 'data-tone', tone_of(word));
-    rebuild(place, [word, head, text, more], () => [
-        element('p', { class: 'head' }, mark(word), element('strong', {}, head)),
-        element('p', {}, prose(text)),
-        more.slice(0, more_max).map((one) => element('p', { class: 'more' }, prose(one))),
-        more.length > more_max &&
-            element('p', { class: 'more' }, `And ${more.length - more_max} more.`),
-    ]);
+/// What was true before the daemon fell silent is no answer any more.
+function current_list() {
+    const names_silence = known.health?.findings.some(({ code }) => code === 'daemon-silent');
+    if (news.silent_ms() !== null && !names_silence) return null;
+    return performance.now() - known.health_at < list_expires_ms ? known.health : null;
 }
 
-/// What was true before the daemon fell silent is no answer any more.
-const outdated = (answer) => ({
-    word: 'unknown',
-    head: 'Not known now.',
-    text: `Before ${known.status.node} fell silent: ${answer.head} ${answer.text}`,
-});
+function show_list() {
+    if (!known.health && !known.status && news.silent_ms() === null) return;
+    const list = current_list();
+    show_health(by_id('health'), list);
+    document.title = `${headline(list)} – ${known.status?.cluster ?? 'Inquest'}`;
+}
 
-function show_answers(is_silent) {
+/// The daemon calls the VMs of a lost node `unknown`, and the list says that they are down.
+function guests_now() {
     const guests = whole_guests(known.vms, known.status);
-    const as_of_now = (answer) => (is_silent ? outdated(answer) : answer);
-    const reach = with_warnings(reachable(known.status), known.paths?.warnings ?? []);
-    show_answer('answer-reach', as_of_now(reach));
-    show_answer('answer-failover', as_of_now(could_fail_over(known.status, guests)));
-    const past = happened(week.incidents, now());
-    show_answer('answer-past', is_silent ? { ...past, word: 'unknown' } : past);
+    const down = new Set(items_of(known.health).flatMap((item) => (item.impact ? item.vms : [])));
+    const shown = (vm) => (known.status.armed && down.has(vm.name) ? { ...vm, state: 'down' } : vm);
+    return { ...guests, vms: guests.vms.map(shown) };
 }
 
 function show_status() {
     const { status } = known;
-    document.title = `${status.cluster}: Inquest`;
     say(by_id('cluster'), status.cluster);
     say(by_id('observer'), `seen from ${status.node}`);
     say(by_id('version'), `Inquest ${status.version}`);
     const longest = Math.max(...status.matrix.members.map((name) => name.length));
     by_id('columns').style.setProperty('--longest', longest);
-    show_facts(by_id('facts'), status);
+    show_facts(by_id('facts'), status, week.incidents);
     matrix.show(status);
-    const guests = whole_guests(known.vms, status);
-    nodes.show(status, guests, now());
+    const guests = guests_now();
+    nodes.show(status, guests, items_of(known.health), now());
     show_forecast(by_id('forecast'), guests);
 }
 
@@ -92,6 +84,7 @@ function show_past() {
 
 /// The counter runs for the eye; a screen reader hears only that it began and that it is over.
 function show_silence() {
+    show_list();
     const silent_ms = news.silent_ms();
     if (known.status === null) {
         if (silent_ms !== null) say(by_id('pulse'), 'inquestd does not answer');
@@ -113,14 +106,22 @@ function show_silence() {
         `${node} has said nothing since ${clock(time)}. All below is as it was ` +
             'then. inquestd may have stopped, or the way to it is cut: look from another node.',
     );
-    show_answers(is_silent);
     for (const observer of observers) {
-        const { vms } = whole_guests(known.vms, known.status);
-        observer({ status: known.status, vms, incidents: week.incidents ?? [], is_silent });
+        observer({
+            status: known.status,
+            vms: guests_now().vms,
+            items: items_of(current_list()),
+            incidents: week.incidents ?? [],
+            is_silent,
+        });
     }
 }
 
 const takers = {
+    health: (told) => {
+        known.health = told;
+        known.health_at = performance.now();
+    },
     status: (told) => {
         known.status = whole_status(told);
         known.ahead_ms = Date.parse(known.status.time) - Date.now();
@@ -136,6 +137,7 @@ const takers = {
 
 function take(kind, told) {
     takers[kind](told);
+    if (kind === 'health') return show_silence();
     if (known.status === null || kind === 'happening') return;
     document.documentElement.classList.remove('waiting');
     if (kind === 'paths') show_cabling();

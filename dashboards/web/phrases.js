@@ -55,3 +55,7 @@ export function sentence(text) {
 }
 
 export const capital = (text) => text.charAt(0).toUpperCase() + text.slice(1);
+
+/// "101 (web)" for a guest of Proxmox VE.
+export const vm_label = (vm) =>
+    vm.guest_name && vm.guest_name !== vm.name ? `${vm.name} (${vm.guest_name})` : vm.name;

@@ -12,7 +12,7 @@ export function subscribe(receive) {
     const open = () => {
         active_at = performance.now();
         const opened = new EventSource('/api/live');
-        for (const kind of ['status', 'paths', 'vms', 'happening']) {
+        for (const kind of ['health', 'status', 'paths', 'vms', 'happening']) {
             opened.addEventListener(kind, (message) => {
                 active_at = performance.now();
                 receive(kind, message.data);

@@ -70,7 +70,7 @@ function joined(items, fits, join) {
 }
 
 /// A VM's XML reaches the ledger in pieces, which are no news.
-const is_news = (event) => event.event !== 'agreed' || !event.reason.startsWith('took bytes');
+const is_news = (event) => event.entry !== 'definition-part';
 
 /// Whoever is late and then silent was only on the way there.
 const without_passing = (events) =>

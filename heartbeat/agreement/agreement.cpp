@@ -102,6 +102,12 @@ void Agreement::finish(Step& step) {
     step.emit(current);
 }
 
+LedgerView Agreement::ledger_view() const {
+    LedgerView view = tail_.view(replica_);
+    view.is_stranded = vms_.is_stranded(replica_.now);
+    return view;
+}
+
 Instant Agreement::next_deadline() const {
     if (replica_.status == Replica::Status::failed) return never;
     if (orders_.has_new_orders()) return replica_.now;

@@ -51,7 +51,7 @@ class Agreement {
     /// The committed state, as far as it has reached this node.
     const ClusterState& state() const { return replica_.state; }
     const ledger::Ledger& ledger() const { return replica_.raft; }
-    LedgerView ledger_view() const { return tail_.view(replica_); }
+    LedgerView ledger_view() const;
     std::vector<AgreedKey> keys() const { return current_keys(replica_); }
     const Reachability& reachability() const { return replica_.reachability; }
     const Refusals& refusals() const { return refusals_; }

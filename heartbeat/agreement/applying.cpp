@@ -2,6 +2,7 @@
 #include "heartbeat/agreement/agreement.hpp"
 #include "heartbeat/agreement/levels.hpp"
 #include "heartbeat/base/assert.hpp"
+#include "heartbeat/core/cluster/entry_facts.hpp"
 #include "heartbeat/wire/bus/cluster_codec.hpp"
 #include "heartbeat/wire/bus/ledger_codec.hpp"
 
@@ -73,7 +74,8 @@ void Agreement::apply_entry(Step& step, const ledger::Entry& entry) {
     }
     const auto read = wire::decode_entry(entry.bytes);
     if (!read) return fail(step, entry.index.value);
-    Applied applied{entry.index.value, *read, EntryRefusal::none, sentence(*read, state())};
+    Applied applied{entry.index.value, *read, EntryRefusal::none, sentence(*read, state()),
+                    entry_facts(*read, state())};
     const KeyNumber key_waiting = state().key_waiting;
     applied.outcome = apply(replica_.state, entry.index.value, *read, entry.bytes);
     if (state().key_waiting != key_waiting) {

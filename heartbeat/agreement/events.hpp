@@ -82,6 +82,7 @@ struct Applied {
     ClusterEntry entry;
     EntryRefusal outcome = EntryRefusal::none;
     std::string sentence;  ///< for the event log
+    std::string facts{};   ///< the same for programs
 };
 
 /// A snapshot has replaced the state. Its entries get no Applied.

@@ -1,11 +1,13 @@
 #include "heartbeat/agreement/vm_ownership.hpp"
 
 #include "heartbeat/agreement/holds.hpp"
+#include "heartbeat/core/cluster/recovery_rules.hpp"
 #include "heartbeat/core/cluster/service_options.hpp"
 #include "heartbeat/core/settings/quorum.hpp"
 #include "heartbeat/ledger/membership.hpp"
 #include "heartbeat/placement/plans.hpp"
 #include "heartbeat/placement/recovery.hpp"
+#include "heartbeat/placement/stranded.hpp"
 #include "heartbeat/placement/wishes.hpp"
 
 #include <algorithm>
@@ -55,18 +57,39 @@ void send_to_all(Step& step, const Request& report) {
     }
 }
 
-/// A migrated guest waits for its destination, also if this daemon has no report from it yet.
-void add_silent_destinations(placement::Hosts& hosts, const ClusterState& state, Duration uptime) {
-    for (const GuardedVm& vm : state.vms.list) {
-        if (!vm.last_migration || vm.last_migration->epoch != vm.epoch) continue;
-        const MemberId member = vm.last_migration->member;
+/// A migrated guest waits for its destination, and a stranded owner is recovered, also if this
+/// daemon has no report from them yet.
+void add_silent_hosts(placement::Hosts& hosts, const Replica& replica, Duration uptime) {
+    const auto add = [&](MemberId member) {
         const auto place = std::ranges::lower_bound(hosts, member, {}, &placement::Host::member);
         const bool has_reported = place != hosts.end() && place->member == member;
-        if (has_reported || state.member(member) == nullptr) continue;
+        if (has_reported || replica.state.member(member) == nullptr) return;
         hosts.insert(
             place,
             {.member = member, .resources = {}, .age = uptime, .since_ready = Duration::max()});
+    };
+    for (const GuardedVm& vm : replica.state.vms.list) {
+        if (vm.last_migration && vm.last_migration->epoch == vm.epoch)
+            add(vm.last_migration->member);
     }
+    for (const MemberId member : replica.reachability.stranded) add(member);
+}
+
+/// An owner also lacks a coordinator during an election. It must have missed this one for as long
+/// as a silent node.
+std::optional<Condemned> next_stranded(const Replica& replica, const placement::Hosts& hosts) {
+    const ClusterState& state = replica.state;
+    for (const placement::Host& host : hosts) {
+        if (!host.is_stranded) continue;
+        const Instant answered =
+            std::max(replica.raft.heard(host.member), replica.coordinator_since);
+        if (replica.now < after(answered, state.timing.condemn_after)) continue;
+        Condemned entry = stranded_condemnation(*state.member(host.member), replica.wall_seconds());
+        if (check_lost_storage(state, entry) == EntryRefusal::none &&
+            placement::helps_to_fence(state, hosts, host))
+            return entry;
+    }
+    return std::nullopt;
 }
 
 /// The voters that this node hears, and that are not about to leave.
@@ -107,6 +130,11 @@ void VmOwnership::report_if_due(Step& step, const ProgressReporter& reporter) {
     if (replica.status != Replica::Status::member || replica.is_on_another_machine()) return;
     if (now - hypervisor_updated_ > placement::report_age_max) hypervisor_->ready = false;
     const MemberId self = replica.self();
+    // The guests end with the lease, and their findings with them. That must not acquit the node.
+    const bool stays_so = is_stranded(now) && !replica.reachability.may_lead;
+    const bool gives_up =
+        !has_coordinator && (stays_so || placement::is_stranded(replica.state, self, *hypervisor_));
+    stranded_until_ = gives_up ? after(hypervisor_updated_, placement::report_age_max) : Instant{};
     const bool is_member = replica.state.member(self) != nullptr;
     const bool is_detailed = replica.state.level >= 3;
     placement::Findings findings = is_detailed ? hypervisor_->findings : placement::Findings{};
@@ -143,13 +171,15 @@ std::optional<Instant> VmOwnership::silent_since(const Replica& replica, MemberI
 placement::Hosts VmOwnership::hosts(const Replica& replica) const {
     placement::Hosts all = reports_.hosts(replica.now);
     const Duration uptime = replica.now - replica.started;
-    add_silent_destinations(all, replica.state, uptime);
+    add_silent_hosts(all, replica, uptime);
     const std::vector<MemberId> voters = steady_voters(replica, all);
     for (placement::Host& host : all) {
         const auto others = std::ssize(voters) - std::ranges::count(voters, host.member);
         host.is_vote_needed =
             !has_quorum(static_cast<int>(others), static_cast<int>(replica.state.votes()));
         host.watched_for = uptime;
+        host.is_stranded = ledger::contains(replica.reachability.stranded, host.member);
+        host.is_storage_awaited = replica.reachability.awaits_reconnection;
         const std::optional<Instant> since = silent_since(replica, host.member);
         host.is_responsive = !since;
         if (host.is_responsive) continue;
@@ -181,6 +211,29 @@ std::optional<VmAssigned> VmOwnership::next_assignment(const Replica& replica,
     return plan.next;
 }
 
+/// A wait for a restart counts only while this coordinator watches it without a break.
+std::optional<ClusterEntry::Body> VmOwnership::next_recovery(const Replica& replica,
+                                                             const placement::Hosts& all) {
+    const ClusterState& state = replica.state;
+    auto waits = std::exchange(restart_waits_, {});
+    if (replica.now - std::exchange(recovery_planned_, replica.now) > placement::report_age_max)
+        waits.clear();
+    std::set<VmUuid> overdue;
+    for (const auto& [key, since] : waits) {
+        const GuardedVm* vm = state.vms.vm(key.first);
+        if (vm != nullptr && vm->epoch == key.second &&
+            replica.now - since >= network_restart_delay)
+            overdue.insert(vm->uuid);
+    }
+    auto plan = placement::plan_recovery(state, all, replica.wall_seconds(), overdue);
+    for (const placement::Trouble& trouble : plan.troubles) {
+        if (trouble.outlook != placement::Trouble::Outlook::awaits_restart) continue;
+        const std::pair key{trouble.vm, state.vms.vm(trouble.vm)->epoch};
+        restart_waits_[key] = waits.try_emplace(key, replica.now).first->second;
+    }
+    return std::move(plan.next);
+}
+
 std::vector<ClusterEntry::Body> VmOwnership::due(const Replica& replica) {
     const ClusterState& state = replica.state;
     const Duration warm_up = rounds_before_assigning * replica.settings.report_interval;
@@ -189,7 +242,8 @@ std::vector<ClusterEntry::Body> VmOwnership::due(const Replica& replica) {
     std::vector<ClusterEntry::Body> entries;
     if (const auto assignment = next_assignment(replica, all)) entries.emplace_back(*assignment);
     if (state.level < 3 || replica.now < recovery_due_) return entries;
-    if (auto next = placement::plan_recovery(state, all, replica.wall_seconds()).next) {
+    if (auto stranded = next_stranded(replica, all)) entries.emplace_back(std::move(*stranded));
+    if (auto next = next_recovery(replica, all)) {
         entries.push_back(std::move(*next));
         return entries;
     }

@@ -28,6 +28,8 @@ class VmOwnership {
     void take(MemberId from, const FindingReport& report) { reports_.take(from, report); }
     void report_if_due(Step& step, const ProgressReporter& reporter);
     Instant next_deadline() const { return hypervisor_ ? report_due_ : never; }
+    /// True while this node's heartbeats must say so (placement/stranded.hpp).
+    bool is_stranded(Instant now) const { return now < stranded_until_; }
 
     void on_applied(const ClusterState& state, const ClusterEntry& entry);
     void on_snapshot(const ClusterState& state) { changed_at_ = state.index; }
@@ -46,13 +48,19 @@ class VmOwnership {
  private:
     std::optional<Instant> silent_since(const Replica& replica, MemberId member) const;
     std::optional<VmAssigned> next_assignment(const Replica& replica, const placement::Hosts& all);
+    std::optional<ClusterEntry::Body> next_recovery(const Replica& replica,
+                                                    const placement::Hosts& all);
 
     /// Since when this coordinator has seen a VM wait for `--after`, by its uuid and its epoch.
     std::map<std::pair<VmUuid, std::uint64_t>, Instant> order_waits_;
+    /// The same for a guest that nobody reaches, and that cannot migrate.
+    std::map<std::pair<VmUuid, std::uint64_t>, Instant> restart_waits_;
+    Instant recovery_planned_{};
     Instant recovery_due_{};
     std::optional<placement::HypervisorStatus> hypervisor_;
     Instant hypervisor_updated_{};
     Instant report_due_{};
+    Instant stranded_until_{};
     bool had_coordinator_ = true;
     HostReports reports_;
     std::uint64_t changed_at_;  ///< the last entry that may have taken a VM away, or a later one

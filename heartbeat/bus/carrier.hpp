@@ -80,7 +80,7 @@ class Carrier {
     /// The sink may send.
     virtual void receive(Sink& sink) = 0;
 
-    /// All links to all peers, in their order. Takes locks of the carrier: for displays.
+    /// All links to all peers, in their order, as they were a moment ago. Never waits.
     virtual std::vector<LinkState> links() const = 0;
 
     virtual Counters counters() const = 0;

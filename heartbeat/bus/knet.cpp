@@ -6,13 +6,16 @@
 #include "heartbeat/bus/knet_keys.hpp"
 #include "heartbeat/bus/knet_links.hpp"
 #include "heartbeat/bus/knet_log.hpp"
+#include "heartbeat/bus/knet_sends.hpp"
 #include "heartbeat/bus/knet_threshold.hpp"
+#include "heartbeat/bus/knet_worker.hpp"
 
 #include <fmt/format.h>
 
 #include <array>
 #include <cerrno>
 #include <cstring>
+#include <set>
 #include <sys/epoll.h>
 #include <sys/socket.h>
 #include <sys/uio.h>
@@ -35,6 +38,12 @@ std::string internal(std::string_view what, int error) {
 
 void close_if_open(int fd) {
     if (fd >= 0) ::close(fd);
+}
+
+std::set<MemberId> ids_of(std::span<const Peer> peers) {
+    std::set<MemberId> ids;
+    for (const Peer& peer : peers) ids.insert(peer.id);
+    return ids;
 }
 
 }  // namespace
@@ -61,6 +70,8 @@ struct KnetBus::Parts {
     KnetLog log;
     KnetKeys keys;
     KnetLinks links;
+    std::optional<KnetWorker> worker;  ///< has `keys`, `links` and `handle` to itself
+    std::set<MemberId> peer_ids;
     knet_handle_t handle = nullptr;
     int epoll_fd = -1;
     int data_fd = -1;  ///< knet's and closed by it
@@ -72,6 +83,7 @@ struct KnetBus::Parts {
 
 /// In the order that libknet asks for. Nothing here can be refused: there is nobody to tell.
 KnetBus::Parts::~Parts() {
+    worker.reset();
     if (handle != nullptr) {
         if (data_fd >= 0) ::knet_handle_setfwd(handle, 0);
         links.remove_all(handle);
@@ -127,6 +139,9 @@ Problem KnetBus::Parts::begin(std::span<const Peer> peers) {
     const std::vector<std::string> complaints = links.update_from(peers, handle);
     if (!complaints.empty()) return complaints.front();
     if (::knet_handle_setfwd(handle, 1) != 0) return internal("knet's forwarding", errno);
+    peer_ids = ids_of(peers);
+    if (const auto started = worker.emplace(handle, keys, links, threshold.wake).start(); !started)
+        return internal("a thread", started.error().value());
     return std::nullopt;
 }
 
@@ -138,6 +153,7 @@ tl::expected<std::unique_ptr<KnetBus>, std::string> KnetBus::start(const KnetOpt
                                                                    std::span<const Peer> peers) {
     Ground ground = survey(peers, options.port);
     if (ground.problem) return tl::unexpected(*ground.problem);
+    drop_failed_sends_to(options.port);
     auto parts = std::make_unique<Parts>(options);
     parts->threshold.cluster = keyring.cluster();
     parts->threshold.self = options.self;
@@ -152,13 +168,14 @@ tl::expected<std::unique_ptr<KnetBus>, std::string> KnetBus::start(const KnetOpt
     return std::unique_ptr<KnetBus>(new KnetBus(std::move(parts)));
 }
 
-std::vector<std::string> KnetBus::set_peers(std::span<const Peer> peers) {
-    return parts_->links.update_from(peers, parts_->handle);
+void KnetBus::set_peers(std::span<const Peer> peers) {
+    parts_->peer_ids = ids_of(peers);
+    parts_->worker->set_peers(peers);
 }
 
-std::optional<std::string> KnetBus::set_keys(const wire::Keyring& keyring) {
+void KnetBus::set_keys(const wire::Keyring& keyring) {
     INQUEST_ASSERT(keyring.cluster() == parts_->threshold.cluster);
-    return parts_->keys.update_from(keyring, parts_->handle);
+    parts_->worker->set_keys(keyring);
 }
 
 int KnetBus::fd() const { return parts_->epoll_fd; }
@@ -166,7 +183,7 @@ int KnetBus::fd() const { return parts_->epoll_fd; }
 /// Straight to the socket: knet_send would take two of knet's locks for the same.
 void KnetBus::send(MemberId to, Kind kind, std::span<const std::byte> body) {
     Parts& parts = *parts_;
-    if (!parts.links.knows(to)) {
+    if (!parts.peer_ids.contains(to)) {
         ++parts.counters.lost_nobody;
         return;
     }
@@ -197,6 +214,8 @@ void KnetBus::Parts::receive_notices(Sink& sink) {
     }
     log.drain([&](const LogLine& line) { sink.said(line); });
     if (threshold.wake.was_rung()) sink.links_changed();
+    while (const auto complaint = worker->take_complaint())
+        sink.said({Severity::error, *complaint});
 }
 
 /// False where no message waits. Whom a message comes from was checked when knet handed it over;
@@ -208,7 +227,7 @@ bool KnetBus::Parts::receive_one(Sink& sink) {
     const auto message = decode(bytes, {threshold.cluster, sender_of(bytes), threshold.self});
     if (!message) {
         refuse(message.error());
-    } else if (!links.knows(message->sender)) {
+    } else if (!peer_ids.contains(message->sender)) {
         refuse(Refusal::sender);
     } else {
         ++counters.received;
@@ -218,7 +237,7 @@ bool KnetBus::Parts::receive_one(Sink& sink) {
     return true;
 }
 
-std::vector<LinkState> KnetBus::links() const { return parts_->links.states(parts_->handle); }
+std::vector<LinkState> KnetBus::links() const { return parts_->worker->links(); }
 
 Counters KnetBus::counters() const {
     Counters counters = parts_->counters;

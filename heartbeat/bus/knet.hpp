@@ -44,15 +44,15 @@ class KnetBus : public Carrier {
     /// Takes about 0.8 s: knet empties its queues and ends its threads.
     ~KnetBus() override;
 
-    /// From now on these are the peers; others are neither heard nor sent to. Result: a sentence
-    /// for everything that did not work; the rest did.
-    std::vector<std::string> set_peers(std::span<const Peer> peers);
+    /// From now on these are the peers; others are neither heard nor sent to. It does not wait:
+    /// knet follows a moment later, and receive() logs whatever has failed.
+    void set_peers(std::span<const Peer> peers);
 
     /// Speaks the keyring's first key and understands its first two. A key is changed as for beats:
     /// add the new one last everywhere, then move it to the front everywhere, then drop the old
-    /// one. Result: nothing, or a sentence; then the bus goes on as before. Pre: the keyring has a
-    /// key and the tag of the same cluster.
-    [[nodiscard]] std::optional<std::string> set_keys(const wire::Keyring& keyring);
+    /// one. It works like set_peers(); after a failure the bus keeps its keys.
+    /// Pre: the keyring has a key and the tag of the same cluster.
+    void set_keys(const wire::Keyring& keyring);
 
     int fd() const override;
     void send(MemberId to, Kind kind, std::span<const std::byte> body) override;

@@ -139,8 +139,8 @@ void KnetLinks::remove_host(MemberId id, knet_handle_t handle) {
     complaints_.push_back(host_complaint(id, errno));
 }
 
-std::vector<LinkState> KnetLinks::states(knet_handle_t handle) const {
-    std::vector<LinkState> states;
+void KnetLinks::read_states(knet_handle_t handle, std::vector<LinkState>& states) const {
+    states.clear();
     for (const auto& [id, lanes] : hosts_) {
         for (const auto& [path, lane] : lanes) {
             knet_link_status status{};
@@ -153,7 +153,6 @@ std::vector<LinkState> KnetLinks::states(knet_handle_t handle) const {
                 {id, path, carrying, std::chrono::microseconds(status.latency), status.mtu, downs});
         }
     }
-    return states;
 }
 
 }  // namespace inquest::bus

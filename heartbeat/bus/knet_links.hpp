@@ -25,7 +25,8 @@ class KnetLinks {
     void remove_all(knet_handle_t handle);
 
     bool knows(MemberId peer) const { return hosts_.contains(peer); }
-    std::vector<LinkState> states(knet_handle_t handle) const;
+    /// Reuses the memory of `states`.
+    void read_states(knet_handle_t handle, std::vector<LinkState>& states) const;
 
  private:
     using Lanes = std::map<PathId, Lane>;

@@ -1,9 +1,7 @@
 // How often knet asks on each link whether it works, derived from the cluster's timings.
 //
 // The timers decide how soon a healed link carries again, and when a silent one is down. An early
-// down of the last link costs messages. A late down costs them only if this node has lost its route
-// on that link: libknet 1.25 then skips the links after it, until it is down. So slower pings would
-// save processor time, but lengthen that pause.
+// down of the last link costs messages. A late down costs none.
 #pragma once
 
 #include "heartbeat/core/settings/config.hpp"

@@ -1,6 +1,5 @@
 #include "heartbeat/cli/panic_check.hpp"
 
-#include "heartbeat/cli/text/doctor_text.hpp"
 #include "heartbeat/config/files.hpp"
 #include "heartbeat/config/netconsole_reader.hpp"
 #include "heartbeat/core/settings/text_format.hpp"
@@ -15,52 +14,51 @@ namespace {
 
 constexpr const char* panic_check_name = "own panic";
 
-Json targets_check(const netconsole::TargetPlan& plan, const std::filesystem::path& sys) {
+api::Check targets_check(const netconsole::TargetPlan& plan, const std::filesystem::path& sys) {
     if (netconsole::module_state(sys) == netconsole::Module::sends_everything)
-        return doctor_check(panic_check_name, "ok",
-                            "not announced, since netconsole is in use without oops_only "
-                            "(docs/guides/panics.md)");
+        return api::Check{panic_check_name, api::Check::ok,
+                          "not announced, since netconsole is in use without oops_only "
+                          "(docs/guides/panics.md)"};
     std::vector<std::string> enabled;
     std::vector<std::string> missing;
     for (const netconsole::Target& target : plan.targets)
         (netconsole::is_enabled(sys, target) ? enabled : missing).push_back(target.path);
     if (enabled.empty() && !missing.empty())
-        return doctor_check(
-            panic_check_name, "warning",
-            "not announced, since netconsole has no target on " + join(missing, ", "),
-            "see `systemctl status inquest-netconsole`");
+        return api::Check{panic_check_name, api::Check::warning,
+                          "not announced, since netconsole has no target on " + join(missing, ", "),
+                          "see `systemctl status inquest-netconsole`"};
     std::string what = enabled.empty() ? "not announced" : "announced on " + join(enabled, ", ");
     if (!missing.empty()) what += "; netconsole has no target on " + join(missing, ", ");
     for (const std::string& obstacle : plan.obstacles) what += "; " + obstacle;
     if (plan.targets.empty() && plan.obstacles.empty()) what += ", since this node has no IP path";
-    return doctor_check(panic_check_name, "ok", what);
+    return api::Check{panic_check_name, api::Check::ok, what};
 }
 
 }  // namespace
 
-void add_panic_check(const std::filesystem::path& etc, Json& checks) {
+void add_panic_check(const std::filesystem::path& etc, api::Checks& checks) {
     const auto config = config::read_folder(etc);
     if (!config) return;
     const auto port = config::netconsole_port(etc);
     if (!port)
-        return checks.push_back(doctor_check(
-            "kernel panics", "ok",
+        return checks.push_back(api::Check{
+            "kernel panics", api::Check::ok,
             "this node neither announces nor hears them; `inquest setup` offers that, for a faster "
-            "failover"));
+            "failover"});
     if (config->member(config->self).role == Role::witness) return;
     const netconsole::Host host = netconsole::this_host();
     checks.push_back(targets_check(netconsole::plan_targets(*config, *port, host), host.sys));
 }
 
-void add_listener_check(const std::filesystem::path& etc, Json& checks) {
+void add_listener_check(const std::filesystem::path& etc, api::Checks& checks) {
     constexpr const char* name = "panics of peers";
-    const auto is_of_listener = [&](const Json& check) { return text_of(check, "name") == name; };
+    const auto is_of_listener = [&](const api::Check& check) { return check.name == name; };
     if (!config::netconsole_port(etc) || std::any_of(checks.begin(), checks.end(), is_of_listener))
         return;
     // No warning: the cluster is only slower, and a warning would change the exit code.
-    checks.push_back(doctor_check(name, "ok",
-                                  "node.toml has [netconsole], but inquestd does not listen yet",
-                                  "run `systemctl restart inquestd`"));
+    checks.push_back(api::Check{name, api::Check::ok,
+                                "node.toml has [netconsole], but inquestd does not listen yet",
+                                "run `systemctl restart inquestd`"});
 }
 
 }  // namespace inquest::cli

@@ -1,44 +1,35 @@
 #include "heartbeat/cli/run.hpp"
 
 #include "heartbeat/cli/client/asking.hpp"
-#include "heartbeat/cli/client/client.hpp"
 #include "heartbeat/cli/client/conversation.hpp"
 #include "heartbeat/cli/client/event_reading.hpp"
 #include "heartbeat/cli/client/permissions.hpp"
 #include "heartbeat/cli/client/terminal.hpp"
-#include "heartbeat/cli/commands/bmc_loss.hpp"
-#include "heartbeat/cli/commands/bmc_port.hpp"
 #include "heartbeat/cli/commands/ceph_host.hpp"
 #include "heartbeat/cli/commands/check.hpp"
-#include "heartbeat/cli/commands/host_checks.hpp"
+#include "heartbeat/cli/commands/health.hpp"
 #include "heartbeat/cli/commands/life.hpp"
 #include "heartbeat/cli/commands/local_checks.hpp"
-#include "heartbeat/cli/commands/machine_faults.hpp"
-#include "heartbeat/cli/commands/migration_host.hpp"
 #include "heartbeat/cli/commands/notify.hpp"
 #include "heartbeat/cli/commands/past.hpp"
 #include "heartbeat/cli/commands/proxmox_host.hpp"
 #include "heartbeat/cli/commands/rdma_selftest.hpp"
-#include "heartbeat/cli/commands/watchdog_checks.hpp"
 #include "heartbeat/cli/commands/watching.hpp"
 #include "heartbeat/cli/commands/why_rebooted.hpp"
+#include "heartbeat/cli/doctor.hpp"
 #include "heartbeat/cli/drill/drill.hpp"
 #include "heartbeat/cli/import/import.hpp"
-#include "heartbeat/cli/panic_check.hpp"
 #include "heartbeat/cli/setup/wizard.hpp"
-#include "heartbeat/cli/text/doctor_text.hpp"
 #include "heartbeat/cli/text/event_text.hpp"
 #include "heartbeat/cli/text/explain_text.hpp"
 #include "heartbeat/cli/text/fence_status_text.hpp"
-#include "heartbeat/cli/text/lldp.hpp"
 #include "heartbeat/cli/text/paths_text.hpp"
 #include "heartbeat/cli/text/reply.hpp"
 #include "heartbeat/cli/text/status_text.hpp"
-#include "heartbeat/cli/text/subnet_managers.hpp"
 #include "heartbeat/cli/text/vm_text.hpp"
 #include "heartbeat/cli/text/why_rebooted_text.hpp"
 #include "heartbeat/config/files.hpp"
-#include "heartbeat/service/program_output.hpp"
+#include "heartbeat/incidents/event.hpp"
 
 #include <algorithm>
 #include <chrono>
@@ -55,22 +46,24 @@ namespace {
 
 wire::Exit run_status(const Command& command) {
     if (command.watch) return watch_status(command);
-    const Or<Json> status =
-        with_machine_faults(ask(command, {.verb = wire::Verb::status}), command.run);
-    if (!status) return refused(status.error());
-    print(status_drawing(command, screen_here(), *status));
-    return status_exit(*status);
+    const Or<health::Survey> seen = survey_node(command);
+    if (!seen) return refused(seen.error());
+    print(status_drawing(command, screen_here(), *seen));
+    return seen->status_exit;
 }
 
 // ---- The other verbs ---------------------------------------------------------------------------
 
-using Draw = std::string (*)(const Screen&, const Json&);
-
-wire::Exit run_simple(const Command& command, const wire::Request& request, Draw draw) {
-    const Or<Json> reply = ask(command, request);
-    if (!reply) return refused(reply.error());
-    print(command.json ? line(*reply) + "\n" : draw(screen_here(), *reply));
+wire::Exit run_paths(const Command& command) {
+    const auto paths = ask<api::Paths>(command);
+    if (!paths) return refused(paths.error());
+    print(command.json ? paths->json + "\n" : paths_text(screen_here(), *paths));
     return wire::Exit::healthy;
+}
+
+/// A list in the daemon's own text, so that `--json` keeps the fields of a later release.
+Json raw_list(const std::string& reply, const char* name) {
+    return list_of(parse_reply(reply).value_or(Json()), name);
 }
 
 wire::Exit run_explain(const Command& command) {
@@ -83,33 +76,47 @@ wire::Exit run_explain(const Command& command) {
 
 /// What the nodes and devices are is part of the status: here it is shown by itself.
 wire::Exit run_fence_status(const Command& command) {
-    const Or<Json> status = ask(command, {.verb = wire::Verb::status});
-    if (!status) return refused(status.error());
-    print(command.json ? line({{"fence", list_of(*status, "fence")},
-                               {"fenceable", list_of(*status, "fenceable")},
-                               {"warnings", list_of(*status, "fence_warnings")}}) +
+    const Or<health::Survey> seen = survey_node(command);
+    if (!seen) return refused(seen.error());
+    const std::string& json = seen->status.json;
+    print(command.json ? line({{"fence", raw_list(json, "fence")},
+                               {"fenceable", raw_list(json, "fenceable")},
+                               {"warnings", raw_list(json, "fence_warnings")}}) +
                              "\n"
-                       : fence_status_text(screen_here(), *status));
-    return fence_status_exit(*status);
+                       : fence_status_text(screen_here(), seen->status, seen->list));
+    return fence_status_exit(seen->status);
 }
 
 // ---- Guarded VMs -------------------------------------------------------------------------------
 
-wire::Exit run_vms(const Command& command, Draw draw, wire::Exit (*judge)(const Json&)) {
-    const Or<Json> reply = ask(command, {.verb = wire::Verb::vms});
+wire::Exit run_vm_list(const Command& command) {
+    const auto reply = ask<api::Vms>(command);
     if (!reply) return refused(reply.error());
-    print(command.json ? line(*reply) + "\n" : draw(screen_here(), *reply));
-    return judge(*reply);
+    print(command.json ? reply->json + "\n" : vm_list_text(screen_here(), *reply));
+    return vm_list_exit(*reply);
+}
+
+wire::Exit run_capacity(const Command& command) {
+    if (command.json) {
+        const auto reply = ask<api::Vms>(command);
+        if (!reply) return refused(reply.error());
+        print(reply->json + "\n");
+        return capacity_exit(*reply);
+    }
+    const Or<health::Survey> seen = survey_node(command);
+    if (!seen) return refused(seen.error());
+    print(capacity_text(screen_here(), seen->vms, seen->list));
+    return capacity_exit(seen->vms);
 }
 
 wire::Exit run_vm_show(const Command& command) {
-    const Or<Json> reply = ask(command, {.verb = wire::Verb::vms});
+    const auto reply = ask<api::Vms>(command);
     if (!reply) return refused(reply.error());
-    const Json* vm = vm_of(*reply, command.vm.name);
+    const api::Vm* vm = find_vm(*reply, command.vm.name);
     if (vm == nullptr)
         return refused("nothing to show", "no VM of the name " + command.vm.name + " is guarded",
                        "see `inquest vm list`");
-    print(command.json ? line(*vm) + "\n" : vm_text(screen_here(), *vm));
+    print(command.json ? vm_json(*reply, *vm) + "\n" : vm_text(screen_here(), *vm));
     return wire::Exit::healthy;
 }
 
@@ -125,7 +132,8 @@ wire::Exit run_events(const Command& command) {
             receive(*client, command.follow ? Client::Wait::for_ever : Client::Wait::bounded);
         if (!event) return refused(event.error());
         if (is_end(*event)) return wire::Exit::healthy;
-        print(command.json ? line(*event) + "\n" : event_text(screen, *event));
+        print(command.json ? line(Json::parse(incidents::with_entry(line(*event)))) + "\n"
+                           : event_text(screen, *event));
     }
 }
 
@@ -148,135 +156,23 @@ wire::Exit run_why_rebooted(const Command& command) {
     return wire::Exit::healthy;
 }
 
-void note_restorable_config(const Command& command, const Findings& findings) {
-    const auto is_restorable = [](const config::Complaint& one) {
-        return one.severity == config::Severity::error && one.file.ends_with("cluster.toml");
-    };
-    std::error_code hidden;
-    if (std::ranges::any_of(findings.complaints, is_restorable) &&
-        std::filesystem::exists(command.etc / "cluster.toml", hidden) &&
-        std::filesystem::exists(command.state / "ledger.db", hidden))
-        say("note: if cluster.toml is damaged, restart inquestd, which restores it\n");
-}
-
 wire::Exit run_config_check(const Command& command) {
     const std::filesystem::path folder = command.checked.value_or(command.etc);
     const Findings findings = check_folder(folder);
     print(command.json ? line(findings_json(findings)) + "\n"
                        : findings_text(screen_here(), folder, findings));
-    if (folder == command.etc) note_restorable_config(command, findings);
+    if (folder == command.etc) note_restorable_config(command);
     if (is_ordinary_user(folder))
         say("note: only root can check the keys, the fence agents and their secrets\n");
     return findings_exit(findings);
 }
 
-/// At which switches this node's paths end, where lldpd listens.
-void add_switches(const Command& command, Json& checks) {
-    const service::ProgramOutput answer = service::output_of(
-        {"lldpcli", "-f", "json0", "show", "neighbors"}, std::chrono::seconds(2));
-    if (answer.is_late)
-        checks.push_back(doctor_check(
-            "lldpd", "warning", "lldpd does not answer, so shared switches cannot be detected",
-            "run `systemctl restart lldpd`"));
-    // Without lldpd the check does not apply; only a running one has this socket.
-    else if (::access("/run/lldpd.socket", F_OK) == 0 &&
-             (answer.has_failed || !parse_reply(answer.text)))
-        checks.push_back(doctor_check("lldpd", "warning",
-                                      "lldpcli has failed, so shared switches cannot be detected",
-                                      "see `lldpcli show neighbors`"));
-    if (answer.text.empty()) return;
-    const Or<Json> paths = ask(command, {.verb = wire::Verb::paths});
-    if (!paths) return;
-    for (const Json& check : switch_checks(switch_ports(answer.text), *paths))
-        checks.push_back(check);
-}
-
-void add_subnet_managers(const Command& command, Json& checks) {
-    const auto saquery = [](const std::vector<std::string>& arguments) {
-        std::vector<const char*> words{"saquery"};
-        for (const std::string& argument : arguments) words.push_back(argument.c_str());
-        const service::ProgramOutput answer =
-            service::output_of(words, std::chrono::seconds(10), service::Errors::kept);
-        return answer.is_late ? std::nullopt : std::optional(answer.text);
-    };
-    const Or<Json> paths = ask(command, {.verb = wire::Verb::paths});
-    if (!paths) return;
-    for (const Json& check : subnet_manager_checks(*paths, saquery)) checks.push_back(check);
-}
-
-void add_fence_device_checks(const Command& command, Json& checks) {
-    const auto host = config::read_folder(command.etc);
-    if (!host || host->cluster.devices.empty()) return;
-    const Or<Json> status = ask(command, {.verb = wire::Verb::status});
-    if (!status) return;
-    for (const char* list : {"contradicted", "removed_machines"}) {
-        for (const Json& one : list_of(*status, list))
-            checks.push_back(doctor_check("fencing of " + text_of(one, "node"), "warning",
-                                          text_of(one, "what"), text_of(one, "remedy")));
-    }
-    for (const FalsePowerOff& one : false_power_offs(*status, host->cluster.devices))
-        checks.push_back(doctor_check("fencing of " + one.node, "warning", one.what, one.remedy));
-    for (const BmcLossWarning& one : bmc_loss_warnings(*host, *status))
-        checks.push_back(doctor_check("power cut", "warning", one.what, one.remedy));
-}
-
-void add_checks_of_root(const Command& command, Json& checks) {
-    add_notify_checks(command, checks);
-    add_switches(command, checks);
-    add_subnet_managers(command, checks);
-    add_ceph_checks(command, checks);
-    add_migration_checks(command, checks);
-    importing::add_unfinished_check(command, checks);
-    if (const std::string shared = bmc_port_here(command); !shared.empty())
-        checks.push_back(doctor_check("BMC port", "ok", shared));
-}
-
-/// The local checks, then the daemon's; where it cannot be asked, that is a check that failed.
-wire::Exit run_doctor(const Command& command) {
-    if (const auto why = no_node_here(command)) return refused(*why);
-    const Findings findings = check_folder(command.etc);
-    note_restorable_config(command, findings);
-    Json report = {{"checks", findings_checks(findings)},
-                   {"refused", Json::object()},
-                   {"bus", Json::object()}};
-    for (const Json& check : host_checks(host_signs())) report["checks"].push_back(check);
-    for (const Json& fault : machine_faults(command.run))
-        report["checks"].push_back(doctor_check("this machine", "warning", text_of(fault, "what"),
-                                                text_of(fault, "remedy")));
-    const bool is_privileged = !is_ordinary_user(command.etc);
-    if (is_privileged) {
-        for (const Json& check : proxmox_checks()) report["checks"].push_back(check);
-        add_panic_check(command.etc, report["checks"]);
-    } else {
-        report["checks"].push_back(
-            doctor_check("needs root", "skipped",
-                         "keys, certificates, fence agents, notifications, netconsole, switches, "
-                         "InfiniBand, Ceph and Proxmox VE",
-                         "run `inquest doctor` as root to check these too"));
-    }
-    const Or<Json> reply = ask(command, {.verb = wire::Verb::doctor});
-    if (reply) {
-        for (const Json& check : list_of(*reply, "checks")) report["checks"].push_back(check);
-        for (const char* counts : {"refused", "bus"}) report[counts] = object_of(*reply, counts);
-        add_listener_check(command.etc, report["checks"]);
-        add_fence_device_checks(command, report["checks"]);
-        if (is_privileged) add_checks_of_root(command, report["checks"]);
-    } else {
-        const wire::ErrorMessage& error = reply.error().error;
-        report["checks"].push_back(
-            doctor_check("inquestd", "failed", error.what + ": " + error.why, error.remedy));
-    }
-    for (const Json& check : watchdog_checks(command.etc, command.state))
-        report["checks"].push_back(check);
-    print(command.json ? line(report) + "\n" : doctor_text(screen_here(), report));
-    return doctor_exit(report);
-}
-
 wire::Exit dispatch(const Command& command) {
     switch (command.verb) {
+        case Verb::health: return run_health(command);
         case Verb::status: return run_status(command);
         case Verb::check: return run_check(command);
-        case Verb::paths: return run_simple(command, {.verb = wire::Verb::paths}, paths_text);
+        case Verb::paths: return run_paths(command);
         case Verb::explain: return run_explain(command);
         case Verb::events: return run_events(command);
         case Verb::why_rebooted: return run_why_rebooted(command);
@@ -322,7 +218,7 @@ wire::Exit dispatch(const Command& command) {
         case Verb::config_push: return run_config_push(command);
         case Verb::disk_init: return run_disk_init(command);
         case Verb::disk_status: return run_disk_status(command);
-        case Verb::vm_list: return run_vms(command, vm_list_text, vm_list_exit);
+        case Verb::vm_list: return run_vm_list(command);
         case Verb::vm_show: return run_vm_show(command);
         case Verb::vm_guard: return run_vm_guard(command);
         case Verb::vm_unguard: return run_vm_unguard(command);
@@ -331,7 +227,7 @@ wire::Exit dispatch(const Command& command) {
         case Verb::vm_move: return run_vm_move(command);
         case Verb::vm_apply: return run_vm_apply(command);
         case Verb::vm_export: return run_vm_export(command);
-        case Verb::capacity: return run_vms(command, capacity_text, capacity_exit);
+        case Verb::capacity: return run_capacity(command);
         case Verb::rdma_selftest: return run_rdma_selftest(command);
     }
     return wire::Exit::failed;
@@ -347,9 +243,10 @@ wire::Exit run(const Command& typed) {
 }
 
 std::vector<std::string> vm_names(const Command& command) {
-    const Json reply = ask(command.run, {.verb = wire::Verb::vms}).value_or(Json());
+    const auto reply = api::ask<api::Vms>(command.run);
+    if (!reply) return {};
     std::vector<std::string> names;
-    for (const Json& vm : list_of(reply, "vms")) names.push_back(text_of(vm, "name"));
+    for (const api::Vm& vm : reply->vms) names.push_back(vm.name);
     return names;
 }
 

@@ -150,9 +150,13 @@ class Comparison {
         const bool votes = std::count(voting_.begin(), voting_.end(), agreed.id) > 0;
         if (member.votes != votes)
             warn(node_key(place, "vote"),
-                 fmt::format("{} {}; the cluster assigns votes automatically", member.name,
-                             votes ? "votes" : "does not vote"),
-                 "invite a node with --no-vote to keep it from voting");
+                 fmt::format("is ignored: {} {}, and the cluster assigns votes itself", member.name,
+                             votes ? "keeps its vote" : "gets no vote"),
+                 votes ? fmt::format("put it back, or run `inquest remove {0}` and invite {0} "
+                                     "again with --no-vote",
+                                     member.name)
+                       : "put it back; at most five nodes vote, and none that was invited with "
+                         "--no-vote");
         compare_addresses(place, member, agreed);
     }
 
@@ -271,7 +275,8 @@ std::vector<std::string> effects(const ClusterState& state, const Wanted::Change
     if (const auto* set = std::get_if<OvercommitSet>(&change))
         return {told(state.overcommit_percent, *set)};
     if (const auto* set = std::get_if<RecoveryPolicySet>(&change))
-        return recovery_effects(state.recovery.value_or(RecoveryPolicy{}), set->policy);
+        return recovery_effects(state.recovery.value_or(RecoveryPolicy{}), set->policy,
+                                state.paths);
     if (!std::holds_alternative<PathSet>(change)) return fence_effects(state, change);
     const PathSet& set = std::get<PathSet>(change);
     if (set.path.value < state.paths.size()) return told(state.paths[set.path.value], set.settings);

@@ -55,11 +55,11 @@ class ClusterReader {
         config_.cluster.name = root_.text("cluster").value_or("");
         read_timing();
         read_placement();
-        if (const Value* table = root_.table("recovery"))
-            config_.cluster.recovery =
-                read_recovery({cluster_file, "recovery", *table, complaints_});
         const auto paths = cut(root_.tables("path"), "path");
         for (std::size_t i = 0; i < paths.size(); ++i) read_path({"path", i}, *paths[i]);
+        if (const Value* table = root_.table("recovery"))
+            config_.cluster.recovery = read_recovery(
+                {cluster_file, "recovery", *table, complaints_}, config_.cluster.paths);
         const auto nodes = cut(root_.tables("node"), "node");
         for (std::size_t i = 0; i < nodes.size(); ++i) read_node({"node", i}, *nodes[i]);
         read_fence(root_.value(), config_.cluster, complaints_);

@@ -19,12 +19,29 @@ const AgreedMember* member_called(const ClusterState& state, const std::string& 
     return state.member(std::string_view(name));
 }
 
+std::string plug_phrase(const FenceDevice& device, MemberId member) {
+    const auto found = std::ranges::find(device.plugs, member, &FencePlug::member);
+    return found == device.plugs.end() ? "no plug" : "plug " + found->plug;
+}
+
 std::vector<std::string> told(const ClusterState& state, const FenceDeviceSet& set) {
     const FenceDevice* before = state.device(set.device.name);
     if (before == nullptr)
         return {fmt::format("fence device {} ({}) is new", set.device.name, set.device.agent)};
-    return {
-        fmt::format("fence device {} ({}) has new settings", set.device.name, set.device.agent)};
+    std::vector<std::string> all;
+    for (const AgreedMember& member : state.members) {
+        const std::string agreed = plug_phrase(*before, member.id);
+        const std::string wanted = plug_phrase(set.device, member.id);
+        if (wanted != agreed)
+            all.push_back(fmt::format("fence device {} has {} for {} instead of {}",
+                                      set.device.name, wanted, member.name, agreed));
+    }
+    FenceDevice replugged = *before;
+    replugged.plugs = set.device.plugs;
+    if (all.empty() || replugged != set.device)
+        all.push_back(fmt::format("fence device {} ({}) has new settings", set.device.name,
+                                  set.device.agent));
+    return all;
 }
 
 std::vector<std::string> told(const ClusterState&, const FenceDeviceDropped& dropped) {

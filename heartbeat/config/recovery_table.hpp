@@ -2,6 +2,8 @@
 #pragma once
 
 #include "heartbeat/config/section.hpp"
+#include "heartbeat/core/cluster/cluster_state.hpp"
+#include "heartbeat/core/settings/config.hpp"
 #include "heartbeat/core/settings/recovery_policy.hpp"
 
 #include <string>
@@ -10,9 +12,10 @@
 namespace inquest::config {
 
 /// A key that the table lacks has its default.
-RecoveryPolicy read_recovery(const Section& table);
+RecoveryPolicy read_recovery(const Section& table, const std::vector<PathConfig>& paths);
 std::string render_recovery(const RecoveryPolicy& policy);
 /// One sentence for each setting that differs; never none.
-std::vector<std::string> recovery_effects(const RecoveryPolicy& before, const RecoveryPolicy& now);
+std::vector<std::string> recovery_effects(const RecoveryPolicy& before, const RecoveryPolicy& now,
+                                          const std::vector<AgreedPath>& paths);
 
 }  // namespace inquest::config

@@ -23,7 +23,7 @@ Daemon::Daemon(Parts parts)
       watchdog_(
           {supervisor_, parts.journal, parts.state, parts.boot_id, parts.run, parts.identity}),
       io_(1),
-      traffic_(config_, std::move(parts.membership.files.keyring)),
+      traffic_(config_, parts.identity, std::move(parts.membership.files.keyring)),
       core_(io_, config_.cluster, parts.identity),
       signals_(io_, SIGTERM, SIGINT, SIGQUIT),
       keeper_({io_, supervisor_, watchdog_, core_, config_, traffic_, journal_}) {
@@ -35,9 +35,12 @@ Daemon::Daemon(Parts parts)
     open_control(parts.run);
     open_membership(parts);
     lease_ = std::make_unique<LeaseEnforcer>(core_, watchdog_, *membership_, config_);
+    const auto speed_of = [this](const std::string& path) {
+        return events_->path_health().speed_of(path);
+    };
     guard_ = std::make_unique<GuardLink>(
         GuardLink::Parts{io_, parts.run / "guard.sock", journal_, config_.cluster.timing.lease,
-                         core_, *membership_, *lease_, *links_, traffic_});
+                         core_, *membership_, *lease_, *links_, traffic_, speed_of});
     reload_ = std::make_unique<Reload>(io_, parts.etc,
                                        [this](Reload::Files files) { reloaded(std::move(files)); });
     report_fatal_signals_to(supervisor_.fd());
@@ -140,19 +143,23 @@ void Daemon::open_event_log(const Parts& parts) {
 
 /// These parts open nothing.
 void Daemon::connect_parts(const Parts& parts) {
+    bonds_ = std::make_unique<BondMender>(
+        BondMender::Parts{config_.cluster, core_.node(), *links_, traffic_, journal_});
     events_ = std::make_unique<EventReporter>(EventReporter::Parts{
         config_, core_, journal_, *control_, *membership_, *event_log_, traffic_, *links_});
-    health_ =
-        std::make_unique<HealthMonitor>(core_, *membership_, watchdog_, *event_log_, *events_);
+    findings_ = std::make_unique<FindingExchange>(*control_, *membership_, parts.run,
+                                                  [this] { return reply_context(); });
+    health_ = std::make_unique<HealthMonitor>(core_, *membership_, watchdog_, *event_log_, *events_,
+                                              *findings_);
     panics_ = std::make_unique<PanicListener>(PanicListener::Parts{
         io_, config_, journal_, *membership_, *events_, config::netconsole_port(parts.etc)});
     systemd_ = std::make_unique<SystemdStatus>(journal_, core_, *membership_);
     requests_ = std::make_unique<ControlRequests>(core_.identity().self, core_.node(), *membership_,
-                                                  guard_->client(), journal_,
+                                                  guard_->client(), journal_, *findings_,
                                                   [this] { return reply_context(); });
     loop_ = std::make_unique<EventLoop>(
         EventLoop::Parts{io_, config_, journal_, core_, traffic_, *links_, *control_, *membership_,
-                         *lease_, *guard_, keeper_, *events_, *health_, *systemd_});
+                         *lease_, *guard_, keeper_, *events_, *health_, *systemd_, *bonds_});
 }
 
 int Daemon::run() {
@@ -198,6 +205,7 @@ ReplyContext Daemon::reply_context() const {
             .membership = *membership_,
             .watchdog = watchdog_,
             .links = *links_,
+            .bonds = *bonds_,
             .history = events_->history(),
             .path_health = events_->path_health(),
             .final_log = events_->final_log(),
@@ -211,6 +219,8 @@ ReplyContext Daemon::reply_context() const {
 void Daemon::take(EventLogOutput output) {
     if (auto* answer = std::get_if<Answer>(&output)) {
         control_->page(answer->reader, std::move(answer->page));
+    } else if (const auto* message = std::get_if<HistoryMessage>(&output)) {
+        membership_->send_history(message->peer, message->text);
     } else if (const auto* remark = std::get_if<Remark>(&output)) {
         journal_.log(remark->level, remark->text);
     } else if (auto* health = std::get_if<EventLog::Health>(&output)) {

@@ -23,6 +23,7 @@
 #include "heartbeat/daemon/host/privileges.hpp"
 #include "heartbeat/daemon/membership/membership.hpp"
 #include "heartbeat/daemon/membership/startup.hpp"
+#include "heartbeat/daemon/network/bond_mender.hpp"
 #include "heartbeat/daemon/network/links.hpp"
 #include "heartbeat/daemon/network/traffic.hpp"
 #include "heartbeat/daemon/node/core_driver.hpp"
@@ -93,6 +94,7 @@ class Daemon {
     EventLog::Health event_log_health_;
     bool failed_ = false;
     std::unique_ptr<Links> links_;
+    std::unique_ptr<BondMender> bonds_;
     KeeperClient keeper_;
     std::unique_ptr<Control> control_;
     std::unique_ptr<Reload> reload_;
@@ -101,6 +103,7 @@ class Daemon {
     std::unique_ptr<GuardLink> guard_;
     std::unique_ptr<EventLogThread> event_log_;  ///< the first thread to end: it posts to io_
     std::unique_ptr<EventReporter> events_;
+    std::unique_ptr<FindingExchange> findings_;
     std::unique_ptr<HealthMonitor> health_;
     std::unique_ptr<PanicListener> panics_;
     std::unique_ptr<SystemdStatus> systemd_;

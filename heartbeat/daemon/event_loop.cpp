@@ -1,5 +1,8 @@
 #include "heartbeat/daemon/event_loop.hpp"
 
+#include "heartbeat/core/cluster/service_options.hpp"
+#include "heartbeat/daemon/network/leg_transition.hpp"
+
 #include <boost/asio/post.hpp>
 
 #include <algorithm>
@@ -28,7 +31,8 @@ EventLoop::EventLoop(const Parts& parts)
       keeper_(parts.keeper),
       events_(parts.events),
       health_(parts.health),
-      systemd_(parts.systemd) {}
+      systemd_(parts.systemd),
+      bonds_(parts.bonds) {}
 
 void EventLoop::wake() {
     if (is_silent_) return;
@@ -54,6 +58,10 @@ void EventLoop::wake() {
     core_.arm_timer();
 
     // 4. Do the work that must not delay a heartbeat.
+    if (const AgreementRunner* runner = membership_.runner();
+        runner != nullptr && runner->agreement().state().level >= full_size_level)
+        size_prober_.tick(clocks);
+    mend_bonds(clocks);
     health_.check(clocks);
     events_.tick(clocks);
     systemd_.update(lease_.armed(), clocks.now);
@@ -99,6 +107,16 @@ void EventLoop::carry_out(const Clocks& clocks) {
     membership_.submit(proposals);
 }
 
+/// The node goes by the state that it has last applied, since a dead leg may cut it off the ledger.
+void EventLoop::mend_bonds(const Clocks& clocks) {
+    const AgreementRunner* const runner = membership_.runner();
+    const bool mends = runner != nullptr && runner->agreement().state().armed == Armed::yes &&
+                       recovery_policy(runner->agreement().state()).mend_bonds;
+    const auto mode = mends ? BondMender::Mode::mend : BondMender::Mode::report;
+    for (const netmon::LegChange& change : bonds_.tick(mode, clocks.now))
+        events_.report(transition_of(change, config_.cluster, core_.name(), clocks.now), clocks);
+}
+
 /// Advances the pulse, the counter that peers read over RDMA to see that this loop runs. It also
 /// shows how long the loop has waited for the disk and the guard.
 void EventLoop::publish_rdma_liveness(Instant now) {
@@ -116,10 +134,12 @@ void EventLoop::publish_rdma_liveness(Instant now) {
 
 void EventLoop::read_links() {
     const Clocks clocks = read_clocks();
-    for (const netmon::Change& change : links_.read(clocks.now)) {
+    const auto changes = links_.read(clocks.now);
+    for (const netmon::Change& change : changes) {
         traffic_.link_changed(change, clocks.now, core_.node(), core_.actions());
         events_.report_local_side(change.path.value, change.good, change.reason);
     }
+    if (std::ranges::any_of(changes, &netmon::Change::reopen)) keeper_.update();
     carry_out(clocks);
 }
 

@@ -12,7 +12,9 @@
 #include "heartbeat/daemon/control/control.hpp"
 #include "heartbeat/daemon/host/journal.hpp"
 #include "heartbeat/daemon/membership/membership.hpp"
+#include "heartbeat/daemon/network/bond_mender.hpp"
 #include "heartbeat/daemon/network/links.hpp"
+#include "heartbeat/daemon/network/size_prober.hpp"
 #include "heartbeat/daemon/network/traffic.hpp"
 #include "heartbeat/daemon/node/core_driver.hpp"
 #include "heartbeat/daemon/node/event_reporter.hpp"
@@ -46,6 +48,7 @@ class EventLoop {
         EventReporter& events;
         HealthMonitor& health;
         SystemdStatus& systemd;
+        BondMender& bonds;
     };
 
     explicit EventLoop(const Parts& parts);
@@ -69,6 +72,7 @@ class EventLoop {
  private:
     void receive_heartbeats(const Clocks& clocks);
     void carry_out(const Clocks& clocks);
+    void mend_bonds(const Clocks& clocks);
     void publish_rdma_liveness(Instant now);
 
     boost::asio::io_context& io_;
@@ -77,6 +81,7 @@ class EventLoop {
     CoreDriver& core_;
     Traffic& traffic_;
     Links& links_;
+    SizeProber size_prober_{config_, traffic_, links_};
     Control& control_;
     Membership& membership_;
     LeaseEnforcer& lease_;
@@ -85,6 +90,7 @@ class EventLoop {
     EventReporter& events_;
     HealthMonitor& health_;
     SystemdStatus& systemd_;
+    BondMender& bonds_;
     bool is_silent_ = false;
     bool is_shutting_down_ = false;
     Instant stops_at_ = never;

@@ -102,7 +102,8 @@ void FenceView::take(MemberId by, const wire::FenceDeviceReport& report, const C
                       .ready = report.ready,
                       .why = wire::sanitize(report.why, fence_why_bytes_max),
                       .seen = ago(report.age),
-                      .since = ago(report.held)};
+                      .since = ago(report.held),
+                      .power = report.power};
     for (RemoteProbe& known : remote_probes_) {
         if (known.by != by || known.target != report.target || known.device != report.device)
             continue;

@@ -25,6 +25,7 @@ class FenceView {
         std::string why;
         Instant seen{};   ///< by this node's clock
         Instant since{};  ///< since when it is so
+        wire::PowerReply power = wire::PowerReply::none;
     };
 
     /// A change of a node's readiness.

@@ -1,7 +1,5 @@
 #include "heartbeat/fencing/power_history.hpp"
 
-#include "heartbeat/wire/local/fence_line.hpp"
-
 #include <algorithm>
 
 namespace inquest::fencing {
@@ -22,22 +20,22 @@ void PowerHistory::update_from(const ClusterState& state, Instant now) {
     }
 }
 
-void PowerHistory::take(MemberId target, const std::string& device, const std::string& reply,
+void PowerHistory::take(MemberId target, const std::string& device, wire::PowerReply reply,
                         Instant seen) {
     const auto known = targets_.find(target);
     if (known == targets_.end()) return;
     Evidence& latest = known->second.devices[device];
-    if (reply == wire::status_on) latest.on = std::max(latest.on, seen);
-    if (reply == wire::status_off) latest.off = std::max(latest.off, seen);
+    if (reply == wire::PowerReply::on) latest.on = std::max(latest.on, seen);
+    if (reply == wire::PowerReply::off) latest.off = std::max(latest.off, seen);
 }
 
-bool PowerHistory::is_outdated(MemberId target, const std::string& device, const std::string& reply,
+bool PowerHistory::is_outdated(MemberId target, const std::string& device, wire::PowerReply reply,
                                Instant seen) const {
     const auto known = targets_.find(target);
     if (known == targets_.end()) return false;
     const auto contradicts = [&](const Evidence& latest) {
-        return (reply == wire::status_on && latest.off > seen) ||
-               (reply == wire::status_off && latest.on > seen);
+        return (reply == wire::PowerReply::on && latest.off > seen) ||
+               (reply == wire::PowerReply::off && latest.on > seen);
     };
     const auto probed = known->second.devices.find(device);
     return contradicts(known->second.agreed) ||

@@ -3,6 +3,7 @@
 #pragma once
 
 #include "heartbeat/core/cluster/cluster_state.hpp"
+#include "heartbeat/wire/bus/power_reply.hpp"
 
 #include <map>
 #include <string>
@@ -14,8 +15,8 @@ class PowerHistory {
     /// Call it at each change of the state.
     void update_from(const ClusterState& state, Instant now);
     /// Takes a probe's result, from any member.
-    void take(MemberId target, const std::string& device, const std::string& reply, Instant seen);
-    bool is_outdated(MemberId target, const std::string& device, const std::string& reply,
+    void take(MemberId target, const std::string& device, wire::PowerReply reply, Instant seen);
+    bool is_outdated(MemberId target, const std::string& device, wire::PowerReply reply,
                      Instant seen) const;
 
  private:

@@ -4,7 +4,6 @@
 #include "heartbeat/core/cluster/contradiction_text.hpp"
 #include "heartbeat/core/cluster/fence_planning.hpp"
 #include "heartbeat/core/cluster/storage_cover.hpp"
-#include "heartbeat/wire/local/fence_line.hpp"
 
 #include <algorithm>
 #include <iterator>
@@ -111,14 +110,22 @@ Fenceability* Probes::find(const std::string& device, MemberId target) {
 }
 
 std::optional<Fenceability> Probes::take(const std::string& device, MemberId target, bool answers,
-                                         const std::string& reply, Instant now, Duration took) {
+                                         const wire::DeviceReply& reply, Instant now,
+                                         Duration took) {
     Fenceability* one = find(device, target);
     if (one == nullptr) return std::nullopt;
+    // inquest-fenced has ended the probe itself, so the last result stands. Only its text says so.
+    if (!answers && reply.text.find("preempted by a power-off") != std::string::npos) {
+        one->asked = false;
+        one->due = now + turn_length;
+        return std::nullopt;
+    }
     const bool ready = answers && one->gap.empty();
     if (one->ready != ready) one->since = now;
     one->ready = ready;
     one->answers = answers;
-    one->why = answers && !ready ? one->gap : reply;
+    one->why = answers && !ready ? one->gap : reply.text;
+    one->power = ready ? reply.power : wire::PowerReply::none;
     one->seen = now;
     one->asked = false;
     one->took = took;
@@ -153,8 +160,8 @@ void Probes::repeat_all(Instant now) {
         one.due = std::min(one.due, std::max(now, one.seen + retry_pause_min));
 }
 
-agreement::Power power_of(bool answers, const std::string& reply) {
-    const wire::PowerReply power = answers ? wire::power_reply_of(reply) : wire::PowerReply::none;
+agreement::Power power_of(bool answers, const wire::DeviceReply& reply) {
+    const wire::PowerReply power = answers ? reply.power : wire::PowerReply::none;
     if (power == wire::PowerReply::on) return agreement::Power::on;
     return power == wire::PowerReply::off ? agreement::Power::off : agreement::Power::unknown;
 }

@@ -11,6 +11,7 @@
 #include "heartbeat/agreement/fencing.hpp"
 #include "heartbeat/base/random.hpp"
 #include "heartbeat/core/cluster/cluster_state.hpp"
+#include "heartbeat/wire/bus/power_reply.hpp"
 
 #include <cstdint>
 #include <optional>
@@ -37,6 +38,7 @@ struct Fenceability {
     Duration took{};                 ///< how long the last probe ran
     std::vector<MemberId> askers{};  ///< all who probe it, in the order of their turns
     bool answers = false;            ///< at the last probe, also if it is not `ready`
+    wire::PowerReply power = wire::PowerReply::none;  ///< `none` unless it is `ready`
 };
 
 class Probes {
@@ -51,7 +53,8 @@ class Probes {
     /// Returns the new result, whose `since` is `now` if the readiness has changed. Returns nothing
     /// if the device has left the plans.
     std::optional<Fenceability> take(const std::string& device, MemberId target, bool answers,
-                                     const std::string& reply, Instant now, Duration took = {});
+                                     const wire::DeviceReply& reply, Instant now,
+                                     Duration took = {});
     void take_peer_success(MemberId by, const std::string& device, MemberId target, Instant now);
     /// Brings the next probe of each failing device forward, because it may have been repaired.
     void retry_failed(Instant now);
@@ -68,6 +71,6 @@ class Probes {
 };
 
 /// The power state in the answer to a probe.
-agreement::Power power_of(bool answers, const std::string& reply);
+agreement::Power power_of(bool answers, const wire::DeviceReply& reply);
 
 }  // namespace inquest::fencing

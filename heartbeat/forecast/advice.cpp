@@ -1,5 +1,6 @@
 #include "heartbeat/forecast/advice.hpp"
 
+#include "heartbeat/config/power_off_time.hpp"
 #include "heartbeat/core/cluster/vm_rules.hpp"
 #include "heartbeat/core/settings/watchdog_timing.hpp"
 #include "heartbeat/forecast/fencing_replay.hpp"
@@ -89,6 +90,13 @@ bool speed_up_bmc(NodeModel& model) {
         has_changed = true;
     }
     return has_changed;
+}
+
+bool is_slow_without_cipher_suite(const NodeModel& model) {
+    return std::ranges::any_of(model.state.devices, [&](const FenceDevice& device) {
+        return model.devices.at(device.name).query > slow_query &&
+               config::lacks_cipher_suite(device);
+    });
 }
 
 /// Adds the device as a level of its own, before the levels without a device.
@@ -201,11 +209,11 @@ constexpr std::array changes{
     Change{"upgrade", "upgrade all nodes to this release", upgrade},
     Change{"maintenance", "let the other nodes take VMs again, with `inquest maintenance off NODE`",
            end_maintenance},
-    Change{"room", "free memory on other nodes, or remove what `inquest explain VM` names",
+    Change{"room", "let another node take the VMs: `inquest explain VM` says why none can",
            make_room},
     Change{"repair-device", "repair the device that `inquest fence status` shows as not ready",
            repair_devices, needs_repair},
-    Change{"faster-bmc", "run `inquest setup` to store the BMC's cipher suite, or use Redfish",
+    Change{"faster-bmc", "reset the slow BMC, update its firmware, or check its network",
            speed_up_bmc},
     Change{"bmc", "add the BMC as a fence device with `inquest setup`", add_bmc},
     Change{"power-strip", "add a switched power strip as a fencing level", add_strip},
@@ -269,6 +277,9 @@ std::vector<Advice> advice_for(const std::vector<NodeModel>& models,
         if (gain == Duration::zero()) continue;
         if (change.apply == announce_panics && listens_for_panics)
             advice.what += "; if it is set up, see `inquest doctor` there, and the firewall here";
+        if (change.apply == speed_up_bmc &&
+            std::ranges::any_of(models, is_slow_without_cipher_suite))
+            advice.what = "run `inquest setup` to store the BMC's cipher suite, or use Redfish";
         // A broken device comes first, even if a further device would save more.
         by_gain.emplace(change.apply == repair_devices ? Duration::max() : gain, std::move(advice));
     }

@@ -17,6 +17,8 @@ inline constexpr Duration start_time = std::chrono::milliseconds(500);
 inline constexpr Duration storage_noticed_within = std::chrono::seconds(4);
 /// The time for which an uplink must stay down, and the reports of two nodes.
 inline constexpr Duration uplink_noticed_within = std::chrono::seconds(7);
+/// The tries of a live migration that come before a restart.
+inline constexpr Duration failed_migrations_take = std::chrono::seconds(20);
 /// Beside --health-timeout: the interval of the checks, and the last one that fails.
 inline constexpr Duration failed_check_noticed_within = std::chrono::seconds(7);
 

@@ -24,7 +24,7 @@ struct FencingReplay {
     std::vector<std::string> failed_devices{};  ///< that got an order and never confirm it
 };
 
-/// Pre: the cluster is armed, has a quorum without the node, and may fence it.
+/// Pre: the cluster is armed, and may fence the node.
 FencingReplay replay_fencing(const NodeModel& model, Fault fault);
 
 /// True if the device loses its power in that fault.

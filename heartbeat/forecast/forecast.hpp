@@ -76,6 +76,8 @@ struct VmInput {
     bool is_on_san = false;
     /// How long its disks stay locked after the fault. Duration::max(): until the dead host boots.
     std::optional<Duration> lock_wait{};
+    std::string restart_reason{};  ///< why it could not migrate live once its uplink is lost
+    bool has_other_card = false;   ///< one lost uplink does not prove that nobody reaches it
 };
 
 /// What the ledger does not hold. A node or a VM without an element has the defaults above, and a
@@ -90,6 +92,11 @@ struct Inputs {
 struct Outage {
     std::optional<Duration> length;  ///< nothing: some VM stays down
     std::string why;                 ///< "it" is the node
+    /// These two hold in an armed cluster, whatever its quorum and its room.
+    std::optional<Duration> fenced_after{};  ///< until the last VM's proof
+    std::string why_unfenced{};              ///< not empty: some VM gets none
+    /// The VMs whose proof waits for a lease of more than a minute.
+    std::vector<std::string> long_lease_vms{};
 };
 
 struct NodeForecast {

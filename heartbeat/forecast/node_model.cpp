@@ -11,6 +11,7 @@
 #include "heartbeat/core/settings/text_format.hpp"
 
 #include <algorithm>
+#include <set>
 
 namespace inquest::forecast {
 namespace {
@@ -139,11 +140,15 @@ void add_vms(const ClusterState& state, const Index& index, NodeModel& model) {
 }
 
 bool has_third_path(const ClusterState& state, const AgreedMember& member) {
-    return std::ranges::any_of(member.addresses, [&](const PathAddress& address) {
+    std::set<std::string> all_fates, network_fates;
+    for (const PathAddress& address : member.addresses) {
         const AgreedPath& path = state.paths[address.path.value];
-        return path.admin == Switched::on &&
-               (path.kind == PathKind::disk || path.kind == PathKind::rdma);
-    });
+        if (path.admin == Switched::off) continue;
+        all_fates.insert(path.fate);
+        if (path.kind == PathKind::udp || path.kind == PathKind::l2)
+            network_fates.insert(path.fate);
+    }
+    return all_fates.size() > 1 && all_fates != network_fates;
 }
 
 NodeModel model_of(const ClusterState& state, const AgreedMember& member, const Index& index) {

@@ -34,7 +34,9 @@ struct NodeModel {
     int votes_needed = 0;
     bool announces_panic = false;
     bool has_ceph_monitor = false;
-    bool has_third_path = false;  ///< a disk or RDMA path, which outlasts a restart of networking
+    /// A disk or RDMA path in a failure domain of its own outlasts a restart of networking, and of
+    /// a switch.
+    bool has_third_path = false;
 
     const AgreedMember& node() const { return state.members.front(); }
     AgreedMember& node() { return state.members.front(); }

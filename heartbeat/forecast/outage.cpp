@@ -27,7 +27,7 @@ std::string device_name(const FenceDevice& device) {
 std::string why_not_condemned(const NodeModel& model) {
     if (model.state.armed == Armed::no) return "the cluster is not armed";
     if (model.votes_left < model.votes_needed)
-        return fmt::format("the other nodes have no quorum without it ({} of {} votes)",
+        return fmt::format("the other nodes have no quorum without it (votes: {} left, {} needed)",
                            model.votes_left, model.votes_needed);
     if (model.is_exempt || is_exempt_from_fencing(model.state, model.node()))
         return fmt::format("{}maintenance mode exempts it from fencing",
@@ -74,11 +74,9 @@ std::string why_no_proof(const NodeModel& model, Fault fault, const FencingRepla
                 : "");
 }
 
-/// Empty: every VM would start.
-std::string why_down(const NodeModel& model, Fault fault, const FencingReplay& replay) {
-    std::string vms = vm_names(model, [&](std::size_t vm) { return !replay.proofs[vm]; });
-    if (!vms.empty()) return why_no_proof(model, fault, replay, vms);
-    vms = vm_names(model, [&](std::size_t vm) { return !model.vms[vm].has_room; });
+/// Empty: every VM would start after its proof.
+std::string why_no_start(const NodeModel& model) {
+    std::string vms = vm_names(model, [&](std::size_t vm) { return !model.vms[vm].has_room; });
     if (!vms.empty()) return "no other node can take " + vms;
     vms =
         vm_names(model, [&](std::size_t vm) { return model.vms[vm].lock_wait == Duration::max(); });
@@ -165,13 +163,19 @@ StartWait start_wait(const NodeModel& model, const VmInput& vm, const FencingRep
     return longest;
 }
 
-}  // namespace
+/// Pre: every VM has a proof.
+std::vector<std::string> long_lease_vms(const NodeModel& model, const FencingReplay& replay) {
+    std::vector<std::string> names;
+    if (!model.has_own_vms || model.state.timing.lease <= std::chrono::minutes(1)) return names;
+    for (std::size_t vm = 0; vm < model.vms.size(); ++vm) {
+        if (has_self_fencing(replay.proofs[vm]->level))
+            names.push_back(model.state.vms.list[vm].name);
+    }
+    return names;
+}
 
-Outage outage_of(const NodeModel& model, Fault fault) {
-    if (std::string why = why_not_condemned(model); !why.empty()) return {{}, std::move(why)};
-    const FencingReplay replay = replay_fencing(model, fault);
-    if (std::string why = why_down(model, fault, replay); !why.empty()) return {{}, std::move(why)};
-
+/// Pre: every VM has a proof.
+Outage outage_after(const NodeModel& model, Fault fault, const FencingReplay& replay) {
     const Proof* last = &*replay.proofs.front();
     StartWait longest;
     for (std::size_t vm = 0; vm < model.vms.size(); ++vm) {
@@ -182,7 +186,31 @@ Outage outage_of(const NodeModel& model, Fault fault) {
     const std::string why =
         longest.until > last->at ? longest.why : describe_proof(model, fault, replay, *last);
     return {std::max(longest.until, last->at) + model.order.length + start_time,
-            why + (model.order.why.empty() ? "" : "; then " + model.order.why)};
+            why + (model.order.why.empty() ? "" : "; then " + model.order.why), last->at, "",
+            long_lease_vms(model, replay)};
+}
+
+}  // namespace
+
+Outage outage_of(const NodeModel& model, Fault fault) {
+    std::string never = why_not_condemned(model);
+    if (model.state.armed == Armed::no || is_exempt_from_fencing(model.state, model.node()))
+        return {{}, never};
+    const FencingReplay replay = replay_fencing(model, fault);
+    const std::string unproven =
+        vm_names(model, [&](std::size_t vm) { return !replay.proofs[vm]; });
+    if (!unproven.empty()) {
+        const std::string why = why_no_proof(model, fault, replay, unproven);
+        return {{}, never.empty() ? why : never, {}, why};
+    }
+    if (never.empty()) never = why_no_start(model);
+    if (never.empty()) return outage_after(model, fault, replay);
+    const auto time = [](const std::optional<Proof>& proof) { return proof->at; };
+    return {{},
+            never,
+            time(*std::ranges::max_element(replay.proofs, {}, time)),
+            "",
+            long_lease_vms(model, replay)};
 }
 
 }  // namespace inquest::forecast

@@ -61,9 +61,25 @@ Outage after_hung_storage(const NodeModel& model, const HasAction& recovers) {
 
 Outage after_lost_uplink(const NodeModel& model, const HasAction& migrates) {
     if (std::string why = why_no_move(model, migrates); !why.empty()) return {{}, std::move(why)};
-    return {uplink_noticed_within,
-            "its VMs then migrate live, which adds the copy of their memory" +
-                exceptions(model, migrates, ", except ", "--on-network-loss")};
+    const std::string except = exceptions(model, migrates, ", except ", "--on-network-loss");
+    Outage outage{
+        uplink_noticed_within,
+        "its VMs then migrate live over a path that is left, which adds the copy of their memory" +
+            except};
+    for (std::size_t position = 0; position < model.vms.size(); ++position) {
+        const VmInput& input = model.vms[position];
+        const GuardedVm& vm = model.state.vms.list[position];
+        if (!migrates(position) || input.restart_reason.empty()) continue;
+        const std::string lead =
+            fmt::format("{} cannot migrate live ({})", vm.name, input.restart_reason);
+        if (on_network_loss(model.state, vm) != OnNetworkLoss::recover)
+            return {{}, lead + ", and lacks `--on-network-loss recover`"};
+        if (input.has_other_card) return {{}, lead + ", and stays while another card may work"};
+        outage = {
+            uplink_noticed_within + network_restart_delay + failed_migrations_take + start_time,
+            lead + ", so it restarts, which adds its shutdown"};
+    }
+    return outage;
 }
 
 /// Of the VM with the longest timeout. Nothing: no VM has a health check.
@@ -89,7 +105,7 @@ std::map<ServiceFault, Outage> service_outages_of(const NodeModel& model) {
         return on_storage_loss(state, state.vms.list[vm]) == OnStorageLoss::recover;
     };
     const HasAction migrates = [&](std::size_t vm) {
-        return on_network_loss(state, state.vms.list[vm]) == OnNetworkLoss::migrate;
+        return on_network_loss(state, state.vms.list[vm]) != OnNetworkLoss::report;
     };
     std::map<ServiceFault, Outage> all;
     if (!vm_names(model, recovers).empty()) {

@@ -42,16 +42,6 @@ bool is_moving_to(const GuardedVm& vm, MemberId member) {
     return vm.destination != no_member_id && vm.destination == member && shall_run_at(vm, member);
 }
 
-/// The address that a migration to the member uses; empty if it has no IP path.
-std::string address_of(const ClusterState& state, MemberId id) {
-    const AgreedMember* member = state.member(id);
-    if (member == nullptr) return "";
-    for (const PathAddress& one : member->addresses) {
-        if (is_ip(state.paths[one.path.value].kind)) return one.address;
-    }
-    return "";
-}
-
 /// True if every fence level of its owner's plan powers the node off. A node that is only cut off
 /// from its storage keeps running beside the VM's next owner.
 bool is_fenced_by_power(const ClusterState& state, const GuardedVm& vm) {
@@ -96,6 +86,12 @@ wire::MoveParameters move_parameters(const ClusterState& state, const GuardedVm&
     wire::MoveParameters parameters{.request = vm.move,
                                     .timeout = migration_timeout(vm.settings),
                                     .can_report_failure = state.level >= 3};
+    // The order may be old, as after a wait for a backup.
+    if (vm.move.cause == MoveCause::network &&
+        (state.armed == Armed::no || on_network_loss(state, vm) != OnNetworkLoss::recover ||
+         !scheduler.is_sound_for(vm, vm.destination) ||
+         scheduler.finding(vm.destination, vm, placement::Finding::Kind::has_uplink) == nullptr))
+        parameters.request.is_live_only = true;
     const auto host = std::ranges::find(hosts, vm.destination, &placement::Host::member);
     const AgreedMember* destination = state.member(vm.destination);
     if (host != hosts.end()) parameters.report_age = std::min(host->age, migration_timeout_max);
@@ -167,7 +163,7 @@ std::vector<wire::MigrationPeer> migration_peers(const ClusterState& state, Memb
         const AgreedMember* member = state.member(host.member);
         if (member != nullptr && member->id != self && host.resources.ready &&
             host.age <= placement::report_age_max)
-            peers.push_back({member->name, address_of(state, member->id)});
+            peers.push_back({member->name, ""});
     }
     return peers;
 }
@@ -248,7 +244,6 @@ wire::DesiredState desired_state_of(const ClusterState& state, const ThisBoot& h
         if (one.goal != wire::VmGoal::leave) continue;
         if (!scheduler) scheduler.emplace(state, hosts);
         const AgreedMember* destination = state.member(vm.destination);
-        one.to = address_of(state, vm.destination);
         one.to_node = destination == nullptr ? "" : destination->name;
         one.move = move_parameters(state, vm, *scheduler, hosts);
     }

@@ -53,7 +53,8 @@ wire::VmGoal goal_of(const ClusterState& state, const GuardedVm& vm, const ThisB
 /// What the guard does with the VM when the lease ends.
 wire::WhenIsolated when_isolated(const ClusterState& state, const GuardedVm& vm);
 
-/// The caller fills in the lease, the acknowledged failures and the other nodes' disk reports.
+/// The caller fills in the lease, the acknowledged failures, the other nodes' disk reports and the
+/// paths for migrations.
 wire::DesiredState desired_state_of(const ClusterState& state, const ThisBoot& here,
                                     DefinitionDigests& digests, const placement::Hosts& hosts = {});
 

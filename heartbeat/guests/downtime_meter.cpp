@@ -43,6 +43,11 @@ std::string_view downtime_cause(VmFailure::What what) {
     return is_failure(what) ? "crash" : "user";
 }
 
+bool restarts_for_uplink(const GuardedVm& vm) {
+    return vm.destination != no_member_id && vm.move.cause == MoveCause::network &&
+           !vm.move.is_live_only;
+}
+
 Duration delay_of(std::string_view cause) {
     return cause == "move" ? migration_gap_max : cause_delay;
 }
@@ -60,6 +65,7 @@ std::string_view DowntimeMeter::find_cause(const ClusterState& state, const Guar
     if (!before.empty() && before != "unknown" && !is_planned_cause(before)) return before;
     if (seen != nullptr && !seen->storage.empty()) return "storage";
     if (vm.destination != no_member_id && vm.move.cause == MoveCause::storage) return "storage";
+    if (restarts_for_uplink(vm)) return "network";
     if (const auto failure = newest_failure(vm); failure && failure != record.last_failure)
         return downtime_cause(failure->what);
     if (record.phase == Phase::in_doubt) return "unknown";
@@ -83,7 +89,17 @@ DowntimeMeter::Change DowntimeMeter::change_of(const ClusterState& state, const 
             .node = host == nullptr ? "" : host->name,
             .state = to,
             .cause = record.cause,
-            .length = now - record.last_up};
+            .length = now - record.last_up,
+            .uuid = record.uuid};
+}
+
+std::optional<DowntimeMeter::Change> DowntimeMeter::current(const ClusterState& state,
+                                                            const VmUuid& uuid, Instant now) const {
+    const auto known = records_.find(uuid);
+    if (known == records_.end()) return std::nullopt;
+    const Record& record = known->second;
+    if (record.phase != Phase::up && record.reported_cause.empty()) return std::nullopt;
+    return change_of(state, record, record.phase == Phase::up ? "running" : "down", now);
 }
 
 std::optional<DowntimeMeter::Change> DowntimeMeter::on_missing(const ClusterState& state,
@@ -104,7 +120,7 @@ std::optional<DowntimeMeter::Change> DowntimeMeter::on_missing(const ClusterStat
     record.cause = find_cause(state, vm, seen, record);
     const VmView::Room* room = record.owner ? view.room(record.owner->member, now) : nullptr;
     if ((record.cause == "unknown" || record.cause == "user") && room != nullptr &&
-        wire::host_error_of(room->error) == wire::HostError::shutdown)
+        room->error_kind == wire::HostError::shutdown)
         record.cause = "move";
     const bool has_failed = record.phase == Phase::down && record.owner &&
                             record.cause != "unknown" &&
@@ -147,7 +163,8 @@ std::vector<DowntimeMeter::Change> DowntimeMeter::update_from(const ClusterState
     });
     for (const GuardedVm& vm : state.vms.list) {
         if (vm.target_role != TargetRole::running) continue;
-        Record fresh{.name = vm.name,
+        Record fresh{.uuid = vm.uuid,
+                     .name = vm.name,
                      .last_up = now,
                      .refreshed = now,
                      .epoch = vm.epoch,
@@ -174,7 +191,7 @@ std::vector<DowntimeMeter::Change> DowntimeMeter::update_from(const ClusterState
         if (is_news && now - record.refreshed < cause_delay) continue;
         if (vm.destination != no_member_id && vm.destination != runner &&
             vm.move.cause != MoveCause::storage)
-            fresh.cause = "move";
+            fresh.cause = restarts_for_uplink(vm) ? "network" : "move";
         record = std::move(fresh);
     }
     return changes;

@@ -25,12 +25,13 @@ class DowntimeMeter {
         std::string vm;
         std::string node;        ///< where it failed
         std::string_view state;  ///< `down`; or it has ended as `running` or `stopped`
-        /// `node`, `crash`, `health`, `storage`, `start`, `unknown`; planned: `move`, `pause`,
-        /// `user`.
+        /// `node`, `crash`, `health`, `storage`, `network`, `start`, `unknown`; planned: `move`,
+        /// `pause`, `user`.
         std::string_view cause;
         Duration length{};     ///< so far; zero at the end if the VM has run all the time
         bool is_exact = true;  ///< false: it ended while this node was not watching
         std::string new_node;  ///< with `running`
+        VmUuid uuid{};
     };
     using LastBeat = std::function<std::optional<Instant>(MemberId)>;
 
@@ -38,9 +39,13 @@ class DowntimeMeter {
     std::vector<Change> update_from(const ClusterState& state, const VmView& view,
                                     const LastBeat& last_beat, Instant now);
 
+    /// The VM is `running`, or `down` as reported last. Nothing while this node cannot tell.
+    std::optional<Change> current(const ClusterState& state, const VmUuid& uuid, Instant now) const;
+
  private:
     enum class Phase : std::uint8_t { up, in_doubt, down };
     struct Record {
+        VmUuid uuid{};
         std::string name;
         Phase phase = Phase::in_doubt;
         Instant last_up{};

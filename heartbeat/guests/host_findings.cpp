@@ -3,7 +3,6 @@
 #include "heartbeat/base/shell_word.hpp"
 #include "heartbeat/core/cluster/vm_rules.hpp"
 #include "vmguard/domain/back_end.hpp"
-#include "vmguard/domain/extra_disks.hpp"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -34,6 +33,8 @@ bool is_lacking(What what) {
         case What::host_device:
         case What::own_path:
         case What::no_firmware_state:
+        case What::uncovered:
+        case What::full_pool:
         case What::unfit:
         case What::unusable:
         case What::no_answer:
@@ -59,17 +60,23 @@ std::string listed(std::vector<std::string> names) {
     return others == 0 ? list : fmt::format("{} and {} more", list, others);
 }
 
-HostFinding finding(const domain::BackEnd& back_end, What what, const std::string& about,
-                    const std::string& vms) {
+api::Check host_warning(std::string what, std::string remedy, const char* code = "") {
+    return {host_check_name, api::Check::warning, std::move(what), std::move(remedy), code};
+}
+
+api::Check finding(const domain::BackEnd& back_end, const wire::VmFault& fault,
+                   const std::string& vms) {
+    const std::string& about = fault.about;
     const auto cannot = [&](const std::string& why, std::string remedy) {
-        return HostFinding{fmt::format("{} cannot run here: {}", vms, why), std::move(remedy)};
+        return host_warning(fmt::format("{} cannot run here: {}", vms, why), std::move(remedy),
+                            "vm-no-failover");
     };
     const auto harmed = [&](const std::string& why) {
-        return HostFinding{
+        return host_warning(
             fmt::format("{}: {}", vms, why),
-            fmt::format("correct that with {} on the node that runs it", back_end.remedies.edit)};
+            fmt::format("correct that with {} on the node that runs it", back_end.remedies.edit));
     };
-    switch (what) {
+    switch (fault.what) {
         case What::no_network:
             return cannot(fmt::format("{} has no network {} on this node", back_end.name, about),
                           fmt::format("define it here as on the other nodes: {}",
@@ -102,46 +109,47 @@ HostFinding finding(const domain::BackEnd& back_end, What what, const std::strin
                                              "the nodes that have it: `--nodes`",
                                              back_end.remedies.choose_processor));
         case What::unusable:
-        case What::no_answer: {
-            const std::size_t end = std::min(about.find("; "), about.size());
-            return cannot(about.substr(0, end), about.substr(std::min(end + 2, about.size())));
-        }
+        case What::no_answer: return cannot(about, fault.remedy);
         case What::backing_off:
         case What::needs_restart: break;
-        case What::unfit: {
-            const std::size_t end = std::min(about.find("; "), about.size());
-            return {vms + ": " + about.substr(0, end),
-                    about.substr(std::min(end + 2, about.size()))};
-        }
+        case What::unfit: return host_warning(vms + ": " + about, fault.remedy);
+        case What::uncovered:
+            return host_warning(vms + ": " + about, fault.remedy, "storage-uncovered");
+        case What::full_pool:
+            return host_warning(vms + ": " + about, fault.remedy, "vm-storage-full");
         case What::other_disk:
             return cannot(fmt::format("{} is another disk on this node than the agreed one", about),
                           "name the disk by /dev/disk/by-id; if it was replaced, run `inquest vm "
                           "guard` again");
         case What::no_medium:
-            return {
+            return host_warning(
                 fmt::format("{} would start here with an empty drive: {} is missing", vms, about),
-                "put the image on shared storage, or eject it"};
+                "put the image on shared storage, or eject it");
         case What::no_device:
             return cannot(fmt::format("this node has no {}", about),
                           "name the nodes that have it: `inquest vm guard --nodes`");
         case What::host_device:
-            return {fmt::format("{} would use this node's {}, which may be a different device", vms,
-                                about),
-                    "name the nodes that have an identical device: `inquest vm guard --nodes`"};
+            return host_warning(
+                fmt::format("{} would use this node's {}, which may be a different device", vms,
+                            about),
+                "name the nodes that have an identical device: `inquest vm guard --nodes`");
         case What::own_path:
-            return {fmt::format(
-                        "{}: {} is a local directory, whose files differ from those on other nodes",
-                        vms, about),
-                    "mount shared storage there on each node"};
+            return host_warning(
+                fmt::format(
+                    "{}: {} is a local directory, whose files differ from those on other nodes",
+                    vms, about),
+                "mount shared storage there on each node");
         case What::no_firmware_state:
-            return {fmt::format("{}: this node finds no shared copy of its {} state, which a "
-                                "failover would lose",
-                                vms, about),
-                    fmt::format("{}, and run the VM where it ran last",
-                                back_end.remedies.share_firmware_state)};
+            return host_warning(
+                fmt::format("{}: this node finds no shared copy of its {} state, which a "
+                            "failover would lose",
+                            vms, about),
+                fmt::format("{}, and run the VM where it ran last",
+                            back_end.remedies.share_firmware_state));
         case What::starts_itself:
-            return {fmt::format("{}: {} would autostart it at boot", vms, back_end.name),
-                    fmt::format("{}: the cluster starts it", back_end.remedies.disable_autostart)};
+            return host_warning(
+                fmt::format("{}: {} would autostart it at boot", vms, back_end.name),
+                fmt::format("{}: the cluster starts it", back_end.remedies.disable_autostart));
         case What::outlives_shutdown:
             return harmed(fmt::format(
                 "{} makes {} restart it after every shutdown, so only a forced power-off stops it",
@@ -162,13 +170,13 @@ HostFinding finding(const domain::BackEnd& back_end, What what, const std::strin
 
 }  // namespace
 
-std::vector<HostFinding> host_findings(const wire::Preflight& preflight, const ClusterState& state,
-                                       MemberId self) {
+api::Checks host_findings(const wire::Preflight& preflight, const ClusterState& state,
+                          MemberId self) {
     struct Affected {
         const domain::BackEnd* back_end = nullptr;
         std::vector<std::string> vms;
     };
-    std::map<std::pair<What, std::string>, Affected> causes;
+    std::map<wire::VmFault, Affected> causes;
     const bool cuts_storage =
         std::ranges::count(state.devices, FenceProof::storage, &FenceDevice::proves) > 0;
     for (const wire::VmFault& fault : preflight.faults) {
@@ -178,15 +186,14 @@ std::vector<HostFinding> host_findings(const wire::Preflight& preflight, const C
         if (fault.what == What::backing_off || fault.what == What::needs_restart) continue;
         // A user who restricts the VM to named nodes has checked their devices.
         if (fault.what == What::host_device && !vm->settings.allowed.empty()) continue;
-        if (!cuts_storage && fault.about.ends_with(domain::uncovered_remedy)) continue;
-        Affected& affected = causes[{fault.what, fault.about}];
+        if (!cuts_storage && fault.what == What::uncovered) continue;
+        Affected& affected = causes[{fault.what, fault.about, VmUuid{}, fault.remedy}];
         affected.back_end = &domain::back_end_of(vm->settings.definition.text());
         affected.vms.push_back(vm->name);
     }
-    std::vector<HostFinding> findings;
+    api::Checks findings;
     for (const auto& [cause, affected] : causes)
-        findings.push_back(
-            finding(*affected.back_end, cause.first, cause.second, listed(affected.vms)));
+        findings.push_back(finding(*affected.back_end, cause, listed(affected.vms)));
     for (const GuardedVm& vm : state.vms.list) {
         const auto failed =
             std::find_if(vm.failures.rbegin(), vm.failures.rend(), [&](const VmFailure& one) {
@@ -200,11 +207,11 @@ std::vector<HostFinding> host_findings(const wire::Preflight& preflight, const C
             return fault.vm == vm.uuid && fault.what == What::backing_off;
         });
         if (failed->uses_restart || rests)
-            findings.push_back(
-                {fmt::format("{} did not start here: {}", vm.name, failed->why),
-                 failed->uses_restart
-                     ? fmt::format("fix that, then run `inquest vm start {}`", shell_word(vm.name))
-                     : "fix that; the cluster tries again by itself"});
+            findings.push_back(host_warning(
+                fmt::format("{} did not start here: {}", vm.name, failed->why),
+                failed->uses_restart
+                    ? fmt::format("fix that, then run `inquest vm start {}`", shell_word(vm.name))
+                    : "fix that; the cluster tries again by itself"));
     }
     return findings;
 }

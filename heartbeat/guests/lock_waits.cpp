@@ -14,23 +14,28 @@ namespace {
 /// A client renews its lease after two thirds of it, so this one outlasts an outage of 10 s.
 constexpr Duration advised_nfs_lease = std::chrono::seconds(30);
 
-LockFinding lock_finding(const std::string& storage, Duration wait) {
+api::Check lock_finding(const std::string& storage, Duration wait) {
+    constexpr const char* name = "NFS locks";
     if (wait == wire::LockWait::none)
-        return {
-            fmt::format("{} is mounted with local locks, so no lock delays a failover, and "
-                        "QEMU does not notice another host that writes the same image",
-                        storage)};
+        return {name, api::Check::ok,
+                fmt::format("{} is mounted with local locks, so no lock delays a failover, and "
+                            "QEMU does not notice another host that writes the same image",
+                            storage)};
     if (wait == wire::LockWait::until_boot)
-        return {fmt::format("{} uses NFS 3, whose server keeps a dead node's locks, so that "
+        return {name,
+                api::Check::warning,
+                fmt::format("{} uses NFS 3, whose server keeps a dead node's locks, so that "
                             "node's VMs may not start elsewhere until it boots",
                             storage),
-                "mount it with vers=4.1 or later on all nodes; see docs/guides/nfs.md"};
+                "mount it with vers=4.1 or later on all nodes; see docs/guides/nfs.md",
+                "nfs-locks",
+                storage};
     const char* const advice =
         wait > advised_nfs_lease ? "; to shorten that, see docs/guides/nfs.md" : "";
-    return {
-        fmt::format("{} keeps a dead node's locks for the server's lease, so a failover takes "
-                    "about {} or more{}",
-                    storage, format_duration(wait), advice)};
+    return {name, api::Check::ok,
+            fmt::format("{} keeps a dead node's locks for the server's lease, so a failover takes "
+                        "about {} or more{}",
+                        storage, format_duration(wait), advice)};
 }
 
 }  // namespace
@@ -43,11 +48,11 @@ std::optional<Duration> lock_wait_of(const wire::Preflight& preflight, const VmU
     return longest == wire::LockWait::none ? std::nullopt : std::optional(longest);
 }
 
-std::vector<LockFinding> lock_findings(const wire::Preflight& preflight) {
+api::Checks lock_findings(const wire::Preflight& preflight) {
     std::set<std::pair<std::string, Duration>> storages;
     for (const wire::LockWait& lock : preflight.lock_waits)
         storages.emplace(lock.storage, lock.wait);
-    std::vector<LockFinding> findings;
+    api::Checks findings;
     findings.reserve(storages.size());
     for (const auto& [storage, wait] : storages) findings.push_back(lock_finding(storage, wait));
     return findings;

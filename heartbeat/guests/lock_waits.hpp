@@ -1,12 +1,11 @@
 // How long QEMU's image locks on NFS delay a failover, by this node's mounts. Pure.
 #pragma once
 
+#include "heartbeat/api/check.hpp"
 #include "heartbeat/base/time.hpp"
 #include "heartbeat/wire/local/preflight.hpp"
 
 #include <optional>
-#include <string>
-#include <vector>
 
 namespace inquest::guests {
 
@@ -14,12 +13,7 @@ namespace inquest::guests {
 /// and fencing. Nothing: no lock delays it. Duration::max(): until that node boots.
 std::optional<Duration> lock_wait_of(const wire::Preflight& preflight, const VmUuid& vm);
 
-struct LockFinding {
-    std::string what;
-    std::string remedy{};  ///< empty: the finding is no fault
-};
-
 /// One for each NFS storage that a guarded VM writes.
-std::vector<LockFinding> lock_findings(const wire::Preflight& preflight);
+api::Checks lock_findings(const wire::Preflight& preflight);
 
 }  // namespace inquest::guests

@@ -64,12 +64,12 @@ std::string outage_text(const VmOverview& overview, const GuardedVm& vm, Duratio
 
 }  // namespace
 
-/// Worst case: an owner that still sends heartbeats but gets no grants is condemned only after its
-/// lease has ended.
+/// Worst case: an owner that still sends heartbeats but gets no grants is condemned last.
 Duration outage_bound(const ClusterState& state) {
     const Timing& timing = state.timing;
     const Duration detection =
-        std::max(timing.boot_grace, timing.lease + self_report_grace) + timing.condemn_after;
+        std::max(timing.boot_grace, timing.unrenewed_limit() + self_report_grace) +
+        timing.condemn_after;
     Duration fencing = Duration::zero();
     for (const AgreedMember& member : state.members) {
         if (member.role != Role::witness) fencing = std::max(fencing, fencing_time(state, member));

@@ -45,8 +45,7 @@ std::string cause_of(const wire::VmFault& fault) {
     };
     if (const auto words = around.find(fault.what); words != around.end())
         return words->second.first + fault.about + words->second.second;
-    const bool has_remedy = fault.what == Fault::unusable || fault.what == Fault::no_answer;
-    return has_remedy ? fault.about.substr(0, fault.about.find("; ")) : fault.about;
+    return fault.about;
 }
 
 class Causes {

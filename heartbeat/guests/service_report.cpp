@@ -3,6 +3,7 @@
 #include "heartbeat/core/cluster/service_options.hpp"
 #include "heartbeat/core/cluster/vm_rules.hpp"
 #include "heartbeat/guests/vlan_evidence.hpp"
+#include "heartbeat/placement/plans.hpp"
 #include "heartbeat/wire/bytes/sanitize.hpp"
 
 #include <algorithm>
@@ -75,6 +76,15 @@ void add_storage_facts(const ServiceFacts& facts, FactList& list) {
     for (const VmUuid& vm : facts.status.readable) list.add(Fact::storage_readable, vm);
 }
 
+/// The VMs of which every card is known to lead nowhere.
+std::set<VmUuid> unreachable_vms(const wire::Preflight& preflight, const Uplinks& uplinks) {
+    std::set<VmUuid> all, reached;
+    for (const wire::GuestLink& link : preflight.links)
+        (link.are_all_listed && uplinks.of(link).is_closed ? all : reached).insert(link.vm);
+    std::erase_if(all, [&](const VmUuid& vm) { return reached.contains(vm); });
+    return all;
+}
+
 void add_uplink_facts(const ClusterState& state, MemberId self, const ServiceFacts& facts,
                       FactList& list) {
     if (facts.preflight == nullptr || facts.preflight->links.empty()) return;
@@ -85,6 +95,12 @@ void add_uplink_facts(const ClusterState& state, MemberId self, const ServiceFac
             list.add_fault(Fact::no_uplink, link.vm, link_label(link), uplink.why);
         if (uplink.state == Uplink::State::good && asked.contains(link.vm))
             list.add(Fact::has_uplink, link.vm, link_label(link));
+    }
+    if (state.level < 4) return;
+    const std::set<VmUuid> unreachable = unreachable_vms(*facts.preflight, facts.uplinks);
+    for (const wire::VmStatus& vm : facts.status.vms) {
+        if (vm.state == wire::VmState::running && unreachable.contains(vm.uuid))
+            list.add(Fact::unreachable, vm.uuid);
     }
 }
 
@@ -153,8 +169,13 @@ void add_service_report(const ClusterState& state, MemberId self, const ServiceF
 
 std::set<VmUuid> doubted_vms(const ClusterState& state, MemberId self,
                              const placement::Hosts& hosts) {
-    return reported_by_owners(state, self, hosts,
-                              {Fact::storage_doubtful, Fact::storage_failed, Fact::storage_hung});
+    std::set<VmUuid> doubted = reported_by_owners(
+        state, self, hosts, {Fact::storage_doubtful, Fact::storage_failed, Fact::storage_hung});
+    for (const placement::Host& host : hosts) {
+        if (!host.is_stranded) continue;
+        for (const GuardedVm* vm : placement::vms_of(state, host.member)) doubted.insert(vm->uuid);
+    }
+    return doubted;
 }
 
 void mark_lost_uplinks(const wire::Preflight& preflight, const Uplinks& uplinks,
@@ -163,7 +184,12 @@ void mark_lost_uplinks(const wire::Preflight& preflight, const Uplinks& uplinks,
     for (const wire::GuestLink& link : preflight.links) {
         if (uplinks.of(link).state == Uplink::State::lost) cut_off.insert(link.vm);
     }
-    for (wire::DesiredVm& vm : desired.vms) vm.lacks_uplink |= cut_off.contains(vm.uuid);
+    const std::set<VmUuid> unreachable = unreachable_vms(preflight, uplinks);
+    for (wire::DesiredVm& vm : desired.vms) {
+        vm.lacks_uplink |= cut_off.contains(vm.uuid);
+        if (vm.move.request.cause == MoveCause::network && !unreachable.contains(vm.uuid))
+            vm.move.request.is_live_only = true;
+    }
 }
 
 }  // namespace inquest::guests

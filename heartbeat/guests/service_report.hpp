@@ -30,7 +30,7 @@ void add_service_report(const ClusterState& state, MemberId self, const ServiceF
 std::set<VmUuid> doubted_vms(const ClusterState& state, MemberId self,
                              const placement::Hosts& hosts);
 
-/// Sets DesiredVm::lacks_uplink.
+/// Sets DesiredVm::lacks_uplink, and withdraws the restart of a guest that is reached again.
 void mark_lost_uplinks(const wire::Preflight& preflight, const Uplinks& uplinks,
                        wire::DesiredState& desired);
 

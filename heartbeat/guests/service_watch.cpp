@@ -145,9 +145,10 @@ std::vector<ServiceWatch::Change> ServiceWatch::update_from(const ClusterState& 
         const auto& [key, alert] = entry;
         if (subjects.contains(key) || is_lacked_by_silent_host(state, hosts, key.first, key.second))
             return false;
+        // A daemon that has just restarted reports no loss yet, so the text claims no repair.
         if (!alert.told.empty())
             changes.push_back({kind_of_trouble(key.first), key.second, alert.node, true,
-                               "no guarded VM lacks " + key.second + " any more"});
+                               key.second + " is no longer reported as lost for a guarded VM"});
         return true;
     });
     for (const auto& [key, all] : subjects) {

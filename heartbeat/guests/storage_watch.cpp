@@ -7,14 +7,18 @@
 namespace inquest::guests {
 namespace {
 
+enum class DiskTrouble { silent, full };
+
 /// "disk vda of web does not answer", and how many more; empty if the member reports no such disk.
-std::string complaint(const ClusterState& state, const VmView& view, MemberId member, Instant now) {
+std::string complaint(const ClusterState& state, const VmView& view, MemberId member,
+                      DiskTrouble trouble, Instant now) {
     if (!view.names_silent_disk(member, now)) return "";
     std::string first;
     std::size_t others = 0;
     for (const GuardedVm& vm : state.vms.list) {
         const wire::VmStatus* seen = view.vm(member, vm.uuid, now);
         if (seen == nullptr || seen->storage.empty()) continue;
+        if (seen->is_storage_full != (trouble == DiskTrouble::full)) continue;
         // The member's last report outlasts the VM's recovery by some seconds.
         if (seen->state == wire::VmState::gone || (seen->epoch != 0 && seen->epoch < vm.epoch))
             continue;
@@ -24,6 +28,9 @@ std::string complaint(const ClusterState& state, const VmView& view, MemberId me
             ++others;
     }
     if (first.empty()) return "";
+    if (trouble == DiskTrouble::full)
+        return fmt::format("{} is on a full storage{}", first,
+                           others == 0 ? "" : ", as are disks of other VMs");
     return others == 0 ? first + " does not answer"
                        : fmt::format("{} and disks of {} other VMs do not answer", first, others);
 }
@@ -32,7 +39,9 @@ std::string complaint(const ClusterState& state, const VmView& view, MemberId me
 const AgreedMember* fellow_sufferer(const ClusterState& state, const VmView& view, MemberId member,
                                     Instant now) {
     for (const AgreedMember& other : state.members) {
-        if (other.id != member && !complaint(state, view, other.id, now).empty()) return &other;
+        if (other.id != member &&
+            !complaint(state, view, other.id, DiskTrouble::silent, now).empty())
+            return &other;
     }
     return nullptr;
 }
@@ -41,8 +50,12 @@ const AgreedMember* fellow_sufferer(const ClusterState& state, const VmView& vie
 
 std::string storage_error(const ClusterState& state, const VmView& view, MemberId id, Instant now) {
     const AgreedMember* member = state.member(id);
-    const std::string silent = complaint(state, view, id, now);
-    if (member == nullptr || silent.empty()) return "";
+    const std::string silent = complaint(state, view, id, DiskTrouble::silent, now);
+    if (member == nullptr) return "";
+    if (silent.empty()) {
+        const std::string full = complaint(state, view, id, DiskTrouble::full, now);
+        return full.empty() ? "" : fmt::format("storage: {}: {}", full, full_storage_remedy);
+    }
     if (const AgreedMember* other = fellow_sufferer(state, view, id, now))
         return fmt::format("storage: {}, as on {}: see to the storage itself", silent, other->name);
     return fmt::format(

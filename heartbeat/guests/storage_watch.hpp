@@ -14,6 +14,10 @@
 
 namespace inquest::guests {
 
+/// A move or a fencing frees no space, and would cost the paused guest its memory.
+inline constexpr const char* full_storage_remedy =
+    "free space on that storage, or enlarge it; the VM then resumes by itself";
+
 /// "storage: ...", with the remedy; empty: no disk there is known to fail.
 std::string storage_error(const ClusterState& state, const VmView& view, MemberId member,
                           Instant now);

@@ -27,6 +27,8 @@ struct Uplink {
     State state = State::unknown;
     std::string why{};          ///< of a loss
     bool hears_probes = false;  ///< of another node; see vlan_evidence.hpp
+    bool is_closed = false;     ///< it is lost, and no guest can be reached through it
+    bool is_mending = false;    ///< it is unknown, because its bond may still change legs
 
     friend bool operator==(const Uplink&, const Uplink&) = default;
 };

@@ -2,6 +2,7 @@
 
 #include "heartbeat/base/shell_word.hpp"
 #include "heartbeat/guests/desired_state.hpp"
+#include "heartbeat/guests/storage_watch.hpp"
 #include "heartbeat/guests/vm_view.hpp"
 #include "vmguard/domain/back_end.hpp"
 #include "vmguard/domain/extra_disks.hpp"
@@ -89,11 +90,14 @@ VmFinding of_remark(const ClusterState& state, const GuardedVm& vm, const std::s
         case Remark::silent_qemu:
             return {"qemu-silent", node, fmt::format("its QEMU on {} does not answer", node),
                     about};
-        case Remark::unhealthy:
+        case Remark::unhealthy: return {"unhealthy", node, about, "look at the guest's console"};
+        case Remark::unchecked:
             return {"unhealthy", node, about,
-                    about.starts_with("its health check cannot run")
-                        ? fmt::format("fix that on {}, or change --health", node)
-                        : "look at the guest's console"};
+                    fmt::format("fix that on {}, or change --health", node)};
+        case Remark::full_pool:
+            return {"storage-full", node, about,
+                    "free space in that pool, raise its quota or add OSDs (see `ceph df detail`); "
+                    "the VM then goes on by itself"};
         case Remark::snapshots:
             return {"snapshots", node,
                     fmt::format("only {} has the metadata of its snapshots", node),
@@ -155,6 +159,12 @@ std::vector<VmFinding> quick_findings(const ClusterState& state, const VmView& v
         if (remark.what != Remark::edited || !owned)
             findings.push_back(of_remark(state, vm, name_of(state, member), remark));
     }
+    const wire::VmStatus* seen = owned ? view.vm(vm.owner->member, vm.uuid, now) : nullptr;
+    if (seen != nullptr && seen->is_storage_full &&
+        std::ranges::count(findings, std::string_view("storage-full"), &VmFinding::kind) == 0)
+        findings.push_back({"storage-full", name_of(state, vm.owner->member),
+                            "it is paused, because its storage is full: disk " + seen->storage,
+                            full_storage_remedy});
     if (vm.drift.what != VmDrift::What::none) findings.push_back(of_drift(state, vm));
     if (auto shared = owned ? of_group(state, vm) : std::nullopt)
         findings.push_back(std::move(*shared));
@@ -182,16 +192,6 @@ std::vector<VmFinding> findings_of(const ClusterState& state, const VmView& view
                             "it writes a folder or other storage that no storage cut covers",
                             domain::uncovered_remedy, false});
     return findings;
-}
-
-std::string vm_fact(std::string_view name) {
-    if (name.find_first_of(" \"") == std::string_view::npos) return fmt::format("vm={}", name);
-    std::string fact = "vm=\"";
-    for (const char letter : name) {
-        if (letter == '"' || letter == '\\') fact += '\\';
-        fact += letter;
-    }
-    return fact + '"';
 }
 
 std::vector<FindingWatch::Change> FindingWatch::update_from(const ClusterState& state,

@@ -24,9 +24,6 @@ struct VmFinding {
 std::vector<VmFinding> findings_of(const ClusterState& state, const VmView& view,
                                    const GuardedVm& vm, Instant now);
 
-/// `vm=web` for the facts of an event. A name with a space or a quote stands in quotes.
-std::string vm_fact(std::string_view name);
-
 /// Reports once when a finding that alerts begins, and once when it ends.
 class FindingWatch {
  public:

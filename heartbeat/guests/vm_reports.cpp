@@ -2,7 +2,7 @@
 
 #include "heartbeat/core/cluster/unguard_rules.hpp"
 #include "heartbeat/core/cluster/vm_rules.hpp"
-#include "heartbeat/wire/bus/host_error.hpp"
+#include "heartbeat/wire/bus/released_sentences.hpp"
 #include "heartbeat/wire/local/fence_line.hpp"
 
 #include <algorithm>
@@ -159,9 +159,8 @@ void VmReports::submit_failure(const ClusterState& state) {
         const bool has_kind = state.level >= 3 || wire::fit_to_level_2(failure);
         auto pending = has_kind ? failure_of(state.vms, failure, here_) : std::nullopt;
         if (pending) {
-            // A shutdown and a crash of unknown cause need no further reason.
-            const bool has_reason =
-                failure.why != "it ended by itself" && failure.what != VmFailure::What::shut_down;
+            // A shutdown needs no further reason.
+            const bool has_reason = failure.what != VmFailure::What::shut_down;
             if (state.level >= 1 && has_reason) pending->why = failure.why;
             if (state.level < 1 && failure.what == VmFailure::What::shut_down)
                 pending->what = VmFailure::What::crashed;
@@ -177,9 +176,12 @@ wire::HypervisorReport VmReports::status(Level level) const {
     wire::HypervisorReport status{.incarnation = here_.incarnation};
     if (!guard_status_) {
         status.error = wire::guard_absent;
+        status.error_kind = wire::HostError::no_guard;
         return status;
     }
     status.error = guard_status_->shuts_down ? wire::shutting_down : guard_status_->error;
+    status.error_kind =
+        guard_status_->shuts_down ? wire::HostError::shutdown : guard_status_->error_kind;
     status.ready = status.error.empty();
     status.memory_mib = guard_status_->memory.total_mib;
     status.memory_free_mib = guard_status_->memory.available_mib;

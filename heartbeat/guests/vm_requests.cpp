@@ -1,12 +1,15 @@
 #include "heartbeat/guests/vm_requests.hpp"
 
 #include "heartbeat/base/shell_word.hpp"
-#include "heartbeat/config/address.hpp"
 #include "heartbeat/core/cluster/move_rules.hpp"
+#include "heartbeat/core/cluster/service_options.hpp"
 #include "heartbeat/core/cluster/unguard_rules.hpp"
 #include "heartbeat/core/cluster/vm_rules.hpp"
+#include "heartbeat/core/settings/text_format.hpp"
 #include "heartbeat/guests/agreed_claims.hpp"
-#include "heartbeat/guests/service_requests.hpp"
+#include "heartbeat/placement/start_order.hpp"
+#include "heartbeat/vm_options/patch.hpp"
+#include "heartbeat/vm_options/whole_request.hpp"
 #include "heartbeat/wire/bytes/binary_text.hpp"
 #include "vmguard/domain/back_end.hpp"
 
@@ -59,38 +62,33 @@ tl::unexpected<wire::ErrorMessage> needs_upgrade(std::string_view feature) {
 tl::expected<VmSettings, wire::ErrorMessage> options_of(const wire::VmGuardChange& change,
                                                         const ClusterState& state,
                                                         const GuardedVm* known) {
-    VmSettings settings{.priority = change.priority,
-                        .group = change.group,
-                        .on_isolation = change.on_isolation,
-                        .restarts = change.restarts,
-                        .shutdown_timeout = change.shutdown_timeout};
-    if (known != nullptr) settings.options = known->settings.options;
-    if (change.on_shutdown) set_on_shutdown(settings, *change.on_shutdown);
-    if (change.migration_timeout) set_migration_timeout(settings, *change.migration_timeout);
-    if (state.level < 3 && !settings.options.empty())
-        return needs_upgrade("--on-shutdown or --migration-timeout");
-    for (const std::string& node : change.nodes) {
-        const auto member = member_of(state, node);
-        if (!member) return tl::unexpected(member.error());
-        settings.allowed.push_back(*member);
-    }
-    std::sort(settings.allowed.begin(), settings.allowed.end());
-    settings.allowed.erase(std::unique(settings.allowed.begin(), settings.allowed.end()),
-                           settings.allowed.end());
-    for (const std::string& written : change.probes) {
-        const auto address = config::parse_address(written);
-        if (!address)
-            return refused(fmt::format("{}: {}", written, address.error().what),
-                           address.error().remedy);
-        if (const auto problem = config::address_mismatch(*address, PathKind::udp))
-            return refused(problem->what, problem->remedy);
-        settings.probes.push_back(address->text);
-    }
-    if (state.level < 3 && !change.service.empty())
-        return needs_upgrade("--" + change.service.begin()->first);
-    if (auto refusal = apply_service_options(change.service, state, known, settings))
-        return tl::unexpected(std::move(*refusal));
-    return settings;
+    const vm_options::Texts patch = vm_options::patch_in(change);
+    auto settings = vm_options::patched(state, known, patch);
+    if (!settings) return refused(flag_sentence(settings.error()), settings.error().remedy);
+    // The disks belong to the definition, so an entry that keeps it does not carry them.
+    settings->disks.clear();
+    if (known == nullptr || !patch.contains("after")) return std::move(*settings);
+    std::vector<std::string> cycle;
+    for (const GuardedVm* vm :
+         placement::order_cycle(state, *known, service_options(*settings).after))
+        cycle.push_back(vm->name);
+    if (cycle.empty()) return std::move(*settings);
+    return refused("--after makes a cycle (" + join(cycle, " after ") + ")",
+                   "remove one of these with `--after none`");
+}
+
+/// An older command sends no patch, and would not ask again after the refusal of a stale entry.
+std::optional<std::uint64_t> basis_of(const wire::VmGuardChange& change, const ClusterState& state,
+                                      const GuardedVm* known) {
+    if (!change.patch || state.level < vm_options::patch_level) return std::nullopt;
+    return settings_digest(known);
+}
+
+/// True if the owner has reported a definition that may be newer than the one the command found.
+bool is_redefined_since(const wire::VmGuardChange& change, const ClusterState& state,
+                        const GuardedVm& vm) {
+    return !change.seen_definition.empty() && vm.name == change.vm && is_owned(state, vm) &&
+           change.seen_definition != fmt::format("{:016x}", vm.settings.definition.digest());
 }
 
 ProposedEntry next_entry(std::variant<DefinitionPart, VmGuarded> next) {
@@ -104,13 +102,11 @@ VmAnswer change_options(const wire::VmGuardChange& change, const ClusterState& s
     if (state.level < 3) return needs_upgrade("a change of options without the VM's definition");
     auto settings = options_of(change, state, vm);
     if (!settings) return tl::unexpected(settings.error());
-    settings->memory_mib = vm->settings.memory_mib;
-    settings->vcpus = vm->settings.vcpus;
-    settings->definition = vm->settings.definition;
     return next_entry(next_to_guard(state.vms, {.uuid = vm->uuid,
                                                 .name = vm->name,
                                                 .settings = std::move(*settings),
-                                                .keeps_definition = true}));
+                                                .keeps_definition = true,
+                                                .based_on = basis_of(change, state, vm)}));
 }
 
 /// The node where the VM runs or has its newest disks; else this one, unless it is a witness.
@@ -178,6 +174,8 @@ VmAnswer entry_for(const wire::VmGuardChange& change, const ClusterState& state,
             "this node's guard has not shown " + change.vm + " as one that can be guarded",
             "give the command again");
     const GuardedVm* known = state.vms.vm(found->uuid);
+    if (known != nullptr && is_redefined_since(change, state, *known))
+        return change_options(change, state);
     const bool is_owned_elsewhere =
         known != nullptr && is_owned(state, *known) && known->owner->member != here.self;
     if (is_owned_elsewhere) {
@@ -200,6 +198,7 @@ VmAnswer entry_for(const wire::VmGuardChange& change, const ClusterState& state,
     if (state.level >= 1 && found->disks.size() <= limits.disks_of_vm)
         settings->disks = found->disks;
     VmGuarded request{.uuid = found->uuid, .name = change.vm, .settings = std::move(*settings)};
+    request.based_on = basis_of(change, state, known);
     if (found->running) request.running = VmGuarded::Running{here.self, here.incarnation};
     auto next = next_to_guard(state.vms, request);
     const auto* part = std::get_if<DefinitionPart>(&next);

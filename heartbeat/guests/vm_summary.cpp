@@ -19,11 +19,15 @@ using placement::Purpose;
 
 VmSummary as_reported(const wire::VmStatus& seen) {
     using State = wire::VmState;
-    const std::string& why = seen.why;
+    VmSummary summary{.state = wire::word(seen.state),
+                      .why = seen.why,
+                      .storage = seen.storage,
+                      .reason = seen.reason,
+                      .is_storage_full = seen.is_storage_full};
     switch (seen.state) {
         // The owner is about to start the VM, or to report its end.
-        case State::absent: return {"starting", why, seen.storage};
-        case State::gone: return {"stopping", why, seen.storage};
+        case State::absent: summary.state = "starting"; break;
+        case State::gone: summary.state = "stopping"; break;
         case State::starting:
         case State::running:
         case State::paused:
@@ -32,7 +36,7 @@ VmSummary as_reported(const wire::VmStatus& seen) {
         case State::unknown:
         case State::vetoed: break;
     }
-    return {wire::word(seen.state), why, seen.storage};
+    return summary;
 }
 
 VmSummary owned_standing(const VmOverview& overview, const GuardedVm& vm) {
@@ -51,7 +55,9 @@ VmSummary owned_standing(const VmOverview& overview, const GuardedVm& vm) {
                 fmt::format(
                     "{0} {2}; {1} starts elsewhere once {0} is fenced (see `inquest explain {0}`)",
                     owner, vm.name,
-                    member->condemnation->cause == Cause::no_lease ? "has no lease" : "is lost"),
+                    member->condemnation->cause == Cause::no_lease       ? "has no lease"
+                    : member->condemnation->cause == Cause::lost_storage ? "has lost its storage"
+                                                                         : "is lost"),
                 ""};
     const wire::VmStatus* seen = overview.view.vm(id, vm.uuid, overview.now);
     // An owner whose ledger lags may run the VM without knowing that it owns it.
@@ -66,7 +72,7 @@ VmSummary owned_standing(const VmOverview& overview, const GuardedVm& vm) {
                 ""};
     if (room == nullptr) return {"unknown", owner + " owns it, and does not report its VMs", ""};
     // The owner has its lease, so only its own release or a receipt frees the VM.
-    const wire::HostError error = wire::host_error_of(room->error);
+    const wire::HostError error = room->error_kind;
     if (error == wire::HostError::no_guard || error == wire::HostError::silent_guard)
         return {"unknown",
                 fmt::format("{0} owns it, and {1}; run `systemctl restart inquest-guardd` there, "
@@ -88,25 +94,6 @@ std::string last_reason(const ClusterState& state, const GuardedVm& vm) {
     return fmt::format("; on {}: {}", name_of(state, last->member), last->why);
 }
 
-/// The most serious obstacle of each host. The hosts that are closest to fitting come first.
-std::string obstacles_of_hosts(const VmOverview& overview, const GuardedVm& vm) {
-    constexpr std::size_t named_max = 4;
-    std::multimap<placement::Obstacle::Kind, std::string, std::greater<>> all;
-    for (const AgreedMember& member : overview.state.members) {
-        const placement::Obstacles obstacles = overview.scheduler.obstacles(vm, member.id);
-        const placement::Obstacle* block = placement::first_block(obstacles, Purpose::automatic);
-        if (block != nullptr && member.role != Role::witness)
-            all.emplace(block->kind,
-                        member.name + " " + obstacle_text(overview, vm, member, *block));
-    }
-    std::vector<std::string> texts;
-    for (const auto& [kind, text] : all) {
-        if (texts.size() < named_max) texts.push_back(text);
-    }
-    if (all.size() > named_max) texts.emplace_back("`inquest explain` lists the other nodes");
-    return texts.empty() ? "" : ": " + join(texts, "; ");
-}
-
 VmSummary waiting_standing(const VmOverview& overview, const GuardedVm& vm) {
     const auto found =
         std::find_if(overview.waiting.begin(), overview.waiting.end(),
@@ -120,8 +107,10 @@ VmSummary waiting_standing(const VmOverview& overview, const GuardedVm& vm) {
         case placement::VmBlocker::none: return {"starting", why, ""};
         case placement::VmBlocker::no_node:
         case placement::VmBlocker::group:
-        case placement::VmBlocker::no_memory:
-            return {"waiting", why + obstacles_of_hosts(overview, vm), ""};
+        case placement::VmBlocker::no_memory: {
+            const std::string obstacles = obstacles_of_hosts(overview, vm);
+            return {"waiting", obstacles.empty() ? why : why + ": " + obstacles, ""};
+        }
         case placement::VmBlocker::not_armed:
         case placement::VmBlocker::owner_not_fenced:
         case placement::VmBlocker::drifted:
@@ -187,6 +176,7 @@ VmSummary checked_standing(const VmOverview& overview, const GuardedVm& vm) {
                                                     : "this node has no coordinator or no lease",
                               summary.state, summary.why.empty() ? "" : " (" + summary.why + ")");
     summary.state = "unknown";
+    summary.reason = wire::VmReason::other;
     return summary;
 }
 
@@ -268,6 +258,25 @@ std::string obstacle_text(const VmOverview& overview, const GuardedVm& vm,
     return placement::describe(obstacle, vm, member);
 }
 
+std::string obstacles_of_hosts(const VmOverview& overview, const GuardedVm& vm) {
+    constexpr std::size_t named_max = 4;
+    const MemberId owner = is_owned(overview.state, vm) ? vm.owner->member : no_member_id;
+    std::multimap<placement::Obstacle::Kind, std::string, std::greater<>> all;
+    for (const AgreedMember& member : overview.state.members) {
+        const placement::Obstacles obstacles = overview.scheduler.obstacles(vm, member.id);
+        const placement::Obstacle* block = placement::first_block(obstacles, Purpose::automatic);
+        if (block != nullptr && member.role != Role::witness && member.id != owner)
+            all.emplace(block->kind,
+                        member.name + " " + obstacle_text(overview, vm, member, *block));
+    }
+    std::vector<std::string> texts;
+    for (const auto& [kind, text] : all) {
+        if (texts.size() < named_max) texts.push_back(text);
+    }
+    if (all.size() > named_max) texts.emplace_back("`inquest explain` lists the other nodes");
+    return join(texts, "; ");
+}
+
 std::vector<MemberId> fitting_members(const VmOverview& overview, const GuardedVm& vm) {
     std::vector<MemberId> fitting;
     for (const AgreedMember& member : overview.state.members) {
@@ -293,7 +302,9 @@ Explanation explain_vm(const VmOverview& overview, const GuardedVm& vm) {
         explanation.because.push_back(claim(fmt::format(
             "its move to {} failed: {}", name_of(state, vm.failed_move->to), vm.failed_move->why)));
     if (!summary.storage.empty())
-        explanation.because.push_back(claim("its storage does not answer: " + summary.storage));
+        explanation.because.push_back(claim(
+            (summary.is_storage_full ? "its storage is full: " : "its storage does not answer: ") +
+            summary.storage));
     for (const VmFinding& finding : all_findings(overview, vm))
         explanation.because.push_back(claim(finding.what + ": " + finding.remedy));
     Explanation owner = claim(ownership(state, vm));

@@ -42,6 +42,8 @@ struct VmSummary {
     std::string storage;  ///< which disk of it does not answer
     /// With `unknown`: the age of the last report that the guest was there.
     std::optional<Duration> since_seen{};
+    wire::VmReason reason = wire::VmReason::other;
+    bool is_storage_full = false;
 };
 
 VmSummary summary_of(const VmOverview& overview, const GuardedVm& vm);
@@ -49,6 +51,10 @@ VmSummary summary_of(const VmOverview& overview, const GuardedVm& vm);
 /// As placement::describe(), with the node's own words where it is not ready.
 std::string obstacle_text(const VmOverview& overview, const GuardedVm& vm,
                           const AgreedMember& member, const placement::Obstacle& obstacle);
+
+/// The most serious obstacle of each host but its owner. Those that are closest to fitting come
+/// first.
+std::string obstacles_of_hosts(const VmOverview& overview, const GuardedVm& vm);
 
 /// The members that automatic placement could choose for it now.
 std::vector<MemberId> fitting_members(const VmOverview& overview, const GuardedVm& vm);

@@ -24,7 +24,7 @@ void VmView::take(MemberId by, const wire::HypervisorReport& status, Instant now
         std::erase_if(report.vms,
                       [&](const auto& known) { return !counts(known.second.when, now); });
     report.room = {status.incarnation,     status.ready, status.error, status.memory_mib,
-                   status.memory_free_mib, status.vcpus, now};
+                   status.memory_free_mib, status.vcpus, now,          status.error_kind};
     for (const wire::VmStatus& seen : status.vms) {
         report.vms[seen.uuid] = {seen, now};
         if (seen.state == wire::VmState::running || seen.state == wire::VmState::paused)
@@ -42,8 +42,13 @@ bool VmView::take_disk_report(MemberId by, const wire::DiskReport& disks, Instan
     for (const wire::DiskQuestion& question : disks.questions)
         report.questions[question.key()] = {question, now};
     for (const std::uint64_t key : disks.reached) report.reached[key] = now;
-    for (const wire::VmRemark& remark : disks.remarks)
+    for (const wire::VmRemark& remark : disks.remarks) {
+        using What = wire::VmRemark::What;
+        // A VM has one health check, so each of these two remarks replaces the other.
+        if (remark.what == What::unhealthy) report.remarks.erase({remark.vm, What::unchecked});
+        if (remark.what == What::unchecked) report.remarks.erase({remark.vm, What::unhealthy});
         report.remarks[{remark.vm, remark.what}] = {remark.about, now};
+    }
     return report.questions.size() + report.reached.size() > before;
 }
 
@@ -127,8 +132,7 @@ MemberId VmView::unowned_runner(const VmUuid& uuid, Instant now) const {
 
 bool VmView::is_another_stopping(MemberId self, Instant now) const {
     for (const auto& [member, report] : reports_) {
-        if (member == self || wire::host_error_of(report.room.error) != wire::HostError::shutdown)
-            continue;
+        if (member == self || report.room.error_kind != wire::HostError::shutdown) continue;
         for (const auto& [uuid, timed] : report.vms) {
             if (vm(member, uuid, now) != nullptr && wire::may_run(timed.seen.state)) return true;
         }

@@ -27,6 +27,7 @@ class VmView {
         std::uint32_t memory_free_mib = 0;
         std::uint16_t vcpus = 0;
         Instant seen{};
+        wire::HostError error_kind = wire::HostError::none;
     };
 
     void take(MemberId by, const wire::HypervisorReport& status, Instant now);

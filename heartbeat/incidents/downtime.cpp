@@ -9,25 +9,14 @@
 #include <charconv>
 #include <chrono>
 #include <cstdint>
-#include <iomanip>
 #include <map>
 #include <set>
-#include <sstream>
 #include <utility>
 
 namespace inquest::incidents {
 namespace {
 
 constexpr std::size_t vms_named_max = 3;
-
-/// The last fact. It stands in quotes if it has a space or a quote.
-std::string vm_in(const std::string& facts) {
-    const std::size_t place = facts.find(" vm=");
-    std::string name;
-    if (place != std::string::npos)
-        std::istringstream(facts.substr(place + 4)) >> std::quoted(name);
-    return name;
-}
 
 std::string still_text(const std::set<std::string>& vms, const char* state) {
     if (vms.size() > vms_named_max) return fmt::format("{} VMs are {}", vms.size(), state);
@@ -61,7 +50,7 @@ std::optional<Downtime> downtime_in(const Event& event) {
     std::from_chars(written.data(), written.data() + written.size(), ms);
     const auto length = std::clamp<std::chrono::milliseconds>(std::chrono::milliseconds(ms), {},
                                                               std::chrono::years(50));
-    return Downtime{.vm = vm_in(event.facts),
+    return Downtime{.vm = fact_of(event, "vm"),
                     .node = event.peer,
                     .cause = std::string(fact(event.facts, "cause")),
                     .begin = event.time - length,
@@ -108,7 +97,8 @@ std::string_view cause_phrase(std::string_view cause) {
     if (cause == "node") return "its node failed";
     if (cause == "crash") return "it crashed";
     if (cause == "health") return "it failed its health check";
-    if (cause == "storage") return "it lost its storage";
+    if (cause == "storage") return "its storage failed or was full";
+    if (cause == "network") return "its network had no uplink";
     if (cause == "start") return "it did not start";
     if (cause == "move") return "it moved";
     if (cause == "pause") return "it was paused";

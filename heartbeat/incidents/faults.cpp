@@ -15,12 +15,14 @@ namespace {
 
 constexpr Duration settling_max = std::chrono::seconds(10);
 
-/// The text before and after `words`.
-std::optional<std::pair<std::string, std::string>> split_at(const std::string& text,
-                                                            std::string_view words) {
-    const std::size_t place = text.find(words);
-    if (place == std::string::npos) return std::nullopt;
-    return std::pair(text.substr(0, place), text.substr(place + words.size()));
+/// A path that has recovered so often within one incident loses heartbeats.
+constexpr int lossy_recoveries_min = 5;
+
+/// "lan-a (sw-a)".
+std::string path_label(const Event& event) {
+    const std::string_view fate = fact(event.facts, "fate");
+    return fate.empty() || fate == event.path ? event.path
+                                              : fmt::format("{} ({})", event.path, fate);
 }
 
 class FaultReader {
@@ -28,13 +30,15 @@ class FaultReader {
     void take(const Event& event) {
         if (event.kind == word(Transition::Kind::verdict)) take_verdict(event);
         if (event.kind == word(Transition::Kind::path)) take_path(event);
-        if (event.kind != word(Transition::Kind::agreed) || event.to != "accepted") return;
-        take_fencing(event);
-        take_own_return(event);
-        take_ownership(event.reason);
-        constexpr std::string_view removed = "removed ";
-        if (event.reason.starts_with(removed))
-            close_and_forget(event.reason.substr(removed.size()), "removed", event.time);
+        const EntryFact entry = accepted_entry(event);
+        if (entry == EntryFact::other) return;
+        const std::string node = fact_of(event, "node");
+        if (entry == EntryFact::fence_result && fact(event.facts, "result") == "done")
+            take_fencing(node, fact(event.facts, "device"));
+        if (entry == EntryFact::self_fenced) take_fencing(node, "its watchdog");
+        if (entry == EntryFact::incarnation_begun && node == event.observer) take_own_return(event);
+        if (entry == EntryFact::removed) close_and_forget(node, "removed", event.time);
+        take_ownership(entry, event, node);
     }
 
     std::vector<NodeFault> all() && {
@@ -111,15 +115,8 @@ class FaultReader {
     /// A verdict's reason describes only its first moment, when the heartbeats were merely late.
     void take_path(const Event& event) {
         auto& outages = outages_[event.peer];
-        // A blind path names the link that is down: "eth0: no carrier".
-        const bool is_link_down =
-            event.to == word(PathState::blind) && event.reason.find(": ") != std::string::npos;
-        if (event.to == word(PathState::silent) || is_link_down) {
-            const std::string_view fate = fact(event.facts, "fate");
-            const std::string label = fate.empty() || fate == event.path
-                                          ? event.path
-                                          : fmt::format("{} ({})", event.path, fate);
-            outages.try_emplace(event.path, Outage{label, event.time});
+        if (event.to == word(PathState::silent) || fact(event.facts, "link") == "down") {
+            outages.try_emplace(event.path, Outage{path_label(event), event.time});
         } else if (event.to == word(PathState::fresh) && outages.contains(event.path)) {
             if (NodeFault* fault = open_fault(event.peer))
                 note_outage(*fault, outages.at(event.path), event.time);
@@ -127,25 +124,18 @@ class FaultReader {
         }
     }
 
-    void take_fencing(const Event& event) {
-        const auto note = [this](std::string_view node, std::string_view means) {
-            if (NodeFault* fault = open_fault(std::string(node))) fault->fenced_by.emplace(means);
-            std::erase_if(handovers_, [&](const auto& one) {
-                if (owners_[one.first] == node) assign(one.first, one.second);
-                return one.second == node || one.second == owners_[one.first];
-            });
-        };
-        if (fact(event.facts, "result") == "done")
-            note(fact(event.facts, "fenced"), fact(event.facts, "device"));
-        if (const auto parts = split_at(event.reason, " has self-fenced"))
-            note(parts->first, "its watchdog");
+    /// No entry assigns a VM that a co-owner inherits from a fenced node.
+    void take_fencing(const std::string& node, std::string_view means) {
+        if (NodeFault* fault = open_fault(node)) fault->fenced_by.emplace(means);
+        std::erase_if(handovers_, [&](const auto& one) {
+            if (owners_[one.first] == node) assign(one.first, one.second);
+            return one.second == node || one.second == owners_[one.first];
+        });
     }
 
     /// A node learns of its own failure only from the ledger, after its next boot.
     void take_own_return(const Event& event) {
-        if (!event.reason.starts_with(event.observer + " began incarnation ") ||
-            !event.reason.ends_with("the condemned one has ended"))
-            return;
+        if (fact(event.facts, "was") != "condemned") return;
         faults_.push_back({.node = event.observer,
                            .verdict = std::string(word(Verdict::fenced)),
                            .latest = "rejoined",
@@ -153,31 +143,28 @@ class FaultReader {
                            .end = event.time});
     }
 
-    /// No entry assigns a VM that a co-owner inherits from a fenced node.
-    void take_handover(const std::string& sentence) {
-        const auto offer = split_at(sentence, " is migrating from ");
-        if (const auto nodes = offer ? split_at(offer->second, " to ") : std::nullopt) {
-            owners_[offer->first] = nodes->first;
-            handovers_[offer->first] = nodes->second.substr(0, nodes->second.find(':'));
+    void take_ownership(EntryFact entry, const Event& event, const std::string& node) {
+        const std::string vm = fact_of(event, "vm");
+        if (entry == EntryFact::vm_assigned) {
+            handovers_.erase(vm);
+            assign(vm, node);
+        } else if (entry == EntryFact::vm_migrating) {
+            owners_[vm] = node;
+            handovers_[vm] = fact_of(event, "to");
+        } else if (entry == EntryFact::vm_migrated) {
+            handovers_.erase(vm);
+            owners_[vm] = fact_of(event, "to");
+        } else if (entry == EntryFact::vm_recalled) {
+            handovers_.erase(vm);
+        } else if (entry == EntryFact::vm_guarded) {
+            owners_[vm] = node;
+        } else if (entry == EntryFact::vm_released) {
+            owners_[vm].clear();
+        } else if (entry == EntryFact::vm_target_set && fact(event.facts, "wanted") == "running") {
+            owners_.try_emplace(vm);
+        } else if (entry == EntryFact::vm_renamed) {
+            if (auto old = owners_.extract(fact_of(event, "old_name"))) owners_[vm] = old.mapped();
         }
-        for (const char* end : {" migrated from ", " has not left ", " belongs to "}) {
-            if (const auto parts = split_at(sentence, end)) handovers_.erase(parts->first);
-        }
-    }
-
-    /// Reads the sentences of core/cluster/entry_sentence.cpp; stored events have no other form.
-    void take_ownership(const std::string& sentence) {
-        take_handover(sentence);
-        if (const auto given = split_at(sentence, " belongs to "))
-            assign(given->first, given->second.substr(0, given->second.find(',')));
-        else if (const auto guarded = split_at(sentence, " is now guarded, running on "))
-            owners_[guarded->first] = guarded->second;
-        else if (const auto moved = split_at(sentence, " migrated from "))
-            owners_[moved->first] = moved->second.substr(moved->second.rfind(' ') + 1);
-        else if (const auto released = split_at(sentence, " has released "))
-            owners_[released->second.substr(0, released->second.find(": "))] = "";
-        else if (const auto started = split_at(sentence, " is requested to run"))
-            owners_.try_emplace(started->first, "");
     }
 
     /// A VM whose owner is older than the events, and that nobody has released or started, can only
@@ -212,6 +199,24 @@ std::ptrdiff_t severity(std::string_view verdict) {
     const auto found = std::find_if(order.begin(), order.end(),
                                     [&](Verdict known) { return word(known) == verdict; });
     return found == order.end() ? 0 : found - order.begin() + 1;
+}
+
+std::set<std::string> lossy_paths_of(std::span<const Event> events) {
+    std::map<std::pair<std::string, std::string>, int> recoveries;
+    std::map<std::string, std::string> labels;
+    for (const Event& event : events) {
+        if (event.kind == "path-health" && event.to == "warning" &&
+            fact(event.facts, "cause") == "loss")
+            labels.try_emplace(event.path, event.path);
+        const bool has_recovered = event.kind == word(Transition::Kind::path) &&
+                                   event.to == word(PathState::fresh) &&
+                                   event.from == word(PathState::late);
+        if (has_recovered && ++recoveries[{event.peer, event.path}] == lossy_recoveries_min)
+            labels[event.path] = path_label(event);
+    }
+    std::set<std::string> paths;
+    for (const auto& [path, label] : labels) paths.insert(label);
+    return paths;
 }
 
 std::vector<NodeFault> faults_of(std::span<const Event> events) {

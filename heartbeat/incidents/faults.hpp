@@ -36,6 +36,9 @@ struct NodeFault {
     std::map<std::string, std::string> new_owners;  ///< by VM
 };
 
+/// The paths that kept losing single heartbeats during these events.
+std::set<std::string> lossy_paths_of(std::span<const Event> events);
+
 /// `events` are one node's, oldest first; the result is in the same order.
 std::vector<NodeFault> faults_of(std::span<const Event> events);
 

@@ -153,6 +153,9 @@ std::string headline(const Incident& incident) {
             (clause.fault.end ? ended_text(clause, clauses.size()) : open_text(clause)) +
             failover_text(clause.fault));
     }
+    // Each of its faults is too short for a clause, but somebody has to replace that cable.
+    if (!incident.lossy_paths.empty())
+        parts.push_back(names_or_count(incident.lossy_paths, "paths") + " kept losing heartbeats");
     if (incident.downtimes.empty()) return join(parts, "; ");
     if (const Downtime& first = incident.downtimes.front(); parts.empty()) {
         const bool is_one_vm = std::ranges::all_of(

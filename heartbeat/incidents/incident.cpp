@@ -104,8 +104,8 @@ bool explains(const Candidate& candidate, const Downtime& downtime) {
     for (const NodeFault& fault : candidate.faults) {
         if (fault.begin > latest_cause(downtime)) break;
         if (has_ended_before(fault, downtime)) continue;
-        const bool is_mild =
-            fault.verdict == word(Verdict::degraded) && downtime.cause != "storage";
+        const bool is_mild = fault.verdict == word(Verdict::degraded) &&
+                             downtime.cause != "storage" && downtime.cause != "network";
         if (fault.node == downtime.node && fault.latest != "rejoined" && !is_mild) return true;
     }
     if (!candidate.incident->faults.empty()) return false;
@@ -193,6 +193,10 @@ std::vector<Incident> incidents_of(const std::vector<Event>& events) {
     std::erase_if(all, is_negligible);
     all = with_downtimes(std::move(all), downtimes_of(events));
     count_events(events, all);
+    for (Incident& one : all) {
+        if (!one.faults.empty())
+            one.lossy_paths = lossy_paths_of(std::span(events).subspan(one.first, one.events));
+    }
     return all;
 }
 

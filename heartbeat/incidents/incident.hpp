@@ -7,6 +7,7 @@
 
 #include <cstddef>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -21,6 +22,7 @@ struct Incident {
     std::size_t first = 0;              ///< of its events, a place in the list
     std::size_t events = 0;             ///< how many: all that happened meanwhile
     std::vector<Downtime> downtimes{};  ///< without the planned ones
+    std::set<std::string> lossy_paths{};
 };
 
 /// Of one node's events, oldest first. A fault within a minute of an incident continues it, unless

@@ -1,5 +1,6 @@
 #include "heartbeat/incidents/past.hpp"
 
+#include "heartbeat/core/detector/verdict.hpp"
 #include "heartbeat/core/node/transition.hpp"
 
 #include <algorithm>
@@ -63,6 +64,19 @@ std::vector<Unfenceable> unfenceable(const Past& past, const std::vector<Event>&
     return gaps;
 }
 
+/// A node announces that it leaves before it falls silent, so the last earlier verdict counts too.
+void add_outcome(Silence& silence, const std::vector<Event>& events) {
+    for (const Event& event : events) {
+        if (silence.end && event.time >= *silence.end) break;
+        if (event.kind != word(Transition::Kind::verdict) || event.peer != silence.peer) continue;
+        const bool is_fenced = event.to == word(Verdict::fenced);
+        const bool has_left = event.to == word(Verdict::left);
+        if (event.time > silence.begin && !is_fenced && !has_left) continue;
+        silence.was_fenced = is_fenced;
+        silence.has_left = has_left;
+    }
+}
+
 }  // namespace
 
 Past look_back(const std::vector<Event>& all, reboot_reason::Wall now, reboot_reason::Wall since) {
@@ -86,6 +100,7 @@ Past look_back(const std::vector<Event>& all, reboot_reason::Wall now, reboot_re
         past.closest.begin(), past.closest.end(),
         [&](const Silence& a, const Silence& b) { return a.length(now) > b.length(now); });
     if (past.closest.size() > closest_max) past.closest.resize(closest_max);
+    for (Silence& silence : past.closest) add_outcome(silence, all);
     past.paths = availability(past, events);
     past.gaps = unfenceable(past, events);
     return past;

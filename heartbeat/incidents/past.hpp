@@ -6,6 +6,7 @@
 #include "heartbeat/incidents/vm_availability.hpp"
 
 #include <cstddef>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -38,6 +39,9 @@ struct Past {
     std::vector<Unfenceable> gaps;
     std::vector<reboot_reason::Wall> rejoined;  ///< this node has missed the time before each
     std::vector<VmAvailability> vms;            ///< for the caller to add
+    /// From then on `vms` comes from the cluster's history, and this node has missed nothing.
+    std::optional<reboot_reason::Wall> shared_since{};
+    std::vector<reboot_reason::Wall> unmeasured{};  ///< all nodes have missed the time before each
 };
 
 /// `all` events of one node, oldest first, up to `now`. The period begins with the first of them,

@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <charconv>
 #include <chrono>
+#include <cstdint>
 #include <map>
 #include <set>
 #include <string_view>
@@ -16,26 +17,13 @@ namespace {
 
 bool is_path(const Event& event) { return event.kind == word(Transition::Kind::path); }
 
-/// "last beat 400ms ago, limit 400ms": how long ago that was, as format_duration() writes it.
-Duration age_in(std::string_view reason) {
-    constexpr std::string_view words = "last beat ";
-    if (!reason.starts_with(words)) return Duration::zero();
-    reason.remove_prefix(words.size());
-    using namespace std::chrono_literals;
-    constexpr double number_max = 100'000;
-    constexpr std::pair<std::string_view, Duration> units[]{
-        {"us", 1us}, {"ms", 1ms}, {"h", 1h}, {"m", 1min}, {"s", 1s}};
-    Duration age{};
-    for (const auto& [name, unit] : units) {
-        double number = 0;
-        const auto read = std::from_chars(reason.data(), reason.data() + reason.size(), number);
-        const auto rest = reason.substr(static_cast<std::size_t>(read.ptr - reason.data()));
-        const bool is_in_range = number >= 0 && number <= number_max;
-        if (!is_in_range || !rest.starts_with(name)) continue;
-        age += std::chrono::round<Duration>(number * unit);
-        reason = rest.substr(name.size());
-    }
-    return age;
+/// How long the path had been silent at the event.
+Duration silent_for(const Event& event) {
+    const std::string_view written = fact(event.facts, "silent_us");
+    std::int64_t us = 0;
+    std::from_chars(written.data(), written.data() + written.size(), us);
+    return std::clamp<std::chrono::microseconds>(std::chrono::microseconds(us), {},
+                                                 std::chrono::years(12));
 }
 
 void by_begin(std::vector<Silence>& all) {
@@ -55,7 +43,7 @@ std::vector<Silence> silences_of(const std::vector<Event>& events) {
         if (event.to == word(PathState::silent)) {
             if (known != open.end()) continue;
             open[which] = all.size();
-            all.push_back({event.peer, event.path, event.time - age_in(event.reason), {}});
+            all.push_back({event.peer, event.path, event.time - silent_for(event), {}});
         } else if (known != open.end() && event.to != word(PathState::frozen)) {
             all[known->second].end = event.time;
             open.erase(known);

@@ -14,6 +14,8 @@ struct Silence {
     std::string path;                        ///< empty: on none of them
     reboot_reason::Wall begin{};             ///< the last beat before it
     std::optional<reboot_reason::Wall> end;  ///< nothing: it goes on
+    bool was_fenced = false;                 ///< only look_back() sets these two
+    bool has_left = false;
 
     /// Pre: it has ended, or `now` is behind its begin.
     Duration length(reboot_reason::Wall now) const { return end.value_or(now) - begin; }

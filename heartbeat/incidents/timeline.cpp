@@ -118,8 +118,7 @@ class Writer {
         std::set<std::string> broken;
         for (const Event& event : events_) {
             if (event.kind != word(Transition::Kind::path)) continue;
-            const bool names_link = event.reason.find(": ") != std::string::npos;
-            if (event.to == word(PathState::blind) && names_link) {
+            if (event.to == word(PathState::blind) && fact(event.facts, "link") == "down") {
                 if (broken.insert(event.path).second)
                     add(event.time, fmt::format("unplug {} {}", observer_, event.path));
             } else if (event.from == word(PathState::blind) && broken.erase(event.path) > 0) {

@@ -3,6 +3,7 @@
 
 #include "heartbeat/base/time.hpp"
 #include "heartbeat/incidents/event.hpp"
+#include "heartbeat/incidents/vm_history.hpp"
 
 #include <cstddef>
 #include <map>
@@ -28,5 +29,11 @@ struct VmAvailability {
 std::vector<VmAvailability> vm_availability(const std::vector<Event>& events,
                                             const std::map<std::string, bool>& is_wanted,
                                             reboot_reason::Wall begin, reboot_reason::Wall end);
+
+/// The same from the cluster's history, and so alike on every node. This node's `events` only
+/// supply the time before the cluster kept a history. Pre: the history has a begin.
+std::vector<VmAvailability> shared_availability(const VmHistory& history,
+                                                const std::vector<Event>& events,
+                                                reboot_reason::Wall begin, reboot_reason::Wall end);
 
 }  // namespace inquest::incidents

@@ -24,15 +24,18 @@ constexpr std::size_t subject_bytes_max = 200;
 constexpr std::size_t item_bytes_max = 600;
 constexpr std::size_t items_max = 20;
 
-/// Parts of the sentences of core/cluster/entry_sentence.cpp that tell of a recovery.
-constexpr std::string_view action_words[] = {"condemned ",         "acquitted ",
-                                             " has switched ",     " has cut ",
-                                             " failed to ",        " has self-fenced",
-                                             ", confirmed by ",    " is to move from",
-                                             " crashed on ",       " could not be started",
-                                             " lacked something",  " failed its health",
-                                             " began incarnation", " is requested to stop",
-                                             " powers ",           " requested to power "};
+bool tells_of_recovery(const incidents::Event& event) {
+    constexpr EntryFact steps[] = {
+        EntryFact::condemned,       EntryFact::acquitted,         EntryFact::fence_result,
+        EntryFact::self_fenced,     EntryFact::confirmed_off,     EntryFact::recovered,
+        EntryFact::vm_move_ordered, EntryFact::incarnation_begun, EntryFact::power_on};
+    constexpr std::string_view failures[] = {"crashed", "start-failed", "lacking", "unhealthy"};
+    const EntryFact entry = accepted_entry(event);
+    if (entry == EntryFact::vm_target_set) return fact_of(event, "wanted") == "stopped";
+    if (entry == EntryFact::vm_failed)
+        return std::ranges::count(failures, std::string_view(fact_of(event, "what"))) > 0;
+    return std::ranges::count(steps, entry) > 0;
+}
 
 std::tm local_time(Wall time) {
     const std::time_t seconds = time.time_since_epoch() / std::chrono::seconds(1);
@@ -56,8 +59,8 @@ std::string section(const char* title, const Lines& items) {
 
 class Story {
  public:
-    Story(const News& news, const std::vector<incidents::Event>& events)
-        : news_(news), events_(events) {
+    Story(const News& news, const std::vector<incidents::Event>& events, const Observation& seen)
+        : news_(news), seen_(seen), events_(events) {
         for (const auto* list : {&news.begun, &news.ended}) {
             for (const Tracked& one : *list) {
                 if (one.problem.is_failure) names_.insert(one.problem.node + one.problem.vm);
@@ -82,6 +85,7 @@ class Story {
             for (const Tracked& one : *list) {
                 const Problem& problem = one.problem;
                 if (!problem.is_notable && has_downtime(problem.vm)) continue;
+                if (one.end && problem.over.empty()) continue;
                 if (!problem.is_failure && one.end && !news_.begun.empty()) continue;
                 (problem.is_failure ? failures : warnings)
                     .push_back(one.end ? problem.over : problem.what);
@@ -92,13 +96,13 @@ class Story {
             parts.resize(2);
             parts.push_back(fmt::format("{} more", count - 2));
         }
-        if (!downtimes_.empty()) parts.insert(parts.begin(), incidents::cost_text(downtimes_));
+        if (!downtimes_.empty()) parts.insert(parts.begin(), incidents::cost_text(labelled()));
         return join(parts, "; ");
     }
 
     Lines costs() const {
         Lines lines;
-        for (const Downtime& one : downtimes_) {
+        for (const Downtime& one : labelled()) {
             const std::string since = time_text(one.begin);
             if (!one.end)
                 lines.insert(lines.begin(),
@@ -107,6 +111,9 @@ class Story {
                 lines.push_back(
                     fmt::format("{} from {}{}.", incidents::cost_text({one}), since,
                                 one.new_node.empty() ? "" : ", and then ran on " + one.new_node));
+        }
+        for (const Tracked& one : news_.begun) {
+            if (!one.problem.impact.empty()) lines.insert(lines.begin(), one.problem.impact);
         }
         return lines;
     }
@@ -140,57 +147,74 @@ class Story {
     Lines actions() const {
         Lines lines;
         for (const incidents::Event& event : events_) {
-            const auto has = [&](std::string_view words) {
-                return event.reason.find(words) != std::string::npos;
+            const auto has_failed = [&](std::string_view key) {
+                const std::string name = fact_of(event, key);
+                return !name.empty() && names_.contains(name);
             };
-            if (event.kind == "agreed" && event.to == "accepted" &&
-                std::ranges::any_of(action_words, has) && std::ranges::any_of(names_, has))
-                lines.push_back(time_text(event.time) + " " + plain(event.reason) + ".");
+            if (tells_of_recovery(event) && (has_failed("node") || has_failed("vm")))
+                lines.push_back(time_text(event.time) + " " + plain(event) + ".");
             const auto down = incidents::downtime_in(event);
             if (down && !down->new_node.empty() && !incidents::is_planned(down->cause) &&
                 down->end != down->begin && has_downtime(down->vm))
                 lines.push_back(fmt::format("{} {} runs again, on {}.", time_text(event.time),
-                                            down->vm, down->new_node));
+                                            label_in(seen_, down->vm), down->new_node));
         }
         return lines;
     }
 
-    Lines remedies(const Observation& seen) const {
+    Lines remedies() const {
         Lines lines;
         for (const Tracked& one : news_.begun) lines.push_back(one.problem.remedy);
-        for (const Tracked& one : news_.lasting)
-            lines.push_back("Still open: " + one.problem.what + ". " + one.problem.remedy);
+        // These include the items whose own message is not due yet.
+        for (const Problem& one : seen_.problems) {
+            const auto is_it = [&](const Tracked& begun) { return begun.problem.key == one.key; };
+            if (one.is_listed && std::ranges::none_of(news_.begun, is_it))
+                lines.push_back("Still open: " + one.what + ". " + one.remedy);
+        }
         for (const Tracked& one : news_.ended) lines.push_back(one.problem.afterwards);
         for (const Downtime& one : downtimes_) {
-            const auto owner = seen.owners.find(one.vm);
-            if (one.cause == "node" && seen.present.contains(one.node) &&
-                owner != seen.owners.end() && owner->second != one.node)
+            const auto owner = seen_.owners.find(one.vm);
+            if (one.cause == "node" && seen_.present.contains(one.node) &&
+                owner != seen_.owners.end() && owner->second != one.node)
                 lines.push_back(
-                    fmt::format("If {} is to run on {} again, run `inquest vm move {} {}`.", one.vm,
-                                one.node, shell_word(one.vm), one.node));
+                    fmt::format("If {} is to run on {} again, run `inquest vm move {} {}`.",
+                                label_in(seen_, one.vm), one.node, shell_word(one.vm), one.node));
         }
         std::erase(lines, "");
         return lines.empty() ? Lines{"Nothing."} : lines;
     }
 
  private:
+    std::vector<Downtime> labelled() const {
+        std::vector<Downtime> all = downtimes_;
+        for (Downtime& one : all) {
+            one.vm = label_in(seen_, one.vm);
+            // The meter learns the cause only with the fencing, and the list knows it already.
+            if (!one.end && std::ranges::any_of(news_.begun, [&](const Tracked& begun) {
+                    return begun.problem.is_urgent && begun.problem.key == node_key(one.node);
+                }))
+                one.cause = "node";
+        }
+        return all;
+    }
+
     bool has_downtime(const std::string& vm) const {
         return std::ranges::count(downtimes_, vm, &Downtime::vm) > 0;
     }
 
-    /// Without the ledger's numbers of boots and owners.
-    static std::string plain(std::string sentence) {
-        if (const std::size_t at = sentence.find(" began incarnation"); at != std::string::npos)
-            return sentence.substr(0, at) + " booted and rejoined";
-        for (const std::string_view number : {", incarnation ", ", epoch "}) {
-            if (const std::size_t at = sentence.find(number); at != std::string::npos)
-                sentence.erase(at,
-                               sentence.find_first_not_of("0123456789", at + number.size()) - at);
-        }
+    /// The event's sentence, without the ledger's number of the boot.
+    static std::string plain(const incidents::Event& event) {
+        if (accepted_entry(event) == EntryFact::incarnation_begun)
+            return fact_of(event, "node") + " booted and rejoined";
+        std::string sentence = event.reason;
+        const std::string number = ", incarnation " + fact_of(event, "incarnation");
+        if (const std::size_t at = sentence.find(number); at != std::string::npos)
+            sentence.erase(at, number.size());
         return sentence;
     }
 
     const News& news_;
+    const Observation& seen_;
     const std::vector<incidents::Event>& events_;
     std::set<std::string> names_;  ///< of the nodes and VMs that have failed
     std::vector<Downtime> downtimes_;
@@ -212,7 +236,8 @@ Wall story_begin(const News& news) {
 Message compose(News news, const Observation& seen, const std::vector<incidents::Event>& events) {
     for (Tracked& one : news.ended) {
         const std::string& node = one.problem.node;
-        if (one.told_begin.empty() && one.problem.over != one.problem.what)
+        if (one.told_begin.empty() && !one.problem.over.empty() &&
+            one.problem.over != one.problem.what)
             one.problem.over = one.problem.what + "; " + one.problem.over;
         if (node.empty() || !seen.has_quorum || seen.present.contains(node) ||
             seen.absent.contains(node))
@@ -220,7 +245,7 @@ Message compose(News news, const Observation& seen, const std::vector<incidents:
         one.problem.over = node + " was removed";
         one.problem.afterwards.clear();
     }
-    const Story story(news, events);
+    const Story story(news, events, seen);
     const bool is_over = news.begun.empty() && !story.has_open_downtime();
     const bool has_new_failure =
         std::ranges::any_of(news.begun, [](const Tracked& one) { return one.problem.is_failure; });
@@ -244,10 +269,10 @@ Message compose(News news, const Observation& seen, const std::vector<incidents:
             .subject = wire::sanitize(subject, subject_bytes_max),
             .body = section("VMs", costs) + section("What failed", story.failures()) +
                     section("What Inquest did", story.actions()) +
-                    section("What is left to do", story.remedies(seen)) +
-                    fmt::format(
-                        "Sent by {}; `inquest incident list` there has more. Times are {:%Z}.\n",
-                        seen.node, local_time(news.time)),
+                    section("What is left to do", story.remedies()) +
+                    fmt::format("Sent by {}; `inquest health` and `inquest incident list` have "
+                                "more. Times are {:%Z}.\n",
+                                seen.node, local_time(news.time)),
             .time = news.time};
 }
 

@@ -1,10 +1,10 @@
-// What people are to be told of, read from inquestd's replies and events.
+// What people are to be told of, made of the list of findings and of inquestd's events.
 #pragma once
 
+#include "heartbeat/api/findings.hpp"
+#include "heartbeat/api/status.hpp"
 #include "heartbeat/base/time.hpp"
 #include "heartbeat/incidents/event.hpp"
-
-#include <nlohmann/json.hpp>
 
 #include <map>
 #include <optional>
@@ -21,12 +21,16 @@ struct Problem {
     bool is_failure = false;    ///< false: a warning
     bool is_notable = false;    ///< worth a message even if it is over before one is sent
     bool is_under_way = false;  ///< Inquest is still acting on it, so a message waits
+    bool is_urgent = false;     ///< VMs stay down for long, so its message waits for nothing
     Duration grace{};           ///< it is told once it has lasted this long
     std::string what;           ///< for a subject: "n3 failed and is fenced"
     std::string why;
     std::string remedy;
-    std::string over;        ///< for a subject: "n3 is back"
-    std::string afterwards;  ///< what is left to do then
+    std::string over;           ///< for a subject: "n3 is back"
+    std::string afterwards;     ///< what is left to do then
+    std::string impact{};       ///< sentences on its VMs
+    bool is_listed = true;      ///< false: it is muted, mere advice, or the effect of another one
+    bool needs_arming = false;  ///< a disarmed cluster cannot tell whether it has ended
 };
 
 struct Observation {
@@ -37,18 +41,20 @@ struct Observation {
     std::map<std::string, std::string> owners;  ///< by running VM
     std::set<std::string> present;              ///< the nodes that are up, with this one
     std::set<std::string> absent;
-    std::set<std::string> in_maintenance;
+    std::map<std::string, std::string> labels;  ///< "101 (web)", by VM
+    bool is_armed = true;
 };
 
 inline std::string node_key(const std::string& node) { return "node:" + node; }
 
-/// The arguments are inquestd's replies of those names. `had_quorum`: at any time in this boot.
-/// Throws nlohmann::json::exception where a reply lacks a field.
-Observation observe(const nlohmann::json& status, const nlohmann::json& vms,
-                    const nlohmann::json& paths, bool had_quorum);
+/// `had_quorum`: at any time in this boot.
+Observation observe(const api::Status& status, const api::Health& list, bool had_quorum);
+
+/// The VM as people know it.
+std::string label_in(const Observation& seen, const std::string& vm);
 
 /// A failure that may be over before the next status shows it.
-std::optional<Problem> problem_in(const incidents::Event& event);
+std::optional<Problem> problem_in(const incidents::Event& event, const Observation& seen);
 
 /// Problems of this node itself.
 Problem silent_daemon(const std::string& node);

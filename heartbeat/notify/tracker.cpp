@@ -12,7 +12,7 @@
 namespace inquest::notify {
 
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE_WITH_DEFAULT(Problem, key, node, vm, is_failure, is_notable,
-                                                what, remedy, over, afterwards)
+                                                what, remedy, over, afterwards, needs_arming)
 
 namespace {
 
@@ -36,7 +36,7 @@ std::string topic(char sign, const Tracked& one) {
 /// told only after its begin, or where a delivery must have failed.
 bool is_untold(const Tracked& one, const std::string& target) {
     if (!one.confirmed || one.told_end.contains(target)) return false;
-    if (!one.end) return !one.told_begin.contains(target);
+    if (!one.end) return !one.told_begin.contains(target) && one.problem.grace != Duration::max();
     return !one.told_begin.empty() || one.problem.is_notable ||
            one.last_seen - *one.confirmed > 2min;
 }
@@ -67,6 +67,7 @@ void Tracker::see(const Problem& problem, Wall now) {
     if (problem.is_notable || !one.problem.is_notable) one.problem = problem;
     one.last_seen = now;
     one.end.reset();
+    one.urgent_since = problem.is_urgent ? one.urgent_since.value_or(now) : std::optional<Wall>();
     if (!one.confirmed && now - one.grace_begin >= problem.grace) one.confirmed = now;
     if (!one.confirmed && problem.is_failure && problem.grace < gathering_max) unsettled_ = now;
     if (problem.is_under_way && one.told_begin.empty()) unsettled_ = now;
@@ -85,6 +86,7 @@ void Tracker::shift_times(Duration step) {
         one.last_seen += step;
         one.grace_begin += step;
         if (one.confirmed) *one.confirmed += step;
+        if (one.urgent_since) *one.urgent_since += step;
         if (one.end) *one.end += step;
     }
     for (auto& [target, retry] : retries_) retry.at += step;
@@ -125,7 +127,8 @@ void Tracker::update_ends(const Observation& seen, const std::set<std::string>& 
         const bool is_gone = one.last_seen != now;
         // A VM's failure lasts until it runs again.
         const bool lasts = vms_down.contains(one.problem.vm);
-        const bool can_tell = seen.has_quorum && !seen.absent.contains(one.problem.node);
+        const bool can_tell = seen.has_quorum && !seen.absent.contains(one.problem.node) &&
+                              (seen.is_armed || !one.problem.needs_arming);
         if (is_gone && can_tell && !lasts && !one.end) one.end = now;
         const bool is_done =
             one.end && (now - *one.end > kept_max || std::ranges::none_of(targets, [&](auto& to) {
@@ -139,6 +142,7 @@ void Tracker::update_ends(const Observation& seen, const std::set<std::string>& 
 Wall Tracker::ready_at(const News& news, const std::string& target) const {
     Wall first = Wall::max(), last = unsettled_ + quiet_time;
     for (const Tracked& one : news.begun) {
+        if (one.urgent_since) return std::max(*one.urgent_since, not_before_);
         first = std::min(first, *one.confirmed);
         last = std::max(last, *one.confirmed + quiet_time);
     }
@@ -235,6 +239,8 @@ void Tracker::restore(const nlohmann::json& saved, Wall now) {
         Tracked one{.problem = stored.at("problem").get<Problem>(),
                     .begin = wall_at(stored.at("begin")),
                     .confirmed = wall_at(stored.at("confirmed"))};
+        // Release 0.4 had other keys for these, so they would seem to have ended.
+        if (one.problem.key.starts_with("fence:") || one.problem.key.starts_with("link:")) continue;
         if (stored.contains("end")) one.end = wall_at(stored.at("end"));
         one.last_seen = one.end.value_or(*one.confirmed);
         stored.at("told_begin").get_to(one.told_begin);

@@ -37,6 +37,7 @@ struct Tracked {
     std::optional<Wall> end;
     std::set<std::string> told_begin;  ///< targets
     std::set<std::string> told_end;
+    std::optional<Wall> urgent_since{};
 };
 
 struct News {

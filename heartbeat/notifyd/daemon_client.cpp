@@ -1,7 +1,6 @@
 #include "heartbeat/notifyd/daemon_client.hpp"
 
 #include "heartbeat/service/local_socket.hpp"
-#include "heartbeat/wire/local/reply_pieces.hpp"
 
 #include <algorithm>
 #include <chrono>
@@ -13,8 +12,6 @@ namespace inquest::notify {
 namespace {
 
 using namespace std::chrono_literals;
-
-constexpr auto answer_timeout = 5s;
 
 bool is_readable(const Descriptor& socket, Duration timeout) {
     pollfd ready{.fd = socket.get(), .events = POLLIN};
@@ -45,29 +42,17 @@ std::optional<std::string> receive_message(const Descriptor& socket, Duration ti
     return text;
 }
 
-Descriptor DaemonClient::send(const wire::Request& request) const {
-    Descriptor socket = service::connected_socket(socket_, {.patience = answer_timeout});
-    if (socket.is_open() && service::send(socket.get(), to_text(request)) != service::Sent::all)
-        socket.close();
-    return socket;
-}
-
 std::optional<nlohmann::json> DaemonClient::ask(const wire::Request& request) const {
-    const Descriptor socket = send(request);
-    std::string text;
-    while (auto piece = receive_message(socket, answer_timeout)) {
-        if (!wire::add_piece(text, std::move(*piece))) continue;
-        auto reply = nlohmann::json::parse(text, nullptr, false);
-        if (!reply.is_object() || reply.contains("exit")) break;
-        return std::make_optional(std::move(reply));
-    }
-    return std::nullopt;
+    auto reply = nlohmann::json::parse(api::ask_text(run_, request).value_or(""), nullptr, false);
+    if (!reply.is_object() || reply.contains("exit")) return std::nullopt;
+    return std::make_optional(std::move(reply));
 }
 
 std::vector<incidents::Event> DaemonClient::story_since(reboot_reason::Wall time) const {
-    const Descriptor socket = send(events_request(time, wire::Follow::no));
+    auto client = api::send_request(run_, events_request(time, wire::Follow::no));
+    if (!client) return {};
     std::vector<incidents::Event> events;
-    while (const auto text = receive_message(socket, answer_timeout)) {
+    while (const auto text = client->receive(api::Client::Wait::bounded)) {
         if (*text == wire::end_of_events) break;
         auto event = incidents::parse_event(*text);
         if (event && event->kind != "path" && event->kind != "verdict")
@@ -77,16 +62,18 @@ std::vector<incidents::Event> DaemonClient::story_since(reboot_reason::Wall time
 }
 
 std::vector<incidents::Event> DaemonClient::new_events(reboot_reason::Wall first) {
-    bool is_replay = !following_.is_open();
+    bool is_replay = !following_;
     if (is_replay) {
-        following_ = send(events_request(newest_.value_or(first), wire::Follow::yes));
+        auto client =
+            api::send_request(run_, events_request(newest_.value_or(first), wire::Follow::yes));
+        if (client) following_.emplace(std::move(*client));
         repeats_until_ = std::min(newest_.value_or(first), wall_now());
     }
     std::vector<incidents::Event> events;
     // inquestd reads old events in pages, with pauses between them.
-    while (is_readable(following_, is_replay ? 200ms : 0ms)) {
-        const auto text = receive_message(following_, 0s);
-        if (!text || wire::parse_error_reply(*text)) following_.close();
+    while (following_ && following_->is_readable(is_replay ? 200ms : 0ms)) {
+        const auto text = following_->receive(api::Client::Wait::bounded);
+        if (!text) following_.reset();
         auto event = incidents::parse_event(text.value_or(""));
         if (!event || event->time <= repeats_until_) continue;
         repeats_until_.reset();

@@ -1,6 +1,7 @@
 // Asks inquestd, and follows its events. No call waits longer than a few seconds for an answer.
 #pragma once
 
+#include "heartbeat/api/client/client.hpp"
 #include "heartbeat/base/descriptor.hpp"
 #include "heartbeat/incidents/event.hpp"
 #include "heartbeat/wire/local/control.hpp"
@@ -21,7 +22,7 @@ std::optional<std::string> receive_message(const Descriptor& socket, Duration ti
 
 class DaemonClient {
  public:
-    explicit DaemonClient(const std::filesystem::path& run) : socket_(run / "inquestd.sock") {}
+    explicit DaemonClient(std::filesystem::path run) : run_(std::move(run)) {}
 
     /// Nothing if inquestd does not answer, or refuses.
     std::optional<nlohmann::json> ask(const wire::Request& request) const;
@@ -34,10 +35,8 @@ class DaemonClient {
     std::vector<incidents::Event> new_events(reboot_reason::Wall first);
 
  private:
-    Descriptor send(const wire::Request& request) const;
-
-    std::filesystem::path socket_;
-    Descriptor following_;
+    std::filesystem::path run_;
+    std::optional<api::Client> following_;
     std::optional<reboot_reason::Wall> newest_;
     std::optional<reboot_reason::Wall> repeats_until_;
 };

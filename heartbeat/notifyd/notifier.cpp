@@ -2,6 +2,7 @@
 
 #include "heartbeat/core/node/transition.hpp"
 #include "heartbeat/files/own_file.hpp"
+#include "heartbeat/health/host/asking.hpp"
 #include "heartbeat/notify/message.hpp"
 #include "heartbeat/notify/target.hpp"
 #include "heartbeat/notifyd/delivery.hpp"
@@ -30,7 +31,7 @@ using nlohmann::json;
 
 constexpr const char* state_file = "notify.json";
 constexpr std::size_t state_bytes_max = 16 << 20;
-/// The replies that only warnings need are long, so they are asked for seldom.
+/// The replies beside the status are long, so they are asked for seldom, and after an event.
 constexpr std::uint64_t slow_ticks = 15;
 
 /// False after `inquest reset-node`.
@@ -99,28 +100,35 @@ void Notifier::read_targets() {
     record_.incarnation = 0;
 }
 
+void Notifier::ask_slow_replies() {
+    const auto vms = api::ask<api::Vms>(folders_.run);
+    const auto paths = api::ask<api::Paths>(folders_.run);
+    const auto findings = health::ask_findings(folders_.run);
+    if (!vms || !paths || !findings) return;
+    slow_ = {*vms, *paths, *findings};
+    slow_due_ = ticks_ + slow_ticks;
+}
+
 Observation Notifier::observe_cluster() {
-    const auto status = daemon_.ask({.verb = wire::Verb::status});
-    if (status && (ticks_ % slow_ticks == 0 || vms_.is_null() || paths_.is_null())) {
-        vms_ = daemon_.ask({.verb = wire::Verb::vms}).value_or(vms_);
-        paths_ = daemon_.ask({.verb = wire::Verb::paths}).value_or(paths_);
-    }
-    if (!status || vms_.is_null() || paths_.is_null()) {
+    const auto status = api::ask<api::Status>(folders_.run);
+    if (status && ticks_ >= slow_due_) ask_slow_replies();
+    if (!status || !slow_) {
         Observation blind{.cluster = record_.cluster, .node = record_.node};
         if (!record_.is_in_maintenance) blind.problems.push_back(silent_daemon(record_.node));
         had_quorum_ = false;
         return blind;
     }
-    Observation seen = observe(*status, vms_, paths_, had_quorum_);
+    const api::Health list =
+        health::assess({*status, slow_->vms, slow_->paths, slow_->findings}).list;
+    Observation seen = observe(*status, list, had_quorum_);
     if (!seen.has_quorum) return seen;
     had_quorum_ = true;
-    const auto boot =
-        std::exchange(record_.incarnation, status->at("incarnation").get<std::uint64_t>());
+    const auto boot = std::exchange(record_.incarnation, status->incarnation);
     // After a power cut of all nodes, no other node tells of it.
     if (std::exchange(was_killed_, false) && boot != 0 && boot != record_.incarnation &&
         !record_.is_in_maintenance)
         seen.problems.push_back(unclean_boot(seen.node));
-    record_.is_in_maintenance = status->at("maintenance") == true;
+    record_.is_in_maintenance = status->maintenance;
     return seen;
 }
 
@@ -131,14 +139,15 @@ void Notifier::tick() {
     // The records of the last week say which problems people know of.
     const std::vector<incidents::Event> events = daemon_.new_events(started_ - 7 * 24h);
     const bool has_change = std::ranges::any_of(events, [](const incidents::Event& event) {
-        return event.reason.find(" notification target ") != std::string::npos;
+        return accepted_entry(event) == EntryFact::notify_target;
     });
     if (ticks_++ % slow_ticks == 0 || has_change) read_targets();
     record_.is_running = true;
     if (record_.targets.empty()) return save();
+    if (!events.empty()) slow_due_ = 0;
     Observation seen = observe_cluster();
     for (const incidents::Event& event : events) {
-        if (auto problem = event.time >= started_ ? problem_in(event) : std::nullopt)
+        if (auto problem = event.time >= started_ ? problem_in(event, seen) : std::nullopt)
             seen.problems.push_back(std::move(*problem));
     }
     std::set<std::string> names;

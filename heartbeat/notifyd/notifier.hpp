@@ -60,6 +60,7 @@ class Notifier {
     void load();
     void save();
     void read_targets();
+    void ask_slow_replies();
     Observation observe_cluster();
     void start_deliveries(const Observation& seen, Wall now);
     void finish_deliveries();
@@ -69,8 +70,13 @@ class Notifier {
     NodeRecord record_;
     Tracker tracker_;
     std::map<std::string, Sending> sending_;
-    nlohmann::json vms_;
-    nlohmann::json paths_;
+    struct SlowReplies {
+        api::Vms vms;
+        api::Paths paths;
+        api::Findings findings;
+    };
+    std::optional<SlowReplies> slow_;
+    std::uint64_t slow_due_ = 0;  ///< in ticks
     std::string saved_;
     std::future<std::optional<Error>> saving_;
     Wall started_ = wall_now();

@@ -1,5 +1,6 @@
 #include "heartbeat/notifyd/run.hpp"
 
+#include "heartbeat/notifyd/host_checker.hpp"
 #include "heartbeat/notifyd/notifier.hpp"
 #include "heartbeat/notifyd/requests.hpp"
 #include "heartbeat/service/failure.hpp"
@@ -32,10 +33,12 @@ void run(const Folders& folders) {
     const service::InstanceLock lock(folders.run / "notifyd.lock", program_name);
     Notifier notifier(folders);
     Requests requests(folders.run, notifier);
+    HostChecker checker(folders);
     service::log_line(program_name, "notifyd=ready");
     ::sd_notify(0, "READY=1");
     while (!is_stopping) {
         notifier.tick();
+        checker.tick();
         ::sd_notify(0, "WATCHDOG=1");
         const auto next = Clock::now() + std::chrono::seconds(1);
         for (auto now = Clock::now(); now < next && !is_stopping; now = Clock::now())

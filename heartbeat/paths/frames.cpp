@@ -201,4 +201,9 @@ void close_apart(Descriptor socket) {
     std::thread([closing = std::move(socket)]() mutable { closing.close(); }).detach();
 }
 
+void close_apart(std::future<Result<FrameSocket>> opening) {
+    if (!opening.valid()) return;
+    std::thread([late = std::move(opening)]() mutable { static_cast<void>(late.get()); }).detach();
+}
+
 }  // namespace inquest::paths

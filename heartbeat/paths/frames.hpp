@@ -86,9 +86,10 @@ struct FramePlace {
 [[nodiscard]] Result<FrameSocket> open_frames(const FramePlace& place);
 
 /// The same on a thread of its own, which first closes `former`: both wait for the kernel's lock of
-/// all links, which a driver may hold for seconds while it resets its card. The result may be
-/// forgotten.
+/// all links, which a driver may hold for seconds while it resets its card. Give an unwanted
+/// result to close_apart(), since it may hold a socket.
 std::future<Result<FrameSocket>> open_frames_apart(const FramePlace& place, Descriptor former);
 void close_apart(Descriptor socket);
+void close_apart(std::future<Result<FrameSocket>> opening);
 
 }  // namespace inquest::paths

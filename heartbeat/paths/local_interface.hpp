@@ -16,7 +16,7 @@ struct LocalInterface {
 };
 
 /// The interface that has `local` now; `expected` if that one has it, or none does.
-/// Error: EADDRNOTAVAIL if none does and none is expected.
+/// Error: EADDRNOTAVAIL if none does and none is expected. It waits for the RTNL lock.
 [[nodiscard]] Result<LocalInterface> interface_of(const Endpoint& local,
                                                   const std::string& expected);
 

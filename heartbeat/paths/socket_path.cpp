@@ -1,7 +1,9 @@
 #include "heartbeat/paths/socket_path.hpp"
 
 #include "heartbeat/base/assert.hpp"
+#include "heartbeat/base/send_buffer.hpp"
 #include "heartbeat/wire/beats/beat_codec.hpp"
+#include "heartbeat/wire/beats/size_probe.hpp"
 
 #include <fmt/format.h>
 
@@ -165,15 +167,27 @@ SocketPath& SocketPath::operator=(SocketPath&&) noexcept = default;
 SocketPath::~SocketPath() = default;
 
 Result<void> SocketPath::open(Instant now) {
+    if (options_.address.empty()) return open_on({}, now);
+    close();
+    return Endpoint::parse(options_.address, options_.port)
+        .and_then([&](const Endpoint& local) { return interface_of(local, options_.interface); })
+        .and_then([&](const LocalInterface& found) { return open_on(found, now); });
+}
+
+Result<void> SocketPath::open_on(const LocalInterface& interface, Instant now) {
     if (options_.address.empty()) {
+        close_apart(std::exchange(opening_, {}));
         opening_ =
             open_frames_apart({options_.interface, options_.vlan, {options_.path, options_.port}},
                               std::exchange(socket_, {}));
         return failed(EINPROGRESS);
     }
     close();  // first, for its address and port must be free again
-    Result<Descriptor> socket = open_udp();
+    const Result<Endpoint> local = Endpoint::parse(options_.address, options_.port);
+    if (!local) return tl::unexpected(local.error());
+    Result<Descriptor> socket = make_socket(*local, interface);
     if (!socket) return tl::unexpected(socket.error());
+    interface_ = interface;
     begin(std::move(*socket), now);
     return {};
 }
@@ -197,25 +211,16 @@ void SocketPath::await_opening() const {
 
 void SocketPath::begin(Descriptor socket, Instant now) {
     receive_buffer_bytes_ = grow_receive_buffer(socket);
+    grow_send_buffer(socket.get());
     socket_ = std::move(socket);
     emptied_ = now;
     kernel_drops_seen_ = 0;
 }
 
 void SocketPath::close() {
-    opening_ = {};
+    close_apart(std::exchange(opening_, {}));
     if (frames_) return close_apart(std::exchange(socket_, {}));
     socket_.close();
-}
-
-Result<Descriptor> SocketPath::open_udp() {
-    const Result<Endpoint> local = Endpoint::parse(options_.address, options_.port);
-    if (!local) return tl::unexpected(local.error());
-    Result<LocalInterface> interface = interface_of(*local, options_.interface);
-    if (!interface) return tl::unexpected(interface.error());
-    Result<Descriptor> socket = make_socket(*local, *interface);
-    if (socket) interface_ = std::move(*interface);
-    return socket;
 }
 
 void SocketPath::move(SocketOptions options) {
@@ -274,11 +279,17 @@ SocketPath::Batch SocketPath::receive(std::size_t datagrams_max) {
 SocketPath::Datagram SocketPath::received(std::size_t place, const Clocks& clocks) {
     mmsghdr& message = buffers_->incoming[place];
     const bool whole = (message.msg_hdr.msg_flags & MSG_TRUNC) == 0;
-    if (!whole) ++counters_.oversized;
     const std::optional<Duration> stamp = kernel_stamp(message.msg_hdr);
     if (!stamp) ++counters_.unstamped;
     std::span<const std::byte> bytes(buffers_->datagrams[place]);
     bytes = bytes.first(message.msg_len);
+    if (!whole) {
+        // A full-size probe loses only its padding.
+        const auto start = bytes.subspan(frames_ ? FrameHeader::size : 0);
+        if (wire::looks_like_size_probe(start))
+            return {start, buffers_->sources[place], arrival(stamp, clocks, emptied_), true};
+        ++counters_.oversized;
+    }
     const auto framed = frames_ && whole ? frames_->open(bytes) : std::nullopt;
     return {framed.value_or(bytes), buffers_->sources[place], arrival(stamp, clocks, emptied_),
             whole && (framed || !frames_)};

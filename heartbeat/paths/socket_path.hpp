@@ -30,7 +30,7 @@
 
 namespace inquest::paths {
 
-/// Longer datagrams are refused: no beat is longer, nor is one in a frame.
+/// No beat is longer, even in a frame. Of longer datagrams only full-size probes are passed on.
 inline constexpr std::size_t datagram_max_bytes = 1440;
 inline constexpr std::size_t receive_batch = 64;
 inline constexpr std::size_t drain_limit = 4096;
@@ -77,6 +77,9 @@ class SocketPath {
     /// back. Errors: EINVAL (address), ENODEV (no such interface), EADDRNOTAVAIL (address not here,
     /// or not usable yet), EADDRINUSE, and whatever socket(2) says; `complaint` has the words.
     /// Frames are opened on another thread: EINPROGRESS, and `opened` says what came of it.
+    /// A UDP socket is bound to `interface`, if that has a name. It never waits.
+    [[nodiscard]] Result<void> open_on(const LocalInterface& interface, Instant now);
+    /// Asks the kernel for the interface first, and so waits while a driver holds the RTNL lock.
     [[nodiscard]] Result<void> open(Instant now);
     bool is_opening() const { return opening_.valid(); }
     /// Pre: it is opening. EINPROGRESS: it still is.
@@ -124,7 +127,6 @@ class SocketPath {
         bool is_for_us;
     };
 
-    Result<Descriptor> open_udp();
     void begin(Descriptor socket, Instant now);
     Batch receive(std::size_t datagrams_max);
     Datagram received(std::size_t place, const Clocks& clocks);

@@ -38,6 +38,7 @@ struct Finding {
         // For the VMs that start after this one.
         is_running,  ///< for at least `number` seconds
         is_healthy,
+        unreachable,  ///< the VM runs here, and none of its cards leads out; from level 4 on
     };
     Kind kind = Kind::missing;
     std::string text{};  ///< for display, without the names of the host and of the VMs
@@ -48,7 +49,7 @@ struct Finding {
 
     friend auto operator<=>(const Finding&, const Finding&) = default;
 };
-inline constexpr std::size_t finding_kinds = 16;
+inline constexpr std::size_t finding_kinds = 17;
 /// With these limits a finding fits one datagram. More VMs take several findings.
 inline constexpr std::size_t finding_text_bytes_max = 200;
 inline constexpr std::size_t finding_vms_max = 48;
@@ -99,6 +100,8 @@ struct HostResources {
 
 HostResources resources_of(const ClusterState& state, MemberId self, const HypervisorStatus& seen);
 
+/// A host reports once a second. An older report orders no recovery.
+inline constexpr Duration evidence_age_max{std::chrono::seconds(2)};
 /// An older report is stale.
 inline constexpr Duration report_age_max{std::chrono::seconds(5)};
 
@@ -113,6 +116,8 @@ struct Host {
     Duration watched_for = Duration::max();  ///< since this daemon started
     Duration ready_for{};                    ///< without a break, as this daemon has seen it
     bool is_vote_needed = true;              ///< the other voters that are heard are no quorum
+    bool is_stranded = false;                ///< its heartbeats say so (stranded.hpp)
+    bool is_storage_awaited = false;         ///< a network has just returned
 
     bool is_heard() const { return is_responsive && age <= report_age_max; }
 };

@@ -202,7 +202,19 @@ std::vector<Move> plan_return(const ClusterState& state, const Hosts& hosts, Mem
     const auto is_away = [&](const GuardedVm& vm) {
         return vm.home == member && is_owned(state, vm) && vm.owner->member != member;
     };
-    return moves_of(Scheduler(state, hosts), by_priority(state, is_away), member);
+    const Scheduler scheduler(state, hosts);
+    const auto lacks_uplink = [&](const GuardedVm& vm, MemberId node) {
+        return scheduler.finding(node, vm, Finding::Kind::no_uplink) != nullptr;
+    };
+    std::vector<Move> moves = moves_of(scheduler, by_priority(state, is_away), member);
+    // A VM stays where it is if its return would cost it its network.
+    for (Move& move : moves) {
+        const GuardedVm& vm = *state.vms.vm(move.vm);
+        if (vm.destination == no_member_id && lacks_uplink(vm, member) &&
+            !lacks_uplink(vm, move.from))
+            move = {move.vm, move.from, no_member_id, ""};
+    }
+    return moves;
 }
 
 std::vector<Shortage> capacity(const ClusterState& state, const Hosts& hosts) {

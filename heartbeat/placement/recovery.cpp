@@ -3,7 +3,9 @@
 #include "heartbeat/core/cluster/handover_rules.hpp"
 #include "heartbeat/core/cluster/recovery_rules.hpp"
 #include "heartbeat/core/cluster/service_options.hpp"
+#include "heartbeat/core/cluster/vm_options.hpp"
 #include "heartbeat/core/cluster/vm_rules.hpp"
+#include "heartbeat/core/settings/duration_text.hpp"
 #include "heartbeat/placement/plans.hpp"
 
 #include <fmt/format.h>
@@ -17,8 +19,6 @@ namespace {
 using Fact = Finding::Kind;
 using Outlook = Trouble::Outlook;
 
-/// A host reports once a second. An older report orders nothing.
-constexpr Duration evidence_age_max = std::chrono::seconds(2);
 constexpr std::ptrdiff_t migrations_at_once = 2;
 
 bool reports_trouble(const Host& host) {
@@ -42,7 +42,7 @@ class HostRecovery {
                  std::int64_t wall_seconds, RecoveryPlan& plan)
         : state_(state), scheduler_(scheduler), host_(host), wall_(wall_seconds), plan_(plan) {}
 
-    void run() {
+    void run(const std::set<VmUuid>& overdue) {
         std::vector<const GuardedVm*> healthy;
         std::vector<std::size_t> lost;
         bool needs_fence = false;
@@ -61,7 +61,7 @@ class HostRecovery {
         if (needs_fence) plan_fence(lost, healthy);
         for (const GuardedVm* vm : healthy) {
             const auto links = scheduler_.findings(host_.member, *vm, Fact::no_uplink);
-            if (!links.empty()) plan_.troubles.push_back(for_network(*vm, links));
+            if (!links.empty()) plan_.troubles.push_back(for_network(*vm, links, overdue));
         }
     }
 
@@ -106,6 +106,9 @@ class HostRecovery {
             if (!restart.empty()) why = fmt::format("it cannot migrate live ({})", restart);
             return !restart.empty();
         });
+        // The next try goes to another node, if there is one.
+        if (candidates.size() > 1 && !last_failure(vm).empty())
+            std::erase(candidates, vm.failed_move->to);
         to = scheduler_.best(vm, candidates);
         if (to == no_member_id) return why;
         scheduler_.reserve(vm, to);
@@ -154,7 +157,60 @@ class HostRecovery {
         return trouble;
     }
 
-    Trouble for_network(const GuardedVm& vm, const std::vector<const Finding*>& links) {
+    /// Why the VM's last live move for its uplink has failed here; empty if none has lately.
+    std::string last_failure(const GuardedVm& vm) const {
+        if (!vm.failed_move || vm.failed_move->cause == FailedMove::Cause::cancelled ||
+            vm.automatic_moves.empty())
+            return "";
+        const AutomaticMove& last = vm.automatic_moves.back();
+        // The ledger has the time of the order, and the move may have failed by its timeout.
+        const Duration counts_for = migration_timeout(vm.settings) + 4 * network_restart_delay;
+        const bool is_it = last.cause == MoveCause::network && last.from == host_.member &&
+                           are_within(last.wall_seconds, wall_, counts_for);
+        return is_it ? vm.failed_move->why : "";
+    }
+
+    /// Empty if one of the candidates may take the VM live, even if only in its turn.
+    std::string why_not_live(const GuardedVm& vm, const std::vector<MemberId>& candidates) const {
+        if (!host_.resources.ready) return "the hypervisor of " + member().name + " is not ready";
+        std::string why;
+        for (const MemberId other : candidates) {
+            if (first_block(scheduler_.obstacles(vm, other), Purpose::automatic) != nullptr)
+                continue;
+            why = scheduler_.restart_reason(vm, other);
+            if (why.empty()) return last_failure(vm);
+        }
+        return why;
+    }
+
+    bool may_restart(const GuardedVm& vm) const {
+        return on_network_loss(state_, vm) == OnNetworkLoss::recover &&
+               scheduler_.finding(host_.member, vm, Fact::unreachable) != nullptr &&
+               shall_run_at(vm, host_.member) && vm.destination == no_member_id &&
+               !is_doubtful(vm) && !host_.resources.evacuates &&
+               !is_exempt_from_fencing(state_, member()) &&
+               move_budget(vm, MoveCause::network, wall_) != MoveBudget::spent;
+    }
+
+    /// A restart needs no turn among the migrations.
+    Trouble plan_restart(const GuardedVm& vm, const Finding& link,
+                         const std::vector<MemberId>& better, const std::set<VmUuid>& overdue) {
+        Trouble trouble{Trouble::Kind::network,      vm.uuid,   host_.member,
+                        std::string(link.subject()), link.text, Outlook::blocked};
+        const std::string why = why_not_live(vm, better);
+        trouble.blocker = place(vm, better, false, trouble.to);
+        if (!trouble.blocker.empty()) return trouble;
+        trouble.blocker = why;
+        trouble.outlook = state_.armed == Armed::no ? Outlook::disarmed : Outlook::awaits_restart;
+        if (state_.armed == Armed::yes && overdue.contains(vm.uuid) &&
+            move_budget(vm, MoveCause::network, wall_) == MoveBudget::available)
+            order(VmMoveOrdered{
+                vm.uuid, vm.epoch, {MoveCause::network, host_.member, trouble.to, wall_}, true});
+        return trouble;
+    }
+
+    Trouble for_network(const GuardedVm& vm, const std::vector<const Finding*>& links,
+                        const std::set<VmUuid>& overdue) {
         const auto has_all = [&](MemberId other) {
             const auto good = scheduler_.findings(other, vm, Fact::has_uplink);
             const auto is_good = [&](const Finding* link) {
@@ -163,11 +219,26 @@ class HostRecovery {
             };
             return scheduler_.is_sound_for(vm, other) && std::ranges::all_of(links, is_good);
         };
+        const std::vector<MemberId> better = others_that(has_all);
+        if (!better.empty() && may_restart(vm) && !why_not_live(vm, better).empty())
+            return plan_restart(vm, *links.front(), better, overdue);
         Trouble trouble = assess(vm, *links.front(), MoveCause::network,
-                                 on_network_loss(state_, vm) == OnNetworkLoss::migrate, has_all);
-        if (trouble.outlook == Outlook::moves && vm.destination == no_member_id &&
-            host_.resources.ready && !is_doubtful(vm))
-            order_move(vm, trouble.to, MoveCause::network);
+                                 on_network_loss(state_, vm) != OnNetworkLoss::report, has_all);
+        if (trouble.outlook == Outlook::moves && vm.destination != no_member_id) {
+            trouble.to = vm.destination;
+            if (!vm.move.is_live_only) trouble.outlook = Outlook::restarts;
+        } else if (trouble.outlook == Outlook::moves || trouble.outlook == Outlook::disarmed) {
+            if (!host_.resources.ready)
+                trouble.blocker =
+                    fmt::format("it cannot migrate live ({})", why_not_live(vm, better));
+            if (is_doubtful(vm)) trouble.blocker = "its disk does not answer either";
+            if (!trouble.blocker.empty()) trouble.outlook = Outlook::blocked;
+            if (trouble.outlook == Outlook::moves) order_move(vm, trouble.to, MoveCause::network);
+        }
+        if (trouble.outlook == Outlook::blocked &&
+            on_network_loss(state_, vm) == OnNetworkLoss::recover &&
+            scheduler_.finding(host_.member, vm, Fact::unreachable) == nullptr)
+            trouble.blocker += "; only a running guest that no card connects is restarted";
         return trouble;
     }
 
@@ -179,6 +250,8 @@ class HostRecovery {
 
     std::string why_host_stays() const {
         const std::string& name = member().name;
+        if (host_.is_storage_awaited)
+            return "a network has just returned, so " + name + " gets time to reconnect";
         if (host_.is_vote_needed) return "the cluster needs the vote of " + name;
         if (host_.resources.unguarded_vms > 0 && !recovery_policy(state_).fence_unguarded)
             return "unguarded VMs run on " + name + ", and recovery.fence_unguarded is not set";
@@ -259,29 +332,36 @@ class HostRecovery {
 
 bool may_begin_migration(const ClusterState& state, MemberId member) {
     return std::ranges::count_if(state.vms.list, [&](const GuardedVm& vm) {
+               const bool restarts = vm.move.cause == MoveCause::storage ||
+                                     (vm.move.cause == MoveCause::network && !vm.move.is_live_only);
                return vm.destination != no_member_id && vm.owner && vm.owner->member == member &&
-                      vm.move.cause != MoveCause::storage;
+                      !restarts;
            }) < migrations_at_once;
 }
 
-RecoveryPlan plan_recovery(const ClusterState& state, const Hosts& hosts,
-                           std::int64_t wall_seconds) {
+RecoveryPlan plan_recovery(const ClusterState& state, const Hosts& hosts, std::int64_t wall_seconds,
+                           const std::set<VmUuid>& overdue) {
     RecoveryPlan plan;
     std::optional<Scheduler> scheduler;  // most calls find no trouble
     for (const Host& host : hosts) {
         if (!reports_trouble(host) || state.member(host.member) == nullptr) continue;
         if (!scheduler) scheduler.emplace(state, hosts);
-        HostRecovery(state, *scheduler, host, wall_seconds, plan).run();
+        HostRecovery(state, *scheduler, host, wall_seconds, plan).run(overdue);
     }
     return plan;
 }
 
 std::string describe(const ClusterState& state, const Trouble& trouble) {
     const bool is_storage = trouble.kind == Trouble::Kind::storage;
+    const bool is_live = !is_storage && trouble.blocker.empty();
     const AgreedMember* to = state.member(trouble.to);
     const std::string there = to == nullptr ? "another node" : to->name;
     switch (trouble.outlook) {
         case Outlook::moves: return (is_storage ? "it restarts on " : "it migrates to ") + there;
+        case Outlook::awaits_restart:
+            return fmt::format("it cannot migrate live ({}), and restarts on {} if that lasts {}",
+                               trouble.blocker, there, text(network_restart_delay));
+        case Outlook::restarts: return "it restarts on " + there + ", unless it can still migrate";
         case Outlook::fences:
             return fmt::format(
                 "it restarts elsewhere once {} has handed over its healthy VMs and is fenced",
@@ -294,7 +374,7 @@ std::string describe(const ClusterState& state, const Trouble& trouble) {
                               : "it stays, because it lacks `--on-network-loss migrate`";
         case Outlook::disarmed:
             return fmt::format("an armed cluster would {} it {} {}",
-                               is_storage ? "restart" : "migrate", is_storage ? "on" : "to", there);
+                               is_live ? "migrate" : "restart", is_live ? "to" : "on", there);
         case Outlook::blocked: break;
     }
     return "it stays, because " + trouble.blocker;

@@ -3,7 +3,8 @@
 // It acts only where that helps: another host must have just reported that it has what this one
 // lacks.
 //
-//   no uplink        the VM migrates live, and is never restarted
+//   no uplink        the VM migrates live; with `recover` it restarts if it cannot, and nobody
+//                    reaches it
 //   its disk fails   its owner powers it off, and releases it once its writes have ended
 //   its disk hangs   nothing ends its writes, so the healthy VMs migrate, and the host is fenced;
 //                    the guest is not touched before that, and goes on if its storage returns
@@ -14,6 +15,7 @@
 
 #include <cstdint>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -24,6 +26,8 @@ struct Trouble {
     enum class Kind : std::uint8_t { storage, network };
     enum class Outlook : std::uint8_t {
         moves,
+        awaits_restart,  ///< `blocker` says why it cannot migrate
+        restarts,        ///< its owner tries a migration once more, and then shuts it down
         fences,          ///< its owner is fenced, after its healthy VMs have left
         no_better_node,  ///< no other host has shown that it has the thing
         only_reported,   ///< its option says `report`
@@ -45,9 +49,10 @@ struct RecoveryPlan {
     std::vector<Trouble> troubles;
 };
 
-/// `wall_seconds`: since 1970, by the coordinator's clock.
-RecoveryPlan plan_recovery(const ClusterState& state, const Hosts& hosts,
-                           std::int64_t wall_seconds);
+/// `wall_seconds`: since 1970, by the coordinator's clock. `overdue`: the VMs whose outlook has
+/// been `awaits_restart` for network_restart_delay.
+RecoveryPlan plan_recovery(const ClusterState& state, const Hosts& hosts, std::int64_t wall_seconds,
+                           const std::set<VmUuid>& overdue = {});
 
 /// What the cluster does, or why it does nothing: "it migrates to n2".
 std::string describe(const ClusterState& state, const Trouble& trouble);

@@ -24,7 +24,7 @@ using std::chrono::steady_clock;
 constexpr std::size_t answer_bytes_max = std::size_t{32} << 20;
 
 /// A program closes its output a moment before it exits. It is killed at the deadline.
-bool ends_well(pid_t child, steady_clock::time_point deadline) {
+int wait_status_of(pid_t child, steady_clock::time_point deadline) {
     int status = -1;
     while (::waitpid(child, &status, WNOHANG) == 0) {
         if (steady_clock::now() >= deadline) {
@@ -34,7 +34,7 @@ bool ends_well(pid_t child, steady_clock::time_point deadline) {
         }
         std::this_thread::sleep_for(std::chrono::milliseconds(1));
     }
-    return status == 0;
+    return status;
 }
 
 }  // namespace
@@ -107,7 +107,9 @@ ProgramOutput output_of(std::vector<const char*> words, Duration patience, Error
         answer.text.append(buffer.data(), static_cast<std::size_t>(got));
     }
     const bool is_whole = !answer.is_late && answer.text.size() <= answer_bytes_max;
-    answer.has_failed = !ends_well(child, is_whole ? deadline : steady_clock::now()) || !is_whole;
+    const int status = wait_status_of(child, is_whole ? deadline : steady_clock::now());
+    answer.has_failed = status != 0 || !is_whole;
+    answer.was_killed = WIFSIGNALED(status);
     if (!is_whole) answer.text.clear();
     return answer;
 }

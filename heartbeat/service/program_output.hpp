@@ -17,6 +17,7 @@ struct ProgramOutput {
     std::string text;         ///< empty: the program is missing, or has nothing to say
     bool is_late = false;     ///< it has not answered in time
     bool has_failed = false;  ///< it has not started, not exited with 0, or said too much
+    bool was_killed = false;  ///< a signal has ended it
 };
 
 /// Descriptors for the standard streams of a new program; -1: it inherits this process's.

@@ -1,9 +1,10 @@
 #!/usr/bin/python3
-"""Makes the man pages and the command reference from `--help` and from the manual's pages."""
+"""Makes the man pages and two reference pages from the programs and from the manual's pages."""
 
 from __future__ import annotations
 
 import argparse
+import json
 import re
 import subprocess
 from collections.abc import Iterator
@@ -33,7 +34,7 @@ PAGES = {
     "inquest-notifyd.8": ("Inquest notification daemon", ""),
     "inquest-webd.8": ("Inquest status page and metrics", ""),
 }
-LIST = re.compile(r"^(Positionals|Options|Subcommands):\n((?:  .*\n)+)", re.MULTILINE)
+LIST = re.compile(r"^(Positionals|Options|Subcommands|\w+ commands):\n((?:  .*\n)+)", re.MULTILINE)
 
 
 @dataclass
@@ -55,6 +56,9 @@ class Help:
     lists: dict[str, list[tuple[str, str]]]
     footer: str
 
+    def runs_alone(self) -> bool:
+        return not self.usage.endswith(" SUBCOMMAND")
+
 
 def rows(text: str) -> Iterator[tuple[str, str]]:
     for row in re.split(r"\n(?=  \S)", text.rstrip()):
@@ -71,10 +75,13 @@ def helps(programs: Programs, words: list[str], inherited: str = "") -> Iterator
     text = programs.output(*words, "--help")
     summary, _, rest = text.partition("Usage: ")
     usage, _, rest = rest.partition("\n")
-    lists = {title: list(rows(body)) for title, body in LIST.findall(rest)}
+    lists: dict[str, list[tuple[str, str]]] = {}
+    for title, body in LIST.findall(rest):
+        kind = "Subcommands" if title.endswith(" commands") else title
+        lists.setdefault(kind, []).extend(rows(body))
     footer = LIST.sub("", rest).strip()
     name = " ".join(words)
-    usage = name + " " + usage[usage.index("["):]
+    usage = name + " " + usage[usage.index("["):].removesuffix(" [SUBCOMMAND]")
     yield Help(name, " ".join(summary.split()), usage, lists, "" if footer == inherited else footer)
     for below, _ in lists.get("Subcommands", []):
         yield from helps(programs, [*words, below], footer)
@@ -94,7 +101,7 @@ def program_page(programs: Programs, name: str) -> str:
     text = f"# SYNOPSIS\n\n{top.usage}\n\n# DESCRIPTION\n\n{body_of(top)}"
     text += "# COMMANDS\n\n" if commands else ""
     for command in commands:
-        if "Subcommands" not in command.lists:
+        if command.runs_alone():
             text += f"## {command.usage}\n\n{body_of(command)}"
     return text
 
@@ -127,11 +134,22 @@ def reference(programs: Programs) -> str:
     text += "`--help` behind a command explains its options, and so does `man inquest`.\n"
     text += f"{top.footer}\n\n| command | purpose | options |\n|---|---|---|\n"
     for command in commands:
-        if "Subcommands" in command.lists:
+        if not command.runs_alone():
             continue
         usage = command.name + command.usage.partition("[OPTIONS]")[2].upper()
         options = (re.split("[ ,]", term)[0] for term, _ in command.lists["Options"])
         text += f"| `{usage}` | {command.summary} | {' '.join(f'`{o}`' for o in options)} |\n"
+    return text
+
+
+def health_reference(programs: Programs) -> str:
+    text = (ROOT / "packaging/manual/health.md").read_text(encoding="utf-8")
+    text = text.replace("(../../docs/", "(../")
+    text += "\n<!-- Written by packaging/manual/make.py --health -->\n\n"
+    text += "| code | severity | meaning | message |\n|---|---|---|---|\n"
+    for row in json.loads(programs.output("inquest", "health", "codes", "--json"))["codes"]:
+        meaning = row["meaning"] + ("" if row["can_be_muted"] else " It cannot be muted.")
+        text += f"| `{row['code']}` | {row['severity']} | {meaning} | {row['message']} |\n"
     return text
 
 
@@ -140,11 +158,14 @@ def main() -> None:
     parser.add_argument("--bin", type=Path, default=ROOT / "build/bin")
     parser.add_argument("--man", type=Path, metavar="DIR", help="write the man pages there")
     parser.add_argument("--reference", action="store_true", help="print the command reference")
+    parser.add_argument("--health", action="store_true", help="print the page of health codes")
     parser.add_argument("--emulator", nargs=1, default=[], help="runs cross-compiled programs")
     args = parser.parse_args()
     programs = Programs(args.bin, args.emulator)
     if args.reference:
         print(reference(programs), end="")
+    if args.health:
+        print(health_reference(programs), end="")
     if args.man:
         args.man.mkdir(parents=True, exist_ok=True)
         for page in PAGES:

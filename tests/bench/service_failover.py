@@ -22,7 +22,7 @@ from service_lab import guard_on_share, on_switch, set_recovery, start_on_bridge
 from ticker import last_tick
 
 TRIALS = 3
-POLICY = 'on_storage_loss = "recover"\non_network_loss = "migrate"'
+POLICY = 'on_storage_loss = "recover"\non_network_loss = "recover"'
 #: The other nodes need a few reads, and the guest one good health check.
 SETTLE_SECONDS = 10
 

@@ -49,13 +49,14 @@ async function the_morning_after_a_power_cut() {
     await lab('await_boot', 'vm1', 2);
     await see('#incidents summary', 'vm1 was down for');
     await see('#vm-list li', /vm1 running on n[12]/);
-    await see('#steps', 'n3 is fenced');
+    await see('#items', 'n3 failed and was fenced');
+    await see('#items button', 'Power on');
     await look('morning', 1900);
     await act('Power on n3');
     assert.equal((await status()).peers[1].power_on.person, login.user);
     await act('Move back vm1 to n3');
     await expect_running('vm1', 'n3', 2);
-    await frame.locator('#steps').waitFor({ state: 'hidden' });
+    await see('#health-line', 'Healthy');
 }
 
 async function a_stop_needs_the_name() {
@@ -125,7 +126,7 @@ async function disarm_and_arm_in_the_dark() {
     await page.getByText('Dark', { exact: true }).click();
     await frame.locator('html[data-theme=dark]').waitFor();
     await page.reload();
-    await see('#steps', 'only observes');
+    await see('#items button', 'Arm');
     await look('dark');
     await act('Arm the cluster');
     assert.equal((await status()).armed, true);
@@ -138,14 +139,19 @@ async function disarm_and_arm_in_the_dark() {
 
 async function a_hold_is_released_and_a_node_confirmed_off() {
     await lab('pause', 'n3'); // its fencing uses up fence.limit
-    await see('#steps', 'n3 is fenced');
+    await see('#items', 'n3 failed and was fenced');
     await act('Power on n3');
     await button('Move back vm1 to n3').waitFor();
+    await act('Stop vm1', { typed: 'vm1' });
+    await act('Start vm1', { on: 'n3' });
     await lab('lose_bmc', 'n3');
     await lab('kill', 'n3');
-    await see('#steps', 'on hold');
+    await see('#items', 'on hold');
+    assert.equal(await button('Confirm off: n3').count(), 0);
     await look('held');
     assert.match(await act('Release the fencing of n3', { typed: 'n3' }), /no longer held/);
+    await see('#items button.danger', 'Confirm off');
+    await look('unproven');
     await begin('Confirm off: n3');
     await see('#action pre', 'disks will be corrupted');
     await submit({ answer: 'n2' });
@@ -161,6 +167,7 @@ async function it_works_without_the_web_server() {
     await page.reload();
     await see('#source-notice', 'inquest-webd does not answer at 127.0.0.1:9740');
     await see('#incidents summary', 'n3');
+    await see('#items', 'n3 failed and was fenced');
     await see('#forecast', 'n1');
     await photograph('no-webd');
     await frame.locator('[data-key="node n3"]').click();
@@ -179,6 +186,7 @@ async function a_stopped_daemon_is_named() {
     assert.deepEqual(await frame.locator('.buttons button').allTextContents(), ['Check n1']);
     await page.reload();
     await see('#source-notice', 'cannot be read on this node');
+    await see('#items', 'inquestd does not answer on n1');
     await photograph('no-daemon');
     await lab('start', 'n1');
     await button('Guard a VM').waitFor();

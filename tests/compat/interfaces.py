@@ -23,7 +23,7 @@ def run(binaries: Path, program: str, *words: str) -> tuple[int, str]:
 def promised_by(help_text: str) -> set[str]:
     """The flags with their choices, the positionals, subcommands and exit codes of a help text."""
     words = set()
-    for section in re.findall(r"^(?:Options|Positionals|Subcommands):\n((?:  .*\n)+)", help_text,
+    for section in re.findall(r"^(?:Options|Positionals|[\w ]+commands):\n((?:  .*\n)+)", help_text,
                               re.MULTILINE):
         for names, kind in re.findall(r"^  (\S+) ?(\S*)", section, re.MULTILINE):
             words.update(names.split(","))
@@ -69,7 +69,7 @@ def timeline_verbs(release: Path, binaries: Path) -> Iterator[str]:
 def documented_metrics(release: Path, _: Path) -> Iterator[str]:
     """Some have a series only after a rare event, so the sources stand in for a running node."""
     manual = (ROOT / "docs/reference/metrics.md").read_text()
-    sources = "".join(file.read_text() for file in (ROOT / "heartbeat/web").glob("*.cpp"))
+    sources = "".join(file.read_text() for file in (ROOT / "dashboards/webd").glob("*.cpp"))
     for name in (release / "documented_metrics.txt").read_text().split():
         if f"`{name}`" not in manual or f'{name.removeprefix("inquest_")}"' not in sources:
             yield name

@@ -98,6 +98,11 @@ def both(release: Path, lab: Lab, name: str) -> tuple[list[Any], list[Any]]:
     """The JSON lines of one command, then and today."""
     incident = recorded(release, "incident_list")[0]["id"]
     words = COMMANDS.get(name, name.replace("_", " ")).format(incident=incident).split()
+    if name == "config_check":
+        # Only a complaint has fields, so the paths of a copy share one switch.
+        lab.must("n1", "cp", "-aT", "/etc/inquest", "/tmp/one-switch")
+        lab.must("n1", "sed", "-i", "s/sw-b/sw-a/", "/tmp/one-switch/cluster.toml")
+        words.append("/tmp/one-switch")
     today = lab.run("n1", "inquest", *words, "--json").out.splitlines()
     return recorded(release, name), list(map(json.loads, today))
 

@@ -29,7 +29,7 @@ def messages(call: str) -> Iterator[tuple[str, bytes]]:
         if data.startswith(b"INB"):
             yield "bus", data
         elif ":7740" in place and sent:
-            yield "beat", data
+            yield "size-probe" if data.startswith(b"INS") else "beat", data
         elif "/run/lab/disk" in place and sent:
             yield "slot", data.rstrip(b"\0")
         elif "guard.sock" in place:

@@ -5,6 +5,7 @@
   is silent, and a section of its own in docs/reference/alerts.md; no section is without an alert
 * each metric that a rule or a panel asks for is in docs/reference/metrics.md, which lists the
   same metrics as samples.txt
+* each code and each alert that a rule names exists
 """
 
 from __future__ import annotations
@@ -54,6 +55,18 @@ def alert_faults() -> Iterator[str]:
             yield f"docs/reference/alerts.md has a section for {name}, which is no alert"
 
 
+def name_faults() -> Iterator[str]:
+    rules = (RULES / "inquest.alerts.yml").read_text()
+    catalogue = (ROOT / "heartbeat/health/catalogue.hpp").read_text()
+    known = {"code": re.findall(r'\.code = "(.+?)"', catalogue),
+             "alertname": list(after(rules, "- alert: "))}
+    for label, pattern in re.findall(r'\b(code|alertname)=~?"(.+?)"', rules):
+        prefix, _, choices = pattern.removesuffix(")").rpartition("(")
+        for choice in choices.split("|"):
+            if prefix + choice not in known[label]:
+                yield f"a rule names the {label} {prefix}{choice}, which does not exist"
+
+
 def metrics(text: str) -> set[str]:
     return {PARTS_OF_HISTOGRAM.sub("", name) for name in METRIC.findall(text)}
 
@@ -68,7 +81,7 @@ def metric_faults() -> Iterator[str]:
 
 
 def main() -> int:
-    faults = [*alert_faults(), *metric_faults()]
+    faults = [*alert_faults(), *name_faults(), *metric_faults()]
     print("\n".join(faults) or "alerts, tests, dashboards and documentation agree")
     return 1 if faults else 0
 

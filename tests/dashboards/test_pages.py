@@ -12,8 +12,8 @@ def test_alerts_rules_and_dashboards():
     succeeds("tests/dashboards/run")
 
 
-def test_the_status_page():
-    print(succeeds("tests/web/run", "--quick"))
+def test_the_status_page(binaries):
+    print(succeeds("tests/web/run", "--quick", "--bin", binaries))
 
 
 @pytest.mark.in_lab

@@ -44,23 +44,29 @@ class Watchers:
             found = json.load(reply)["data"]["alerts"]
         return {alert["labels"]["alertname"] for alert in found}
 
+    def findings(self) -> list[str]:
+        query = 'max by (code, subject) (inquest_finding{severity!="advice"})'
+        found = expressions.get(self.prometheus, "query", query=query)["result"]
+        return [f"{one['metric']['code']} {one['metric'].get('subject', '')}" for one in found]
+
     def await_alert(self, name: str) -> None:
         eventually(lambda: name in self.alerts(), f"Prometheus has {name}", seen=self.alerts)
 
-    def await_answers(self, name: str, *heads: str) -> str:
-        """Until the page answers so; result: all that it says then."""
+    def await_items(self, name: str, *items: str) -> str:
+        """Until the page and the metric have these problems; result: all that it says then."""
         seen: dict = {}
 
         def answers() -> bool:
             seen.update(self.look(name))
-            return [*seen["heads"]] == [*heads]
+            return [*seen["items"]] == [*items] == self.findings()
 
-        eventually(answers, f"the page says: {' '.join(heads)}", seen=lambda: seen["heads"])
+        eventually(answers, f"the page and the metric list: {' '.join(items)}",
+                   seen=lambda: (seen["items"], self.findings()))
         return seen["text"]
 
 
 def all_is_well(lab: Lab, watchers: Watchers) -> None:
-    watchers.await_answers("1-well", "Yes.", "Yes.", "Nothing.")
+    watchers.await_items("1-well")
     begin = time.monotonic()
     eventually(lambda: time.monotonic() - begin > SCRAPES, "there is a minute to look at", 120)
     wrong = [row for row in expressions.ask_all(watchers.prometheus) if row.fault]
@@ -70,7 +76,7 @@ def all_is_well(lab: Lab, watchers: Watchers) -> None:
 
 def a_switch_dies(lab: Lab, watchers: Watchers) -> None:
     lab.cut_switch("sw-a")
-    said = watchers.await_answers("2-switch", "Not on every path.", "Yes.", "An incident is open.")
+    said = watchers.await_items("2-switch", "path-down lan-a")
     expect("lan-a" in said, f"the page names the path: {said}")
     watchers.await_alert("InquestPathDead")
     lab.heal_switch("sw-a")
@@ -80,7 +86,7 @@ def a_switch_dies(lab: Lab, watchers: Watchers) -> None:
 def a_cable_dies(lab: Lab, watchers: Watchers) -> None:
     """One leg of one node; its carrier stays."""
     lab.cut("n2", "lan-b")
-    said = watchers.await_answers("3-cable", "Not on every path.", "Yes.", "An incident is open.")
+    said = watchers.await_items("3-cable", "path-down lan-b")
     expect("n2" in said and "lan-b" in said, f"the page names node and path: {said}")
     watchers.await_alert("InquestNodeOffPath")
     lab.heal("n2", "lan-b")
@@ -91,17 +97,19 @@ def a_node_dies(lab: Lab, watchers: Watchers) -> None:
     lab.kill("n3")
     await_boot(lab, "vm1", 2)
     watchers.await_alert("InquestNodeFenced")
-    said = watchers.await_answers("4-node", "No.", "No.", "An incident is open.")
+    said = watchers.await_items("4-node", "node-fenced n3")
     expect("n3" in said and "fenced" in said, f"the page says who is off: {said}")
+    eventually(lambda: "InquestFinding" not in watchers.alerts(), "one alert tells of it")
+    with urlopen(f"{watchers.page}api/health", timeout=30) as reply:
+        codes = [item["code"] for item in json.load(reply)["findings"]]
+    expect(codes == ["node-fenced"], f"/api/health has the same item: {codes}")
     expect_no_twins(lab)
 
 
 def all_comes_back(lab: Lab, watchers: Watchers) -> None:
     lab.start("n3")
     await_all(lab, "alive")
-    eventually(
-        lambda: watchers.look("5-back")["heads"][0] == "Yes.", "the page finds all reachable again"
-    )
+    watchers.await_items("5-back")
     eventually(
         lambda: not watchers.alerts() & {"InquestNodeFenced", "InquestPathDead"},
         "and no alert holds any more",

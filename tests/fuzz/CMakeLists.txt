@@ -35,6 +35,7 @@ target_link_libraries(reply_reader PRIVATE inquest_base)
 fuzz_sources(config heartbeat cli/arguments/placed_address cli/text/moment reboot_reason/wall)
 
 fuzz_sources(events heartbeat notify/target reboot_reason/wall)
+fuzz_sources(events heartbeat/incidents history_exchange old_sentences vm_history)
 fuzz_sources(events heartbeat/incidents downtime event faults headline incident past silence
              timeline vm_availability)
 
@@ -42,14 +43,14 @@ fuzz_sources(fence_agent fence agent_call agent_metadata output_keep secrets_fil
 fuzz_sources(fence_agent heartbeat cli/text/redaction)
 target_link_libraries(fuzz_fence_agent PRIVATE pugixml)
 
-fuzz_sources(host heartbeat/cli/text doctor_check lldp subnet_managers)
+fuzz_sources(host heartbeat/cli/text lldp subnet_managers)
 fuzz_sources(host heartbeat reboot_reason/power_records)
 fuzz_sources(host netmon link_message)
 fuzz_sources(host vmguard/storage block_device identify nfs_locks pool_volume shared_file)
 fuzz_sources(host vmguard/writes image_locks lent_locks open_disks smb_handles unsent_data)
 target_link_libraries(fuzz_host PRIVATE reply_reader inquest_domain PkgConfig::NETLINK)
 
-fuzz_sources(http heartbeat/web address host_check route)
+fuzz_sources(http dashboards/webd address host_check route)
 target_link_libraries(fuzz_http PRIVATE Boost::headers)
 
 fuzz_sources(libvirt vmguard hook_request rules/vm_record)
@@ -65,8 +66,9 @@ fuzz_sources(proxmox vmguard/proxmox qmp_message)
 target_link_libraries(fuzz_proxmox PRIVATE inquest_proxmox_config)
 
 fuzz_sources(readers heartbeat/cli commands/bmc_port commands/host_checks commands/proxmox_host
-             commands/watchdog_checks setup/hardware text/doctor_check)
+             commands/watchdog_checks setup/hardware)
 fuzz_sources(readers heartbeat/reboot_reason boot_id evidence power_records run_record wall)
+fuzz_sources(readers heartbeat/health code)
 fuzz_sources(readers netmon hca port_readings)
 fuzz_sources(readers vmguard migration/tls_files storage/block_device storage/host_memory
              volume_groups writes/image_locks writes/open_disks)
@@ -87,9 +89,9 @@ fuzz_sources(timeline tests/sim/story event_reader fence_levels header_lines mar
              names quantity question_reader role_reader scenario_reader timeline_line timeline_text
              topology_reader verbs)
 
-fuzz_sources(user_files heartbeat/cli arguments/restart_limit setup/answers vm_file/format
+fuzz_sources(user_files heartbeat/cli setup/answers vm_file/format
              vm_file/keys)
-target_link_libraries(fuzz_user_files PRIVATE reply_reader)
+target_link_libraries(fuzz_user_files PRIVATE reply_reader inquest_vm_options)
 
 file(GLOB sources CONFIGURE_DEPENDS seeds/*.cpp)
 foreach(source ${sources})

@@ -1,4 +1,5 @@
 // Stored events with the sentences in them, and the targets that are notified of them.
+#include "heartbeat/incidents/history_exchange.hpp"
 #include "heartbeat/incidents/past.hpp"
 #include "heartbeat/incidents/timeline.hpp"
 #include "heartbeat/notify/target.hpp"
@@ -17,6 +18,10 @@ void check_events(Input input) {
         std::tie(line, rest) = split(rest, '\n');
         if (const auto event = incidents::parse_event(line)) events.push_back(*event);
     }
+    // The same bytes also serve as a peer's message about the VMs' history.
+    incidents::VmHistory history;
+    for (const std::string& answer : take_history_message(history, input))
+        INQUEST_ASSERT(answer.size() < 1184);
     if (events.empty()) return;
     const incidents::Past past = look_back(events, events.back().time);
     for (const incidents::Incident& incident : past.incidents) {

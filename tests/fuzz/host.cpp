@@ -17,12 +17,10 @@
 namespace inquest::fuzz {
 namespace {
 
-const cli::Json& two_paths() {
-    static const cli::Json paths = *cli::parse_reply(R"({"paths": [
-        {"name": "a", "local": {"links": [{"name": "ea"}]}},
-        {"name": "b", "local": {"links": [{"name": "eb"}],
-                                "hca": {"layer": "InfiniBand", "up": true}}}]})");
-    return paths;
+api::Paths two_paths() {
+    const api::Hca card{.up = true, .layer = "InfiniBand"};
+    return {.paths = {{.name = "a", .local = {.links = {{.name = "ea"}}}},
+                      {.name = "b", .local = {.hca = card, .links = {{.name = "eb"}}}}}};
 }
 
 void check_lldp(Input input) {

@@ -1,8 +1,8 @@
 // The parts of a request that inquest-webd parses itself.
+#include "dashboards/webd/address.hpp"
+#include "dashboards/webd/host_check.hpp"
+#include "dashboards/webd/route.hpp"
 #include "heartbeat/core/cluster/vm_state.hpp"
-#include "heartbeat/web/address.hpp"
-#include "heartbeat/web/host_check.hpp"
-#include "heartbeat/web/route.hpp"
 #include "tests/fuzz/formats.hpp"
 
 namespace inquest::fuzz {

@@ -3,6 +3,7 @@
 #include "heartbeat/paths/frames.hpp"
 #include "heartbeat/wire/beats/pulse.hpp"
 #include "heartbeat/wire/beats/removal_notice.hpp"
+#include "heartbeat/wire/beats/size_probe.hpp"
 #include "heartbeat/wire/beats/vlan_probe.hpp"
 #include "heartbeat/wire/bus/fence_device_report.hpp"
 #include "heartbeat/wire/bus/hypervisor_report.hpp"
@@ -44,6 +45,10 @@ void check_signed(Input input) {
     const auto probe = with_mac<wire::vlan_probe_bytes>(input, keys);
     if (const auto read = decode_vlan_probe(probe, keys))
         INQUEST_ASSERT(encode_vlan_probe(*read, keys) == probe);
+    decode_size_probe(bytes_of(input), keys);
+    constexpr std::size_t probe_with_one_row = 54;
+    if (const auto read = decode_size_probe(with_mac<probe_with_one_row>(input, keys), keys))
+        INQUEST_ASSERT(decode_size_probe(encode_size_probe(*read, 0, keys), keys) == read);
     auto pulse = with_mac<wire::pulse_bytes>(input, keys);
     if (const auto read = decode_pulse(pulse, keys)) {
         encode(*read, keys, pulse);
@@ -73,12 +78,16 @@ void check_report(Input input) {
     if (const auto read = wire::decode_release(bytes))
         INQUEST_ASSERT(std::ranges::equal(wire::encode_release(*read), bytes));
     if (const auto read = wire::decode_hypervisor_report(bytes)) {
-        for (const wire::Bytes& body : encode(*read))
-            INQUEST_ASSERT(wire::decode_hypervisor_report(body).has_value());
+        for (const Level level : {Level{3}, supported_level}) {
+            for (const wire::Bytes& body : encode(*read, level))
+                INQUEST_ASSERT(wire::decode_hypervisor_report(body).has_value());
+        }
     }
     if (const auto read = wire::decode_disk_report(bytes)) {
-        for (const wire::Bytes& body : encode(*read))
-            INQUEST_ASSERT(wire::decode_disk_report(body).has_value());
+        for (const Level level : {Level{3}, supported_level}) {
+            for (const wire::Bytes& body : encode(*read, level))
+                INQUEST_ASSERT(wire::decode_disk_report(body).has_value());
+        }
     }
 }
 

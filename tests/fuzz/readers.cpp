@@ -24,7 +24,7 @@
 
 // The readers of these sources have internal linkage.
 #include "heartbeat/cli/commands/ceph_host.cpp"
-#include "heartbeat/cli/commands/machine_faults.cpp"
+#include "heartbeat/health/host/machine.cpp"
 
 namespace inquest::fuzz {
 namespace {
@@ -180,8 +180,8 @@ void check_pvesm(Input input) {
 }
 
 void check_systemctl(Input input) {
-    const cli::Json check = cli::systemd_watchdog_check(std::string(input));
-    INQUEST_ASSERT(!has_control(check.at("what").get_ref<const std::string&>()));
+    const api::Check check = cli::systemd_watchdog_check(std::string(input));
+    INQUEST_ASSERT(!has_control(check.what));
 }
 
 void check_task(Input input) {
@@ -216,12 +216,13 @@ void check_process(Input input) {
     const auto [status, limits] = split(input, '|');
     write_file("proc/8/limits", limits);
     write_file("proc/8/fd/0", "");
-    if (cli::machine_look::is_live_system_process(std::string(status)))
+    if (health::is_live_system_process(std::string(status)))
         INQUEST_ASSERT(contains(status, "\nUid:"));
-    cli::Json faults = cli::Json::array();
-    cli::machine_look::add_process_faults("inquestd", root() / "proc/8", std::string(status),
-                                          faults);
-    INQUEST_ASSERT(faults.empty() || contains(status, "\nState:") || contains(limits, "\nMax "));
+    const std::string node = "n1";
+    health::Faults faults{node};
+    health::add_process_faults("inquestd", root() / "proc/8", std::string(status), faults);
+    INQUEST_ASSERT(faults.all.empty() || contains(status, "\nState:") ||
+                   contains(limits, "\nMax "));
 }
 
 /// Line endings make no difference, and no line hides a later one.

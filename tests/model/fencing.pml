@@ -87,8 +87,9 @@
 #define UNASKED (!answered)
 #endif
 
-/* A condemnation may come at any time, so the model covers every cause: silence, a missing lease, a panic
- * message, and a device that reports "off" before the condemnation, truly or not. */
+/* A condemnation may come at any time, also while X holds its lease. So the model covers every cause:
+ * silence, a lease that is not renewed, lost storage, a panic message, and a device that reports "off"
+ * before the condemnation, truly or not. */
 proctype coordinator() {
 	do
 	:: d_step { LEADS && NOW.owner == 1 && !NOW.condemned[1] && !HAS_RECEIPT(1) -> propose(CONDEMN) }

@@ -15,15 +15,15 @@ import entries
 FOLDERS = (
     "heartbeat/base", "heartbeat/core", "heartbeat/ledger", "heartbeat/placement", "heartbeat/wire",
     "heartbeat/agreement", "heartbeat/config", "heartbeat/fencing", "heartbeat/guests",
-    "vmguard/domain", "vmguard/rules", "vmguard/libvirt/xml", "tests/sim",
+    "heartbeat/vm_options", "vmguard/domain", "vmguard/rules", "vmguard/libvirt/xml", "tests/sim",
 )
 # Header and source of each: the pure part of a module, and the worlds of the unit tests.
 PAIRS = (
     "heartbeat/machine/marks", "tests/unit/ledger/world", "tests/unit/ledger/trouble",
     "tests/unit/agreement/world", "heartbeat/watchdog/drivers",
 )
-# Further sources of those worlds.
-PARTS = ("tests/unit/agreement/world_invariants.cpp",)
+# Further sources of those worlds, and single headers.
+PARTS = ("tests/unit/agreement/world_invariants.cpp", "heartbeat/api/check.hpp")
 # Unit tests of rules that no simulated world reaches: all its members run one release, and
 # propose only sound entries.
 UNITS = (
@@ -38,7 +38,7 @@ UNITS = (
     "core/cluster/moves", "placement/plans", "core/cluster/handover", "vmguard/handover",
     "core/cluster/holds", "core/cluster/enforcement", "core/cluster/overlapping_levels",
     "core/cluster/contradictions", "core/cluster/removed_machines", "agreement/device_checks",
-    "agreement/restored_voter",
+    "agreement/restored_voter", "guests/option_patches",
 )
 SWITCH_HEADER = "mutants/active.hpp"
 NAME = "inquest-sim-mutants"

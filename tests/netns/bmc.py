@@ -171,7 +171,7 @@ class Bmc:
             [
                 *self._enter,
                 *("ipmitool", "-I", "lan", "-H", self.address, "-p", str(self.port)),
-                *("-U", self.user, "-P", self.password, "-N", "1", "-R", "1"),
+                *("-U", self.user, "-P", self.password, "-N", "5", "-R", "1"),
                 *("chassis", "power", "status"),
             ],
             stdin=subprocess.DEVNULL,

@@ -74,8 +74,12 @@ class End:
         return [link["carrying"] == "up" for link in mine]
 
     def change(self, verb: str, *words: object) -> None:
-        problem = self.ask(verb, *words)["problem"]
-        expect(not problem, f"{self.node}: {verb}: {problem}")
+        """The bus applies it a moment later, and logs a failure."""
+        self.ask(verb, *words)
+
+    def expect_no_complaint(self) -> None:
+        complaints = [line for line in self.report()["log"] if line.startswith("bus: ")]
+        expect(not complaints, f"{self.node}: {complaints}")
 
     def close(self) -> None:
         with contextlib.suppress(OSError):

@@ -204,10 +204,8 @@ class Probe : public Sink {
         words.erase(words.begin(), words.begin() + (words.empty() ? 0 : 1));
         if (verb == "send") begin_sending(words);
         if (verb == "report") answer("report", report());
-        if (verb == "keys") {
-            timed(verb, [&] { return json(bus_->set_keys(keyring(words)).value_or("")); });
-        }
-        if (verb == "peers") timed(verb, [&] { return json(bus_->set_peers(peers_of(words))); });
+        if (verb == "keys") timed(verb, [&] { bus_->set_keys(keyring(words)); });
+        if (verb == "peers") timed(verb, [&] { bus_->set_peers(peers_of(words)); });
         if (verb == "quit") end();
     }
 
@@ -224,16 +222,13 @@ class Probe : public Sink {
     template <typename Change>
     void timed(const std::string& verb, Change&& change) {
         const std::int64_t before_ns = now_ns();
-        const json problem = change();
-        answer(verb, {{"problem", problem}, {"took_us", (now_ns() - before_ns) / 1000}});
+        change();
+        answer(verb, {{"took_us", (now_ns() - before_ns) / 1000}});
     }
 
     void end() {
         quit_ = true;
-        timed("quit", [&] {
-            bus_.reset();
-            return json("");
-        });
+        timed("quit", [&] { bus_.reset(); });
     }
 
     json report() const {

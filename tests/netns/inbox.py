@@ -15,6 +15,7 @@ import sys
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from pathlib import Path
 from typing import Any
+from urllib.parse import unquote
 
 PASSWORD = "p#ss w\u00f6rd"
 
@@ -39,6 +40,9 @@ class Webhook(BaseHTTPRequestHandler):
             keep(to=self.path, headers=dict(self.headers), text=text)
         self.send_response(404 if is_gone else 204)
         self.end_headers()
+        if is_gone:
+            token = self.headers.get("Authorization", "")
+            self.wfile.write(f"<p>No such\n<b>hook</b> {unquote(self.path)} {token}</p>".encode())
 
 
 def main() -> None:

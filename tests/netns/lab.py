@@ -99,7 +99,7 @@ def parser() -> argparse.ArgumentParser:
     execute = verb("exec", "run a command in a node: exec NODE -- CMD [ARG...]")
     execute.add_argument("node", metavar="NODE")
 
-    for name, does in (("cut", "cut a switch, or a node's path"), ("heal", "undo a cut")):
+    for name, does in (("cut", "cut a switch, or a node's path"), ("heal", "undo a cut or a jam")):
         sub = verb(name, does)
         sub.add_argument("what", metavar="SWITCH|NODE" + ("|all" if name == "heal" else ""))
         sub.add_argument("path", metavar="PATH", nargs="?")
@@ -116,6 +116,11 @@ def parser() -> argparse.ArgumentParser:
     loss.add_argument("path", metavar="PATH")
     loss.add_argument("percent", metavar="PERCENT", type=float)
     add_ways(loss)
+
+    jam = verb("jam", "a card keeps its carrier, but its transmit queue is full")
+    jam.add_argument("node", metavar="NODE")
+    jam.add_argument("path", metavar="PATH")
+    jam.add_argument("--held", action="store_true", help="the queue takes packets, and keeps them")
 
     for name, does in (
         ("kill", "power cut: nothing of the node runs on, its ports go dark"),
@@ -238,7 +243,9 @@ def do_status(lab: Lab) -> None:
         print(line)
     for line in direction_lines({d: f"loses {p:g} %" for d, p in record.losses.items()}):
         print(line)
-    if not (record.switches or record.cuts or record.losses):
+    for (node, path), queue in sorted(record.jams.items()):
+        print(f"{node} has a {queue} transmit queue on {path}")
+    if not (record.switches or record.cuts or record.losses or record.jams):
         print("nothing is cut")
 
 
@@ -285,6 +292,8 @@ def perform(args: argparse.Namespace) -> None:
             do_cut_or_heal(lab, args)
         case "loss":
             lab.loss(args.node, args.path, args.percent, args.way, args.peer)
+        case "jam":
+            lab.jam(args.node, args.path, "held" if args.held else "full")
         case "status":
             do_status(lab)
         case "down":

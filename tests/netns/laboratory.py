@@ -371,6 +371,9 @@ class Lab:
     def heal(self, node: str, path: str, way: str = "both", peer: str | None = None) -> None:
         with self._changing() as record:
             record.cuts -= directions(record.plan, node, path, way, peer)
+            if way != "in" and not peer:
+                for one in record.plan.match_paths(path):
+                    wires.set_queue(record, node, one, None)
             apply_network(record)
 
     def heal_all(self) -> None:
@@ -378,7 +381,15 @@ class Lab:
             record.cuts.clear()
             record.losses.clear()
             record.switches.clear()
+            for node, path in list(record.jams):
+                wires.set_queue(record, node, record.plan.match_paths(path)[0], None)
             apply_network(record)
+
+    def jam(self, node: str, path: str, queue: str = "full") -> None:
+        """The card sends nothing until it is healed. It keeps its carrier, and still receives."""
+        with self._changing() as record:
+            for one in record.plan.match_paths(path):
+                wires.set_queue(record, record.plan.check_node(node), one, queue)
 
     def loss(
         self, node: str, path: str, percent: float, way: str = "both", peer: str | None = None

@@ -90,10 +90,20 @@ def found(record: Record) -> None:
         (files / f"nodes/n1/qemu-server/{vm_id(guest)}.conf").write_text(text)
 
 
+def add_second_link(record: Record) -> None:
+    """Gives corosync a link on the second path."""
+    plan, file = record.plan, store(record.name) / "corosync.conf"
+    text = file.read_text()
+    for node in plan.node_names():
+        first, second = (plan.address(node, path) for path in plan.path_list()[:2])
+        text = text.replace(f" {first}\n", f" {first}\n    ring1_addr: {second}\n")
+    file.write_text(text)
+
+
 def boot_script(record: Record, node: str) -> str:
     """Follows guarding.boot_script, which gives the node a /usr/sbin of its own."""
     home = power.home(record, node)
-    return f"""mkdir -p /etc/pve /etc/perl/PVE /etc/systemd/system /var/lib/vz
+    return f"""mkdir -p /etc/pve /etc/perl/PVE/CLI /etc/systemd/system /var/lib/vz
         mkdir -p {home}/units {home}/vz $stage/run/qemu-server $stage/run/lock/qemu-server
         mount --bind {home}/units /etc/systemd/system
         mount --bind {home}/vz /var/lib/vz
@@ -101,6 +111,7 @@ def boot_script(record: Record, node: str) -> str:
         ln -s {INSIDE}/ha-manager {INSIDE}/pct /usr/sbin
         ln -s {INSIDE}/ha-manager /usr/sbin/pve-ha-lrm
         ln -s {INSIDE}/QemuServer.pm {INSIDE}/RPCEnvironment.pm /etc/perl/PVE
+        ln -s {INSIDE}/qm.pm /etc/perl/PVE/CLI
         for tool in systemd-run pvecm pvesm vzdump lxc-stop; do
             ln -s {INSIDE}/tools /usr/sbin/$tool
         done

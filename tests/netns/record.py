@@ -123,6 +123,7 @@ class Record:
     switches: dict[str, str] = field(default_factory=dict)  # name -> "off" or "silent"
     cuts: set[Direction] = field(default_factory=set)
     losses: dict[Direction, float] = field(default_factory=dict)
+    jams: dict[tuple[str, str], str] = field(default_factory=dict)  # (node, path) -> its queue
 
     def save(self) -> None:
         """Atomically: a crash leaves the old record or the new one."""
@@ -139,6 +140,7 @@ class Record:
                 "switches": self.switches,
                 "cuts": sorted(self.cuts),
                 "losses": [[*direction, percent] for direction, percent in self.losses.items()],
+                "jams": [[*card, queue] for card, queue in self.jams.items()],
             },
             indent=1,
         )
@@ -168,6 +170,7 @@ class Record:
             switches=raw["switches"],
             cuts={(a, b, p) for a, b, p in raw["cuts"]},
             losses={(a, b, p): percent for a, b, p, percent in raw["losses"]},
+            jams={(node, path): queue for node, path, queue in raw.get("jams", [])},
         )
 
 

@@ -67,6 +67,16 @@ def add_guest_network(lab: Lab) -> None:
         wires.ip_batch(anchor, ["link add br0 up type bridge", "link set uplink master br0 up"])
 
 
+def bridge_first_card(lab: Lab, node: str) -> None:
+    """As Proxmox's installer does it: br0 stands on the first card, and has its address."""
+    script = """address=$(ip -o -4 addr show eth0 | awk '{ print $4 }')
+        ip link add br0 address "$(ip -br link show eth0 | awk '{ print $3 }')" up type bridge
+        ip link set eth0 master br0
+        ip addr flush eth0
+        ip addr add "$address" dev br0"""
+    lab.must(node, "sh", "-ec", script)
+
+
 def add_card(lab: Lab, node: str, guest: str) -> None:
     """On br0, before the guest's first start on that node."""
     if lab.record().plan.proxmox:
@@ -84,6 +94,7 @@ def start_on_bridge(lab: Lab, *terms: str) -> None:
 
 def set_recovery(lab: Lab, settings: str) -> None:
     shown = lab.must("n1", "inquest", "config", "show").out
+    shown = "\n[".join(part for part in shown.split("\n[") if not part.startswith("recovery]"))
     lab.write("n1", "wanted.toml", f"{shown}\n[recovery]\n{settings}\n")
     lab.must("n1", "inquest", "config", "push", "/etc/inquest/wanted.toml")
 

@@ -210,6 +210,26 @@ TEST_CASE("one batch reaches everybody who can be reached, and every error is co
     CHECK(sender.counters().send_errors.of(EMSGSIZE) == 1);
 }
 
+TEST_CASE("datagrams in a stuck card's queue do not silence the socket on another card") {
+    const TwoNodes lab;
+    SocketPath receiver = opened(lab.n2, "192.0.2.2");
+    lab.n1.enter();
+    run("ip link add stuck up type veth peer name far");
+    run("ip link set far up");
+    run("ip route add 192.0.2.3 dev stuck");
+    run("ip neighbour add 192.0.2.3 lladdr 02:00:00:00:00:03 dev stuck");
+    run("tc qdisc add dev stuck root tbf rate 8bit burst 1600 limit 100mb");
+    run("ip address add 192.0.2.1/32 dev stuck");
+    SocketPath sender = opened(lab.n1, "192.0.2.1");
+    const std::vector<std::byte> beat(1200);
+    constexpr int fq_codel_packets = 10'240;
+    for (int i = 0; i < fq_codel_packets; ++i)
+        sender.send(beat, *Endpoint::parse("192.0.2.3", paths::port_default));
+    sender.send(beat, *Endpoint::parse("192.0.2.2", paths::port_default));
+    REQUIRE(sender.counters().lost_full == 0);
+    CHECK(hear(receiver, 1).datagrams.size() == 1);
+}
+
 TEST_CASE("a peer whose port is closed disturbs nobody") {
     const TwoNodes lab;
     SocketPath sender = opened(lab.n1, "192.0.2.1");

@@ -14,6 +14,9 @@ from record import Process, Record
 from shell import run
 
 TABLE = "inquest_lab"
+# The transmit queues of a stuck card. A full one makes sends fail. A held one keeps the packets
+# after its first 1,600 bytes, and they fill the send buffers of their sockets.
+QUEUES = {"full": "pfifo limit 0", "held": "tbf rate 8bit burst 1600 limit 100mb"}
 
 
 def inside(anchor: Process) -> list[str]:
@@ -91,6 +94,7 @@ def plug_all(record: Record, cables: list[tuple[str, Path]]) -> None:
     for node, path in cables:
         anchor = record.nodes[node].anchor
         assert anchor
+        record.jams.pop((node, path.name), None)
         port = plan.port(node, path)
         if port in existing:
             lines.append(f"link del {port}")
@@ -135,6 +139,19 @@ def unplug(record: Record, node: str, path: Path) -> None:
     anchor = record.nodes[node].anchor
     assert anchor
     ip_batch(anchor, [f"link del {path.interface}"])
+    record.jams.pop((node, path.name), None)
+
+
+def set_queue(record: Record, node: str, path: Path, queue: str | None) -> None:
+    """Gives the card one of QUEUES, or a sound one. The packets in the former queue are lost."""
+    anchor = record.nodes[node].anchor
+    assert anchor
+    tc, card = [*inside(anchor), "tc", "qdisc"], ["dev", path.interface, "root"]
+    if record.jams.pop((node, path.name), None):
+        run([*tc, "del", *card])
+    if queue:
+        run([*tc, "add", *card, *QUEUES[queue].split()])
+        record.jams[node, path.name] = queue
 
 
 def port_names(record: Record) -> list[str]:

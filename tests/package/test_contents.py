@@ -63,13 +63,15 @@ def test_help_man_pages_and_reference_agree(root):
         commands: list[list[str]] = [[]]
         for words in commands:
             text = output(program, *words, "--help")
-            below = re.findall(r"(?m)^  ([a-z-]+)  ", text.partition("Subcommands:")[2])
+            below = re.findall(r"(?m)^  ([a-z-]+)  ", text.partition("commands:\n")[2])
             commands += [[*words, one] for one in below]
             flags = set(re.findall(r"--[a-z-]+", text)) - {"--help"}
             missing = [one for one in (" ".join([program.name, *words]), *flags) if one not in page]
             assert not missing, f"man {program.name} lacks {missing}"
     made = output(ROOT / "packaging/manual/make.py", "--reference", "--bin", root / "usr/bin")
     assert made == (ROOT / "docs/reference/commands.md").read_text(), "rewrite commands.md"
+    made = output(ROOT / "packaging/manual/make.py", "--health", "--bin", root / "usr/bin")
+    assert made == (ROOT / "docs/reference/health.md").read_text(), "rewrite health.md"
 
 
 def test_tab_completes(root):

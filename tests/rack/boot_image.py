@@ -38,6 +38,7 @@ MODULES = {
     "9pnet_virtio": "",
     "9p": "",
     "bonding": "max_bonds=0",  # none by itself
+    "sch_tbf": "",
     "i6300esb": "",
     "crc32_generic": "",  # rdma_rxe asks for it by another name
     "rdma_rxe": "",

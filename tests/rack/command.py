@@ -61,6 +61,9 @@ def parser() -> argparse.ArgumentParser:
         ("unplug", "pull the cable of a leg"),
         ("plug", "put it in again"),
         ("deafen", "the leg's port at the switch drops everything, but keeps the carrier"),
+        ("narrow", "the leg's port at the switch drops full-size frames"),
+        ("stick", "nothing leaves the transmit queue of the leg's card"),
+        ("flap", "the leg's carrier goes and comes five times"),
     ):
         sub = verb(name, does)
         sub.add_argument("node", metavar="NODE")
@@ -77,7 +80,7 @@ def parser() -> argparse.ArgumentParser:
         )
     cut = verb("cut", "a switch loses its power")
     cut.add_argument("switch", metavar="SWITCH", help=" or ".join(CABLES.values()))
-    verb("heal", "mend all switches, ports, cables and BMCs")
+    verb("heal", "mend all switches, ports, cables, cards and BMCs")
     for name, does in NODE_VERBS.items():
         verb(name, does).add_argument("node", metavar="NODE")
     verb("down", "take everything away; nothing is left")
@@ -115,7 +118,7 @@ def perform(args: argparse.Namespace) -> int:
             do_up(rack, args)
         case "exec":
             return do_exec(rack, args)
-        case "unplug" | "plug" | "deafen":
+        case "unplug" | "plug" | "deafen" | "narrow" | "stick" | "flap":
             getattr(rack, args.verb)(args.node, args.leg)
         case "rough":
             rack.roughen(args.node, args.leg, args.loss, args.delay, args.ways)

@@ -16,6 +16,7 @@ LEGS = {"leg-a": "eth0", "leg-b": "eth1"}
 SWITCHES = {"leg-a": "sw-a", "leg-b": "sw-b"}
 IB = "ib"  # the cable for RDMA, and the path over it
 IB_CARD = "eth3"
+CARDS = {**LEGS, IB: IB_CARD}
 CABLES = {**SWITCHES, IB: "ibsw"}  # each cable that can be pulled, and the switch at its end
 TRUNK = "trunk"  # the port by which each of the switches reaches the other one
 BOND = "bond0"

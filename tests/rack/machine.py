@@ -84,10 +84,11 @@ class Machine:
         # The check of the timer counts interrupts, and panics where a busy host delays them.
         # A machine that panics boots again at once, as servers are set up to.
         # QEMU translates a program again for each address it is loaded at, hence norandmaps.
+        # It emulates a plain processor twice as fast as one with all features.
         kernel_words = "console=ttyS0 quiet panic=-1 mitigations=off no_timer_check norandmaps"
         return [
             *"qemu-system-x86_64 -nodefaults -no-user-config -display none".split(),
-            *"-machine q35 -accel tcg,tb-size=512 -cpu max -smp 1".split(),
+            *"-machine q35 -accel tcg,tb-size=512 -cpu Nehalem,+rdrand -smp 1".split(),
             *("-name", self.node, "-m", str(MEMORY_MB)),
             *("-kernel", str(kernel), "-initrd", str(first_files)),
             *("-append", f"{kernel_words} rack.node={self.node}"),

@@ -17,7 +17,7 @@ from pathlib import Path as FilePath
 import bmcs
 import boot_image
 from laboratory import Output
-from layout import CABLES, SWITCHES, TRUNK, Port, check_leg, check_switch, node_names
+from layout import CABLES, CARDS, SWITCHES, TRUNK, Port, check_leg, check_switch, node_names
 from machine import SHARED_FILE, Machine, dial
 from power import BINARIES
 from record import MARK, marked_processes
@@ -29,6 +29,9 @@ SWITCHES_START_LIMIT = 30.0
 SHARED_BYTES = 64 << 20
 WAYS = ("in", "out")
 DELAY_MAX = 10_000
+# A full queue fails each send. One that holds its packets fills the senders' buffers first.
+QUEUES = {"held": "tbf rate 8bit burst 1600 limit 100mb", "full": "pfifo limit 0"}
+FLAP_SECONDS = 1.5  # the kernel reports at most one change of a carrier per second
 
 
 class Rack:
@@ -170,6 +173,30 @@ class Rack:
         with cabling() as state:
             state.deaf.add(port_of(state, node, leg))
 
+    def narrow(self, node: str, leg: str) -> None:
+        """The switch's port has a smaller MTU than the card, and drops longer frames silently."""
+        with cabling() as state:
+            state.narrow.add(port_of(state, node, leg))
+
+    def stick(self, node: str, leg: str, queue: str = "held") -> None:
+        """The card keeps its carrier and receives, but nothing leaves its transmit queue."""
+        card = CARDS[check_leg(leg)]
+        with cabling() as state:
+            check_node(state, node)
+            state.stuck.add((node, card))
+        self.must(node, "tc", "qdisc", "replace", "dev", card, "root", *QUEUES[queue].split())
+
+    def flap(self, node: str, leg: str, times: int = 5) -> None:
+        """The carrier goes and comes. The call returns when it is back for the last time."""
+        for change in (self.unplug, self.plug) * times:
+            change(node, leg)
+            time.sleep(FLAP_SECONDS)
+
+    def cut_trunk(self) -> None:
+        """Both switches work, but do not reach each other."""
+        with cabling() as state:
+            state.deaf |= {(switch, TRUNK) for switch in SWITCHES.values()}
+
     def prune(self, node: str, vlan: int) -> None:
         """The node's ports on all switches lack the VLAN."""
         with cabling() as state:
@@ -208,7 +235,7 @@ class Rack:
         return tell_switches({"learnt": None})
 
     def heal(self) -> None:
-        """Every switch, port, cable and BMC is as it should be."""
+        """Every switch, port, cable, card and BMC is as it should be."""
         with cabling() as state:
             state.dead.clear()
             state.unplugged.clear()
@@ -216,7 +243,14 @@ class Rack:
             state.deaf.clear()
             state.pruned.clear()
             state.rough.clear()
+            state.narrow.clear()
+            # A frozen machine takes no command, so its card waits for the next call.
+            freed = {(node, card) for node, card in state.stuck if not state.is_frozen(node)}
+            state.stuck -= freed
             power_bmcs(state)
+        for node, card in freed:
+            if state.is_on(node):
+                self.run(node, "tc", "qdisc", "del", "dev", card, "root")
 
     # -- commands
 
@@ -306,9 +340,15 @@ def cabling() -> Iterator[State]:
         yield state
         state.save()
         # The switches first: a frame must not pass where the carrier is already gone.
-        closed, swapped = sorted(state.closed_ports()), sorted(state.swapped)
-        rough, pruned = state.rough_ways(), sorted(state.pruned)
-        tell_switches({"close": closed, "rough": rough, "swapped": swapped, "pruned": pruned})
+        tell_switches(
+            {
+                "close": sorted(state.closed_ports()),
+                "rough": state.rough_ways(),
+                "swapped": sorted(state.swapped),
+                "pruned": sorted(state.pruned),
+                "narrow": sorted(state.narrow),
+            }
+        )
         for node in state.node_names():
             if state.is_on(node) and not state.is_frozen(node):
                 set_carriers(state, node)

@@ -46,6 +46,8 @@ class State:
     swapped: set[str] = field(default_factory=set)  # nodes with leg-a at sw-b, and leg-b at sw-a
     deaf: set[Port] = field(default_factory=set)  # these drop everything, and keep the carrier
     pruned: set[tuple[str, int]] = field(default_factory=set)  # the node's ports lack the VLAN
+    narrow: set[Port] = field(default_factory=set)  # these drop full-size frames
+    stuck: set[tuple[str, str]] = field(default_factory=set)  # the node's card sends nothing
     # (switch, node, "in" or "out"): percent that is lost there, and milliseconds of delay
     rough: dict[tuple[str, str, str], tuple[float, float]] = field(default_factory=dict)
 
@@ -97,6 +99,8 @@ class State:
                     "swapped": sorted(self.swapped),
                     "deaf": sorted(self.deaf),
                     "pruned": sorted(self.pruned),
+                    "narrow": sorted(self.narrow),
+                    "stuck": sorted(self.stuck),
                     "rough": self.rough_ways(),
                 }
             )
@@ -119,6 +123,8 @@ class State:
             swapped=set(raw["swapped"]),
             deaf={(switch, node) for switch, node in raw["deaf"]},
             pruned={(node, vlan) for node, vlan in raw["pruned"]},
+            narrow={(switch, node) for switch, node in raw["narrow"]},
+            stuck={(node, card) for node, card in raw["stuck"]},
             rough={tuple(where): (loss, delay) for *where, loss, delay in raw["rough"]},
         )
 

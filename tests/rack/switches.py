@@ -2,12 +2,13 @@
 """The two switches of a rack, as a process: each port is a Unix socket, so that no frame ever
 touches this machine's network.
 
-They learn like real ones: a frame goes to the port where its receiver was heard last, and to all
-ports when that is not known. Orders come over the socket `control`, a line of JSON each:
+They learn like real ones: a frame goes to the port where its receiver was heard last on its VLAN,
+and to all ports when that is not known. Orders come over the socket `control`, a line of JSON each:
 
     {"close": [["sw-a", "n1"], ...],   these ports are closed, all others open
      "swapped": ["n2", ...],           the legs of these nodes lead to each other's switch
      "pruned": [["n1", 20], ...],      the ports of n1 lack VLAN 20
+     "narrow": [["sw-a", "n1"], ...],  these ports drop frames of more than 1,300 bytes
      "rough": [["sw-a", "n1", "in", 20, 50], ...]}
                                        of what goes into n1 there a fifth is lost, and the rest
                                        comes 50 ms late; "out" is what comes from n1
@@ -36,6 +37,7 @@ from layout import socket_of_card, socket_of_port  # noqa: E402
 
 CONTROL = "control"
 FRAME_MAX = 1 << 16
+NARROW_FRAME_MAX = 1300
 
 
 def vlan_of(frame: bytes) -> int:
@@ -79,7 +81,7 @@ class Switch:
     def __init__(self, ports: Iterable[str]) -> None:
         self.ports = frozenset(ports)
         self.closed: frozenset[str] = frozenset()
-        self.heard_at: dict[bytes, str] = {}
+        self.heard_at: dict[tuple[int, bytes], str] = {}
         self.learnt: set[tuple[str, str]] = set()  # (sender, port), also what has changed since
 
     def close(self, ports: Iterable[str]) -> None:
@@ -92,10 +94,10 @@ class Switch:
         group go everywhere without a rule for them."""
         if came_by in self.closed:
             return []
-        receiver, sender = frame[:6], frame[6:12]
+        receiver, sender = (vlan_of(frame), frame[:6]), (vlan_of(frame), frame[6:12])
         if self.heard_at.get(sender) != came_by:
             self.heard_at[sender] = came_by
-            self.learnt.add((sender.hex(":"), came_by))
+            self.learnt.add((sender[1].hex(":"), came_by))
         known = self.heard_at.get(receiver)
         ways = self.ports - self.closed if known is None else {known}
         return sorted(ways - {came_by})
@@ -112,6 +114,7 @@ class Pair:
         self.send = send
         self.swapped: set[str] = set()
         self.pruned: set[tuple[str, int]] = set()
+        self.narrow: set[Port] = set()
 
     def swap(self, nodes: set[str]) -> None:
         """Moved cables make the switches forget where they have heard whom."""
@@ -133,12 +136,15 @@ class Pair:
             switch.heard_at.clear()
         return told
 
+    def drops(self, at: str, port: str, frame: bytes) -> bool:
+        is_too_long = len(frame) > NARROW_FRAME_MAX and (at, port) in self.narrow
+        return is_too_long or (port, vlan_of(frame)) in self.pruned
+
     def take(self, at: str, port: str, frame: bytes) -> None:
-        vlan = vlan_of(frame)
-        if (port, vlan) in self.pruned:
+        if self.drops(at, port, frame):
             return
         for way in self.switches[at].ways(frame, port):
-            if (way, vlan) in self.pruned:
+            if self.drops(at, way, frame):
                 continue
             if way != TRUNK:
                 self.send((at, way), frame)
@@ -203,6 +209,7 @@ def obey(control: socket.socket, pair: Pair, weather: Weather) -> None:
             pair.close((switch, port) for switch, port in order["close"])
             pair.swap(set(order["swapped"]))
             pair.pruned = {(node, vlan) for node, vlan in order["pruned"]}
+            pair.narrow = {(switch, port) for switch, port in order["narrow"]}
             weather.change(order["rough"])
         line.write(json.dumps(pair.learnt() if "learnt" in order else {}) + "\n")
 

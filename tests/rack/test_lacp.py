@@ -74,6 +74,8 @@ def test_what_the_doctor_finds_wrong_with_a_bundle(rack: Rack) -> None:
             "the doctor warns of slow LACP",
             seen=lambda: warnings(rack, "n1"),
         )
+        advice = {one["code"]: one["remedy"] for one in ask(rack, "n1", "health")["advice"]}
+        expect("bond-lacp-rate 1" in advice.get("lacp-slow", ""), f"so does health: {advice}")
         rack.must("n1", "ip", "link", "set", "eth1", "mtu", "1400")
         eventually(
             lambda: "eth1" in warnings(rack, "n1") and "1400" in warnings(rack, "n1"),

@@ -7,12 +7,14 @@ from collections.abc import Iterator
 from contextlib import contextmanager
 
 import daemons
+import founding
 from check import eventually, expect
 from kernel_modules import load_modules
 from laboratory import each
 from layout import BOND_PATH, configuration, number
 from legs import PAIR, await_log, await_state, bond_commands, local_reason
 from rack import Rack
+from service_cluster import powered_off_afterwards
 from stage import on
 
 VLAN_AWARE_BRIDGE = """
@@ -129,10 +131,23 @@ def test_tagged_legs_on_cards_that_filter_vlans(rack: Rack) -> None:
 def test_a_vlan_aware_bridge_over_a_bond(rack: Rack) -> None:
     with network(rack, ["bridge", "8021q"], VLAN_AWARE_BRIDGE, "ip link del vmbr0"):
         expect_all(proposals(rack), "192.0.2.1 vmbr0.10 over eth0 and eth1",
-                   "leg-a dev:eth0", "leg-b dev:eth1")
+                   "leg-a dev:eth0:vlan10", "leg-b dev:eth1:vlan10")
         start(rack, {BOND_PATH: "192.0.2.{}", "leg-a": "dev:eth0", "leg-b": "dev:eth1:vlan7"})
         expect("fail together" not in doctor(rack), "legs share nothing with their own bond")
         pull_both_legs(rack)
+
+
+@on(daemons.make_bare)
+def test_the_wizard_adds_the_legs_of_a_running_cluster(rack: Rack) -> None:
+    typed = "echo mend_bonds = true >/run/answers; inquest setup --answers /run/answers"
+    with powered_off_afterwards(rack):
+        founding.found(rack, {}, lambda node: {f"{BOND_PATH}=192.0.2.{number(node)}": "switches"},
+                       founding.RESTART_TIMING)
+        for node in PAIR:
+            rack.must(node, "sh", "-c", f"{typed} --timeout 30s", timeout=300)
+        for leg in ("leg-a", "leg-b"):
+            await_state(rack, "n1", "n2", leg, "fresh")
+        expect_all(rack.must("n1", "inquest", "config", "show").out, "mend_bonds = true")
 
 
 @on(daemons.make_bare)

@@ -3,6 +3,7 @@ network of their own. One test runs all scenes, and prints the times that it has
 
 from __future__ import annotations
 
+import json
 import time
 
 import founding
@@ -97,7 +98,8 @@ def lose_both_switches(rack: Rack, disk: Disk) -> None:
 
 def lose_vlan(rack: Rack, disk: Disk) -> None:
     def doctor() -> str:
-        return " ".join(rack.run("n1", "inquest", "doctor").out.split())
+        checks = json.loads(rack.run("n1", "inquest", "doctor", "--json").out)["checks"]
+        return "; ".join(check["what"] for check in checks)
 
     eventually(lambda: "no uplink" not in doctor(), "all have the VLAN", PATIENCE, doctor, pause=2)
     scene = Scene(rack, "VLAN missing on the ports")

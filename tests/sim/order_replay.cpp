@@ -2,6 +2,7 @@
 #include "heartbeat/config/duration.hpp"
 #include "heartbeat/config/suggestion.hpp"
 #include "heartbeat/core/detector/verdict.hpp"
+#include "heartbeat/core/settings/event_facts.hpp"
 #include "heartbeat/core/settings/text_format.hpp"
 #include "tests/sim/judges/run.hpp"
 #include "tests/sim/orders.hpp"
@@ -101,14 +102,11 @@ std::string fates(const Scenario& scenario, const Outcome& outcome) {
     };
     for (const Told& told : outcome.told) {
         const Transition& transition = told.transition;
-        constexpr std::string_view condemned = "condemned ";
         if (told.when < fault) continue;
         if (transition.kind == Transition::Kind::verdict && transition.to == word(Verdict::lost))
             note(transition.peer, "lost", told.when);
-        if (transition.kind == Transition::Kind::agreed && transition.reason.starts_with(condemned))
-            note(transition.reason.substr(condemned.size(),
-                                          transition.reason.find(',') - condemned.size()),
-                 "condemned", told.when);
+        if (fact(transition.facts, "entry") == word(EntryFact::condemned))
+            note(std::string(fact(transition.facts, "node")), "condemned", told.when);
     }
     if (first.empty()) return "  nobody was lost, and nobody condemned\n";
     std::string text;

@@ -91,7 +91,8 @@ int soak(const Scenario& scenario, const SoakOrder& order, Authentication authen
                  .seed = scenario.seed,
                  .authentication = authentication,
                  .level = scenario.level,
-                 .with_clients = false},
+                 .with_clients = false,
+                 .bond = scenario.bond},
                 {&expectations, &owners, &vms});
     world.power_on_all();
     for (unsigned day = 1; day <= order.days; ++day) {

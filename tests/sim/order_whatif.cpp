@@ -5,6 +5,7 @@
 #include "tests/sim/story/load.hpp"
 #include "tests/sim/whatif/audit.hpp"
 #include "tests/sim/whatif/text.hpp"
+#include "tests/sim/whatif/vm_effects.hpp"
 #include "tests/sim/whatif/whatif.hpp"
 
 #include <fmt/format.h>
@@ -106,6 +107,7 @@ int ask_whatif(const WhatifOrder& order) {
         auto doubles = pairs(*cluster, possible);
         std::move(doubles.begin(), doubles.end(), std::back_inserter(cases));
     }
+    for (Case& each : cases) each.vms = vm_effects(*cluster, each.faults);
     const std::vector<std::string> findings = audit(*cluster, cases);
     fmt::print("{}", order.json ? json(cases, findings) : table(cases, findings));
     return a_single_fault_costs(cases) ? exit_costs : exit_held;

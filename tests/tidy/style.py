@@ -28,7 +28,7 @@ CODE = SOURCES | {".py", ".cmake", ".sh"}
 CODE_NAMES = {"CMakeLists.txt", "dev", "run"}
 # Split, so that this file does not find itself.
 UNFINISHED = re.compile(r"\b(TO" r"DO|FIX" r"ME|XX" r"X|HA" r"CK)\b")
-MODULE_FOLDERS = ("heartbeat/", "netmon/", "rdma/", "fence/", "vmguard/")
+MODULE_FOLDERS = ("heartbeat/", "netmon/", "rdma/", "fence/", "vmguard/", "dashboards/")
 OWN_FOLDERS = (*MODULE_FOLDERS, "tests/")
 
 

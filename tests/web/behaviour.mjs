@@ -91,6 +91,7 @@ export const behaviour = {
             await page.waitForSelector('#node-list .why:has-text("<b id=planted>")', {
                 timeout: 15000,
             });
+            await page.waitForSelector('#items dd:has-text("<b id=planted>")');
             return (await page.locator('#planted').count()) === 0 ? null : 'an element was planted';
         },
     },

@@ -8,7 +8,8 @@ import { overflow, overlaps } from './layout.mjs';
 import { charted, marked, scenes } from './expected.mjs';
 import { behaviour } from './behaviour.mjs';
 
-const usage = `tests/web/run [--url URL] [--scene NAME] [--quick]
+const usage = `tests/web/run [--url URL] [--scene NAME] [--quick] [--bin DIR]
+  --bin DIR     the programs (default build/bin)
   --url URL     look at the page of a real daemon; leaves out what needs a scripted scene
   --scene NAME  only this scene
   --quick       only a phone and a desk, light
@@ -19,6 +20,7 @@ const { values: options } = parseArgs({
         url: { type: 'string' },
         scene: { type: 'string' },
         quick: { type: 'boolean' },
+        bin: { type: 'string' },
         room: { type: 'string' },
         help: { type: 'boolean' },
     },
@@ -111,13 +113,38 @@ async function check_links(page, name) {
         judge(`${name}: charts`, (await page.locator(charted[name]).count()) !== 1 && 'not drawn');
 }
 
-/// An older daemon has no forecast. The mock's says "never" of one fault, for every third node.
+/// An older daemon has no forecast. It counts the cells "never", and the pieces of advice.
 async function check_forecast(page, name, scene) {
     const never = await page.locator('#forecast td:text-is("never"):visible').count();
     const advice = await page.locator('#forecast li:visible').count();
-    const expected = scene.lacks_documents ? '0 0' : '1 3';
+    const expected = scene.forecast ?? '0 2';
     const found = `${never} ${advice}`;
     judge(`${name}: forecast`, found !== expected && `"${found}" instead of "${expected}"`);
+}
+
+async function health_faults(page, { head, items = [], says = [], lacks = [] }) {
+    const line = await page.locator('#health-line strong').textContent();
+    const shown = await page
+        .locator('#items > li')
+        .evaluateAll((all) => all.map((row) => row.dataset.item));
+    const text = await page.locator('main').innerText();
+    const has = (one) => (one instanceof RegExp ? one.test(text) : text.includes(one));
+    return [
+        !line.startsWith(head) && `"${line}" instead of "${head}"`,
+        `${shown}` !== `${items}` && `the items are [${shown}]`,
+        ...says.map((one) => !has(one) && `"${one}" is missing`),
+        ...lacks.map((one) => text.includes(one) && `it says "${one}"`),
+    ].filter(Boolean);
+}
+
+/// The page withdraws a list that is late, as on a busy machine, until the next one arrives.
+async function check_health(page, name, scene) {
+    let faults = await health_faults(page, scene);
+    for (let tries = 0; faults.length > 0 && tries < 30; tries += 1) {
+        await page.waitForTimeout(1000);
+        faults = await health_faults(page, scene);
+    }
+    judge(`${name}: health`, faults);
 }
 
 async function visit(browser, daemon, name, scene) {
@@ -127,19 +154,7 @@ async function visit(browser, daemon, name, scene) {
     await check_forecast(page, name, scene);
     if (scene.after) await daemon.play(name);
     if (scene.wait) await page.waitForSelector(scene.wait, { timeout: 15000 });
-    await page
-        .waitForFunction(
-            (head) => document.querySelector('#answer-past strong')?.textContent === head,
-            scene.heads[2],
-        )
-        .catch(() => {});
-    const heads = await page.locator('#answers strong').allTextContents();
-    judge(
-        `${name}: answers`,
-        scene.heads.map((head, i) =>
-            heads[i] === head ? null : `"${heads[i]}" instead of "${head}"`,
-        ),
-    );
+    await check_health(page, name, scene);
     await look(page, name);
     if (scene.opens) {
         await page.locator(scene.opens).click();
@@ -154,7 +169,7 @@ async function visit(browser, daemon, name, scene) {
 }
 
 const browser = await open_browser();
-const daemon = options.url ? null : await mock_daemon();
+const daemon = options.url ? null : await mock_daemon(options.bin);
 try {
     if (daemon) {
         for (const [name, scene] of Object.entries(scenes)) {

@@ -3,9 +3,10 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { fileURLToPath } from 'node:url';
 
-export async function mock_daemon() {
+export async function mock_daemon(bin) {
     const script = fileURLToPath(new URL('mock.py', import.meta.url));
-    const process = spawn('python3', ['-B', script, '--port', '0', '--scene', 'healthy'], {
+    const options = ['--port', '0', '--scene', 'healthy', ...(bin ? ['--bin', bin] : [])];
+    const process = spawn('python3', ['-B', script, ...options], {
         stdio: ['ignore', 'pipe', 'inherit'],
     });
     const [first] = await once(process.stdout, 'data');

@@ -1,32 +1,62 @@
-// What the three answers must say in each scene of scenes.py, and what is opened there to look at.
+// What the page must show in each scene of scenes.py, and what is opened there to look at.
+const day = (text) => `#facts dd:text-is("${text}")`;
+
 export const scenes = {
-    healthy: { heads: ['Yes.', 'Yes.', 'Nothing.'] },
-    night: { heads: ['Yes.', 'Yes.', '1 incident, over.'] },
+    healthy: { head: 'Healthy', says: ['105 (build)'], wait: day('no incident') },
+    night: { head: 'Healthy', wait: day('1 incident') },
     'leg-dead': {
-        heads: ['Not on every path.', 'Yes.', 'An incident is open.'],
+        head: 'Warning',
+        items: ['path-down leg-b'],
+        says: [/warning for 1[2-9] min/, 'switch port of n3'],
         opens: '[data-key="n1 n3"]',
     },
-    'switch-off': { heads: ['Not on every path.', 'Yes.', 'An incident is open.'] },
-    'own-leg': { heads: ['Not on every path.', 'Yes.', 'Nothing.'] },
-    worsening: { heads: ['Yes, with 2 warnings.', 'Yes.', 'Nothing.'] },
-    lost: { heads: ['No.', 'No.', 'An incident is open.'] },
-    fenced: { heads: ['No.', 'No.', 'An incident is open.'], opens: '[data-key="node n3"]' },
-    back: { heads: ['Yes.', 'Yes.', '1 incident, over.'] },
-    eight: { heads: ['Not on every path.', 'Yes.', 'Nothing.'] },
-    many: { heads: ['No.', 'Yes.', 'An incident is open.'] },
-    observing: { heads: ['Yes.', 'No.', 'Nothing.'] },
-    'no-quorum': { heads: ['No.', 'No.', 'An incident is open.'] },
-    older: { heads: ['Not all is known.', 'Yes.', 'Not known.'], lacks_documents: true },
-    silent: {
-        heads: ['Not known now.', 'Not known now.', 'Nothing.'],
+    muted: {
+        head: 'Healthy',
+        items: ['clock-unsynchronized n1', 'path-down leg-b'],
+        says: ['1 muted', 'muted by alice', 'unsynchronized clock'],
+        lacks: ['switch port of n3'],
+    },
+    'switch-off': { head: 'Warning', items: ['path-down leg-a'] },
+    'own-leg': { head: 'Warning', items: ['path-down leg-b'] },
+    worsening: { head: 'Warning', items: ['path-unreliable lan,leg-b', 'path-unreliable leg-a'] },
+    lost: {
+        head: 'Critical',
+        items: ['node-failed n3'],
+        says: ['web2 and 105 (build) are down. They start by themselves in 31 s.', 'web2 down'],
+        lacks: ['confirm-off', 'not known to run', 'If a node fails'],
+    },
+    fenced: { head: 'Warning', items: ['node-fenced n3'], opens: '[data-key="node n3"]' },
+    back: { head: 'Healthy', wait: day('1 incident') },
+    eight: {
+        head: 'Warning',
+        items: ['node-unfenceable rack2-kvm5', 'path-down ib', 'power-cut-no-failover rack2-kvm2'],
+        forecast: '1 3',
+        wait: '#node-list [data-item="rack2-kvm5"] .fence:has-text("cannot be fenced")',
+    },
+    many: {
+        head: 'Critical',
+        items: ['node-failed n29', 'path-down ib', 'path-down lan-a', 'path-down lan-b'],
+    },
+    observing: { head: 'Healthy', says: ['observing'] },
+    'no-quorum': {
+        head: 'Critical',
+        items: ['no-quorum n1'],
+        lacks: ['can be fenced'],
+    },
+    older: { head: 'Healthy', lacks_documents: true, forecast: '0 0' },
+    silent: { head: 'Health is not known', after: 'healthy', wait: 'html.silent' },
+    stopped: {
+        head: 'Critical',
+        items: ['daemon-silent n1'],
         after: 'healthy',
-        wait: 'html.silent',
+        wait: 'html.silent #items li',
     },
 };
 
 /// The parts that the diagram marks; in other scenes it marks none.
 export const marked = {
     'leg-dead': ['cable of n3 on leg-b'],
+    muted: ['cable of n3 on leg-b'],
     'switch-off': ['switch sw-a'],
     'own-leg': ['bond bond0', 'port eth1', 'cable of n1 on leg-b'],
     worsening: ['bond bond0', 'port eth1', 'cable of n3 on leg-a'],

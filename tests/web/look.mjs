@@ -11,13 +11,13 @@ try {
     const page = await browser.newPage({ viewport: { width: 1280, height: 800 } });
     await page.goto(url);
     await page.waitForSelector('html:not(.waiting) #matrix td');
-    await page.waitForFunction(
-        () => document.querySelector('#answer-past strong')?.textContent !== 'Not known.',
-    );
+    await page.waitForSelector('#facts [data-item="Last 24 hours"]');
     await page.screenshot({ path: join(pictures, `${name}.png`), fullPage: true });
-    const heads = await page.locator('#answers strong').allTextContents();
+    const items = await page
+        .locator('#items > :not([data-tone="faint"])')
+        .evaluateAll((all) => all.map((row) => row.dataset.item));
     const text = await page.locator('main').innerText();
-    console.log(JSON.stringify({ heads, text }));
+    console.log(JSON.stringify({ items, text }));
 } finally {
     await browser.close();
 }

@@ -16,6 +16,7 @@ from pathlib import Path
 from urllib.parse import unquote, urlsplit
 
 import world as told
+from assessor import assess
 from scenes import SCENES, death
 
 PAGE = Path(__file__).resolve().parents[2] / "dashboards" / "web"
@@ -44,6 +45,7 @@ class Stage:
 
 class Mock(BaseHTTPRequestHandler):
     stage: Stage
+    binaries: Path
 
     def do_GET(self) -> None:
         path = unquote(urlsplit(self.path).path)
@@ -89,11 +91,14 @@ class Mock(BaseHTTPRequestHandler):
         scene = self.stage.name
         try:
             while scene == self.stage.name:
-                if not self.stage.is_silent():
+                if scene == "stopped":
+                    self.tell("health", assess(self.binaries, {}))
+                elif not self.stage.is_silent():
                     world, now = self.stage.world(), datetime.now(timezone.utc)
                     for event in world.events[seen:]:
                         self.tell("happening", event)
                     seen = len(world.events)
+                    self.tell("health", assess(self.binaries, told.replies(world, now)))
                     self.tell("status", told.status(world, now))
                     if not world.is_old:
                         self.tell("paths", told.paths(world))
@@ -132,7 +137,10 @@ def main() -> int:
     parser = argparse.ArgumentParser(description=__doc__.splitlines()[0])
     parser.add_argument("--port", type=int, default=9741, help="0: any free one")
     parser.add_argument("--scene", default="story", choices=[*SCENES, "story"])
+    parser.add_argument("--bin", type=Path, default=PAGE.parents[1] / "build/bin",
+                        help="the folder of `inquest`, which makes the list")
     arguments = parser.parse_args()
+    Mock.binaries = arguments.bin
     Mock.stage = Stage(arguments.scene)
     server = ThreadingHTTPServer(("127.0.0.1", arguments.port), Mock)
     server.daemon_threads = True

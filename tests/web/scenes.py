@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable
 from datetime import datetime, timedelta
 
-from world import Vm, World, condemnation, event, incident
+from world import Vm, World, condemnation, event, incident, wall
 
 PATHS = ["lan", "leg-a", "leg-b", "ib"]
 LEGS = ("leg-a", "leg-b")
@@ -13,7 +13,7 @@ LEGS = ("leg-a", "leg-b")
 
 def guests() -> list[Vm]:
     return [Vm("db1", "n1"), Vm("mail", "n2"), Vm("web1", "n2"), Vm("web2", "n3"),
-            Vm("build", "n3")]
+            Vm("105", "n3", guest_name="build")]
 
 
 def rack(now: datetime) -> World:
@@ -70,12 +70,22 @@ def leg_dead(now: datetime) -> World:
     fault = "n3 is disconnected on leg-b"
     world.verdicts["n3"] = ("degraded", fault)
     world.since = begin
-    world.faults.append(fault)
+    world.faults.append(("leg-b", "n3", fault))
     switch_rebooted(world, last_night(now))
     world.incidents.insert(0, incident(begin, None, ["n3"], "degraded",
                                        f"n3 is degraded: {fault}"))
     world.events += [event(begin, "path", "n3", "silent", was="late", path="leg-b"),
                      event(begin, "verdict", "n3", "degraded", was="alive", reason=fault)]
+    return world
+
+
+def muted(now: datetime) -> World:
+    """A new cable is on order, and n1 has no time service."""
+    world = leg_dead(now)
+    world.mutes = [{"code": "path-down", "subject": "leg-b", "person": "alice",
+                    "until": wall(now + timedelta(days=7))}]
+    world.checked = [{"code": "clock-unsynchronized", "subject": "n1", "node": "n1",
+                      "what": "n1 has an unsynchronized clock", "remedy": "Install chrony."}]
     return world
 
 
@@ -88,7 +98,7 @@ def switch_off(now: datetime) -> World:
             world.states[one, other, "leg-a"] = "silent"
     world.verdicts = {name: ("degraded", fault) for name in ("n2", "n3")}
     world.since = begin
-    world.faults.append(fault)
+    world.faults.append(("leg-a", "", fault))
     world.incidents.append(incident(begin, None, ["n1", "n2", "n3"], "degraded",
                                     f"n2 and n3 are degraded: {fault}"))
     world.events += [event(begin, "path", name, "silent", was="late", path="leg-a")
@@ -103,7 +113,7 @@ def own_leg(now: datetime) -> World:
         world.states["n1", other, "leg-b"] = "blind"
         world.states[other, "n1", "leg-b"] = "silent"
     world.since = now - timedelta(minutes=7)
-    world.faults.append("n1 is disconnected on leg-b")
+    world.faults.append(("leg-b", "n1", "n1 is disconnected on leg-b"))
     return world
 
 
@@ -143,7 +153,7 @@ def death(now: datetime, begin: datetime) -> World:
     then(9, "agreed", "n1", "accepted", reason="bmc-n3 has switched n3 off, confirmed by n1")
     then(9.1, "verdict", "n3", "fenced", was="lost", reason=reason)
     then(9.2, "agreed", "n1", "accepted", reason="web2 belongs to n1, epoch 2")
-    then(9.3, "agreed", "n1", "accepted", reason="build belongs to n2, epoch 2")
+    then(9.3, "agreed", "n1", "accepted", reason="105 belongs to n2, epoch 2")
     then(70, "member", "n3", "2.1", was="1.1", reason="new incarnation: it has booted")
     for path in PATHS:
         then(70.2, "path", "n3", "fresh", was="silent", path=path)
@@ -164,7 +174,7 @@ def death(now: datetime, begin: datetime) -> World:
     else:
         world.incidents.append(incident(begin, timedelta(seconds=71), ["n3"], "lost",
                                         "n3 was lost for 71s, and is well again"))
-    moved = {"web2": "n1", "build": "n2"}
+    moved = {"web2": "n1", "105": "n2"}
     for vm in world.vms:
         if vm.name in moved and past >= 9:
             vm.owner, vm.state = moved[vm.name], "running" if past >= 14 else "starting"
@@ -174,17 +184,18 @@ def death(now: datetime, begin: datetime) -> World:
 
 
 def eight(now: datetime) -> World:
-    """One node has lost its InfiniBand port, and one fence device does not answer."""
+    """One node has lost its InfiniBand port, one its fence device, and one its trusted watchdog."""
     members = [f"rack2-kvm{number}" for number in range(1, 9)]
     world = World(members, list(PATHS), since=now - timedelta(minutes=50))
     world.vms = [Vm(f"vm{number}", members[number % 8]) for number in range(1, 20)]
     world.fenceable["rack2-kvm5"] = "unfenceable"
+    world.untrusted = "rack2-kvm2"
     for other in members[:-1]:
         world.states[other, "rack2-kvm8", "ib"] = "silent"
         world.states["rack2-kvm8", other, "ib"] = "blind"
     fault = "rack2-kvm8's ib: its port is down"
     world.verdicts["rack2-kvm8"] = ("degraded", fault)
-    world.faults.append(fault)
+    world.faults.append(("ib", "rack2-kvm8", fault))
     return world
 
 
@@ -208,7 +219,8 @@ def many(now: datetime) -> World:
     for vm in world.vms:
         if vm.owner == "n29":
             vm.state, vm.why = "unknown", "n29 is lost"
-    world.faults = [reason for name, (_, reason) in world.verdicts.items() if name != "n29"]
+    world.faults = [(path, name, world.verdicts[name][1])
+                    for path, name in (("lan-b", "n7"), ("lan-a", "n20"), ("ib", "n26"))]
     world.incidents.append(incident(begin, None, ["n29"], "lost", "n29 is lost"))
     world.events += [event(begin, "path", "n29", "silent", path=path) for path in world.paths]
     world.events.append(event(begin, "verdict", "n29", "lost", reason=world.verdicts["n29"][1]))
@@ -243,7 +255,7 @@ def markup(now: datetime) -> World:
     """A daemon whose words look like HTML."""
     world = rack(now)
     planted = "<b id=planted>sw-a</b> <img src=x onerror=alert(1)>"
-    world.faults.append(planted)
+    world.faults.append((planted, "", planted))
     world.verdicts["n2"] = ("degraded", planted)
     world.events.append(event(now, "verdict", planted, "lost", reason=planted))
     return world
@@ -253,10 +265,11 @@ def after(seconds: float) -> Callable[[datetime], World]:
     return lambda now: death(now, now - timedelta(seconds=seconds))
 
 
-# `silent` is healthy, and its daemon says nothing on the live stream.
+# `silent` is healthy, and nothing comes on the live stream. In `stopped` only the list comes.
 SCENES: dict[str, Callable[[datetime], World]] = {
     "healthy": healthy, "night": night, "leg-dead": leg_dead, "switch-off": switch_off,
     "lost": after(5), "fenced": after(20), "back": after(300), "eight": eight, "many": many,
     "observing": observing, "no-quorum": no_quorum, "silent": healthy,
     "older": older, "markup": markup, "own-leg": own_leg, "worsening": worsening,
+    "muted": muted, "stopped": healthy,
 }

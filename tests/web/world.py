@@ -7,7 +7,6 @@ file, which a real daemon gave.
 from __future__ import annotations
 
 import copy
-import itertools
 import json
 import random
 from dataclasses import dataclass, field
@@ -35,6 +34,7 @@ class Vm:
     owner: str | None
     state: str = "running"
     why: str = ""
+    guest_name: str = ""
 
 
 @dataclass
@@ -44,13 +44,16 @@ class World:
     states: dict[tuple[str, str, str], str] = field(default_factory=dict)  # listener, speaker, path
     verdicts: dict[str, tuple[str, str]] = field(default_factory=dict)  # peer: verdict, reason
     condemned: dict[str, dict] = field(default_factory=dict)
-    faults: list[str] = field(default_factory=list)
+    faults: list[tuple[str, str, str]] = field(default_factory=list)  # path, node, what
+    mutes: list[dict] = field(default_factory=list)
+    checked: list[dict] = field(default_factory=list)  # what `doctor` has found
     vms: list[Vm] = field(default_factory=list)
     fenceable: dict[str, str] = field(default_factory=dict)
     stranded: dict[str, list[str]] = field(default_factory=dict)
     incidents: list[dict] = field(default_factory=list)
     events: list[dict] = field(default_factory=list)
     warnings: list[dict] = field(default_factory=list)
+    untrusted: str = ""  # the node whose watchdog is not trusted
     armed: bool = True
     isolated: bool = False
     is_old: bool = False  # an older daemon: it tells FIRST_FIELDS of its status, and nothing else
@@ -119,12 +122,15 @@ def status(world: World, now: datetime) -> dict:
         votes_together=together, votes_needed=needed, voters=voters, isolated=world.isolated,
         coordinator=me if together >= needed else None, lease_remaining_ms=world.lease_ms,
         peers=[peer(world, name) for name in world.members[1:]],
-        vms=[{"name": vm.name, "owner": vm.owner, "epoch": 1, "state": vm.state}
-             for vm in world.vms],
+        vms=[{"name": vm.name, "owner": vm.owner, "epoch": 1, "state": vm.state,
+              "guest_name": vm.guest_name} for vm in world.vms],
+        level=4, path_warnings=world.warnings,
         fence=[{"node": name, "device": f"bmc-{name}", "ready": True} for name in world.members],
         fenceable=[{"node": name, "state": world.fenceable.get(name, "ready")}
                    for name in world.members],
-        matrix={"members": world.members, "paths": world.paths, "faults": world.faults,
+        matrix={"members": world.members, "paths": world.paths,
+                "faults": [what for _, _, what in world.faults],
+                "path_faults": [dict(zip(("path", "node", "what"), one)) for one in world.faults],
                 "views": [view(world, name) for name in world.members]})
     told["lease"]["length_ms"] = 30_000
     told["watchdog"].update(open=world.armed, fed=world.armed, device="/dev/watchdog",
@@ -150,7 +156,7 @@ def local_side(world: World, name: str) -> dict:
 
 
 def path_history(world: World, now: datetime) -> dict:
-    """As heartbeat/web/path_series.cpp writes it. A warned loss rises for 20 minutes."""
+    """As dashboards/webd/path_series.cpp writes it. A warned loss rises for 20 minutes."""
     me, *others = world.members
     noise = random.Random(1)
 
@@ -184,13 +190,14 @@ def paths(world: World) -> dict:
 
 
 def forecast(world: World) -> dict:
-    """The nodes take turns at the sample's three, of which one lacks a trusted watchdog."""
+    """The sample's second node lacks a trusted watchdog."""
     sample = SAMPLES["forecast"]
-    like = dict(zip(world.members, itertools.cycle(sample["forecast"])))
+    like = {name: sample["forecast"][name == world.untrusted] for name in world.members}
     return {
-        "forecast": [{**one, "node": name} for name, one in like.items()],
+        "forecast": [{**one, "node": name, "down": world.is_gone(name)}
+                     for name, one in like.items()],
         "advice": [{**one, "nodes": [name for name in like if like[name]["node"] in one["nodes"]]}
-                   for one in sample["advice"]],
+                   for one in sample["advice"] if world.untrusted or one["seconds_before"]],
     }
 
 
@@ -200,13 +207,26 @@ def vms(world: World) -> dict:
         "node": world.members[0], "ledger": True, "armed": world.armed,
         "vms": [{"name": vm.name, "uuid": "", "owner": vm.owner, "epoch": 1, "state": vm.state,
                  "why": vm.why, "storage": "", "wanted": "running", "home": None, "priority": 10,
-                 "group": "", "nodes": [], "fits": [], "on_isolation": "auto", "restarts": 3,
+                 "group": "", "nodes": [], "on_isolation": "auto", "restarts": 3,
+                 "guest_name": vm.guest_name,
+                 "fits": [name for name in world.members if not world.is_gone(name)],
                  "window_ms": 3_600_000, "memory_mib": 4096, "vcpus": 2, "failures": []}
                 for vm in world.vms],
         "rooms": [{"node": name, "role": "voter", "ready": not world.is_gone(name), "trouble": "",
                    "enforces": True, "memory_mib": 65536, "memory_free_mib": 40960, "vcpus": 16,
                    "stranded": world.stranded.get(name, [])} for name in world.members],
     }
+
+
+def replies(world: World, now: datetime) -> dict[str, dict]:
+    """What `inquest health` asks for. All findings began at `world.since`."""
+    if world.is_old:
+        return {"status": status(world, now), "paths": {}, "vms": {}, "findings": {}}
+    topics = ["leg:eth1", *(f"node:{name}" for name in world.members),
+              *(f"path:{name}" for name in world.paths)]
+    onsets = [{"topic": topic, "since": wall(world.since)} for topic in topics]
+    return {"status": status(world, now), "paths": paths(world), "vms": vms(world),
+            "findings": {"onsets": onsets, "mutes": world.mutes, "checked": world.checked}}
 
 
 def leaf(claim: str) -> dict:

@@ -28,26 +28,27 @@ bool is_shut_out(const std::vector<ImageState>& images) {
            std::any_of(images.begin(), images.end(), is_unwatched);
 }
 
-std::string finding_of(const ImageState& state) {
+domain::Defect finding_of(const ImageState& state) {
     const std::string& name = state.image.name;
     const std::string pool = name.substr(0, name.find('/'));
     switch (state.is) {
-        case Is::unknown: return "this node cannot check its RBD watchers; " + state.why;
+        case Is::unknown: return {"this node cannot check its RBD watchers", state.why};
         case Is::silent:
-            return "the pool " + pool + " does not answer here, so starts wait; see `ceph status`";
+            return {"the pool " + pool + " does not answer here, so starts wait",
+                    "see `ceph status`"};
         case Is::full:
-            return "the pool " + state.full_pool +
-                   " is full, so writes hang and starts wait; see `ceph df`";
-        case Is::missing: return "Ceph has no image " + name + "; see `rbd ls " + pool + "`";
+            return {"the pool " + state.full_pool + " is full, so writes hang and starts wait",
+                    "see `ceph df`"};
+        case Is::missing: return {"Ceph has no image " + name, "see `rbd ls " + pool + "`"};
         case Is::denied:
-            return "its Ceph user may not open the pool " + pool +
-                   "; give it the OSD caps 'profile rbd pool=" + pool + "'";
-        case Is::blocked: return "Ceph blocks this node; see `ceph osd blocklist ls`";
+            return {"its Ceph user may not open the pool " + pool,
+                    "give it the OSD caps 'profile rbd pool=" + pool + "'"};
+        case Is::blocked: return {"Ceph blocks this node", "see `ceph osd blocklist ls`"};
         case Is::ready: break;
     }
-    if (state.may_break_locks) return "";
-    return "its Ceph user cannot break the lock of a dead node; give it the monitor caps 'profile "
-           "rbd'";
+    if (state.may_break_locks) return {};
+    return {"its Ceph user cannot break the lock of a dead node",
+            "give it the monitor caps 'profile rbd'"};
 }
 
 /// A full pool is full on every node, and the guard may be denied with another key than QEMU's.

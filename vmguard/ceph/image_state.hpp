@@ -1,6 +1,7 @@
 // Judges what Ceph has said about the RBD images of a VM. Pure.
 #pragma once
 
+#include "vmguard/domain/defect.hpp"
 #include "vmguard/domain/rbd_image.hpp"
 
 #include <cstdint>
@@ -38,8 +39,8 @@ std::optional<std::string> veto_of(const std::vector<ImageState>& images);
 /// Ceph has blocked never watches or writes again.
 bool is_shut_out(const std::vector<ImageState>& images);
 
-/// A finding, `; ` and its remedy; empty: all is well.
-std::string finding_of(const ImageState& state);
+/// Empty if all is well.
+domain::Defect finding_of(const ImageState& state);
 
 /// Is that finding one for which placement is to prefer another node?
 bool fails_start(const ImageState& state);

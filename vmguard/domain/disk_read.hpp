@@ -6,10 +6,6 @@
 
 namespace inquest::domain {
 
-/// The first words of the reasons for which the writes of a dead QEMU count as hung storage.
-inline constexpr const char* kernel_has_writes = "the kernel still has writes for ";
-inline constexpr const char* kernel_may_have_writes = "the kernel may still have writes for ";
-
 struct ProbedDisk {
     std::string storage;  ///< for people: a mount point, a volume group, a device, `pool vms`
     std::string name;     ///< a path, or `pool/image`

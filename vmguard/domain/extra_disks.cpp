@@ -105,20 +105,24 @@ bool can_be_cut(const Disk& disk, const Identity& identity) {
            (identity.kind == Identity::Kind::shared || identity.kind == Identity::Kind::lun);
 }
 
-std::string extra_disk_warning(const Disk& disk, const Identity& identity) {
-    const std::string no_cut = ", so no storage cut frees it; ";
+bool is_beyond_cuts(const Disk& disk) {
+    return disk.source == unknown_source() || disk.source.kind == Source::Kind::directory;
+}
+
+Defect extra_disk_warning(const Disk& disk, const Identity& identity) {
+    const std::string no_cut = ", so no storage cut frees it";
     if (disk.source == unknown_source())
-        return disk.target + " may name storage that Inquest cannot identify" + no_cut +
-               uncovered_remedy;
+        return {disk.target + " may name storage that Inquest cannot identify" + no_cut,
+                uncovered_remedy};
     const std::string writes =
         "it writes " + (disk.source.path.empty() ? text_of(disk.source) : disk.source.path) + " (" +
         disk.target + ")";
     if (disk.source.kind == Source::Kind::directory)
-        return writes + ", a folder" + no_cut + uncovered_remedy;
+        return {writes + ", a folder" + no_cut, uncovered_remedy};
     if (can_be_cut(disk, identity))
-        return writes + "; to free the VM, a storage cut must also cover " + identity.storage;
-    return writes + ", which is not found on shared storage" + no_cut +
-           "make sure that every node has this very disk";
+        return {writes, "to free the VM, a storage cut must also cover " + identity.storage};
+    return {writes + ", which is not found on shared storage" + no_cut,
+            "make sure that every node has this very disk"};
 }
 
 std::vector<AgreedDisk> extra_entries(const std::vector<Disk>& disks, const Identify& identify) {

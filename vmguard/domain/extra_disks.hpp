@@ -5,6 +5,7 @@
 // never a reason to refuse a VM, or to mark it as drifted. Pure.
 #pragma once
 
+#include "vmguard/domain/defect.hpp"
 #include "vmguard/domain/identity.hpp"
 
 #include <cstddef>
@@ -26,11 +27,13 @@ std::vector<Disk> extra_disks_of(std::string_view xml);
 
 /// True if a fence device can name its storage.
 bool can_be_cut(const Disk& disk, const Identity& identity);
-/// The remedy of the warnings that matter only in a cluster with a storage fence.
+/// True if no fence device could ever cover it. That matters only in a cluster with a storage
+/// fence.
+bool is_beyond_cuts(const Disk& disk);
+/// The remedy for such a disk.
 inline constexpr const char* uncovered_remedy =
     "its failover needs a power device or a trusted watchdog";
-/// The warning, `; ` and the remedy.
-std::string extra_disk_warning(const Disk& disk, const Identity& identity);
+Defect extra_disk_warning(const Disk& disk, const Identity& identity);
 
 /// The ledger has one shareable entry for each storage of extra disks. Every release demands a cut
 /// of that storage, and none finds a second writer in it.

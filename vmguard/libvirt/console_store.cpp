@@ -66,24 +66,27 @@ std::string ConsoleStore::unmasked(const std::string& own) const {
     return has_console_password(xml_) ? with_passwords(xml_, newest(own), random_password()) : xml_;
 }
 
-std::string ConsoleStore::finding(const std::string& own) const {
+domain::Defect ConsoleStore::finding(const std::string& own) const {
     if (with_passwords_required(xml_, own) != xml_)
-        return "its console has a password here that the cluster's definition lacks, so it would "
-               "start open; set it again with `virsh edit` where the VM runs, or undefine the VM "
-               "here";
+        return {
+            "its console has a password here that the cluster's definition lacks, so it would "
+            "start open",
+            "set it again with `virsh edit` where the VM runs, or undefine the VM here"};
     if (const std::string type =
             open_console(xml_, files::read_private("/etc/libvirt/qemu.conf").value_or(""));
         !type.empty())
-        return fmt::format(
-            "its {} console is open to the network without a password, which Inquest dropped "
-            "before 0.4 if it had one; set one with `virsh edit` where the VM runs, or listen on "
-            "127.0.0.1",
-            type);
-    if (!lacks_password(xml_, newest(own))) return "";
-    return fmt::format(
-        "this node lacks its console password, and keeps the console shut; {}set the password with "
-        "`virsh edit` where the VM runs",
-        copy_.empty() ? "mount shared storage at " + shared_.string() + ", or " : "");
+        return {
+            fmt::format(
+                "its {} console is open to the network without a password, which Inquest dropped "
+                "before 0.4 if it had one",
+                type),
+            "set one with `virsh edit` where the VM runs, or listen on 127.0.0.1"};
+    if (!lacks_password(xml_, newest(own))) return {};
+    return {
+        "this node lacks its console password, and keeps the console shut",
+        fmt::format("{}set the password with "
+                    "`virsh edit` where the VM runs",
+                    copy_.empty() ? "mount shared storage at " + shared_.string() + ", or " : "")};
 }
 
 std::string ConsoleStore::note() const {

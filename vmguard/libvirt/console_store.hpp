@@ -3,6 +3,7 @@
 #pragma once
 
 #include "heartbeat/base/error.hpp"
+#include "vmguard/domain/defect.hpp"
 
 #include <filesystem>
 #include <optional>
@@ -26,7 +27,7 @@ class ConsoleStore {
     /// locked.
     std::string unmasked(const std::string& own) const;
     /// For `doctor`: a finding with its remedy; empty if there is none.
-    std::string finding(const std::string& own) const;
+    domain::Defect finding(const std::string& own) const;
     /// For a person who guards the VM; empty if it has no password.
     std::string note() const;
 

@@ -122,18 +122,17 @@ void examine_disks(const Examined& vm, std::vector<wire::VmFault>& faults,
     const std::vector<domain::Disk> disks = domain::disks_of(vm.definition);
     const auto is_rbd = [](const domain::Disk& disk) { return disk.source.protocol == "rbd"; };
     if (std::any_of(disks.begin(), disks.end(), is_rbd) && lacks_rbd_driver())
-        faults.push_back({What::unusable,
-                          "this node's QEMU has no RBD driver; install qemu-block-extra", vm.uuid});
+        faults.push_back({What::unusable, "this node's QEMU has no RBD driver", vm.uuid,
+                          "install qemu-block-extra"});
     for (const domain::Disk& disk : disks) {
         if (!disk.is_written()) continue;
         const domain::Identity identity = storage::identify(disk.source);
         const std::string name = disk.source.path.empty() ? text_of(disk.source) : disk.source.path;
         if (const auto error = storage::read_error(disk.source))
-            faults.push_back({What::no_answer,
-                              fmt::format("this node cannot read its disk {}: {}; check the "
-                                          "node's connection to the storage",
-                                          disk.target, error->message),
-                              vm.uuid});
+            faults.push_back(
+                {What::no_answer,
+                 fmt::format("this node cannot read its disk {}: {}", disk.target, error->message),
+                 vm.uuid, "check the node's connection to the storage"});
         if (const auto wait = lock_wait(disk, identity))
             lock_waits.insert({vm.uuid, identity.storage, *wait});
         if (domain::is_agreed(identity, vm.disks))
@@ -150,10 +149,13 @@ void examine_extra_disks(const Examined& vm, std::vector<wire::VmFault>& faults,
     for (const domain::Disk& disk :
          domain::extra_disks_of(vm.live.empty() ? vm.definition : vm.live)) {
         const domain::Identity identity = storage::identify(disk.source);
-        if (domain::can_be_cut(disk, identity))
+        if (domain::can_be_cut(disk, identity)) {
             storages.insert(identity.storage);
-        else
-            faults.push_back({What::unfit, domain::extra_disk_warning(disk, identity), vm.uuid});
+        } else {
+            const domain::Defect found = domain::extra_disk_warning(disk, identity);
+            faults.push_back({domain::is_beyond_cuts(disk) ? What::uncovered : What::unfit,
+                              found.what, vm.uuid, found.remedy});
+        }
     }
 }
 
@@ -256,10 +258,8 @@ class Examiner {
             if (is_new) filter->second = missing_filter(connection_.get(), name);
             if (filter->second.empty()) continue;
             faults.push_back({What::unusable,
-                              fmt::format("this node lacks the network filter {}; define it with "
-                                          "`virsh nwfilter-define`",
-                                          filter->second),
-                              vm.uuid});
+                              fmt::format("this node lacks the network filter {}", filter->second),
+                              vm.uuid, "define it with `virsh nwfilter-define`"});
         }
     }
 
@@ -267,10 +267,9 @@ class Examiner {
         const auto namesake = uuids_.find(name_of(vm.definition));
         if (namesake == uuids_.end() || namesake->second == vm.uuid) return;
         faults.push_back({What::unusable,
-                          fmt::format("another domain here has the same name and the uuid {}; "
-                                      "rename that one with `virsh domrename`, or undefine it",
+                          fmt::format("another domain here has the same name and the uuid {}",
                                       uuid_text(namesake->second)),
-                          vm.uuid});
+                          vm.uuid, "rename that one with `virsh domrename`, or undefine it"});
     }
 
     /// Where the VM runs, the cards count that it has now.
@@ -319,8 +318,9 @@ PreflightResult libvirt_examination(const Connection& connection, const std::vec
         if (std::string missing = FirmwareState(state, vm.definition).missing(); !missing.empty())
             faults.push_back({What::no_firmware_state, std::move(missing), vm.uuid});
         const std::string passwords = vm.is_defined ? lister.passwords(vm.uuid) : "";
-        if (std::string why = ConsoleStore(state, vm.definition).finding(passwords); !why.empty())
-            faults.push_back({What::unfit, std::move(why), vm.uuid});
+        const domain::Defect console = ConsoleStore(state, vm.definition).finding(passwords);
+        if (!console.what.empty())
+            faults.push_back({What::unfit, console.what, vm.uuid, console.remedy});
         for (wire::VmFault& habit : habits_of(vm)) faults.push_back(std::move(habit));
     }
     if (virConnectIsAlive(connection.get()) != 1) return std::nullopt;

@@ -48,7 +48,7 @@ class LibvirtHypervisor : public Hypervisor {
     void inspect_guest(const VmUuid& uuid, std::function<void(const GuestState&)> done) override;
     void take_screenshot(const VmUuid& uuid, const std::string& stem,
                          std::function<void(const Screenshot&)> done) override;
-    StorageJob connection_test(const std::string& address) const override;
+    StorageJob connection_test(const wire::MigrationPeer& peer) const override;
     StorageJob firmware_saver(const std::string& definition) const override;
     Adoption firmware_adopter(const std::string& definition, Guarded guarded) const override;
     domain::ImageFinder image_finder() const override;

@@ -2,6 +2,7 @@
 
 #include "heartbeat/service/clocks.hpp"
 #include "heartbeat/service/shortage_watch.hpp"
+#include "heartbeat/wire/bus/released_sentences.hpp"
 #include "heartbeat/wire/bytes/binary_text.hpp"
 #include "vmguard/domain/xml_document.hpp"
 #include "vmguard/libvirt/move.hpp"
@@ -29,9 +30,11 @@ using RunState = ListedVm::RunState;
 
 constexpr Duration traits_last = std::chrono::minutes(1);
 constexpr Duration names_patience = std::chrono::seconds(2);
+/// A VM runs for a moment after each try to resume it. After this time its error has ended.
+constexpr Duration disk_errors_kept = std::chrono::seconds(5);
 /// The last save of a transient domain's passwords comes after its end.
 constexpr Duration unlisted_kept = std::chrono::minutes(10);
-constexpr const char* unnamed = "of unknown name";
+
 /// VIR_DOMAIN_PAUSED_API_ERROR, of libvirt 9.2 and later.
 constexpr int paused_by_failed_call = 14;
 
@@ -71,19 +74,21 @@ ListedVm::End end_by_reason(int reason) {
     }
 }
 
-/// "vda, vdb (no space left)"
-std::string failed_disks(virDomainPtr domain) {
+DiskErrors failed_disks(virDomainPtr domain) {
     std::array<virDomainDiskError, 16> errors{};
     const int count =
         virDomainGetDiskErrors(domain, errors.data(), static_cast<unsigned>(errors.size()), 0);
     std::string names;
+    bool is_full = false;
     for (int i = 0; i < count; ++i) {
         const virDomainDiskError& error = errors[static_cast<std::size_t>(i)];
         const std::unique_ptr<char, FreeText> name(error.disk);
         names += (names.empty() ? "" : ", ") + std::string(name.get());
-        if (error.error == VIR_DOMAIN_DISK_ERROR_NO_SPACE) names += " (no space left)";
+        if (error.error != VIR_DOMAIN_DISK_ERROR_NO_SPACE) continue;
+        names += wire::no_space_left;
+        is_full = true;
     }
-    return names.empty() ? unnamed : names;
+    return {names.empty() ? unnamed_disk : names, is_full};
 }
 
 bool has_pausing_watchdog(const std::string& xml) {
@@ -159,8 +164,13 @@ Listing DomainLister::take(const Connection& connection) {
         const bool has_id = virDomainGetID(record.dom) != static_cast<unsigned>(-1);
         const int reason = parameter(record, "state.reason");
         seen.run_state = judged(parameter(record, "state.state"), reason, has_id);
-        if (seen.run_state == RunState::io_error)
-            seen.storage = failed_disks_of(seen.uuid, listing.asked);
+        if (seen.run_state == RunState::io_error) {
+            const DiskErrors errors = failed_disks_of(seen.uuid, listing.asked);
+            seen.storage = errors.names;
+            seen.is_storage_full = errors.is_full;
+        } else {
+            forget_disk_errors(seen.uuid, listing.asked);
+        }
         seen.interrupted = seen.run_state == RunState::paused && reason == paused_by_failed_call;
         if (seen.run_state == RunState::off) seen.end = end_by_reason(reason);
         // What is handed over is paused, and no event tells when that is done.
@@ -214,6 +224,7 @@ void DomainLister::follow_guest(virDomainPtr domain, ListedVm& vm, int state, in
         vm.is_silent = monitors_.is_silent(domain, vm, now);
     else
         monitors_.forget(vm.uuid);
+    vm.has_job = monitors_.has_job(vm.uuid);
     if (state == VIR_DOMAIN_CRASHED && reason == VIR_DOMAIN_CRASHED_PANICKED)
         vm.fault = ListedVm::Fault::panic;
     if (state != VIR_DOMAIN_PAUSED || reason != VIR_DOMAIN_PAUSED_WATCHDOG) return;
@@ -253,20 +264,30 @@ void DomainLister::forget_migration(const VmUuid& uuid) {
     progress_.erase(uuid);
 }
 
-std::string DomainLister::failed_disks_of(const VmUuid& uuid, Instant now) {
+void DomainLister::forget_disk_errors(const VmUuid& uuid, Instant now) {
+    const std::lock_guard lock(mutex_);
+    const auto found = failed_.find(uuid);
+    if (found != failed_.end() && now >= after(found->second.seen, disk_errors_kept))
+        found->second.errors = {};
+}
+
+DiskErrors DomainLister::failed_disks_of(const VmUuid& uuid, Instant now) {
     const std::lock_guard lock(mutex_);
     FailedDisks& failed = failed_[uuid];
+    failed.seen = now;
     if (!failed.asked) {
         failed.asked = now;
         asking_.take(
             [self = shared_from_this(), uuid](const Connection& connection, const std::string&) {
-                std::string names = failed_disks(domain_of(connection, uuid).get());
+                DiskErrors errors = failed_disks(domain_of(connection, uuid).get());
                 const std::lock_guard answered(self->mutex_);
-                self->failed_[uuid] = {std::move(names), std::nullopt};
+                self->failed_[uuid].errors = std::move(errors);
+                self->failed_[uuid].asked.reset();
             });
     }
-    const bool is_silent = failed.names.empty() && now >= after(*failed.asked, names_patience);
-    return is_silent ? unnamed : failed.names;
+    const bool is_silent =
+        failed.errors.names.empty() && now >= after(*failed.asked, names_patience);
+    return is_silent ? DiskErrors{unnamed_disk} : failed.errors;
 }
 
 bool DomainLister::describe(virDomainPtr domain, ListedVm& vm, Instant now) {

@@ -40,7 +40,8 @@ class DomainLister : public std::enable_shared_from_this<DomainLister> {
     };
     /// QEMU itself names the disks that have failed, if it still answers.
     struct FailedDisks {
-        std::string names;
+        DiskErrors errors;
+        Instant seen{};                ///< the last listing with an I/O error
         std::optional<Instant> asked;  ///< and not answered yet
     };
     /// QEMU itself tells how far a migration is.
@@ -53,7 +54,8 @@ class DomainLister : public std::enable_shared_from_this<DomainLister> {
     /// `state` and `reason` are libvirt's.
     void follow_guest(virDomainPtr domain, ListedVm& vm, int state, int reason, Instant now);
     void forget_unlisted(const Listing& listing);
-    std::string failed_disks_of(const VmUuid& uuid, Instant now);
+    void forget_disk_errors(const VmUuid& uuid, Instant now);
+    DiskErrors failed_disks_of(const VmUuid& uuid, Instant now);
     std::optional<Traits> traits_of(virDomainPtr domain, const VmUuid& uuid, Instant now);
     /// False: a call has failed.
     bool describe(virDomainPtr domain, ListedVm& vm, Instant now);

@@ -22,6 +22,8 @@ class MonitorWatch {
 
     /// For each listing of a guarded domain that executes.
     bool is_silent(virDomainPtr domain, const ListedVm& vm, Instant now);
+    /// True if the last ping has found a backup or another job.
+    bool has_job(const VmUuid& uuid) const;
     void forget(const VmUuid& uuid) { watched_.erase(uuid); }
 
  private:
@@ -32,6 +34,7 @@ class MonitorWatch {
         std::shared_ptr<std::atomic<bool>> is_pinging{};
         std::optional<Instant> blocked_since{};  ///< by the state of its process
         bool is_unanswered = false;
+        std::shared_ptr<std::atomic<bool>> has_job = std::make_shared<std::atomic<bool>>(false);
     };
     void ping(virDomainPtr domain, const VmUuid& uuid, Watched& watched);
 

@@ -79,15 +79,18 @@ ActionResult refused_move(const ActionRequest& request) {
                        is_permanent ? Cause::needs_restart : Cause::error);
 }
 
-ActionResult migrate(virDomainPtr domain, const ActionRequest& request, const std::string& to,
-                     bool is_tunnelled) {
+/// QEMU's own stream is not encrypted, so it takes only a path that the administrator expects.
+ActionResult migrate(virDomainPtr domain, const ActionRequest& request, const MigrationRoute& route,
+                     const wire::MigrationPath& path) {
+    const bool is_tunnelled = route.is_managed || path.rank == wire::MigrationPath::Rank::other;
+    const std::string to = peer_uri(route.uri, path.address);
     virTypedParameterPtr parameters = nullptr;
     int count = 0;
     int capacity = 0;
     // Use the destination's known address, not what its host name resolves to here.
     if (!is_tunnelled)
         virTypedParamsAddString(&parameters, &count, &capacity, VIR_MIGRATE_PARAM_URI,
-                                ("tcp://" + uri_host(request.to)).c_str());
+                                ("tcp://" + uri_host(path.address)).c_str());
     unsigned flags = VIR_MIGRATE_LIVE | VIR_MIGRATE_PEER2PEER | VIR_MIGRATE_PAUSED |
                      VIR_MIGRATE_PERSIST_DEST | VIR_MIGRATE_ABORT_ON_ERROR |
                      VIR_MIGRATE_AUTO_CONVERGE;
@@ -100,12 +103,17 @@ ActionResult migrate(virDomainPtr domain, const ActionRequest& request, const st
     return result;
 }
 
+/// Returns null if no path leads there.
+Connection connect_again(const MigrationRoute& route, const ActionRequest& request) {
+    const auto peer = connect_by_route({route.uri}, wire::allowed_paths(request.paths, request.to));
+    return peer ? peer->connection : nullptr;
+}
+
 /// The VM is gone here, so the destination has the only copy.
-bool complete_handover(const Connection& destination, const std::string& to,
+bool complete_handover(const Connection& destination, const MigrationRoute& route,
                        const ActionRequest& request) {
-    const Connection alive = virConnectIsAlive(destination.get()) == 1
-                                 ? destination
-                                 : connect_to_peer(to).value_or(nullptr);
+    const Connection alive =
+        virConnectIsAlive(destination.get()) == 1 ? destination : connect_again(route, request);
     if (!alive) return false;
     const Domain copy = domain_of(alive, request.uuid);
     return copy && set_handover(copy.get(), Handover{request.epoch, true});
@@ -114,7 +122,8 @@ bool complete_handover(const Connection& destination, const std::string& to,
 /// libvirtd continues a migration after the guard that started it has died. Returns its result;
 /// nullopt if there is none, or if it fails.
 std::optional<ActionResult> await_earlier_job(virDomainPtr domain, const ActionRequest& request,
-                                              const std::string& to, const Migrations& migrations) {
+                                              const MigrationRoute& route,
+                                              const Migrations& migrations) {
     OutgoingJob job = outgoing_job(domain);
     if (job && !*job) return std::nullopt;
     for (; job && *job; job = outgoing_job(domain)) std::this_thread::sleep_for(job_poll_interval);
@@ -123,8 +132,8 @@ std::optional<ActionResult> await_earlier_job(virDomainPtr domain, const ActionR
         return migrations.is_aborted(request.uuid) ? std::optional(aborted_move(request))
                                                    : std::nullopt;
     // Only the copy proves that the earlier job had the same destination.
-    const auto destination = connect_to_peer(to);
-    if (destination && complete_handover(*destination, to, request))
+    const Connection destination = connect_again(route, request);
+    if (destination && complete_handover(destination, route, request))
         return ActionResult{request.action, request.uuid};
     return unanswered_move(request,
                            "an earlier migration has completed, and its copy is not found");
@@ -163,15 +172,15 @@ ActionResult libvirt_move(const Connection& connection, const ActionRequest& req
     const auto is_aborted = [&] { return migrations.is_aborted(request.uuid); };
     const Domain domain = domain_of(connection, request.uuid);
     if (!domain) return failed_move(request, libvirt_error());
-    const std::string to = peer_uri(route.uri, request.to);
-    if (const auto earlier = await_earlier_job(domain.get(), request, to, migrations))
+    if (const auto earlier = await_earlier_job(domain.get(), request, route, migrations))
         return *earlier;
 
-    const auto destination = connect_by_route(route, request.to, is_aborted);
+    const auto destination = connect_by_route(
+        route, paths_for_memory(route, wire::allowed_paths(request.paths, request.to)), is_aborted);
     if (is_aborted()) return aborted_move(request);
     if (!destination) return failed_move(request, destination.error(), Cause::needs_restart);
     // libvirt refuses a VM that the destination still has under an earlier name.
-    if (const Domain old = domain_of(*destination, request.uuid)) {
+    if (const Domain old = domain_of(destination->connection, request.uuid)) {
         if (auto error = rename_inactive(old.get(), virDomainGetName(domain.get())))
             return failed_move(request, std::move(error->message));
     }
@@ -179,7 +188,7 @@ ActionResult libvirt_move(const Connection& connection, const ActionRequest& req
     if (!set_handover(domain.get(), Handover{request.epoch, false}))
         return failed_move(request, libvirt_error());
 
-    const ActionResult result = migrate(domain.get(), request, to, route.is_managed);
+    const ActionResult result = migrate(domain.get(), request, route, destination->path);
     if (result.error) {
         const OutgoingJob job = outgoing_job(domain.get());
         if (!job || *job) return unanswered_move(request, result.error->message);
@@ -190,7 +199,7 @@ ActionResult libvirt_move(const Connection& connection, const ActionRequest& req
     }
     // A failure is tolerable: from cluster level 3 on, the release in the ledger also confirms the
     // copy.
-    complete_handover(*destination, to, request);
+    complete_handover(destination->connection, route, request);
     return {request.action, request.uuid};
 }
 

@@ -9,11 +9,13 @@
 #include "vmguard/migration/route.hpp"
 #include "vmguard/migration/tls_files.hpp"
 
+#include <algorithm>
 #include <cstdlib>
 #include <future>
 #include <map>
 #include <optional>
 #include <pugixml.hpp>
+#include <utility>
 #include <vector>
 
 namespace inquest::vmguard::migration {
@@ -35,11 +37,10 @@ std::string host_uuid(const Connection& connection) {
 
 /// Empty if all is well. libvirt refuses to migrate between hosts with the same UUID, which cloned
 /// machines and some boards have.
-std::string peer_error(const MigrationRoute& way, const std::vector<std::string>& addresses) {
-    if (addresses.empty()) return "it has no IP path";
-    const auto peer = connect_by_route(way, addresses.front());
+std::string peer_error(const MigrationRoute& way, const wire::MigrationPath& path) {
+    const auto peer = connect_by_route(way, {path});
     if (!peer) return peer.error();
-    const std::string uuid = host_uuid(*peer);
+    const std::string uuid = host_uuid(peer->connection);
     if (uuid.empty()) return libvirt_error();
     const auto own = connect_to_peer("qemu:///system");
     if (!own) return own.error();
@@ -47,19 +48,51 @@ std::string peer_error(const MigrationRoute& way, const std::vector<std::string>
                                    : "";
 }
 
+/// The IP paths that both nodes are on, and that the settings allow.
+wire::MigrationPaths paths_to(const config::HostConfig& host, MemberId member) {
+    const RecoveryPolicy policy = host.cluster.recovery.value_or(RecoveryPolicy{});
+    wire::MigrationPaths paths;
+    for (const PathId id : host.member(host.self).paths) {
+        const PathConfig& path = host.cluster.paths.at(id.value);
+        const config::Endpoint* end = host.endpoint(member, id);
+        if (end != nullptr && is_ip(path.kind) && path.admin == Switched::on &&
+            std::ranges::count(policy.migration_exclude, path.name) == 0)
+            paths.push_back({path.name, end->address.text});
+    }
+    return paths;
+}
+
+/// It tests each path, so that a closed port shows before a migration needs that path.
+json test_peer(const std::string& node, const MigrationRoute& way,
+               const wire::MigrationPaths& paths) {
+    std::vector<std::pair<std::string, std::future<std::string>>> tests;
+    tests.reserve(paths.size());
+    for (const wire::MigrationPath& path : paths)
+        tests.emplace_back(path.name, std::async(std::launch::async, peer_error, way, path));
+    json failed = json::array();
+    for (auto& [path, test] : tests) {
+        if (const std::string error = test.get(); !error.empty())
+            failed.push_back({{"path", path}, {"error", error}});
+    }
+    json result = {{"node", node}, {"error", ""}, {"failed_paths", failed}};
+    if (failed.size() == paths.size())
+        result["error"] = paths.empty() ? json(wire::no_migration_path) : failed[0]["error"];
+    return result;
+}
+
 json test_peers(const config::HostConfig& host, const MigrationRoute& way,
                 const std::string& names) {
     const std::string list = "," + names + ",";
-    std::map<std::string, std::future<std::string>> tests;
+    std::map<std::string, std::future<json>> tests;
     for (const MemberConfig& member : host.cluster.members) {
         const bool is_named =
             names == "*" || list.find("," + member.name + ",") != std::string::npos;
         if (is_named && member.id != host.self && member.role != Role::witness)
-            tests[member.name] =
-                std::async(std::launch::async, peer_error, way, ip_addresses(host, member.id));
+            tests[member.name] = std::async(std::launch::async, test_peer, member.name, way,
+                                            paths_to(host, member.id));
     }
     json results = json::array();
-    for (auto& [node, test] : tests) results.push_back({{"node", node}, {"error", test.get()}});
+    for (auto& [node, test] : tests) results.push_back(test.get());
     return results;
 }
 

@@ -13,7 +13,8 @@ namespace inquest::vmguard::migration {
 ///   own      what the administrator has set up
 ///   guard    whether a guard that can tunnel has started
 ///   problem  of a managed setup, with `remedy`; absent if there is none
-///   peers    a list of {node, error}
+///   peers    a list of {node, error, failed_paths: [{path, error}]}; a peer has an error only if
+///            no path leads to it
 nlohmann::json check(const std::filesystem::path& etc, const std::filesystem::path& run,
                      const std::string& peers);
 

@@ -15,7 +15,7 @@ inline constexpr const char* renewal_lock_file = "migration.lock";
 
 /// Throws service::Failure with the first complaint.
 config::HostConfig read_host(const std::filesystem::path& etc);
-/// In the order of the paths. Migrations use the first.
+/// In the order of the paths. A migration may use each.
 std::vector<std::string> ip_addresses(const config::HostConfig& host, MemberId member);
 /// What libvirt should have now. Throws service::Failure.
 Credentials current_credentials(const std::filesystem::path& etc);

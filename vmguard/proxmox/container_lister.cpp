@@ -96,8 +96,8 @@ vmguard::ListedVm ContainerLister::listed(const Context& context, const Survey& 
     vm.live = vm.defined;
     vm.interrupted = vm.run_state == RunState::paused && interruptions.has(id);
     if (!is_filed && has_processes) vm.registered_on = guest.node;
-    if (guest.settings.contains("lock"))
-        vm.restart_blocker = "it is locked (" + guest.settings.at("lock") + ")";
+    vm.has_job = is_locked_by_task(cluster, id);
+    if (vm.has_job) vm.restart_blocker = "it is locked (" + guest.settings.at("lock") + ")";
     if (cluster.in_ha.contains(id)) vm.restart_blocker = "Proxmox's HA manages it";
     if (desired) record_volumes(id, assessment.mounts);
     forget_survived_stop(id);

@@ -23,6 +23,18 @@
 namespace inquest::proxmox {
 namespace {
 
+std::string sole_corosync_address(const Survey& cluster) {
+    const auto self = cluster.nodes.find(cluster.self);
+    if (self == cluster.nodes.end()) return "";
+    std::string address;
+    for (const auto& [key, value] : self->second) {
+        if (!key.starts_with("ring")) continue;
+        if (!address.empty()) return "";
+        address = value;
+    }
+    return address;
+}
+
 using What = wire::VmFault::What;
 
 bool is_absent(const std::string& path) {
@@ -36,19 +48,21 @@ bool is_mounted(const std::string& path) {
 }
 
 /// Why this node cannot use the storage; nothing if it can.
-std::optional<std::string> storage_fault(const Survey& cluster, const std::string& name) {
+std::optional<domain::Defect> storage_fault(const Survey& cluster, const std::string& name) {
     if (!cluster.storages.contains(name)) {
         if (name == "local") return std::nullopt;
-        return "does not exist; add it with `pvesm add`";
+        return domain::Defect{"does not exist", "add it with `pvesm add`"};
     }
     const Keys& storage = cluster.storages.at(name);
     const std::string nodes = value_of(storage, "nodes");
     if (!nodes.empty() && ("," + nodes + ",").find("," + cluster.self + ",") == std::string::npos)
-        return "is limited to " + nodes + "; add this node with `pvesm set " + name + " --nodes`";
-    if (is_on(storage, "disable")) return "is disabled; run `pvesm set " + name + " --disable 0`";
+        return domain::Defect{"is limited to " + nodes,
+                              "add this node with `pvesm set " + name + " --nodes`"};
+    if (is_on(storage, "disable"))
+        return domain::Defect{"is disabled", "run `pvesm set " + name + " --disable 0`"};
     const std::string mount = mount_point(storage);
     if (mount.empty() || is_mounted(mount)) return std::nullopt;
-    return "is not mounted at " + mount + "; see `pvesm status`";
+    return domain::Defect{"is not mounted at " + mount, "see `pvesm status`"};
 }
 
 /// 0: the VM uses none.
@@ -62,18 +76,18 @@ std::uint32_t huge_page_kib(const std::string& setting, std::uint32_t memory_mib
 
 void examine_storage(const Survey& cluster, const Assessment& vm, const VmUuid& uuid,
                      wire::Preflight& preflight) {
-    const auto add = [&](What what, const std::string& about) {
-        preflight.faults.push_back({what, about, uuid});
+    const auto add = [&](What what, const std::string& about, const std::string& remedy = "") {
+        preflight.faults.push_back({what, about, uuid, remedy});
     };
     const auto read = [&](const domain::Source& source) {
         if (is_absent(source.path)) return add(What::no_file, source.path);
         if (const auto error = storage::read_error(source))
-            add(What::no_answer, source.path + " cannot be read (" + error->message +
-                                     "); check its storage on this node");
+            add(What::no_answer, source.path + " cannot be read (" + error->message + ")",
+                "check its storage on this node");
     };
     for (const std::string& name : vm.storages) {
         if (const auto fault = storage_fault(cluster, name)) {
-            add(What::unusable, "the storage " + name + " " + *fault);
+            add(What::unusable, "the storage " + name + " " + fault->what, fault->remedy);
             continue;
         }
         for (auto [file, end] = vm.image_files.equal_range(name); file != end; ++file)
@@ -86,38 +100,43 @@ void examine_storage(const Survey& cluster, const Assessment& vm, const VmUuid& 
     }
     for (const domain::Disk& disk : vm.extra_disks) {
         const domain::Identity identity = storage::identify(disk.source);
-        if (domain::can_be_cut(disk, identity))
+        if (domain::can_be_cut(disk, identity)) {
             preflight.storages.push_back(identity.storage);
-        else
-            add(What::unfit, domain::extra_disk_warning(disk, identity));
+        } else {
+            const domain::Defect found = domain::extra_disk_warning(disk, identity);
+            preflight.faults.push_back(
+                {domain::is_beyond_cuts(disk) ? What::uncovered : What::unfit, found.what, uuid,
+                 found.remedy});
+        }
     }
 }
 
 /// Why this node can start no container, though it can start VMs.
-std::optional<std::string> container_obstacle(const Survey& cluster) {
+std::optional<domain::Defect> container_obstacle(const Survey& cluster) {
     if (container_groups().empty())
-        return "this node has no control groups of version 2; boot it with the unified hierarchy";
+        return domain::Defect{"this node has no control groups of version 2",
+                              "boot it with the unified hierarchy"};
     const config::ProxmoxConfig allowed = allowed_here(cluster);
     if (allowed.start_without_quorum && !allowed.lower_expected_votes)
-        return container_needs_quorum;
+        return container_needs_quorum();
     return std::nullopt;
 }
 
 void examine_one(const Survey& cluster, const vmguard::Examined& examined,
                  wire::Preflight& preflight) {
-    const auto add = [&](What what, const std::string& about) {
-        preflight.faults.push_back({what, about, examined.uuid});
+    const auto add = [&](What what, const std::string& about, const std::string& remedy = "") {
+        preflight.faults.push_back({what, about, examined.uuid, remedy});
     };
     const std::string id = id_of(examined.uuid);
     const Keys& settings = cluster.guest(id).settings;
     if (settings.empty())
-        return add(What::unusable, "Proxmox VE has no such VM; run `inquest vm unguard`");
+        return add(What::unusable, "Proxmox VE has no such VM", "run `inquest vm unguard`");
     const Assessment vm = assess(cluster, id);
     const bool is_filed = cluster.guest(id).node == cluster.self;
     for (const auto& findings : {vm.problems, vm.notes}) {
-        for (const std::string& finding : findings) {
+        for (const domain::Defect& finding : findings) {
             const bool is_tied_elsewhere = !is_filed && std::ranges::count(vm.ties, finding) > 0;
-            add(is_tied_elsewhere ? What::unusable : What::unfit, finding);
+            add(is_tied_elsewhere ? What::unusable : What::unfit, finding.what, finding.remedy);
         }
     }
     for (const std::string& device : vm.devices) add(What::host_device, device);
@@ -137,7 +156,7 @@ void examine_one(const Survey& cluster, const vmguard::Examined& examined,
         add(What::needs_restart, kind.restart_reason);
     if (const auto why =
             cluster.guest(id).is_container ? container_obstacle(cluster) : std::nullopt)
-        add(What::unusable, *why);
+        add(What::unusable, why->what, why->remedy);
     if (const auto kib = huge_page_kib(value_of(settings, "hugepages"), vm.summary.memory_mib))
         preflight.huge_pages.push_back({examined.uuid, kib});
 }
@@ -149,12 +168,12 @@ void examine_keys(const Context& context, const Survey& cluster, const VmUuid& u
     constexpr Duration keys_set_within = std::chrono::seconds(15);
     const Keys& settings = cluster.guest(id_of(uuid)).settings;
     if (settings.empty() || context.guarded_for(uuid) < keys_set_within) return;
-    const auto add = [&](What what, const std::string& about) {
-        preflight.faults.push_back({what, about, uuid});
+    const auto add = [&](What what, const std::string& about, const std::string& remedy = "") {
+        preflight.faults.push_back({what, about, uuid, remedy});
     };
     if (!settings.contains("hookscript"))
-        add(What::unfit,
-            "its file names no hook script; the guard sets one as soon as the file is writable");
+        add(What::unfit, "its file names no hook script",
+            "the guard sets one as soon as the file is writable");
     if (is_on(settings, "onboot")) add(What::starts_itself, "");
 }
 
@@ -169,19 +188,19 @@ vmguard::Candidate candidate(Context& context, const std::string& id) {
     if (guest.node != cluster->self) return {id, Error{"it is on " + guest.node}};
     Assessment vm = assess(*cluster, id);
     if (guest.is_container && !context.is_cluster_upgraded())
-        vm.problems.emplace_back(
-            "a container needs release 0.4 on all nodes; finish the upgrade first");
+        vm.problems.push_back(
+            {"a container needs release 0.4 on all nodes", "finish the upgrade first"});
     if (const auto why = guest.is_container ? container_obstacle(*cluster) : std::nullopt)
         vm.problems.push_back(*why);
     if (guest.settings.contains("lock"))
-        vm.problems.push_back("it is locked (" + guest.settings.at("lock") +
-                              "); wait for that task");
+        vm.problems.push_back(
+            {"it is locked (" + guest.settings.at("lock") + ")", "wait for that task"});
     for (const std::string& device : vm.devices)
-        vm.notes.push_back("it uses the " + device +
-                           " of this host; name the nodes that have one with --nodes");
+        vm.notes.push_back({"it uses the " + device + " of this host",
+                            "name the nodes that have one with --nodes"});
     if (!vm.local_resources.empty())
-        vm.notes.push_back("Proxmox VE does not migrate a VM with " + vm.local_resources +
-                           "; only a restart can move it");
+        vm.notes.push_back({"Proxmox VE does not migrate a VM with " + vm.local_resources,
+                            "only a restart can move it"});
     // Otherwise the VM that is being guarded would count as a stranger under a guarded ID.
     if (is_other_vm(original_of(id), guest.settings)) remove_original(id);
     const std::string text = to_text(vm.summary);
@@ -192,8 +211,8 @@ vmguard::Candidate candidate(Context& context, const std::string& id) {
             .memory_mib = vm.summary.memory_mib,
             .vcpus = vm.summary.vcpus,
             .live = runs ? text : "",
-            .problems = vm.problems,
-            .notes = vm.notes,
+            .problems = domain::defect_lines(vm.problems),
+            .notes = domain::defect_lines(vm.notes),
             .extra_disks = vm.extra_disks};
 }
 
@@ -201,6 +220,7 @@ vmguard::PreflightResult examination(Context& context, const std::vector<vmguard
     const Surveyed cluster = context.read();
     if (!cluster) return std::nullopt;
     wire::Preflight preflight;
+    preflight.corosync_address = sole_corosync_address(*cluster);
     for (const vmguard::Examined& vm : vms) {
         examine_one(*cluster, vm, preflight);
         examine_keys(context, *cluster, vm.uuid, preflight);

@@ -113,7 +113,9 @@ std::optional<Error> VmLister::find_processes(const std::set<std::string>& guard
         if (!guarded.contains(one.first)) one.second.answered = boot_now();
         if (one.second.qemu && guarded.contains(one.first))
             answers[one.first] = std::async(std::launch::async, [&one] {
-                return qmp(one.first, "query-status", 300ms).value_or("");
+                std::string status = qmp(one.first, "query-status", 300ms).value_or("");
+                if (status == "io-error") one.second.errors = disk_errors(one.first, 300ms);
+                return status;
             });
     }
     for (auto& [id, answer] : answers) {
@@ -175,7 +177,10 @@ vmguard::ListedVm VmLister::listed(const Context& context, const Context::View& 
     vm.run_state = awaits_qmeventd ? RunState::running : is_of(known.status);
     vm.pid = known.qemu->pid();
     vm.live = vm.defined;
-    if (vm.run_state == RunState::io_error) vm.storage = "a disk";
+    if (vm.run_state == RunState::io_error) {
+        vm.storage = known.errors.names;
+        vm.is_storage_full = known.errors.is_full;
+    }
     if (known.status == "running") {
         arrivals.clear(id);
         restarting_backups.clear(id);
@@ -211,6 +216,7 @@ vmguard::ListedVm VmLister::listed(const Context& context, const Context::View& 
     if (departs || vm.handover || guest.settings.contains("lock")) known.answered = boot_now();
     vm.is_silent = known.is_silent = boot_now() - known.answered >= vmguard::qemu_silence_timeout;
     vm.fault = fault_of(known.status);
+    vm.has_job = is_locked_by_task(view.cluster, id) && guest.settings.at("lock") != "migrate";
     vm.interrupted = vm.run_state == RunState::paused && !departs && interruptions.has(id);
     known.may_have_migrated =
         !vm.handover && (is_filed || departs || known.status == "postmigrate");

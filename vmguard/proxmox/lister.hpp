@@ -24,7 +24,8 @@ class VmLister {
  private:
     struct Known {
         std::optional<Qemu> qemu;
-        std::string status;  ///< QEMU's last answer
+        std::string status;          ///< QEMU's last answer
+        vmguard::DiskErrors errors;  ///< with the status `io-error`
         Instant unowned_at;  ///< of a copy that came in: last seen before it was this node's
         bool may_have_migrated = false;      ///< if it is gone next, and its file is elsewhere
         Instant found;                       ///< when its QEMU was first found

@@ -5,13 +5,17 @@
 #include "vmguard/proxmox/config/qm_output.hpp"
 #include "vmguard/proxmox/config/task_record.hpp"
 #include "vmguard/proxmox/departure.hpp"
+#include "vmguard/proxmox/migrate_calls.hpp"
 #include "vmguard/proxmox/qemu.hpp"
 #include "vmguard/proxmox/task.hpp"
+#include "vmguard/proxmox/user_tasks.hpp"
 
+#include <cstdint>
 #include <filesystem>
 #include <functional>
 #include <optional>
 #include <thread>
+#include <utility>
 #include <vector>
 
 namespace inquest::proxmox {
@@ -26,6 +30,13 @@ using Failure = std::optional<MoveFailure>;
 constexpr Duration standstill_max = 8s;
 /// After corosync has lost the target, Inquest may still hear it; ssh would wait for ever.
 constexpr Duration silence_max = 2min;
+/// ssh would wait two minutes for an address that drops its packets.
+constexpr Duration connecting_takes_max = 30s;
+/// TCP would wait a quarter of an hour on a path that fails during the migration. The guard
+/// checks at this pace whether memory still passes there.
+constexpr Duration broken_path_passes = 8s;
+/// qm prints this once ssh has worked, and before it changes anything.
+constexpr const char* migration_begins = "starting migration of VM";
 /// A move waits this long for a lock or for corosync.
 constexpr Duration hindrance_passes = 5s;
 /// The lock of an earlier migration lasts until the Sweeper has cleared it.
@@ -54,13 +65,21 @@ std::optional<Error> hindrance(const Surveyed& cluster, const std::string& id,
     if (!cluster->online.contains(cluster->node_named(node)))
         return Error{"corosync does not reach " + node + "; see `pvecm status`"};
     if (guest.node != cluster->self) return Error{"its file is not on this node"};
-    if (cluster->in_ha.contains(id)) return Error{ha_conflict(*cluster, id)};
+    if (cluster->in_ha.contains(id)) return Error{ha_conflict(*cluster, id).line()};
     if (guest.settings.contains("lock"))
         return Error{"it is locked (" + guest.settings.at("lock") + "); wait for that task"};
     return clear_mark(id);
 }
 
-/// One `qm migrate`.
+/// A shutdown needs no quorum, and the target then moves the VM's file with its own. It also clears
+/// the lock of a task that has died, which this node cannot.
+bool may_restart_without_quorum(const Surveyed& cluster, const std::string& id) {
+    if (!cluster || cluster->is_quorate || cluster->in_ha.contains(id)) return false;
+    const bool is_own_lock = value_of(cluster->guest(id).settings, "lock") == "migrate";
+    return (is_own_lock || !is_locked_by_task(*cluster, id)) && lock_vm(id, 1s).is_open();
+}
+
+/// One migration.
 class Move {
  public:
     Move(Context& context, const wire::DesiredVm& desired, const MoveControl& control)
@@ -114,15 +133,22 @@ class Move {
         return is_requested() && !control_.is_aborted &&
                !context_.desired_of(id_).value_or(desired_).move.request.is_cancelled;
     }
+    wire::MigrationPaths current_paths() const {
+        return context_.desired_of(id_).value_or(desired_).move.paths;
+    }
     static MoveFailure aborted() { return {Cause::cancelled, "the migration was aborted"}; }
 
-    /// A restart would break a backup, or fail for the same cause. So a hindrance is `cancelled`.
+    /// A restart would break a backup, or fail for the same cause. So a hindrance is `cancelled`,
+    /// unless this node lacks only the quorum.
     Failure take_lock() {
         for (const Instant began = boot_now(); is_wanted(); std::this_thread::sleep_for(200ms)) {
             const Surveyed cluster = context_.fresh();
             std::optional<Error> why = hindrance(cluster, id_, desired_.to_node);
             if (!why) {
                 target_ = cluster->node_named(desired_.to_node);
+                calls_ = migrate_calls(*cluster, id_, target_, current_paths());
+                if (calls_.empty())
+                    return MoveFailure{Cause::needs_restart, wire::no_migration_path};
                 lock_ = lock_vm(id_, 1s);
                 if (lock_.is_open()) return std::nullopt;
                 why = Error{"another task of Proxmox VE works on it"};
@@ -130,7 +156,9 @@ class Move {
             const bool is_own =
                 cluster && value_of(cluster->guest(id_).settings, "lock") == "migrate";
             if (boot_now() - began >= (is_own ? own_lock_passes : hindrance_passes))
-                return MoveFailure{Cause::cancelled, why->message};
+                return MoveFailure{
+                    may_restart_without_quorum(cluster, id_) ? Cause::error : Cause::cancelled,
+                    why->message};
         }
         return aborted();
     }
@@ -174,8 +202,31 @@ class Move {
             std::this_thread::sleep_for(50ms);
         }
         lock_.close();
-        Task task({"qm", "migrate", id_, target_, "--online"});
-        return follow(task);
+        return migrate_over_any_path();
+    }
+
+    /// Heartbeats say nothing about a firewall, or about a network that is no path of Inquest.
+    Failure migrate_over_any_path() const {
+        for (const MigrateCall& call : calls_) {
+            if (!call.path.empty()) context_.log("vm=" + id_ + " migration_path=" + call.path);
+            Task task(call.words);
+            const bool is_last_hope = &call == &calls_.back() && !call.is_broken;
+            if (is_last_hope || !is_unreachable(task)) return follow(task, call.path);
+            stop_task(id_);
+            // qm may have begun just before it was killed.
+            task.goes_on(200ms);
+            if (task.has_printed(migration_begins) || !is_wanted()) return follow(task, call.path);
+        }
+        return MoveFailure{.why = why_unreachable(current_paths(), target_)};
+    }
+
+    bool is_unreachable(Task& task) const {
+        const Instant end = boot_now() + connecting_takes_max;
+        while (is_wanted() && !task.has_printed(migration_begins)) {
+            if (boot_now() >= end) return true;
+            if (!task.goes_on(50ms)) return says_unreachable(task.output());
+        }
+        return false;
     }
 
     /// Waits for the task for at most that long. False: it has ended.
@@ -207,7 +258,7 @@ class Move {
     /// ends with the guard. systemd binds nothing to a unit that stops: then the guest pauses
     /// first.
     Failure migrate_paused() {
-        std::vector<std::string> words{"qm", "migrate", id_, target_, "--online"};
+        std::vector<std::string> words = calls_.front().words;
         if (!context_.is_shutting_down)
             words.insert(words.begin(), "--property=BindsTo=inquest-guardd.service");
         else if (Failure failure = pause())
@@ -218,12 +269,12 @@ class Move {
         // qm must not get the lock while the guest runs.
         if (failure) kill_migration(id_);
         lock_.close();
-        if (!failure) failure = await(task, "starting migration of VM", standstill_max);
+        if (!failure) failure = await(task, migration_begins, standstill_max);
         if (failure) return failure;
         if (!is_requested()) return aborted();
         if (!is_paused_ && !qmp(id_, "cont", 1s))
             return MoveFailure{.why = "the guest does not resume"};
-        return follow(task);
+        return follow(task, calls_.front().path);
     }
 
     MoveFailure failure_of(Task& task) const {
@@ -241,9 +292,10 @@ class Move {
         return std::nullopt;
     }
 
-    Failure follow(Task& task) const {
+    Failure follow(Task& task, const std::string& path) const {
         const auto wait = [&](Duration time) { return task.goes_on(time); };
-        for (Instant last_output = boot_now(); is_wanted();) {
+        std::optional<std::uint64_t> sent_bytes;
+        for (Instant last_output = boot_now(), path_worked = last_output; is_wanted();) {
             const std::size_t before = task.output().size();
             const bool goes_on = task.goes_on(50ms);
             // If the upgrade of the cluster ends now, the target's hook waits for an offer.
@@ -256,6 +308,13 @@ class Move {
             if (task.output().size() != before) last_output = boot_now();
             if (boot_now() - last_output >= silence_max)
                 return MoveFailure{.why = target_ + " no longer answers"};
+            if (!has_failed_alone(current_paths(), path)) path_worked = boot_now();
+            if (boot_now() - path_worked < broken_path_passes) continue;
+            path_worked = boot_now();
+            const auto job = migration_of(id_);
+            if (job &&
+                std::exchange(sent_bytes, job->progress.sent_bytes) == job->progress.sent_bytes)
+                return MoveFailure{.why = "the path " + path + " has failed during the migration"};
         }
         return cancel(wait);
     }
@@ -266,6 +325,7 @@ class Move {
     const std::string id_;
     const std::optional<Qemu> qemu_;
     std::string target_;  ///< as Proxmox VE spells it
+    std::vector<MigrateCall> calls_;
     Descriptor lock_;
     std::optional<MigrationTask> users_task_;
     bool is_paused_ = false;

@@ -171,6 +171,12 @@ std::optional<Migration> migration_of(const std::string& id, Duration patience) 
     return Migration{!has_ended, answer->progress};
 }
 
+vmguard::DiskErrors disk_errors(const std::string& id, Duration patience) {
+    const auto disks = execute(id, "query-block", patience);
+    if (!disks || disks->disk_errors.names.empty()) return {vmguard::unnamed_disk};
+    return disks->disk_errors;
+}
+
 std::optional<std::uint64_t> disk_requests(const std::string& id) {
     const auto disks = execute(id, "query-blockstats", std::chrono::seconds(3));
     if (!disks) return std::nullopt;

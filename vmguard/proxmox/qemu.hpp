@@ -53,6 +53,8 @@ struct Migration {
 std::optional<Migration> migration_of(const std::string& id,
                                       Duration patience = std::chrono::seconds(3));
 
+/// Pre: QEMU has the status `io-error`.
+vmguard::DiskErrors disk_errors(const std::string& id, Duration patience);
 /// The reads and writes of the guest so far. Nothing: QEMU does not answer.
 std::optional<std::uint64_t> disk_requests(const std::string& id);
 /// QEMU writes the file `stem`.ppm.

@@ -1,5 +1,7 @@
 #include "vmguard/proxmox/qmp_message.hpp"
 
+#include "heartbeat/wire/bus/released_sentences.hpp"
+
 #include <nlohmann/json.hpp>
 
 #include <algorithm>
@@ -24,6 +26,26 @@ std::uint64_t qmp_count(const nlohmann::json& object, const char* key, double un
     return static_cast<std::uint64_t>(std::clamp(value.get<double>() * unit, 0.0, count_max));
 }
 
+/// Proxmox VE names a drive `drive-scsi0`. With -blockdev only its device has a name: `scsi0`, or
+/// `/machine/peripheral/virtio0/virtio-backend`.
+std::string qmp_disk_name(const nlohmann::json& disk) {
+    std::string name = qmp_text(disk, "device");
+    if (name.empty()) name = qmp_text(disk, "qdev");
+    for (const std::string_view lead : {"drive-", "/machine/peripheral/"}) {
+        if (name.starts_with(lead)) name.erase(0, lead.size());
+    }
+    return name.substr(0, name.find('/', 1));
+}
+
+void add_disk_error(const nlohmann::json& disk, vmguard::DiskErrors& errors) {
+    const std::string status = qmp_text(disk, "io-status");
+    if (status != "failed" && status != "nospace") return;
+    errors.names += (errors.names.empty() ? "" : ", ") + qmp_disk_name(disk);
+    if (status == "failed") return;
+    errors.names += wire::no_space_left;
+    errors.is_full = true;
+}
+
 }  // namespace
 
 QmpMessage parse_qmp(std::string_view line) {
@@ -43,6 +65,7 @@ QmpMessage parse_qmp(std::string_view line) {
                     .progress = {qmp_count(ram, "transferred"), qmp_count(ram, "remaining"),
                                  qmp_count(ram, "mbps", bytes_per_megabit)}};
     for (const nlohmann::json& disk : result) {
+        add_disk_error(disk, read.disk_errors);
         for (const char* counter : {"rd_operations", "wr_operations"})
             read.disk_requests += qmp_count(qmp_field(disk, "stats"), counter);
     }

@@ -21,6 +21,7 @@ struct QmpMessage {
     std::string status{};
     vmguard::MigrationProgress progress{};  ///< of `query-migrate`
     std::uint64_t disk_requests = 0;  ///< of `query-blockstats`: the reads and writes of all disks
+    vmguard::DiskErrors disk_errors{};  ///< of `query-block`
 };
 
 QmpMessage parse_qmp(std::string_view line);

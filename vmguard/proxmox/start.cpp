@@ -33,7 +33,7 @@ std::optional<Error> obstacle(const Survey& cluster, const vmguard::ActionReques
     if (cluster.guest(id).settings.empty())
         return Error{"Proxmox VE has no VM " + id + " any more"};
     // `qm start` would only ask the HA, and report success.
-    if (cluster.in_ha.contains(id)) return Error{ha_conflict(cluster, id)};
+    if (cluster.in_ha.contains(id)) return Error{ha_conflict(cluster, id).line()};
     if (cluster.guest(id).node == cluster.self) return std::nullopt;
     const Assessment vm = assess(cluster, id);
     for (const domain::Disk& disk : vm.summary.disks) {
@@ -41,7 +41,7 @@ std::optional<Error> obstacle(const Survey& cluster, const vmguard::ActionReques
             return Error{disk.source.path + " is another disk on this node"};
     }
     if (vm.ties.empty()) return std::nullopt;
-    return Error{vm.ties.front()};
+    return Error{vm.ties.front().line()};
 }
 
 /// `qm start` resumes a hibernated VM in spite of its lock, and needs that lock to do so.
@@ -140,7 +140,8 @@ class Start {
 
     /// Without a quorum this node's copy of /etc/pve may be outdated. The ledger is not.
     vmguard::ActionResult start_unfiled(const Survey& cluster) const {
-        if (cluster.guest(id_).kind().needs_quorum) return finished(Error{container_needs_quorum});
+        if (cluster.guest(id_).kind().needs_quorum)
+            return finished(Error{container_needs_quorum().line()});
         if (!summary_format()
                  .differing_disks(to_text(assess(cluster, id_).summary), request_.definition)
                  .empty())

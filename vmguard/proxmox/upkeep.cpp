@@ -1,6 +1,8 @@
 #include "vmguard/proxmox/upkeep.hpp"
 
+#include "heartbeat/files/reading.hpp"
 #include "heartbeat/service/clocks.hpp"
+#include "vmguard/domain/guest_names.hpp"
 #include "vmguard/proxmox/config/protection.hpp"
 #include "vmguard/proxmox/container.hpp"
 #include "vmguard/proxmox/container_leftovers.hpp"
@@ -19,6 +21,16 @@
 
 namespace inquest::proxmox {
 namespace {
+
+/// After a failure the next sweep tries again.
+void publish_guest_names(const Survey& cluster) {
+    domain::GuestNames names;
+    for (const auto& [id, guest] : cluster.guests) names[id] = guest.name();
+    const std::string text = domain::guest_names_text(names);
+    const auto file = std::filesystem::path(domain::guest_names_folder) / domain::guest_names_file;
+    if (files::read_start(file, domain::guest_names_bytes_max).value_or("") != text)
+        Flags(domain::guest_names_folder).set(domain::guest_names_file, text);
+}
 
 bool is_recent(const Context::View& view) {
     return !view.error && boot_now() - view.read < std::chrono::seconds(3);
@@ -182,6 +194,7 @@ void Sweeper::sweep_mappings(const Context& context) {
 void Sweeper::sweep(Context& context) {
     using namespace std::chrono_literals;
     const Context::View view = context.view({}, {});
+    if (is_recent(view)) publish_guest_names(view.cluster);
     const Survey& cluster = view.cluster;
     // An old reading may lack a VM that has been created and guarded since.
     const bool is_current = is_recent(view);

@@ -35,6 +35,16 @@ bool is_cleanup_running(const std::string& id) {
 
 }  // namespace
 
+bool is_locked_by_task(const Survey& cluster, const std::string& id) {
+    const std::string lock = value_of(cluster.guest(id).settings, "lock");
+    if (cluster.is_quorate || lock != "backup") return !lock.empty();
+    return std::ranges::any_of(all_command_lines(), [](const auto& process) {
+        return std::ranges::any_of(process.second, [](const std::string& word) {
+            return word.find(":vzdump:") != std::string::npos || word.ends_with("/vzdump");
+        });
+    });
+}
+
 bool is_stopped_by_backup(const std::string& id) {
     const std::string backup = backup_stops.text(id);
     if (backup.empty()) return false;

@@ -19,6 +19,10 @@ inline constexpr Flags backup_stops(stopping_backups);
 /// True from a backup's stop of a container until its start, or until that backup has ended.
 bool is_stopped_by_backup(const std::string& id);
 
+/// True if the guest's file has a lock. Without corosync's quorum a backup that has failed cannot
+/// clear its lock, so that one counts only while vzdump runs on this node.
+bool is_locked_by_task(const Survey& cluster, const std::string& id);
+
 /// The task whose start waits in the hook now.
 std::optional<TaskRecord> waiting_start(const std::string& id);
 

@@ -2,6 +2,7 @@
 #pragma once
 
 #include "heartbeat/config/host_config.hpp"
+#include "vmguard/domain/defect.hpp"
 #include "vmguard/proxmox/config/survey.hpp"
 
 #include <cstdint>
@@ -10,8 +11,9 @@
 
 namespace inquest::proxmox {
 
-inline constexpr const char* container_needs_quorum =
-    "a container needs corosync's quorum to start; see `pvecm status`";
+inline domain::Defect container_needs_quorum() {
+    return {"a container needs corosync's quorum to start", "see `pvecm status`"};
+}
 
 enum class StartWay : std::uint8_t {
     none,

@@ -159,6 +159,7 @@ void mark_unknown_if_silent(Decision& decision, const LocalVm& vm) {
     if (!seems_up || !vm.is_active() || !vm.actual->is_silent) return;
     decision.state = State::unknown;
     decision.progress.clear();
+    decision.reason = wire::VmReason::other;
     decision.why = "its QEMU does not answer";
 }
 
@@ -170,6 +171,7 @@ void mark_unknown_if_stale(Decision& decision, const LocalVm& vm, const HostCont
     if (!is_stale && !(overdue && changes_state(*overdue) && decision.state != State::gone)) return;
     decision.state = State::unknown;
     decision.progress.clear();
+    decision.reason = wire::VmReason::other;
     decision.why =
         is_stale ? "the hypervisor does not answer"
                  : fmt::format("the hypervisor has not finished its call to {} it", word(*overdue));
@@ -193,7 +195,10 @@ Decision decide(const LocalVm& vm, const HostContext& host, const VmContext& con
         return rule::no_action(vm,
                                "it is marked as guarded, but this node's ledger does not list it");
     Decision decision = rule::by_ownership(vm, host, context);
-    if (decision.record && host.write_error) decision.why = host.write_error->message;
+    if (decision.record && host.write_error) {
+        decision.why = host.write_error->message;
+        if (decision.progress.empty()) decision.reason = wire::VmReason::other;
+    }
     // Memory that was saved before this run must never be restored.
     const bool has_old_memory =
         vm.is_active() && vm.actual->has_saved_memory && vm.in<phase::Running>();

@@ -81,6 +81,7 @@ struct Decision {
     bool probe = false;                    ///< probe its addresses, RBD watchers and NFS locks
     bool check_images = false;             ///< check whether Ceph has blocklisted it
     Instant recheck_at = never;            ///< the guard decides again then, even without an event
+    wire::VmReason reason = wire::VmReason::other;
 };
 
 Decision decide(const LocalVm& vm, const HostContext& host, const VmContext& context = {});

@@ -2,6 +2,7 @@
 // only if the request allows that, and the destination has just reported that it is ready. After
 // any other failure the VM keeps running here.
 #include "heartbeat/core/settings/duration_text.hpp"
+#include "heartbeat/wire/bus/released_sentences.hpp"
 #include "vmguard/rules/decision_parts.hpp"
 
 #include <fmt/format.h>
@@ -70,6 +71,7 @@ void show_switchover(Decision& decision, const LocalVm& vm, const phase::Migrati
         decision.state = State::paused;
         decision.progress = decision.why + ": " + wire::paused_for_switchover +
                             "; if that lasts, check both hypervisors";
+        decision.reason = wire::VmReason::switchover;
     } else if (!decision.progress.empty()) {
         decision.progress += "; the guest is paused for the last pages";
     }
@@ -153,6 +155,7 @@ Decision migrate(const LocalVm& vm, const HostContext& host) {
     if (host.migrations >= migrations_max && !vm.desired->move.request.is_external)
         return no_action(vm, "its move waits for other migrations");
     Decision decision = no_action(vm, wire::migrating_to + vm.desired->to_node);
+    decision.reason = wire::VmReason::migrating;
     // Below cluster level 3 the node may be downgraded to version 0.3, whose guard cannot read a
     // destination in the record.
     const std::string destination = vm.desired->move.can_report_failure ? vm.desired->to_node : "";
@@ -170,6 +173,11 @@ Decision migrate(const LocalVm& vm, const HostContext& host) {
 Decision restart(const LocalVm& vm, const HostContext& host, Instant waiting_since,
                  const MoveError& error) {
     if (vm.desired->move.request.is_live_only) return give_up(vm, host, error);
+    // A new inquestd knows no uplink yet, and an absent one cannot report that it is back.
+    if (vm.desired->move.request.cause == MoveCause::network &&
+        (vm.actual->run_state != RunState::running || !vm.desired->lacks_uplink ||
+         !host.has_daemon))
+        return give_up(vm, host, error);
     if (!vm.actual->restart_blocker.empty())
         return give_up(vm, host, {Cause::error, vm.actual->restart_blocker});
     if (auto waits = await_destination(vm, host, waiting_since, host.now - restart_report_age_max,
@@ -250,7 +258,9 @@ Decision leave_while_off(const LocalVm& vm, const HostContext& host, const VmCon
         return {.state = State::absent, .why = "it waits for inquestd"};
     const VmMove& move = vm.desired->move.request;
     const bool keeps_memory =
-        vm.in<phase::Saved>() && (move.is_live_only || move.is_cancelled) && !host.shutdown_began;
+        vm.in<phase::Saved>() &&
+        (move.is_live_only || move.is_cancelled || move.cause == MoveCause::network) &&
+        !host.shutdown_began;
     if (!keeps_memory) return stop(vm, host);
     return {.state = State::paused,
             .why = "its memory was saved by hand",
@@ -273,6 +283,7 @@ Decision watch_migration(const LocalVm& vm, const HostContext& host) {
     const std::string lead =
         wire::migrating_to + (destination.empty() ? "another node" : destination);
     Decision decision = no_action(vm, lead);
+    decision.reason = wire::VmReason::migrating;
     if (vm.actual && vm.actual->migration)
         decision.progress = progress_text(lead, *vm.actual->migration);
     if (!vm.record || !vm.record->is_paused) show_switchover(decision, vm, migrating);
@@ -282,6 +293,7 @@ Decision watch_migration(const LocalVm& vm, const HostContext& host) {
     if (!abort || is_settling) return decision;
     decision.why = "its migration is being aborted";
     decision.progress.clear();
+    decision.reason = wire::VmReason::other;
     decision.action = VmAction::abort_move;
     if (!migrating.is_abandoned) decision.event = event::AbortRequested{*abort};
     return decision;
@@ -315,6 +327,13 @@ Decision leave(const LocalVm& vm, const HostContext& host, const VmContext& cont
     if (vm.pending.may_change_state()) return no_action(vm, "");
     if (!vm.blockers.release.empty()) return no_action(vm, vm.blockers.release);
     const auto* failed = vm.in<phase::MoveFailed>();
+    // A restart would break a backup, and failed tries would use up the VM's automatic moves.
+    if (vm.desired->move.request.cause == MoveCause::network && vm.actual->has_job &&
+        !host.shutdown_began && (failed == nullptr || !failed->is_final))
+        return vm.desired->lacks_uplink
+                   ? no_action(vm, "its move waits for a backup or another job")
+                   : give_up(vm, host,
+                             {Cause::cancelled, "its uplink is no longer reported as lost"});
     return failed != nullptr ? after_failure(vm, *failed, host) : begin_move(vm, host, context);
 }
 

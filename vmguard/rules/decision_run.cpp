@@ -1,5 +1,5 @@
 // The rule for a VM that is to run on this node.
-#include "heartbeat/wire/bus/lock_veto.hpp"
+#include "heartbeat/wire/bus/released_sentences.hpp"
 #include "vmguard/rules/decision_parts.hpp"
 #include "vmguard/rules/lock_reason.hpp"
 
@@ -68,16 +68,17 @@ bool is_paused_by_guard(const LocalVm& vm) {
 
 void retry_storage(Decision& decision, const LocalVm& vm, const HostContext& host) {
     decision.why = vm.actual->interrupted ? "the hypervisor left it paused after a call that failed"
-                                          : "its storage did not answer";
+                                          : vm.storage.reason();
     decision.recheck_at = after(vm.storage.resumed, storage_retry_interval);
     if (host.now < decision.recheck_at) return;
     decision.action = VmAction::resume;
     decision.check_images = vm.actual->run_state == RunState::io_error && may_use_ceph(vm, host);
 }
 
-std::string veto_reason(const std::string& found, const LocalVm& vm, const HostContext& host,
+std::string veto_reason(const SignOfLife& found, const LocalVm& vm, const HostContext& host,
                         const VmContext& context) {
-    if (found != wire::disk_is_locked || context.lock_wait == wire::LockWait::none) return found;
+    if (found.reason != wire::VmReason::disk_locked || context.lock_wait == wire::LockWait::none)
+        return found.text;
     return lock_reason(context.lock_wait, host.now - vm.owned_since);
 }
 
@@ -102,7 +103,8 @@ std::optional<Decision> probe_first(const LocalVm& vm, const HostContext& host,
         return Decision{.state = State::vetoed,
                         .why = veto_reason(*probe.life, vm, host, context),
                         .probe = is_due,
-                        .recheck_at = counts_until};
+                        .recheck_at = counts_until,
+                        .reason = probe.life->reason};
     if (is_due)
         return Decision{.state = State::absent, .why = "it is about to start", .probe = true};
     return std::nullopt;
@@ -143,7 +145,11 @@ Decision wait(const LocalVm& vm, const phase::Waiting& waiting, const HostContex
     const State state = waiting.reason == Reason::failure       ? State::failed
                         : waiting.reason == Reason::locked_disk ? State::vetoed
                                                                 : State::absent;
-    return {.state = state, .why = waiting.why, .recheck_at = waiting.until};
+    return {.state = state,
+            .why = waiting.why,
+            .recheck_at = waiting.until,
+            .reason = waiting.reason == Reason::locked_disk ? wire::VmReason::disk_locked
+                                                            : wire::VmReason::other};
 }
 
 }  // namespace

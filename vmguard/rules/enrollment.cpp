@@ -58,11 +58,8 @@ void add_extra_disks(const DriverTraits& format, const Enrollment& enrollment,
     answer.disks =
         domain::with_extra(answer.disks, domain::extra_entries(disks, identify), written_disks_max);
     for (const domain::Disk& disk : disks)
-        answer.notes.push_back(domain::extra_disk_warning(disk, identify(disk.source)));
-    std::erase_if(disks, [](const domain::Disk& disk) {
-        return disk.source.kind == domain::Source::Kind::directory ||
-               disk.source == domain::unknown_source();
-    });
+        answer.notes.push_back(domain::extra_disk_warning(disk, identify(disk.source)).line());
+    std::erase_if(disks, domain::is_beyond_cuts);
     const std::string uuid = uuid_text(answer.uuid);
     auto taken = domain::collision(enrollment.claims, uuid, disks, identify);
     for (const domain::Disk& drive : format.disks_of(vm.definition)) disks.push_back(drive);

@@ -133,6 +133,7 @@ void Examinations::take(std::uint64_t number, const PreflightResult& found, Inst
     if (!found || !node) return;
     const Running& ended = node.mapped();
     has_result_ = true;
+    corosync_address_ = found->corosync_address;
     if (ended.is_of_all) storages_.clear();
     storages_.insert(found->storages.begin(), found->storages.end());
     std::map<VmUuid, std::vector<wire::VmFault>> faults;
@@ -205,12 +206,13 @@ wire::Preflight Examinations::preflight(const std::vector<const LocalVm*>& vms, 
     wire::Preflight all{.storages = {storages_.begin(), storages_.end()}};
     for (const LocalVm* vm : vms) {
         const Record& record = records_[vm->uuid];
-        const auto add = [&](Fault what, std::string about) {
-            all.faults.push_back({what, std::move(about), vm->uuid});
+        const auto add = [&](Fault what, std::string about, const char* remedy = "") {
+            all.faults.push_back({what, std::move(about), vm->uuid, remedy});
         };
         all.faults.insert(all.faults.end(), record.faults.begin(), record.faults.end());
         if (hangs_on(vm->uuid, record, now))
-            add(Fault::no_answer, "the examination of its disks hangs; check this node's storage");
+            add(Fault::no_answer, "the examination of its disks hangs",
+                "check this node's storage");
         if (now < record.rests_until) add(Fault::backing_off, record.failed_start);
         if (is_ours(*vm->desired) && vm->actual &&
             vm->actual->run_state == ListedVm::RunState::io_error)
@@ -222,6 +224,7 @@ wire::Preflight Examinations::preflight(const std::vector<const LocalVm*>& vms, 
             record.began >= vm->desired_since)
             all.arrivals.push_back(vm->uuid);
     }
+    all.corosync_address = corosync_address_;
     // The line to inquestd cuts a long list short, and placement must not miss what blocks.
     std::vector<wire::VmFault> advice;
     std::ranges::remove_copy_if(all.faults, std::back_inserter(advice), fails_a_start);

@@ -72,6 +72,7 @@ class Examinations {
     std::map<VmUuid, Record> records_;
     std::map<std::uint64_t, Running> running_;
     std::set<std::string> storages_;
+    std::string corosync_address_;
     std::uint64_t last_number_ = 0;
     bool has_result_ = false;
     Instant not_before_;

@@ -70,8 +70,16 @@ bool HealthWatch::has_failed(Duration timeout) const {
     return failure_ && failure_->last >= after(failure_->first, timeout);
 }
 
+bool HealthWatch::is_overdue(Duration timeout, Instant now) const {
+    return pending_since_ && now >= after(*pending_since_, std::max(timeout, check_overdue_after));
+}
+
+bool HealthWatch::cannot_run(Duration timeout, Instant now) const {
+    return is_overdue(timeout, now) || last_.outcome == Outcome::unusable;
+}
+
 std::string HealthWatch::remark(Duration timeout, Instant now) const {
-    if (pending_since_ && now >= after(*pending_since_, std::max(timeout, check_overdue_after)))
+    if (is_overdue(timeout, now))
         return "its health check cannot run: the last one has not returned";
     if (!not_passed_since_ || now < after(*not_passed_since_, timeout)) return "";
     if (last_.outcome == Outcome::unusable) return "its health check cannot run: " + last_.why;

@@ -48,6 +48,8 @@ class HealthWatch {
     bool has_failed(Duration timeout) const;
     /// For a person, once the check has not passed for `timeout`; else empty.
     std::string remark(Duration timeout, Instant now) const;
+    /// True if the check itself is at fault, and says nothing of the guest.
+    bool cannot_run(Duration timeout, Instant now) const;
 
     /// True: the caller takes a screenshot, and passes its path to take_screenshot().
     bool begin_screenshot(Instant now);
@@ -57,6 +59,7 @@ class HealthWatch {
     std::string restart_reason(Instant now) const;
 
  private:
+    bool is_overdue(Duration timeout, Instant now) const;
     struct Failure {
         Instant first;
         Instant last;  ///< when the newest failed check began

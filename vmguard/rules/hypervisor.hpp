@@ -50,6 +50,13 @@ struct MigrationProgress {
 /// A QEMU that owes an answer for this long is silent.
 inline constexpr Duration qemu_silence_timeout = std::chrono::seconds(15);
 
+/// The disks for which QEMU has paused its guest.
+struct DiskErrors {
+    std::string names{};  ///< "vda, vdb (no space left)"
+    bool is_full = false;
+};
+inline constexpr const char* unnamed_disk = "of unknown name";
+
 struct ListedVm {
     enum class RunState : std::uint8_t {
         off,
@@ -99,6 +106,8 @@ struct ListedVm {
     bool needs_co_owner = false;
     std::string migrated_by{};  ///< the task and its user, unless the guard has begun it
     std::vector<domain::Disk> extra_disks{};  ///< that its definition does not show
+    bool is_storage_full = false;             ///< a disk of `storage` has no space left
+    bool has_job = false;                     ///< a backup, a snapshot or the like is under way
 
     friend bool operator==(const ListedVm&, const ListedVm&) = default;
 };
@@ -164,6 +173,7 @@ struct ActionRequest {
     /// For a start: the VM has run nowhere since this node saved its memory, so that image is
     /// restored. Otherwise saved memory is discarded.
     bool restores = false;
+    wire::MigrationPaths paths{};  ///< for a move; empty: inquestd has named only `to`
 };
 
 struct ActionError {
@@ -331,9 +341,9 @@ class Hypervisor {
     /// The same for `inquest vm guard`. Returns notes for the user; empty ones are left out.
     using Adoption = std::function<std::vector<std::string>()>;
     virtual Adoption firmware_adopter(const std::string& definition, Guarded guarded) const = 0;
-    /// Tests whether this hypervisor can connect to that of the node at `address`, as a migration
-    /// must. The job returns the error, if any. No job: the hypervisor needs no test.
-    virtual StorageJob connection_test(const std::string& /*address*/) const { return {}; }
+    /// Tests whether this hypervisor can connect to the peer's, as a migration must.
+    /// The job returns the error, if any. No job: the hypervisor needs no test.
+    virtual StorageJob connection_test(const wire::MigrationPeer& /*peer*/) const { return {}; }
     /// For one such job.
     virtual domain::ImageFinder image_finder() const = 0;
 };

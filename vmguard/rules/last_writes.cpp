@@ -1,7 +1,5 @@
 #include "vmguard/rules/last_writes.hpp"
 
-#include "vmguard/domain/disk_read.hpp"
-
 #include <algorithm>
 #include <chrono>
 
@@ -9,12 +7,6 @@ namespace inquest::vmguard {
 namespace {
 
 constexpr Duration write_check_pause = std::chrono::milliseconds(500);
-
-/// The other reasons end by themselves, such as the mounts of a container during its backup.
-bool is_held_by_kernel(const Error& pending) {
-    return pending.message.starts_with(domain::kernel_has_writes) ||
-           pending.message.starts_with(domain::kernel_may_have_writes);
-}
 
 }  // namespace
 
@@ -43,16 +35,15 @@ bool LastWrites::begin_check(Instant now) {
     return true;
 }
 
-void LastWrites::checked(const std::optional<Error>& pending, Instant now) {
+void LastWrites::checked(const std::optional<domain::PendingWrite>& pending, Instant now) {
     const bool counts = check_ == Check::running;
     check_ = Check::none;
     if (!counts) return;
     may_land_ = pending.has_value();
     pending_ = pending;
     checked_ = now;
-    stuck_since_ = pending && is_held_by_kernel(*pending)
-                       ? std::optional(stuck_since_.value_or(now))
-                       : std::nullopt;
+    stuck_since_ = pending && pending->is_held_by_kernel ? std::optional(stuck_since_.value_or(now))
+                                                         : std::nullopt;
     next_check_ = after(now, write_check_pause);
 }
 

@@ -2,8 +2,8 @@
 // starts a check (vmguard/writes), and the VM counts as running until a check has passed.
 #pragma once
 
-#include "heartbeat/base/error.hpp"
 #include "heartbeat/base/time.hpp"
+#include "vmguard/domain/pending_write.hpp"
 
 #include <optional>
 #include <string>
@@ -21,7 +21,7 @@ class LastWrites {
     /// True if a check is to start now; `checked` ends it. Pre: the VM has no process.
     bool begin_check(Instant now);
     /// `pending`: why a write may still land; nothing if none can.
-    void checked(const std::optional<Error>& pending, Instant now);
+    void checked(const std::optional<domain::PendingWrite>& pending, Instant now);
     /// For how long a check has hung, or all checks have found writes that the kernel may hold.
     Duration stuck_for(Instant now) const;
     Instant next_check() const { return next_check_; }
@@ -35,7 +35,7 @@ class LastWrites {
     Instant begun_;
     Instant checked_;
     std::optional<Instant> stuck_since_;
-    std::optional<Error> pending_;
+    std::optional<domain::PendingWrite> pending_;
 };
 
 }  // namespace inquest::vmguard

@@ -45,7 +45,12 @@ struct StorageErrors {
     Instant seen;       ///< when a listing showed that last
     Instant resumed;    ///< the last try
     bool is_checking_images = false;
-    int blocklisted = 0;  ///< consecutive checks that found it blocklisted by Ceph
+    int blocklisted = 0;   ///< consecutive checks that found it blocklisted by Ceph
+    bool is_full = false;  ///< one of `disks` had no space left
+
+    const char* reason() const {
+        return is_full ? "its storage is full" : "its storage did not answer";
+    }
 };
 
 /// The calls to the hypervisor that have not returned, with their start times.

@@ -1,7 +1,7 @@
 #include "vmguard/rules/lock_reason.hpp"
 
 #include "heartbeat/core/settings/text_format.hpp"
-#include "heartbeat/wire/bus/lock_veto.hpp"
+#include "heartbeat/wire/bus/released_sentences.hpp"
 #include "heartbeat/wire/local/preflight.hpp"
 
 #include <fmt/format.h>

@@ -10,10 +10,9 @@ void bound_faults(std::vector<wire::VmFault>& faults) {
     constexpr std::size_t kept = wire::reported_faults_max - 1;
     if (faults.size() <= wire::reported_faults_max) return;
     faults[kept] = {wire::VmFault::What::unfit,
-                    fmt::format("{} more findings about this and other VMs are not shown; mend "
-                                "those above, and run `inquest doctor` again",
+                    fmt::format("{} more findings about this and other VMs are not shown",
                                 faults.size() - kept),
-                    faults[kept].vm};
+                    faults[kept].vm, "mend those above, and run `inquest doctor` again"};
     faults.resize(wire::reported_faults_max);
 }
 

@@ -33,7 +33,7 @@ Phase phase_of(const VmRecord& record) {
 }
 
 bool is_same_goal(const wire::DesiredVm& a, const wire::DesiredVm& b) {
-    return a.ownership_index == b.ownership_index && a.goal == b.goal && a.to == b.to &&
+    return a.ownership_index == b.ownership_index && a.goal == b.goal && a.to_node == b.to_node &&
            a.move.request.index == b.move.request.index;
 }
 
@@ -203,7 +203,7 @@ void Reconciler::records_written(const std::optional<Error>& error, const Clocks
     writing_.reset();
 }
 
-void Reconciler::probed(const VmUuid& uuid, const std::optional<std::string>& life,
+void Reconciler::probed(const VmUuid& uuid, const std::optional<SignOfLife>& life,
                         const Clocks& now) {
     auto* stopped = std::get_if<phase::Stopped>(&entry(uuid).vm.phase);
     if (stopped != nullptr && stopped->probe.is_pending) stopped->probe = {false, now.now, life};
@@ -369,7 +369,9 @@ bool Reconciler::submit(Entry& entry, VmAction action, const Clocks& now, Tasks&
         entry.permit = Permit(Permit::Operation::own_start, vm.desired->ownership_index, now.now);
     }
     if (action == VmAction::move) {
-        request.to = vm.desired->to;
+        request.paths = vm.desired->move.paths;
+        const wire::MigrationPaths allowed = wire::allowed_paths(request.paths, vm.desired->to);
+        request.to = allowed.empty() ? "" : allowed.front().address;
         request.epoch = vm.desired->epoch;
     }
     if (action == VmAction::destroy) entry.unhealthy_because = entry.health.restart_reason(now.now);

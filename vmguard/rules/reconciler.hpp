@@ -51,12 +51,15 @@ class Reconciler {
     /// Tasks::records is on disk, unless `error` says why not.
     void records_written(const std::optional<Error>& error, const Clocks& now);
     /// `life`: what answered at the guest's addresses, or Ceph's veto, if any.
-    void probed(const VmUuid& uuid, const std::optional<std::string>& life, const Clocks& now);
+    void probed(const VmUuid& uuid, const std::optional<SignOfLife>& life, const Clocks& now);
     void checked_images(const VmUuid& uuid, Blocklisted found, const Clocks& now);
     void identified(const domain::Source& source, const domain::Identity& identity,
                     const Clocks& now);
     /// `pending`: why a write of its ended process may still land; nothing if none can.
-    void checked_writes(const VmUuid& uuid, const std::optional<Error>& pending, const Clocks& now);
+    void checked_writes(const VmUuid& uuid, const std::optional<domain::PendingWrite>& pending,
+                        const Clocks& now);
+    /// Takes the faults of the RBD images of all guarded VMs.
+    void examined_images(const std::vector<wire::VmFault>& faults);
     /// These two need no step at once.
     void located(const VmUuid& uuid, std::vector<domain::ProbedDisk> disks);
     void read_disk(const domain::ProbedDisk& disk, const domain::DiskRead& result,
@@ -203,7 +206,8 @@ class Reconciler {
     std::optional<domain::Claims> claims_;
     Instant claimed_at_;
     std::vector<wire::VmRemark> second_writers_;
-    wire::DiskReport disk_report_;  ///< of the last step
+    std::map<VmUuid, std::string> full_pools_;  ///< the finding of each VM that has one
+    wire::DiskReport disk_report_;              ///< of the last step
 };
 
 }  // namespace inquest::vmguard

@@ -34,7 +34,8 @@ void Reconciler::saved(const VmUuid& uuid, const std::optional<Error>& error, co
     next_ = now.now;
 }
 
-void Reconciler::checked_writes(const VmUuid& uuid, const std::optional<Error>& pending,
+void Reconciler::checked_writes(const VmUuid& uuid,
+                                const std::optional<domain::PendingWrite>& pending,
                                 const Clocks& now) {
     entry(uuid).vm.writes.checked(pending, now.now);
     next_ = now.now;

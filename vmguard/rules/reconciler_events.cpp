@@ -1,6 +1,6 @@
 // Turns the hypervisor's listings and results into the events of a VM's state machine, and reports
 // the failures and the actions of people among them.
-#include "heartbeat/wire/bus/lock_veto.hpp"
+#include "heartbeat/wire/bus/released_sentences.hpp"
 #include "vmguard/rules/cluster_level.hpp"
 #include "vmguard/rules/lock_reason.hpp"
 #include "vmguard/rules/reconciler.hpp"
@@ -138,6 +138,8 @@ void Reconciler::observe(Entry& entry, const Listing& listing, const Clocks& now
         if (is_active(actual->run_state) || actual->fault != ListedVm::Fault::none)
             entry.fault = actual->fault;
     }
+    const bool had_io_error = (vm.actual && vm.actual->run_state == RunState::io_error) ||
+                              listing.asked < after(vm.storage.seen, storage_recovery_time);
     vm.actual = actual == listing.vms.end() ? std::nullopt : std::optional(*actual);
     if (vm.name.empty() && vm.actual) vm.name = vm.actual->name;
     if (vm.actual && vm.actual->run_state == RunState::running && !vm.actual->is_halted)
@@ -147,7 +149,12 @@ void Reconciler::observe(Entry& entry, const Listing& listing, const Clocks& now
     else if (!vm.running_since && vm.actual->run_state == RunState::running)
         vm.running_since = listing.asked;
     if (vm.actual && vm.actual->run_state == RunState::io_error) {
-        vm.storage.disks = vm.actual->storage;
+        // Each try to resume clears QEMU's errors, so a query may learn nothing.
+        const bool is_named = !vm.actual->storage.empty() && vm.actual->storage != unnamed_disk;
+        if (is_named || !had_io_error || vm.storage.disks.empty()) {
+            vm.storage.disks = vm.actual->storage;
+            vm.storage.is_full = vm.actual->is_storage_full;
+        }
         vm.storage.seen = listing.asked;
     }
     if (!vm.is_active() || listing.asked >= after(vm.storage.seen, storage_recovery_time))
@@ -198,7 +205,7 @@ void Reconciler::observe_end(Entry& entry, End end, const Clocks& now) {
     else if (is_unexpected && shall_run && end == End::reverted)
         next = {Reason::revert, "it is being reverted to a snapshot", after(now.now, revert_takes)};
     else if (is_unexpected && shall_run && end == End::unknown)
-        next = fail(entry, What::crashed, "it ended by itself", now);
+        next = fail(entry, What::crashed, "", now);
     else if (is_unexpected && shall_run && is_witnessed && end == End::shut_down)
         next = fail(entry, What::shut_down, "it was shut down from inside", now);
     else if (is_unexpected && shall_run && is_witnessed)
@@ -231,7 +238,8 @@ phase::Waiting Reconciler::fail(Entry& entry, What what, const std::string& why,
     const Duration pause = what == What::missing_prerequisite
                                ? lack_tried_again
                                : retry_after(++entry.failures_in_a_row);
-    return {Reason::failure, driver_->cause_in(why, wire::guard_why_bytes_max),
+    const std::string shown = what == What::crashed && why.empty() ? "it ended by itself" : why;
+    return {Reason::failure, driver_->cause_in(shown, wire::guard_why_bytes_max),
             after(now.now, pause)};
 }
 

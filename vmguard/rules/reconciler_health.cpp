@@ -69,6 +69,8 @@ void Reconciler::watch_health(Entry& entry, const HostContext& host, Tasks& task
 void Reconciler::remark_on_guest(const Entry& entry, Instant now) {
     using What = wire::VmRemark::What;
     const LocalVm& vm = entry.vm;
+    if (vm.desired && is_ours(*vm.desired) && full_pools_.contains(vm.uuid))
+        disk_report_.remarks.push_back({vm.uuid, What::full_pool, full_pools_.at(vm.uuid)});
     if (!vm.desired || !vm.is_active()) return;
     if (vm.actual->is_silent)
         disk_report_.remarks.push_back(
@@ -82,7 +84,8 @@ void Reconciler::remark_on_guest(const Entry& entry, Instant now) {
         remark += "; it has used up its restarts";
     else if (entry.health.has_failed(timeout) && !desired_->is_armed)
         remark += "; an armed cluster would restart it";
-    disk_report_.remarks.push_back({vm.uuid, What::unhealthy, std::move(remark)});
+    const What what = entry.health.cannot_run(timeout, now) ? What::unchecked : What::unhealthy;
+    disk_report_.remarks.push_back({vm.uuid, what, std::move(remark)});
 }
 
 }  // namespace inquest::vmguard

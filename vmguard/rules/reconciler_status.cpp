@@ -1,4 +1,5 @@
 // The guard's status report to inquestd.
+#include "heartbeat/wire/bus/released_sentences.hpp"
 #include "vmguard/rules/reconciler.hpp"
 
 #include <algorithm>
@@ -24,7 +25,7 @@ Decision as_reported(Decision decision, const LocalVm& vm, Instant now) {
     if (decision.state != wire::VmState::running || silent_storage(vm, now).empty())
         return decision;
     decision.state = wire::VmState::paused;
-    if (decision.why.empty()) decision.why = "its storage did not answer";
+    if (decision.why.empty()) decision.why = vm.storage.reason();
     return decision;
 }
 
@@ -34,7 +35,9 @@ wire::VmStatus vm_report(const LocalVm& vm, const Decision& decision, Instant no
             .epoch = is_owned ? vm.desired->epoch : 0,
             .state = decision.state,
             .why = decision.progress.empty() ? decision.why : decision.progress,
-            .storage = silent_storage(vm, now)};
+            .storage = silent_storage(vm, now),
+            .reason = decision.reason,
+            .is_storage_full = vm.storage.is_full && !silent_storage(vm, now).empty()};
 }
 
 wire::VmService service_of(const LocalVm& vm, const Decision& decision, const HealthWatch& health) {
@@ -67,6 +70,21 @@ wire::HandoverReport handover_report(const LocalVm& vm, HandoverStep step) {
             vm.actual ? vm.actual->migrated_by : ""};
 }
 
+void add_host_error(wire::GuardStatus& status, const HostContext& host, const Listing& listing) {
+    using wire::HostError;
+    status.error = host.is_responsive ? listing.start_blocker : message_or_empty(listing.error);
+    status.error_kind = status.error.empty() ? HostError::none : HostError::other;
+    if (!host.is_responsive && status.error.empty()) {
+        status.error = wire::not_answered_yet;
+        status.error_kind = HostError::slow_hypervisor;
+    }
+    if (host.is_responsive && host.hook != HookState::Status::proven) {
+        const std::string& why = listing.hook.why;
+        status.error = wire::hook_unproven + (why.empty() ? "" : ": " + why);
+        status.error_kind = why.empty() ? HostError::untested_hook : HostError::failed_hook;
+    }
+}
+
 }  // namespace
 
 bool Reconciler::is_guarded(const VmUuid& uuid) const {
@@ -76,11 +94,10 @@ bool Reconciler::is_guarded(const VmUuid& uuid) const {
 
 wire::GuardStatus Reconciler::status(const Clocks& now) const {
     const HostContext host = host_context(now);
-    wire::GuardStatus status{
-        .guests = RunningVms::none,
-        .error = host.is_responsive ? listing_.start_blocker : message_or_empty(listing_.error),
-        .memory = listing_.memory,
-        .vcpus = listing_.vcpus};
+    wire::GuardStatus status{.guests = RunningVms::none,
+                             .error = "",
+                             .memory = listing_.memory,
+                             .vcpus = listing_.vcpus};
     for (const auto& [uuid, entry] : entries_) {
         if (entry.vm.is_guarded() && entry.vm.might_be_active()) status.guests = RunningVms::some;
         if (const auto step =
@@ -103,10 +120,7 @@ wire::GuardStatus Reconciler::status(const Clocks& now) const {
     // Before the first DesiredState the guard does not know which VMs are guarded.
     if (!host.is_responsive || !desired_) status.guests = RunningVms::unknown;
     status.is_enrolling = !enrolling_.empty();
-    if (!host.is_responsive && status.error.empty()) status.error = wire::not_answered_yet;
-    if (host.is_responsive && host.hook != HookState::Status::proven)
-        status.error =
-            wire::hook_unproven + (listing_.hook.why.empty() ? "" : ": " + listing_.hook.why);
+    add_host_error(status, host, listing_);
     status.failures = failures_;
     status.failures.resize(std::min(failures_.size(), wire::reported_failures_max));
     add_storage_status(status, now.now);

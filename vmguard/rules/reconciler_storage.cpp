@@ -44,6 +44,13 @@ void Reconciler::read_disk(const domain::ProbedDisk& disk, const domain::DiskRea
     storage_probes_.take(disk, result, now.now);
 }
 
+void Reconciler::examined_images(const std::vector<wire::VmFault>& faults) {
+    full_pools_.clear();
+    for (const wire::VmFault& fault : faults) {
+        if (fault.what == wire::VmFault::What::full_pool) full_pools_[fault.vm] = fault.about;
+    }
+}
+
 void Reconciler::probe_storages(Instant now, Tasks& tasks) {
     if (!desired_) return;
     std::vector<const LocalVm*> guarded;

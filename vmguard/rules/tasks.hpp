@@ -22,7 +22,7 @@ struct Tasks {
         VmUuid uuid{};
         std::vector<std::string> addresses;
         std::string definition;    ///< its RBD images are asked for watchers
-        bool tests_locks = false;  ///< a lock on a disk is answered with wire::disk_is_locked
+        bool tests_locks = false;  ///< a lock on a disk is a sign of life too
     };
     struct HealthProbe {
         VmUuid uuid{};

@@ -7,6 +7,7 @@
 
 #include "heartbeat/base/time.hpp"
 #include "heartbeat/core/cluster/vm_state.hpp"
+#include "heartbeat/wire/bus/vm_status.hpp"
 
 #include <cstdint>
 #include <optional>
@@ -15,11 +16,16 @@
 
 namespace inquest::vmguard {
 
+struct SignOfLife {
+    std::string text;
+    wire::VmReason reason = wire::VmReason::other;
+};
+
 /// The probe before a start, which checks whether the guest answers elsewhere.
 struct LivenessProbe {
     bool is_pending = false;
     std::optional<Instant> answered{};
-    std::optional<std::string> life{};  ///< the sign of life that the probe has found
+    std::optional<SignOfLife> life{};
 };
 
 /// Why a move has failed.

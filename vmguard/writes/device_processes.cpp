@@ -3,7 +3,6 @@
 #include "heartbeat/base/descriptor.hpp"
 #include "heartbeat/base/shortage.hpp"
 #include "heartbeat/files/own_file.hpp"
-#include "vmguard/domain/disk_read.hpp"
 #include "vmguard/writes/drain.hpp"
 #include "vmguard/writes/unlocked_writes.hpp"
 
@@ -143,14 +142,15 @@ void signal_helpers(const std::vector<Process>& helpers, int signal) {
 }
 
 /// Only a wait for storage outlasts SIGKILL.
-std::optional<Error> end_helpers(std::vector<Process> helpers, std::chrono::milliseconds grace) {
+std::optional<domain::PendingWrite> end_helpers(std::vector<Process> helpers,
+                                                std::chrono::milliseconds grace) {
     signal_helpers(helpers, SIGTERM);
     await_helpers(helpers, 3 * grace);
     signal_helpers(helpers, SIGKILL);
     await_helpers(helpers, grace);
     if (helpers.empty()) return std::nullopt;
-    return Error{std::string(domain::kernel_has_writes) + "its helper " + helpers.front().name +
-                 ", process " + std::to_string(helpers.front().pid)};
+    return domain::kernel_has_writes("its helper " + helpers.front().name + ", process " +
+                                     std::to_string(helpers.front().pid));
 }
 
 }  // namespace
@@ -178,8 +178,8 @@ std::optional<Error> HelperRecords::update(const std::string& vm, int qemu, Lend
     return OpenDiskRecords(folder_).update(vm + disks_suffix, daemon->pid, lend);
 }
 
-std::optional<Error> HelperRecords::end(const std::string& vm,
-                                        std::chrono::milliseconds grace) const {
+std::optional<domain::PendingWrite> HelperRecords::end(const std::string& vm,
+                                                       std::chrono::milliseconds grace) const {
     const files::FileText text = files::read_private(folder_ / vm);
     const std::optional<OpenDisks> disks = OpenDiskRecords(folder_).read(vm + disks_suffix);
     if (!text || !disks) return Error{"the record of its helpers cannot be read"};

@@ -5,6 +5,7 @@
 #pragma once
 
 #include "heartbeat/base/error.hpp"
+#include "vmguard/domain/pending_write.hpp"
 #include "vmguard/writes/open_disks.hpp"
 
 #include <chrono>
@@ -25,8 +26,8 @@ class HelperRecords {
                                 const std::filesystem::path& root = "/") const;
     /// Waits for the helpers of a dead QEMU, and ends those that stay for longer than `grace`.
     /// Returns why a write of theirs may still land. The host's cache is left to the caller.
-    std::optional<Error> end(const std::string& vm,
-                             std::chrono::milliseconds grace = std::chrono::seconds(1)) const;
+    std::optional<domain::PendingWrite> end(
+        const std::string& vm, std::chrono::milliseconds grace = std::chrono::seconds(1)) const;
     void remove(const std::string& vm) const;
 
  private:

@@ -32,17 +32,15 @@ namespace {
 constexpr auto check_interval = std::chrono::milliseconds(20);
 constexpr auto check_limit = std::chrono::milliseconds(300);
 
-std::string still_writing(const std::string& path) { return domain::kernel_has_writes + path; }
-
-std::optional<Error> after_error(const std::string& path, int error) {
+std::optional<domain::PendingWrite> after_error(const std::string& path, int error) {
     if (storage::is_refusal(error)) return std::nullopt;
     return Error{path + " cannot be checked (" + std::generic_category().message(error) + ")"};
 }
 
-std::optional<Error> check_lock(const std::string& path, LockState state) {
+std::optional<domain::PendingWrite> check_lock(const std::string& path, LockState state) {
     switch (state) {
         case LockState::released: break;
-        case LockState::orphaned: return Error{still_writing(path)};
+        case LockState::orphaned: return domain::kernel_has_writes(path);
         case LockState::unreadable: return Error{"/proc/locks cannot be read"};
     }
     return std::nullopt;
@@ -50,7 +48,7 @@ std::optional<Error> check_lock(const std::string& path, LockState state) {
 
 /// The counter leaves out requests that wait in the queue, so a read has to pass the queue first.
 /// A read that fails has passed it too.
-std::optional<Error> check_device_queue(const std::string& path, dev_t device) {
+std::optional<domain::PendingWrite> check_device_queue(const std::string& path, dev_t device) {
     const Descriptor disk(::open(path.c_str(), O_RDONLY | O_DIRECT | O_CLOEXEC));
     if (!disk.is_open()) return after_error(path, errno);
     constexpr std::size_t block_bytes = 4096;
@@ -61,13 +59,13 @@ std::optional<Error> check_device_queue(const std::string& path, dev_t device) {
     unsigned long reads = 0, writes = 0;
     if (!(counters >> reads >> writes)) return Error{"sysfs has no request count for " + path};
     if (writes == 0) return std::nullopt;
-    return Error{still_writing(path)};
+    return domain::kernel_has_writes(path);
 }
 
 /// A FUSE file system such as GlusterFS keeps QEMU's lock itself, until the kernel releases the
 /// file. If the lock is held, perhaps by another node, an idle connection is evidence as well.
-std::optional<Error> check_fuse_lock(const std::string& path, const Descriptor& file,
-                                     dev_t device) {
+std::optional<domain::PendingWrite> check_fuse_lock(const std::string& path, const Descriptor& file,
+                                                    dev_t device) {
     struct flock lock {};
     lock.l_type = F_WRLCK;
     lock.l_start = write_lock_byte;
@@ -76,12 +74,12 @@ std::optional<Error> check_fuse_lock(const std::string& path, const Descriptor& 
     std::ifstream counter("/sys/fs/fuse/connections/" + std::to_string(minor(device)) + "/waiting");
     unsigned long waiting = 0;
     if (counter >> waiting && waiting == 0) return std::nullopt;
-    return Error{still_writing(path)};
+    return domain::kernel_has_writes(path);
 }
 
 /// On network file systems SIGKILL also ends the wait for a synchronous direct write, and the lock
 /// with it. A buffered read there first waits for all direct I/O on the inode.
-std::optional<Error> check_shared_file(const OpenDisk& disk, dev_t device) {
+std::optional<domain::PendingWrite> check_shared_file(const OpenDisk& disk, dev_t device) {
     const Descriptor file(::open(disk.path.c_str(), O_RDONLY | O_CLOEXEC));
     if (!file.is_open()) return after_error(disk.path, errno);
     ::posix_fadvise(file.get(), 0, 0, POSIX_FADV_RANDOM);
@@ -95,7 +93,7 @@ std::optional<Error> check_shared_file(const OpenDisk& disk, dev_t device) {
     return hides_lock ? check_fuse_lock(disk.path, file, device) : std::nullopt;
 }
 
-std::optional<Error> check_disk(const OpenDisk& disk) {
+std::optional<domain::PendingWrite> check_disk(const OpenDisk& disk) {
     const bool has_lock = !disk.locked_inode.empty();
     auto why = has_lock ? check_lock(disk.path, lock_state(disk.locked_inode)) : std::nullopt;
     if (!why) why = unfinished_smb_writes(disk.path);
@@ -112,7 +110,8 @@ std::optional<Error> check_disk(const OpenDisk& disk) {
     return !why && S_ISBLK(found.st_mode) ? check_device_queue(disk.path, found.st_rdev) : why;
 }
 
-std::optional<Error> check_source(const domain::Source& named, const OpenDisks& recorded) {
+std::optional<domain::PendingWrite> check_source(const domain::Source& named,
+                                                 const OpenDisks& recorded) {
     using Kind = domain::Source::Kind;
     const domain::Source source =
         named.kind == Kind::volume ? storage::behind_volume("/", named) : named;
@@ -130,7 +129,7 @@ std::optional<Error> check_source(const domain::Source& named, const OpenDisks& 
 
 /// Writes out what the host's cache has of a file, a device or a folder. The kernel reports a
 /// failed write-back once, and does not repeat it.
-std::optional<Error> flush_cache(const std::string& path) {
+std::optional<domain::PendingWrite> flush_cache(const std::string& path) {
     std::optional<AsOwnerOf> owner;
     if (::access(path.c_str(), R_OK) != 0 && errno == EACCES) owner.emplace(path);
     struct stat found {};
@@ -148,8 +147,8 @@ std::optional<Error> flush_cache(const std::string& path) {
 
 /// A device without a name is covered if the record has a device for each one of the definition.
 /// Otherwise the writes of every dead QEMU count as this VM's.
-std::optional<Error> check_unnamed_devices(const OpenDisks& recorded,
-                                           const std::vector<domain::Disk>& defined) {
+std::optional<domain::PendingWrite> check_unnamed_devices(
+    const OpenDisks& recorded, const std::vector<domain::Disk>& defined) {
     std::set<std::string> drives;
     std::ptrdiff_t unnamed = 0;
     for (const domain::Disk& disk : defined) {
@@ -166,8 +165,8 @@ std::optional<Error> check_unnamed_devices(const OpenDisks& recorded,
     return check_lock("a disk of an ended QEMU, which may be this VM's", state_of_all_locks());
 }
 
-std::optional<Error> check_once(const OpenDisks& recorded,
-                                const std::vector<domain::Disk>& defined) {
+std::optional<domain::PendingWrite> check_once(const OpenDisks& recorded,
+                                               const std::vector<domain::Disk>& defined) {
     for (const OpenDisk& disk : recorded) {
         if (auto why = check_disk(disk)) return why;
     }
@@ -189,10 +188,10 @@ std::optional<Error> check_once(const OpenDisks& recorded,
 
 }  // namespace
 
-std::optional<Error> pending_writes(const OpenDisks& recorded,
-                                    const std::vector<domain::Disk>& defined) {
+std::optional<domain::PendingWrite> pending_writes(const OpenDisks& recorded,
+                                                   const std::vector<domain::Disk>& defined) {
     const auto end = std::chrono::steady_clock::now() + check_limit;
-    std::optional<Error> why = check_once(recorded, defined);
+    std::optional<domain::PendingWrite> why = check_once(recorded, defined);
     while (why && std::chrono::steady_clock::now() < end) {
         std::this_thread::sleep_for(check_interval);
         why = check_once(recorded, defined);

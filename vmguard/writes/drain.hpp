@@ -1,8 +1,8 @@
 // Checks that no write of a VM is still on its way, after its QEMU process has ended.
 #pragma once
 
-#include "heartbeat/base/error.hpp"
 #include "vmguard/domain/disks.hpp"
+#include "vmguard/domain/pending_write.hpp"
 #include "vmguard/writes/open_disks.hpp"
 
 #include <optional>
@@ -15,7 +15,7 @@ namespace inquest::writes {
 /// Disks of the definition that it lacks are checked by path, though a device may have no path.
 ///
 /// Blocks for as long as the storage hangs, and otherwise for less than a second.
-std::optional<Error> pending_writes(const OpenDisks& recorded,
-                                    const std::vector<domain::Disk>& defined);
+std::optional<domain::PendingWrite> pending_writes(const OpenDisks& recorded,
+                                                   const std::vector<domain::Disk>& defined);
 
 }  // namespace inquest::writes

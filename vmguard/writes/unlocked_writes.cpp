@@ -1,7 +1,6 @@
 #include "vmguard/writes/unlocked_writes.hpp"
 
 #include "heartbeat/base/descriptor.hpp"
-#include "vmguard/domain/disk_read.hpp"
 #include "vmguard/writes/closed_rings.hpp"
 #include "vmguard/writes/image_locks.hpp"
 
@@ -70,7 +69,8 @@ Error unknown_ring() {
 }
 
 /// Finds a write through any open file of that disk.
-std::optional<Error> writes_below(const std::string& path, const std::filesystem::path& root) {
+std::optional<domain::PendingWrite> writes_below(const std::string& path,
+                                                 const std::filesystem::path& root) {
     struct stat found {};
     if (::stat(path.c_str(), &found) != 0)
         return errno == ENOENT ? std::nullopt : std::optional(unknown_ring());
@@ -91,13 +91,13 @@ std::optional<Error> writes_below(const std::string& path, const std::filesystem
                                          root / "sys" / name / "inflight");
     if (writes == 0UL) return std::nullopt;
     // Other VMs write to the device below a file system.
-    return writes && is_device ? Error{domain::kernel_has_writes + path} : unknown_ring();
+    return writes && is_device ? domain::kernel_has_writes(path) : unknown_ring();
 }
 
 /// A closed ring does not tell whose it was, so the VM's own disks decide.
-std::optional<Error> beside_busy_ring(const OpenDisks& recorded,
-                                      const std::vector<domain::Disk>& defined,
-                                      const std::filesystem::path& root) {
+std::optional<domain::PendingWrite> beside_busy_ring(const OpenDisks& recorded,
+                                                     const std::vector<domain::Disk>& defined,
+                                                     const std::filesystem::path& root) {
     for (const OpenDisk& disk : recorded) {
         if (auto why = writes_below(disk.path, root)) return why;
     }
@@ -106,9 +106,9 @@ std::optional<Error> beside_busy_ring(const OpenDisks& recorded,
 
 }  // namespace
 
-std::optional<Error> unlocked_writes(const OpenDisks& recorded,
-                                     const std::vector<domain::Disk>& defined,
-                                     const std::filesystem::path& root) {
+std::optional<domain::PendingWrite> unlocked_writes(const OpenDisks& recorded,
+                                                    const std::vector<domain::Disk>& defined,
+                                                    const std::filesystem::path& root) {
     if (std::ranges::none_of(defined, &domain::Disk::needs_lent_lock)) return std::nullopt;
     const auto unlocked = std::ranges::find_if(recorded, [](const OpenDisk& disk) {
         return disk.locked_inode.empty() && !has_own_proof(disk.path);
@@ -122,13 +122,12 @@ std::optional<Error> unlocked_writes(const OpenDisks& recorded,
         case ClosedRings::drained: break;
         case ClosedRings::busy:
             if (unlocked == recorded.end()) return beside_busy_ring(recorded, defined, root);
-            return Error{std::string(domain::kernel_has_writes) +
-                         "an ended process, which may be this VM's"};
+            return domain::kernel_has_writes("an ended process, which may be this VM's");
         case ClosedRings::invisible:
             // Without a record, each failed start would hold its VM for ever.
             if (unlocked == recorded.end()) break;
-            return Error{std::string(domain::kernel_may_have_writes) + unlocked->path +
-                         ", which has no lock"};
+            return domain::held_by_kernel("the kernel may still have writes for " + unlocked->path +
+                                          ", which has no lock");
     }
     return std::nullopt;
 }

@@ -2,8 +2,8 @@
 // has not seen them open.
 #pragma once
 
-#include "heartbeat/base/error.hpp"
 #include "vmguard/domain/disks.hpp"
+#include "vmguard/domain/pending_write.hpp"
 #include "vmguard/writes/open_disks.hpp"
 
 #include <filesystem>
@@ -14,8 +14,8 @@ namespace inquest::writes {
 
 /// Why a write to such a disk may still land. May wait for storage. `root` has /proc, /sys and
 /// /dev. Pre: each recorded disk has passed its own check.
-std::optional<Error> unlocked_writes(const OpenDisks& recorded,
-                                     const std::vector<domain::Disk>& defined,
-                                     const std::filesystem::path& root = "/");
+std::optional<domain::PendingWrite> unlocked_writes(const OpenDisks& recorded,
+                                                    const std::vector<domain::Disk>& defined,
+                                                    const std::filesystem::path& root = "/");
 
 }  // namespace inquest::writes

@@ -322,6 +322,46 @@ tests:
         eval_time: 15m
         exp_samples: []
 
+  - name: "InquestPathFlapping is silent: n2 dies four times"
+    interval: 1m
+    input_series:
+      - {series: 'up{job="inquest",instance="n1"}', values: '1x30'}
+      - {series: 'inquest_node_info{cluster="c",node="n1",instance="n1"}', values: '1x30'}
+      - {series: 'inquest_quorate{instance="n1"}', values: '1x30'}
+      - {series: 'inquest_peer_verdict{instance="n1",peer="n2",verdict="lost"}', values: '0 1 0 1 0 1 0 1 0x20'}
+      - {series: 'inquest_path_flaps_total{instance="n1",peer="n2",path="lan-a",kind="udp"}', values: '0 1 1 2 2 3 3 4x20'}
+    promql_expr_test:
+      - expr: count without (alertstate) (ALERTS{alertstate="firing"})
+        eval_time: 10m
+        exp_samples: []
+
+  - name: "InquestPathFlapping fires: towards n3, although n2 was dead"
+    interval: 1m
+    input_series:
+      - {series: 'up{job="inquest",instance="n1"}', values: '1x30'}
+      - {series: 'inquest_node_info{cluster="c",node="n1",instance="n1"}', values: '1x30'}
+      - {series: 'inquest_quorate{instance="n1"}', values: '1x30'}
+      - {series: 'inquest_peer_verdict{instance="n1",peer="n2",verdict="lost"}', values: '0 1 0x20'}
+      - {series: 'inquest_path_flaps_total{instance="n1",peer="n3",path="lan-a",kind="udp"}', values: '0+1x20'}
+    promql_expr_test:
+      - expr: count without (alertstate) (ALERTS{alertstate="firing"})
+        eval_time: 10m
+        exp_samples:
+          - {labels: '{alertname="InquestPathFlapping",cluster="c",path="lan-a",severity="ticket"}', value: 1}
+
+  - name: "InquestPathLoss is silent: not even pending after n2 was dead"
+    interval: 1m
+    input_series:
+      - {series: 'up{job="inquest",instance="n1"}', values: '1x30'}
+      - {series: 'inquest_node_info{cluster="c",node="n1",instance="n1"}', values: '1x30'}
+      - {series: 'inquest_quorate{instance="n1"}', values: '1x30'}
+      - {series: 'inquest_peer_verdict{instance="n1",peer="n2",verdict="lost"}', values: '0 1x3 0x20'}
+      - {series: 'inquest_path_loss_ratio{instance="n1",peer="n2",path="lan-a",kind="udp"}', values: '0 1x3 0.3 0x20'}
+    promql_expr_test:
+      - expr: ALERTS
+        eval_time: 9m
+        exp_samples: []
+
   - name: "InquestBusLinkDown fires: a firewall knows only the port of the beats"
     interval: 15s
     input_series:

@@ -1,6 +1,8 @@
 #include "heartbeat/cli/arguments/command_line.hpp"
 
 #include "heartbeat/cli/arguments/grammar.hpp"
+#include "heartbeat/cli/arguments/health_command_line.hpp"
+#include "heartbeat/cli/arguments/help_groups.hpp"
 #include "heartbeat/cli/arguments/host_command_line.hpp"
 #include "heartbeat/cli/arguments/import_command_line.hpp"
 #include "heartbeat/cli/arguments/life_command_line.hpp"
@@ -114,11 +116,18 @@ std::string help_of(const CLI::App& app) {
     return "see " + words + "--help";
 }
 
-/// A word that is no verb where one is needed; CLI11 would only say that one is missing.
-Aside unknown_verb(const CLI::App& app, const std::string& word) {
+/// CLI11 only says what is missing, although an unknown word may stand in its place.
+Aside missing_word(const CLI::App& app, const CLI::RequiredError& error) {
+    std::vector<std::string> unknown = app.remaining(true);
+    std::erase(unknown, "--");
+    const std::string word = unknown.empty() ? "" : unknown.front();
+    if (word.starts_with('-'))
+        return wrong_usage("\"" + one_line(word) + "\" is not an option of this command",
+                           help_of(app));
     std::vector<std::string> names;
     for (const CLI::App* verb : asked_of(app)->get_subcommands({}))
         names.push_back(verb->get_name());
+    if (unknown.empty() || names.empty()) return wrong_usage(one_line(error.what()), help_of(app));
     return wrong_usage("\"" + one_line(word) + "\" is not a command",
                        config::suggestion(word, {names.begin(), names.end()}));
 }
@@ -142,6 +151,7 @@ void describe(CLI::App& app, Command& command) {
     status->add_flag("--watch", command.watch, "refresh every second; press q to quit");
     status->callback([&command] { command.verb = Verb::status; });
 
+    describe_health(app, command);
     describe_check(app, command);
 
     CLI::App* paths = app.add_subcommand("paths", "show each heartbeat path and its peers");
@@ -170,12 +180,15 @@ void describe(CLI::App& app, Command& command) {
 
     CLI::App* doctor = app.add_subcommand("doctor", "check this node's health and suggest fixes");
     doctor->callback([&command] { command.verb = Verb::doctor; });
+
+    group_help(app);
 }
 
 tl::expected<Command, Aside> parse_command(std::vector<std::string> words) {
     Command command;
     CLI::App app("Monitor and manage the cluster through this node's inquestd.", "inquest");
     describe(app, command);
+    if (words.empty()) return tl::unexpected(Aside{app.help(), Aside::Kind::wrong_usage});
     std::reverse(words.begin(), words.end());  // CLI11 takes them from the back
     try {
         app.parse(words);
@@ -186,9 +199,7 @@ tl::expected<Command, Aside> parse_command(std::vector<std::string> words) {
     } catch (const CLI::CallForVersion& version) {
         return tl::unexpected(Aside{std::string(version.what()) + "\n"});
     } catch (const CLI::RequiredError& error) {
-        const std::vector<std::string> unknown = app.remaining(true);
-        return tl::unexpected(unknown.empty() ? wrong_usage(one_line(error.what()), help_of(app))
-                                              : unknown_verb(app, unknown.front()));
+        return tl::unexpected(missing_word(app, error));
     } catch (const CLI::ParseError& error) {
         if (app.got_subcommand("check"))
             return tl::unexpected(Aside{one_line(error.what()), Aside::Kind::wrong_check});

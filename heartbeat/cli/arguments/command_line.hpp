@@ -1,6 +1,7 @@
 // What was typed: the verb and its options, or why it is no command.
 #pragma once
 
+#include "heartbeat/cli/arguments/health_options.hpp"
 #include "heartbeat/cli/arguments/import_options.hpp"
 #include "heartbeat/cli/arguments/life_options.hpp"
 #include "heartbeat/cli/arguments/notify_options.hpp"
@@ -22,6 +23,7 @@ namespace inquest::cli {
 
 enum class Verb : std::uint8_t {
     status,
+    health,
     check,
     paths,
     explain,
@@ -99,6 +101,7 @@ struct Command {
     std::vector<std::string> packages;  ///< upgrade: files to install; none: from apt's sources
     bool no_install = false;            ///< upgrade
     std::vector<std::string> parts;     ///< drill: the kinds of tests to run; none: all
+    HealthOptions health;
     NotifyOptions notify;
     LifeOptions life;
     VmOptions vm;

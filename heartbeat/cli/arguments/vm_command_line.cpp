@@ -1,8 +1,8 @@
 #include "heartbeat/cli/arguments/vm_command_line.hpp"
 
 #include "heartbeat/cli/arguments/grammar.hpp"
-#include "heartbeat/config/duration.hpp"
-#include "heartbeat/core/cluster/vm_options.hpp"
+#include "heartbeat/core/settings/text_format.hpp"
+#include "heartbeat/vm_options/options.hpp"
 
 #include <CLI/CLI.hpp>
 
@@ -11,28 +11,6 @@
 
 namespace inquest::cli {
 namespace {
-
-std::string limit_problem(const std::string& typed) {
-    const auto limit = restart_limit(typed);
-    return limit ? "" : limit.error();
-}
-
-const CLI::Validator is_limit(limit_problem, "K/TIME", "limit");
-
-std::string day_problem(const std::string& typed) {
-    const auto length = config::parse_duration(typed);
-    return length && *length > shutdown_timeout_max ? "is longer than 24h" : "";
-}
-
-const CLI::Validator fits_a_day(day_problem, "", "day");
-
-std::string migration_timeout_problem(const std::string& typed) {
-    if (typed == "default") return "";
-    const std::string problem = length_problem(typed);
-    return problem.empty() ? day_problem(typed) : problem;
-}
-
-const CLI::Validator is_migration_timeout(migration_timeout_problem, "LENGTH", "length");
 
 /// An unset variable of a script must not choose the default.
 std::string name_problem(const std::string& typed) { return typed.empty() ? "names no node" : ""; }
@@ -49,37 +27,40 @@ void add_timeout(CLI::App* verb, VmOptions& typed) {
         ->capture_default_str();
 }
 
-/// The daemon checks the values, since most of them name VMs or nodes.
-void add_service_options(CLI::App& guard, VmOptions& typed) {
-    const auto add = [&](const std::string& name, const char* value, const char* help) {
-        return guard
-            .add_option_function<std::string>(
-                "--" + name,
-                [&typed, name](const std::string& text) { typed.service[name] = text; }, help)
-            ->type_name(value);
+CLI::Option* add_vm_flag(CLI::App& guard, const vm_options::Option& row, vm_options::Texts& patch) {
+    using Number = std::optional<std::uint16_t>;
+    const auto keep = [&patch, &row](const std::string& text) { patch[row.name] = text; };
+    const auto keep_number = [keep](const Number& number) {
+        if (number) keep(std::to_string(*number));
     };
-    add("on-storage-loss", "ACTION",
-        "if its node cannot read its disk, and another node can: `recover` it\n"
-        "there, only `report`, or the cluster's `default`")
-        ->check(CLI::IsMember({"recover", "report", "default"}));
-    add("on-network-loss", "ACTION",
-        "if its bridge has no uplink on its node, and has one on another:\n"
-        "`migrate` it live, only `report`, or the cluster's `default`")
-        ->check(CLI::IsMember({"migrate", "report", "default"}));
-    add("health", "CHECK",
-        "restart a guest that was healthy and now fails this check: `agent`,\n"
-        "tcp:PORT, http:URL, the path of a program, or `none` (default)");
-    add("health-timeout", "LENGTH", "how long the check must fail (default: 60s)");
-    add("after", "VMS", "start it once these VMs are up, such as db,dns; or `none`");
-    add("after-delay", "LENGTH",
-        "they are up once they have run this long; by default once they are\n"
-        "healthy, or, without a health check, once they run");
-    add("after-timeout", "LENGTH", "start it anyway after this time, with an alert (default: 5m)");
-    add("prefer", "NODES", "the nodes that it starts on if it can, the best first; or `none`");
-    add("failback", "SWITCH", "migrate it back to a preferred node that returns (default: off)")
-        ->check(CLI::IsMember({"on", "off"}));
-    add("spread", "GROUP", "VMs of this group avoid each other where they can; or `none`");
-    add("together", "GROUP", "VMs of this group share a node where they can; or `none`");
+    const auto keep_all = [keep](const vm_options::Values& items) { keep(join(items, ",")); };
+    if (row.type == vm_options::Option::Type::number)
+        return guard.add_option_function<Number>(row.flag(), keep_number, row.help);
+    if (!row.is_repeated) return guard.add_option_function<std::string>(row.flag(), keep, row.help);
+    return guard.add_option_function<vm_options::Values>(row.flag(), keep_all, row.help)
+        ->take_all()
+        ->allow_extra_args(false);
+}
+
+/// The daemon checks the rest, since many values name VMs or nodes.
+void check_usage(CLI::Option& flag, const vm_options::Option& row) {
+    if (vm_options::Values words = row.choices; !words.empty()) {
+        if (std::ranges::count(words, row.default_value) == 0)
+            words.emplace_back(row.default_value);
+        flag.check(CLI::IsMember(words));
+    }
+    // The empty variables of a script must not clear the list.
+    if (row.is_repeated)
+        flag.check([](const std::string& text) -> std::string {
+            return text.find_first_not_of(", ") == std::string::npos
+                       ? "a value is empty; `none` removes all"
+                       : "";
+        });
+    if (row.syntax == nullptr) return;
+    flag.check([&row](const std::string& text) {
+        const vm_options::Normalized normal = row.syntax(text);
+        return normal || row.is_unset_by(text) ? std::string() : normal.error();
+    });
 }
 
 void describe_guard(CLI::App& vm, Command& command) {
@@ -97,43 +78,8 @@ void describe_guard(CLI::App& vm, Command& command) {
         "The hypervisor then refuses to start the VM where the cluster has not placed it:\n"
         "use `inquest vm start` and `inquest vm stop`. See docs/guides/vms.md.");
     add_name(guard, typed);
-    guard->add_option("--priority", typed.priority,
-                      "restart priority after a failure, highest first (default: 0)");
-    guard->add_option("--group", typed.group,
-                      "anti-affinity group: its VMs never share a node; \"\" for none");
-    guard->add_option("--nodes", typed.nodes,
-                      "nodes allowed to run the VM, such as n1,n2 (default: all)");
-    guard
-        ->add_option("--on-isolation", typed.on_isolation,
-                     "action when the VM's node is isolated for too long: `stop`, `pause`\n"
-                     "until the watchdog resets the node, `keep-running` (only if fence\n"
-                     "devices alone confirm fencing), or `auto` for the safest (default)")
-        ->check(CLI::IsMember(words_of<OnIsolation, std::string>()));
-    guard
-        ->add_option("--max-restarts", typed.max_restarts,
-                     "stop restarting the VM if it fails more often (default: 3/1h)")
-        ->check(is_limit);
-    guard
-        ->add_option("--probe", typed.probes,
-                     "guest address that blocks a start while it answers; repeatable, or `none`")
-        ->take_all()
-        ->allow_extra_args(false);
-    guard
-        ->add_option("--shutdown-timeout", typed.shutdown_timeout,
-                     "time to shut down before a forced power-off, up to 24h (default: 60s)")
-        ->check(is_length)
-        ->check(fits_a_day);
-    guard
-        ->add_option("--on-shutdown", typed.on_shutdown,
-                     "after a shutdown from inside or a power-off through the hypervisor:\n"
-                     "`restart` the VM (default), or let it `stay-off`")
-        ->check(CLI::IsMember(words_of<OnShutdown, std::string>()));
-    guard
-        ->add_option("--migration-timeout", typed.migration_timeout,
-                     "abort a live migration after this time, up to 24h;\n"
-                     "`default` is 5m, and 30s for each GiB of memory")
-        ->check(is_migration_timeout);
-    add_service_options(*guard, typed);
+    for (const vm_options::Option& row : vm_options::all_options())
+        check_usage(*add_vm_flag(*guard, row, typed.patch)->type_name(row.value_name), row);
     add_timeout(guard, typed);
 }
 

@@ -3,6 +3,7 @@
 #include "heartbeat/cli/client/becoming_member.hpp"
 #include "heartbeat/cli/client/daemon_process.hpp"
 #include "heartbeat/cli/client/node_files.hpp"
+#include "heartbeat/health/host/asking.hpp"
 
 namespace inquest::cli {
 
@@ -17,6 +18,13 @@ Or<Json> ask(const Command& command, const wire::Request& request) {
     Or<Json> reply = ask(command.run, request);
     if (reply || reply.error().exit != wire::Exit::failed) return reply;
     return tl::unexpected(no_node_here(command).value_or(reply.error()));
+}
+
+void warn_of_findings(const Command& command) {
+    const Or<health::Survey> seen = health::survey(command.run);
+    if (!seen) return;
+    for (const api::Item& item : seen->list.findings)
+        say("warning: " + health::summary_of(item) + "; see `inquest health`\n");
 }
 
 }  // namespace inquest::cli

@@ -1,5 +1,6 @@
 #include "heartbeat/cli/client/becoming_member.hpp"
 
+#include "heartbeat/api/status.hpp"
 #include "heartbeat/cli/client/conversation.hpp"
 #include "heartbeat/cli/client/daemon_process.hpp"
 #include "heartbeat/cli/client/terminal.hpp"
@@ -40,19 +41,9 @@ std::optional<wire::ErrorMessage> hopeless(const Json& ledger, const std::string
                               "to start over, run `inquest reset-node` first"};
 }
 
-bool hears_anybody(const Json& status) {
-    for (const Json& peer : list_of(status, "peers")) {
-        for (const Json& path : list_of(peer, "paths")) {
-            const std::string state = text_of(path, "state");
-            if (state == "fresh" || state == "late") return true;
-        }
-    }
-    return false;
-}
-
 /// A newcomer that gets beats, and none with a key of its token.
 std::optional<wire::ErrorMessage> outdated_keys(const Command& command, const Json& ledger,
-                                                const Json& status) {
+                                                const api::Status& status) {
     if (text_of(ledger, "standing") == "joined" || hears_anybody(status)) return std::nullopt;
     const Or<Json> doctor = ask(command.run, {.verb = wire::Verb::doctor});
     if (!doctor) return std::nullopt;
@@ -138,9 +129,9 @@ wire::Exit become_member(const Command& command, const std::string& uuid) {
     do {
         lacks_coordinator = false;
         const Or<Json> ledger = ask(command.run, {.verb = wire::Verb::ledger});
-        const Or<Json> status = ask(command.run, {.verb = wire::Verb::status});
+        const auto status = api::ask<api::Status>(command.run);
         if (!ledger || !status) {
-            const wire::ErrorMessage& error = (ledger ? status : ledger).error().error;
+            const wire::ErrorMessage& error = (ledger ? status.error() : ledger.error()).error;
             blocked = "inquestd: " + error.what + ": " + error.why;
             continue;
         }
@@ -157,7 +148,7 @@ wire::Exit become_member(const Command& command, const std::string& uuid) {
         lacks_coordinator = missing != nullptr && missing->lacks_coordinator;
     } while (waiting.goes_on(blocked));
     show(command, checks);
-    if (const Or<Json> status = ask(command.run, {.verb = wire::Verb::status}))
+    if (const auto status = api::ask<api::Status>(command.run))
         say(warnings_text(screen_here(), *status));
     if (is_settled(checks)) return verdict(checks);
     return refused(waiting.ended("this node is not a full member yet", next,

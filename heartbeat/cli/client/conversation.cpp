@@ -6,15 +6,6 @@
 #include <utility>
 
 namespace inquest::cli {
-namespace {
-
-wire::ErrorReply not_understood() {
-    return {{"invalid reply from inquestd", "it is not a JSON object",
-             "install the same version of inquest and inquestd"},
-            wire::Exit::failed};
-}
-
-}  // namespace
 
 void print(std::string_view text) { print_unfiltered(terminal_text(text)); }
 
@@ -43,15 +34,21 @@ Or<Json> receive(Client& client, Client::Wait wait) {
     const Or<std::string> text = client.receive(wait);
     if (!text) return tl::unexpected(text.error());
     auto json = parse_reply(*text);
-    if (!json) return tl::unexpected(not_understood());
+    if (!json) return tl::unexpected(api::invalid_reply());
     return std::move(*json);
 }
 
 Or<Json> ask(const std::filesystem::path& run, const wire::Request& request) {
-    Or<Client> client = Client::connect(run);
+    Or<Client> client = api::send_request(run, request);
     if (!client) return tl::unexpected(client.error());
-    if (const auto sent = client->send(request); !sent) return tl::unexpected(sent.error());
     return receive(*client, Client::Wait::bounded);
+}
+
+std::string vm_json(const api::Answer<api::Vms>& reply, const api::Vm& vm) {
+    const Json whole = parse_reply(reply.json).value_or(Json());
+    const Json& all = list_of(whole, "vms");
+    const auto place = static_cast<std::size_t>(&vm - reply.vms.data());
+    return place < all.size() ? line(all[place]) : api::to_json(vm);
 }
 
 }  // namespace inquest::cli

@@ -1,7 +1,8 @@
 // One question to inquestd and its answer; and how a refusal reads.
 #pragma once
 
-#include "heartbeat/cli/client/client.hpp"
+#include "heartbeat/api/client/client.hpp"
+#include "heartbeat/api/vms.hpp"
 #include "heartbeat/cli/text/reply.hpp"
 #include "heartbeat/wire/local/control.hpp"
 
@@ -11,8 +12,8 @@
 
 namespace inquest::cli {
 
-template <typename T>
-using Or = Client::Or<T>;
+using api::Client;
+using api::Or;
 
 /// To standard output, at once.
 void print(std::string_view text);
@@ -31,5 +32,8 @@ Or<Json> receive(Client& client, Client::Wait wait);
 
 /// The answer of the inquestd whose socket is in the folder `run`.
 Or<Json> ask(const std::filesystem::path& run, const wire::Request& request);
+
+/// The daemon's own JSON of one VM, for `--json`. Pre: `vm` is an element of `reply.vms`.
+std::string vm_json(const api::Answer<api::Vms>& reply, const api::Vm& vm);
 
 }  // namespace inquest::cli

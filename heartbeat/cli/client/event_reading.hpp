@@ -2,7 +2,7 @@
 #pragma once
 
 #include "heartbeat/cli/arguments/command_line.hpp"
-#include "heartbeat/cli/client/client.hpp"
+#include "heartbeat/cli/client/conversation.hpp"
 #include "heartbeat/cli/text/moment.hpp"
 
 #include <functional>

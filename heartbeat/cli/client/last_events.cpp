@@ -1,6 +1,6 @@
 #include "heartbeat/cli/client/last_events.hpp"
 
-#include "heartbeat/cli/client/client.hpp"
+#include "heartbeat/cli/client/conversation.hpp"
 #include "heartbeat/cli/client/event_reading.hpp"
 #include "heartbeat/cli/text/event_text.hpp"
 #include "heartbeat/cli/text/reply.hpp"
@@ -39,14 +39,15 @@ Client::Or<void> each_event_since(Client& client, Duration back,
 
 }  // namespace
 
-std::vector<Json> agreed_since(const std::filesystem::path& run, Duration back) {
-    std::vector<Json> agreed;
+std::vector<incidents::Event> agreed_since(const std::filesystem::path& run, Duration back) {
+    std::vector<incidents::Event> agreed;
     Client::Or<Client> client = Client::connect(run);
     if (!client) return agreed;
     static_cast<void>(each_event_since(*client, back, [&](const Json& event) {
-        const bool accepted = text_of(event, "to") == word(EntryRefusal::none);
-        if (text_of(event, "event") == word(Transition::Kind::agreed) && accepted)
-            agreed.push_back(event);
+        const auto read = incidents::parse_event(line(event));
+        if (read && read->kind == word(Transition::Kind::agreed) &&
+            read->to == word(EntryRefusal::none))
+            agreed.push_back(*read);
     }));
     return agreed;
 }

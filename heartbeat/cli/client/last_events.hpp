@@ -4,6 +4,7 @@
 #include "heartbeat/base/error.hpp"
 #include "heartbeat/cli/text/moment.hpp"
 #include "heartbeat/cli/text/reply.hpp"
+#include "heartbeat/incidents/event.hpp"
 #include "heartbeat/reboot_reason/facts.hpp"
 
 #include <filesystem>
@@ -20,7 +21,7 @@ struct LastEvents {
 
 /// What the members have agreed on in the last `back`, oldest first, as events of this node;
 /// nothing where its inquestd does not answer.
-std::vector<Json> agreed_since(const std::filesystem::path& run, Duration back);
+std::vector<incidents::Event> agreed_since(const std::filesystem::path& run, Duration back);
 
 /// `run` is the folder of inquestd's socket.
 LastEvents last_events(const std::filesystem::path& run, Wall until, Wall now);

@@ -1,6 +1,7 @@
 // Tells a command which nodes the local daemon no longer hears.
 #pragma once
 
+#include "heartbeat/api/status.hpp"
 #include "heartbeat/cli/arguments/command_line.hpp"
 #include "heartbeat/cli/client/conversation.hpp"
 #include "heartbeat/cli/client/waiting.hpp"
@@ -23,14 +24,13 @@ class Liveness {
 
  private:
     void refresh();
-    const Json* peer(const std::string& node) const;
-    bool has_new_heartbeat(const Json& peer) const;
+    bool has_new_heartbeat(const api::Peer& peer) const;
 
     const Command& command_;
     std::chrono::steady_clock::time_point made_ = std::chrono::steady_clock::now();
     std::chrono::steady_clock::time_point asked_;
     Waiting waiting_;  ///< one deadline for all nodes
-    Json status_;
+    api::Status status_;
 };
 
 }  // namespace inquest::cli

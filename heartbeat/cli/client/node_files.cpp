@@ -228,11 +228,11 @@ std::vector<std::filesystem::path> manifest(const Folders& folders) {
     std::vector<fs::path> found;
     collect(folders.etc, {"cluster.toml"}, found);
     collect(folders.state,
-            {"begin", "recover", "restore", "ledger.db", "events.db", "member", "removed", "boot",
-             "machine", "run", "guarded", "guarded-disks", "guarded.sums", "watchdog.test",
-             "oldest-release", "upgrading", "inquestd.log", "notify.json"},
+            {"begin", "recover", "restore", "ledger.db", "events.db", "vm-history", "member",
+             "removed", "boot", "machine", "run", "guarded", "guarded-disks", "guarded.sums",
+             "watchdog.test", "oldest-release", "upgrading", "inquestd.log", "notify.json"},
             found);
-    collect(folders.run, {"inquestd.sock", "inquestd.lock", "lease", "run"}, found);
+    collect(folders.run, {"inquestd.sock", "inquestd.lock", "lease", "run", "vm-history"}, found);
     std::error_code ignored;
     for (const fs::directory_entry& entry : fs::directory_iterator(folders.run, ignored)) {
         if (entry.path().extension() == ".token") found.push_back(entry.path());

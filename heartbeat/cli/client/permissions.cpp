@@ -44,6 +44,12 @@ constexpr std::array verbs_of_root{Verb::init,
                                    Verb::notify,
                                    Verb::rdma_selftest};
 
+bool needs_root(const Command& command) {
+    if (command.verb != Verb::health) return std::ranges::count(verbs_of_root, command.verb) > 0;
+    return command.health.action == HealthOptions::Action::mute ||
+           command.health.action == HealthOptions::Action::unmute;
+}
+
 }  // namespace
 
 bool is_denied(const std::filesystem::path& path) {
@@ -55,8 +61,7 @@ bool is_ordinary_user(const std::filesystem::path& etc) {
 }
 
 std::optional<wire::ErrorReply> permission_refusal(const Command& command) {
-    if (std::ranges::count(verbs_of_root, command.verb) > 0 &&
-        is_denied(command.run / "inquestd.sock"))
+    if (needs_root(command) && is_denied(command.run / "inquestd.sock"))
         return wire::ErrorReply{
             {"not permitted", "this user may only read the cluster's state", "run this as root"},
             wire::Exit::not_permitted};

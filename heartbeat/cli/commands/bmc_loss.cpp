@@ -27,30 +27,31 @@ bool works_without_bmc(const FenceMethod& part, std::span<const FenceDevice> dev
 }
 
 /// Nothing: that node has not opened a watchdog.
-std::optional<Trusted> trust_in(const Json& node) {
-    const Json& terms = object_of(node, "terms");
-    if (terms.empty()) return std::nullopt;
-    return flag_of(terms, "trusted") ? Trusted::yes : Trusted::no;
+std::optional<Trusted> trust_in(const std::optional<api::Terms>& terms) {
+    if (!terms) return std::nullopt;
+    return terms->trusted ? Trusted::yes : Trusted::no;
 }
 
-std::optional<Trusted> peer_trust(const Json& status, const std::string& node) {
-    for (const Json& peer : list_of(status, "peers")) {
-        if (text_of(peer, "name") == node) return trust_in(peer);
-    }
-    return std::nullopt;
+std::optional<Trusted> peer_trust(const api::Status& status, const std::string& node) {
+    const api::Peer* peer = find_peer(status, node);
+    return peer == nullptr ? std::nullopt : trust_in(peer->terms);
 }
 
 /// What this node has committed, or else will commit.
-std::optional<Trusted> own_trust(const config::HostConfig& host, const Json& status) {
-    const auto committed = trust_in(status);
+std::optional<Trusted> own_trust(const config::HostConfig& host, const api::Status& status) {
+    const auto committed = trust_in(status.terms);
     return committed || !host.watchdog ? committed : watchdog::expected_trust(*host.watchdog);
 }
 
-std::string stay_down(const std::vector<std::string>& nodes, const std::string& cause) {
-    return "if " + join(nodes, " or ") +
-           " loses power together with its BMC, its VMs stay down until `inquest confirm-off`, "
-           "because " +
-           cause;
+api::Check stay_down(const std::vector<std::string>& nodes, const std::string& cause,
+                     const std::string& remedy) {
+    return {
+        "power cut", api::Check::warning,
+        "if " + join(nodes, " or ") +
+            " loses power together with its BMC, its VMs stay down until `inquest confirm-off`, "
+            "because " +
+            cause,
+        remedy, "power-cut-no-failover"};
 }
 
 }  // namespace
@@ -69,7 +70,12 @@ bool depends_on_bmc(const FenceTopology& plan, std::span<const FenceDevice> devi
     return uses_bmc;
 }
 
-std::vector<BmcLossWarning> bmc_loss_warnings(const config::HostConfig& host, const Json& status) {
+bool is_trusted_after_reboot(const config::HostConfig& host, const api::Status& status) {
+    return host.watchdog && !host.watchdog->trusted_because.empty() && status.watchdog.open &&
+           trust_in(status.terms) == Trusted::no;
+}
+
+api::Checks bmc_loss_warnings(const config::HostConfig& host, const api::Status& status) {
     std::vector<std::string> untrusted, without_level;
     for (const MemberConfig& member : host.cluster.members) {
         const Trusted trust =
@@ -79,23 +85,28 @@ std::vector<BmcLossWarning> bmc_loss_warnings(const config::HostConfig& host, co
             depends_on_bmc(member.fence, host.cluster.devices, trust))
             (trust == Trusted::no ? untrusted : without_level).push_back(member.name);
     }
-    std::vector<BmcLossWarning> warnings;
+    api::Checks warnings;
+    if (is_trusted_after_reboot(host, status) &&
+        std::erase(untrusted, host.member(host.self).name) > 0)
+        warnings.push_back(stay_down({host.member(host.self).name},
+                                     "its watchdog is not trusted yet",
+                                     watchdog::reboot_for_trust));
     if (!untrusted.empty())
-        warnings.push_back({stay_down(untrusted, "its watchdog is not trusted"),
-                            "trust it there with `inquest setup` or `trusted_because`, or add a "
-                            "switched power strip as a level"});
+        warnings.push_back(stay_down(untrusted, "its watchdog is not trusted",
+                                     "trust it there with `inquest setup` and a reboot, or add a "
+                                     "switched power strip as a level"));
     if (!without_level.empty())
-        warnings.push_back(
-            {stay_down(without_level, "no fencing level works without the BMC"),
-             "add a switched power strip, or the level `self` if no VM has `keep-running`"});
+        warnings.push_back(stay_down(
+            without_level, "no fencing level works without the BMC",
+            "add a switched power strip, or the level `self` if no VM has `keep-running`"));
     return warnings;
 }
 
-bool awaits_watchdogs(const config::HostConfig& host, const Json& status) {
+bool awaits_watchdogs(const config::HostConfig& host, const api::Status& status) {
     const auto& members = host.cluster.members;
-    return std::ranges::any_of(list_of(status, "peers"), [&](const Json& peer) {
-        const auto member = std::ranges::find(members, text_of(peer, "name"), &MemberConfig::name);
-        return member != members.end() && text_of(peer, "verdict") == "alive" && !trust_in(peer) &&
+    return std::ranges::any_of(status.peers, [&](const api::Peer& peer) {
+        const auto member = std::ranges::find(members, peer.name, &MemberConfig::name);
+        return member != members.end() && peer.verdict == Verdict::alive && !trust_in(peer.terms) &&
                depends_on_bmc(member->fence, host.cluster.devices, Trusted::no) &&
                !depends_on_bmc(member->fence, host.cluster.devices, Trusted::yes);
     });

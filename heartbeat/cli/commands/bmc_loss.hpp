@@ -2,7 +2,8 @@
 // other fencing level must confirm that the node is off. For `setup`, `arm` and `doctor`.
 #pragma once
 
-#include "heartbeat/cli/text/reply.hpp"
+#include "heartbeat/api/check.hpp"
+#include "heartbeat/api/status.hpp"
 #include "heartbeat/config/host_config.hpp"
 #include "heartbeat/core/settings/self_fencing.hpp"
 
@@ -16,15 +17,13 @@ namespace inquest::cli {
 bool depends_on_bmc(const FenceTopology& plan, std::span<const FenceDevice> devices,
                     Trusted watchdog);
 
-struct BmcLossWarning {
-    std::string what;
-    std::string remedy;
-};
-
 /// One warning for each cause. Another node's watchdog passes until that node has opened it.
-std::vector<BmcLossWarning> bmc_loss_warnings(const config::HostConfig& host, const Json& status);
+api::Checks bmc_loss_warnings(const config::HostConfig& host, const api::Status& status);
 
 /// True if a peer that is up depends on a watchdog that it has not opened yet.
-bool awaits_watchdogs(const config::HostConfig& host, const Json& status);
+bool awaits_watchdogs(const config::HostConfig& host, const api::Status& status);
+
+/// True if node.toml trusts the watchdog, but this boot has opened it without that trust.
+bool is_trusted_after_reboot(const config::HostConfig& host, const api::Status& status);
 
 }  // namespace inquest::cli

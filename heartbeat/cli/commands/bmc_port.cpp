@@ -1,6 +1,6 @@
 #include "heartbeat/cli/commands/bmc_port.hpp"
 
-#include "heartbeat/cli/client/asking.hpp"
+#include "heartbeat/api/client/client.hpp"
 #include "heartbeat/core/settings/text_format.hpp"
 #include "heartbeat/service/program_output.hpp"
 
@@ -104,12 +104,12 @@ std::optional<SharedBmcPort> shared_bmc_port(const Ipmitool& ipmitool,
     return SharedBmcPort{same->name};
 }
 
-std::string bmc_port_text(const SharedBmcPort& port, const Json& paths) {
+std::string bmc_port_text(const SharedBmcPort& port, const api::Paths& paths) {
     std::vector<std::string> names;
-    for (const Json& path : list_of(paths, "paths")) {
-        const std::string name = text_of(path, "name"), fate = text_of(path, "fate");
-        for (const Json& link : list_of(object_of(path, "local"), "links")) {
-            if (text_of(link, "name") != port.name) continue;
+    for (const api::Path& path : paths.paths) {
+        const std::string name = path.name, fate = path.fate;
+        for (const api::Link& link : path.local.links) {
+            if (link.name != port.name) continue;
             names.push_back(fate.empty() || fate == name ? name : name + " (" + fate + ")");
         }
     }
@@ -126,7 +126,8 @@ std::string bmc_port_here(const Command& command) {
     };
     const auto port = shared_bmc_port(ipmitool, "/sys/class/net");
     if (!port) return "";
-    return bmc_port_text(*port, ask(command, {.verb = wire::Verb::paths}).value_or(Json::object()));
+    return bmc_port_text(*port,
+                         api::ask<api::Paths>(command.run).value_or(api::Answer<api::Paths>{}));
 }
 
 }  // namespace inquest::cli

@@ -4,8 +4,8 @@
 // use the MAC address of the port. A vendor's command goes only to that vendor's BMC.
 #pragma once
 
+#include "heartbeat/api/paths.hpp"
 #include "heartbeat/cli/arguments/command_line.hpp"
-#include "heartbeat/cli/text/reply.hpp"
 
 #include <filesystem>
 #include <functional>
@@ -28,7 +28,7 @@ std::optional<SharedBmcPort> shared_bmc_port(const Ipmitool& ipmitool,
                                              const std::filesystem::path& net);
 
 /// `paths` is the reply to `inquest paths`.
-std::string bmc_port_text(const SharedBmcPort& port, const Json& paths);
+std::string bmc_port_text(const SharedBmcPort& port, const api::Paths& paths);
 
 /// That text for this host; empty if no shared port is known.
 std::string bmc_port_here(const Command& command);

@@ -58,6 +58,7 @@ std::string bundle_text(const Command& command) {
     using Calls = std::vector<std::vector<const char*>>;
     const Calls own{{"--version"},
                     {"status", "--matrix"},
+                    {"health"},
                     {"doctor"},
                     {"paths"},
                     {"fence", "status"},
@@ -68,6 +69,7 @@ std::string bundle_text(const Command& command) {
                     {"events", "--since", "1h"},
                     {"report"},
                     {"status", "--json"},
+                    {"health", "--json"},
                     {"vm", "list", "--json"}};
     const Calls host{
         {"uname", "-a"},

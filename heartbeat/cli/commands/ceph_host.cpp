@@ -3,7 +3,7 @@
 #include "heartbeat/base/saved_text.hpp"
 #include "heartbeat/cli/client/agreed_config.hpp"
 #include "heartbeat/cli/text/ceph_checks.hpp"
-#include "heartbeat/cli/text/doctor_text.hpp"
+#include "heartbeat/cli/text/reply.hpp"
 #include "heartbeat/config/ceph_device.hpp"
 #include "heartbeat/config/files.hpp"
 #include "heartbeat/core/cluster/fence_planning.hpp"
@@ -18,6 +18,7 @@ namespace inquest::cli {
 namespace {
 
 using namespace std::chrono_literals;
+using CephAnswer = decltype(ceph::ask_cluster({}, {}));
 
 domain::CephLogin login_of(const Command& command, const FenceDevice& device) {
     domain::CephLogin login{{"username", "inquest"}};
@@ -63,15 +64,16 @@ bool has_ceph_configuration() {
     return std::filesystem::exists(std::filesystem::symlink_status("/etc/ceph/ceph.conf", ignored));
 }
 
-void add_ceph_checks(const Command& command, Json& checks) {
+void add_ceph_checks(const Command& command, api::Checks& checks) {
     ask_clusters(command, 10s,
-                 [&](const auto& cluster, const FenceDevice* device, const ClusterState& state,
-                     const AgreedMember& self) {
+                 [&](const CephAnswer& cluster, const FenceDevice* device,
+                     const ClusterState& state, const AgreedMember& self) {
                      if (!cluster)
-                         return checks.push_back(
-                             doctor_check("Ceph", device == nullptr ? "warning" : "failed",
-                                          cluster.error().why, "see `ceph status`"));
-                     for (const Json& check : ceph_checks(*cluster, device, state, self))
+                         return checks.push_back(api::Check{
+                             "Ceph", device == nullptr ? api::Check::warning : api::Check::failed,
+                             cluster.error().why, "see `ceph status`"}
+                                                     .coded("ceph-unreachable"));
+                     for (const api::Check& check : ceph_checks(*cluster, device, state, self))
                          checks.push_back(check);
                  });
 }
@@ -81,7 +83,7 @@ void add_ceph_evidence(const Command& command, Json& explanation) {
         return;
     ask_clusters(
         command, 3s,
-        [&](const auto& cluster, const FenceDevice* device, const ClusterState& state,
+        [&](const CephAnswer& cluster, const FenceDevice* device, const ClusterState& state,
             const AgreedMember&) {
             const AgreedMember* node = state.member(text_of(explanation, "node"));
             if (node == nullptr) return;

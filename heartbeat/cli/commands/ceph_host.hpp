@@ -2,13 +2,14 @@
 // or else the one of ceph.conf.
 #pragma once
 
+#include "heartbeat/api/check.hpp"
 #include "heartbeat/cli/client/asking.hpp"
 
 namespace inquest::cli {
 
 bool has_ceph_configuration();
 
-void add_ceph_checks(const Command& command, Json& checks);
+void add_ceph_checks(const Command& command, api::Checks& checks);
 
 /// Adds to the reasons of an explanation about a node.
 void add_ceph_evidence(const Command& command, Json& explanation);

@@ -2,9 +2,9 @@
 
 #include "heartbeat/cli/client/asking.hpp"
 #include "heartbeat/cli/client/conversation.hpp"
-#include "heartbeat/cli/commands/machine_faults.hpp"
 #include "heartbeat/cli/text/check_text.hpp"
 #include "heartbeat/config/duration.hpp"
+#include "heartbeat/health/host/asking.hpp"
 
 #include <cstdlib>
 #include <exception>
@@ -13,20 +13,12 @@
 namespace inquest::cli {
 namespace {
 
-Or<Json> await_status(const Command& command) {
-    Or<Client> client = Client::connect(command.run);
-    if (!client) return tl::unexpected(client.error());
-    if (const auto sent = client->send({.verb = wire::Verb::status}); !sent)
-        return tl::unexpected(sent.error());
-    return receive(*client, Client::Wait::for_ever);
-}
-
 /// By the guidelines, a service that is down is CRITICAL. UNKNOWN means that the check is at fault.
 CheckResult check_node(const Command& command) {
-    const Or<Json> status = with_machine_faults(await_status(command), command.run);
-    if (status) return judge_status(*status);
-    const wire::ErrorMessage& error = status.error().error;
-    if (status.error().exit != wire::Exit::failed)
+    const Or<health::Survey> seen = health::survey(command.run, Client::Wait::for_ever);
+    if (seen) return check_result(seen->status, *seen);
+    const wire::ErrorMessage& error = seen.error().error;
+    if (seen.error().exit != wire::Exit::failed)
         return {CheckState::unknown, error.what + " (" + error.why + ")"};
     if (const auto bare = no_node_here(command)) return {CheckState::unknown, bare->error.what};
     return {CheckState::critical, error.what};

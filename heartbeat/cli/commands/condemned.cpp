@@ -1,4 +1,5 @@
 // inquest confirm-off, release: a person's word on a node that the cluster has condemned.
+#include "heartbeat/api/status.hpp"
 #include "heartbeat/cli/client/agreeing.hpp"
 #include "heartbeat/cli/client/asking.hpp"
 #include "heartbeat/cli/client/catching_up.hpp"
@@ -8,42 +9,32 @@
 #include "heartbeat/core/settings/receipt.hpp"
 
 #include <algorithm>
-#include <array>
 
 namespace inquest::cli {
 namespace {
 
-/// Somebody hears it: whoever calls it off is at another machine.
-bool is_heard(const Json& peer) {
-    constexpr std::array<std::string_view, 3> words{"alive", "degraded", "partitioned"};
-    return std::find(words.begin(), words.end(), text_of(peer, "verdict")) != words.end();
-}
-
 /// The condemned peer of this name; else why there is none.
-Or<Json> condemned_peer(const Command& command, const std::string& what,
-                        bool or_in_maintenance = false) {
+Or<api::Peer> condemned_peer(const Command& command, const std::string& what,
+                             bool or_in_maintenance = false) {
     const std::string& name = command.life.name;
     Waiting waiting(command.life.timeout);
     if (const auto behind = catch_up(command, what, waiting)) return tl::unexpected(*behind);
-    const Or<Json> status = ask(command, {.verb = wire::Verb::status});
+    const auto status = ask<api::Status>(command);
     if (!status) return tl::unexpected(status.error());
     const auto none = [&](std::string why, std::string remedy) {
         return tl::unexpected(
             wire::ErrorReply{{what, std::move(why), std::move(remedy)}, wire::Exit::failed});
     };
-    for (const Json& peer : list_of(*status, "peers")) {
-        if (text_of(peer, "name") != name) continue;
-        const auto condemned = peer.find("condemned");
-        if (condemned != peer.end() && condemned->is_object()) return peer;
-        if (or_in_maintenance && flag_of(peer, "maintenance")) return peer;
-        if (or_in_maintenance && !flag_of(*status, "armed"))
+    if (const api::Peer* peer = find_peer(*status, name)) {
+        if (peer->condemned || (or_in_maintenance && peer->maintenance)) return *peer;
+        if (or_in_maintenance && !status->armed)
             return none(name + " is not condemned, because the cluster is disarmed",
                         "run `inquest maintenance on " + name + " --keep-vms`, and confirm again");
         return none(
             name + " is not condemned",
             "only an armed cluster condemns a lost node: see `inquest explain " + name + "`");
     }
-    if (text_of(*status, "node") == name)
+    if (status->node == name)
         return none(name + " is this node, and it runs", "run it on another node");
     return none("there is no node " + name, "see `inquest status` for their names");
 }
@@ -52,7 +43,7 @@ Or<Json> condemned_peer(const Command& command, const std::string& what,
 wire::Exit revoke_word(const Command& command) {
     const std::string& name = command.life.name;
     const std::string what = "nothing is revoked";
-    const Or<Json> peer = condemned_peer(command, what);
+    const Or<api::Peer> peer = condemned_peer(command, what);
     if (!peer) return refused(peer.error());
     Waiting waiting(command.life.timeout);
     const Or<Agreed> agreed = agree(command, wire::WithdrawWordChange{name, user()}, what, waiting);
@@ -66,16 +57,14 @@ wire::Exit revoke_word(const Command& command) {
     return wire::Exit::healthy;
 }
 
-bool has_removed_machine(const Json& status, const std::string& name) {
-    return std::ranges::any_of(list_of(status, "removed_machines"),
-                               [&](const Json& one) { return text_of(one, "node") == name; });
+bool has_removed_machine(const api::Status& status, const std::string& name) {
+    return std::ranges::any_of(status.removed_machines,
+                               [&](const api::CutOffMachine& one) { return one.node == name; });
 }
 
-bool has_joined_member(const Json& status, const std::string& name) {
-    return text_of(status, "node") == name ||
-           std::ranges::any_of(list_of(status, "peers"), [&](const Json& peer) {
-               return text_of(peer, "name") == name && text_of(peer, "standing") == "joined";
-           });
+bool has_joined_member(const api::Status& status, const std::string& name) {
+    const api::Peer* peer = find_peer(status, name);
+    return status.node == name || (peer != nullptr && peer->standing == api::Standing::joined);
 }
 
 /// `consequence` begins the question at a terminal.
@@ -115,8 +104,8 @@ wire::Exit run_confirm_off(const Command& command) {
     if (command.life.revoke) return revoke_word(command);
     const std::string& name = command.life.name;
     const std::string what = "nothing is confirmed";
-    const Or<Json> peer = condemned_peer(command, what, /*or_in_maintenance=*/true);
-    const Or<Json> status = ask(command, {.verb = wire::Verb::status});
+    const Or<api::Peer> peer = condemned_peer(command, what, /*or_in_maintenance=*/true);
+    const auto status = ask<api::Status>(command);
     if (!status) return refused(status.error());
     if (has_removed_machine(*status, name)) {
         if (command.life.removed || !has_joined_member(*status, name))
@@ -127,17 +116,15 @@ wire::Exit run_confirm_off(const Command& command) {
                        "see `inquest fence status`");
     }
     if (!peer) return refused(peer.error());
-    if (is_heard(*peer))
+    if (is_up(*peer))
         return refused(what, name + " is heard: it is not off",
                        "check which machine you are at; see `inquest explain " + name + "`");
-    const std::string prompt =
-        (flag_of(*peer, "maintenance") ? name + " is in maintenance mode.\n" : "") +
-        "The cluster will assume that the machine " + name +
-        " is off and stays off, and may start its VMs on other nodes.\n";
+    const std::string prompt = (peer->maintenance ? name + " is in maintenance mode.\n" : "") +
+                               "The cluster will assume that the machine " + name +
+                               " is off and stays off, and may start its VMs on other nodes.\n";
     const Or<Agreed> agreed = agree_that_off(command, prompt, false);
     if (!agreed) return refused(agreed.error());
-    const bool is_cut_off =
-        text_of(object_of(*peer, "condemned"), "receipt") == word(Receipt::storage_cut);
+    const bool is_cut_off = peer->condemned && peer->condemned->receipt == Receipt::storage_cut;
     print(command.json ? line({{"confirmed", name}}) + "\n"
           : is_cut_off ? name + " is confirmed off. Another machine may now take its place.\n"
                        : name +
@@ -149,7 +136,7 @@ wire::Exit run_confirm_off(const Command& command) {
 wire::Exit run_release(const Command& command) {
     const std::string& name = command.life.name;
     const std::string what = name + " is not released";
-    const Or<Json> peer = condemned_peer(command, what);
+    const Or<api::Peer> peer = condemned_peer(command, what);
     if (!peer) return refused(peer.error());
     Waiting waiting(command.life.timeout);
     const Or<Agreed> agreed = agree(command, wire::ReleaseChange{name}, what, waiting);

@@ -92,9 +92,10 @@ Complaints void_self_levels(const ClusterState& state, const ClusterConfig& want
         const AgreedMember* agreed = state.member(std::string_view(member.name));
         if (agreed == nullptr || agreed->fence != member.fence) continue;
         if (const std::string why = why_self_is_void(*agreed); !why.empty())
-            all.push_back(
-                {config::Severity::warning, "cluster.toml", 0, "", member.name + ": " + why,
-                 "take `self` out of its levels, or set `trusted_because` in its node.toml"});
+            all.push_back({config::Severity::warning, "cluster.toml", 0, "",
+                           member.name + ": " + why,
+                           "take `self` out of its levels, or set `trusted_because` in its "
+                           "node.toml and reboot it"});
     }
     return all;
 }
@@ -128,6 +129,7 @@ Complaint truncation_warning() {
 struct Difference {
     ClusterState state;
     config::Wanted wanted;
+    bool has_unpushable = false;  ///< the file also differs in something that no push changes
 };
 
 tl::expected<Difference, wire::Exit> difference(const Command& command, const config::Text& text) {
@@ -137,6 +139,7 @@ tl::expected<Difference, wire::Exit> difference(const Command& command, const co
     const auto wanted = config::read_pushed(text, config::render(*state));
     if (!wanted) return tl::unexpected(told(command, wanted.error()));
     config::Wanted changes = config::changes_between(*state, *wanted);
+    const bool has_unpushable = !changes.complaints.empty();
     for (Complaint& complaint : device_complaints(command, *wanted, changes))
         changes.complaints.push_back(std::move(complaint));
     for (const Complaint& warning : wanted->warnings) {
@@ -146,7 +149,7 @@ tl::expected<Difference, wire::Exit> difference(const Command& command, const co
         changes.complaints.push_back(std::move(warning));
     for (Complaint& warning : slower_watchdogs(*state, wanted->cluster.timing))
         changes.complaints.push_back(std::move(warning));
-    return Difference{std::move(*state), std::move(changes)};
+    return Difference{std::move(*state), std::move(changes), has_unpushable};
 }
 
 std::vector<std::string> effects_of(const Difference& found) {
@@ -161,8 +164,11 @@ std::vector<std::string> effects_of(const Difference& found) {
     return all;
 }
 
-void show(const Command& command, const std::vector<std::string>& effects) {
+void show(const Command& command, const Difference& found) {
+    const std::vector<std::string> effects = effects_of(found);
     if (command.json) return print(line({{"effects", effects}}) + "\n");
+    if (effects.empty() && found.has_unpushable)
+        return print("the file differs only in what a push cannot change\n");
     if (effects.empty()) return print("nothing differs from what is agreed\n");
     print("after a push, instead of what is agreed now:\n");
     for (const std::string& effect : effects) print("- " + clean(effect) + "\n");
@@ -170,18 +176,20 @@ void show(const Command& command, const std::vector<std::string>& effects) {
 
 /// A script for release 0.1 that replaces the text "3s" of condemn_after finds nothing to replace.
 void note_founding_timing(const Difference& found) {
-    if (!found.wanted.changes.empty() ||
+    if (!found.wanted.changes.empty() || found.has_unpushable ||
         found.state.timing.condemn_after != Timing::founding().condemn_after)
         return;
-    say("note: condemn_after is 10s, as `inquest init` writes it; release 0.1 wrote 3s\n");
+    say("note: condemn_after is 10s, so a script that replaces its former \"3s\" changes "
+        "nothing\n");
 }
 
 wire::Exit ask_for_all(const Command& command, const Difference& found, Waiting& waiting) {
     const config::Wanted& wanted = found.wanted;
     for (const config::Wanted::Change& change : wanted.changes) {
-        const char* what = std::holds_alternative<OvercommitSet>(change)
+        const bool is_last = &change == &wanted.changes.back();
+        const char* what = is_last && std::holds_alternative<OvercommitSet>(change)
                                ? "overcommit_percent is not changed, but everything else is"
-                           : std::holds_alternative<RecoveryPolicySet>(change)
+                           : is_last && std::holds_alternative<RecoveryPolicySet>(change)
                                ? "[recovery] is not changed, but everything else is"
                                : "the configuration is not changed, or only in part";
         const Or<Agreed> agreed = agree(command, request_for(found.state, change), what, waiting);
@@ -204,7 +212,7 @@ wire::Exit run_config_show(const Command& command) {
 wire::Exit run_config_diff(const Command& command) {
     const auto found = difference(command, text_of_file(wanted_file(command)));
     if (!found) return found.error();
-    show(command, effects_of(*found));
+    show(command, *found);
     return told(command, found->wanted.complaints);
 }
 
@@ -217,7 +225,7 @@ wire::Exit run_config_push(const Command& command) {
         return refused(*behind);
     const auto found = difference(command, text);
     if (!found) return found.error();
-    show(command, effects_of(*found));
+    show(command, *found);
     if (told(command, found->wanted.complaints) != wire::Exit::healthy)
         return refused("nothing is changed", "the file contains an invalid change",
                        "correct it; `inquest config show` prints what is agreed");

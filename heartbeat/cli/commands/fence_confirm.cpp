@@ -1,4 +1,5 @@
 // inquest fence confirm NODE: an administrator vouches for a node's contradicted power devices.
+#include "heartbeat/api/status.hpp"
 #include "heartbeat/cli/client/agreeing.hpp"
 #include "heartbeat/cli/client/asking.hpp"
 #include "heartbeat/cli/client/confirming.hpp"
@@ -11,14 +12,17 @@ namespace {
 Or<void> await_confirmed_devices(const Command& command, const std::string& what,
                                  Waiting& waiting) {
     for (;;) {
-        const Or<Json> status = ask(command, {.verb = wire::Verb::status});
+        const auto status = ask<api::Status>(command);
         if (!status) return tl::unexpected(status.error());
         bool is_awaited = false;
-        for (const Json& one : list_of(*status, "contradicted")) {
-            if (text_of(one, "node") != command.life.name) continue;
-            if (!flag_of(one, "repaired"))
-                return tl::unexpected(wire::ErrorReply{
-                    {what, text_of(one, "what"), text_of(one, "remedy")}, wire::Exit::failed});
+        for (const api::ContradictedDevice& one : status->contradicted) {
+            if (one.node != command.life.name) continue;
+            if (!one.repaired)
+                return tl::unexpected(
+                    wire::ErrorReply{{what, one.what,
+                                      "correct its address or plug, with `inquest setup` on " +
+                                          command.life.name + " or `inquest config push`"},
+                                     wire::Exit::failed});
             is_awaited = true;
         }
         if (!is_awaited) return {};
@@ -33,7 +37,7 @@ Or<void> await_confirmed_devices(const Command& command, const std::string& what
 wire::Exit run_fence_confirm(const Command& command) {
     const std::string& name = command.life.name;
     const std::string what = "the power devices of " + name + " do not count";
-    const Or<Json> status = ask(command, {.verb = wire::Verb::status});
+    const auto status = ask<api::Status>(command);
     if (!status) return refused(status.error());
     if (!is_node_running(*status, name))
         return refused(

@@ -7,6 +7,7 @@
 //   3. this looks on until the node is proven to be off, or every level has failed
 #include "heartbeat/cli/commands/fence_off.hpp"
 
+#include "heartbeat/api/status.hpp"
 #include "heartbeat/cli/client/agreeing.hpp"
 #include "heartbeat/cli/client/asking.hpp"
 #include "heartbeat/cli/client/catching_up.hpp"
@@ -18,7 +19,6 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <cctype>
 #include <chrono>
 
 namespace inquest::cli {
@@ -32,70 +32,45 @@ tl::unexpected<wire::ErrorReply> refusal(const std::string& name, std::string wh
         {name + " is not switched off", std::move(why), std::move(remedy)}, wire::Exit::failed});
 }
 
-/// Is `name` a word of the sentence? "n3" is none of "n30", and none of "bmc-n3".
-bool speaks_of(const std::string& sentence, const std::string& name) {
-    const auto is_part = [](char c) {
-        return std::isalnum(static_cast<unsigned char>(c)) != 0 || c == '-' || c == '_' || c == '.';
-    };
-    for (std::size_t at = sentence.find(name); at != std::string::npos;
-         at = sentence.find(name, at + 1)) {
-        const std::size_t end = at + name.size();
-        const bool begins = at == 0 || !is_part(sentence[at - 1]);
-        if (begins && (end == sentence.size() || !is_part(sentence[end]))) return true;
-    }
-    return false;
-}
-
 /// What was agreed on about the node since its condemnation, with the time since then.
 Json steps_of(const Command& command, const std::string& name, Duration back) {
     Json steps = Json::array();
-    std::string first;
-    for (const Json& event : agreed_since(command.run, back)) {
-        const std::string what = text_of(event, "reason");
-        const std::string time = text_of(event, "time");
-        if (!speaks_of(what, name)) continue;
-        if (first.empty() && what.rfind("condemned " + name, 0) != 0) continue;
-        if (first.empty()) first = time;
-        const auto after = elapsed(first, time).value_or(Duration::zero());
+    Wall first{};
+    for (const incidents::Event& event : agreed_since(command.run, back)) {
+        if (fact_of(event, "node") != name) continue;
+        if (steps.empty() && accepted_entry(event) != EntryFact::condemned) continue;
+        if (steps.empty()) first = event.time;
+        const Duration after = std::max(event.time - first, Duration::zero());
         steps.push_back(
             {{"after_ms", std::chrono::duration_cast<std::chrono::milliseconds>(after).count()},
-             {"what", what}});
+             {"what", clean(event.reason)}});
     }
     return steps;
 }
 
 }  // namespace
 
-const Json* peer_of(const Json& status, const std::string& name) {
-    for (const Json& peer : list_of(status, "peers")) {
-        if (text_of(peer, "name") == name) return &peer;
-    }
-    return nullptr;
-}
-
 Or<void> may_switch_off(const Command& command, const std::string& name) {
-    Or<Json> status = ask(command, {.verb = wire::Verb::status});
+    auto status = ask<api::Status>(command);
     if (!status) return tl::unexpected(status.error());
-    if (text_of(*status, "node") == name)
+    if (status->node == name)
         return refusal(name, "it is this node, and no node switches itself off",
                        "run it on another node");
     Waiting waiting(command.life.timeout);
     if (const auto behind = catch_up(command, name + " is not switched off", waiting))
         return tl::unexpected(*behind);
-    status = ask(command, {.verb = wire::Verb::status});
+    status = ask<api::Status>(command);
     if (!status) return tl::unexpected(status.error());
-    const Json* peer = peer_of(*status, name);
+    const api::Peer* peer = find_peer(*status, name);
     if (peer == nullptr)
         return refusal(name, "there is no node " + name, "see `inquest status` for their names");
-    const Json& stands = object_of(*peer, "condemned");
-    if (number_of(stands, "attempts").value_or(0) > 0 || !text_of(stands, "wished_by").empty())
+    if (peer->condemned && (peer->condemned->attempts > 0 || !peer->condemned->wished_by.empty()))
         return refusal(name, "it is condemned already, and the cluster is handling it",
                        "see `inquest explain " + name + "`");
     const std::string prompt = fmt::format(
         "{0} is {1}{2}. It will lose power: everything on it stops without a shutdown.\n"
         "Type the node's name ({0}) to power it off: ",
-        name, text_of(*peer, "verdict"),
-        flag_of(*peer, "maintenance") ? ", and in maintenance mode" : "");
+        name, peer->verdict.text(), peer->maintenance ? ", and in maintenance mode" : "");
     if (command.life.yes || is_typed(prompt, name)) return {};
     return refusal(name, "another name was typed", "type the node's name, or give --yes");
 }
@@ -106,16 +81,16 @@ Or<Json> switch_off(const Command& command, const std::string& name) {
     Waiting waiting(command.life.timeout);
     const Or<Agreed> agreed = agree(command, wire::SwitchOffChange{name, user()}, what, waiting);
     if (!agreed) return tl::unexpected(agreed.error());
-    std::string receipt;
+    api::Word<Receipt> receipt;
     for (;;) {
-        const Or<Json> status = ask(command, {.verb = wire::Verb::status});
+        const auto status = ask<api::Status>(command);
         std::string blocker = "inquestd, which does not answer";
         if (status) {
-            const Json* peer = peer_of(*status, name);
-            const Json stands = peer == nullptr ? Json::object() : object_of(*peer, "condemned");
-            receipt = text_of(stands, "receipt");
-            if (stands.empty() || !receipt.empty()) break;
-            blocker = "the proof: " + text_of(stands, "fencing");
+            const api::Peer* peer = find_peer(*status, name);
+            if (peer == nullptr || !peer->condemned) break;
+            receipt = peer->condemned->receipt;
+            if (!receipt.empty()) break;
+            blocker = "the proof: " + peer->condemned->fencing;
         }
         if (!waiting.goes_on(blocker))
             return tl::unexpected(waiting.ended(
@@ -125,8 +100,8 @@ Or<Json> switch_off(const Command& command, const std::string& name) {
     const Duration took = Clock::now() - begun;
     Json steps = steps_of(command, name, took + std::chrono::seconds(1));
     return Json{{"node", name},
-                {"off", receipt == "power_off"},
-                {"receipt", receipt},
+                {"off", receipt == Receipt::power_off},
+                {"receipt", receipt.text()},
                 {"took_ms", std::chrono::duration_cast<std::chrono::milliseconds>(took).count()},
                 {"steps", std::move(steps)}};
 }

@@ -21,7 +21,4 @@ Or<Json> switch_off(const Command& command, const std::string& name);
 std::string switched_off_text(const Json& result);
 wire::Exit switched_off_exit(const Json& result);
 
-/// That peer's part of the reply to `status`; null if there is none.
-const Json* peer_of(const Json& status, const std::string& name);
-
 }  // namespace inquest::cli

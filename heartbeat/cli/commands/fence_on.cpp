@@ -1,10 +1,10 @@
 // inquest fence on NODE: this node's daemon powers another node on. The command requests that, and
 // follows the stages of the request (core/cluster/power_on_rules.hpp).
+#include "heartbeat/api/status.hpp"
 #include "heartbeat/cli/client/agreeing.hpp"
 #include "heartbeat/cli/client/asking.hpp"
 #include "heartbeat/cli/client/catching_up.hpp"
 #include "heartbeat/cli/client/confirming.hpp"
-#include "heartbeat/cli/commands/fence_off.hpp"
 #include "heartbeat/cli/commands/life.hpp"
 
 #include <chrono>
@@ -12,29 +12,24 @@
 namespace inquest::cli {
 namespace {
 
-Or<Json> status_of_peer(const Command& command, const std::string& what) {
+Or<api::Peer> status_of_peer(const Command& command, const std::string& what) {
     const std::string& name = command.life.name;
-    const Or<Json> status = ask(command, {.verb = wire::Verb::status});
+    const auto status = ask<api::Status>(command);
     if (!status) return tl::unexpected(status.error());
-    if (text_of(*status, "node") == name) return Json{{"verdict", "alive"}};
-    if (const Json* peer = peer_of(*status, name)) return *peer;
+    if (status->node == name) return api::Peer{.verdict = Verdict::alive};
+    if (const api::Peer* peer = find_peer(*status, name)) return *peer;
     return tl::unexpected(
         wire::ErrorReply{{what, "there is no node " + name, "see `inquest status` for their names"},
                          wire::Exit::failed});
-}
-
-bool is_heard_peer(const Json& peer) {
-    const std::string verdict = text_of(peer, "verdict");
-    return verdict == "alive" || verdict == "degraded" || verdict == "partitioned";
 }
 
 /// False if the node runs already.
 Or<bool> request_power_on(const Command& command, const std::string& what, Waiting& waiting) {
     const std::string& name = command.life.name;
     for (;;) {
-        const Or<Json> peer = status_of_peer(command, what);
+        const Or<api::Peer> peer = status_of_peer(command, what);
         if (!peer) return tl::unexpected(peer.error());
-        if (is_heard_peer(*peer)) return false;
+        if (is_up(*peer)) return false;
         const Or<Agreed> agreed = agree(command, wire::PowerOnChange{name, user()}, what, waiting,
                                         {EntryRefusal::being_fenced, EntryRefusal::owned});
         if (!agreed) return tl::unexpected(agreed.error());
@@ -54,13 +49,13 @@ Or<bool> request_power_on(const Command& command, const std::string& what, Waiti
 
 Or<void> await_power_on(const Command& command, const std::string& what, Waiting& waiting) {
     for (;;) {
-        const Or<Json> peer = status_of_peer(command, what);
+        const Or<api::Peer> peer = status_of_peer(command, what);
         if (!peer) return tl::unexpected(peer.error());
-        const Json& order = object_of(*peer, "power_on");
-        if (text_of(order, "stage") == "done" || is_heard_peer(*peer)) return {};
-        if (text_of(order, "stage") == "failed")
+        const api::PowerOnState order = peer->power_on.value_or(api::PowerOnState{});
+        if (order.stage == PowerOn::Stage::done || is_up(*peer)) return {};
+        if (order.stage == PowerOn::Stage::failed)
             return tl::unexpected(wire::ErrorReply{
-                {what, text_of(order, "why"), "see `inquest fence status`, or power it on by hand"},
+                {what, order.why, "see `inquest fence status`, or power it on by hand"},
                 wire::Exit::failed});
         if (!waiting.goes_on("its fence devices"))
             return tl::unexpected(waiting.ended(

@@ -1,5 +1,6 @@
 #include "heartbeat/cli/commands/fence_retry.hpp"
 
+#include "heartbeat/api/status.hpp"
 #include "heartbeat/cli/client/waiting.hpp"
 
 #include <algorithm>
@@ -14,22 +15,21 @@ namespace {
 /// A probe ends within 20 s, and the retry may have to wait for one that is running.
 constexpr Duration probe_retry_time = std::chrono::seconds(45);
 
-std::optional<Duration> newest_probe_failure(const Json& status,
-                                             const std::function<bool(const Json&)>& matters) {
+std::optional<Duration> newest_probe_failure(
+    const api::Status& status, const std::function<bool(const api::FenceProbe&)>& matters) {
     std::optional<Duration> newest;
-    for (const Json& probe : list_of(status, "fence")) {
-        const auto age = age_of(probe, "age_ms");
-        if (age && !flag_of(probe, "ready") && matters(probe))
-            newest = std::min(*age, newest.value_or(*age));
+    for (const api::FenceProbe& probe : status.fence) {
+        if (probe.age && probe.ready != true && matters(probe))
+            newest = std::min(*probe.age, newest.value_or(*probe.age));
     }
     return newest;
 }
 
 }  // namespace
 
-Or<Json> status_after_retry(const Command& command,
-                            const std::function<bool(const Json&)>& matters) {
-    Or<Json> status = ask(command, {.verb = wire::Verb::status});
+Or<api::Answer<api::Status>> status_after_retry(
+    const Command& command, const std::function<bool(const api::FenceProbe&)>& matters) {
+    auto status = ask<api::Status>(command);
     if (!status || !newest_probe_failure(*status, matters)) return status;
     if (!ask(command, {.verb = wire::Verb::probe})) return status;
     if (::isatty(STDERR_FILENO) == 1) say("Probing the failed fence devices again...\n");
@@ -38,7 +38,7 @@ Or<Json> status_after_retry(const Command& command,
     for (;;) {
         std::this_thread::sleep_for(std::chrono::milliseconds(200));
         const auto waited = std::chrono::steady_clock::now() - began;
-        status = ask(command, {.verb = wire::Verb::status});
+        status = ask<api::Status>(command);
         if (!status || waited >= limit) return status;
         const auto age = newest_probe_failure(*status, matters);
         if (!age || *age < waited) return status;

@@ -1,6 +1,7 @@
 // Probes failing fence devices again, so that `inquest arm` does not refuse a repaired one.
 #pragma once
 
+#include "heartbeat/api/status.hpp"
 #include "heartbeat/cli/client/asking.hpp"
 
 #include <functional>
@@ -9,7 +10,7 @@ namespace inquest::cli {
 
 /// Returns the status once each failed probe that `matters` has succeeded, one has failed again, or
 /// the time is up. A daemon of an older release cannot retry; its status is returned at once.
-Or<Json> status_after_retry(const Command& command,
-                            const std::function<bool(const Json&)>& matters);
+Or<api::Answer<api::Status>> status_after_retry(
+    const Command& command, const std::function<bool(const api::FenceProbe&)>& matters);
 
 }  // namespace inquest::cli

@@ -7,6 +7,7 @@
 //   3. the result is printed, one row for each device
 #include "heartbeat/cli/commands/fence_test.hpp"
 
+#include "heartbeat/api/status.hpp"
 #include "heartbeat/cli/client/asking.hpp"
 #include "heartbeat/cli/client/conversation.hpp"
 #include "heartbeat/cli/client/fence_line.hpp"
@@ -70,6 +71,7 @@ Json rehearsed(const FenceMethod& part, const wire::AgentReport& answer) {
     return {{"part", word(part)},
             {"ready", answer.answer == wire::AgentOutcome::ready},
             {"why", answer.why},
+            {"power", word(answer.steps.empty() ? answer.power : answer.steps.back().power)},
             {"took_ms", ms(answer.took)},
             {"steps", std::move(steps)}};
 }
@@ -139,15 +141,15 @@ std::string part_detail(const Json& part) {
 }
 
 /// A device may answer well, and belong to another machine.
-void fail_if_contradicted(const Json& status, const std::string& node, const std::string& device,
-                          wire::AgentReport& answer) {
-    for (const Json& one : list_of(status, "contradicted")) {
-        if (text_of(one, "node") != node || text_of(one, "device") != device ||
-            (flag_of(one, "repaired") && is_node_running(status, node)) ||
+void fail_if_contradicted(const api::Status& status, const std::string& node,
+                          const std::string& device, wire::AgentReport& answer) {
+    for (const api::ContradictedDevice& one : status.contradicted) {
+        if (one.node != node || one.device != device ||
+            (one.repaired && is_node_running(status, node)) ||
             answer.answer != wire::AgentOutcome::ready)
             continue;
         answer.answer = wire::AgentOutcome::failed;
-        answer.why = text_of(one, "what");
+        answer.why = one.what;
     }
 }
 
@@ -163,7 +165,7 @@ void fail_levels_that_say_off(const ClusterConfig& cluster, Json& test) {
         }
         const bool are_off = std::ranges::all_of(feeds, [](const Json* part) {
             return flag_of(*part, "ready") &&
-                   wire::power_reply_of(part_detail(*part)) == wire::PowerReply::off;
+                   text_of(*part, "power") == word(wire::PowerReply::off);
         });
         if (!are_off) continue;
         for (Json* part : feeds) part->update({{"ready", false}, {"why", why}});
@@ -271,7 +273,7 @@ wire::Exit run_fence_test(const Command& command) {
         return refused(what, "no node switches itself off", "run it on another node");
     Or<FenceLine> fenced = FenceLine::connect(command.run);
     if (!fenced) return refused(fenced.error());
-    const Json status = ask(command, {.verb = wire::Verb::status}).value_or(Json::object());
+    const auto status = ask_or_empty<api::Status>(command);
     std::optional<wire::ErrorReply> trouble;
     Json test =
         fence_test(config->cluster, config->self, target->id, [&](const FenceDevice& device) {
@@ -288,11 +290,13 @@ wire::Exit run_fence_test(const Command& command) {
             return wire::AgentReport{};
         });
     if (trouble) return refused(*trouble);
-    const Json later = ask(command, {.verb = wire::Verb::status}).value_or(Json::object());
+    const auto later = ask_or_empty<api::Status>(command);
     if (is_node_running(status, name) && is_node_running(later, name))
         fail_levels_that_say_off(config->cluster, test);
     // The test's own result stands even if inquestd does not answer.
-    if (fence_test_exit(test) != wire::Exit::healthy)
+    const auto has_failed = [](const api::FenceProbe& probe) { return probe.ready == false; };
+    if (fence_test_exit(test) != wire::Exit::healthy ||
+        std::ranges::any_of(later.fence, has_failed))
         static_cast<void>(ask(command, {.verb = wire::Verb::probe}));
     if (command.life.for_real) return go_on_for_real(command, test);
     print(command.json ? line(test) + "\n" : fence_test_text(screen_here(), test));

@@ -1,7 +1,5 @@
 #include "heartbeat/cli/commands/host_checks.hpp"
 
-#include "heartbeat/cli/text/doctor_text.hpp"
-
 #include <fmt/format.h>
 
 #include <charconv>
@@ -34,8 +32,8 @@ std::optional<double> last_minute(std::string_view text) {
     return read.ec == std::errc{} ? std::optional(percent) : std::nullopt;
 }
 
-Json check(const char* name, const std::string& what, const std::string& remedy = "") {
-    return doctor_check(name, remedy.empty() ? "ok" : "warning", what, remedy);
+api::Check check(const char* name, const std::string& what, const std::string& remedy = "") {
+    return api::Check{name, remedy.empty() ? api::Check::ok : api::Check::warning, what, remedy};
 }
 
 }  // namespace
@@ -47,27 +45,30 @@ HostSigns host_signs() {
             .interrupt_pressure = kernel_file("/proc/pressure/irq")};
 }
 
-Json host_checks(const HostSigns& signs) {
-    Json checks = Json::array();
+api::Checks host_checks(const HostSigns& signs) {
+    api::Checks checks;
     checks.push_back(signs.clock_is_kept
                          ? check("clock", "synchronized by a time service")
                          : check("clock", "not synchronized by a time service",
                                  "install chrony, so that the events of several nodes sort "
-                                 "correctly; leases and verdicts do not use this clock"));
+                                 "correctly; leases and verdicts do not use this clock")
+                               .coded("clock-unsynchronized"));
     if (const auto waited = last_minute(signs.processor_pressure)) {
         const std::string what =
             fmt::format("CPU pressure was {:.0f} % in the last minute", *waited);
         checks.push_back(
             *waited < processor_tolerated
                 ? check("processors", what)
-                : check("processors", what, "move VMs away, or reserve CPUs for the host"));
+                : check("processors", what, "move VMs away, or reserve CPUs for the host")
+                      .coded("host-load"));
     }
     if (const auto taken = last_minute(signs.interrupt_pressure);
         taken && *taken >= interrupt_tolerated)
         checks.push_back(check("interrupts",
                                fmt::format("IRQ pressure was {:.0f} % in the last minute", *taken),
                                "spread the interrupts over the CPUs (irqbalance), and find their "
-                               "source in /proc/interrupts"));
+                               "source in /proc/interrupts")
+                             .coded("host-load"));
     return checks;
 }
 

@@ -2,7 +2,7 @@
 // time.
 #pragma once
 
-#include "heartbeat/cli/text/reply.hpp"
+#include "heartbeat/api/check.hpp"
 
 #include <string>
 
@@ -18,6 +18,6 @@ struct HostSigns {
 HostSigns host_signs();
 
 /// A list of checks of `doctor`. Pure.
-Json host_checks(const HostSigns& signs);
+api::Checks host_checks(const HostSigns& signs);
 
 }  // namespace inquest::cli

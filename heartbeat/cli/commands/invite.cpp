@@ -3,6 +3,7 @@
 // Steps: 1. the invitation is agreed on; 2. the token is made and printed. A command that is killed
 // between the two has lost the secret; given again it invites the same member anew, with another
 // secret, as it does for whoever lost a token, or has one from before a change of keys.
+#include "heartbeat/api/paths.hpp"
 #include "heartbeat/base/error.hpp"
 #include "heartbeat/cli/arguments/placed_address.hpp"
 #include "heartbeat/cli/client/agreeing.hpp"
@@ -83,36 +84,36 @@ std::optional<std::string> output_trouble(const LifeOptions& typed) {
 }
 
 /// The subnet or interface that two paths share though their fates differ; empty: none.
-std::string shared_by(const Json& one, const Json& other, const wire::InviteChange& change) {
-    const auto first = change.addresses.find(text_of(one, "name"));
-    const auto second = change.addresses.find(text_of(other, "name"));
+std::string shared_by(const api::Path& one, const api::Path& other,
+                      const wire::InviteChange& change) {
+    const auto first = change.addresses.find(one.name);
+    const auto second = change.addresses.find(other.name);
     if (first == change.addresses.end() || second == change.addresses.end()) return "";
-    if (text_of(one, "fate") == text_of(other, "fate")) return "";
+    if (one.fate == other.fate) return "";
     for (const config::LocalAddress& local :
          config::addresses_here().value_or(std::vector<config::LocalAddress>{})) {
         if (local.interface != "lo" && is_in_subnet(local, first->second) &&
             is_in_subnet(local, second->second))
             return "are in one subnet, so Linux sends both over one card";
     }
-    const std::string interface = text_of(object_of(one, "local"), "interface");
-    const bool are_udp = text_of(one, "kind") == "udp" && text_of(other, "kind") == "udp";
-    const bool is_shared = !interface.empty() && interface != "lo" &&
-                           interface == text_of(object_of(other, "local"), "interface");
+    const std::string& interface = one.local.interface;
+    const bool are_udp = one.kind == PathKind::udp && other.kind == PathKind::udp;
+    const bool is_shared =
+        !interface.empty() && interface != "lo" && interface == other.local.interface;
     return are_udp && is_shared ? "both go over " + interface + " on this node" : "";
 }
 
 /// Two paths that look redundant, and fail together.
 std::optional<std::string> false_redundancy(const Command& command,
                                             const wire::InviteChange& change) {
-    const Or<Json> reply = ask(command, {.verb = wire::Verb::paths});
+    const auto reply = ask<api::Paths>(command);
     if (!reply) return std::nullopt;
-    const Json& paths = list_of(*reply, "paths");
+    const auto& paths = reply->paths;
     for (std::size_t second = 0; second < paths.size(); ++second) {
         for (std::size_t first = 0; first < second; ++first) {
             if (const std::string why = shared_by(paths[first], paths[second], change);
                 !why.empty())
-                return text_of(paths[first], "name") + " and " + text_of(paths[second], "name") +
-                       " " + why;
+                return paths[first].name + " and " + paths[second].name + " " + why;
         }
     }
     return std::nullopt;

@@ -11,6 +11,7 @@
 //      cluster.keys (one that is there is kept), cluster.toml, node.toml
 //   5. inquestd starts, makes ledger.db, and removes STATE/begin and STATE/restore
 //   6. the checks are shown, as after `init`
+#include "heartbeat/api/status.hpp"
 #include "heartbeat/cli/client/becoming_member.hpp"
 #include "heartbeat/cli/client/confirming.hpp"
 #include "heartbeat/cli/client/conversation.hpp"
@@ -126,19 +127,17 @@ tl::expected<ClusterState, wire::ErrorMessage> state_after(const wire::LedgerBac
 Or<std::string> heard(const Command& command, const Traces& found) {
     std::string names;
     Waiting waiting(command.life.timeout);
-    Or<Json> status = ask(command.run, {.verb = wire::Verb::status});
+    auto status = api::ask<api::Status>(command.run);
     while (!status) {
         if (found.begun == Traces::Begun::restoring || daemon_pid(folders(command)) == 0)
             return names;
         if (!waiting.goes_on("inquestd to report whether it hears other members"))
             return tl::unexpected(waiting.ended(
                 not_restored, "restart inquestd, then run the command again", wire::Exit::failed));
-        status = ask(command.run, {.verb = wire::Verb::status});
+        status = api::ask<api::Status>(command.run);
     }
-    for (const Json& peer : list_of(*status, "peers")) {
-        const std::string verdict = text_of(peer, "verdict");
-        if (verdict == "alive" || verdict == "degraded" || verdict == "partitioned")
-            names += (names.empty() ? "" : ", ") + text_of(peer, "name");
+    for (const api::Peer& peer : status->peers) {
+        if (is_up(peer)) names += (names.empty() ? "" : ", ") + peer.name;
     }
     return names;
 }

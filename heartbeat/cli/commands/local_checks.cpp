@@ -2,7 +2,7 @@
 
 #include "heartbeat/cli/client/permissions.hpp"
 #include "heartbeat/cli/commands/fence_check.hpp"
-#include "heartbeat/cli/text/doctor_text.hpp"
+#include "heartbeat/cli/text/reply.hpp"
 #include "heartbeat/config/files.hpp"
 #include "heartbeat/config/here.hpp"
 #include "heartbeat/config/program_file.hpp"
@@ -10,6 +10,7 @@
 #include "heartbeat/wire/bytes/keys.hpp"
 
 #include <cstddef>
+#include <utility>
 
 namespace inquest::cli {
 namespace {
@@ -76,6 +77,38 @@ std::string listed(const Screen& screen, const Findings& findings, Severity seve
     return text.empty() ? "" : paint(screen, tone, title) + "\n" + text;
 }
 
+std::map<std::string, std::string> devices_without_secrets(const ClusterConfig& cluster,
+                                                           const std::filesystem::path& etc) {
+    std::map<std::string, std::string> names;
+    for (std::size_t i = 0; i < cluster.devices.size(); ++i) {
+        const FenceDevice& device = cluster.devices[i];
+        std::error_code error;
+        if (!device.secrets.empty() &&
+            !std::filesystem::exists(etc / "fence" / device.secrets, error) && !error)
+            names["fence.device." + std::to_string(i + 1)] = device.name;
+    }
+    return names;
+}
+
+api::Check complaint_check(Complaint complaint, const Findings& findings) {
+    const bool is_error = complaint.severity == Severity::error;
+    api::Check row{.name = "configuration",
+                   .state = is_error ? api::Check::failed : api::Check::warning,
+                   .remedy = std::exchange(complaint.remedy, {})};
+    row.what = to_string(complaint);
+    const auto device = findings.without_secrets.find(complaint.key);
+    if (is_error && device != findings.without_secrets.end()) {
+        row.public_what =
+            findings.node + " lacks its secrets file, which `inquest setup` there writes";
+        return std::move(row).coded("fence-password-missing", device->second);
+    }
+    // An error may quote a line of a file with secrets.
+    if (is_error) row.public_what = "`inquest config check` finds an error in " + complaint.file;
+    if (is_error || complaint.file != config::cluster_file) return row;
+    if (complaint.key == "node") return std::move(row).coded("quorum-no-reserve");
+    return std::move(row).coded("config-advice", complaint.file);
+}
+
 }  // namespace
 
 Findings check_folder(const std::filesystem::path& etc) {
@@ -83,6 +116,8 @@ Findings check_folder(const std::filesystem::path& etc) {
     const auto config = config::read_folder(etc);
     if (config) {
         findings.complaints = config->warnings;
+        findings.without_secrets = devices_without_secrets(config->cluster, etc);
+        findings.node = config->member(config->self).name;
         append(findings.complaints, placement_complaints(*config));
         append(findings.complaints, fence_complaints(*config, etc, Severity::warning));
         append(findings.complaints, notify_complaints(*config));
@@ -126,17 +161,12 @@ wire::Exit findings_exit(const Findings& findings) {
     return findings.complaints.empty() ? wire::Exit::healthy : wire::Exit::degraded;
 }
 
-Json findings_checks(const Findings& findings) {
-    Json checks = Json::array();
-    for (const Complaint& complaint : findings.complaints) {
-        Complaint finding = complaint;
-        finding.remedy.clear();
-        checks.push_back(doctor_check("configuration",
-                                      complaint.severity == Severity::error ? "failed" : "warning",
-                                      to_string(finding), complaint.remedy));
-    }
+api::Checks findings_checks(const Findings& findings) {
+    api::Checks checks;
+    for (const Complaint& complaint : findings.complaints)
+        checks.push_back(complaint_check(complaint, findings));
     if (checks.empty()) {
-        checks.push_back(doctor_check("configuration", "ok", findings.summary));
+        checks.push_back(api::Check{"configuration", api::Check::ok, findings.summary});
     }
     return checks;
 }

@@ -6,7 +6,7 @@
 #include "heartbeat/cli/client/event_reading.hpp"
 #include "heartbeat/cli/client/hidden_input.hpp"
 #include "heartbeat/cli/client/terminal.hpp"
-#include "heartbeat/cli/text/doctor_text.hpp"
+#include "heartbeat/cli/text/reply.hpp"
 #include "heartbeat/cli/text/table.hpp"
 #include "heartbeat/config/files.hpp"
 #include "heartbeat/config/program_file.hpp"
@@ -32,7 +32,7 @@ constexpr const char* no_target_text =
 /// The requests are listed in heartbeat/notifyd/requests.hpp.
 Or<Json> ask_notifier(const Command& command, const std::string& request, int seconds) {
     const Descriptor socket =
-        service::connected_socket(command.run / "notify.sock", {.patience = wait_max});
+        service::connected_socket(command.run / "notify.sock", {.patience = api::wait_max});
     if (!socket.is_open() && errno == EACCES)
         return tl::unexpected(
             wire::ErrorReply{{"cannot ask inquest-notifyd", "permission denied", "run it as root"},
@@ -241,20 +241,25 @@ Or<bool> store_notify_secret(const Command& command, const std::string& name,
     return true;
 }
 
-void add_notify_checks(const Command& command, Json& checks) {
+void add_notify_checks(const Command& command, api::Checks& checks) {
     const auto add = [&](const std::string& name, const std::string& what,
                          const std::string& error) {
-        checks.push_back(error.empty()
-                             ? doctor_check(name, "ok", what)
-                             : doctor_check(name, "warning", error,
-                                            "correct that, then run `inquest notify test`"));
+        checks.push_back(
+            error.empty()
+                ? api::Check{name, api::Check::ok, what}
+                : api::Check{
+                      name, api::Check::warning, error,
+                      "correct that, then run `inquest notify test`", "notify-failed", "",
+                      name + " lacks its secret or program, or its last delivery has failed"});
     };
     const Or<Json> report = notifier_report(command);
     if (!report) {
         const auto known = notify_targets(command);
         const wire::ErrorMessage& error = report.error().error;
         if (known && !known->empty() && report.error().exit != wire::Exit::not_permitted)
-            checks.push_back(doctor_check("notify", "warning", error.why, error.remedy));
+            checks.push_back(
+                api::Check{"notify", api::Check::warning, error.why, error.remedy}.coded(
+                    "notify-failed"));
         return;
     }
     if (list_of(*report, "targets").empty()) add("notify", no_target_text, "");

@@ -1,6 +1,7 @@
 // `inquest notify`, and its lines in `inquest doctor`.
 #pragma once
 
+#include "heartbeat/api/check.hpp"
 #include "heartbeat/cli/arguments/command_line.hpp"
 #include "heartbeat/cli/client/conversation.hpp"
 #include "heartbeat/notify/target.hpp"
@@ -12,7 +13,7 @@ namespace inquest::cli {
 
 wire::Exit run_notify(const Command& command);
 
-void add_notify_checks(const Command& command, Json& checks);
+void add_notify_checks(const Command& command, api::Checks& checks);
 
 /// By name, without those that this version cannot read.
 Or<std::map<std::string, notify::Target>> notify_targets(const Command& command);

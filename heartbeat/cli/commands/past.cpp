@@ -1,11 +1,15 @@
 #include "heartbeat/cli/commands/past.hpp"
 
+#include "heartbeat/api/vms.hpp"
+#include "heartbeat/cli/client/asking.hpp"
 #include "heartbeat/cli/client/conversation.hpp"
 #include "heartbeat/cli/client/event_reading.hpp"
 #include "heartbeat/cli/client/terminal.hpp"
 #include "heartbeat/cli/text/event_text.hpp"
 #include "heartbeat/cli/text/past_text.hpp"
+#include "heartbeat/cli/text/vm_text.hpp"
 #include "heartbeat/config/files.hpp"
+#include "heartbeat/files/reading.hpp"
 #include "heartbeat/incidents/timeline.hpp"
 
 #include <algorithm>
@@ -73,14 +77,22 @@ Or<Found> find(const Command& command) {
     return Found{std::move(*all), *found};
 }
 
-void print_event(const Command& command, const Screen& screen, const std::string& text) {
-    const auto event = parse_reply(text);
-    if (event) print(command.json ? text + "\n" : event_text(screen, *event));
+/// An event names a Proxmox guest only by its ID, so the text adds the name that it has today.
+void print_event(const Command& command, const Screen& screen, const api::Vms& guarded,
+                 const std::string& text) {
+    auto event = parse_reply(text);
+    if (!event) return;
+    const auto read = incidents::parse_event(text);
+    const api::Vm* vm = read ? find_vm(guarded, fact_of(*read, "vm")) : nullptr;
+    if (vm != nullptr && !vm->guest_name.empty())
+        (*event)["reason"] = read->reason + " (" + vm->name + " is " + vm->guest_name + ")";
+    print(command.json ? text + "\n" : event_text(screen, *event));
 }
 
-/// Is it about that node, or one of its own doings?
+/// The event is about that node, or its text names the node, as `grep -w` would find it.
 bool is_about(const incidents::Event& event, const std::string& node) {
-    if (event.peer == node) return true;
+    if (event.peer == node || fact_of(event, "node") == node || fact_of(event, "to") == node)
+        return true;
     const std::string& reason = event.reason;
     for (std::size_t at = reason.find(node); at != std::string::npos;
          at = reason.find(node, at + 1)) {
@@ -117,9 +129,10 @@ wire::Exit run_incident_show(const Command& command) {
     if (!found) return refused(found.error());
     const Incident& incident = found->incident;
     const Screen screen = screen_here();
-    if (!command.json) print(incident_head(screen, incident, wall_now()));
+    const auto guarded = ask_or_empty<api::Vms>(command);
+    if (!command.json) print(incident_head(screen, incident, guarded, wall_now()));
     for (std::size_t i = 0; i < incident.events; ++i)
-        print_event(command, screen, found->kept.texts[incident.first + i]);
+        print_event(command, screen, guarded, found->kept.texts[incident.first + i]);
     return wire::Exit::healthy;
 }
 
@@ -154,7 +167,8 @@ wire::Exit run_history(const Command& command) {
         });
     if (!done) return refused(done.error());
     const Screen screen = screen_here();
-    for (const std::string& text : texts) print_event(command, screen, text);
+    const auto guarded = ask_or_empty<api::Vms>(command);
+    for (const std::string& text : texts) print_event(command, screen, guarded, text);
     return wire::Exit::healthy;
 }
 
@@ -166,15 +180,28 @@ wire::Exit run_report(const Command& command) {
     whole.since.clear();
     const Or<Kept> all = kept(whole);
     if (!all) return refused(all.error());
-    const Or<Json> guarded = ask(command.run, {.verb = wire::Verb::vms});
+    const auto guarded = api::ask<api::Vms>(command.run);
     if (!guarded) return refused(guarded.error());
     std::map<std::string, bool> is_wanted;
-    for (const Json& vm : list_of(*guarded, "vms"))
-        is_wanted[text_of(vm, "name")] = text_of(vm, "wanted") == "running";
+    for (const api::Vm& vm : guarded->vms) is_wanted[vm.name] = vm.wanted == TargetRole::running;
     const Wall now = wall_now();
-    incidents::Past past =
-        incidents::look_back(all->events, now, period->since ? now - *period->since : Wall{});
-    past.vms = incidents::vm_availability(all->events, is_wanted, past.begin, now);
+    const Wall since = period->since ? now - *period->since : Wall{};
+    incidents::Past past = incidents::look_back(all->events, now, since);
+    // A cluster with a member of 0.4 keeps no history.
+    incidents::VmHistory history;
+    history.merge(
+        files::read_whole(command.run / incidents::vm_history_file, incidents::vm_history_bytes_max)
+            .value_or(""));
+    if (const auto origin = history.begin_time(now); origin && *origin <= now) {
+        past.shared_since = std::max(*origin, since);
+        past.unmeasured = history.gap_ends(since, now);
+        past.vms = incidents::shared_availability(history, all->events, since, now);
+    } else {
+        past.vms = incidents::vm_availability(all->events, is_wanted, past.begin, now);
+    }
+    if (!command.json) {
+        for (incidents::VmAvailability& one : past.vms) one.vm = vm_label(*guarded, one.vm);
+    }
     const std::optional<Duration> limit = condemn_after(command);
     print(command.json ? report_json(past, limit) + "\n" : report_text(screen_here(), past, limit));
     return wire::Exit::healthy;

@@ -1,6 +1,6 @@
 #include "heartbeat/cli/commands/proxmox_host.hpp"
 
-#include "heartbeat/cli/text/doctor_text.hpp"
+#include "heartbeat/cli/text/reply.hpp"
 #include "heartbeat/core/settings/text_format.hpp"
 #include "heartbeat/files/reading.hpp"
 #include "heartbeat/service/program_output.hpp"
@@ -56,20 +56,22 @@ std::string storage_warning(const service::ProgramOutput& status) {
     return status.has_failed ? "pvesm has failed, so their state is not known" : "";
 }
 
-Json proxmox_checks() {
-    Json checks = Json::array();
+api::Checks proxmox_checks(bool may_mount) {
+    api::Checks checks;
     if (!proxmox::is_installed()) return checks;
     const proxmox::Surveyed cluster = proxmox::survey_in_time();
     const auto warn = [&](const char* name, const std::string& what, const std::string& remedy) {
-        checks.push_back(doctor_check(name, "warning", what, remedy));
+        checks.push_back(api::Check{name, api::Check::warning, what, remedy});
     };
     if (!cluster)
-        return Json::array({doctor_check("/etc/pve", "failed", cluster.error(),
-                                         "no VM starts here until this is fixed")});
+        return {api::Check{"/etc/pve", api::Check::failed, cluster.error(),
+                           "no VM starts here until this is fixed"}};
     if (cluster->is_quorate)
-        checks.push_back(doctor_check("/etc/pve", "ok", "mounted and writable"));
+        checks.push_back(api::Check{"/etc/pve", api::Check::ok, "mounted and writable"});
     else
-        warn("/etc/pve", "corosync has no quorum, so it is read-only", "see `pvecm status`");
+        checks.push_back({"/etc/pve", api::Check::warning,
+                          "corosync has no quorum, so it is read-only", "see `pvecm status`",
+                          "corosync-no-quorum"});
     const proxmox::Keys& own = cluster->nodes.at(cluster->self);
     if (std::count_if(own.begin(), own.end(),
                       [](const auto& key) { return key.first.starts_with("ring"); }) == 1)
@@ -85,6 +87,7 @@ Json proxmox_checks() {
                  ", with all guarded VMs, after 60 s without corosync's quorum",
              "run `inquest import proxmox`, or set every resource to `ignored`; then wait ten "
              "minutes");
+    if (!may_mount) return checks;
     const auto status = service::output_of({"pvesm", "status"}, std::chrono::seconds(20));
     if (const std::string what = storage_warning(status); !what.empty())
         warn("storages", what, "see `pvesm status`");

@@ -1,15 +1,16 @@
 // The part of the commands that reads /etc/pve. It does nothing on other hosts.
 #pragma once
 
-#include "heartbeat/cli/text/reply.hpp"
+#include "heartbeat/api/check.hpp"
 #include "heartbeat/service/program_output.hpp"
 
 #include <string>
 
 namespace inquest::cli {
 
-/// Checks for `inquest doctor`. The guard examines the VMs.
-Json proxmox_checks();
+/// Checks for `inquest doctor`. The guard examines the VMs. `pvesm status` mounts each storage that
+/// is inactive, so it runs only if `may_mount`.
+api::Checks proxmox_checks(bool may_mount);
 
 /// What `doctor` says of the answer to `pvesm status`; empty: every storage is active.
 std::string storage_warning(const service::ProgramOutput& status);

@@ -1,4 +1,5 @@
 // inquest readdress NODE PATH=ADDR: a member gets another address, and stays a member.
+#include "heartbeat/api/paths.hpp"
 #include "heartbeat/cli/arguments/placed_address.hpp"
 #include "heartbeat/cli/client/agreeing.hpp"
 #include "heartbeat/cli/client/asking.hpp"
@@ -14,16 +15,15 @@ namespace {
 
 /// A peer to which only the changing path works; empty: there is none. A member that is away would
 /// come back with the old address in its files, so it needs a second network too.
-std::string peer_without_detour(const Json& reply, const std::string& node,
+std::string peer_without_detour(const api::Paths& reply, const std::string& node,
                                 const std::string& changing) {
     std::map<std::string, bool> has_detour;
-    for (const Json& path : list_of(reply, "paths")) {
-        for (const Json& peer : list_of(path, "peers")) {
-            const std::string name = text_of(peer, "name");
-            if (node != name && node != text_of(reply, "node")) continue;
-            has_detour[name] |= text_of(path, "name") != changing &&
-                                text_of(peer, "state") == "fresh" &&
-                                flag_of(object_of(peer, "bus"), "up");
+    for (const api::Path& path : reply.paths) {
+        for (const api::PathPeer& peer : path.peers) {
+            const std::string& name = peer.name;
+            if (node != name && node != reply.node) continue;
+            has_detour[name] |=
+                path.name != changing && peer.state == PathState::fresh && peer.bus && peer.bus->up;
         }
     }
     for (const auto& [name, has] : has_detour) {
@@ -45,7 +45,7 @@ wire::Exit run_readdress(const Command& command) {
     const PlacedAddress& placed = typed->front();
     Waiting waiting(command.life.timeout);
     if (const auto behind = catch_up(command, what, waiting)) return refused(*behind);
-    const Or<Json> paths = ask(command, {.verb = wire::Verb::paths});
+    const auto paths = ask<api::Paths>(command);
     if (!paths) return refused(paths.error());
     if (const std::string peer = peer_without_detour(*paths, node, placed.path); !peer.empty())
         return refused(

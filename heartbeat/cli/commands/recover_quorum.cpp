@@ -8,6 +8,8 @@
 //   4. it is started again, and begins the new generation (daemon/membership/recovering.hpp has its
 //   steps)
 //   5. the checks are shown, as after `init`
+#include "heartbeat/api/paths.hpp"
+#include "heartbeat/api/status.hpp"
 #include "heartbeat/cli/client/agreeing.hpp"
 #include "heartbeat/cli/client/becoming_member.hpp"
 #include "heartbeat/cli/client/confirming.hpp"
@@ -34,9 +36,9 @@ bool is_confirmed_on_disk(const Folders& where) {
 }
 
 Or<RecoveryPlan> planned(const Command& command, const Json& known) {
-    const Or<Json> status = ask(command.run, {.verb = wire::Verb::status});
+    const auto status = api::ask<api::Status>(command.run);
     if (!status) return tl::unexpected(status.error());
-    const Or<Json> paths = ask(command.run, {.verb = wire::Verb::paths});
+    const auto paths = api::ask<api::Paths>(command.run);
     if (!paths) return tl::unexpected(paths.error());
     return recovery_plan(known, *status, *paths);
 }

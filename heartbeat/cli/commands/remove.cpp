@@ -3,6 +3,8 @@
 // Steps: 1. the removal is agreed on, and with it a new key, for the removed node knows the old
 // ones; 2. the coordinator lets the key sign when all that remain have it, whether this command
 // still waits or not. Given again after a kill it finds the node gone, and waits for the key.
+#include "heartbeat/api/status.hpp"
+#include "heartbeat/api/vms.hpp"
 #include "heartbeat/cli/client/agreed_config.hpp"
 #include "heartbeat/cli/client/agreeing.hpp"
 #include "heartbeat/cli/client/asking.hpp"
@@ -42,12 +44,11 @@ wire::Exit wait_for_key_without(const Command& command, const std::string& node,
 
 /// Which VMs the node owns: they are in the way of its removal.
 std::string owned_by(const Command& command, const std::string& node) {
-    const Or<Json> reply = ask(command, {.verb = wire::Verb::vms});
+    const auto reply = ask<api::Vms>(command);
     std::string names;
     if (!reply) return names;
-    for (const Json& vm : list_of(*reply, "vms")) {
-        if (text_of(vm, "owner") == node)
-            names += (names.empty() ? "" : ", ") + text_of(vm, "name");
+    for (const api::Vm& vm : reply->vms) {
+        if (vm.owner == node) names += (names.empty() ? "" : ", ") + api::label(vm);
     }
     return names;
 }
@@ -70,14 +71,13 @@ std::optional<wire::ErrorReply> in_the_way(const Command& command, const std::st
 std::optional<wire::ErrorReply> ask_about_storage_cut(const Command& command,
                                                       const std::string& node,
                                                       const std::string& what) {
-    const Or<Json> status = ask(command, {.verb = wire::Verb::status});
+    const auto status = ask<api::Status>(command);
     if (!status) return status.error();
-    if (status->value("level", 0) >= 4) return std::nullopt;
-    const bool is_only_cut = std::ranges::any_of(list_of(*status, "peers"), [&](const Json& peer) {
-        const Json& condemned = object_of(peer, "condemned");
-        return text_of(peer, "name") == node && text_of(condemned, "person").empty() &&
-               text_of(condemned, "receipt") == word(Receipt::storage_cut);
-    });
+    if (status->level >= 4) return std::nullopt;
+    const api::Peer* peer = find_peer(*status, node);
+    const bool is_only_cut = peer != nullptr && peer->condemned &&
+                             peer->condemned->person.empty() &&
+                             peer->condemned->receipt == Receipt::storage_cut;
     if (!is_only_cut) return std::nullopt;
     say("warning: " + node +
         " is only cut off from its storage, and may still run VMs. The cut does not outlast its "
@@ -121,10 +121,9 @@ void tell_what_is_left(const Command& command, const Or<ClusterState>& before) {
                 " stays, with the settings of the old machine. `inquest setup` on a successor asks "
                 "for its BMC; `inquest config push` changes or removes a device.\n");
     }
-    const Json status = ask(command, {.verb = wire::Verb::status}).value_or(Json::object());
-    for (const Json& one : list_of(status, "removed_machines")) {
-        if (text_of(one, "node") == node)
-            say("warning: " + text_of(one, "what") + ": " + text_of(one, "remedy") + "\n");
+    const auto status = ask_or_empty<api::Status>(command);
+    for (const api::CutOffMachine& one : status.removed_machines) {
+        if (one.node == node) say("warning: " + one.what + ": " + one.remedy + "\n");
     }
 }
 

@@ -6,6 +6,7 @@
 //   3. the files go, one by one in the order of the manifest; it begins with cluster.toml, without
 //      which inquestd does not start, and ends with node.toml, which has the name
 //   4. the folders are looked at again
+#include "heartbeat/api/status.hpp"
 #include "heartbeat/cli/client/becoming_member.hpp"
 #include "heartbeat/cli/client/confirming.hpp"
 #include "heartbeat/cli/client/conversation.hpp"
@@ -66,13 +67,12 @@ bool is_watchdog_left_armed(const fs::path& run) {
 
 std::optional<wire::ErrorMessage> watchdog_objection(const Command& command) {
     constexpr const char* what = "this node is not reset";
-    const Or<Json> status = ask(command.run, {.verb = wire::Verb::status});
+    const auto status = api::ask<api::Status>(command.run);
     if (!status && is_watchdog_left_armed(command.run))
         return wire::ErrorMessage{
             what, "inquestd does not answer, and guarded VMs may run here under an armed watchdog",
             "start or restart inquestd, then run the command again"};
-    if (status && flag_of(object_of(*status, "watchdog"), "open") &&
-        text_of(*status, "guests") != "none")
+    if (status && status->watchdog.open && status->guests != RunningVms::none)
         return wire::ErrorMessage{
             what, "guarded VMs may run here, so the watchdog would reset the machine",
             "move, stop or unguard them first; inquest-guardd and libvirtd must run"};

@@ -1,4 +1,6 @@
 // inquest arm, disarm, maintenance: one word that all agree on.
+#include "heartbeat/api/status.hpp"
+#include "heartbeat/api/vms.hpp"
 #include "heartbeat/cli/client/agreed_config.hpp"
 #include "heartbeat/cli/client/agreeing.hpp"
 #include "heartbeat/cli/client/asking.hpp"
@@ -40,25 +42,23 @@ wire::Exit report(const Command& command, const Or<Agreed>& agreed, const std::s
 }
 
 /// inquestd skips such a device, so the node is fenced as if it had none.
-bool is_skipped(const ClusterState& state, const Json& readiness) {
-    const AgreedMember* node = state.member(text_of(readiness, "node"));
-    if (node != nullptr && contradiction_of(*node, text_of(readiness, "device"))) return true;
+bool is_skipped(const ClusterState& state, const api::FenceProbe& readiness) {
+    const AgreedMember* node = state.member(readiness.node);
+    if (node != nullptr && contradiction_of(*node, readiness.device)) return true;
     return node != nullptr &&
            std::any_of(state.devices.begin(), state.devices.end(), [&](const FenceDevice& device) {
-               return device.name == text_of(readiness, "device") &&
+               return device.name == readiness.device &&
                       config::config_error_of(device, node->id, state).has_value();
            });
 }
 
 /// The first device that is known to fail; nothing if there is none. A skipped device only causes a
 /// warning, because release 0.1 armed with it. So does a slow one, in `fence_warnings`.
-std::optional<std::string> unfenceable(const Or<ClusterState>& state, const Json& status) {
-    for (const Json& one : list_of(status, "fence")) {
-        const auto ready = one.find("ready");
-        if (ready == one.end() || !ready->is_boolean() || ready->get<bool>()) continue;
-        if (flag_of(one, "slow")) continue;
-        std::string why = text_of(one, "device") + " could not switch " + text_of(one, "node") +
-                          " off, asked from " + text_of(one, "from") + ": " + text_of(one, "why");
+std::optional<std::string> unfenceable(const Or<ClusterState>& state, const api::Status& status) {
+    for (const api::FenceProbe& one : status.fence) {
+        if (one.ready != false || one.slow == true) continue;
+        std::string why = one.device + " could not switch " + one.node + " off, asked from " +
+                          one.from + ": " + one.why;
         if (!state || !is_skipped(*state, one)) return why;
         say("warning: " + why + "\n");
     }
@@ -70,12 +70,12 @@ void warn_of_bmc_loss(const Command& command) {
     const auto host = config::read_folder(command.etc);
     if (!host || host->cluster.devices.empty()) return;
     Waiting patience("3s");
-    Or<Json> status = ask(command, {.verb = wire::Verb::status});
+    auto status = ask<api::Status>(command);
     while (status && awaits_watchdogs(*host, *status) &&
            patience.goes_on("the nodes to open their watchdogs"))
-        status = ask(command, {.verb = wire::Verb::status});
+        status = ask<api::Status>(command);
     if (!status) return;
-    for (const BmcLossWarning& one : bmc_loss_warnings(*host, *status))
+    for (const api::Check& one : bmc_loss_warnings(*host, *status))
         say(paragraph("warning: ", one.what + "; " + one.remedy, screen_here().width));
 }
 
@@ -83,14 +83,14 @@ void warn_of_bmc_loss(const Command& command) {
 /// are taken to be set up like this one.
 void print_forecast(const Command& command) {
     const auto host = config::read_folder(command.etc);
-    const auto lacks_watchdog = [&](const Json& room) {
-        return host && host->watchdog && flag_of(room, "ready") && !flag_of(room, "enforces");
+    const auto lacks_watchdog = [&](const api::Room& room) {
+        return host && host->watchdog && room.ready && !room.enforces;
     };
     Waiting patience("3s");
-    Or<Json> reply = ask(command, {.verb = wire::Verb::vms});
-    while (reply && std::ranges::any_of(list_of(*reply, "rooms"), lacks_watchdog) &&
+    auto reply = ask<api::Vms>(command);
+    while (reply && std::ranges::any_of(reply->rooms, lacks_watchdog) &&
            patience.goes_on("the nodes to open their watchdogs"))
-        reply = ask(command, {.verb = wire::Verb::vms});
+        reply = ask<api::Vms>(command);
     if (reply) print(forecast_text(screen_here(), *reply));
 }
 
@@ -150,8 +150,8 @@ wire::Exit run_armed(const Command& command) {
     if (command.verb == Verb::arm) {
         if (const auto behind = catch_up(command, what, waiting)) return refused(*behind);
         const Or<ClusterState> cluster = agreed_state(command);
-        const Or<Json> status = status_after_retry(command, [&](const Json& probe) {
-            return !command.life.anyway && !flag_of(probe, "slow") &&
+        const auto status = status_after_retry(command, [&](const api::FenceProbe& probe) {
+            return !command.life.anyway && probe.slow != true &&
                    !(cluster && is_skipped(*cluster, probe));
         });
         waiting.renew();
@@ -160,14 +160,13 @@ wire::Exit run_armed(const Command& command) {
             return refused("the cluster is not armed", *why,
                            "fix that, see `inquest fence status`, or run `inquest arm --force`");
         say(warnings_text(screen_here(), *status));
-        for (const Json& warning : list_of(*status, "fence_warnings"))
-            say(paragraph("warning: ", text_of(warning, "what") + "; " + text_of(warning, "remedy"),
-                          screen_here().width));
+        for (const api::Warning& warning : status->fence_warnings)
+            say(paragraph("warning: ", warning.what + "; " + warning.remedy, screen_here().width));
         if (cluster) {
-            for (const FalsePowerOff& one : false_power_offs(*status, cluster->devices))
+            for (const api::Check& one : false_power_offs(*status, cluster->devices))
                 say(paragraph("warning: ", one.what + "; " + one.remedy, screen_here().width));
         }
-        if (list_of(*status, "fence").empty())
+        if (status->fence.empty())
             say("Note: there is no fence device, so only a trusted watchdog or a person proves a "
                 "lost node off.\n");
         const wire::Exit exit =

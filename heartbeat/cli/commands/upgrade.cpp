@@ -2,6 +2,8 @@
 //
 // Every step may be repeated, so the command can be run again after any failure. STATE/upgrading
 // records that this command, and not the administrator, began the maintenance mode.
+#include "heartbeat/api/status.hpp"
+#include "heartbeat/api/vms.hpp"
 #include "heartbeat/cli/client/agreeing.hpp"
 #include "heartbeat/cli/client/asking.hpp"
 #include "heartbeat/cli/client/becoming_member.hpp"
@@ -28,15 +30,16 @@ namespace {
 
 class Upgrade {
  public:
-    Upgrade(const Command& command, Json before)
+    Upgrade(const Command& command, api::Status before)
         : command_(command),
           before_(std::move(before)),
-          node_(text_of(before_, "node")),
+          node_(before_.node),
           mark_(command.state / "upgrading"),
           drain_(command, node_) {}
 
     wire::Exit run() {
         if (const auto done = rehearse()) return *done;
+        warn_of_findings(command_);
         warn_of_degraded_peers();
         using Step = wire::Exit (Upgrade::*)();
         const std::array<std::pair<const char*, Step>, 6> steps{{
@@ -51,8 +54,8 @@ class Upgrade {
             say(fmt::format("[{}/{}] {}\n", i + 1, steps.size(), steps[i].first));
             const wire::Exit exit = (this->*steps[i].second)();
             if (exit == wire::Exit::healthy) continue;
-            const Json status = now(wire::Verb::status);
-            if (status.is_null() ? std::filesystem::exists(mark_) : flag_of(status, "maintenance"))
+            const auto status = ask<api::Status>(command_);
+            if (status ? status->maintenance : std::filesystem::exists(mark_))
                 say("note: " + node_ + " stays in maintenance mode\n");
             return exit;
         }
@@ -61,10 +64,12 @@ class Upgrade {
     }
 
  private:
+    /// A node of release 0.4 migrates over its first path only.
     void warn_of_degraded_peers() const {
+        if (before_.level >= 4) return;
         std::vector<std::string> degraded;
-        for (const Json& peer : list_of(before_, "peers")) {
-            if (text_of(peer, "verdict") == "degraded") degraded.push_back(text_of(peer, "name"));
+        for (const api::Peer& peer : before_.peers) {
+            if (peer.verdict == Verdict::degraded) degraded.push_back(peer.name);
         }
         if (degraded.empty() || command_.life.keep_vms || command_.vm.live) return;
         say("warning: not every path works to " + listing(degraded) +
@@ -76,14 +81,13 @@ class Upgrade {
         const auto end = std::chrono::steady_clock::now() + std::chrono::seconds(15);
         while (!unknown_versions(after_).empty() && std::chrono::steady_clock::now() < end) {
             std::this_thread::sleep_for(std::chrono::milliseconds(200));
-            if (Json status = now(wire::Verb::status); !status.is_null())
-                after_ = std::move(status);
+            if (const auto status = ask<api::Status>(command_)) after_ = *status;
         }
     }
 
-    wire::Exit conclude(const Json& status) const {
+    wire::Exit conclude(const api::Status& status) const {
         const std::vector<std::string> next = other_versions(status);
-        const std::string version = text_of(status, "version");
+        const std::string& version = status.version;
         const std::vector<std::string> unknown = unknown_versions(status);
         if (!unknown.empty())
             say(fmt::format("warning: the version of {} is unknown; run `inquest status` there\n",
@@ -98,7 +102,8 @@ class Upgrade {
         return wire::Exit::healthy;
     }
 
-    Json now(wire::Verb verb) const { return ask(command_, {.verb = verb}).value_or(Json()); }
+    /// Without an answer it has no quorum, and guarded VMs may run.
+    api::Status now() const { return ask_or_empty<api::Status>(command_); }
 
     wire::Exit stopped(const std::string& why, const std::string& remedy) const {
         return refused(node_ + " is not upgraded", why, remedy);
@@ -126,11 +131,10 @@ class Upgrade {
     }
 
     wire::Exit check() {
-        if (command_.life.keep_vms && text_of(before_, "version").starts_with("0.1."))
+        if (command_.life.keep_vms && before_.version.starts_with("0.1."))
             return stopped("a restart of 0.1 resets a node that runs guarded VMs",
                            "leave out --keep-vms");
-        const auto obstacle =
-            command_.life.anyway ? std::nullopt : upgrade_obstacle(now(wire::Verb::status));
+        const auto obstacle = command_.life.anyway ? std::nullopt : upgrade_obstacle(now());
         if (!obstacle) return wire::Exit::healthy;
         return stopped(obstacle->message, "fix that first, or add --force");
     }
@@ -140,7 +144,7 @@ class Upgrade {
             if (const auto refusal = drain_.confirm(Drain::Way::away, node_ + " is not upgraded"))
                 return refused(*refusal);
         }
-        if (!flag_of(before_, "maintenance")) {
+        if (!before_.maintenance) {
             if (const auto written = write_file({mark_, ""}); !written)
                 return refused({written.error(), wire::Exit::failed});
         }
@@ -148,7 +152,7 @@ class Upgrade {
             return exit;
         // Another node may have begun at the same moment.
         if (check() != wire::Exit::healthy) {
-            if (!flag_of(before_, "maintenance")) refill();
+            if (!before_.maintenance) refill();
             return wire::Exit::failed;
         }
         if (command_.life.keep_vms) return wire::Exit::healthy;
@@ -188,7 +192,7 @@ class Upgrade {
                            "give all installed packages of Inquest, in a newer version");
         }
         const bool is_pending =
-            text_of(before_, "version") != INQUEST_VERSION || std::filesystem::exists(mark_);
+            before_.version != INQUEST_VERSION || std::filesystem::exists(mark_);
         if (is_pending || plan.find("\nInst ") != std::string::npos) return std::nullopt;
         say("apt has no newer version. --no-install restarts the daemons without one.\n");
         return conclude(before_);
@@ -203,9 +207,8 @@ class Upgrade {
     /// inquestd stops first: it disarms the watchdog only while the guard reports no guests.
     wire::Exit restart() {
         const wire::Exit idle = await([&]() -> std::optional<std::string> {
-            const bool may_stop = command_.life.keep_vms ||
-                                  !flag_of(object_of(before_, "watchdog"), "open") ||
-                                  text_of(now(wire::Verb::status), "guests") == "none";
+            const bool may_stop = command_.life.keep_vms || !before_.watchdog.open ||
+                                  now().guests == RunningVms::none;
             if (may_stop) return std::nullopt;
             return "inquest-guardd to report that no guarded VM runs here";
         });
@@ -221,9 +224,10 @@ class Upgrade {
 
     wire::Exit await_health() {
         return await([&]() -> std::optional<std::string> {
-            after_ = now(wire::Verb::status);
-            if (after_.is_null()) return "inquestd to answer";
-            return lacking_after_restart(before_, after_, now(wire::Verb::vms));
+            const auto status = ask<api::Status>(command_);
+            if (!status) return "inquestd to answer";
+            after_ = *status;
+            return lacking_after_restart(before_, after_, ask_or_empty<api::Vms>(command_));
         });
     }
 
@@ -236,15 +240,15 @@ class Upgrade {
             return exit;
         std::filesystem::remove(mark_);
         Waiting waiting(command_.life.timeout);
-        return drain_.run(Drain::Way::back, waiting);
+        return drain_.run(Drain::Way::back, waiting, Drain::FailedReturn::warns);
     }
 
     const Command& command_;
-    const Json before_;
+    const api::Status before_;
     const std::string node_;
     const std::filesystem::path mark_;
     Drain drain_;
-    Json after_;
+    api::Status after_;
 };
 
 }  // namespace
@@ -252,8 +256,8 @@ class Upgrade {
 wire::Exit run_upgrade(const Command& command) {
     // A lost ssh connection must not stop dpkg, or leave half of the daemons restarted.
     for (const int signal : {SIGHUP, SIGPIPE}) std::signal(signal, SIG_IGN);
-    const Or<Json> status = ledger(command).and_then(
-        [&](const Json&) { return ask(command, {.verb = wire::Verb::status}); });
+    const auto status =
+        ledger(command).and_then([&](const Json&) { return ask<api::Status>(command); });
     return status ? Upgrade(command, *status).run() : refused(status.error());
 }
 

@@ -2,6 +2,7 @@
 //
 // Steps of `apply`: 1. read the file; 2. find its VMs; 3. check all of it, and plan; 4. have each
 // change agreed on; 5. wait for the starts. A second run plans only what is still missing.
+#include "heartbeat/api/vms.hpp"
 #include "heartbeat/cli/client/catching_up.hpp"
 #include "heartbeat/cli/client/confirming.hpp"
 #include "heartbeat/cli/commands/life.hpp"
@@ -51,19 +52,20 @@ wire::Exit refuse_vm_file(const std::string& path, config::Complaints complaints
     return wire::Exit::failed;
 }
 
-std::string unlisted_text(vm_file::Values names) {
+std::string unlisted_text(vm_file::Values names, const api::Vms& vms) {
     constexpr std::size_t named_max = 8;
     const std::size_t count = names.size();
     names.resize(std::min(count, named_max));
+    for (std::string& name : names) name = vm_label(vms, name);
     if (count > named_max) names.push_back(fmt::format("{} more", count - named_max));
     return listing(names) + (count == 1 ? " is" : " are") + " guarded, and not in the file";
 }
 
 /// A file that was cut off looks like one from which VMs were removed, so only the user can tell.
-bool confirm_unlisted(const Command& command, const vm_file::Plan& plan) {
+bool confirm_unlisted(const Command& command, const vm_file::Plan& plan, const api::Vms& vms) {
     constexpr const char* remedy = "add --prune to unguard such VMs, or --keep-unlisted";
     if (plan.unlisted.empty() || command.vm.prune) return true;
-    const std::string fact = unlisted_text(plan.unlisted);
+    const std::string fact = unlisted_text(plan.unlisted, vms);
     if (command.vm.keep_unlisted || command.vm.check) {
         say("note: " + fact + (command.vm.keep_unlisted ? "" : std::string("; ") + remedy) + "\n");
         return true;
@@ -78,9 +80,9 @@ bool confirm_unlisted(const Command& command, const vm_file::Plan& plan) {
 Or<Agreed> submit_step(const Command& command, const vm_file::Step& step) {
     switch (step.action) {
         case vm_file::Action::guard:
-            return guard_new_vm(command, guard_request(step.after),
-                                step.after.get("state") == "started");
-        case vm_file::Action::change: return set_vm_options(command, guard_request(step.after));
+            return guard_new_vm(command, step.after.options, step.after.get("state") == "started");
+        case vm_file::Action::change:
+            return set_vm_options(command, step.before.options, step.after.options);
         case vm_file::Action::start: return request_vm_state(command, Awaited::State::runs);
         case vm_file::Action::stop: return request_vm_state(command, Awaited::State::stopped);
         case vm_file::Action::unguard: break;
@@ -96,16 +98,16 @@ std::optional<wire::ErrorReply> execute_plan(Command command, vm_file::Plan& pla
         if (!agreed) return agreed.error();
         if (agreed->news == Agreed::News::yes) plan.steps.push_back(step);
         if (step.action != vm_file::Action::stop) continue;
-        if (const auto vm = await_vm_state(command, Awaited::State::stopped); !vm)
-            return vm.error();
+        if (const auto done = await_vm_state(command, Awaited::State::stopped); !done)
+            return done.error();
     }
     for (const vm_file::Step& step : plan.steps) {
         if (step.action != vm_file::Action::start) continue;
         command.vm.name = step.after.name;
         if (!is_armed)
             say("note: " + command.vm.name + " may not start before `inquest arm`\n");
-        else if (const auto vm = await_vm_state(command, Awaited::State::runs); !vm)
-            return vm.error();
+        else if (const auto done = await_vm_state(command, Awaited::State::runs); !done)
+            return done.error();
     }
     return std::nullopt;
 }
@@ -116,7 +118,7 @@ void warn_about_new_vms(const Command& command, const vm_file::Plan& plan) {
         if (step.action == vm_file::Action::guard) names.push_back(step.after.name);
     }
     if (names.empty()) return;
-    if (const Or<Json> vms = ask(command.run, {.verb = wire::Verb::vms}))
+    if (const auto vms = api::ask<api::Vms>(command.run))
         say(guard_warnings(join(names, " or "), *vms));
 }
 
@@ -138,10 +140,10 @@ wire::Exit run_vm_apply(const Command& command) {
         make_plan(*declared, inventory->cluster(),
                   typed.keep_unlisted ? vm_file::Unlisted::keep : vm_file::Unlisted::unguard);
     if (!plan) return refuse_vm_file(typed.file, plan.error());
-    if (!confirm_unlisted(command, *plan)) return wire::Exit::failed;
+    if (!confirm_unlisted(command, *plan, inventory->reply())) return wire::Exit::failed;
 
     const auto failure =
-        typed.check ? std::nullopt : execute_plan(command, *plan, inventory->is_armed());
+        typed.check ? std::nullopt : execute_plan(command, *plan, inventory->reply().armed);
     print(command.json ? line(plan_json(*plan)) + "\n" : diff_text(*plan));
     if (!typed.check) warn_about_new_vms(command, *plan);
     if (failure) return refused(*failure);

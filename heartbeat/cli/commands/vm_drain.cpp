@@ -1,5 +1,7 @@
 #include "heartbeat/cli/commands/vm_drain.hpp"
 
+#include "heartbeat/api/vms.hpp"
+#include "heartbeat/base/shell_word.hpp"
 #include "heartbeat/cli/client/asking.hpp"
 #include "heartbeat/cli/client/liveness.hpp"
 #include "heartbeat/cli/text/vm_text.hpp"
@@ -14,8 +16,12 @@ namespace {
 /// A node's room is unknown for a moment after a restart or a change of the coordinator.
 constexpr const char* room_awaited = "15s";
 
-std::vector<Move> planned(const Json& plan, Drain::Way way) {
-    return moves_of(list_of(plan, way == Drain::Way::away ? "drain" : "return"));
+std::vector<Move> planned(const Command& command, const Json& plan, Drain::Way way) {
+    std::vector<Move> moves = moves_of(list_of(plan, way == Drain::Way::away ? "drain" : "return"));
+    if (moves.empty()) return moves;
+    const auto vms = ask_or_empty<api::Vms>(command);
+    for (Move& move : moves) move.label = vm_label(vms, move.vm);
+    return moves;
 }
 
 }  // namespace
@@ -27,16 +33,15 @@ Drain::Drain(const Command& command, std::string node)
 Or<Json> Drain::plan() const {
     Or<Json> reply = ask(command_, {.verb = wire::Verb::drain, .node = node_});
     if (reply || !wire::is_unknown_verb(reply.error().error)) return reply;
-    return ask(command_, {.verb = wire::Verb::vms}).map([&](const Json& vms) {
-        return drain_by_fits(vms, node_);
-    });
+    return ask<api::Vms>(command_).map(
+        [&](const api::Vms& vms) { return drain_by_fits(vms, node_); });
 }
 
 std::optional<wire::ErrorReply> Drain::confirm(Way way, const std::string& what) {
     if (auto refusal = mover_.check_flags(what)) return refusal;
     // The change of the maintenance mode reports an unknown node or a missing daemon.
     const Json moves = plan().value_or(Json::object());
-    if (mover_.confirm_restarts(planned(moves, way))) return std::nullopt;
+    if (mover_.confirm_restarts(planned(command_, moves, way))) return std::nullopt;
     wire::ErrorReply refusal = restart_declined(what);
     refusal.error.remedy = "nothing is changed; --live moves only the VMs that can migrate";
     return refusal;
@@ -47,32 +52,56 @@ std::optional<wire::ErrorReply> Drain::carry_out(std::vector<Move> moves, const 
     if (!mover_.confirm_restarts(moves, waiting)) {
         for (const Move& move : moves) {
             if (!move.restart_reason.empty())
-                stayers[move.uuid] = move.vm + " (a restart was declined)";
+                stayers[move.uuid] = move.label + " (a restart was declined)";
         }
         std::erase_if(moves, [&](const Move& move) { return stayers.contains(move.uuid); });
     }
     const auto ended = mover_.run(moves, Mover::Yields::yes, what, waiting);
     if (!ended) return ended.error();
-    const Json vms = ask(command_, {.verb = wire::Verb::vms}).value_or(Json::object());
+    const auto vms = ask_or_empty<api::Vms>(command_);
     Liveness liveness(command_);
     for (const auto& [move, state] : *ended) {
-        const Json* vm = vm_by_uuid(vms, move.uuid);
+        const api::Vm* vm = vm_by_uuid(vms, move.uuid);
         const bool has_left =
             state.stage == MoveState::Stage::arrived || state.stage == MoveState::Stage::elsewhere;
-        const std::string last = vm == nullptr ? "" : text_of(*vm, "last_stop");
-        if (has_left && !last.empty()) say("warning: " + move.vm + ": " + last + "\n");
+        const std::string last = vm == nullptr ? "" : vm->last_stop;
+        if (has_left && !last.empty()) say("warning: " + move.label + ": " + last + "\n");
         // The drain plans again after another command's move has failed, or its target is lost.
         if (state.stage != MoveState::Stage::arrived && !move.is_under_way &&
             !liveness.turns_out_silent(move.to))
-            stayers[move.uuid] = move.vm + " (" + state.text + ")";
+            stayers[move.uuid] = move.label + " (" + state.text + ")";
     }
     return std::nullopt;
 }
 
-wire::Exit Drain::run(Way way, Waiting& waiting) {
+wire::Exit Drain::conclude_return(const std::set<std::string>& due, const Stayers& stayers,
+                                  const std::string& what, FailedReturn failed) const {
+    if (due.empty()) return wire::Exit::healthy;
+    const auto vms = ask<api::Vms>(command_);
+    if (!vms) return refused(vms.error());
+    std::vector<std::string> staying, commands;
+    for (const api::Vm& vm : vms->vms) {
+        const std::string owner = vm.owner.value_or("");
+        if (!due.contains(vm.uuid) || owner == node_ || vm.wanted == TargetRole::stopped) continue;
+        staying.push_back((stayers.contains(vm.uuid) ? stayers.at(vm.uuid) : api::label(vm)) +
+                          " could not move now" + (owner.empty() ? "" : " and stays on " + owner));
+        commands.push_back("`inquest vm move " + shell_word(vm.name) + " " + node_ + "`");
+    }
+    const std::string remedy = "`inquest explain VM` says why; then run " + join(commands, ", ");
+    if (staying.empty())
+        say(node_ + " has its VMs back\n");
+    else if (failed == FailedReturn::warns)
+        say("warning: " + what + ": " + join(staying, ", ") + "; " + remedy + "\n");
+    else
+        return refused(what, join(staying, ", "), remedy, wire::Exit::degraded);
+    return wire::Exit::healthy;
+}
+
+wire::Exit Drain::run(Way way, Waiting& waiting, FailedReturn failed) {
     const std::string what = node_ + (way == Way::away ? " has not handed over all its VMs"
                                                        : " has not got back all its VMs");
     Stayers stayers;
+    std::set<std::string> due;
     bool has_moved = false;
     Waiting patience(room_awaited);
     for (;;) {
@@ -82,11 +111,12 @@ wire::Exit Drain::run(Way way, Waiting& waiting) {
         const Liveness liveness(command_);
         std::vector<Move> moves;
         std::vector<std::string> staying, unplaced;
-        for (const Move& move : planned(*reply, way)) {
+        for (const Move& move : planned(command_, *reply, way)) {
+            due.insert(move.uuid);
             if (stayers.contains(move.uuid))
                 staying.push_back(stayers[move.uuid]);
             else if (move.to.empty() || (liveness.is_silent(move.to) && !move.is_under_way))
-                unplaced.push_back(move.vm);
+                unplaced.push_back(move.label);
             else
                 moves.push_back(move);
         }
@@ -108,12 +138,13 @@ wire::Exit Drain::run(Way way, Waiting& waiting) {
         if (!unplaced.empty() && is_patient &&
             waiting.goes_on("a node that can take " + unplaced.front()))
             continue;
+        if (way == Way::back) return conclude_return(due, stayers, what, failed);
         staying.insert(staying.begin(), unplaced.begin(), unplaced.end());
-        if (has_moved && way == Way::away && liveness.is_silent(node_))
+        if (has_moved && liveness.is_silent(node_))
             say("warning: " + node_ + " was lost during the drain. The VMs that were still there " +
                 "restart: see `inquest vm list`\n");
         else if (staying.empty() && has_moved)
-            say(node_ + (way == Way::away ? " has handed over its VMs\n" : " has its VMs back\n"));
+            say(node_ + " has handed over its VMs\n");
         if (staying.empty()) return wire::Exit::healthy;
         return refused(
             what, join(staying, ", ") + " could not move now",

@@ -10,6 +10,7 @@
 #include <cstdint>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 
 namespace inquest::cli {
@@ -17,6 +18,8 @@ namespace inquest::cli {
 class Drain {
  public:
     enum class Way : std::uint8_t { away, back };
+    /// What a VM that does not come back means for the command.
+    enum class FailedReturn : std::uint8_t { degrades, warns };
 
     Drain(const Command& command, std::string node);
 
@@ -24,7 +27,7 @@ class Drain {
     std::optional<wire::ErrorReply> confirm(Way way, const std::string& what);
 
     /// Moves the VMs, also those that arrive meanwhile. Degraded where one has to stay.
-    wire::Exit run(Way way, Waiting& waiting);
+    wire::Exit run(Way way, Waiting& waiting, FailedReturn failed = FailedReturn::degrades);
 
  private:
     /// The VMs that a move has not taken away, by uuid, each with its name and the reason.
@@ -33,6 +36,10 @@ class Drain {
     Or<Json> plan() const;
     std::optional<wire::ErrorReply> carry_out(std::vector<Move> moves, const std::string& what,
                                               Stayers& stayers, Waiting& waiting);
+    /// Reports where the VMs of `due` are. The plan cannot tell, because the cluster forgets a VM's
+    /// home as soon as its return is requested.
+    wire::Exit conclude_return(const std::set<std::string>& due, const Stayers& stayers,
+                               const std::string& what, FailedReturn failed) const;
 
     const Command& command_;
     std::string node_;

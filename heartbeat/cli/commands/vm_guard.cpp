@@ -3,9 +3,9 @@
 // Steps of `guard`: 1. the guard of this node shows the VM; 2. its definition is agreed in pieces;
 // 3. the VM itself is, and from then on it is guarded. Given again after a kill it goes on with the
 // piece that is missing.
+#include "heartbeat/api/vms.hpp"
 #include "heartbeat/base/descriptor.hpp"
 #include "heartbeat/base/shell_word.hpp"
-#include "heartbeat/cli/arguments/vm_command_line.hpp"
 #include "heartbeat/cli/client/agreeing.hpp"
 #include "heartbeat/cli/client/asking.hpp"
 #include "heartbeat/cli/client/catching_up.hpp"
@@ -14,8 +14,11 @@
 #include "heartbeat/cli/commands/vm_devices.hpp"
 #include "heartbeat/cli/commands/vm_steps.hpp"
 #include "heartbeat/cli/text/vm_text.hpp"
-#include "heartbeat/config/duration.hpp"
+#include "heartbeat/cli/vm_file/cluster.hpp"
 #include "heartbeat/core/cluster/vm_entry.hpp"
+#include "heartbeat/vm_options/patch.hpp"
+#include "heartbeat/vm_options/whole_request.hpp"
+#include "heartbeat/wire/bus/released_sentences.hpp"
 #include "heartbeat/wire/local/vm_definitions.hpp"
 
 #include <algorithm>
@@ -32,75 +35,12 @@ namespace {
 /// A change of options does not wait longer for this node's hypervisor.
 constexpr const char* hypervisor_awaited = "5s";
 
-OnIsolation way_of(std::string_view called) {
-    return from_word<OnIsolation>(called).value_or(OnIsolation::automatic);
-}
-
 std::vector<std::string> texts_of(const Json& object, const char* name) {
     std::vector<std::string> texts;
     for (const Json& one : list_of(object, name)) {
         if (one.is_string()) texts.push_back(one.get<std::string>());
     }
     return texts;
-}
-
-std::vector<std::string> split(const std::string& list) {
-    std::vector<std::string> parts{""};
-    for (const char letter : list) {
-        if (letter == ',')
-            parts.emplace_back();
-        else
-            parts.back() += letter;
-    }
-    std::erase(parts, "");
-    return parts;
-}
-
-/// What was agreed on so far; the defaults where it is not guarded yet.
-wire::VmGuardChange as_before(const std::string& name, const Json* vm) {
-    wire::VmGuardChange change{.vm = name};
-    if (vm == nullptr) return change;
-    change.priority = static_cast<std::uint16_t>(number_of(*vm, "priority").value_or(0));
-    change.group = text_of(*vm, "group");
-    change.nodes = texts_of(*vm, "nodes");
-    change.on_isolation = way_of(text_of(*vm, "on_isolation"));
-    change.restarts.most = static_cast<std::uint8_t>(number_of(*vm, "restarts").value_or(3));
-    change.restarts.window = age_of(*vm, "window_ms").value_or(change.restarts.window);
-    change.probes = texts_of(*vm, "probes");
-    change.shutdown_timeout = age_of(*vm, "shutdown_timeout_ms").value_or(Duration::zero());
-    return change;
-}
-
-wire::VmGuardChange wanted(const VmOptions& typed, const Json* before) {
-    wire::VmGuardChange change = as_before(typed.name, before);
-    if (typed.priority) change.priority = *typed.priority;
-    if (typed.group) change.group = *typed.group;
-    if (typed.nodes)
-        change.nodes = *typed.nodes == "all" ? std::vector<std::string>() : split(*typed.nodes);
-    if (typed.on_isolation) change.on_isolation = way_of(*typed.on_isolation);
-    if (typed.shutdown_timeout)
-        change.shutdown_timeout = *config::parse_duration(*typed.shutdown_timeout);
-    if (typed.on_shutdown) change.on_shutdown = from_word<OnShutdown>(*typed.on_shutdown);
-    if (typed.migration_timeout)
-        change.migration_timeout =
-            config::parse_duration(*typed.migration_timeout).value_or(Duration::zero());
-    if (typed.max_restarts)
-        change.restarts = restart_limit(*typed.max_restarts).value_or(change.restarts);
-    if (typed.probes == std::vector<std::string>{"none"})
-        change.probes.clear();
-    else if (!typed.probes.empty())
-        change.probes = typed.probes;
-    change.service = typed.service;
-    return change;
-}
-
-/// inquestd refuses these too, but does not name the option.
-std::optional<std::string> exceeded_limit(const wire::VmGuardChange& change) {
-    if (change.probes.size() > probe_addresses_max)
-        return "--probe takes at most " + std::to_string(probe_addresses_max) + " addresses";
-    if (change.restarts.most >= vm_failures_max)
-        return "--max-restarts takes at most " + std::to_string(vm_failures_max - 1);
-    return std::nullopt;
 }
 
 /// The VM as this node's hypervisor has it.
@@ -122,7 +62,9 @@ std::optional<wire::ErrorReply> objection(const std::string& name, const std::st
     const std::vector<std::string> problems = texts_of(domain, "problems");
     std::string why;
     for (const std::string& problem : problems) why += (why.empty() ? "" : "; ") + problem;
-    if (wire::says_too_long(why))
+    // A daemon before 0.5 sends only the sentence.
+    if (domain.contains("too_long") ? flag_of(domain, "too_long")
+                                    : why.starts_with(wire::definition_too_long))
         return wire::ErrorReply{
             {what, why, "remove devices or metadata from it: docs/guides/vms.md has the limits"},
             wire::Exit::failed};
@@ -138,15 +80,15 @@ std::optional<wire::ErrorReply> objection(const std::string& name, const std::st
 }
 
 /// One that runs belongs to its node from the start, so the node must be fit to own it.
-std::optional<wire::ErrorReply> unfit_node(const std::string& what, const Json& vms,
+std::optional<wire::ErrorReply> unfit_node(const std::string& what, const api::Vms& vms,
                                            const Json& domain) {
     if (!flag_of(domain, "running")) return std::nullopt;
-    if (!flag_of(vms, "armed"))
+    if (!vms.armed)
         return wire::ErrorReply{{what, "it runs, and a cluster that only observes owns nothing",
                                  "`inquest arm` first, or shut the VM down"},
                                 wire::Exit::failed};
-    for (const Json& room : list_of(vms, "rooms")) {
-        if (text_of(room, "node") == text_of(vms, "node") && !flag_of(room, "enforces"))
+    for (const api::Room& room : vms.rooms) {
+        if (room.node == vms.node && !room.enforces)
             return wire::ErrorReply{{what, "it runs, and this node has no watchdog open",
                                      "name one in node.toml (`[watchdog]`) and restart inquestd: "
                                      "`inquest doctor` shows its state"},
@@ -157,17 +99,15 @@ std::optional<wire::ErrorReply> unfit_node(const std::string& what, const Json& 
 
 /// Options alone change unless this node's definition is the newest one: a copy from an earlier run
 /// here must not replace the agreed definition. A namesake with another uuid is another VM.
-bool keeps_definition(const Json& vm, const std::string& self, const Or<Json>& domain) {
+bool keeps_definition(const api::Vm& vm, const std::string& self, const Or<Json>& domain) {
     if (!domain || !flag_of(*domain, "there")) return true;
-    if (text_of(*domain, "uuid") != text_of(vm, "uuid")) return false;
-    if (const std::string owner = text_of(vm, "owner"); !owner.empty()) return owner != self;
-    const Json& findings = list_of(vm, "findings");
-    const auto is_edit_here = [&](const Json& finding) {
-        const std::string kind = text_of(finding, "kind");
-        return (kind == "edited" || kind == "stray-edit") && text_of(finding, "node") == self;
+    if (text_of(*domain, "uuid") != vm.uuid) return false;
+    if (vm.owner) return *vm.owner != self;
+    const auto is_edit_here = [&](const api::VmFinding& finding) {
+        const std::string& kind = finding.kind;
+        return (kind == "edited" || kind == "stray-edit") && finding.node == self;
     };
-    return !flag_of(*domain, "running") &&
-           std::none_of(findings.begin(), findings.end(), is_edit_here);
+    return !flag_of(*domain, "running") && std::ranges::none_of(vm.findings, is_edit_here);
 }
 
 /// inquestd looks up one VM at a time, so the commands of one node take turns. A user who may not
@@ -183,16 +123,27 @@ Or<Descriptor> take_turn(const Command& command, const std::string& what, Waitin
 }
 
 /// Proposes the parts of the VM's texts, and then the entry that guards it. Another node's command
-/// may displace these parts, or use up equal ones; they are then sent again.
-Or<Agreed> agree_on_all(const Command& command, const wire::VmGuardChange& change,
-                        const std::string& what, Waiting& waiting) {
-    if (const auto limit = exceeded_limit(change))
-        return tl::unexpected(wire::ErrorReply{{what, *limit, "give fewer"}, wire::Exit::failed});
+/// may displace these parts, use up equal ones, or change the VM first; this one then asks again.
+/// Only a cluster that takes no patch needs the options from `before`.
+Or<Agreed> agree_on_all(const Command& command, wire::VmGuardChange change,
+                        const vm_options::Chosen& before, const std::string& what,
+                        Waiting& waiting) {
+    const Or<Json> here = ledger(command);
+    if (!here) return tl::unexpected(here.error());
+    if (number_of(*here, "level").value_or(0) < vm_options::patch_level) {
+        const auto whole = vm_options::whole_request(change, before);
+        if (!whole)
+            return tl::unexpected(wire::ErrorReply{
+                {what, flag_sentence(whole.error()), whole.error().remedy}, wire::Exit::failed});
+        change = *whole;
+    }
     for (std::size_t sent = 0;; sent += definition_part_bytes_max) {
         waiting.begin_step();
-        Or<Agreed> agreed = agree(command, change, what, waiting, {EntryRefusal::no_definition});
-        if (agreed && agreed->refusal == EntryRefusal::no_definition) {
-            if (!waiting.goes_on("other nodes, which guard VMs at the same time"))
+        Or<Agreed> agreed = agree(command, change, what, waiting,
+                                  {EntryRefusal::no_definition, EntryRefusal::stale_settings});
+        if (agreed && (agreed->refusal == EntryRefusal::no_definition ||
+                       agreed->refusal == EntryRefusal::stale_settings)) {
+            if (!waiting.goes_on("other nodes, which guard or change VMs at the same time"))
                 return tl::unexpected(waiting.ended(what, "run it again", wire::Exit::failed));
             // Commands that repeat in step would displace each other for ever.
             std::this_thread::sleep_for(std::chrono::milliseconds(std::random_device()() % 300));
@@ -205,28 +156,28 @@ Or<Agreed> agree_on_all(const Command& command, const wire::VmGuardChange& chang
 }
 
 /// Who is away hears of it after its next boot, when its libvirt may have started a copy by itself.
-std::string untold(const std::string& name, const Json& vms) {
+std::string untold(const std::string& name, const api::Vms& vms) {
     std::string nodes;
-    for (const Json& room : list_of(vms, "rooms")) {
-        if (text_of(room, "role") == "witness" || flag_of(room, "ready")) continue;
-        nodes += (nodes.empty() ? "" : ", ") + text_of(room, "node");
+    for (const api::Room& room : vms.rooms) {
+        if (room.role == Role::witness || room.ready) continue;
+        nodes += (nodes.empty() ? "" : ", ") + room.node;
     }
     if (nodes.empty()) return "";
     return "Not notified yet: " + nodes + ". If libvirt has " + name +
            " there too, disable its autostart there before the next boot: it would run twice.\n";
 }
 
-std::string advice(const wire::VmGuardChange& change, const Json& vm, const Json& vms) {
-    const std::string& name = change.vm;
+std::string advice(const VmOptions& typed, const api::Vm& vm, const api::Vms& vms) {
+    const std::string& name = typed.name;
     std::string text = untold(name, vms);
-    if (text_of(vm, "wanted") == "stopped")
+    if (vm.wanted == TargetRole::stopped)
         text += "It is stopped: `inquest vm start " + shell_word(name) + "` starts it.\n";
-    const auto health = change.service.find("health");
-    if (health != change.service.end() && health->second.starts_with('/') &&
+    const auto health = typed.patch.find("health");
+    if (health != typed.patch.end() && health->second.starts_with('/') &&
         ::access(health->second.c_str(), X_OK) != 0)
         text += "warning: this node cannot run " + health->second +
                 "; install that program on every node, without arguments\n";
-    if (change.probes.empty())
+    if (vm.probes.empty())
         text +=
             "No address of the guest is known: with --probe, Inquest would also ask whether it "
             "still answers before it is started elsewhere.\n";
@@ -243,12 +194,14 @@ Or<Json> look_up_vm(const Command& command) {
     return domain(command, what, waiting);
 }
 
-std::optional<wire::ErrorReply> guard_obstacle(const Json& found, const Json& vms) {
+std::optional<wire::ErrorReply> guard_obstacle(const Json& found, const api::Vms& vms) {
     const auto against = objection(text_of(found, "name"), "", found);
     return against ? against : unfit_node("", vms, found);
 }
 
-Or<Agreed> guard_new_vm(const Command& command, const wire::VmGuardChange& change, bool must_run) {
+Or<Agreed> guard_new_vm(const Command& command, const vm_options::Chosen& options, bool must_run) {
+    const wire::VmGuardChange change{.vm = command.vm.name,
+                                     .patch = vm_options::full_patch(options)};
     const std::string what = change.vm + " is not guarded";
     Waiting waiting(command.vm.timeout);
     Or<Descriptor> turn = take_turn(command, what, waiting);
@@ -260,7 +213,7 @@ Or<Agreed> guard_new_vm(const Command& command, const wire::VmGuardChange& chang
         return tl::unexpected(
             wire::ErrorReply{{what, "it has just stopped on this node", "run the command again"},
                              wire::Exit::failed});
-    Or<Agreed> agreed = agree_on_all(command, change, what, waiting);
+    Or<Agreed> agreed = agree_on_all(command, change, {}, what, waiting);
     if (!agreed) return agreed;
     *turn = Descriptor();
     await_proxmox_hook(change.vm);
@@ -269,14 +222,17 @@ Or<Agreed> guard_new_vm(const Command& command, const wire::VmGuardChange& chang
     return agreed;
 }
 
-Or<Agreed> set_vm_options(const Command& command, wire::VmGuardChange change) {
-    change.keeps_definition = true;
+Or<Agreed> set_vm_options(const Command& command, const vm_options::Chosen& before,
+                          const vm_options::Chosen& after) {
+    const wire::VmGuardChange change{.vm = command.vm.name,
+                                     .keeps_definition = true,
+                                     .patch = vm_options::patch_between(before, after)};
     Waiting waiting(command.vm.timeout);
-    return agree_on_all(command, change, "the options of " + change.vm + " are not changed",
+    return agree_on_all(command, change, before, "the options of " + change.vm + " are not changed",
                         waiting);
 }
 
-std::string guard_warnings(const std::string& names, const Json& vms) {
+std::string guard_warnings(const std::string& names, const api::Vms& vms) {
     return untold(names, vms) + reserve_warning(vms);
 }
 
@@ -287,13 +243,13 @@ wire::Exit run_vm_guard(const Command& command) {
     Waiting waiting(command.vm.timeout);
     if (const auto behind = catch_up(command, "nothing is changed for " + name, waiting))
         return refused(*behind);
-    const Or<Json> before = ask(command, {.verb = wire::Verb::vms});
+    const auto before = ask<api::Vms>(command);
     if (!before) return refused(before.error());
-    const Json* known = vm_of(*before, name);
+    const api::Vm* known = find_vm(*before, name);
     const std::string what =
         name + (known == nullptr ? " is not guarded" : " stays guarded as it was");
     const bool sets_options =
-        known != nullptr && command.vm.sets_option() && cluster_level(command) >= 3;
+        known != nullptr && !command.vm.patch.empty() && cluster_level(command) >= 3;
     if (known == nullptr && !command.json && !command.life.guided) {
         offer_failure_devices(name);
         waiting.renew();
@@ -302,8 +258,7 @@ wire::Exit run_vm_guard(const Command& command) {
     if (!turn) return refused(turn.error());
     Waiting briefly(hypervisor_awaited);
     const Or<Json> found = domain(command, what, sets_options ? briefly : waiting);
-    const bool is_options_only =
-        sets_options && keeps_definition(*known, text_of(*before, "node"), found);
+    const bool is_options_only = sets_options && keeps_definition(*known, before->node, found);
     std::vector<std::string> notes;
     if (!is_options_only) {
         if (!found) return refused(found.error());
@@ -313,11 +268,15 @@ wire::Exit run_vm_guard(const Command& command) {
         // A VM that was renamed keeps its options.
         known = vm_by_uuid(*before, text_of(*found, "uuid"));
     }
-    wire::VmGuardChange change = wanted(command.vm, known);
-    change.keeps_definition = is_options_only;
+    const wire::VmGuardChange change{.vm = name,
+                                     .keeps_definition = is_options_only,
+                                     .patch = command.vm.patch,
+                                     .seen_definition = known == nullptr ? "" : known->domain};
+    const vm_options::Chosen options =
+        known == nullptr ? vm_options::Chosen() : vm_file::declaration_of(*known).options;
     const Or<Agreed> agreed = agree_on_all(
-        command, change, is_options_only ? "the options of " + name + " are not changed" : what,
-        waiting);
+        command, change, options,
+        is_options_only ? "the options of " + name + " are not changed" : what, waiting);
     if (!agreed) return refused(agreed.error());
     *turn = Descriptor();
     if (known == nullptr) await_proxmox_hook(name);
@@ -328,9 +287,9 @@ wire::Exit run_vm_guard(const Command& command) {
     }
     print(name + (news ? " is guarded\n" : " is guarded, as it was already\n"));
     for (const std::string& note : notes) say(note + "\n");
-    const Or<Json> after = ask(command, {.verb = wire::Verb::vms});
-    const Json* vm = after ? vm_of(*after, name) : nullptr;
-    if (vm != nullptr) say(advice(change, *vm, *after) + reserve_warning(*after));
+    const auto after = ask<api::Vms>(command);
+    const api::Vm* vm = after ? find_vm(*after, name) : nullptr;
+    if (vm != nullptr) say(advice(command.vm, *vm, *after) + reserve_warning(*after));
     return wire::Exit::healthy;
 }
 

@@ -1,5 +1,6 @@
 #include "heartbeat/cli/commands/vm_inventory.hpp"
 
+#include "heartbeat/api/vms.hpp"
 #include "heartbeat/base/shell_word.hpp"
 #include "heartbeat/cli/client/agreed_config.hpp"
 #include "heartbeat/cli/client/asking.hpp"
@@ -41,11 +42,11 @@ Or<VmInventory> VmInventory::read(const Command& command, const std::string& wha
         Waiting waiting(command.vm.timeout);
         if (const auto behind = catch_up(command, what, waiting)) return tl::unexpected(*behind);
     }
-    Or<Json> reply = ask(command, {.verb = wire::Verb::vms});
+    const auto reply = ask<api::Vms>(command);
     if (!reply) return tl::unexpected(reply.error());
     VmInventory inventory;
     inventory.cluster_ = vm_file::cluster_in(*reply);
-    inventory.reply_ = std::move(*reply);
+    inventory.reply_ = *reply;
     // A guest of Proxmox VE has one file in the cluster, and so no stale copies.
     if (command.vm.assume_stopped || proxmox::is_installed())
         inventory.cluster_.uncertain_hosts.clear();
@@ -105,18 +106,18 @@ std::string VmInventory::node_to_ask(const std::string& name) const {
 std::optional<config::Complaint> VmInventory::obstacle(const Command& command,
                                                        const vm_file::Vm& vm,
                                                        const Json& found) const {
-    if (const Json* known = vm_by_uuid(reply_, text_of(found, "uuid")))
+    if (const api::Vm* known = vm_by_uuid(reply_, text_of(found, "uuid")))
         return complaint_about(
-            vm, "", "is guarded under the name " + text_of(*known, "name"),
+            vm, "", "is guarded under the name " + known->name,
             "use that name, or adopt this one with `inquest vm guard " + shell_word(vm.name) + "`");
     if (const auto against = guard_obstacle(found, reply_))
         return complaint_about(vm, "", against->error.why, against->error.remedy);
     if (!flag_of(found, "running")) return std::nullopt;
-    for (const Json& room : list_of(reply_, "rooms")) {
-        if (text_of(room, "node") == cluster_.self && !text_of(room, "obstacle").empty())
-            return complaint_about(
-                vm, "", "runs on a node that takes no VMs, since " + text_of(room, "obstacle"),
-                "see `inquest status`");
+    for (const api::Room& room : reply_.rooms) {
+        if (room.node == cluster_.self && !room.obstacle.empty())
+            return complaint_about(vm, "",
+                                   "runs on a node that takes no VMs, since " + room.obstacle,
+                                   "see `inquest status`");
     }
     if (vm.get("on_isolation") == "keep-running" && !is_fenced_by_devices(command, cluster_.self))
         return complaint_about(vm, "on_isolation", "needs a node that only devices fence",

@@ -1,6 +1,7 @@
 // Finds the VMs of a VM file: in the ledger, in /etc/pve, or at this node's hypervisor.
 #pragma once
 
+#include "heartbeat/api/vms.hpp"
 #include "heartbeat/cli/arguments/command_line.hpp"
 #include "heartbeat/cli/client/conversation.hpp"
 #include "heartbeat/cli/vm_file/cluster.hpp"
@@ -22,7 +23,7 @@ class VmInventory {
     Or<config::Complaints> locate(const Command& command, vm_file::Vms& declared);
 
     const vm_file::Cluster& cluster() const { return cluster_; }
-    bool is_armed() const { return flag_of(reply_, "armed"); }
+    const api::Vms& reply() const { return reply_; }
 
  private:
     vm_file::Values ids_of(const std::string& name) const;
@@ -31,7 +32,7 @@ class VmInventory {
     std::optional<config::Complaint> obstacle(const Command& command, const vm_file::Vm& vm,
                                               const Json& found) const;
 
-    Json reply_;  ///< to `vms`
+    api::Vms reply_;
     vm_file::Cluster cluster_;
     std::optional<proxmox::Survey> proxmox_;
 };

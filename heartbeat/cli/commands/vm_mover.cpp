@@ -1,11 +1,13 @@
 #include "heartbeat/cli/commands/vm_mover.hpp"
 
+#include "heartbeat/api/vms.hpp"
 #include "heartbeat/base/shell_word.hpp"
 #include "heartbeat/cli/client/agreeing.hpp"
 #include "heartbeat/cli/client/asking.hpp"
 #include "heartbeat/cli/client/catching_up.hpp"
 #include "heartbeat/cli/client/confirming.hpp"
 #include "heartbeat/cli/text/vm_text.hpp"
+#include "heartbeat/wire/bus/released_sentences.hpp"
 #include "heartbeat/wire/bus/vm_status.hpp"
 
 #include <fmt/format.h>
@@ -22,8 +24,8 @@ constexpr std::chrono::seconds progress_interval{5};
 /// A guard resumes an arrived VM well within this time. After it, a person has paused the VM.
 constexpr std::chrono::seconds resume_time{10};
 
-bool is_paused_by_hand(const Json& vm) {
-    return text_of(vm, "state") == "paused" && !wire::says_switchover(text_of(vm, "why"));
+bool is_paused_by_hand(const api::Vm& vm) {
+    return vm.state == api::VmState::paused && vm.reason != wire::VmReason::switchover;
 }
 
 }  // namespace
@@ -47,7 +49,7 @@ bool Mover::confirm_restarts(const std::vector<Move>& moves) {
     std::set<std::string> named;
     for (const Move& move : moves) {
         if (move.restart_reason.empty() || restartable_.contains(move.uuid)) continue;
-        say(fmt::format("only a restart can move {} to {}: {}\n", move.vm, move.to,
+        say(fmt::format("only a restart can move {} to {}: {}\n", move.label, move.to,
                         move.restart_reason));
         named.insert(move.uuid);
     }
@@ -66,10 +68,11 @@ bool Mover::confirm_restarts(const std::vector<Move>& moves, Waiting& waiting) {
     return is_confirmed;
 }
 
-MoveState Mover::follow(Watched& watched, const Json& vms, Waiting& waiting) const {
-    const Json* vm = vm_by_uuid(vms, watched.move.uuid);
+MoveState Mover::follow(Watched& watched, const api::Vms& vms, Waiting& waiting) const {
+    const api::Vm* vm = vm_by_uuid(vms, watched.move.uuid);
     if (vm == nullptr) return {Stage::elsewhere, "it is no longer guarded"};
-    watched.move.vm = text_of(*vm, "name");
+    watched.move.vm = vm->name;
+    watched.move.label = api::label(*vm);
     MoveState state = move_state(*vm, watched.move);
     const Clock::time_point now = Clock::now();
     if (state.stage == Stage::paused) {
@@ -83,9 +86,11 @@ MoveState Mover::follow(Watched& watched, const Json& vms, Waiting& waiting) con
     if (std::exchange(watched.progress, state.text) != state.text && !command_.vm.has_timeout)
         waiting.renew();
     // Without figures it is only an attempt, which may end in a restart.
-    const bool has_figures = state.text.find(':') != std::string::npos;
+    const bool has_figures = !state.text.empty() &&
+                             state.text != wire::migrating_to + watched.move.to &&
+                             state.text != wire::released_sentence(wire::VmReason::migrating, "");
     if (has_figures && state.text != watched.printed && now >= watched.progress_due) {
-        say(watched.move.vm + ": " + state.text + "\n");
+        say(watched.move.label + ": " + state.text + "\n");
         watched.printed = state.text;
         watched.progress_due = now + progress_interval;
     }
@@ -95,10 +100,10 @@ MoveState Mover::follow(Watched& watched, const Json& vms, Waiting& waiting) con
 
 Or<std::vector<EndedMove>> Mover::attempt(const std::vector<Move>& moves, Yields yields,
                                           const std::string& what, Waiting& waiting) const {
-    const Json before = ask(command_, {.verb = wire::Verb::vms}).value_or(Json::object());
+    const auto before = ask_or_empty<api::Vms>(command_);
     std::vector<Watched> open;
     for (const Move& move : moves) {
-        const Json* vm = vm_by_uuid(before, move.uuid);
+        const api::Vm* vm = vm_by_uuid(before, move.uuid);
         open.push_back({move, vm != nullptr && is_paused_by_hand(*vm)});
         if (move.is_under_way) continue;
         const wire::VmTargetChange change{
@@ -119,7 +124,7 @@ Or<std::vector<EndedMove>> Mover::attempt(const std::vector<Move>& moves, Yields
     std::vector<EndedMove> ended;
     for (;;) {
         // A daemon that restarts is waited for like anything else.
-        const Or<Json> vms = ask(command_, {.verb = wire::Verb::vms});
+        const auto vms = ask<api::Vms>(command_);
         std::string blocker = vms ? "" : vms.error().error.what;
         for (auto one = open.begin(); vms && one != open.end();) {
             MoveState state = follow(*one, *vms, waiting);

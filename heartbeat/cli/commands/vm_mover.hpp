@@ -5,6 +5,7 @@
 // terminal, or by the lack of a terminal.
 #pragma once
 
+#include "heartbeat/api/vms.hpp"
 #include "heartbeat/cli/arguments/command_line.hpp"
 #include "heartbeat/cli/client/conversation.hpp"
 #include "heartbeat/cli/client/waiting.hpp"
@@ -57,7 +58,7 @@ class Mover {
     bool may_restart(const Move& move) const;
     Or<std::vector<EndedMove>> attempt(const std::vector<Move>& moves, Yields yields,
                                        const std::string& what, Waiting& waiting) const;
-    MoveState follow(Watched& watched, const Json& vms, Waiting& waiting) const;
+    MoveState follow(Watched& watched, const api::Vms& vms, Waiting& waiting) const;
 
     const Command& command_;
     bool has_terms_;                     ///< the cluster's level knows live-only moves

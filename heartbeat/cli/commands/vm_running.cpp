@@ -1,4 +1,5 @@
 // inquest vm start, stop, move: what is wanted is agreed on, and then waited for.
+#include "heartbeat/api/vms.hpp"
 #include "heartbeat/base/shell_word.hpp"
 #include "heartbeat/cli/client/agreeing.hpp"
 #include "heartbeat/cli/client/asking.hpp"
@@ -17,6 +18,13 @@
 namespace inquest::cli {
 namespace {
 
+using VmAnswer = api::Answer<api::Vm>;
+
+/// Only `--json` needs the VM's text.
+VmAnswer vm_answer(const Command& command, const api::Answer<api::Vms>& reply, const api::Vm& vm) {
+    return {vm, command.json ? vm_json(reply, vm) : ""};
+}
+
 wire::ErrorReply not_guarded(const std::string& what, const std::string& name) {
     return {{what, "no VM of the name " + name + " is guarded",
              "see `inquest vm list`; `inquest vm guard " + shell_word(name) +
@@ -24,70 +32,69 @@ wire::ErrorReply not_guarded(const std::string& what, const std::string& name) {
             wire::Exit::failed};
 }
 
-Or<Json> guarded_vm(const Command& command, const std::string& what) {
-    const Or<Json> reply = ask(command, {.verb = wire::Verb::vms});
+Or<VmAnswer> guarded_vm(const Command& command, const std::string& what) {
+    const auto reply = ask<api::Vms>(command);
     if (!reply) return tl::unexpected(reply.error());
-    const Json* vm = vm_of(*reply, command.vm.name);
+    const api::Vm* vm = find_vm(*reply, command.vm.name);
     if (vm == nullptr) return tl::unexpected(not_guarded(what, command.vm.name));
-    return *vm;
+    return vm_answer(command, *reply, *vm);
 }
 
 /// The VM as it is when `blocker_of` finds nothing missing. It goes by the uuid, because a start
 /// may rename the VM. A daemon that restarts is waited for like anything else.
 template <typename BlockerOf>
-Or<Json> await(const Command& command, const Json& before, BlockerOf blocker_of,
-               const std::string& what, Waiting& waiting) {
+Or<VmAnswer> await(const Command& command, const api::Vm& before, BlockerOf blocker_of,
+                   const std::string& what, Waiting& waiting) {
     for (;;) {
-        const Or<Json> reply = ask(command, {.verb = wire::Verb::vms});
-        const Json* vm = reply ? vm_by_uuid(*reply, text_of(before, "uuid")) : nullptr;
+        const auto reply = ask<api::Vms>(command);
+        const api::Vm* vm = reply ? vm_by_uuid(*reply, before.uuid) : nullptr;
         if (reply && vm == nullptr) return tl::unexpected(not_guarded(what, command.vm.name));
         const std::optional<std::string> blocker =
             vm == nullptr ? reply.error().error.what : blocker_of(*vm);
-        if (!blocker) return *vm;
+        if (!blocker) return vm_answer(command, *reply, *vm);
         if (!waiting.goes_on(*blocker))
             return tl::unexpected(
                 waiting.ended(what,
                               "the cluster continues without this command; see `inquest explain " +
-                                  shell_word(text_of(vm == nullptr ? before : *vm, "name")) + "`",
+                                  shell_word(vm == nullptr ? before.name : vm->name) + "`",
                               wire::Exit::failed));
     }
 }
 
-void print_result(const Command& command, const Json& vm) {
-    const std::string owner = text_of(vm, "owner");
-    const char* verb = text_of(vm, "state") == "paused" ? " is paused on " : " runs on ";
-    print(command.json ? line(vm) + "\n"
-                       : text_of(vm, "name") +
-                             (owner.empty() ? " is stopped, and stays so" : verb + owner) + "\n");
+void print_result(const Command& command, const VmAnswer& vm) {
+    const std::string owner = vm.owner.value_or("");
+    const char* verb = vm.state == api::VmState::paused ? " is paused on " : " runs on ";
+    print(command.json
+              ? vm.json + "\n"
+              : vm.name + (owner.empty() ? " is stopped, and stays so" : verb + owner) + "\n");
 }
 
-void warn_of_last_stop(const Json& vm) {
-    if (const std::string last = text_of(vm, "last_stop"); !last.empty())
-        say("warning: " + text_of(vm, "name") + ": " + last + "\n");
+void warn_of_last_stop(const api::Vm& vm) {
+    if (!vm.last_stop.empty()) say("warning: " + vm.name + ": " + vm.last_stop + "\n");
 }
 
 /// Prints the VM when it has come so far, and returns it.
-Or<Json> have(const Command& command, const wire::VmTargetChange& change, const Awaited& awaited,
-              const std::string& what, Waiting& waiting) {
-    const Or<Json> before = guarded_vm(command, what);
+Or<VmAnswer> have(const Command& command, const wire::VmTargetChange& change,
+                  const Awaited& awaited, const std::string& what, Waiting& waiting) {
+    const Or<VmAnswer> before = guarded_vm(command, what);
     if (!before) return before;
     const Or<Agreed> agreed = agree(command, change, what, waiting);
     if (!agreed) return tl::unexpected(agreed.error());
-    Or<Json> vm = await(
-        command, *before, [&](const Json& now) { return vm_blocker(now, awaited); }, what, waiting);
+    Or<VmAnswer> vm = await(
+        command, *before, [&](const api::Vm& now) { return vm_blocker(now, awaited); }, what,
+        waiting);
     if (vm) print_result(command, *vm);
     if (vm && agreed->news == Agreed::News::yes) warn_of_last_stop(*vm);
     return vm;
 }
 
 /// The reply to `fit`. An inquestd before 0.4 only lists the nodes that fit.
-Or<Json> fit_of(const Command& command, const Json& vm, const std::string& node) {
+Or<Json> fit_of(const Command& command, const api::Vm& vm, const std::string& node) {
     wire::Request request{.verb = wire::Verb::fit, .node = node};
     request.vm = command.vm.name;
     Or<Json> reply = ask(command, request);
     if (reply || !wire::is_unknown_verb(reply.error().error)) return reply;
-    const Json& fits = list_of(vm, "fits");
-    const bool can = std::find(fits.begin(), fits.end(), node) != fits.end();
+    const bool can = std::ranges::count(vm.fits, node) > 0;
     return Json{{"obstacle", can ? "" : "it does not fit there"}};
 }
 
@@ -99,33 +106,32 @@ void warn_of_overcommit(const std::string& name, const std::string& warning) {
 std::map<std::string, std::string> overcommit_warnings(const Command& command,
                                                        const std::string& chosen) {
     std::map<std::string, std::string> warnings;
-    const Json vms = ask(command, {.verb = wire::Verb::vms}).value_or(Json::object());
-    const Json* vm = vm_of(vms, command.vm.name);
-    if (vm == nullptr || !text_of(*vm, "owner").empty()) return warnings;
-    for (const Json& room : list_of(vms, "rooms")) {
-        const std::string node = text_of(room, "node");
-        if (chosen.empty() ? list_of(*vm, "fits").empty() : node == chosen)
+    const auto vms = ask_or_empty<api::Vms>(command);
+    const api::Vm* vm = find_vm(vms, command.vm.name);
+    if (vm == nullptr || vm->owner.has_value()) return warnings;
+    for (const api::Room& room : vms.rooms) {
+        const std::string& node = room.node;
+        if (chosen.empty() ? vm->fits.empty() : node == chosen)
             warnings[node] = text_of(fit_of(command, *vm, node).value_or(Json()), "warning");
     }
     return warnings;
 }
 
 /// The VM as it is when no move of it is under way any more.
-Or<Json> cancel_move(const Command& command, const Json& vm, const std::string& what,
-                     Waiting& waiting) {
-    const std::string target = text_of(vm, "moving_to");
+Or<VmAnswer> cancel_move(const Command& command, const api::Vm& vm, const std::string& what,
+                         Waiting& waiting) {
+    const std::string target = vm.moving_to.value_or("");
     const bool is_confirmed = cluster_level(command) >= 3;
     const wire::VmTargetChange change{.vm = command.vm.name,
-                                      .from = is_confirmed ? text_of(vm, "owner") : ""};
+                                      .from = is_confirmed ? vm.owner.value_or("") : ""};
     const Or<Agreed> agreed = agree(command, change, what, waiting,
                                     {EntryRefusal::target_stopped, EntryRefusal::not_owner});
     if (!agreed) return tl::unexpected(agreed.error());
     if (!is_confirmed)
         say("warning: until all nodes are upgraded, a migration that has begun is not aborted\n");
-    const auto blocker_of = [&](const Json& now) -> std::optional<std::string> {
-        if (flag_of(now, "move_cancelled"))
-            return text_of(now, "owner") + " to abort the move to " + target;
-        const bool is_placed = !text_of(now, "owner").empty() || text_of(now, "state") == "stopped";
+    const auto blocker_of = [&](const api::Vm& now) -> std::optional<std::string> {
+        if (now.move_cancelled) return now.owner.value_or("") + " to abort the move to " + target;
+        const bool is_placed = now.owner.has_value() || now.state == api::VmState::stopped;
         return is_placed ? std::nullopt : vm_blocker(now, {});
     };
     return await(command, vm, blocker_of, what, waiting);
@@ -135,17 +141,17 @@ wire::Exit run_cancel(const Command& command, Waiting& waiting) {
     const std::string& name = command.vm.name;
     const std::string what = "the move of " + name + " is not cancelled";
     if (const auto behind = catch_up(command, what, waiting)) return refused(*behind);
-    const Or<Json> before = guarded_vm(command, what);
+    const Or<VmAnswer> before = guarded_vm(command, what);
     if (!before) return refused(before.error());
-    const std::string owner = text_of(*before, "owner");
-    const bool moves = !text_of(*before, "moving_to").empty();
-    const Or<Json> vm = moves ? cancel_move(command, *before, what, waiting) : before;
+    const std::string owner = before->owner.value_or("");
+    const bool moves = before->moving_to.has_value();
+    const Or<VmAnswer> vm = moves ? cancel_move(command, *before, what, waiting) : before;
     if (!vm) return refused(vm.error());
-    if (const std::string now = text_of(*vm, "owner"); !now.empty() && now != owner)
+    if (const std::string now = vm->owner.value_or(""); !now.empty() && now != owner)
         return refused(what, "it had gone too far, and " + name + " is on " + now,
                        "`inquest vm move " + shell_word(name) + " " + owner + "` moves it back");
     if (command.json)
-        print(line(*vm) + "\n");
+        print(vm->json + "\n");
     else
         print(moves ? "the move of " + name + " is cancelled\n" : name + " is not moving\n");
     return wire::Exit::healthy;
@@ -162,11 +168,11 @@ wire::Exit report_move(const Command& command, const EndedMove& ended, const std
                            (ended.state.stage == MoveState::Stage::needs_restart
                                 ? "; --restart moves it by a restart"
                                 : ""));
-    const Or<Json> vms = ask(command, {.verb = wire::Verb::vms});
+    const auto vms = ask<api::Vms>(command);
     if (!vms) return refused(vms.error());
-    const Json* vm = vm_by_uuid(*vms, move.uuid);
+    const api::Vm* vm = vm_by_uuid(*vms, move.uuid);
     if (vm == nullptr) return refused(not_guarded(what, move.vm));
-    print_result(command, *vm);
+    print_result(command, vm_answer(command, *vms, *vm));
     if (!was_there) warn_of_last_stop(*vm);
     return wire::Exit::healthy;
 }
@@ -174,13 +180,13 @@ wire::Exit report_move(const Command& command, const EndedMove& ended, const std
 /// Nothing where the person meant it; the node that owns the VM takes the word.
 std::optional<wire::Exit> override_veto(const Command& command, const std::string& what) {
     const std::string& name = command.vm.name;
-    const Or<Json> vm = guarded_vm(command, what);
+    const Or<VmAnswer> vm = guarded_vm(command, what);
     if (!vm) return refused(vm.error());
-    if (text_of(*vm, "state") != "vetoed")
+    if (vm->state != api::VmState::vetoed)
         return refused(
-            what, "no sign of life keeps it from being started: it is " + text_of(*vm, "state"),
+            what, "no sign of life keeps it from being started: it is " + vm->state.text(),
             "leave --override-veto out; `inquest explain " + shell_word(name) + "` says more");
-    const std::string prompt = name + " gives signs of life elsewhere: " + text_of(*vm, "why") +
+    const std::string prompt = name + " gives signs of life elsewhere: " + vm->why +
                                ".\n"
                                "If it runs there, and is started here too, both destroy its disk. "
                                "Look for it on every host that reaches\n"
@@ -199,7 +205,7 @@ std::optional<wire::Exit> override_veto(const Command& command, const std::strin
     return std::nullopt;
 }
 
-bool fits_on(const Command& command, const Json& vm, const std::string& node) {
+bool fits_on(const Command& command, const api::Vm& vm, const std::string& node) {
     const Or<Json> fit = fit_of(command, vm, node);
     return fit && text_of(*fit, "obstacle").empty();
 }
@@ -207,14 +213,14 @@ bool fits_on(const Command& command, const Json& vm, const std::string& node) {
 /// A stopped VM starts where it was edited, and that node has the edit agreed on. Empty: it was
 /// not.
 Or<std::string> node_of_edit(const Command& command, const std::string& what) {
-    const Or<Json> vm = guarded_vm(command, what);
+    const Or<VmAnswer> vm = guarded_vm(command, what);
     if (!vm) return tl::unexpected(vm.error());
     std::string node;
-    if (text_of(*vm, "state") != "stopped") return node;
+    if (vm->state != api::VmState::stopped) return node;
     // Each node of Proxmox VE starts the edited file.
     if (!command.vm.to.empty() && !proxmox_node_of(command.vm.name).empty()) return node;
-    for (const Json& finding : list_of(*vm, "findings")) {
-        const std::string kind = text_of(finding, "kind"), where = text_of(finding, "node");
+    for (const api::VmFinding& finding : vm->findings) {
+        const std::string &kind = finding.kind, &where = finding.node;
         if (kind != "edited" && kind != "stray-edit") continue;
         const bool is_wanted_there = command.vm.to.empty() || command.vm.to == where;
         if (kind != "edited" || !node.empty() || !is_wanted_there || !fits_on(command, *vm, where))
@@ -229,12 +235,12 @@ Or<std::string> node_of_edit(const Command& command, const std::string& what) {
 }
 
 /// Refuses `--on` for a node that cannot take the VM, and for a VM that runs elsewhere.
-Or<std::string> requested_node(const Command& command, const Json& vm, const std::string& what) {
+Or<std::string> requested_node(const Command& command, const api::Vm& vm, const std::string& what) {
     const std::string &node = command.vm.to, name = shell_word(command.vm.name);
     const auto refusal = [&](const std::string& why, const std::string& remedy) {
         return tl::unexpected(wire::ErrorReply{{what, why, remedy}, wire::Exit::failed});
     };
-    const std::string owner = text_of(vm, "owner");
+    const std::string owner = vm.owner.value_or("");
     if (owner == node) return node;
     if (!owner.empty())
         return refusal(owner + " owns it", "use `inquest vm move " + name + " " + node + "`");
@@ -250,16 +256,15 @@ Or<std::string> requested_node(const Command& command, const Json& vm, const std
 Or<std::string> node_to_start_on(const Command& command, const std::string& what) {
     Or<std::string> edited = command.vm.discard_drift ? "" : node_of_edit(command, what);
     if (!edited || !edited->empty()) return edited;
-    const Or<Json> vm = guarded_vm(command, what);
+    const Or<VmAnswer> vm = guarded_vm(command, what);
     if (!vm) return tl::unexpected(vm.error());
     if (!command.vm.to.empty()) return requested_node(command, *vm, what);
-    const Json service = vm->value("service", Json::object());
-    const bool has_wish = !list_of(service, "prefer").empty() ||
-                          !text_of(service, "together").empty() ||
-                          !text_of(service, "spread").empty();
-    if (text_of(*vm, "state") != "stopped" || has_wish) return "";
+    const api::Service service = vm->service.value_or(api::Service{});
+    const bool has_wish =
+        !service.prefer.empty() || !service.together.empty() || !service.spread.empty();
+    if (vm->state != api::VmState::stopped || has_wish) return "";
     const std::string node = proxmox_node_of(command.vm.name);
-    return std::ranges::count(list_of(*vm, "fits"), Json(node)) > 0 ? node : "";
+    return std::ranges::count(vm->fits, node) > 0 ? node : "";
 }
 
 std::string not_in_state(const std::string& name, Awaited::State state) {
@@ -278,15 +283,16 @@ Or<Agreed> request_vm_state(const Command& command, Awaited::State state) {
     return agree(command, wire::VmTargetChange{command.vm.name, role, *node}, what, waiting);
 }
 
-Or<Json> await_vm_state(const Command& command, Awaited::State state) {
+Or<void> await_vm_state(const Command& command, Awaited::State state) {
     const std::string what = not_in_state(command.vm.name, state);
-    Or<Json> vm = guarded_vm(command, what);
-    if (!vm) return vm;
+    Or<VmAnswer> vm = guarded_vm(command, what);
+    if (!vm) return tl::unexpected(vm.error());
     Waiting waiting(command.vm.timeout);
     vm = await(
-        command, *vm, [&](const Json& now) { return vm_blocker(now, {state}); }, what, waiting);
-    if (vm) warn_of_last_stop(*vm);
-    return vm;
+        command, *vm, [&](const api::Vm& now) { return vm_blocker(now, {state}); }, what, waiting);
+    if (!vm) return tl::unexpected(vm.error());
+    warn_of_last_stop(*vm);
+    return {};
 }
 
 wire::Exit run_vm_start(const Command& command) {
@@ -301,11 +307,12 @@ wire::Exit run_vm_start(const Command& command) {
     const Or<std::string> node = node_to_start_on(command, what);
     if (!node) return refused(node.error());
     auto warnings = overcommit_warnings(command, *node);
-    const Or<Json> vm = have(command, {name, TargetRole::running, *node, command.vm.discard_drift},
-                             {Awaited::State::runs, ""}, what, waiting);
+    const Or<VmAnswer> vm =
+        have(command, {name, TargetRole::running, *node, command.vm.discard_drift},
+             {Awaited::State::runs, ""}, what, waiting);
     if (!vm) return refused(vm.error());
-    warn_of_overcommit(name, warnings[text_of(*vm, "owner")]);
-    say(reserve_warning(ask(command, {.verb = wire::Verb::vms}).value_or(Json::object())));
+    warn_of_overcommit(name, warnings[vm->owner.value_or("")]);
+    say(reserve_warning(ask_or_empty<api::Vms>(command)));
     return wire::Exit::healthy;
 }
 
@@ -314,8 +321,8 @@ wire::Exit run_vm_stop(const Command& command) {
     const std::string what = name + " is not stopped";
     Waiting waiting(command.vm.timeout);
     if (const auto behind = catch_up(command, what, waiting)) return refused(*behind);
-    const Or<Json> vm = have(command, {name, TargetRole::stopped, ""},
-                             {Awaited::State::stopped, ""}, what, waiting);
+    const Or<VmAnswer> vm = have(command, {name, TargetRole::stopped, ""},
+                                 {Awaited::State::stopped, ""}, what, waiting);
     return vm ? wire::Exit::healthy : refused(vm.error());
 }
 
@@ -326,13 +333,13 @@ wire::Exit run_vm_move(const Command& command) {
     Waiting waiting(command.vm.timeout);
     if (command.vm.cancel) return run_cancel(command, waiting);
     if (const auto behind = catch_up(command, what, waiting)) return refused(*behind);
-    Or<Json> vm = guarded_vm(command, what);
+    Or<VmAnswer> vm = guarded_vm(command, what);
     if (!vm) return refused(vm.error());
     Mover mover(command);
     if (const auto refusal = mover.check_flags(what)) return refused(*refusal);
-    if (command.vm.incoming && text_of(*vm, "owner").empty())
+    if (command.vm.incoming && !vm->owner)
         return refused(what, "no node owns it", "see `inquest vm list`");
-    const bool is_there = text_of(*vm, "owner") == to;
+    const bool is_there = vm->owner.value_or("") == to;
     const Or<Json> fit = is_there ? Json::object() : fit_of(command, *vm, to);
     if (!fit) return refused(what, fit.error().error.why, fit.error().error.remedy);
     if (const std::string obstacle = text_of(*fit, "obstacle"); !obstacle.empty())
@@ -340,10 +347,18 @@ wire::Exit run_vm_move(const Command& command) {
                        "`inquest explain " + shell_word(name) + "` lists each node");
     if (const auto edited = node_of_edit(command, what); !edited) return refused(edited.error());
     warn_of_overcommit(name, text_of(*fit, "warning"));
-    Move move{text_of(*vm, "uuid"), name, "", to, text_of(*fit, "restart_reason")};
+    if (flag_of(*fit, "lacks_uplink")) {
+        const std::string why = "a network of " + name + " has no uplink on " + to;
+        say("warning: " + why + "\n");
+        if (!command.vm.incoming && !may_go_on("Move it there anyway?"))
+            return refused(what, why, "see `inquest health`, or choose another node");
+        waiting = Waiting(command.vm.timeout);  // the time at the prompt does not count
+    }
+    Move move{vm->uuid, name, "", to, text_of(*fit, "restart_reason")};
+    move.label = api::label(*vm);
     if (!mover.confirm_restarts({move}, waiting)) return refused(restart_declined(what));
-    if (const std::string target = text_of(*vm, "moving_to");
-        !target.empty() && (target != to || flag_of(*vm, "move_cancelled"))) {
+    if (const std::string target = vm->moving_to.value_or("");
+        !target.empty() && (target != to || vm->move_cancelled)) {
         if (command.vm.incoming)
             return refused(what, "Inquest is moving it to " + target,
                            "wait until that move has ended");
@@ -351,7 +366,7 @@ wire::Exit run_vm_move(const Command& command) {
         vm = cancel_move(command, *vm, what, waiting);
         if (!vm) return refused(vm.error());
     }
-    move.from = text_of(*vm, "owner");
+    move.from = vm->owner.value_or("");
     const std::string not_there = name + " does not run on " + to;
     const auto ended = mover.run({move}, Mover::Yields::no, not_there, waiting);
     return ended ? report_move(command, ended->front(), not_there, is_there)

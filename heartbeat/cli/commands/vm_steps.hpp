@@ -2,11 +2,12 @@
 // `command.vm.name`, and prints nothing to standard output.
 #pragma once
 
+#include "heartbeat/api/vms.hpp"
 #include "heartbeat/cli/arguments/command_line.hpp"
 #include "heartbeat/cli/client/agreeing.hpp"
 #include "heartbeat/cli/client/conversation.hpp"
 #include "heartbeat/cli/text/vm_text.hpp"
-#include "heartbeat/wire/local/change.hpp"
+#include "heartbeat/vm_options/options.hpp"
 
 #include <optional>
 #include <string>
@@ -15,17 +16,19 @@ namespace inquest::cli {
 
 /// The reply to `domain`: the VM as this node's hypervisor has it.
 Or<Json> look_up_vm(const Command& command);
-/// Why this node cannot guard the VM that it has `found`. `vms` is the reply to `vms`.
-std::optional<wire::ErrorReply> guard_obstacle(const Json& found, const Json& vms);
+/// Why this node cannot guard the VM that it has `found`.
+std::optional<wire::ErrorReply> guard_obstacle(const Json& found, const api::Vms& vms);
 /// `must_run`: refuses a VM that has stopped here meanwhile, since it may have migrated.
-Or<Agreed> guard_new_vm(const Command& command, const wire::VmGuardChange& change, bool must_run);
-Or<Agreed> set_vm_options(const Command& command, wire::VmGuardChange change);
+Or<Agreed> guard_new_vm(const Command& command, const vm_options::Chosen& options, bool must_run);
+/// Asks only for the options that differ.
+Or<Agreed> set_vm_options(const Command& command, const vm_options::Chosen& before,
+                          const vm_options::Chosen& after);
 /// Lines about absent nodes and a lack of room, once the VMs of these `names` are guarded.
-std::string guard_warnings(const std::string& names, const Json& vms);
+std::string guard_warnings(const std::string& names, const api::Vms& vms);
 Or<Agreed> unguard_vm(const Command& command);
 
 /// Returns when the cluster has agreed on it.
 Or<Agreed> request_vm_state(const Command& command, Awaited::State state);
-Or<Json> await_vm_state(const Command& command, Awaited::State state);
+Or<void> await_vm_state(const Command& command, Awaited::State state);
 
 }  // namespace inquest::cli

@@ -1,4 +1,5 @@
 // inquest vm unguard: gives a VM back to its hypervisor, and reports which node keeps it.
+#include "heartbeat/api/vms.hpp"
 #include "heartbeat/cli/client/agreeing.hpp"
 #include "heartbeat/cli/client/asking.hpp"
 #include "heartbeat/cli/client/catching_up.hpp"
@@ -25,15 +26,14 @@ void await_arrival(const Command& command) {
     Waiting moving(command.vm.timeout);
     std::optional<Waiting> starting;
     for (;;) {
-        const Or<Json> reply = ask(command, {.verb = wire::Verb::vms});
-        const Json* vm = reply ? vm_of(*reply, command.vm.name) : nullptr;
+        const auto reply = ask<api::Vms>(command);
+        const api::Vm* vm = reply ? find_vm(*reply, command.vm.name) : nullptr;
         if (vm == nullptr) return;
-        if (const std::string to = text_of(*vm, "moving_to"); !to.empty()) {
-            if (!moving.goes_on("its move to " + to)) return;
+        if (vm->moving_to) {
+            if (!moving.goes_on("its move to " + *vm->moving_to)) return;
             continue;
         }
-        const std::string state = text_of(*vm, "state");
-        if (state != "starting" && state != "paused") return;
+        if (vm->state != api::VmState::starting && vm->state != api::VmState::paused) return;
         if (!starting) starting.emplace(start_awaited);
         if (!starting->goes_on(command.vm.name + " to run")) return;
     }
@@ -46,14 +46,14 @@ struct PendingNodes {
 
 /// The nodes that have not reported their part yet; nothing where inquestd does not answer.
 std::optional<PendingNodes> pending_nodes(const Command& command) {
-    const Or<Json> reply = ask(command, {.verb = wire::Verb::vms});
+    const auto reply = ask<api::Vms>(command);
     if (!reply) return std::nullopt;
     PendingNodes pending;
-    for (const Json& vm : list_of(*reply, "unguarded")) {
-        if (text_of(vm, "name") != command.vm.name) continue;
-        for (const Json& node : list_of(vm, "pending")) {
-            pending.all.push_back(text_of(node, "node"));
-            pending.is_any_ready = pending.is_any_ready || flag_of(node, "reached");
+    for (const api::FormerVm& vm : reply->unguarded) {
+        if (vm.name != command.vm.name) continue;
+        for (const api::PendingNode& node : vm.pending) {
+            pending.all.push_back(node.node);
+            pending.is_any_ready = pending.is_any_ready || node.reached;
         }
     }
     return pending;
@@ -91,14 +91,12 @@ std::string unguard_text(const std::string& name, const std::string& keep_node,
 
 /// A line for each VM that starts after this one.
 std::string order_warning(const Command& command) {
-    const Json all = ask(command, {.verb = wire::Verb::vms}).value_or(Json::object());
+    const auto all = ask_or_empty<api::Vms>(command);
     std::string text;
-    for (const Json& vm : list_of(all, "vms")) {
-        for (const Json& awaited : list_of(object_of(vm, "service"), "after")) {
-            if (awaited == command.vm.name)
-                text += "warning: " + text_of(vm, "name") + " does not wait for " +
-                        command.vm.name + " while that is not guarded\n";
-        }
+    for (const api::Vm& vm : all.vms) {
+        if (vm.service && std::ranges::count(vm.service->after, command.vm.name) > 0)
+            text += "warning: " + api::label(vm) + " does not wait for " + command.vm.name +
+                    " while that is not guarded\n";
     }
     return text;
 }
@@ -113,8 +111,8 @@ Or<Agreed> unguard_vm(const Command& command) {
                               waiting, {EntryRefusal::no_vm});
     if (!agreed) {
         // Another node may apply the same file at the same time.
-        const Or<Json> vms = ask(command, {.verb = wire::Verb::vms});
-        return vms && vm_of(*vms, name) == nullptr ? Agreed{Agreed::News::no, Json()} : agreed;
+        const auto vms = ask<api::Vms>(command);
+        return vms && find_vm(*vms, name) == nullptr ? Agreed{Agreed::News::no, Json()} : agreed;
     }
     const std::string keep_node = text_of(agreed->answer, "keeper");
     if (agreed->news == Agreed::News::yes && !keep_node.empty())

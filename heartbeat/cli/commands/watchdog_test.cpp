@@ -1,6 +1,7 @@
 // inquest watchdog test: lets the watchdog reset this machine once, and records how long it took.
 #include "heartbeat/cli/commands/watchdog_test.hpp"
 
+#include "heartbeat/api/status.hpp"
 #include "heartbeat/cli/client/confirming.hpp"
 #include "heartbeat/cli/client/conversation.hpp"
 #include "heartbeat/cli/client/daemon_process.hpp"
@@ -50,13 +51,14 @@ Obstacle running_qemu() {
 /// Maintenance mode keeps the cluster from starting a VM here after this check.
 Obstacle obstacle(const Folders& where, const std::string& node) {
     if (daemon_pid(where) == 0) return running_qemu();
-    const Or<Json> status = ask(where.run, {.verb = wire::Verb::status});
+    const auto status = api::ask<api::Status>(where.run);
     if (!status) return status.error().error;
     const std::string remedy = "run `inquest maintenance on " + node + "` first";
-    if (const std::string guests = text_of(*status, "guests"); guests != "none")
-        return wire::ErrorMessage{not_tested, "guarded VMs may run here (guests: " + guests + ")",
-                                  guests == "some" ? remedy : "start libvirt and inquest-guardd"};
-    if (flag_of(*status, "armed") && !flag_of(*status, "maintenance"))
+    if (status->guests != RunningVms::none)
+        return wire::ErrorMessage{
+            not_tested, "guarded VMs may run here (guests: " + status->guests.text() + ")",
+            status->guests == RunningVms::some ? remedy : "start libvirt and inquest-guardd"};
+    if (status->armed && !status->maintenance)
         return wire::ErrorMessage{not_tested, "the cluster may start a VM here at any time",
                                   remedy};
     return running_qemu();

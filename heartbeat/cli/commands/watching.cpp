@@ -2,7 +2,7 @@
 
 #include "heartbeat/cli/client/asking.hpp"
 #include "heartbeat/cli/client/terminal.hpp"
-#include "heartbeat/cli/commands/machine_faults.hpp"
+#include "heartbeat/cli/commands/health.hpp"
 #include "heartbeat/cli/text/matrix_text.hpp"
 #include "heartbeat/cli/text/status_text.hpp"
 
@@ -69,29 +69,38 @@ std::string over_the_last(std::string_view text) {
     return drawing + "\x1b[J";
 }
 
+/// The daemon's own fields, and those that only a client can know.
+std::string status_json(const health::Survey& seen) {
+    Json json = parse_reply(seen.status.json).value_or(Json::object());
+    json["machine_faults"] =
+        Json::parse(api::to_json(seen.status.machine_faults.value_or(std::vector<api::Warning>{})));
+    json["health"] = Json::parse(api::to_json(seen.list));
+    return line(json);
+}
+
 std::string drawing_now(const Command& command, const Screen& screen) {
-    const Or<Json> status =
-        with_machine_faults(ask(command, {.verb = wire::Verb::status}), command.run);
-    return status ? status_drawing(command, screen, *status) : refusal_text(status.error());
+    const Or<health::Survey> seen = survey_node(command);
+    return seen ? status_drawing(command, screen, *seen) : refusal_text(seen.error());
 }
 
 [[noreturn]] void go_on_printing(const Command& command) {
     for (;;) {
-        const Or<Json> status =
-            with_machine_faults(ask(command, {.verb = wire::Verb::status}), command.run);
-        if (status)
-            print(status_drawing(command, screen_here(), *status) + (command.json ? "" : "\n"));
+        const Or<health::Survey> seen = survey_node(command);
+        if (seen)
+            print(status_drawing(command, screen_here(), *seen) + (command.json ? "" : "\n"));
         else
-            say(refusal_text(status.error()));
+            say(refusal_text(seen.error()));
         ::poll(nullptr, 0, interval_ms);
     }
 }
 
 }  // namespace
 
-std::string status_drawing(const Command& command, const Screen& screen, const Json& status) {
-    if (command.json) return line(status) + "\n";
-    return status_text(screen, status) + (command.matrix ? "\n" + matrix_text(screen, status) : "");
+std::string status_drawing(const Command& command, const Screen& screen,
+                           const health::Survey& seen) {
+    if (command.json) return status_json(seen) + "\n";
+    return status_text(screen, seen.status, seen.list) +
+           (command.matrix ? "\n" + matrix_text(screen, seen.status) : "");
 }
 
 wire::Exit watch_status(const Command& command) {

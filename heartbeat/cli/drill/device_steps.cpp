@@ -1,4 +1,5 @@
 // Leads through `rdma selftest`, `fence test` and `watchdog test`.
+#include "heartbeat/api/status.hpp"
 #include "heartbeat/cli/commands/fence_test.hpp"
 #include "heartbeat/cli/commands/watchdog_checks.hpp"
 #include "heartbeat/cli/commands/watchdog_test.hpp"
@@ -91,11 +92,11 @@ Assessment recorded_reset(const Command& command) {
     Assessment result{Grade::untested, "no reset is on record"};
     std::error_code error;
     if (!std::filesystem::exists(command.state / watchdog::measurement_file, error)) return result;
-    for (const Json& check : watchdog_checks(command.etc, command.state)) {
-        const std::string state = text_of(check, "state");
-        if (state == "failed") return {Grade::failed, text_of(check, "what")};
-        if (text_of(check, "name") == "watchdog test")
-            result = {state == "ok" ? Grade::proven : Grade::untested, text_of(check, "what")};
+    for (const api::Check& check : watchdog_checks(command.etc, command.state)) {
+        if (check.state == api::Check::State::failed) return {Grade::failed, check.what};
+        if (check.name == "watchdog test")
+            result = {check.state == api::Check::State::ok ? Grade::proven : Grade::untested,
+                      check.what};
     }
     return result;
 }
@@ -119,16 +120,15 @@ Assessment fence_step(const StepContext& step, const MemberConfig& peer) {
     const NameSet devices = runnable_devices(step.host, peer.id);
     if (devices.empty()) return {Grade::untested, "it has no fence device that this node may run"};
     const wire::Exit tested = step.console.run_inquest({"fence", "test", node});
-    const Or<Json> status = ask(step.command.run, {.verb = wire::Verb::status});
+    const auto status = api::ask<api::Status>(step.command.run);
     if (!status) throw DrillStopped{clean(status.error().error.what)};
-    for (const Json& one : list_of(*status, "contradicted")) {
-        if (text_of(one, "node") == node)
-            return {Grade::failed, text_of(one, "what") + "; " + text_of(one, "remedy")};
+    for (const api::ContradictedDevice& one : status->contradicted) {
+        if (one.node == node) return {Grade::failed, one.what + "; " + one.remedy};
     }
     if (tested != wire::Exit::healthy)
         return {Grade::failed, "`inquest fence test " + node + "` has failed"};
-    for (const FalsePowerOff& one : false_power_offs(*status, step.host.cluster.devices)) {
-        if (one.node == node) return {Grade::failed, one.what + "; " + one.remedy};
+    for (const api::Check& one : false_power_offs(*status, step.host.cluster.devices)) {
+        if (one.subject == node) return {Grade::failed, one.what + "; " + one.remedy};
     }
     Assessment reachable{
         Grade::partial,

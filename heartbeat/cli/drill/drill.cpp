@@ -1,6 +1,7 @@
 #include "heartbeat/cli/drill/drill.hpp"
 
 #include "heartbeat/base/error.hpp"
+#include "heartbeat/cli/client/asking.hpp"
 #include "heartbeat/cli/client/event_reading.hpp"
 #include "heartbeat/cli/drill/steps.hpp"
 #include "heartbeat/files/whole_file.hpp"
@@ -32,7 +33,7 @@ void add_faults(Agenda& agenda, const Sample& first) {
                  return fault_step(step, plan_cable(step.monitor.latest(), port));
              }});
     for (const PathWiring& path : first.paths) {
-        if (!path.is_opaque && path.kind != "disk") continue;
+        if (!path.is_opaque && path.kind != PathKind::disk) continue;
         agenda.push_back(
             {{"cables", "the cabling of " + path.name}, [](const StepContext&) {
                  return Assessment{Grade::untested, "this node cannot see all cables of this path"};
@@ -49,7 +50,7 @@ void add_devices(Agenda& agenda, const Sample& first, const ClusterConfig& clust
     for (const std::string& peer : first.peers) {
         // The self-test uses the first RDMA path that both nodes are on.
         const auto path = std::ranges::find_if(first.paths, [&](const PathWiring& one) {
-            return one.kind == "rdma" && first.flows.contains({one.name, first.self, peer});
+            return one.kind == PathKind::rdma && first.flows.contains({one.name, first.self, peer});
         });
         if (path == first.paths.end()) continue;
         agenda.push_back({{"rdma", "RDMA to " + peer + " on " + path->name},
@@ -137,6 +138,7 @@ wire::Exit run_drill(const Command& command) {
     console.write_paragraph(
         "The drill checks that Inquest survives each fault before it asks for it. It does not know "
         "what else needs a cable or a switch: storage, corosync, VMs or this login.");
+    warn_of_findings(command);
     console.write("Report: " + clean(file) + "\n");
     try {
         work_through({command, *host, console, monitor}, report, file);

@@ -1,5 +1,7 @@
 #include "heartbeat/cli/drill/monitor.hpp"
 
+#include "heartbeat/api/paths.hpp"
+#include "heartbeat/api/status.hpp"
 #include "heartbeat/cli/client/asking.hpp"
 #include "heartbeat/cli/client/waiting.hpp"
 #include "heartbeat/cli/drill/console.hpp"
@@ -19,9 +21,9 @@ bool is_same_path(const PathWiring& one, const PathWiring& other) {
 }  // namespace
 
 Or<Sample> take_sample(const Command& command) {
-    const Or<Json> wiring = ask(command, {.verb = wire::Verb::paths});
+    const auto wiring = ask<api::Paths>(command);
     if (!wiring) return tl::unexpected(wiring.error());
-    const Or<Json> status = ask(command, {.verb = wire::Verb::status});
+    const auto status = ask<api::Status>(command);
     if (!status) return tl::unexpected(status.error());
     return read_sample(*status, *wiring);
 }

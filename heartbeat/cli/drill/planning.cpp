@@ -50,7 +50,7 @@ Impact impact_on(const Flow& flow, const PathWiring& path, const PlannedFault& f
     }
     // A mesh may route the flows of other nodes through this one.
     if (!flow.touches(self)) return here == Impact::unknown ? here : Impact::none;
-    return path.kind == "disk" && shares_fate ? Impact::unknown : here;
+    return path.kind == PathKind::disk && shares_fate ? Impact::unknown : here;
 }
 
 /// A carrier does not show that a standby leg leads anywhere; only traffic on it does.
@@ -100,7 +100,7 @@ std::string objection_to_absence(const Sample& sample, const std::string& node) 
 NameSet switch_names(const Sample& healthy) {
     NameSet fates;
     for (const PathWiring& path : healthy.paths) {
-        if (path.kind != "disk" && !has_leg_paths(healthy, path)) fates.insert(path.fate);
+        if (path.kind != PathKind::disk && !has_leg_paths(healthy, path)) fates.insert(path.fate);
     }
     return fates;
 }

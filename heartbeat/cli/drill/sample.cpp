@@ -8,19 +8,19 @@
 namespace inquest::cli::drill {
 namespace {
 
-std::string word_at(const Json& list, std::size_t index) {
-    return index < list.size() && list[index].is_string() ? clean(list[index].get<std::string>())
-                                                          : "";
+template <typename Enum>
+api::Word<Enum> word_at(const std::vector<api::Word<Enum>>& list, std::size_t index) {
+    return index < list.size() ? list[index] : api::Word<Enum>();
 }
 
 /// The interfaces at which a cable ends. An IPoIB child has the kind of its parent, so the path's
 /// own interface and the `legs` of its bond count only if no other IPoIB interface is below them.
-NameSet physical_ports(const Json& links, const NameSet& legs) {
+NameSet physical_ports(const std::vector<api::Link>& links, const NameSet& legs) {
     NameSet ports, upper_ipoib, lower_ipoib;
-    for (const Json& link : links) {
-        const std::string name = text_of(link, "name");
-        const std::string kind = text_of(link, "kind");
-        if (!flag_of(link, "carrier") || name == "lo") continue;
+    for (const api::Link& link : links) {
+        const std::string& name = link.name;
+        const std::string& kind = link.kind;
+        if (!link.carrier || name == "lo") continue;
         if (kind == "card" || kind == "veth") ports.insert(name);
         const bool is_upper = &link == &links.front() || legs.contains(name);
         if (kind == "ipoib") (is_upper ? upper_ipoib : lower_ipoib).insert(name);
@@ -30,82 +30,79 @@ NameSet physical_ports(const Json& links, const NameSet& legs) {
 }
 
 /// True if the route to a peer leaves by an interface that is not among the path's links.
-bool is_routed_elsewhere(const Json& path) {
+bool is_routed_elsewhere(const api::Path& path) {
     NameSet known{""};
-    for (const Json& link : list_of(object_of(path, "local"), "links"))
-        known.insert(text_of(link, "name"));
-    for (const Json& peer : list_of(path, "peers")) {
-        if (!known.contains(text_of(object_of(peer, "way"), "by"))) return true;
+    for (const api::Link& link : path.local.links) known.insert(link.name);
+    for (const api::PathPeer& peer : path.peers) {
+        if (peer.way && !known.contains(peer.way->by)) return true;
     }
     return false;
 }
 
-void add_path(Sample& sample, const Json& path) {
-    const Json& local = object_of(path, "local");
-    const Json& bond = object_of(local, "bond");
-    PathWiring wiring{text_of(path, "name"), text_of(path, "kind"), text_of(path, "fate")};
+void add_path(Sample& sample, const api::Path& path) {
+    const api::LocalEnd& local = path.local;
+    const api::Bond bond = local.bond.value_or(api::Bond{});
+    PathWiring wiring{path.name, path.kind, path.fate};
     NameSet legs;
-    for (const Json& leg : list_of(bond, "legs")) legs.insert(text_of(leg, "name"));
-    wiring.ports = physical_ports(list_of(local, "links"), legs);
-    for (const Json& leg : list_of(bond, "legs")) {
-        const std::string name = text_of(leg, "name");
-        if (flag_of(leg, "in_use")) wiring.active_legs.insert(name);
-        if (flag_of(leg, "good")) continue;
+    for (const api::BondLeg& leg : bond.legs) legs.insert(leg.name);
+    wiring.ports = physical_ports(local.links, legs);
+    for (const api::BondLeg& leg : bond.legs) {
+        const std::string& name = leg.name;
+        if (leg.in_use) wiring.active_legs.insert(name);
+        if (leg.good) continue;
         wiring.ports.erase(name);
-        sample.defects.insert(name + " is broken (" + text_of(leg, "reason") + ")");
+        sample.defects.insert(name + " is broken (" + leg.reason + ")");
     }
     // The legs of a broadcast bond often lead to different peers.
     wiring.is_bonded = wiring.ports.size() > 1 && std::ranges::includes(legs, wiring.ports) &&
-                       text_of(bond, "mode") != "broadcast";
-    wiring.fails_over = number_of(bond, "miimon_ms").value_or(0) > 0;
-    wiring.is_routed = flag_of(local, "routed");
-    wiring.is_opaque = wiring.kind != "disk" && (wiring.ports.empty() || is_routed_elsewhere(path));
+                       bond.mode != "broadcast";
+    wiring.fails_over = bond.miimon > Duration::zero();
+    wiring.is_routed = local.routed;
+    wiring.is_opaque =
+        wiring.kind != PathKind::disk && (wiring.ports.empty() || is_routed_elsewhere(path));
     sample.ports.insert(wiring.ports.begin(), wiring.ports.end());
     sample.paths.push_back(wiring);
 }
 
-void add_peer(Sample& sample, const Json& peer) {
-    const std::string name = text_of(peer, "name");
-    const std::string verdict = text_of(peer, "verdict");
+void add_peer(Sample& sample, const api::Peer& peer) {
+    const std::string& name = peer.name;
     sample.peers.insert(name);
-    if (flag_of(peer, "votes")) sample.voters.insert(name);
-    sample.fenced_by[name] = text_of(object_of(peer, "condemned"), "switched_by");
-    if (verdict == "degraded")
-        sample.defects.insert(name + " is degraded");
-    else if (verdict != "alive")
-        sample.missing.insert(name);
-    if (flag_of(peer, "config_differs")) sample.defects.insert(name + " has another configuration");
-    for (const Json& path : list_of(peer, "paths")) {
-        if (const auto age = age_of(path, "age_ms"))
-            sample.beat_ages[{text_of(path, "name"), sample.self, name}] = *age;
+    if (peer.votes) sample.voters.insert(name);
+    sample.fenced_by[name] = peer.condemned ? peer.condemned->switched_by : "";
+    if (peer.verdict == Verdict::degraded) sample.defects.insert(name + " is degraded");
+    if (!is_heard(peer)) sample.missing.insert(name);
+    if (peer.config_differs) sample.defects.insert(name + " has another configuration");
+    for (const api::PeerPath& path : peer.paths) {
+        if (path.age) sample.beat_ages[{path.name, sample.self, name}] = *path.age;
     }
 }
 
-FlowState flow_state(const std::string& cell, const std::string& reason) {
-    if (cell == "fresh") return FlowState::up;
-    if (cell == "silent" || cell == "frozen") return FlowState::silent;
-    return reason == "link-down" ? FlowState::no_link : FlowState::unsure;
+FlowState flow_state(const api::Word<PathState>& cell, const api::Word<BlindReason>& reason) {
+    if (cell == PathState::fresh) return FlowState::up;
+    if (cell == PathState::silent || cell == PathState::frozen) return FlowState::silent;
+    return reason == BlindReason::link_down ? FlowState::no_link : FlowState::unsure;
 }
 
-void add_view(Sample& sample, const Json& view, const Json& path_names) {
-    for (const Json& row : list_of(view, "rows")) {
-        const std::string sender = text_of(row, "peer");
+void add_view(Sample& sample, const api::MatrixView& view,
+              const std::vector<std::string>& path_names) {
+    for (const api::MatrixRow& row : view.rows) {
+        const std::string& sender = row.peer;
         if (sender != sample.self && !sample.peers.contains(sender)) continue;
         for (std::size_t i = 0; i < path_names.size(); ++i) {
-            const std::string reason = word_at(list_of(row, "reasons"), i);
-            if (reason == "off") continue;
-            sample.flows[{word_at(path_names, i), text_of(view, "observer"), sender}] =
-                flow_state(word_at(list_of(row, "cells"), i), reason);
+            const auto reason = word_at(row.reasons, i);
+            if (reason == BlindReason::off) continue;
+            sample.flows[{path_names[i], view.observer, sender}] =
+                flow_state(word_at(row.cells, i), reason);
         }
     }
 }
 
-void add_matrix(Sample& sample, const Json& matrix) {
+void add_matrix(Sample& sample, const api::PathMatrix& matrix) {
     NameSet without_view = sample.peers;
-    for (const Json& view : list_of(matrix, "views")) {
-        if (!flag_of(view, "current")) continue;
-        without_view.erase(text_of(view, "observer"));
-        add_view(sample, view, list_of(matrix, "paths"));
+    for (const api::MatrixView& view : matrix.views) {
+        if (!view.current) continue;
+        without_view.erase(view.observer);
+        add_view(sample, view, matrix.paths);
     }
     sample.missing.merge(without_view);
 }
@@ -133,26 +130,25 @@ std::string Sample::flaw() const {
     return defects.empty() ? "" : name_list(defects);
 }
 
-Sample read_sample(const Json& status, const Json& paths) {
-    Sample sample{text_of(status, "cluster"), text_of(status, "node")};
-    sample.armed = flag_of(status, "armed");
-    sample.maintenance = flag_of(status, "maintenance");
-    sample.spare_votes = number_of(status, "votes_together").value_or(0) -
-                         number_of(status, "votes_needed").value_or(0);
-    for (const Json& vm : list_of(status, "vms")) {
-        if (text_of(vm, "state") != "stopped") sample.vms.insert(text_of(vm, "name"));
+Sample read_sample(const api::Status& status, const api::Paths& paths) {
+    Sample sample{status.cluster, status.node};
+    sample.armed = status.armed;
+    sample.maintenance = status.maintenance;
+    sample.spare_votes = status.votes_together - status.votes_needed;
+    for (const api::BriefVm& vm : status.vms) {
+        if (vm.state != api::VmState::stopped) sample.vms.insert(vm.name);
     }
-    for (const Json& peer : list_of(status, "peers")) {
-        if (text_of(peer, "standing") != "invited") add_peer(sample, peer);
+    for (const api::Peer& peer : status.peers) {
+        if (peer.standing != api::Standing::invited) add_peer(sample, peer);
     }
-    if (number_of(status, "voters") != std::ssize(sample.voters)) sample.voters.insert(sample.self);
-    for (const Json& path : list_of(paths, "paths")) {
-        if (!flag_of(path, "off")) add_path(sample, path);
+    if (status.voters != std::ssize(sample.voters)) sample.voters.insert(sample.self);
+    for (const api::Path& path : paths.paths) {
+        if (!path.off) add_path(sample, path);
     }
-    add_matrix(sample, object_of(status, "matrix"));
+    add_matrix(sample, status.matrix);
     for (const std::string& peer : sample.missing)
         sample.emergencies.insert(peer + " is out of contact");
-    if (!flag_of(status, "quorate")) sample.emergencies.insert("this node has no quorum");
+    if (!status.quorate) sample.emergencies.insert("this node has no quorum");
     return sample;
 }
 

@@ -1,7 +1,8 @@
 // The cluster at one moment, read from the daemon's replies to `status` and `paths`. Pure.
 #pragma once
 
-#include "heartbeat/cli/text/reply.hpp"
+#include "heartbeat/api/paths.hpp"
+#include "heartbeat/api/status.hpp"
 
 #include <compare>
 #include <cstdint>
@@ -34,7 +35,7 @@ enum class FlowState : std::uint8_t {
 /// A path, and the hardware below it on this node.
 struct PathWiring {
     std::string name;
-    std::string kind;
+    api::Word<PathKind> kind;
     std::string fate;
     NameSet ports;            ///< the working physical interfaces
     NameSet active_legs;      ///< those that its bond sends on
@@ -43,7 +44,7 @@ struct PathWiring {
     bool is_opaque = false;   ///< it may use cables beyond `ports`
     bool is_routed = false;   ///< `ports` are those of the current routes, which may move
 
-    bool carries_ledger() const { return kind == "udp" || kind == "rdma"; }
+    bool carries_ledger() const { return kind == PathKind::udp || kind == PathKind::rdma; }
 };
 
 struct Sample {
@@ -64,11 +65,11 @@ struct Sample {
     NameSet defects;                               ///< sentences: degraded peers and broken legs
     std::map<std::string, std::string> fenced_by;  ///< the devices that reported a peer off
 
-    /// Why the cluster is not fully healthy; empty if it is.
+    /// Why not every node hears every other on each path and leg; empty if they do.
     std::string flaw() const;
 };
 
-Sample read_sample(const Json& status, const Json& paths);
+Sample read_sample(const api::Status& status, const api::Paths& paths);
 
 /// `n1, n2 and n3`
 std::string name_list(const NameSet& names);

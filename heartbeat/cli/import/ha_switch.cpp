@@ -141,7 +141,7 @@ class Switch {
     void await_current_objections(const std::string& id) const {
         Waiting waiting(objections_awaited);
         while (std::ranges::count(guard_objections(command_, id),
-                                  proxmox::ha_conflict(ha_.survey, id)) > 0) {
+                                  proxmox::ha_conflict(ha_.survey, id).line()) > 0) {
             if (!waiting.goes_on("inquest-guardd to see that " + id + " is released")) return;
         }
     }
@@ -325,7 +325,7 @@ void check_here(const Command& command, Situation& situation) {
                 block(*item, "pve-ha-lrm does not run on " + item->node + "; start it there");
         } else if (item->manager == Manager::other) {
             Words objections = guard_objections(command, item->vm);
-            std::erase(objections, proxmox::ha_conflict(situation.ha.survey, item->vm));
+            std::erase(objections, proxmox::ha_conflict(situation.ha.survey, item->vm).line());
             if (!objections.empty()) block(*item, join(objections, "; "));
         }
     }

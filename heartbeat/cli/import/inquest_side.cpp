@@ -1,5 +1,7 @@
 #include "heartbeat/cli/import/inquest_side.hpp"
 
+#include "heartbeat/api/status.hpp"
+#include "heartbeat/api/vms.hpp"
 #include "heartbeat/cli/client/agreeing.hpp"
 #include "heartbeat/cli/client/asking.hpp"
 #include "heartbeat/cli/client/catching_up.hpp"
@@ -32,44 +34,40 @@ Words strings_of(const Json& object, const char* name) {
 }
 
 /// To give a VM up, a node needs only its guard and a lease, which a condemned node lacks.
-std::string room_obstacle(const Json& room, bool is_undo) {
-    if (!flag_of(room, "ready")) {
-        const std::string trouble = text_of(room, "trouble");
-        return trouble.empty() ? "its guard does not report" : trouble;
-    }
-    std::string obstacle = text_of(room, "obstacle");
-    if (is_undo) return is_maintenance(obstacle) ? "" : obstacle;
-    return flag_of(room, "enforces") ? obstacle : "it has no watchdog open";
+std::string room_obstacle(const api::Room& room, bool is_undo) {
+    if (!room.ready) return room.trouble.empty() ? "its guard does not report" : room.trouble;
+    if (is_undo) return is_maintenance(room.obstacle) ? "" : room.obstacle;
+    return room.enforces ? room.obstacle : "it has no watchdog open";
 }
 
-Or<Json> current_vms(const Command& command) {
-    if (const Or<Json> here = ledger(command); !here) return here;
+Or<api::Answer<api::Vms>> current_vms(const Command& command) {
+    if (const Or<Json> here = ledger(command); !here) return tl::unexpected(here.error());
     Waiting waiting(answer_awaited);
     if (const auto behind = catch_up(command, "the cluster does not answer", waiting))
         return tl::unexpected(*behind);
-    return ask(command, {.verb = wire::Verb::vms});
+    return ask<api::Vms>(command);
 }
 
 }  // namespace
 
 InquestCluster read_inquest(const Command& command) {
-    const Or<Json> reply = current_vms(command);
+    const auto reply = current_vms(command);
     if (!reply) return {.obstacles = {sentence_of(reply.error())}};
     InquestCluster cluster{{.is_known = true}};
-    for (const Json& room : list_of(*reply, "rooms")) {
-        if (text_of(room, "role") != "witness")
-            cluster.view.hosts[text_of(room, "node")] = room_obstacle(room, command.importing.undo);
+    for (const api::Room& room : reply->rooms) {
+        if (room.role != Role::witness)
+            cluster.view.hosts[room.node] = room_obstacle(room, command.importing.undo);
     }
-    for (const Json& vm : list_of(*reply, "vms"))
-        cluster.view.vms[text_of(vm, "name")] = {
-            text_of(vm, "owner"), text_of(vm, "state"), text_of(vm, "wanted") == "running",
-            !text_of(vm, "moving_to").empty(), strings_of(object_of(vm, "service"), "after")};
+    for (const api::Vm& vm : reply->vms)
+        cluster.view.vms[vm.name] = {vm.owner.value_or(""), vm.state,
+                                     vm.wanted == TargetRole::running, vm.moving_to.has_value(),
+                                     vm.service ? vm.service->after : Words()};
     if (cluster_level(command) < 3)
         cluster.obstacles.emplace_back(
             "an import needs release 0.4 on all nodes; `inquest status` shows the versions");
     if (command.importing.undo) return cluster;
     const auto is_ready = [](const auto& host) { return host.second.empty(); };
-    if (!flag_of(*reply, "armed"))
+    if (!reply->armed)
         cluster.obstacles.emplace_back("the cluster only observes; run `inquest arm`");
     else if (std::ranges::count_if(cluster.view.hosts, is_ready) < 2)
         cluster.obstacles.emplace_back(
@@ -79,10 +77,10 @@ InquestCluster read_inquest(const Command& command) {
 
 Words fencing_warnings(const Command& command) {
     const auto host = config::read_folder(command.etc);
-    const Or<Json> status = ask(command, {.verb = wire::Verb::status});
+    const auto status = ask<api::Status>(command);
     if (!host || !status) return {};
     Words warnings;
-    for (const BmcLossWarning& one : bmc_loss_warnings(*host, *status))
+    for (const api::Check& one : bmc_loss_warnings(*host, *status))
         warnings.push_back(one.what + "; " + one.remedy);
     return warnings;
 }
@@ -111,7 +109,7 @@ tl::expected<void, Failure> run_program(const Words& words, const std::string& t
     std::string why = output.text.substr(output.text.rfind('\n') + 1);
     if (why.starts_with("inquest: ")) why.erase(0, why.find(' ') + 1);
     // A program that was killed has said nothing, or only what it waited for.
-    const bool is_cut_off = output.is_late || why.empty() || why.starts_with("waiting for ");
+    const bool is_cut_off = output.is_late || why.empty() || output.was_killed;
     if (is_cut_off) why = words.front() + (output.is_late ? " does not answer" : " has failed");
     return tl::unexpected(Failure{why, is_cut_off || waiting.left() == Duration::zero()});
 }

@@ -10,7 +10,6 @@
 #include "heartbeat/cli/import/inquest_side.hpp"
 #include "heartbeat/cli/import/plan/ha_plan.hpp"
 #include "heartbeat/cli/import/report.hpp"
-#include "heartbeat/cli/text/doctor_text.hpp"
 #include "heartbeat/core/settings/text_format.hpp"
 #include "heartbeat/service/program_output.hpp"
 
@@ -194,16 +193,18 @@ wire::Exit run_proxmox(const Command& command) {
     return report_exit(report);
 }
 
-void add_unfinished_check(const Command& command, Json& checks) {
+void add_unfinished_check(const Command& command, api::Checks& checks) {
     if (!proxmox::is_installed()) return;
     const auto ha = read_ha_cluster();
     // Without an unfinished record, inquestd need not be asked.
     if (!ha || unfinished_switches(*ha, {}).empty()) return;
     const Words ids = unfinished_switches(*ha, read_inquest(command).view);
     if (!ids.empty())
-        checks.push_back(doctor_check(
-            "import", "warning", "a switch is not finished, so nobody restarts " + listing(ids),
-            "run `inquest import proxmox --for-real`, with --undo for the way back"));
+        checks.push_back(
+            api::Check{"import", api::Check::warning,
+                       "a switch is not finished, so nobody restarts " + listing(ids),
+                       "run `inquest import proxmox --for-real`, with --undo for the way back",
+                       "check-failed"});
 }
 
 }  // namespace inquest::cli::importing

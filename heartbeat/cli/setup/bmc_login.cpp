@@ -27,7 +27,7 @@ wire::AgentReport test_bmc(const Session& session, const FenceDevice& device,
 
 bool reports_off(const wire::AgentReport& answer) {
     return std::any_of(answer.steps.begin(), answer.steps.end(), [](const wire::FenceStep& step) {
-        return wire::power_reply_of(step.why) == wire::PowerReply::off;
+        return step.power == wire::PowerReply::off;
     });
 }
 

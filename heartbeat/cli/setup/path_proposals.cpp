@@ -1,5 +1,6 @@
 #include "heartbeat/cli/setup/path_proposals.hpp"
 
+#include "heartbeat/cli/setup/leg_paths.hpp"
 #include "heartbeat/config/address.hpp"
 #include "heartbeat/core/settings/text_format.hpp"
 #include "netmon/bonds.hpp"
@@ -97,7 +98,7 @@ class Proposer {
         taken_.put(address);
         for (const Link* port : ports) {
             users_[port] = path.name;
-            add_leg(*port);
+            add_leg(*link, *port);
         }
     }
 
@@ -184,12 +185,13 @@ class Proposer {
 
     /// In the other modes the switch chooses the member on which a frame arrives. IPoIB carries no
     /// Ethernet frames.
-    void add_leg(const Link& port) {
+    void add_leg(const Link& top, const Link& port) {
         if (port.is_ipoib()) return;
         const Link* above = hardware_.network.link(port.master);
         if (above != nullptr && above->bond && above->bond->mode == netmon::BondMode::active_backup)
             all.push_back({next_name("leg"), "dev:" + port.name, fate_of({&port}), port.name,
-                           "member of " + above->name});
+                           "member of " + above->name, true,
+                           leg_tag(hardware_.network, top, port)});
     }
 
     const Hardware& hardware_;
@@ -213,6 +215,35 @@ std::vector<PathProposal> propose_paths(const Hardware& hardware) {
     proposer.add_meshes();
     for (const std::string& disk : hardware.disks) proposer.add_disk(disk);
     return proposer.all;
+}
+
+bool may_span_switches(const std::string& fate) {
+    return fate.starts_with("bond-") || fate.starts_with("fabric-") || fate == "ovs";
+}
+
+bool is_switched_ethernet(const PathProposal& path) {
+    return !path.address.starts_with("slot-") && !path.address.starts_with("rdma:") &&
+           !path.fate.starts_with("fabric-");
+}
+
+bool may_have_two_switches(const std::vector<PathProposal>& paths) {
+    std::set<std::string> fates;
+    for (const PathProposal& path : paths) {
+        if (is_switched_ethernet(path)) fates.insert(path.fate);
+    }
+    return fates.size() > 1 || std::ranges::any_of(fates, may_span_switches);
+}
+
+void put_on_one_switch(std::vector<PathProposal>& paths) {
+    std::set<std::string> others;
+    for (const PathProposal& path : paths) {
+        if (!is_switched_ethernet(path)) others.insert(path.fate);
+    }
+    std::size_t letter = 0;
+    while (others.contains(lettered("sw", letter))) ++letter;
+    for (PathProposal& path : paths) {
+        if (is_switched_ethernet(path)) path.fate = lettered("sw", letter);
+    }
 }
 
 std::string guess_address(const std::string& own, const std::string& known) {

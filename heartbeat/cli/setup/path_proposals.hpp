@@ -15,12 +15,25 @@ struct PathProposal {
     std::string device;  ///< the interface, or the disk
     std::string remark{};
     bool is_recommended = true;
+    std::string tag{};  ///< a leg's VLAN, which older answer files do not get in `address`
 
     /// `address` without `rdma:`, as other programs write it.
     std::string plain_address() const;
 };
 
 std::vector<PathProposal> propose_paths(const Hardware& hardware);
+
+/// True for the failure domains that the wizard gives to several cables whose ends may differ.
+bool may_span_switches(const std::string& fate);
+
+/// False for a disk, a mesh and an RDMA path, which need not pass an Ethernet switch.
+bool is_switched_ethernet(const PathProposal& path);
+
+/// True unless all Ethernet paths are known to end at one switch.
+bool may_have_two_switches(const std::vector<PathProposal>& paths);
+
+/// Gives all Ethernet paths one failure domain, which no other path has.
+void put_on_one_switch(std::vector<PathProposal>& paths);
 
 /// Another node's likely address on the path where this node has `own`. `known`: an address of that
 /// node on another path, if any. Empty: there is no guess.

@@ -36,7 +36,9 @@ void Session::change(const config::Wanted::Change& wanted) const {
     must(agree(command, request_for(state(), wanted), "the configuration is not changed", waiting));
 }
 
-Json Session::report(wire::Verb verb) const { return must(cli::ask(command, {.verb = verb})); }
+api::Status Session::status() const { return must(api::ask<api::Status>(command.run)); }
+
+api::Vms Session::vms() const { return must(api::ask<api::Vms>(command.run)); }
 
 ClusterState Session::state() const { return must(agreed_state(command)); }
 

@@ -1,6 +1,8 @@
 // One run of the wizard: its dialogue, and the commands that its steps use. A failure throws Stop.
 #pragma once
 
+#include "heartbeat/api/status.hpp"
+#include "heartbeat/api/vms.hpp"
 #include "heartbeat/cli/client/agreed_config.hpp"
 #include "heartbeat/cli/setup/dialogue.hpp"
 #include "heartbeat/files/whole_file.hpp"
@@ -29,7 +31,8 @@ class Session : public Dialogue {
     /// Shows `inquest WORDS...`, and runs it.
     wire::Exit run(const std::vector<std::string>& words) const;
     void change(const config::Wanted::Change& wanted) const;
-    Json report(wire::Verb verb) const;
+    api::Status status() const;
+    api::Vms vms() const;
     ClusterState state() const;
     /// The node's files.
     config::HostConfig host() const;

@@ -1,12 +1,16 @@
 // Lists what the cluster lacks for a failover, arms it, and guards the first VMs.
+#include "heartbeat/api/status.hpp"
 #include "heartbeat/cli/client/terminal.hpp"
 #include "heartbeat/cli/client/waiting.hpp"
 #include "heartbeat/cli/commands/bmc_loss.hpp"
 #include "heartbeat/cli/commands/fence_retry.hpp"
+#include "heartbeat/cli/setup/lease_choice.hpp"
 #include "heartbeat/cli/setup/proxmox_hints.hpp"
 #include "heartbeat/cli/setup/steps.hpp"
 #include "heartbeat/cli/text/forecast_text.hpp"
+#include "heartbeat/cli/text/health_text.hpp"
 #include "heartbeat/core/settings/text_format.hpp"
+#include "heartbeat/health/host/asking.hpp"
 #include "heartbeat/service/program_output.hpp"
 #include "heartbeat/wire/local/fence_line.hpp"
 
@@ -22,13 +26,17 @@ namespace {
 
 using Gaps = std::vector<std::string>;
 
-Gaps design_gaps(const ClusterState& state, const config::HostConfig& host) {
+Gaps design_gaps(const ClusterState& state, const Session& session) {
+    const config::HostConfig host = session.host();
     Gaps gaps;
     if (state.members.size() < 3)
         gaps.emplace_back("a third vote: invite another node, or a witness");
     std::set<std::string> fates;
     for (const AgreedPath& path : state.paths) fates.insert(path.fate);
-    if (fates.size() < 2)
+    // A pipe that was written for an earlier release must not arm where it did not before.
+    const bool outlasts_reboot = state.timing.lease >= switch_reboot_lease &&
+                                 (session.is_at_terminal() || session.is_scripted());
+    if (fates.size() < 2 && !outlasts_reboot)
         gaps.emplace_back("a second failure domain: one switch could cut all heartbeats");
     for (const AgreedMember& member : state.members) {
         const auto& levels = member.fence.levels;
@@ -51,47 +59,58 @@ Gaps design_gaps(const ClusterState& state, const config::HostConfig& host) {
     return gaps;
 }
 
-/// These may pass by themselves, shortly after a start.
-Gaps health_gaps(const Session& session) {
+std::string awaited_probe(const api::FenceProbe& probe) {
+    return "the answer \"on\" of " + probe.device + " about " + probe.node + " to " + probe.from +
+           ": see `inquest fence status`";
+}
+
+void add_awaited_guards(const api::Vms& vms, Gaps& gaps) {
+    for (const api::Room& room : vms.rooms) {
+        if (room.role != Role::witness && !room.ready)
+            gaps.push_back("inquest-guardd on " + room.node + ": " + room.trouble);
+    }
+}
+
+/// The answers that the wizard awaits after a start. An answers file arms only once all have come,
+/// even if the list has no item for them, or a muted one.
+Gaps awaited_answers(const Session& session) {
     Gaps gaps;
-    const Json status = session.report(wire::Verb::status);
-    for (const Json& peer : list_of(status, "peers")) {
-        if (text_of(peer, "verdict") != "alive")
-            gaps.push_back("heartbeats from " + text_of(peer, "name") +
-                           " on every path: see `inquest paths`");
+    const api::Status status = session.status();
+    for (const api::Peer& peer : status.peers) {
+        if (peer.verdict != Verdict::alive)
+            gaps.push_back("heartbeats from " + peer.name + " on every path: see `inquest paths`");
     }
-    for (const Json& probe : list_of(status, "fence")) {
-        const bool is_off = text_of(probe, "why").ends_with(wire::status_off);
+    for (const api::FenceProbe& probe : status.fence) {
         // A device that is too slow has answered, and only causes a warning.
-        const bool has_answered = flag_of(probe, "ready") || flag_of(probe, "slow");
-        if (!has_answered || (is_off && !flag_of(probe, "outdated")))
-            gaps.push_back("the answer \"on\" of " + text_of(probe, "device") + " about " +
-                           text_of(probe, "node") + " to " + text_of(probe, "from") +
-                           ": see `inquest fence status`");
+        const bool has_answered = probe.ready == true || probe.slow == true;
+        if (!has_answered || (probe.power == wire::PowerReply::off && !probe.outdated))
+            gaps.push_back(awaited_probe(probe));
     }
-    const Json vms = session.report(wire::Verb::vms);
-    for (const Json& room : list_of(vms, "rooms")) {
-        if (text_of(room, "role") != "witness" && !flag_of(room, "ready"))
-            gaps.push_back("inquest-guardd on " + text_of(room, "node") + ": " +
-                           text_of(room, "trouble"));
-    }
+    add_awaited_guards(session.vms(), gaps);
     return gaps;
 }
 
-/// These are no gaps: an armed cluster still survives all other faults. Returns whether it warned.
-bool warn_of_power_cuts(const Session& session) {
-    const auto warnings = bmc_loss_warnings(session.host_with(session.node_text()),
-                                            session.report(wire::Verb::status));
-    for (const BmcLossWarning& one : warnings)
-        tell("Warning: " + one.what + "; " + one.remedy + ".");
-    return !warnings.empty();
+/// The last check of this node may have found what the wizard has just set up.
+void renew_check(const Session& session) {
+    if (!must(health::ask_findings(session.command.run)).checked.empty()) session.run({"doctor"});
+}
+
+/// The list has power cuts only once the cluster is armed. Returns whether nothing is wrong.
+bool show_before_arming(const Session& session, const Gaps& gaps) {
+    const health::Survey survey = must(health::survey(session.command.run));
+    if (!survey.list.findings.empty()) print(health_text(screen_here(), survey.list));
+    for (const std::string& gap : gaps) tell("Missing: " + gap + ".");
+    const api::Checks power_cuts =
+        bmc_loss_warnings(session.host_with(session.node_text()), survey.status);
+    for (const api::Check& one : power_cuts) tell("Warning: " + one.what + "; " + one.remedy + ".");
+    return survey.list.findings.empty() && gaps.empty() && power_cuts.empty();
 }
 
 bool may_own_vms(const Session& session) {
-    const Json status = session.report(wire::Verb::status);
-    const std::string trouble = text_of(object_of(status, "watchdog"), "trouble");
-    if (!trouble.empty()) stop("the watchdog does not open", trouble);
-    return !object_of(status, "terms").empty();
+    const api::Status status = session.status();
+    if (!status.watchdog.trouble.empty())
+        stop("the watchdog does not open", status.watchdog.trouble);
+    return status.terms.has_value();
 }
 
 std::vector<std::string> unguarded_vms(const Session& session) {
@@ -132,22 +151,22 @@ bool offer_arming(const Session& session) {
     const bool is_whole = std::all_of(
         state.members.begin(), state.members.end(),
         [](const AgreedMember& one) { return one.join_state == AgreedMember::JoinState::joined; });
-    Gaps gaps = design_gaps(state, session.host());
+    Gaps gaps = design_gaps(state, session);
     // The wizard may have just corrected a password.
     if (is_whole)
         must(status_after_retry(session.command,
-                                [](const Json& probe) { return !flag_of(probe, "slow"); }));
-    Gaps passing = is_whole ? health_gaps(session) : Gaps();
+                                [](const api::FenceProbe& probe) { return probe.slow != true; }));
+    Gaps passing = is_whole ? awaited_answers(session) : Gaps();
     const bool will_arm = is_whole && state.armed != Armed::yes && session.will_confirm("arm");
     Waiting waiting(gaps.empty() || will_arm ? session.command.life.timeout : "5s");
-    while (!passing.empty() && waiting.goes_on(passing.front())) passing = health_gaps(session);
+    while (!passing.empty() && waiting.goes_on(passing.front())) passing = awaited_answers(session);
     gaps.insert(gaps.end(), passing.begin(), passing.end());
-    for (const std::string& gap : gaps) tell("Missing: " + gap + ".");
-    const bool has_warned = warn_of_power_cuts(session);
+    renew_check(session);
+    const bool lacks_nothing = state.armed != Armed::yes && show_before_arming(session, gaps);
     if (is_whole || state.armed == Armed::yes) set_up_recovery(session);
     if (state.armed == Armed::yes) {
         tell("The cluster is armed.");
-        print(forecast_text(screen_here(), session.report(wire::Verb::vms)));
+        print(forecast_text(screen_here(), session.vms()));
         return true;
     }
     if (!is_whole) {
@@ -155,7 +174,7 @@ bool offer_arming(const Session& session) {
         return false;
     }
     set_up_placement(session);
-    tell(std::string(gaps.empty() && !has_warned ? "Nothing is missing. " : "") +
+    tell(std::string(lacks_nothing ? "Nothing is missing. " : "") +
          "An armed cluster fences a lost node, and restarts its guarded VMs elsewhere.");
     if (!session.confirms({"arm", "Arm the cluster now?",
                            gaps.empty() && !session.is_scripted() ? "yes" : "no"})) {
@@ -197,6 +216,30 @@ void offer_vms(const Session& session) {
         if (is_guarded(name)) continue;
         must(session.run({"vm", "guard", name}));
     }
+}
+
+void conclude(const Session& session) {
+    heading("Result");
+    // The other nodes open their watchdogs a moment after the arming.
+    Waiting waiting("3s");
+    health::Survey survey = must(health::survey(session.command.run));
+    while (!survey.list.findings.empty() && waiting.goes_on("the nodes to report"))
+        survey = must(health::survey(session.command.run));
+    print(health_text(screen_here(), survey.list));
+    Gaps gaps = design_gaps(session.state(), session);
+    // The list has no item for a device before its first probe, or for a guard before the first VM.
+    const auto& probes = survey.status.fence;
+    const auto first = std::ranges::find_if(
+        probes, [](const api::FenceProbe& one) { return !one.ready.has_value(); });
+    if (first != probes.end()) gaps.push_back(awaited_probe(*first));
+    if (survey.vms.vms.empty()) add_awaited_guards(survey.vms, gaps);
+    for (const std::string& gap : gaps) tell("Missing: " + gap + ".");
+    if (gaps.empty() && survey.list.findings.empty())
+        tell("Setup is complete. Watch the cluster with `inquest status` and `inquest health`.");
+    else
+        tell(
+            "The cluster is armed, but the points above are left to do. Afterwards, `inquest "
+            "setup` checks again.");
 }
 
 }  // namespace inquest::cli::setup

@@ -9,6 +9,7 @@
 
 #include <algorithm>
 #include <array>
+#include <set>
 #include <string>
 #include <unistd.h>
 #include <vector>
@@ -77,7 +78,10 @@ bool is_prepared(const std::string& device, const std::string& cluster) {
 
 Proposals ask_paths(const Session& session) {
     heading("Heartbeat paths");
-    const Proposals proposals = propose_paths(find_hardware());
+    Proposals proposals = propose_paths(find_hardware());
+    if (session.is_at_terminal() || session.will_confirm("mend_bonds")) {
+        for (PathProposal& path : proposals) path.address += path.tag;
+    }
     if (proposals.empty())
         tell("No network of this host has an address yet.");
     else
@@ -100,6 +104,36 @@ Proposals ask_paths(const Session& session) {
                          session.ask({"paths", "Paths to use", join(recommended, " "), check}));
 }
 
+bool shares_one_switch(const Session& session, const Proposals& paths) {
+    if (!session.has_answer("one_switch") &&
+        !(session.is_at_terminal() && may_have_two_switches(paths)))
+        return false;
+    std::vector<std::string> names;
+    for (const PathProposal& path : paths) {
+        if (is_switched_ethernet(path)) names.push_back(path.name);
+    }
+    if (names.empty()) return false;
+    tell("Look at the cables of " + listing(names) +
+         ". A stack that reboots as a whole is one switch.");
+    return session.confirms({"one_switch", "Do these cards share one switch?", "no"});
+}
+
+/// True if the question for the one switch leaves the path's failure domain open. Two of three
+/// cards may share a switch, as may two RDMA ports, and a disk or RoCE may lie behind the LAN's.
+bool is_fate_open(const PathProposal& path, const Proposals& paths) {
+    if (may_span_switches(path.fate)) return false;
+    const auto is_infiniband = [](const PathProposal& one) {
+        return one.address.starts_with("rdma:") && !one.device.empty();
+    };
+    if (is_infiniband(path)) return std::ranges::count_if(paths, is_infiniband) > 1;
+    if (!is_switched_ethernet(path)) return true;
+    std::set<std::string> switches;
+    for (const PathProposal& one : paths) {
+        if (is_switched_ethernet(one) && !may_span_switches(one.fate)) switches.insert(one.fate);
+    }
+    return switches.size() > 2;
+}
+
 }  // namespace
 
 void create_cluster(const Session& session) {
@@ -109,12 +143,19 @@ void create_cluster(const Session& session) {
     std::vector<std::string> init{
         "init",  "--no-start", "--cluster",
         cluster, "--node",     session.ask({"node", "Name of this node", host_name()})};
-    const Proposals paths = ask_paths(session);
-    tell("Paths through the same switch fail together: give them the same failure domain.");
+    Proposals paths = ask_paths(session);
+    if (shares_one_switch(session, paths)) put_on_one_switch(paths);
+    const auto is_asked = [&](const PathProposal& path) {
+        return !session.is_at_terminal() || is_fate_open(path, paths);
+    };
+    if (std::ranges::any_of(paths, is_asked))
+        tell("Paths through the same switch fail together: give them the same failure domain.");
     std::vector<std::string> disks;
     for (const PathProposal& path : paths) {
         const std::string fate =
-            session.ask({"fate." + path.name, "Failure domain of " + path.name, path.fate});
+            is_asked(path)
+                ? session.ask({"fate." + path.name, "Failure domain of " + path.name, path.fate})
+                : path.fate;
         init.insert(init.end(), {"--address", path.name + "=" + path.address + "@" + fate});
         if (!path.address.starts_with("slot-")) continue;
         // A script has to name the disk that it overwrites.

@@ -246,7 +246,8 @@ void add_own_bmc(const Session& session, const ClusterState& state, const Agreed
     FenceTopology plan = self.fence;
     if (!plan.levels.empty()) {
         const std::string written = session.written_answer("bmc.address");
-        if (written.empty() || written == "none")
+        const bool is_offered = session.is_at_terminal() && has_room_for_bmc(state, self);
+        if (!is_offered && (written.empty() || written == "none"))
             return tell("Fencing of this node is configured.");
         if (!has_room_for_bmc(state, self))
             return tell("Warning: bmc.address is not used, because this node is fenced by " +

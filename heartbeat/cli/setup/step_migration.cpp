@@ -33,10 +33,9 @@ bool wants_managed_tls(const Session& session) {
 }
 
 void tell_migration_tests(const Session& session) {
-    for (const Json& check : migration_checks(tested_migration_report(session.command))) {
-        const std::string remedy = text_of(check, "remedy");
-        tell("Live migration: " + text_of(check, "what") + (remedy.empty() ? "" : "; " + remedy) +
-             ".");
+    for (const api::Check& check : migration_checks(tested_migration_report(session.command))) {
+        const std::string remedy = clean(check.remedy);
+        tell("Live migration: " + check.what + (remedy.empty() ? "" : "; " + remedy) + ".");
     }
 }
 

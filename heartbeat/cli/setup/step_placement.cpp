@@ -11,38 +11,37 @@ namespace inquest::cli::setup {
 namespace {
 
 /// By how much of its memory the host's guests are promised more than it has, in steps of 10 %.
-std::int64_t overcommit_today(const Json& room) {
+std::int64_t overcommit_today(const api::Room& room) {
     constexpr std::int64_t step = 10, steps_in_whole = 10;
-    const std::int64_t total = number_of(room, "memory_mib").value_or(0);
-    const std::int64_t excess = number_of(room, "memory_promised_mib").value_or(0) -
-                                number_of(room, "memory_free_mib").value_or(0);
+    const std::int64_t total = room.memory_mib;
+    const std::int64_t excess = room.memory_promised_mib.value_or(0) - room.memory_free_mib;
     if (total <= 0 || excess <= 0) return 0;
     const std::int64_t steps = (excess * steps_in_whole + total - 1) / total;
     return std::min<std::int64_t>(steps * step, overcommit_percent_max);
 }
 
-void tell_of_migration(const Json& room) {
-    for (const Json& peer : list_of(room, "no_migration_to"))
+void tell_of_migration(const api::Room& room) {
+    for (const api::MigrationGap& peer : room.no_migration_to)
         tell(
             fmt::format("Live migration from {} to {} cannot connect ({}), so a move restarts "
                         "the VM. See docs/guides/moves.md.",
-                        text_of(room, "node"), text_of(peer, "node"), text_of(peer, "why")));
+                        room.node, peer.node, peer.why));
 }
 
 }  // namespace
 
 void set_up_placement(const Session& session) {
-    const Json vms = session.report(wire::Verb::vms);
-    const std::optional<std::int64_t> agreed = number_of(vms, "overcommit_percent");
+    const api::Vms vms = session.vms();
+    const std::optional<std::int64_t> agreed = vms.overcommit_percent;
     std::int64_t proposal = agreed.value_or(0);
-    for (const Json& room : list_of(vms, "rooms")) {
+    for (const api::Room& room : vms.rooms) {
         tell_of_migration(room);
         const std::int64_t today = overcommit_today(room);
         if (!agreed || today <= *agreed) continue;
         tell(
             fmt::format("The guests of {} may take up to {} % more memory than it has. With a "
                         "lower limit, a failover starts no VM there.",
-                        text_of(room, "node"), today));
+                        room.node, today));
         proposal = std::max(proposal, today);
     }
     if (proposal == agreed.value_or(0) && !session.has_answer("overcommit_percent")) return;

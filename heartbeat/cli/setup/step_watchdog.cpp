@@ -2,6 +2,7 @@
 #include "heartbeat/cli/client/becoming_member.hpp"
 #include "heartbeat/cli/client/daemon_process.hpp"
 #include "heartbeat/cli/setup/hardware.hpp"
+#include "heartbeat/cli/setup/lease_choice.hpp"
 #include "heartbeat/cli/setup/steps.hpp"
 #include "heartbeat/cli/setup/watchdog_choice.hpp"
 #include "heartbeat/config/agreed.hpp"
@@ -18,8 +19,6 @@
 namespace inquest::cli::setup {
 namespace {
 
-using namespace std::chrono_literals;
-
 constexpr const char* trust_line =
     "trusted_because = \"accepted in inquest setup; Proxmox VE's HA relies on it too\"\n";
 
@@ -29,7 +28,7 @@ void restart_with(const Session& session, const std::string& text) {
     must(stop_daemon(folders(session.command), waiting, AtBoot::starts));
     write(session.command.etc / "node.toml", text, files::Readers::everybody);
     must(start_daemon(folders(session.command), waiting));
-    while (text_of(session.report(wire::Verb::status), "coordinator").empty()) {
+    while (!session.status().coordinator) {
         if (!waiting.goes_on("a coordinator"))
             stop("the cluster has no coordinator", "see `inquest status`");
     }
@@ -116,8 +115,7 @@ void offer_trust(const Session& session, const config::HostConfig& host) {
     heading("Watchdog");
     if (!(is_mux ? offer_to_trust_mux(session, host) : offer_to_mask_sleep(session))) return;
     const std::string text = is_mux ? with_trust(session) : session.node_text();
-    if (!flag_of(object_of(session.report(wire::Verb::status), "watchdog"), "open"))
-        return restart_with(session, text);
+    if (!session.status().watchdog.open) return restart_with(session, text);
     if (is_mux) write(session.command.etc / "node.toml", text, files::Readers::everybody);
     tell(
         "The watchdog is open, so it counts only from the next boot. Reboot this node in "
@@ -137,13 +135,7 @@ void choose_timing(const Session& session) {
         "Virtual machines pause more often than servers. Slow timing waits 30 s instead of 10 s "
         "before it fences a silent node.");
     if (session.ask({"timing", "Timing (default/slow)", "slow"}) != "slow") return;
-    Timing slow = state.timing;
-    slow.beat_interval = 1s;
-    slow.path_limit = 5s;
-    slow.condemn_after = 30s;
-    slow.lease = 60s;
-    slow.watchdog = 41s;
-    session.change(TimingSet{slow});
+    session.change(TimingSet{slow_timing});
 }
 
 void choose_watchdog(const Session& session) {

@@ -4,6 +4,8 @@
 #include "heartbeat/cli/setup/session.hpp"
 #include "heartbeat/wire/bus/join_token.hpp"
 
+#include <optional>
+
 namespace inquest::cli::setup {
 
 /// Writes the files of a new cluster's first node, or of a node that joins. Starts nothing.
@@ -46,6 +48,14 @@ void offer_live_migration(const Session& session);
 
 void invite_nodes(const Session& session);
 
+/// Returns the former lease if it has set the long one.
+std::optional<Duration> offer_long_lease(const Session& session);
+/// Takes the long lease back if a VM that the wizard has just guarded would wait for it.
+void recheck_long_lease(const Session& session, Duration usual);
+
+/// If the cluster lacks that level and the answer file says yes to `key`, it says what to do.
+bool has_level_4(const Session& session, const ClusterState& state, const std::string& key);
+void offer_bond_mending(const Session& session);
 /// Proposes the actions of the table [recovery] that are off.
 void set_up_recovery(const Session& session);
 /// Proposes the overcommit that the hosts have today, and names hosts that cannot migrate.
@@ -53,5 +63,7 @@ void set_up_placement(const Session& session);
 /// Lists what is missing. Returns whether the cluster is armed afterwards.
 bool offer_arming(const Session& session);
 void offer_vms(const Session& session);
+/// Shows the list of the armed cluster, and says whether anything is left to do.
+void conclude(const Session& session);
 
 }  // namespace inquest::cli::setup

@@ -59,9 +59,12 @@ wire::Exit take_steps(const Session& session) {
     invite_nodes(session);
     set_fence_levels(session);
     offer_panic_delay(session);
+    offer_bond_mending(session);
+    const std::optional<Duration> usual_lease = offer_long_lease(session);
     if (!offer_arming(session)) return wire::Exit::healthy;
     offer_vms(session);
-    tell("Setup is complete. Watch the cluster with `inquest status` and `inquest doctor`.");
+    if (usual_lease) recheck_long_lease(session, *usual_lease);
+    conclude(session);
     return wire::Exit::healthy;
 }
 

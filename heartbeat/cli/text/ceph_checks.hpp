@@ -2,7 +2,7 @@
 // no verdict rests on them. Pure.
 #pragma once
 
-#include "heartbeat/cli/text/reply.hpp"
+#include "heartbeat/api/check.hpp"
 #include "heartbeat/core/cluster/cluster_state.hpp"
 #include "vmguard/ceph/cluster_state.hpp"
 
@@ -11,8 +11,8 @@
 namespace inquest::cli {
 
 /// `device`: the fence_ceph device of that cluster; nullptr: it has none.
-Json ceph_checks(const ceph::Cluster& ceph, const FenceDevice* device, const ClusterState& state,
-                 const AgreedMember& self);
+api::Checks ceph_checks(const ceph::Cluster& ceph, const FenceDevice* device,
+                        const ClusterState& state, const AgreedMember& self);
 
 /// "Ceph still hears n3: mon.c and osd.4"
 std::string ceph_evidence(const ceph::Cluster& ceph, const FenceDevice* device,

@@ -1,158 +1,82 @@
 #include "heartbeat/cli/text/check_text.hpp"
 
 #include "heartbeat/cli/text/health_text.hpp"
-#include "heartbeat/cli/text/status_text.hpp"
+#include "heartbeat/cli/text/nodes_text.hpp"
 #include "heartbeat/core/settings/text_format.hpp"
 
 #include <fmt/format.h>
 
 #include <algorithm>
 #include <array>
+#include <chrono>
 #include <cstddef>
-#include <functional>
-#include <map>
 
 namespace inquest::cli {
 namespace {
-
-using CheckProblems = std::multimap<CheckState, std::string, std::greater<>>;
 
 const char* check_word(CheckState state) {
     constexpr std::array words{"OK", "WARNING", "CRITICAL", "UNKNOWN"};
     return words.at(static_cast<std::size_t>(state));
 }
 
-void add_own_problems(const Json& status, CheckProblems& problems) {
-    const auto add = [&](CheckState state, const char* what) {
-        problems.emplace(state, text_of(status, "node") + " " + what);
-    };
-    const bool has_ledger = flag_of(status, "ledger");
-    if (flag_of(status, "removed"))
-        return add(CheckState::critical, "was removed from the cluster");
-    if (flag_of(status, "isolated"))
-        add(CheckState::critical, "is isolated");
-    else if (!flag_of(status, "quorate"))
-        add(CheckState::critical, "has no quorum");
-    else if (!object_of(status, "condemned").empty())
-        add(CheckState::critical, "is condemned");
-    else if (has_ledger && number_of(status, "lease_remaining_ms").value_or(0) <= 0)
-        add(CheckState::critical, "has no lease");
-    else if (has_ledger && text_of(status, "coordinator").empty())
-        add(CheckState::warning, "has no coordinator");
-
-    const Json& watchdog = object_of(status, "watchdog");
-    if ((flag_of(watchdog, "open") && !flag_of(watchdog, "fed")) ||
-        !text_of(watchdog, "feed_error").empty())
-        add(CheckState::critical, "does not feed its watchdog");
-    if (!text_of(watchdog, "trouble").empty()) add(CheckState::warning, "has no watchdog");
-    if (!text_of(watchdog, "holder_error").empty())
-        add(CheckState::warning, "has no holder for its watchdog");
-    if (!text_of(status, "cannot_testify").empty())
-        add(CheckState::warning, "is too busy to monitor its peers");
-    if (const std::string error = text_of(status, "trouble"); !error.empty())
-        problems.emplace(CheckState::warning, error);
-    for (const Json& fault : list_of(status, "machine_faults"))
-        problems.emplace(CheckState::warning, text_of(fault, "what"));
+CheckState check_state(api::Severity severity) {
+    if (severity == api::Severity::critical) return CheckState::critical;
+    return severity == api::Severity::warning ? CheckState::warning : CheckState::ok;
 }
 
-bool stays_down(const Json& vm) {
-    return age_of(vm, "down_ms") || text_of(vm, "state") == "failed";
-}
+bool stays_down(const api::BriefVm& vm) { return vm.down || vm.state == api::VmState::failed; }
 
-void add_vm_problems(const Json& status, CheckProblems& problems) {
-    for (const Json& vm : list_of(status, "vms")) {
-        const std::string name = "VM " + text_of(vm, "name");
-        if (stays_down(vm))
-            problems.emplace(CheckState::critical, name + " is down");
-        else if (!is_at_ease(vm))
-            problems.emplace(CheckState::warning, name + " is " + text_of(vm, "state"));
-    }
-    if (!flag_of(status, "armed") && !list_of(status, "vms").empty())
-        problems.emplace(CheckState::warning, "guarded VMs would not fail over");
-}
-
-void add_peer_problems(const Json& status, CheckProblems& problems) {
-    for (const Json& peer : list_of(status, "peers")) {
-        const std::string verdict = text_of(peer, "verdict");
-        if (verdict == "alive" || verdict == "left" || is_invited(peer)) continue;
-        if (verdict == "degraded" && own_reason(status, peer).empty()) continue;
-        const bool is_unfenced = verdict == "lost" || verdict == "hung" || verdict == "held";
-        problems.emplace(is_unfenced && !flag_of(peer, "maintenance") ? CheckState::critical
-                                                                      : CheckState::warning,
-                         text_of(peer, "name") + " is " + verdict);
-    }
-    for (const std::string& fault : network_faults(status))
-        problems.emplace(CheckState::warning, fault);
-    for (const Json& path : list_of(status, "path_warnings"))
-        problems.emplace(CheckState::warning, text_of(path, "what"));
-    for (const Json& node : list_of(status, "fenceable")) {
-        const std::string state = text_of(node, "state"), name = text_of(node, "node");
-        if (state == "unfenceable")
-            problems.emplace(CheckState::warning, name + " cannot be fenced");
-        if (state == "later-level")
-            problems.emplace(CheckState::warning,
-                             "the first fence level of " + name + " would fail");
-    }
-}
-
-PerformanceValue count_of(const char* label, const Json& list, bool (*counts)(const Json&)) {
-    return {label, static_cast<double>(std::count_if(list.begin(), list.end(), counts)),
+template <typename List, typename Counts>
+PerformanceValue count_of(const char* label, const List& list, Counts counts) {
+    return {label, static_cast<double>(std::ranges::count_if(list, counts)),
             static_cast<double>(list.size())};
 }
 
-PerformanceValue count_nodes(const Json& status) {
-    Json nodes = Json::array();
-    nodes.push_back({{"verdict", "alive"}});
-    for (const Json& peer : list_of(status, "peers")) {
-        if (!is_invited(peer)) nodes.push_back(peer);
-    }
-    return count_of("nodes_up", nodes, is_up);
+PerformanceValue count_unfenceable(const api::Status& status, const api::Health& list) {
+    const std::vector<api::Item> items = flat_items(list, {"node-unfenceable"});
+    return count_of("unfenceable", status.fenceable, [&](const api::Fenceable& one) {
+        return one.state == FenceReadiness::unfenceable ||
+               std::ranges::count(items, one.node, &api::Item::subject) > 0;
+    });
 }
 
-std::vector<std::string> worst_problems(const CheckProblems& problems) {
+std::vector<std::string> worst_problems(const api::Health& list) {
     constexpr std::size_t named_max = 3;
     std::vector<std::string> named;
-    for (const auto& problem : problems) {
-        if (named.size() < named_max) named.push_back(problem.second);
+    for (const api::Item& item : list.findings) {
+        if (named.size() < named_max) named.push_back(health::summary_of(item));
     }
-    if (problems.size() > named_max)
-        named.push_back(fmt::format("{} more", problems.size() - named_max));
+    if (list.findings.size() > named_max)
+        named.push_back(fmt::format("{} more", list.findings.size() - named_max));
+    if (!list.muted.empty()) named.push_back(fmt::format("{} muted", list.muted.size()));
     return named;
 }
 
 }  // namespace
 
-CheckResult judge_status(const Json& status) {
-    if (text_of(status, "node").empty())
-        return {CheckState::unknown, "invalid reply from inquestd"};
-    CheckProblems problems;
-    add_own_problems(status, problems);
-    add_vm_problems(status, problems);
-    add_peer_problems(status, problems);
-    if (problems.empty() && status_exit(status) != wire::Exit::healthy)
-        problems.emplace(CheckState::warning, "the cluster is degraded");
-
-    const Json& vms = list_of(status, "vms");
-    const PerformanceValue nodes = count_nodes(status);
-    const PerformanceValue running = count_of(
-        "vms_running", vms, [](const Json& vm) { return text_of(vm, "state") == "running"; });
-    std::vector<std::string> clauses = worst_problems(problems);
-    clauses.push_back(fmt::format("{}/{} nodes up", nodes.value, nodes.maximum.value_or(0)));
-    if (!vms.empty())
-        clauses.push_back(fmt::format("{}/{} VMs running", running.value, vms.size()));
-    clauses.emplace_back(flag_of(status, "armed") ? "armed" : "not armed");
+CheckResult check_result(const api::Status& status, const health::Assessment& assessment) {
+    if (status.node.empty()) return {CheckState::unknown, "invalid reply from inquestd"};
+    const NodeCount nodes = count_nodes(status);
+    const PerformanceValue running =
+        count_of("vms_running", status.vms,
+                 [](const api::BriefVm& vm) { return vm.state == api::VmState::running; });
+    std::vector<std::string> clauses = worst_problems(assessment.list);
+    clauses.push_back(fmt::format("{}/{} nodes up", nodes.up, nodes.all));
+    if (!status.vms.empty())
+        clauses.push_back(fmt::format("{}/{} VMs running", running.value, status.vms.size()));
+    clauses.emplace_back(status.armed ? "armed" : "not armed");
+    const std::chrono::duration<double> lease = status.lease_remaining.value_or(Duration::zero());
     // Graphing tools need the same labels in the same order each time.
-    return {problems.empty() ? CheckState::ok : problems.begin()->first,
-            join(clauses, ", "),
-            {nodes,
-             {"votes", fraction_of(status, "votes_together").value_or(0),
-              fraction_of(status, "voters")},
-             running,
-             count_of("vms_down", vms, stays_down),
-             {"network_faults", static_cast<double>(network_faults(status).size())},
-             count_of("unfenceable", list_of(status, "fenceable"),
-                      [](const Json& node) { return text_of(node, "state") == "unfenceable"; }),
-             {"lease", fraction_of(status, "lease_remaining_ms").value_or(0) / 1000, {}, "s"}}};
+    return {
+        check_state(assessment.check),
+        join(clauses, ", "),
+        {{"nodes_up", static_cast<double>(nodes.up), static_cast<double>(nodes.all)},
+         {"votes", static_cast<double>(status.votes_together), static_cast<double>(status.voters)},
+         running,
+         count_of("vms_down", status.vms, stays_down),
+         {"network_faults", static_cast<double>(status.matrix.faults.size())},
+         count_unfenceable(status, assessment.list),
+         {"lease", lease.count(), {}, "s"}}};
 }
 
 std::string check_line(const CheckResult& result) {

@@ -1,7 +1,9 @@
 // The result of `inquest check`, in the format of the Monitoring Plugins guidelines.
 #pragma once
 
+#include "heartbeat/api/status.hpp"
 #include "heartbeat/cli/text/reply.hpp"
+#include "heartbeat/health/assess.hpp"
 
 #include <cstdint>
 #include <optional>
@@ -26,7 +28,7 @@ struct CheckResult {
 };
 
 /// Never OK where `inquest status` exits with another code than 0. The worst problems come first.
-CheckResult judge_status(const Json& status);
+CheckResult check_result(const api::Status& status, const health::Assessment& assessment);
 
 /// "INQUEST OK - 3/3 nodes up, armed | nodes_up=3;;;0;3", with the end of the line.
 std::string check_line(const CheckResult& result);

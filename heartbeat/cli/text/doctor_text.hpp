@@ -1,7 +1,8 @@
 // `inquest doctor`: the checks, what to do about those that failed, and the exit code.
 #pragma once
 
-#include "heartbeat/cli/text/reply.hpp"
+#include "heartbeat/api/doctor.hpp"
+#include "heartbeat/api/findings.hpp"
 #include "heartbeat/cli/text/screen.hpp"
 #include "heartbeat/wire/local/control.hpp"
 
@@ -9,14 +10,9 @@
 
 namespace inquest::cli {
 
-/// One check of a reply. `state`: ok, warning or failed.
-Json doctor_check(const std::string& name, const char* state, const std::string& what,
-                  const std::string& remedy = "");
+std::string doctor_text(const Screen& screen, const api::Doctor& doctor);
 
-/// Of `{"checks":[{"name","state","what","remedy"}],"refused":{..}}`.
-std::string doctor_text(const Screen& screen, const Json& reply);
-
-/// Failed where a check failed; degraded where one warns; else healthy.
-wire::Exit doctor_exit(const Json& reply);
+/// Failed if a check has failed. Degraded if one warns, or if the list has a fault of this node.
+wire::Exit doctor_exit(const api::Checks& checks, const api::Health& list);
 
 }  // namespace inquest::cli

@@ -1,6 +1,7 @@
 #include "heartbeat/cli/text/event_text.hpp"
 
 #include "heartbeat/core/settings/text_format.hpp"
+#include "heartbeat/incidents/old_sentences.hpp"
 
 #include <cstddef>
 
@@ -65,8 +66,12 @@ std::string event_text(const Screen& screen, const Json& event) {
 }
 
 bool is_definition_part(const Json& event) {
-    return text_of(event, "event") == "agreed" && text_of(event, "to") == "accepted" &&
-           text_of(event, "reason").starts_with("took bytes");
+    incidents::Event read;
+    read.kind = text_of(event, "event");
+    read.to = text_of(event, "to");
+    read.reason = text_of(event, "reason");
+    read.facts = text_of(event, "facts");
+    return accepted_entry(with_old_facts(read)) == EntryFact::definition_part;
 }
 
 bool is_end(const Json& event) { return flag_of(event, "end"); }

@@ -1,7 +1,9 @@
 // Which fence devices would do their work, as a table.
 #pragma once
 
-#include "heartbeat/cli/text/reply.hpp"
+#include "heartbeat/api/check.hpp"
+#include "heartbeat/api/findings.hpp"
+#include "heartbeat/api/status.hpp"
 #include "heartbeat/cli/text/screen.hpp"
 #include "heartbeat/core/settings/fence_topology.hpp"
 #include "heartbeat/wire/local/control.hpp"
@@ -11,23 +13,18 @@
 
 namespace inquest::cli {
 
-/// Of the reply to `status`.
-std::string fence_status_text(const Screen& screen, const Json& status);
+/// The probes, and below them the findings of the list that concern fencing.
+std::string fence_status_text(const Screen& screen, const api::Status& status,
+                              const api::Health& list);
 
 /// Degraded where a device is not ready.
-wire::Exit fence_status_exit(const Json& status);
+wire::Exit fence_status_exit(const api::Status& status);
 
-bool is_node_running(const Json& status, const std::string& node);
+bool is_node_running(const api::Status& status, const std::string& node);
 
 /// A power device that reports a running node off. It would confirm a fence without stopping it.
-struct FalsePowerOff {
-    std::string node;
-    std::string what;
-    std::string remedy;
-};
-
-/// One for each such device and node, by the current probes of all members.
-std::vector<FalsePowerOff> false_power_offs(const Json& status,
-                                            const std::vector<FenceDevice>& devices);
+/// One for each such device and node, by the current probes of all members. The subject is the
+/// node.
+api::Checks false_power_offs(const api::Status& status, const std::vector<FenceDevice>& devices);
 
 }  // namespace inquest::cli

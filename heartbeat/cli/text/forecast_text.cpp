@@ -14,33 +14,37 @@ namespace inquest::cli {
 namespace {
 
 struct FaultTitle {
-    std::string_view fault;
+    api::ForecastFault fault;
     const char* title;
 };
-constexpr std::array fault_titles{FaultTitle{"power-off", "host off"},
-                                  FaultTitle{"panic", "kernel panic"}, FaultTitle{"hang", "hang"},
-                                  FaultTitle{"power-and-bmc", "power and BMC gone"}};
+constexpr std::array fault_titles{
+    FaultTitle{api::ForecastFault::power_off, "host off"},
+    FaultTitle{api::ForecastFault::panic, "kernel panic"},
+    FaultTitle{api::ForecastFault::hang, "hang"},
+    FaultTitle{api::ForecastFault::power_and_bmc, "power and BMC gone"}};
 constexpr std::array service_titles{
-    FaultTitle{"storage-fails", "disk reads fail"}, FaultTitle{"storage-hangs", "disk reads hang"},
-    FaultTitle{"uplink-lost", "uplink lost"}, FaultTitle{"guest-hangs", "guest hangs"}};
+    FaultTitle{api::ForecastFault::storage_fails, "disk reads fail"},
+    FaultTitle{api::ForecastFault::storage_hangs, "disk reads hang"},
+    FaultTitle{api::ForecastFault::uplink_lost, "uplink lost"},
+    FaultTitle{api::ForecastFault::guest_hangs, "guest hangs"}};
 
 constexpr std::size_t title_width = 20;
 
-std::string title_of_fault(const std::string& fault) {
-    const auto found = std::ranges::find(fault_titles, fault, &FaultTitle::fault);
-    return found == fault_titles.end() ? fault : found->title;
+std::string title_of_fault(const api::Word<api::ForecastFault>& fault) {
+    const auto found = std::ranges::find_if(
+        fault_titles, [&](const FaultTitle& row) { return fault == row.fault; });
+    return found == fault_titles.end() ? fault.text() : found->title;
 }
 
 /// Null where the node's forecast lacks that fault.
-const Json* outage_after(const Json& node, std::string_view fault) {
-    for (const Json& outage : list_of(node, "faults")) {
-        if (text_of(outage, "fault") == fault) return &outage;
+const api::Outage* outage_after(const api::NodeForecast& node, api::ForecastFault fault) {
+    for (const api::Outage& outage : node.faults) {
+        if (outage.fault == fault) return &outage;
     }
     return nullptr;
 }
 
-std::string outage_length(const Json& object, const char* field) {
-    const std::optional<double> seconds = fraction_of(object, field);
+std::string outage_length(std::optional<double> seconds) {
     if (!seconds) return "never";
     const long long tenths = std::llround(*seconds * 10);
     if (tenths >= 100) return std::to_string(std::llround(*seconds)) + " s";
@@ -58,45 +62,44 @@ std::string some_nodes(std::vector<std::string> names) {
     return listing(names);
 }
 
-std::string outage_table(const Screen& screen, const Json& nodes) {
+std::string outage_table(const Screen& screen, const std::vector<api::NodeForecast>& nodes) {
     std::vector<Column> all{{"node", {}}, {"VMs", {}}};
-    for (const Json& node : nodes) {
-        all[0].cells.push_back(text_of(node, "node"));
-        all[1].cells.push_back(text_of(node, "vms"));
+    for (const api::NodeForecast& node : nodes) {
+        all[0].cells.push_back(node.node);
+        all[1].cells.push_back(std::to_string(node.vms));
     }
     for (const auto& [fault, title] : fault_titles) {
         Column& column = all.emplace_back(Column{title, {}});
-        for (const Json& node : nodes) {
-            const Json* outage = outage_after(node, fault);
-            const std::string length = flag_of(node, "down") ? "down"
-                                       : outage == nullptr   ? "?"
-                                                             : outage_length(*outage, "seconds");
+        for (const api::NodeForecast& node : nodes) {
+            const api::Outage* outage = outage_after(node, fault);
+            const std::string length = node.down           ? "down"
+                                       : outage == nullptr ? "?"
+                                                           : outage_length(outage->seconds);
             column.cells.push_back(length == "never" ? paint(screen, Tone::bad, length) : length);
         }
     }
     return table(screen, all);
 }
 
-bool has_one_reason(const Json& node) {
-    const Json& outages = list_of(node, "faults");
-    return std::ranges::all_of(outages, [&](const Json& outage) {
-        return text_of(outage, "why") == text_of(outages.front(), "why");
-    });
+bool has_one_reason(const api::NodeForecast& node) {
+    const std::vector<api::Outage>& outages = node.faults;
+    return std::ranges::all_of(
+        outages, [&](const api::Outage& outage) { return outage.why == outages.front().why; });
 }
 
 /// One line for each reason of the nodes that have, or have not, one reason for every fault. It
 /// names its nodes, unless all have that reason.
-std::string reasons_text(const Screen& screen, const Json& nodes, const FaultTitle& row,
-                         bool is_for_every_fault) {
+std::string reasons_text(const Screen& screen, const std::vector<api::NodeForecast>& nodes,
+                         const FaultTitle& row, bool is_for_every_fault) {
     using Group = std::pair<std::string, std::vector<std::string>>;
     std::vector<Group> groups;
-    for (const Json& node : nodes) {
-        const Json* outage = outage_after(node, row.fault);
+    for (const api::NodeForecast& node : nodes) {
+        const api::Outage* outage = outage_after(node, row.fault);
         if (outage == nullptr || has_one_reason(node) != is_for_every_fault) continue;
-        const std::string why = text_of(*outage, "why");
+        const std::string& why = outage->why;
         auto group = std::ranges::find(groups, why, &Group::first);
         if (group == groups.end()) group = groups.insert(group, {why, {}});
-        group->second.push_back(text_of(node, "node"));
+        group->second.push_back(node.node);
     }
     std::string text;
     for (const auto& [why, names] : groups)
@@ -106,22 +109,22 @@ std::string reasons_text(const Screen& screen, const Json& nodes, const FaultTit
     return text;
 }
 
-std::string reasons_text(const Screen& screen, const Json& nodes) {
+std::string reasons_text(const Screen& screen, const std::vector<api::NodeForecast>& nodes) {
     std::string text = reasons_text(screen, nodes, {fault_titles[0].fault, "every fault"}, true);
     for (const FaultTitle& row : fault_titles) text += reasons_text(screen, nodes, row, false);
     return text;
 }
 
 /// One line for each different outage. Empty if no VM has an action for such a fault.
-std::string service_outages_text(const Screen& screen, const Json& nodes) {
+std::string service_outages_text(const Screen& screen,
+                                 const std::vector<api::NodeForecast>& nodes) {
     std::string text;
     for (const FaultTitle& row : service_titles) {
         std::map<std::string, std::vector<std::string>> groups;
-        for (const Json& node : nodes) {
-            for (const Json& outage : list_of(node, "service_faults")) {
-                if (text_of(outage, "fault") == row.fault)
-                    groups[outage_length(outage, "seconds") + "; " + text_of(outage, "why")]
-                        .push_back(text_of(node, "node"));
+        for (const api::NodeForecast& node : nodes) {
+            for (const api::Outage& outage : node.service_faults) {
+                if (outage.fault == row.fault)
+                    groups[outage_length(outage.seconds) + "; " + outage.why].push_back(node.node);
             }
         }
         for (const auto& [outage, names] : groups)
@@ -131,22 +134,20 @@ std::string service_outages_text(const Screen& screen, const Json& nodes) {
     return text.empty() ? "" : "\nIf a node lives, and its VMs serve nobody:\n" + text;
 }
 
-std::string advice_text(const Screen& screen, const Json& reply, std::size_t nodes_up) {
+std::string advice_text(const Screen& screen, const api::Vms& reply, std::size_t nodes_up) {
     constexpr std::size_t shown_max = 3;
     std::string text;
     std::size_t number = 0;
-    for (const Json& advice : list_of(reply, "advice")) {
+    for (const api::Advice& advice : reply.advice) {
         if (++number > shown_max) break;
-        std::vector<std::string> nodes;
-        for (const Json& node : list_of(advice, "nodes"))
-            nodes.push_back(node.is_string() ? clean(node.get<std::string>()) : "?");
+        const std::vector<std::string>& nodes = advice.nodes;
         const bool is_for_all = nodes.size() == nodes_up;
-        text += paragraph(std::to_string(number) + ". ", text_of(advice, "what"), screen.width);
+        text += paragraph(std::to_string(number) + ". ", advice.what, screen.width);
         text += paragraph("   ",
-                          title_of_fault(text_of(advice, "fault")) +
+                          title_of_fault(advice.fault) +
                               (is_for_all ? "" : " on " + some_nodes(nodes)) + ": " +
-                              outage_length(advice, "seconds_after") + " instead of " +
-                              outage_length(advice, "seconds_before"),
+                              outage_length(advice.seconds_after) + " instead of " +
+                              outage_length(advice.seconds_before),
                           screen.width);
     }
     return text.empty() ? "" : "\nWhat would help most:\n" + text;
@@ -154,20 +155,19 @@ std::string advice_text(const Screen& screen, const Json& reply, std::size_t nod
 
 }  // namespace
 
-bool never_fails_over(const Json& reply, const std::string& node) {
-    const auto ends = [](const Json& outage) { return fraction_of(outage, "seconds").has_value(); };
-    return std::ranges::any_of(list_of(reply, "forecast"), [&](const Json& one) {
-        return text_of(one, "node") == node && !flag_of(one, "down") &&
-               std::ranges::none_of(list_of(one, "faults"), ends);
+bool never_fails_over(const api::Vms& reply, const std::string& node) {
+    const auto ends = [](const api::Outage& outage) { return outage.seconds.has_value(); };
+    return std::ranges::any_of(reply.forecast, [&](const api::NodeForecast& one) {
+        return one.node == node && !one.down && std::ranges::none_of(one.faults, ends);
     });
 }
 
-std::string forecast_text(const Screen& screen, const Json& reply) {
-    const Json& nodes = list_of(reply, "forecast");
+std::string forecast_text(const Screen& screen, const api::Vms& reply) {
+    const std::vector<api::NodeForecast>& nodes = reply.forecast;
     if (nodes.empty()) return "";
-    Json up = Json::array();
-    for (const Json& node : nodes) {
-        if (!flag_of(node, "down")) up.push_back(node);
+    std::vector<api::NodeForecast> up;
+    for (const api::NodeForecast& node : nodes) {
+        if (!node.down) up.push_back(node);
     }
     return "\n" +
            paragraph("", "If a node fails, its VMs are started elsewhere after:", screen.width) +

@@ -1,7 +1,7 @@
 // How long each node's VMs would be down after each fault, for `capacity`, `arm` and `setup`.
 #pragma once
 
-#include "heartbeat/cli/text/reply.hpp"
+#include "heartbeat/api/vms.hpp"
 #include "heartbeat/cli/text/screen.hpp"
 
 #include <string>
@@ -10,9 +10,9 @@ namespace inquest::cli {
 
 /// The times, their reasons and the best advice, after an empty line. Empty if the reply about
 /// guarded VMs has no forecast, as from an older daemon.
-std::string forecast_text(const Screen& screen, const Json& reply);
+std::string forecast_text(const Screen& screen, const api::Vms& reply);
 
 /// True if the node is up, and the forecast has no fault of it after which its VMs start elsewhere.
-bool never_fails_over(const Json& reply, const std::string& node);
+bool never_fails_over(const api::Vms& reply, const std::string& node);
 
 }  // namespace inquest::cli

@@ -125,7 +125,7 @@ wire::ErrorMessage sentence(EntryRefusal refusal) {
                     "the watchdog of a node whose levels name `self` is not trusted as a proof, so "
                     "`self` would never count",
                     "take `self` out of its levels, or say in its node.toml why others may rely on "
-                    "that reset (`trusted_because`), and restart its daemon"};
+                    "that reset (`trusted_because`), and reboot it"};
         case EntryRefusal::no_vm:
             return {"", "no such VM is guarded", "see `inquest vm list` for their names"};
         case EntryRefusal::vm_name_taken:
@@ -134,6 +134,8 @@ wire::ErrorMessage sentence(EntryRefusal refusal) {
         case EntryRefusal::uuid_taken:
             return {"", "that VM is guarded already, under another name",
                     "upgrade all nodes, or `inquest vm unguard` it under the old name first"};
+        case EntryRefusal::stale_settings:
+            return {"", "another command has changed that VM at the same time", again};
         case EntryRefusal::no_definition:
             return {"", "another VM's definition was being uploaded at the same time", again};
         case EntryRefusal::owned:

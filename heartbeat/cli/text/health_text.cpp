@@ -1,96 +1,170 @@
 #include "heartbeat/cli/text/health_text.hpp"
 
+#include "heartbeat/base/shell_word.hpp"
+#include "heartbeat/cli/text/moment.hpp"
 #include "heartbeat/core/settings/text_format.hpp"
+#include "heartbeat/health/assess.hpp"
 
-#include <fmt/format.h>
-
+#include <algorithm>
+#include <chrono>
 #include <cstddef>
-#include <map>
-#include <vector>
 
 namespace inquest::cli {
 namespace {
 
-/// "n3 is lost", "n2 and n3 have left", "7 nodes are suspect".
-std::string nodes_in_state(const std::vector<std::string>& names, const std::string& state) {
-    constexpr std::size_t named_max = 3;
-    const bool one = names.size() == 1;
-    const std::string who =
-        names.size() > named_max ? fmt::format("{} nodes", names.size()) : listing(names);
-    if (state == "left") return who + (one ? " has left" : " have left");
-    return who + (one ? " is " : " are ") + (state.empty() ? "unknown" : state);
+constexpr std::size_t severity_width = 10;
+
+std::vector<api::Mute> idle_mutes(const api::Health& list) {
+    std::vector<api::Mute> idle = list.mutes;
+    std::erase_if(idle, [&](const api::Mute& mute) {
+        return std::ranges::any_of(list.muted, [&](const api::Item& item) {
+            return item.mute && item.mute->code == mute.code && item.mute->subject == mute.subject;
+        });
+    });
+    return idle;
 }
 
-/// One clause for each verdict that the network faults do not explain.
-std::vector<std::string> node_faults(const Json& status) {
-    std::map<std::string, std::vector<std::string>> by_state;
-    for (const Json& peer : list_of(status, "peers")) {
-        const std::string verdict = text_of(peer, "verdict");
-        const bool is_explained = verdict == "degraded" && !text_of(peer, "reason").empty() &&
-                                  own_reason(status, peer).empty();
-        if (verdict == "alive" || is_explained) continue;
-        by_state[is_invited(peer) ? "invited" : verdict].push_back(text_of(peer, "name"));
-    }
-    std::vector<std::string> clauses;
-    for (const auto& [state, names] : by_state) clauses.push_back(nodes_in_state(names, state));
-    return clauses;
+/// "Health: WARNING (2 problems, 1 muted)."
+std::string health_headline(const Screen& screen, const api::Health& list) {
+    std::vector<std::string> counts;
+    const auto add = [&](std::size_t number, const char* one, const char* many) {
+        if (number > 0) counts.push_back(std::to_string(number) + " " + (number == 1 ? one : many));
+    };
+    add(list.findings.size(), "problem", "problems");
+    add(list.advice.size(), "piece of advice", "pieces of advice");
+    add(list.muted.size(), "muted", "muted");
+    const std::string state = list.state == api::Severity::ok ? paint(screen, Tone::good, "OK")
+                              : list.state == api::Severity::critical
+                                  ? paint(screen, Tone::bad, "CRITICAL")
+                                  : paint(screen, Tone::warning, "WARNING");
+    return "Health: " + state + (counts.empty() ? "." : " (" + join(counts, ", ") + ").");
 }
 
-/// This node is up, since it has answered.
-std::string nodes_up(const Json& status) {
-    std::size_t all = 1;
-    std::size_t up = 1;
-    for (const Json& peer : list_of(status, "peers")) {
-        if (is_invited(peer)) continue;
-        ++all;
-        if (is_up(peer)) ++up;
-    }
-    if (all == 1) return "1 node is up";
-    if (up == all) return all == 2 ? "both nodes are up" : fmt::format("all {} nodes are up", all);
-    return fmt::format("{} of {} nodes {} up", up, all, up == 1 ? "is" : "are");
+std::string mute_phrase(const api::Mute& mute) {
+    return "by " + mute.person + " until " + mute.until;
+}
+
+std::string onset_phrase(const std::string& onset, const std::string& now) {
+    const Duration length =
+        std::chrono::floor<std::chrono::seconds>(elapsed(onset, now).value_or(Duration::zero()));
+    return length == Duration::zero() ? onset : onset + " (" + format_duration(length) + " ago)";
+}
+
+bool says_cause(const api::Finding& finding) {
+    return finding.what.find(finding.cause) != std::string::npos;
+}
+
+/// It leaves a long cause to `inquest health`.
+std::string brief_item(const Screen& screen, const api::Item& item) {
+    constexpr std::size_t text_bytes_max = 280;
+    const std::string effects = health::effects_of(item);
+    std::string text = what_and_cause(item);
+    if (text.size() > text_bytes_max) text = item.what;
+    if (!item.impact.empty())
+        text = item.impact + " Cause: " + item.what + ".";
+    else if (!effects.empty())
+        text += ". Effects: " + effects;
+    return paragraph("  " + padded(painted_severity(screen, item.severity), severity_width), text,
+                     screen.width);
 }
 
 }  // namespace
 
-std::vector<std::string> network_faults(const Json& status) {
-    std::vector<std::string> faults;
-    for (const Json& fault : list_of(object_of(status, "matrix"), "faults")) {
-        if (fault.is_string()) faults.push_back(clean(fault.get_ref<const std::string&>()));
+std::string health_text(const Screen& screen, const api::Health& list) {
+    std::string text = paragraph("", health_headline(screen, list), screen.width);
+    for (const auto* part : {&list.findings, &list.advice, &list.muted}) {
+        for (const api::Item& item : *part) text += "\n" + item_text(screen, item, list.time);
     }
-    return faults;
+    const std::vector<api::Mute> idle = idle_mutes(list);
+    if (!idle.empty()) text += "\nMutes without an item:\n";
+    for (const api::Mute& mute : idle)
+        text += paragraph("  ", item_name(mute.code, mute.subject) + ", " + mute_phrase(mute),
+                          screen.width);
+    return text;
 }
 
-std::string health_text(const Screen& screen, const Json& status) {
-    const std::vector<std::string> faults = network_faults(status);
-    std::vector<std::string> clauses = node_faults(status);
-    std::string list;
-    if (faults.size() == 1) {
-        clauses.push_back(faults.front());
-    } else if (!faults.empty()) {
-        clauses.push_back(fmt::format("{} network faults", faults.size()));
-        for (const std::string& fault : faults) list += paragraph("  - ", fault, screen.width);
+std::string brief_health_text(const Screen& screen, const api::Health& list) {
+    constexpr std::ptrdiff_t lines_max = 10;
+    std::vector<api::Item> items = list.findings;
+    std::stable_partition(items.begin(), items.end(),
+                          [](const api::Item& item) { return !item.impact.empty(); });
+    // The advice of `doctor` may stand for months, so the headline only counts it.
+    for (const api::Item& item : list.advice) {
+        if (health::row_of(item).source != health::Source::doctor) items.push_back(item);
     }
-    clauses.push_back(nodes_up(status));
-    std::string text = join(clauses, "; ") + ".";
-    // Names of nodes and paths keep their case.
-    if (clauses.size() == 1 && text[0] >= 'a') text[0] = static_cast<char>(text[0] - 'a' + 'A');
-    return paragraph("", text, screen.width) + list;
-}
-
-std::string own_reason(const Json& status, const Json& peer) {
-    std::string reason = "; " + text_of(peer, "reason") + "; ";
-    for (const std::string& fault : network_faults(status)) {
-        const std::size_t at = reason.find("; " + fault + "; ");
-        if (at != std::string::npos) reason.erase(at, fault.size() + 2);
+    std::string text;
+    for (std::size_t i = 0; i < items.size(); ++i) {
+        const std::string next = brief_item(screen, items[i]);
+        if (i > 0 && std::ranges::count(text + next, '\n') > lines_max) {
+            text += "  and " + std::to_string(items.size() - i) + " more\n";
+            break;
+        }
+        text += next;
     }
-    return reason.size() < 4 ? "" : reason.substr(2, reason.size() - 4);
+    const bool has_more = !list.findings.empty() || !list.advice.empty() || !list.muted.empty();
+    return paragraph("", health_headline(screen, list) + (has_more ? " See `inquest health`." : ""),
+                     screen.width) +
+           text;
 }
 
-bool is_up(const Json& peer) {
-    const std::string verdict = text_of(peer, "verdict");
-    return verdict == "alive" || verdict == "degraded" || verdict == "partitioned";
+std::string item_text(const Screen& screen, const api::Item& item, const std::string& now) {
+    const std::string mark =
+        item.mute ? paint(screen, Tone::faint, "muted") : painted_severity(screen, item.severity);
+    std::string text = padded(mark, severity_width) +
+                       paint(screen, Tone::strong, item_name(item.code, item.subject)) + "\n";
+    const auto add = [&](const char* title, const std::string& value) {
+        if (!value.empty())
+            text += paragraph(padded(paint(screen, Tone::faint, title), severity_width), value,
+                              screen.width);
+    };
+    add("", item.what);
+    add("", item.impact);
+    add("  since", onset_phrase(item.since, now));
+    if (!says_cause(item)) add("  cause", item.cause);
+    add("  effects", health::effects_of(item));
+    add("  remedy", item.remedy);
+    if (item.mute)
+        add("  muted",
+            mute_phrase(*item.mute) + "; then " + std::string(word(item.severity)) + " again");
+    return text;
 }
 
-bool is_invited(const Json& peer) { return text_of(peer, "standing") == "invited"; }
+std::string what_and_cause(const api::Finding& finding) {
+    const std::string& what = finding.what;
+    if (says_cause(finding)) return what;
+    // "the path lan-a is down" and "lan-a is down (sw-a)" overlap from the subject on.
+    const std::size_t subject = what.find(finding.subject + " ");
+    if (subject != std::string::npos && finding.cause.starts_with(what.substr(subject)))
+        return what.substr(0, subject) + finding.cause;
+    return what + ": " + finding.cause;
+}
+
+std::vector<api::Item> flat_items(const api::Health& list) {
+    std::vector<api::Item> all;
+    for (const auto* part : {&list.findings, &list.advice, &list.muted}) {
+        for (const api::Item& item : *part) {
+            all.emplace_back(item).effects.clear();
+            for (const api::Finding& effect : item.effects) all.push_back({effect, {}, item.mute});
+        }
+    }
+    return all;
+}
+
+std::vector<api::Item> flat_items(const api::Health& list,
+                                  std::initializer_list<health::Code> codes) {
+    std::vector<api::Item> some = flat_items(list);
+    std::erase_if(some, [&](const api::Item& item) {
+        return std::ranges::none_of(codes, [&](health::Code code) { return has_code(item, code); });
+    });
+    return some;
+}
+
+std::string painted_severity(const Screen& screen, api::Severity severity) {
+    return paint(screen, tone_of(word(severity)), word(severity));
+}
+
+std::string item_name(const std::string& code, const std::string& subject) {
+    return subject.empty() ? code : code + " " + shell_word(subject);
+}
 
 }  // namespace inquest::cli

@@ -1,28 +1,36 @@
-// The line of `inquest status` that says what is wrong and how many nodes are up. It names each
-// network fault once, however many nodes the fault degrades.
+// Draws the list of what is wrong: in full for `inquest health`, and in short for `inquest status`.
 #pragma once
 
-#include "heartbeat/cli/text/reply.hpp"
+#include "heartbeat/api/findings.hpp"
 #include "heartbeat/cli/text/screen.hpp"
+#include "heartbeat/health/code.hpp"
 
+#include <initializer_list>
 #include <string>
 #include <vector>
 
 namespace inquest::cli {
 
-/// "lan-a is down (sw-a); all 3 nodes are up." Several network faults are listed below that line.
-std::string health_text(const Screen& screen, const Json& status);
+/// The headline, the problems, the advice and the mutes. An empty list takes one line.
+std::string health_text(const Screen& screen, const api::Health& list);
 
-/// The reason for a peer's verdict, without the network faults that health_text() names.
-std::string own_reason(const Json& status, const Json& peer);
+/// The headline, and as many items as fit half a screen. A failover comes first.
+std::string brief_health_text(const Screen& screen, const api::Health& list);
 
-/// True if the peer has a token and has not joined yet.
-bool is_invited(const Json& peer);
+/// One item as health_text() draws it. `now` is the time of its list.
+std::string item_text(const Screen& screen, const api::Item& item, const std::string& now);
 
-/// True if any member hears the peer.
-bool is_up(const Json& peer);
+/// "n3 cannot be fenced: it has no BMC". It does not repeat what the first part says.
+std::string what_and_cause(const api::Finding& finding);
 
-/// The faults that health_text() names, one sentence each.
-std::vector<std::string> network_faults(const Json& status);
+/// Every finding as an item of its own, also the effects and the muted ones.
+std::vector<api::Item> flat_items(const api::Health& list);
+std::vector<api::Item> flat_items(const api::Health& list,
+                                  std::initializer_list<health::Code> codes);
+
+std::string painted_severity(const Screen& screen, api::Severity severity);
+
+/// "path-down lan-a", as `inquest health mute` takes it.
+std::string item_name(const std::string& code, const std::string& subject);
 
 }  // namespace inquest::cli

@@ -4,32 +4,27 @@
 
 namespace inquest::cli {
 
-std::string flapping_text(const Screen& screen, const Json& reply) {
+std::string flapping_text(const Screen& screen, const api::Paths& reply) {
     std::string text;
-    for (const Json& flap : list_of(reply, "flapping")) {
-        const auto left = age_of(flap, "left_ms");
+    for (const api::Flap& flap : reply.flapping) {
         text += paragraph("",
-                          paint(screen, Tone::warning, "Flapping:") + " " + text_of(flap, "what") +
-                              ", " + (flag_of(flap, "up") ? "up" : "down") + " now, after " +
-                              text_of(flap, "changes") +
+                          paint(screen, Tone::warning, "Flapping:") + " " + flap.what + ", " +
+                              (flap.up ? "up" : "down") + " now, after " +
+                              std::to_string(flap.changes) +
                               " changes. Its alerts are suppressed until it is stable, for " +
-                              format_duration(left.value_or(Duration::zero())) + " at least.",
+                              format_duration(flap.left) + " at least.",
                           screen.width);
     }
     return text;
 }
 
-std::string lost_together_text(const Screen& screen, const Json& reply) {
+std::string lost_together_text(const Screen& screen, const api::Paths& reply) {
     std::string text;
-    for (const Json& pair : list_of(reply, "lost_together")) {
-        std::string names;
-        for (const Json& name : list_of(pair, "paths")) {
-            if (!name.is_string()) continue;
-            names += (names.empty() ? "" : " and ") + clean(name.get_ref<const std::string&>());
-        }
+    for (const api::JointLoss& pair : reply.lost_together) {
         text += paragraph("",
-                          names + " were lost together " + text_of(pair, "together") +
-                              " times out of " + text_of(pair, "times") + ": they share something.",
+                          join(pair.paths, " and ") + " were lost together " +
+                              std::to_string(pair.together) + " times out of " +
+                              std::to_string(pair.times) + ": they share something.",
                           screen.width);
     }
     return text;

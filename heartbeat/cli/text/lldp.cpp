@@ -1,6 +1,6 @@
 #include "heartbeat/cli/text/lldp.hpp"
 
-#include "heartbeat/cli/text/doctor_text.hpp"
+#include "heartbeat/cli/text/reply.hpp"
 
 #include <algorithm>
 #include <array>
@@ -33,11 +33,11 @@ bool may_be_switch(const Json& chassis) {
 
 /// A KVM host bridges for its guests. At the other end of a plain cable, or of a switch that does
 /// not speak itself, there may be a node of the cluster.
-bool is_peer(const SwitchPort& port, const Json& paths) {
+bool is_peer(const SwitchPort& port, const api::Paths& paths) {
     const std::string host = port.name.substr(0, port.name.find('.'));
-    for (const Json& path : list_of(paths, "paths")) {
-        for (const Json& peer : list_of(path, "peers")) {
-            const std::string name = text_of(peer, "name");
+    for (const api::Path& path : paths.paths) {
+        for (const api::PathPeer& peer : path.peers) {
+            const std::string& name = peer.name;
             if (!name.empty() && (name == host || name == port.name)) return true;
         }
     }
@@ -45,10 +45,10 @@ bool is_peer(const SwitchPort& port, const Json& paths) {
 }
 
 /// Links that stand on others have no cable of their own.
-bool is_cable(const Json& link) {
+bool is_cable(const api::Link& link) {
     constexpr std::array<std::string_view, 6> built{"bond", "bridge",  "vlan",
                                                     "team", "macvlan", "ipvlan"};
-    return std::find(built.begin(), built.end(), text_of(link, "kind")) == built.end();
+    return std::find(built.begin(), built.end(), link.kind) == built.end();
 }
 
 /// A path, and the one switch that takes it with it.
@@ -67,18 +67,18 @@ const SwitchPort* port_at(const std::vector<SwitchPort>& ports, const std::strin
 }
 
 /// Only where all its cables are known to end at one switch: a bond over two outlives each.
-std::vector<Ending> endings(const std::vector<SwitchPort>& ports, const Json& paths) {
+std::vector<Ending> endings(const std::vector<SwitchPort>& ports, const api::Paths& paths) {
     std::vector<Ending> found;
-    for (const Json& path : list_of(paths, "paths")) {
-        Ending ending{.path = text_of(path, "name"), .fate = text_of(path, "fate"), .cables = {}};
+    for (const api::Path& path : paths.paths) {
+        Ending ending{.path = path.name, .fate = path.fate, .cables = {}};
         bool is_one = true;
-        for (const Json& link : list_of(object_of(path, "local"), "links")) {
+        for (const api::Link& link : path.local.links) {
             if (!is_cable(link)) continue;
-            const SwitchPort* port = port_at(ports, text_of(link, "name"));
+            const SwitchPort* port = port_at(ports, link.name);
             is_one = is_one && port != nullptr && !is_peer(*port, paths) &&
                      (ending.port == nullptr || ending.port->chassis == port->chassis);
             ending.port = port;
-            ending.cables.insert(text_of(link, "name"));
+            ending.cables.insert(link.name);
         }
         if (is_one && ending.port != nullptr) found.push_back(std::move(ending));
     }
@@ -95,25 +95,24 @@ bool watches(const Ending& one, const Ending& other) {
                          one.cables.end());
 }
 
-void compare(const Ending& one, const Ending& other, Json& checks) {
+void compare(const Ending& one, const Ending& other, api::Checks& checks) {
     if (watches(one, other) || watches(other, one)) return;
     const bool is_one_switch = one.port->chassis == other.port->chassis;
     const bool is_one_fate = !one.fate.empty() && one.fate == other.fate;
     const std::string both = one.path + " and " + other.path;
     // With one fate inquestd has said it already.
     if (is_one_switch && !is_one_fate)
-        checks.push_back(doctor_check(
-            both, "warning",
-            "both end at the switch " + name_of(*one.port) + ", and cluster.toml says " + one.fate +
-                " and " + other.fate + ": they fail together",
-            "plug one of them into another switch, or give both the same `fate`"));
+        checks.push_back(
+            api::Check{both, api::Check::warning,
+                       "both end at the switch " + name_of(*one.port) + ", and cluster.toml says " +
+                           one.fate + " and " + other.fate + ": they fail together",
+                       "plug one of them into another switch, or give both the same `fate`"});
     if (!is_one_switch && is_one_fate)
         checks.push_back(
-            doctor_check(both, "ok",
-                         "cluster.toml says " + one.fate + " for both, and here they end at " +
-                             name_of(*one.port) + " and " + name_of(*other.port) +
-                             ": if nothing else joins these, give each a `fate` of its own",
-                         ""));
+            api::Check{both, api::Check::ok,
+                       "cluster.toml says " + one.fate + " for both, and here they end at " +
+                           name_of(*one.port) + " and " + name_of(*other.port) +
+                           ": if nothing else joins these, give each a `fate` of its own"});
 }
 
 }  // namespace
@@ -147,16 +146,15 @@ std::vector<SwitchPort> switch_ports(std::string_view lldpcli_json0) {
     return found;
 }
 
-Json switch_checks(const std::vector<SwitchPort>& ports, const Json& paths) {
-    Json checks = Json::array();
+api::Checks switch_checks(const std::vector<SwitchPort>& ports, const api::Paths& paths) {
+    api::Checks checks;
     const std::vector<Ending> all = endings(ports, paths);
     for (const Ending& ending : all) {
         const bool is_one_cable = ending.cables.size() == 1;
-        checks.push_back(doctor_check("switch of " + ending.path, "ok",
-                                      name_of(*ending.port) +
-                                          (is_one_cable ? ", port " + ending.port->port : "") +
-                                          ", by LLDP",
-                                      ""));
+        checks.push_back(api::Check{"switch of " + ending.path, api::Check::ok,
+                                    name_of(*ending.port) +
+                                        (is_one_cable ? ", port " + ending.port->port : "") +
+                                        ", by LLDP"});
     }
     for (std::size_t one = 0; one < all.size(); ++one) {
         for (std::size_t other = one + 1; other < all.size(); ++other)

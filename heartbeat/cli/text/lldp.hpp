@@ -5,7 +5,8 @@
 // from the network, and anybody on a cable may say anything: they are shown, and decide nothing.
 #pragma once
 
-#include "heartbeat/cli/text/reply.hpp"
+#include "heartbeat/api/check.hpp"
+#include "heartbeat/api/paths.hpp"
 
 #include <string>
 #include <string_view>
@@ -25,6 +26,6 @@ std::vector<SwitchPort> switch_ports(std::string_view lldpcli_json0);
 
 /// What `doctor` says of them, as a list of its checks. `paths` is the reply that `inquest paths`
 /// shows: what lies below each path.
-Json switch_checks(const std::vector<SwitchPort>& ports, const Json& paths);
+api::Checks switch_checks(const std::vector<SwitchPort>& ports, const api::Paths& paths);
 
 }  // namespace inquest::cli

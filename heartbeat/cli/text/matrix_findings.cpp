@@ -1,4 +1,3 @@
-#include "heartbeat/cli/text/health_text.hpp"
 #include "heartbeat/cli/text/matrix_picture.hpp"
 #include "heartbeat/core/settings/text_format.hpp"
 
@@ -30,14 +29,13 @@ Deaf deaf_to(const Picture& picture, std::size_t speaker, std::size_t path) {
 }
 
 /// The summary names a node that is down, so its silence needs no sentence.
-bool is_down(const Json& status, const std::string& node) {
-    return std::ranges::any_of(list_of(status, "peers"), [&](const Json& peer) {
-        return text_of(peer, "name") == node && !is_up(peer);
-    });
+bool is_down(const api::Status& status, const std::string& node) {
+    return std::ranges::any_of(
+        status.peers, [&](const api::Peer& peer) { return peer.name == node && !is_up(peer); });
 }
 
 /// One sentence for a path that is silent everywhere, else one for each sender that is missed.
-std::vector<std::string> silences(const Json& status, const Picture& picture) {
+std::vector<std::string> silences(const api::Status& status, const Picture& picture) {
     std::vector<std::string> sentences;
     for (std::size_t path = 0; path < picture.paths.size(); ++path) {
         std::vector<std::string> found;
@@ -93,15 +91,15 @@ bool names_path(const std::vector<std::string>& faults, const std::string& path)
 
 }  // namespace
 
-std::vector<std::string> findings(const Json& status, const Picture& picture) {
-    const std::vector<std::string> faults = network_faults(status);
+std::vector<std::string> findings(const api::Status& status, const Picture& picture) {
+    const std::vector<std::string>& faults = status.matrix.faults;
     std::vector<std::string> sentences;
     if (faults.empty()) sentences = silences(status, picture);
     for (std::size_t path = 0; path < picture.paths.size(); ++path) {
         for (const auto& [reason, listeners] : blind_on(picture, path)) {
             // A fault in the summary has this node's reason, but not that of another node.
             const bool is_in_summary = names_path(faults, picture.paths[path]) &&
-                                       std::ranges::count(listeners, text_of(status, "node")) > 0;
+                                       std::ranges::count(listeners, status.node) > 0;
             if (!is_in_summary)
                 sentences.push_back(blind_sentence(listeners, picture.paths[path], reason));
         }

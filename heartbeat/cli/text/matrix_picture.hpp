@@ -1,7 +1,7 @@
 // The matrix of a status reply as a picture's parts: listeners, speakers, and a mark for each path.
 #pragma once
 
-#include "heartbeat/cli/text/reply.hpp"
+#include "heartbeat/api/status.hpp"
 
 #include <cstddef>
 #include <cstdint>
@@ -33,9 +33,9 @@ struct Picture {
 
 /// Whatever the reply says of views that cannot be, the picture has members x members x paths
 /// cells.
-Picture picture_of(const Json& matrix);
+Picture picture_of(const api::PathMatrix& matrix);
 
 /// One sentence for each fault in the picture that the summary of `status` does not name.
-std::vector<std::string> findings(const Json& status, const Picture& picture);
+std::vector<std::string> findings(const api::Status& status, const Picture& picture);
 
 }  // namespace inquest::cli

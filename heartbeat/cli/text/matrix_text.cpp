@@ -279,8 +279,8 @@ std::string list_text(const Screen& screen, const std::vector<std::string>& sent
 
 }  // namespace
 
-std::string matrix_text(const Screen& screen, const Json& status) {
-    const Picture picture = picture_of(object_of(status, "matrix"));
+std::string matrix_text(const Screen& screen, const api::Status& status) {
+    const Picture picture = picture_of(status.matrix);
     if (picture.members.empty() || picture.paths.empty()) {
         return "inquestd sent no matrix.\n";
     }

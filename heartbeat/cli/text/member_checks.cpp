@@ -6,7 +6,6 @@
 #include <array>
 #include <cstdlib>
 #include <optional>
-#include <string_view>
 
 namespace inquest::cli {
 namespace {
@@ -17,7 +16,9 @@ using State = MemberCheck::State;
 /// The bus sends messages of up to so many bytes in one piece.
 constexpr std::int64_t message_bytes = 1200;
 
-bool is_heard(std::string_view state) { return state == "fresh" || state == "late"; }
+bool has_beats(const api::Word<PathState>& state) {
+    return state == PathState::fresh || state == PathState::late;
+}
 
 std::string listed(const std::vector<std::string>& names) {
     std::string list;
@@ -25,26 +26,13 @@ std::string listed(const std::vector<std::string>& names) {
     return list;
 }
 
-/// The place of `name` in a list of texts of the matrix; -1 where it is not there.
-int place_in(const Json& list, const std::string& name) {
-    int place = 0;
-    for (const Json& entry : list) {
-        if (entry.is_string() && entry.get_ref<const std::string&>() == name) return place;
-        ++place;
-    }
-    return -1;
-}
-
 /// Does `observer` say that it hears `node` on that path?
-bool hears(const Json& matrix, const std::string& observer, const std::string& node, int path) {
-    for (const Json& view : list_of(matrix, "views")) {
-        if (text_of(view, "observer") != observer) continue;
-        for (const Json& row : list_of(view, "rows")) {
-            const Json& cells = list_of(row, "cells");
-            if (text_of(row, "peer") != node || path < 0) continue;
-            const auto place = static_cast<std::size_t>(path);
-            return place < cells.size() && cells[place].is_string() &&
-                   is_heard(cells[place].get_ref<const std::string&>());
+bool hears(const api::PathMatrix& matrix, const std::string& observer, const std::string& node,
+           std::size_t place) {
+    for (const api::MatrixView& view : matrix.views) {
+        if (view.observer != observer) continue;
+        for (const api::MatrixRow& row : view.rows) {
+            if (row.peer == node) return place < row.cells.size() && has_beats(row.cells[place]);
         }
     }
     return false;
@@ -77,20 +65,18 @@ std::optional<std::string> bus_trouble(const Json& ledger, const std::string& pe
     return peer;
 }
 
-PathCount count_path(const Json& ledger, const Json& status, const std::string& path) {
+PathCount count_path(const Json& ledger, const api::Status& status, std::size_t place) {
     PathCount count;
-    const Json& matrix = object_of(status, "matrix");
-    const int place = place_in(list_of(matrix, "paths"), path);
-    for (const Json& peer : list_of(status, "peers")) {
-        const std::string name = text_of(peer, "name");
-        if (text_of(peer, "standing") == "invited") continue;  // it may never come
-        for (const Json& shared : list_of(peer, "paths")) {
-            if (text_of(shared, "name") != path) continue;
+    const std::string& path = status.matrix.paths[place];
+    for (const api::Peer& peer : status.peers) {
+        const std::string& name = peer.name;
+        if (peer.standing == api::Standing::invited) continue;  // it may never come
+        for (const api::PeerPath& shared : peer.paths) {
+            if (shared.name != path) continue;
             ++count.peers;
-            if (!is_heard(text_of(shared, "state"))) count.unheard.push_back(name);
-            if (!hears(matrix, name, text_of(status, "node"), place)) count.deaf.push_back(name);
-            const std::string kind = text_of(shared, "kind");
-            count.beats_alone = kind == "disk" || kind == "l2";
+            if (!has_beats(shared.state)) count.unheard.push_back(name);
+            if (!hears(status.matrix, name, status.node, place)) count.deaf.push_back(name);
+            count.beats_alone = shared.kind == PathKind::disk || shared.kind == PathKind::l2;
             auto trouble = count.beats_alone ? std::nullopt : bus_trouble(ledger, name, path);
             if (trouble) count.no_bus.push_back(std::move(*trouble));
         }
@@ -98,8 +84,8 @@ PathCount count_path(const Json& ledger, const Json& status, const std::string& 
     return count;
 }
 
-void add_path(const Json& ledger, const Json& status, const std::string& path, Checks& checks) {
-    const PathCount count = count_path(ledger, status, path);
+void add_path(const Json& ledger, const api::Status& status, std::size_t place, Checks& checks) {
+    const PathCount count = count_path(ledger, status, place);
     if (count.peers == 0) return;
     std::string what;
     const auto tell = [&](const std::vector<std::string>& names, const char* trouble) {
@@ -114,11 +100,12 @@ void add_path(const Json& ledger, const Json& status, const std::string& path, C
         what = std::string(count.beats_alone ? "heartbeats both ways, "
                                              : "heartbeats both ways and full-size messages, ") +
                std::to_string(count.peers) + (count.peers == 1 ? " node" : " nodes");
-    checks.push_back({"path " + path, works ? State::ok : State::worse, what});
+    checks.push_back(
+        {"path " + status.matrix.paths[place], works ? State::ok : State::worse, what});
 }
 
-void add_version(const Json& status, const std::string& version, Checks& checks) {
-    const std::string theirs = text_of(status, "version");
+void add_version(const api::Status& status, const std::string& version, Checks& checks) {
+    const std::string& theirs = status.version;
     if (theirs == version) return;
     checks.push_back(
         {"version", State::worse,
@@ -210,12 +197,11 @@ const char* word(State state) {
 
 }  // namespace
 
-std::vector<MemberCheck> member_checks(const Json& ledger, const Json& status,
+std::vector<MemberCheck> member_checks(const Json& ledger, const api::Status& status,
                                        const std::string& version) {
     Checks checks;
-    for (const Json& path : list_of(object_of(status, "matrix"), "paths")) {
-        if (path.is_string()) add_path(ledger, status, clean(path.get<std::string>()), checks);
-    }
+    for (std::size_t place = 0; place < status.matrix.paths.size(); ++place)
+        add_path(ledger, status, place, checks);
     add_version(status, version, checks);
     add_clock(ledger, checks);
     add_standing(ledger, checks);
@@ -223,6 +209,12 @@ std::vector<MemberCheck> member_checks(const Json& ledger, const Json& status,
     add_vote(ledger, checks);
     add_quorum(ledger, checks);
     return checks;
+}
+
+bool hears_anybody(const api::Status& status) {
+    return std::ranges::any_of(status.peers, [](const api::Peer& peer) {
+        return std::ranges::any_of(peer.paths, has_beats, &api::PeerPath::state);
+    });
 }
 
 bool is_settled(const Checks& checks) {

@@ -1,6 +1,7 @@
 // Is this node a member, and does each of its paths work? For `init` and `join`, which wait for it.
 #pragma once
 
+#include "heartbeat/api/status.hpp"
 #include "heartbeat/cli/text/reply.hpp"
 #include "heartbeat/cli/text/screen.hpp"
 
@@ -24,8 +25,11 @@ struct MemberCheck {
 };
 
 /// From inquestd's answers to `ledger` and `status`; `version` is this program's.
-std::vector<MemberCheck> member_checks(const Json& ledger, const Json& status,
+std::vector<MemberCheck> member_checks(const Json& ledger, const api::Status& status,
                                        const std::string& version);
+
+/// Heartbeats of some peer arrive on some path.
+bool hears_anybody(const api::Status& status);
 
 /// Is it a member, with a vote where it should have one?
 bool is_settled(const std::vector<MemberCheck>& checks);

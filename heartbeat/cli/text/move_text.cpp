@@ -17,33 +17,29 @@ using Stage = MoveState::Stage;
 
 /// The room with the most free memory among those that the VM fits and `is_wanted` accepts.
 template <typename IsWanted>
-std::string roomiest(const Json& vms, const Json& vm, IsWanted is_wanted) {
-    const Json& fits = list_of(vm, "fits");
+std::string roomiest(const api::Vms& vms, const api::Vm& vm, IsWanted is_wanted) {
     std::string best;
     std::int64_t most = -1;
-    for (const Json& room : list_of(vms, "rooms")) {
-        const std::string node = text_of(room, "node");
-        const std::int64_t free = number_of(room, "memory_free_mib").value_or(0);
-        if (free <= most || !is_wanted(node) || std::count(fits.begin(), fits.end(), node) == 0)
-            continue;
+    for (const api::Room& room : vms.rooms) {
+        const std::string& node = room.node;
+        const std::int64_t free = room.memory_free_mib;
+        if (free <= most || !is_wanted(node) || std::ranges::count(vm.fits, node) == 0) continue;
         best = node;
         most = free;
     }
     return best;
 }
 
-void add_move(Json& list, const Json& vm, const std::string& to) {
+void add_move(Json& list, const api::Vm& vm, const std::string& to) {
     const auto has_target = [](const Json& move) { return !text_of(move, "to").empty(); };
     if (!to.empty() && std::any_of(list.begin(), list.end(), has_target)) return;
-    list.push_back({{"uuid", text_of(vm, "uuid")},
-                    {"vm", text_of(vm, "name")},
-                    {"from", text_of(vm, "owner")},
-                    {"to", to}});
+    list.push_back(
+        {{"uuid", vm.uuid}, {"vm", vm.name}, {"from", vm.owner.value_or("")}, {"to", to}});
 }
 
-MoveState of_failure(const Json& failure) {
-    const bool needs_restart = text_of(failure, "cause") == word(FailedMove::Cause::needs_restart);
-    return {needs_restart ? Stage::needs_restart : Stage::failed, text_of(failure, "why")};
+MoveState of_failure(const api::MoveFailure& failure) {
+    const bool needs_restart = failure.cause == FailedMove::Cause::needs_restart;
+    return {needs_restart ? Stage::needs_restart : Stage::failed, failure.why};
 }
 
 }  // namespace
@@ -57,34 +53,36 @@ std::vector<Move> moves_of(const Json& list) {
     return moves;
 }
 
-Json drain_by_fits(const Json& vms, const std::string& node) {
+Json drain_by_fits(const api::Vms& vms, const std::string& node) {
     Json away = Json::array(), back = Json::array();
-    for (const Json& vm : list_of(vms, "vms")) {
-        const std::string owner = text_of(vm, "owner");
-        if (text_of(vm, "wanted") != "running" || owner.empty()) continue;
+    for (const api::Vm& vm : vms.vms) {
+        const std::string owner = vm.owner.value_or("");
+        if (vm.wanted != TargetRole::running || owner.empty()) continue;
         if (owner == node)
             add_move(away, vm, roomiest(vms, vm, [&](const auto& to) { return to != node; }));
-        else if (text_of(vm, "home") == node)
+        else if (vm.home == node)
             add_move(back, vm, roomiest(vms, vm, [&](const auto& to) { return to == node; }));
     }
     return {{"drain", away}, {"return", back}};
 }
 
-MoveState move_state(const Json& vm, const Move& move) {
-    const std::string owner = text_of(vm, "owner"), state = text_of(vm, "state");
-    const std::string why = text_of(vm, "why"), target = text_of(vm, "moving_to");
-    if (text_of(vm, "wanted") == "stopped")
-        return state == "stopped" ? MoveState{Stage::elsewhere, "it was stopped meanwhile"}
-                                  : MoveState{Stage::waiting, move.vm + " to end"};
-    if (const Json& failure = object_of(vm, "failed_move"); !failure.empty() && owner != move.to)
-        return of_failure(failure);
-    if (owner == move.to && state == "running") return {Stage::arrived};
-    if (owner == move.to && state == "paused") return {Stage::paused};
-    if (target == move.to && wire::says_migrating(why)) return {Stage::migrating, why};
-    if (target == move.to && text_of(vm, "co_owner") == move.to) return {Stage::migrating};
+MoveState move_state(const api::Vm& vm, const Move& move) {
+    const std::string owner = vm.owner.value_or(""), target = vm.moving_to.value_or("");
+    if (vm.wanted == TargetRole::stopped)
+        return vm.state == api::VmState::stopped
+                   ? MoveState{Stage::elsewhere, "it was stopped meanwhile"}
+                   : MoveState{Stage::waiting, move.vm + " to end"};
+    if (vm.failed_move && owner != move.to) return of_failure(*vm.failed_move);
+    if (owner == move.to && vm.state == api::VmState::running) return {Stage::arrived};
+    if (owner == move.to && vm.state == api::VmState::paused) return {Stage::paused};
+    const bool migrates =
+        vm.reason == wire::VmReason::migrating || vm.reason == wire::VmReason::switchover;
+    if (target == move.to && migrates) return {Stage::migrating, vm.why};
+    if (target == move.to && vm.co_owner == move.to) return {Stage::migrating};
     // An inquestd before 0.4 does not say whether a move is under way.
-    const bool has_ended = vm.contains("moving_to") && target != move.to;
-    if (!owner.empty() && owner != move.to && (state == "running" || state == "paused")) {
+    const bool has_ended = vm.reports_moves && target != move.to;
+    if (!owner.empty() && owner != move.to &&
+        (vm.state == api::VmState::running || vm.state == api::VmState::paused)) {
         if (owner != move.from) return {Stage::elsewhere, "it runs on " + owner + " instead"};
         if (has_ended) return {Stage::failed, "the move was withdrawn, or its target was lost"};
     }

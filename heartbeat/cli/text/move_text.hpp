@@ -2,6 +2,7 @@
 // replies.
 #pragma once
 
+#include "heartbeat/api/vms.hpp"
 #include "heartbeat/cli/text/reply.hpp"
 
 #include <cstdint>
@@ -18,6 +19,7 @@ struct Move {
     std::string to;    ///< empty: no node can take it
     std::string restart_reason{};
     bool is_under_way = false;  ///< another command has asked for it
+    std::string label{};        ///< of the VM, for people
 
     friend bool operator==(const Move&, const Move&) = default;
 };
@@ -26,7 +28,7 @@ std::vector<Move> moves_of(const Json& list);
 
 /// The reply to `drain`, made of the reply to `vms` of an inquestd before 0.4. That one reserves no
 /// room, so each list gives a target to one VM only and leaves out the others that fit somewhere.
-Json drain_by_fits(const Json& vms, const std::string& node);
+Json drain_by_fits(const api::Vms& vms, const std::string& node);
 
 struct MoveState {
     enum class Stage : std::uint8_t {
@@ -43,7 +45,7 @@ struct MoveState {
 };
 
 /// `vm`: of a reply to `vms` that is younger than the request for the move.
-MoveState move_state(const Json& vm, const Move& move);
+MoveState move_state(const api::Vm& vm, const Move& move);
 
 /// Why the cluster cannot spare the vote of that node; empty: it can. Of the reply to `ledger`.
 std::string vote_warning(const Json& ledger, const std::string& node);

@@ -2,6 +2,7 @@
 
 #include "heartbeat/cli/text/reply.hpp"
 #include "heartbeat/cli/text/table.hpp"
+#include "heartbeat/cli/text/vm_text.hpp"
 #include "heartbeat/core/settings/text_format.hpp"
 
 #include <chrono>
@@ -32,6 +33,8 @@ std::string count(std::size_t number, const char* one, const char* many) {
 /// How far a silence was from a failover.
 std::string distance(const Silence& silence, const Past& past, std::optional<Duration> limit) {
     const Duration length = silence.length(past.end);
+    if (silence.was_fenced) return "it was fenced";
+    if (silence.has_left) return "it left cleanly";
     if (!limit) return "";
     return length < *limit ? format_duration(*limit - length) + " short of a failover"
                            : "long enough for a failover";
@@ -108,10 +111,22 @@ std::string availability_text(const Screen& screen, const Past& past) {
     }
     std::string text =
         "VMs, while they were to run:\n" + table(screen, {names, shares, down, causes});
-    if (!past.rejoined.empty())
+    if (past.shared_since && *past.shared_since < past.begin)
+        text += "  These figures count from " + wall_phrase(*past.shared_since) + ".\n";
+    if (!past.unmeasured.empty())
         text += paragraph("  ",
-                          "This node was away " + count(past.rejoined.size(), "time", "times") +
-                              ", last until " + wall_phrase(past.rejoined.back()) +
+                          "The cluster was off or without quorum " +
+                              count(past.unmeasured.size(), "time", "times") + ", last until " +
+                              wall_phrase(past.unmeasured.back()) +
+                              ". These figures lack any downtime that began meanwhile.",
+                          screen.width);
+    std::vector<Wall> missed = past.rejoined;
+    std::erase_if(missed,
+                  [&](Wall time) { return past.shared_since && time > *past.shared_since; });
+    if (!missed.empty())
+        text += paragraph("  ",
+                          "This node was away " + count(missed.size(), "time", "times") +
+                              ", last until " + wall_phrase(missed.back()) +
                               ". Only the other nodes know the downtime meanwhile.",
                           screen.width);
     return text + "\n";
@@ -119,13 +134,14 @@ std::string availability_text(const Screen& screen, const Past& past) {
 
 }  // namespace
 
-std::string incident_head(const Screen& screen, const incidents::Incident& incident, Wall now) {
+std::string incident_head(const Screen& screen, const incidents::Incident& incident,
+                          const api::Vms& guarded, Wall now) {
     const std::string head = id_of(incident) + "  " + clean(headline(incident)) + "\n\n";
     if (incident.downtimes.empty()) return head;
     Column names{"vm", {}}, since{"down from", {}}, length{"for", {}}, node{"then on", {}},
         cause{"cause", {}};
     for (const incidents::Downtime& one : incident.downtimes) {
-        names.cells.push_back(clean(one.vm));
+        names.cells.push_back(vm_label(guarded, clean(one.vm)));
         since.cells.push_back(wall_phrase(one.begin));
         length.cells.push_back((one.is_exact ? "" : "up to ") + format_duration(one.length(now)) +
                                (one.end ? "" : " so far"));
@@ -170,7 +186,10 @@ std::string report_json(const Past& past, std::optional<Duration> limit) {
               {"paths", Json::array()},
               {"unfenceable", Json::array()},
               {"vms", Json::array()},
-              {"rejoined", Json::array()}};
+              {"rejoined", Json::array()},
+              {"unmeasured", Json::array()}};
+    for (const Wall time : past.unmeasured)
+        json["unmeasured"].push_back(reboot_reason::wall_text(time));
     for (const Wall time : past.rejoined)
         json["rejoined"].push_back(reboot_reason::wall_text(time));
     for (const incidents::VmAvailability& one : past.vms) {

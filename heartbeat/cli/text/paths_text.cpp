@@ -4,8 +4,10 @@
 #include "heartbeat/cli/text/table.hpp"
 #include "heartbeat/core/settings/text_format.hpp"
 
+#include <chrono>
 #include <cstddef>
 #include <cstdio>
+#include <optional>
 
 namespace inquest::cli {
 namespace {
@@ -13,35 +15,37 @@ namespace {
 /// One table with all columns needs this width, which pipes have.
 constexpr std::size_t one_table_width_min = 120;
 
-std::string loss_percent(const Json& peer) {
-    const auto loss = fraction_of(peer, "loss");
+std::string loss_percent(const api::PathPeer& peer) {
+    const auto loss = peer.loss;
     if (!loss || *loss < 0 || *loss > 1) return "-";
+    // A peer that nobody hears has no loss to measure.
+    if (peer.state == PathState::silent && *loss == 0) return "-";
     char text[16];
     std::snprintf(text, sizeof text, "%.1f %%", *loss * 100);
     return text;
 }
 
-std::string milliseconds(std::int64_t us) {
+using Milliseconds = std::chrono::duration<double, std::milli>;
+
+std::string milliseconds(Duration length) {
     char text[32];
-    std::snprintf(text, sizeof text, "%.2f ms", static_cast<double>(us) / 1000);
+    std::snprintf(text, sizeof text, "%.2f ms", Milliseconds(length).count());
     return text;
 }
 
 /// "0.18/0.31 ms": the middle, and what one in a hundred exceeds.
-std::string times(const Json& quality, const char* p50, const char* p99) {
-    const auto middle = number_of(quality, p50);
-    const auto high = number_of(quality, p99);
-    if (!middle || !high || *middle < 0 || *high < 0) return "-";
+std::string times(std::optional<Duration> middle, std::optional<Duration> high) {
+    if (!middle || !high) return "-";
     char text[48];
-    std::snprintf(text, sizeof text, "%.2f/%.2f ms", static_cast<double>(*middle) / 1000,
-                  static_cast<double>(*high) / 1000);
+    std::snprintf(text, sizeof text, "%.2f/%.2f ms", Milliseconds(*middle).count(),
+                  Milliseconds(*high).count());
     return text;
 }
 
 /// "0/12 %": of every 64 beats that were due.
-std::string losses(const Json& quality) {
-    const auto middle = fraction_of(quality, "loss_p50");
-    const auto high = fraction_of(quality, "loss_p99");
+std::string losses(const api::PathQuality& quality) {
+    const auto middle = quality.loss_p50;
+    const auto high = quality.loss_p99;
     if (!middle || !high || *middle < 0 || *middle > 1 || *high < 0 || *high > 1) return "-";
     char text[32];
     std::snprintf(text, sizeof text, "%.0f/%.0f %%", *middle * 100, *high * 100);
@@ -49,38 +53,35 @@ std::string losses(const Json& quality) {
 }
 
 /// Whether the bus gets through, how long it takes there and back, what fits one datagram.
-std::string bus(const Screen& screen, const Json& peer) {
-    const Json& link = object_of(peer, "bus");
-    if (link.empty()) return "-";
-    if (!flag_of(link, "up")) return paint(screen, Tone::bad, "down");
+std::string bus(const Screen& screen, const api::PathPeer& peer) {
+    if (!peer.bus) return "-";
+    const api::BusLink& link = *peer.bus;
+    if (!link.up) return paint(screen, Tone::bad, "down");
     std::string text = paint(screen, Tone::good, "up");
-    if (const auto us = number_of(link, "latency_us"); us && *us > 0)
-        text += " " + milliseconds(*us);
-    if (const auto bytes = number_of(link, "mtu"); bytes && *bytes > 0)
-        text += " " + std::to_string(*bytes) + " B";
+    if (link.latency > Duration::zero()) text += " " + milliseconds(link.latency);
+    if (link.mtu > 0) text += " " + std::to_string(link.mtu) + " B";
     return text;
 }
 
-std::string age(const Json& peer) {
-    const auto length = age_of(peer, "age_ms");
+std::string age(std::optional<Duration> length) {
     return length ? format_duration(*length) : "never";
 }
 
-std::string title(const Screen& screen, const Json& path) {
-    std::string text = paint(screen, Tone::strong, text_of(path, "name")) + "  " +
-                       text_of(path, "kind") + " over " + text_of(path, "fate");
-    if (flag_of(path, "off")) return text + ", " + paint(screen, Tone::faint, "off") + "\n";
-    const Json& local = object_of(path, "local");
-    if (local.empty()) return text + ", this node is not on it\n";
-    const std::string interface = text_of(local, "interface");
-    const bool is_disk = text_of(path, "kind") == "disk";
-    text += ", here " + text_of(local, "address") +
-            (is_disk ? "" : " port " + text_of(local, "port")) +
-            (flag_of(local, "routed") ? ", routed"
-             : interface.empty()      ? ""
-                                      : " on " + interface);
-    if (flag_of(local, "good")) return text + "\n";
-    const std::string reason = text_of(local, "reason");
+std::string title(const Screen& screen, const api::Path& path) {
+    std::string text =
+        paint(screen, Tone::strong, path.name) + "  " + path.kind.text() + " over " + path.fate;
+    if (path.off) return text + ", " + paint(screen, Tone::faint, "off") + "\n";
+    const api::LocalEnd& local = path.local;
+    if (local.address.empty() && local.interface.empty())
+        return text + ", this node is not on it\n";
+    const std::string& interface = local.interface;
+    const bool is_disk = path.kind == PathKind::disk;
+    text += ", here " + local.address + (is_disk ? "" : " port " + std::to_string(local.port)) +
+            (local.routed        ? ", routed"
+             : interface.empty() ? ""
+                                 : " on " + interface);
+    if (local.good) return text + "\n";
+    const std::string& reason = local.reason;
     const std::string fault =
         paint(screen, Tone::bad, "BROKEN HERE") + (reason.empty() ? "" : ": " + reason);
     return screen.width < one_table_width_min ? text + "\n" + paragraph("  ", fault, screen.width)
@@ -88,78 +89,73 @@ std::string title(const Screen& screen, const Json& path) {
 }
 
 /// "  bond0 (active-backup): eth0 in use, eth1 BROKEN for 3m: no carrier"; nothing without a bond.
-std::string legs(const Screen& screen, const Json& path) {
-    const Json& bond = object_of(object_of(path, "local"), "bond");
-    if (bond.empty()) return "";
+std::string legs(const Screen& screen, const api::Path& path) {
+    if (!path.local.bond) return "";
+    const api::Bond& bond = *path.local.bond;
     std::string text;
-    for (const Json& leg : list_of(bond, "legs")) {
-        text += (text.empty() ? "" : ", ") + text_of(leg, "name") + " ";
-        if (flag_of(leg, "good"))
-            text += flag_of(leg, "in_use") ? "in use" : "ready";
+    for (const api::BondLeg& leg : bond.legs) {
+        text += (text.empty() ? "" : ", ") + leg.name + " ";
+        if (leg.good)
+            text += leg.in_use ? "in use" : "ready";
         else
-            text += paint(screen, Tone::bad, "BROKEN") + " for " + age(leg) + ": " +
-                    text_of(leg, "reason");
+            text += paint(screen, Tone::bad, "BROKEN") + (leg.age ? " for " + age(leg.age) : "") +
+                    ": " + leg.reason;
     }
-    return "  " + text_of(bond, "name") + " (" + text_of(bond, "mode") +
-           "): " + (text.empty() ? "no leg" : text) + "\n";
+    return "  " + bond.name + " (" + bond.mode + "): " + (text.empty() ? "no leg" : text) + "\n";
 }
 
 /// "  mlx5_0 port 1 (InfiniBand): ACTIVE, 100 Gb/sec, partition 0xffff; link_downed 2"; nothing
 /// without a card for RDMA.
-std::string hca(const Screen& screen, const Json& path) {
-    const Json& port = object_of(object_of(path, "local"), "hca");
-    if (port.empty()) return "";
+std::string hca(const Screen& screen, const api::Path& path) {
+    if (!path.local.hca) return "";
+    const api::Hca& port = *path.local.hca;
     std::string text =
-        "  " + text_of(port, "device") + " port " + text_of(port, "port") + " (" +
-        text_of(port, "layer") + "): " +
-        paint(screen, flag_of(port, "up") ? Tone::good : Tone::bad, text_of(port, "state")) + ", " +
-        text_of(port, "rate");
-    for (const Json& partition : list_of(port, "partitions"))
-        if (partition.is_string()) text += ", partition " + partition.get<std::string>();
-    const Json& faults = object_of(port, "faults");
+        "  " + port.device + " port " + std::to_string(port.port) + " (" + port.layer +
+        "): " + paint(screen, port.up ? Tone::good : Tone::bad, port.state) + ", " + port.rate;
+    for (const std::string& partition : port.partitions) text += ", partition " + partition;
     std::string counted;
-    for (const auto& [what, times] : faults.items()) {
-        if (number_of(faults, what.c_str()).value_or(0) > 0)
-            counted += (counted.empty() ? "; " : ", ") + what + " " + times.dump();
+    for (const auto& [what, number] : port.faults) {
+        if (number > 0)
+            counted += (counted.empty() ? "; " : ", ") + what + " " + std::to_string(number);
     }
     return text + (counted.empty() ? "; no faults counted" : counted) + "\n";
 }
 
 /// Why a peer is not heard, with what the kernel knows of the way to it.
-std::string reason(const Json& peer) {
-    const std::string told = text_of(peer, "reason");
-    const std::string state = text_of(peer, "state");
-    if (state != "silent" && state != "late") return told;
-    const Json& way = object_of(peer, "way");
-    if (std::string fault = text_of(way, "fault"); !fault.empty()) return fault;
-    const std::string answered = text_of(way, "answered");
-    const std::string hint = answered == "none"    ? "no host answers for its address there"
-                             : answered == "given" ? "its kernel answers for its address there"
-                                                   : "";
+std::string reason(const api::PathPeer& peer) {
+    const std::string& told = peer.reason;
+    if (peer.state != PathState::silent && peer.state != PathState::late) return told;
+    const api::Route way = peer.way.value_or(api::Route{});
+    if (!way.fault.empty()) return way.fault;
+    const auto& answered = way.answered;
+    const std::string hint =
+        answered == api::NeighbourAnswer::none    ? "no host answers for its address there"
+        : answered == api::NeighbourAnswer::given ? "its address is still in the neighbour table"
+                                                  : "";
     return told + (told.empty() || hint.empty() ? "" : "; ") + hint;
 }
 
 /// "p50/p99": over the last minutes, the loss of what came from the peer, the others there and
 /// back.
-std::string peers(const Screen& screen, const Json& path) {
+std::string peers(const Screen& screen, const api::Path& path) {
     Column names{"  peer", {}}, addresses{"address", {}}, states{"state", {}},
         ages{"last beat", {}}, trips{"rtt p50/p99", {}}, jitters{"jitter", {}},
         now_lost{"loss", {}}, lost{"p50/p99", {}}, flaps{"flaps", {}}, buses{"bus", {}},
         reasons{"reason", {}};
-    const Json& local = object_of(path, "local");
-    const std::string local_fault = flag_of(local, "good") ? "" : text_of(local, "reason");
-    for (const Json& peer : list_of(path, "peers")) {
-        const std::string state = text_of(peer, "state");
-        const Json& quality = object_of(peer, "quality");
-        names.cells.push_back("  " + text_of(peer, "name"));
-        addresses.cells.push_back(text_of(peer, "address"));
+    const api::LocalEnd& local = path.local;
+    const std::string local_fault = local.good ? "" : local.reason;
+    for (const api::PathPeer& peer : path.peers) {
+        const std::string state = peer.state.text();
+        const api::PathQuality& quality = peer.quality;
+        names.cells.push_back("  " + peer.name);
+        addresses.cells.push_back(peer.address);
         states.cells.push_back(paint(screen, tone_of(state), state));
-        ages.cells.push_back(age(peer));
-        trips.cells.push_back(times(quality, "rtt_p50_us", "rtt_p99_us"));
-        jitters.cells.push_back(times(quality, "jitter_p50_us", "jitter_p99_us"));
+        ages.cells.push_back(age(peer.age));
+        trips.cells.push_back(times(quality.rtt_p50, quality.rtt_p99));
+        jitters.cells.push_back(times(quality.jitter_p50, quality.jitter_p99));
         now_lost.cells.push_back(loss_percent(peer));
         lost.cells.push_back(losses(quality));
-        flaps.cells.push_back(text_of(peer, "flaps"));
+        flaps.cells.push_back(std::to_string(peer.flaps));
         buses.cells.push_back(bus(screen, peer));
         // The title has the fault of this node's own side.
         const std::string why = reason(peer);
@@ -172,21 +168,20 @@ std::string peers(const Screen& screen, const Json& path) {
                           buses, reasons});
 }
 
-std::string path_warnings_text(const Screen& screen, const Json& reply) {
+std::string path_warnings_text(const Screen& screen, const api::Paths& reply) {
     std::string text;
-    for (const Json& warning : list_of(reply, "warnings")) {
+    for (const api::PathWarning& warning : reply.warnings) {
         text += paragraph(paint(screen, Tone::warning, "Warning:") + " ",
-                          text_of(warning, "what") + "; " + text_of(warning, "remedy") + ".",
-                          screen.width);
+                          warning.what + "; " + warning.remedy + ".", screen.width);
     }
     return text;
 }
 
 }  // namespace
 
-std::string paths_text(const Screen& screen, const Json& reply) {
+std::string paths_text(const Screen& screen, const api::Paths& reply) {
     std::string text;
-    for (const Json& path : list_of(reply, "paths")) {
+    for (const api::Path& path : reply.paths) {
         text += (text.empty() ? "" : "\n") + title(screen, path) + legs(screen, path) +
                 hca(screen, path) + peers(screen, path);
     }

@@ -11,10 +11,9 @@ std::string listed_or_none(const std::vector<std::string>& names) {
     return list;
 }
 
-std::string seen(const Json& peer) {
-    const std::string since = text_of(peer, "since");
-    return text_of(peer, "name") + " " + text_of(peer, "verdict") +
-           (since.empty() ? "" : " since " + since);
+std::string seen(const api::Peer& peer) {
+    return peer.name + " " + peer.verdict.text() +
+           (peer.since.empty() ? "" : " since " + peer.since);
 }
 
 /// Labels stand in one column, and what they label beside it.
@@ -65,7 +64,7 @@ bool votes_alone(const Json& ledger) {
 
 }  // namespace
 
-RecoveryPlan recovery_plan(const Json& ledger, const Json& status, const Json& paths) {
+RecoveryPlan recovery_plan(const Json& ledger, const api::Status& status, const api::Paths& paths) {
     RecoveryPlan plan{.cluster = text_of(ledger, "cluster"),
                       .generation = number_of(ledger, "generation").value_or(0) + 1,
                       .survivor = text_of(ledger, "node"),
@@ -76,11 +75,9 @@ RecoveryPlan recovery_plan(const Json& ledger, const Json& status, const Json& p
         if (text_of(member, "name") != plan.survivor)
             plan.left_out.push_back(text_of(member, "name"));
     }
-    for (const Json& peer : list_of(status, "peers")) plan.seen.push_back(seen(peer));
-    for (const Json& path : list_of(paths, "paths")) {
-        const Json& here = object_of(path, "local");
-        if (!flag_of(here, "good"))
-            plan.deaf.push_back(text_of(path, "name") + " (" + text_of(here, "reason") + ")");
+    for (const api::Peer& peer : status.peers) plan.seen.push_back(seen(peer));
+    for (const api::Path& path : paths.paths) {
+        if (!path.local.good) plan.deaf.push_back(path.name + " (" + path.local.reason + ")");
     }
     return plan;
 }

@@ -2,6 +2,8 @@
 // out.
 #pragma once
 
+#include "heartbeat/api/paths.hpp"
+#include "heartbeat/api/status.hpp"
 #include "heartbeat/cli/text/reply.hpp"
 #include "heartbeat/cli/text/screen.hpp"
 #include "heartbeat/wire/bus/ledger_backup.hpp"
@@ -27,7 +29,7 @@ struct RecoveryPlan {
 };
 
 /// From inquestd's answers to `ledger`, `status` and `paths`.
-RecoveryPlan recovery_plan(const Json& ledger, const Json& status, const Json& paths);
+RecoveryPlan recovery_plan(const Json& ledger, const api::Status& status, const api::Paths& paths);
 /// With the member called `survivor` going on.
 RecoveryPlan restore_plan(const wire::LedgerBackup& backup, const std::string& survivor);
 

@@ -21,6 +21,42 @@ std::string_view escape(Tone tone) {
 
 bool continues_character(char byte) { return (static_cast<unsigned char>(byte) & 0xc0) == 0x80; }
 
+std::size_t width_behind(std::string_view first, std::size_t width) {
+    return std::max(width - std::min(width, columns(first)), wrap_width_min);
+}
+
+/// The words of `text`. A quote in backticks counts as one if it fits `width`.
+std::vector<std::string> unbroken_parts(std::string_view text, std::size_t width) {
+    std::vector<std::string> parts;
+    bool is_quoted = false;
+    const auto toggles = [](std::string_view part) {
+        return std::ranges::count(part, '`') % 2 == 1;
+    };
+    while (!text.empty()) {
+        std::string_view part = text.substr(0, text.find(' '));
+        if (!is_quoted && toggles(part)) {
+            const std::string_view quote =
+                text.substr(0, text.find(' ', text.find('`', part.size())));
+            if (!toggles(quote) && columns(quote) <= width) part = quote;
+        }
+        is_quoted = is_quoted != toggles(part);
+        text.remove_prefix(std::min(part.size() + 1, text.size()));
+        if (!part.empty()) parts.emplace_back(part);
+    }
+    return parts;
+}
+
+std::vector<std::string> filled_lines(const std::vector<std::string>& parts, std::size_t width) {
+    std::vector<std::string> lines;
+    for (const std::string& part : parts) {
+        if (lines.empty() || columns(lines.back()) + 1 + columns(part) > width)
+            lines.push_back(part);
+        else
+            lines.back() += " " + part;
+    }
+    return lines;
+}
+
 }  // namespace
 
 std::string paint(const Screen& screen, Tone tone, std::string_view text) {
@@ -59,27 +95,18 @@ std::string cut(std::string_view text, std::size_t width) {
 
 std::vector<std::string> wrapped(std::string_view text, std::size_t width) {
     width = std::max(width, wrap_width_min);
-    std::vector<std::string> lines;
-    std::string current;
-    while (!text.empty()) {
-        const std::size_t end = std::min(text.find(' '), text.size());
-        const std::string_view word = text.substr(0, end);
-        text.remove_prefix(std::min(end + 1, text.size()));
-        if (word.empty()) continue;
-        if (!current.empty() && columns(current) + 1 + columns(word) > width) {
-            lines.push_back(std::move(current));
-            current.clear();
-        }
-        current += (current.empty() ? "" : " ") + std::string(word);
-    }
-    if (!current.empty()) lines.push_back(std::move(current));
-    return lines;
+    return filled_lines(unbroken_parts(text, width), width);
 }
 
 std::string paragraph(std::string_view first, std::string_view text, std::size_t width) {
+    return paragraph_of(first, unbroken_parts(text, width_behind(first, width)), width);
+}
+
+std::string paragraph_of(std::string_view first, const std::vector<std::string>& parts,
+                         std::size_t width) {
     const std::size_t indent = columns(first);
     std::string written;
-    for (const std::string& line : wrapped(text, width > indent ? width - indent : 0)) {
+    for (const std::string& line : filled_lines(parts, width_behind(first, width))) {
         written += (written.empty() ? std::string(first) : std::string(indent, ' ')) + line + "\n";
     }
     return written.empty() ? std::string(first) + "\n" : written;
@@ -90,7 +117,8 @@ Tone tone_of(std::string_view word) {
         return std::find(words.begin(), words.end(), word) != words.end();
     };
     if (among({"alive", "fresh", "ok", "good"})) return Tone::good;
-    if (among({"lost", "hung", "isolated", "held", "silent", "frozen", "failed", "broken"}))
+    if (among({"lost", "hung", "isolated", "held", "silent", "frozen", "failed", "broken",
+               "critical"}))
         return Tone::bad;
     if (among({"left", "fenced", "off"})) return Tone::faint;
     if (among({"degraded", "suspect", "partitioned", "unknown", "late", "blind", "warning"})) {

@@ -37,13 +37,18 @@ std::string padded(std::string_view text, std::size_t width);
 std::string cut(std::string_view text, std::size_t width);
 
 /// The words of `text` in lines of at most `width` columns; a longer word has a line of its own.
+/// A command in backticks stays on one line if it fits one.
 std::vector<std::string> wrapped(std::string_view text, std::size_t width);
 
 /// Like wrapped(), as one text: `first` stands before the first line, the others are indented
 /// alike.
 std::string paragraph(std::string_view first, std::string_view text, std::size_t width);
 
-/// The colour that a verdict or a path state has.
+/// Like paragraph(), but a line ends only between two of `parts`.
+std::string paragraph_of(std::string_view first, const std::vector<std::string>& parts,
+                         std::size_t width);
+
+/// The colour that a verdict, a severity or a path state has.
 Tone tone_of(std::string_view word);
 
 }  // namespace inquest::cli

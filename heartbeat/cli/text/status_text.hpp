@@ -1,26 +1,18 @@
-// `inquest status`: the cluster on one screen, and what the process exits with.
+// `inquest status`: the cluster on one screen.
 #pragma once
 
-#include "heartbeat/cli/text/reply.hpp"
+#include "heartbeat/api/findings.hpp"
+#include "heartbeat/api/status.hpp"
 #include "heartbeat/cli/text/screen.hpp"
-#include "heartbeat/wire/local/control.hpp"
 
 #include <string>
 
 namespace inquest::cli {
 
-/// True if the VM needs no attention.
-bool is_at_ease(const Json& vm);
+/// The list in short, then the nodes with their VMs, then the facts of the whole cluster.
+std::string status_text(const Screen& screen, const api::Status& status, const api::Health& list);
 
-/// The headline, and one line a peer with its verdict, its paths and the reason.
-std::string status_text(const Screen& screen, const Json& status);
-
-/// No quorum where this node has none or is isolated; degraded where a verdict is anything but
-/// `alive` or `left`, or this node cannot testify; else healthy.
-wire::Exit status_exit(const Json& status);
-
-/// Weaknesses that cost nothing until the next fault: paths that fail together, and nodes that no
-/// fence device would switch off. `join` and `arm` repeat them.
-std::string warnings_text(const Screen& screen, const Json& status);
+/// The findings on paths and fencing that cost nothing until the next fault, for `join` and `arm`.
+std::string warnings_text(const Screen& screen, const api::Status& status);
 
 }  // namespace inquest::cli

@@ -1,6 +1,6 @@
 #include "heartbeat/cli/text/subnet_managers.hpp"
 
-#include "heartbeat/cli/text/doctor_text.hpp"
+#include "heartbeat/cli/text/reply.hpp"
 #include "heartbeat/core/settings/text_format.hpp"
 
 #include <algorithm>
@@ -42,29 +42,30 @@ struct SubnetManagers {
     }
 };
 
-Json check_subnet(const std::string& name, const std::string& device, const std::string& port,
-                  const Saquery& saquery) {
+api::Check check_subnet(const std::string& name, const std::string& device, const std::string& port,
+                        const Saquery& saquery) {
     const auto hung = [&] {
-        return doctor_check(name, "warning",
-                            "`saquery` does not finish, so the subnet manager may hang",
-                            "see `sminfo`, and restart opensm");
+        return api::Check{name, api::Check::warning,
+                          "`saquery` does not finish, so the subnet manager may hang",
+                          "see `sminfo`, and restart opensm"};
     };
     const auto managers = saquery({"-C", device, "-P", port, "-s"});
     if (!managers) return hung();
     const std::string& answer = *managers;
     if (answer.empty())
-        return doctor_check(name, "ok", "not checked: that needs `saquery` from infiniband-diags");
+        return api::Check{name, api::Check::ok,
+                          "not checked: that needs `saquery` from infiniband-diags"};
     std::vector<std::string> lids =
         record_values(answer.substr(0, answer.find("IsSMdisabled")), "EndPortLid");
     const bool is_unanswered = answer.find("Connection timed out") != std::string::npos ||
                                answer.find("No SM/SA found") != std::string::npos;
     if (lids.empty() && is_unanswered)
-        return doctor_check(name, "warning",
-                            "none answers, so a node that reboots cannot use this path",
-                            "run opensm on two nodes");
+        return api::Check{name, api::Check::warning,
+                          "none answers, so a node that reboots cannot use this path",
+                          "run opensm on two nodes"};
     if (lids.empty())
-        return doctor_check(name, "warning", "not checked, because `saquery -s` has failed",
-                            "load ib_umad, and run this as root");
+        return api::Check{name, api::Check::warning, "not checked, because `saquery -s` has failed",
+                          "load ib_umad, and run this as root"};
     lids.resize(std::min(lids.size(), subnet_managers_max));
     SubnetManagers found;
     for (const std::string& lid : lids) {
@@ -73,26 +74,25 @@ Json check_subnet(const std::string& name, const std::string& device, const std:
         found.add(lid, *record);
     }
     if (found.is_in_switch || found.names.size() > 1)
-        return doctor_check(name, "ok", "runs on " + listing(found.names));
-    return doctor_check(name, "warning",
-                        "runs only on " + found.names.front() +
-                            "; while that host is down, a node that reboots cannot use this path",
-                        "run opensm on a second node");
+        return api::Check{name, api::Check::ok, "runs on " + listing(found.names)};
+    return api::Check{name, api::Check::warning,
+                      "runs only on " + found.names.front() +
+                          "; while that host is down, a node that reboots cannot use this path",
+                      "run opensm on a second node"};
 }
 
 }  // namespace
 
-Json subnet_manager_checks(const Json& paths, const Saquery& saquery) {
-    Json checks = Json::array();
+api::Checks subnet_manager_checks(const api::Paths& paths, const Saquery& saquery) {
+    api::Checks checks;
     std::set<std::pair<std::string, std::string>> asked;
-    for (const Json& path : list_of(paths, "paths")) {
-        const Json& card = object_of(object_of(path, "local"), "hca");
-        if (text_of(card, "layer") != "InfiniBand" || !flag_of(card, "up")) continue;
-        const std::string device = text_of(card, "device");
-        const std::string port = text_of(card, "port");
+    for (const api::Path& path : paths.paths) {
+        const api::Hca card = path.local.hca.value_or(api::Hca{});
+        if (card.layer != "InfiniBand" || !card.up) continue;
+        const std::string& device = card.device;
+        const std::string port = std::to_string(card.port);
         if (asked.emplace(device, port).second)
-            checks.push_back(
-                check_subnet("subnet manager of " + text_of(path, "name"), device, port, saquery));
+            checks.push_back(check_subnet("subnet manager of " + path.name, device, port, saquery));
     }
     return checks;
 }

@@ -4,7 +4,8 @@
 // asks it.
 #pragma once
 
-#include "heartbeat/cli/text/reply.hpp"
+#include "heartbeat/api/check.hpp"
+#include "heartbeat/api/paths.hpp"
 
 #include <functional>
 #include <optional>
@@ -19,6 +20,6 @@ using Saquery =
     std::function<std::optional<std::string>(const std::vector<std::string>& arguments)>;
 
 /// One check for each active InfiniBand port in `paths`, which is the reply to that request.
-Json subnet_manager_checks(const Json& paths, const Saquery& saquery);
+api::Checks subnet_manager_checks(const api::Paths& paths, const Saquery& saquery);
 
 }  // namespace inquest::cli

@@ -42,7 +42,8 @@ std::string row_text(const Screen& screen, const std::string& front, const std::
 
 }  // namespace
 
-std::string table(const Screen& screen, const std::vector<Column>& all_columns) {
+std::string table(const Screen& screen, const std::vector<Column>& all_columns,
+                  const std::vector<std::string>& below) {
     std::vector<const Column*> shown;
     std::size_t rows = 0;
     for (const Column& column : all_columns) {
@@ -65,6 +66,7 @@ std::string table(const Screen& screen, const std::vector<Column>& all_columns) 
     std::string text = paint(screen, Tone::faint, titles + last.title) + "\n";
     for (std::size_t r = 0; r < rows; ++r) {
         text += row_text(screen, lines[r], r < last.cells.size() ? last.cells[r] : "");
+        if (r < below.size()) text += below[r];
     }
     return text;
 }

@@ -1,7 +1,8 @@
 // Guarded VMs as tables and sentences, and what waits for them see. Pure: of the reply to `vms`.
 #pragma once
 
-#include "heartbeat/cli/text/reply.hpp"
+#include "heartbeat/api/findings.hpp"
+#include "heartbeat/api/vms.hpp"
 #include "heartbeat/cli/text/screen.hpp"
 #include "heartbeat/wire/local/control.hpp"
 
@@ -11,17 +12,17 @@
 
 namespace inquest::cli {
 
-std::string vm_list_text(const Screen& screen, const Json& reply);
+std::string vm_list_text(const Screen& screen, const api::Vms& reply);
 /// Degraded where one that is wanted does not run.
-wire::Exit vm_list_exit(const Json& reply);
+wire::Exit vm_list_exit(const api::Vms& reply);
 
-std::string vm_text(const Screen& screen, const Json& vm);
+std::string vm_text(const Screen& screen, const api::Vm& vm);
 
-/// The VM of this name in the reply; nullptr: it is not guarded.
-const Json* vm_of(const Json& reply, const std::string& name);
+/// "101 (web)", or `name` itself if no such VM is guarded.
+std::string vm_label(const api::Vms& reply, const std::string& name);
 
-/// The same by its uuid, which a rename keeps.
-const Json* vm_by_uuid(const Json& reply, const std::string& uuid);
+/// Null if it is not guarded. A rename keeps the uuid.
+const api::Vm* vm_by_uuid(const api::Vms& reply, const std::string& uuid);
 
 /// What a wait for a VM waits for.
 struct Awaited {
@@ -33,12 +34,12 @@ struct Awaited {
 };
 
 /// What is missing for it; nothing: it is so.
-std::optional<std::string> vm_blocker(const Json& vm, const Awaited& awaited);
+std::optional<std::string> vm_blocker(const api::Vm& vm, const Awaited& awaited);
 
-std::string capacity_text(const Screen& screen, const Json& reply);
+std::string capacity_text(const Screen& screen, const api::Vms& reply, const api::Health& list);
 /// A line if some VM would fit nowhere after the loss of a node; otherwise empty.
-std::string reserve_warning(const Json& reply);
+std::string reserve_warning(const api::Vms& reply);
 /// Degraded where a VM would fit nowhere.
-wire::Exit capacity_exit(const Json& reply);
+wire::Exit capacity_exit(const api::Vms& reply);
 
 }  // namespace inquest::cli

@@ -30,24 +30,29 @@ std::string conclusion_text(const Screen& screen, const std::string& what, const
 
 }  // namespace
 
-std::vector<std::string> fencing_of_boot(const std::vector<Json>& agreed, Incarnation boot) {
+std::vector<std::string> fencing_of_boot(const std::vector<incidents::Event>& agreed,
+                                         Incarnation boot) {
     std::vector<std::string> entries;
-    for (const Json& event : agreed) {
-        const std::string node = text_of(event, "observer"), entry = text_of(event, "reason");
-        const auto has = [&](const std::string& words) {
-            return entry.find(words) != std::string::npos;
-        };
-        const std::string began = node + " began incarnation ";
-        const bool is_boot = entry.starts_with(began);
-        if (is_boot && std::strtoull(&entry[began.size()], nullptr, 10) > boot.value) break;
-        if (is_boot || entry.starts_with("acquitted " + node + ":")) entries.clear();
-        // The power-off may have taken this event with it.
-        if (entry.starts_with("condemned " + node + ",")) entries = {entry};
-        if (has(" has switched " + node + " off") || has(" has cut " + node + " off") ||
-            entry.starts_with(node + " has self-fenced"))
-            entries.push_back(entry);
+    bool has_proof = false;
+    for (const incidents::Event& event : agreed) {
+        if (fact_of(event, "node") != event.observer) continue;
+        const EntryFact entry = accepted_entry(event);
+        const bool is_boot = entry == EntryFact::incarnation_begun;
+        if (is_boot &&
+            std::strtoull(fact_of(event, "incarnation").c_str(), nullptr, 10) > boot.value)
+            break;
+        if (is_boot || entry == EntryFact::acquitted || entry == EntryFact::condemned) {
+            entries.clear();
+            has_proof = false;
+        }
+        // A proof counts alone, because the power-off may have taken the condemnation's event.
+        const bool is_proof =
+            entry == EntryFact::self_fenced ||
+            (entry == EntryFact::fence_result && fact_of(event, "result") == "done");
+        if (is_proof || entry == EntryFact::condemned) entries.push_back(clean(event.reason));
+        has_proof = has_proof || is_proof;
     }
-    if (entries.size() == 1 && entries.front().starts_with("condemned ")) entries.clear();
+    if (!has_proof) entries.clear();
     return entries;
 }
 

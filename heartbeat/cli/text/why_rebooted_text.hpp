@@ -3,6 +3,7 @@
 
 #include "heartbeat/cli/text/reply.hpp"
 #include "heartbeat/cli/text/screen.hpp"
+#include "heartbeat/incidents/event.hpp"
 #include "heartbeat/reboot_reason/conclusion.hpp"
 
 #include <string>
@@ -19,6 +20,7 @@ std::string why_rebooted_text(const Screen& screen, const Json& conclusions);
 
 /// The condemnation and the proofs with which the cluster fenced that boot of this node, from its
 /// `agreed` events. Empty if it was not fenced.
-std::vector<std::string> fencing_of_boot(const std::vector<Json>& agreed, Incarnation boot);
+std::vector<std::string> fencing_of_boot(const std::vector<incidents::Event>& agreed,
+                                         Incarnation boot);
 
 }  // namespace inquest::cli

@@ -1,9 +1,7 @@
 #include "heartbeat/cli/vm_file/checks.hpp"
 
-#include "heartbeat/config/duration.hpp"
-#include "heartbeat/core/cluster/health_check.hpp"
-#include "heartbeat/core/cluster/service_options.hpp"
 #include "heartbeat/core/settings/text_format.hpp"
+#include "heartbeat/vm_options/rules.hpp"
 
 #include <algorithm>
 #include <map>
@@ -13,10 +11,6 @@
 
 namespace inquest::cli::vm_file {
 namespace {
-
-bool may_run_on(const Vm& vm, const std::string& node) {
-    return vm.list("nodes").empty() || std::ranges::count(vm.list("nodes"), node) > 0;
-}
 
 class Checker {
  public:
@@ -55,8 +49,8 @@ class Checker {
         // An export must apply, even if it names a node that has left since.
         if (is_guarded && have_same_options(current->second.vm, vm)) return;
         check_nodes(vm);
-        check_groups(vm);
-        check_service(vm);
+        check_conflicts(vm);
+        check_names(vm);
         if (is_guarded && !current->second.owner.empty() && vm.get("state") != "stopped" &&
             current->second.vm.get("on_isolation") != vm.get("on_isolation"))
             complain(vm, "on_isolation", "cannot change while the VM runs",
@@ -70,45 +64,29 @@ class Checker {
                 if (std::ranges::count(hosts, node) == 0)
                     complain(vm, key, node + " is not a node that runs VMs",
                              "use one of " + join(hosts, ", "));
-                else if (!may_run_on(vm, node))
-                    complain(vm, key, node + " is not among its `nodes`", "add it there");
             }
         }
         const auto found = cluster_.unguarded.find(vm.name);
         if (found != cluster_.unguarded.end() && found->second.is_running &&
-            !may_run_on(vm, found->second.node))
+            !vm_options::allows_node(vm.options, found->second.node))
             complain(vm, "nodes", "lacks " + found->second.node + ", where the VM runs",
                      "add that node, or move the VM first");
-        if (vm.get("failback") == "on" && vm.list("prefer").empty())
-            complain(vm, "failback", "needs preferred nodes", "add `prefer`");
     }
 
-    void check_groups(const Vm& vm) {
+    void check_conflicts(const Vm& vm) {
+        const auto is_rival = [&](const auto& other) { return groups_conflict(vm, *other.second); };
+        const auto rival =
+            vm.list("together").empty() ? wanted_.end() : std::ranges::find_if(wanted_, is_rival);
+        for (const vm_options::Objection& objection :
+             vm_options::conflicts_in(vm.options, rival == wanted_.end() ? "" : rival->first,
+                                      vm_options::Spelling::keys))
+            complain(vm, objection.option, objection.what, objection.remedy);
+    }
+
+    void check_names(const Vm& vm) {
         if (vm.get("group") == "none")
             complain(vm, "group", "would make a group named none", "leave the key out");
-        if (vm.list("together").empty()) return;
-        if (vm.get("spread") == vm.get("together"))
-            complain(vm, "together", "names the same group as `spread`", "remove one of them");
-        const auto rival = std::ranges::find_if(
-            wanted_, [&](const auto& other) { return groups_conflict(vm, *other.second); });
-        if (rival != wanted_.end())
-            complain(vm, "together", "includes " + rival->first + ", which `group` keeps apart",
-                     "change one of the two keys");
-    }
-
-    void check_service(const Vm& vm) {
-        const auto health = parse_health_check(vm.get("health"));
-        if (health && health->kind == HealthCheck::Kind::tcp && health->target.empty() &&
-            vm.list("probe").empty())
-            complain(vm, "health", "needs the guest's address",
-                     "add `probe`, or write tcp:ADDRESS:PORT");
         const Values& after = vm.list("after");
-        const auto delay = config::parse_duration(vm.get("after_delay"));
-        const Duration timeout = config::parse_duration(vm.get("after_timeout"))
-                                     .value_or(ServiceOptions().after_timeout);
-        if (!after.empty() && delay && *delay >= timeout)
-            complain(vm, "after_delay", "is not shorter than " + config::duration_text(timeout),
-                     "raise `after_timeout`");
         if (after.size() > 1 && join(after, "").find(',') != std::string::npos)
             complain(vm, "after", "has a name with a comma among others", "list that VM alone");
     }
@@ -133,10 +111,7 @@ tl::expected<Vms, config::Complaints> check_and_order(const Vms& wanted, const C
 }
 
 bool groups_conflict(const Vm& a, const Vm& b) {
-    const auto share = [&](const char* key) {
-        return !a.list(key).empty() && a.list(key) == b.list(key);
-    };
-    return a.name != b.name && share("together") && share("group");
+    return a.name != b.name && vm_options::groups_conflict(a.options, b.options);
 }
 
 }  // namespace inquest::cli::vm_file

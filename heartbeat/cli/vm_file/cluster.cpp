@@ -1,98 +1,73 @@
 #include "heartbeat/cli/vm_file/cluster.hpp"
 
-#include "heartbeat/base/words.hpp"
-#include "heartbeat/cli/arguments/vm_command_line.hpp"
 #include "heartbeat/config/duration.hpp"
 
 #include <algorithm>
-#include <cstdint>
 
 namespace inquest::cli::vm_file {
 namespace {
 
-Values strings_in(const Json& object, const char* field) {
-    Values values;
-    for (const Json& item : list_of(object, field)) {
-        if (item.is_string()) values.push_back(clean(item.get<std::string>()));
-    }
-    return values;
-}
-
-std::string duration_in(const Json& object, const std::string& key) {
-    const auto length = age_of(object, (key + "_ms").c_str());
-    return length ? config::duration_text(*length) : "";
-}
-
-Vm declaration_of(const Json& json) {
-    Vm vm{.name = text_of(json, "name")};
-    const Json& service = object_of(json, "service");
-    vm.set("state", {text_of(json, "wanted") == "stopped" ? "stopped" : "started"});
-    for (const char* key : {"priority", "group", "on_isolation", "on_shutdown"})
-        vm.set(key, {text_of(json, key)});
-    vm.set("nodes", strings_in(json, "nodes"));
-    vm.set("probe", strings_in(json, "probes"));
-    vm.set("max_restarts", {text_of(json, "restarts") + "/" + duration_in(json, "window")});
-    if (number_of(json, "shutdown_timeout_ms") > 0)
-        vm.set("shutdown_timeout", {duration_in(json, "shutdown_timeout")});
-    for (const std::string& key : strings_in(json, "overrides")) {
-        if (key == "migration_timeout") vm.set(key, {duration_in(json, key)});
-        if (key == "on_storage_loss" || key == "on_network_loss")
-            vm.set(key, {text_of(service, key.c_str())});
-    }
-    for (const char* key : {"health", "spread", "together"}) vm.set(key, {text_of(service, key)});
-    for (const char* key : {"health_timeout", "after_delay", "after_timeout"})
-        vm.set(key, {duration_in(service, key)});
-    for (const char* key : {"after", "prefer"}) vm.set(key, strings_in(service, key));
-    vm.set("failback", {flag_of(service, "failback") ? "on" : "off"});
-    return vm;
+/// Reads the fields that releases 0.1 to 0.4 have for their options. No later option needs one.
+void set_released_options(const api::Vm& told, Vm& vm) {
+    using config::duration_text;
+    const auto set_if_own = [&](const std::string& key, const std::string& value) {
+        if (std::ranges::count(told.overrides, key) > 0) vm.set(key, {value});
+    };
+    vm.set("priority", {std::to_string(told.priority)});
+    vm.set("group", {told.group});
+    vm.set("nodes", told.nodes);
+    vm.set("on_isolation", {told.on_isolation.text()});
+    vm.set("max_restarts", {std::to_string(told.restarts) + "/" + duration_text(told.window)});
+    vm.set("probe", told.probes);
+    if (told.shutdown_timeout > Duration::zero())
+        vm.set("shutdown_timeout", {duration_text(told.shutdown_timeout)});
+    vm.set("on_shutdown", {told.on_shutdown.text()});
+    if (told.migration_timeout)
+        set_if_own("migration_timeout", duration_text(*told.migration_timeout));
+    if (!told.service) return;
+    const api::Service& service = *told.service;
+    set_if_own("on_storage_loss", service.on_storage_loss.text());
+    set_if_own("on_network_loss", service.on_network_loss.text());
+    vm.set("health", {service.health});
+    vm.set("health_timeout", {duration_text(service.health_timeout)});
+    vm.set("after", service.after);
+    if (service.after_delay) vm.set("after_delay", {duration_text(*service.after_delay)});
+    vm.set("after_timeout", {duration_text(service.after_timeout)});
+    vm.set("prefer", service.prefer);
+    vm.set("failback", {service.failback ? "on" : "off"});
+    vm.set("spread", {service.spread});
+    vm.set("together", {service.together});
 }
 
 }  // namespace
 
-Cluster cluster_in(const Json& reply) {
-    Cluster cluster{.self = text_of(reply, "node")};
-    for (const Json& room : list_of(reply, "rooms")) {
-        if (text_of(room, "role") == "witness") continue;
-        const std::string node = text_of(room, "node");
-        cluster.hosts.push_back(node);
-        if (node != cluster.self && number_of(room, "unguarded_vms") != 0)
-            cluster.uncertain_hosts.push_back(node);
+Vm declaration_of(const api::Vm& told) {
+    Vm vm{.name = told.name};
+    vm.set("state", {told.wanted == TargetRole::stopped ? "stopped" : "started"});
+    set_released_options(told, vm);
+    for (const auto& [name, text] : told.options) {
+        const Key* key = vm_options::find_option(name);
+        // A released list goes first, because it keeps a name with a comma whole.
+        if (key != nullptr && vm.list(name).empty()) vm.set(name, key->items_in(text));
     }
-    for (const Json& vm : list_of(reply, "vms")) {
-        const std::string state = text_of(vm, "state");
-        cluster.guarded[text_of(vm, "name")] = {declaration_of(vm), text_of(vm, "owner"),
-                                                !text_of(vm, "moving_to").empty() ||
-                                                    state == "starting" || state == "stopping" ||
-                                                    state == "waiting"};
-    }
-    return cluster;
+    return vm;
 }
 
-wire::VmGuardChange guard_request(const Vm& vm) {
-    const auto duration = [&](const char* key) {
-        return config::parse_duration(vm.get(key)).value_or(Duration::zero());
-    };
-    wire::VmGuardChange change{
-        .vm = vm.name,
-        .priority = static_cast<std::uint16_t>(std::stoi("0" + vm.get("priority"))),
-        .group = vm.get("group"),
-        .nodes = vm.list("nodes"),
-        .on_isolation =
-            from_word<OnIsolation>(vm.get("on_isolation")).value_or(OnIsolation::automatic),
-        .restarts = restart_limit(vm.get("max_restarts")).value_or(RestartLimit{}),
-        .probes = vm.list("probe"),
-        .shutdown_timeout = duration("shutdown_timeout"),
-        .on_shutdown = from_word<OnShutdown>(vm.get("on_shutdown")).value_or(OnShutdown::restart),
-        .migration_timeout = duration("migration_timeout")};
-    for (std::string key :
-         {"on_storage_loss", "on_network_loss", "health_timeout", "after_delay", "after_timeout"}) {
-        const std::string value = vm.get(key);
-        std::ranges::replace(key, '_', '-');
-        change.service[key] = value.empty() ? "default" : value;
+Cluster cluster_in(const api::Vms& reply) {
+    Cluster cluster{.self = reply.node};
+    for (const api::Room& room : reply.rooms) {
+        if (room.role == Role::witness) continue;
+        cluster.hosts.push_back(room.node);
+        if (room.node != cluster.self && room.unguarded_vms != 0)
+            cluster.uncertain_hosts.push_back(room.node);
     }
-    for (const char* key : {"health", "after", "prefer", "failback", "spread", "together"})
-        change.service[key] = vm.get(key);
-    return change;
+    for (const api::Vm& vm : reply.vms) {
+        const bool is_in_transit = vm.moving_to || vm.state == api::VmState::starting ||
+                                   vm.state == api::VmState::stopping ||
+                                   vm.state == api::VmState::waiting;
+        cluster.guarded[vm.name] = {declaration_of(vm), vm.owner.value_or(""), is_in_transit};
+    }
+    return cluster;
 }
 
 bool have_same_options(Vm a, Vm b) {

@@ -1,9 +1,8 @@
-// The cluster in the terms of the VM file, and a declared VM in the terms of the daemon.
+// The cluster in the terms of the VM file.
 #pragma once
 
-#include "heartbeat/cli/text/reply.hpp"
+#include "heartbeat/api/vms.hpp"
 #include "heartbeat/cli/vm_file/format.hpp"
-#include "heartbeat/wire/local/change.hpp"
 
 #include <map>
 #include <string>
@@ -33,10 +32,10 @@ struct Cluster {
 };
 
 /// From the reply to `vms`. The caller adds `unguarded`.
-Cluster cluster_in(const Json& reply);
+Cluster cluster_in(const api::Vms& reply);
 
-/// Sets every option, so that a key which the file omits returns to its default.
-wire::VmGuardChange guard_request(const Vm& vm);
+/// From one VM of that reply.
+Vm declaration_of(const api::Vm& told);
 
 /// Ignores `state`.
 bool have_same_options(Vm a, Vm b);

@@ -53,13 +53,13 @@ Values read_values(const Section& table, const Key& key, const Value& value) {
     if (key.type == Key::Type::toggle && value.type == Value::Type::boolean)
         return {value.boolean ? "on" : "off"};
     const std::optional<std::string> text = table.text(key.name);
-    return text && *text != key.default_value ? Values{*text} : Values();
+    return text && !key.is_unset_by(*text) ? Values{*text} : Values();
 }
 
 void read_option(const Section& table, const Key& key, const Value& value, Vm& vm) {
     Values values;
     for (const std::string& written : read_values(table, key, value)) {
-        const Key::Normalized normal = key.normalize(written);
+        const vm_options::Normalized normal = key.normalize(written);
         if (normal && clean(written) == written)
             values.push_back(*normal);
         else
@@ -102,22 +102,12 @@ tl::unexpected<config::Complaints> bad_file(int line, std::string what, std::str
 void Vm::set(const std::string& key, Values values) {
     const Key& known =
         *std::ranges::find_if(all_keys(), [&](const Key& one) { return key == one.name; });
-    if (known.type == Key::Type::set) std::ranges::sort(values);
-    Values kept;
-    for (std::string& value : values) {
-        const bool is_default =
-            value.empty() || (!known.is_array() && value == known.default_value);
-        if (!is_default && std::ranges::count(kept, value) == 0) kept.push_back(std::move(value));
-    }
+    Values kept = known.canonical(std::move(values));
     options.erase(key);
     if (!kept.empty()) options[key] = std::move(kept);
 }
 
-const Values& Vm::list(const std::string& key) const {
-    static const Values none;
-    const auto found = options.find(key);
-    return found == options.end() ? none : found->second;
-}
+const Values& Vm::list(const std::string& key) const { return vm_options::values_in(options, key); }
 
 std::string Vm::get(const std::string& key) const { return join(list(key), ","); }
 

@@ -113,8 +113,17 @@ bool is_node_report(const ClusterEntry& entry) {
 
 Level level_of(const ClusterEntry& entry) {
     if (is_one_of<HardwareReported, DevicesContradicted, DevicesConfirmed, ContradictionEnded,
-                  RemovedMachineOff>(entry))
+                  RemovedMachineOff, FindingMuted>(entry))
         return 4;
+    const auto* guarded = std::get_if<VmGuarded>(&entry.body);
+    if (guarded != nullptr && guarded->based_on) return 4;
+    const auto* recovery = std::get_if<RecoveryPolicySet>(&entry.body);
+    if (recovery != nullptr &&
+        (!recovery->policy.migration_path.empty() || !recovery->policy.migration_exclude.empty() ||
+         recovery->policy.mend_bonds || recovery->policy.on_network_loss == OnNetworkLoss::recover))
+        return 4;
+    const auto* ordered = std::get_if<VmMoveOrdered>(&entry.body);
+    if (ordered != nullptr && ordered->may_restart) return 4;
     if (entry.asked_after != 0) return 3;
     if (std::visit([](const auto& body) { return needs_level_3(body); }, entry.body)) return 3;
     const auto listed = [](const auto& body) { return members_listed(body); };

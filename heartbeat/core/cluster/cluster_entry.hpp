@@ -422,7 +422,7 @@ struct RemovedMachineOff {
     friend bool operator==(const RemovedMachineOff&, const RemovedMachineOff&) = default;
 };
 
-using EntryVariant = std::variant<
+using EntryVariant = std::variant<  // The ledger stores the position of each type.
     Founded, PathSet, TimingSet, Invited, Joined, VoteSet, Removed, KeyAdded, KeyTakesOver,
     ArmedSet, MaintenanceSet, IncarnationBegun, Reinvited, Recovered, Condemned, Acquitted,
     ConfirmedOff, HoldLifted, SelfFencingSet, SelfFenceElapsed, NoVmsDeclared, FenceDeviceSet,
@@ -431,7 +431,8 @@ using EntryVariant = std::variant<
     VmReleased, VmFailed, LevelSet, VmRedefined, VmDrifted, AddressSet, NoChange, UnfencingBegun,
     OrderEnded, VmUnguardDone, HoldSet, EnforcementSet, PowerReported, VmMoveFailed, OvercommitSet,
     RecoveryPolicySet, VmMoveOrdered, PowerOnSet, VmHandover, NotifyTarget, Notified,
-    HardwareReported, DevicesContradicted, DevicesConfirmed, ContradictionEnded, RemovedMachineOff>;
+    HardwareReported, DevicesContradicted, DevicesConfirmed, ContradictionEnded, RemovedMachineOff,
+    FindingMuted>;
 
 struct ClusterEntry {
     /// The payload. Copying, comparing and destroying so large a variant is compiled once, in

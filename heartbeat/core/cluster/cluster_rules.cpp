@@ -240,6 +240,17 @@ Refusal make(ClusterState& state, const NotifyTarget& payload) {
     return Refusal::none;
 }
 Refusal make(ClusterState&, const Notified&) { return Refusal::none; }
+Refusal make(ClusterState& state, const FindingMuted& payload) {
+    if (!is_valid_name(payload.code)) return Refusal::malformed;
+    std::erase_if(state.mutes, [&](const FindingMuted& one) {
+        return (one.code == payload.code && one.subject == payload.subject) ||
+               one.wall_seconds + one.length_seconds <= payload.wall_seconds;
+    });
+    if (payload.length_seconds == 0) return Refusal::none;
+    if (state.mutes.size() >= mutes_max) return Refusal::no_room;
+    state.mutes.push_back(payload);
+    return Refusal::none;
+}
 Refusal make(ClusterState& state, const PowerOnSet& payload) {
     return set_power_on(state, payload);
 }

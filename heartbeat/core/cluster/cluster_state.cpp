@@ -60,6 +60,10 @@ void add(Digest& digest, const RecoveryPolicy& policy) {
     digest.add(word(policy.on_network_loss));
     for (const bool flag : {policy.fence_unguarded, policy.probe_vlans, policy.power_on})
         digest.add(static_cast<std::uint64_t>(flag));
+    if (policy.mend_bonds) digest.add(std::string_view("mend_bonds"));
+    if (!policy.migration_path.empty()) digest.add("migration_path " + policy.migration_path);
+    for (const std::string& path : policy.migration_exclude)
+        digest.add("migration_exclude " + path);
 }
 
 /// What members compare in their beats: all that the state says of the configuration.

@@ -8,6 +8,7 @@
 #include "heartbeat/base/words.hpp"
 #include "heartbeat/core/cluster/entry_refusal.hpp"
 #include "heartbeat/core/cluster/fence_attempt.hpp"
+#include "heartbeat/core/cluster/mute.hpp"
 #include "heartbeat/core/cluster/notification.hpp"
 #include "heartbeat/core/cluster/vm_state.hpp"
 #include "heartbeat/core/settings/cause.hpp"
@@ -321,6 +322,7 @@ struct ClusterState {
     std::optional<RecoveryPolicy> recovery{};  ///< nothing: never set, so the defaults apply
     std::vector<NotifyTarget> notify_targets{};
     std::vector<RemovedMachine> removed_machines{};  ///< oldest first
+    std::vector<FindingMuted> mutes{};
 
     bool founded() const { return generation > 0; }
     const AgreedMember* member(MemberId id) const;

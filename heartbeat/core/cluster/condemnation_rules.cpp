@@ -155,7 +155,7 @@ EntryRefusal condemn(ClusterState& state, const Condemned& condemned) {
         member->condemnation->receipt = Receipt::operator_confirmed;
         member->condemnation->user = std::exchange(member->condemnation->requested_by, "");
     }
-    if (condemned.cause == Cause::lost_storage) {
+    if (condemned.cause == Cause::lost_storage && !condemned.user.empty()) {
         count_fence(state, *member, condemned.wall_seconds);
         count_failure(state, *member);
     }

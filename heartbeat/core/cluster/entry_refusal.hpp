@@ -72,6 +72,7 @@ enum class EntryRefusal : std::uint8_t {
     moving,            ///< another move of that VM has not ended yet
     contradicted,      ///< a power device does not switch that node
     predecessor,       ///< a removed machine of that name or address is not proven off
+    stale_settings,    ///< another entry has changed the VM since this one was made
 };
 
 constexpr std::string_view word(EntryRefusal refusal) {
@@ -138,6 +139,7 @@ constexpr std::string_view word(EntryRefusal refusal) {
         case EntryRefusal::moving: return "moving";
         case EntryRefusal::contradicted: return "contradicted";
         case EntryRefusal::predecessor: return "predecessor";
+        case EntryRefusal::stale_settings: return "stale-settings";
     }
     return "?";
 }

@@ -104,9 +104,9 @@ class Teller {
             return (*this)(ConfirmedOff{.member = condemned.member, .user = condemned.user});
         if (condemned.cause == Cause::lost_storage)
             return fmt::format(
-                "condemned {}, incarnation {}: it has lost its storage, and cannot end the writes "
-                "of its VMs",
-                name(condemned.member), condemned.incarnation.value);
+                "condemned {}, incarnation {}: it has lost its storage, and cannot {}",
+                name(condemned.member), condemned.incarnation.value,
+                condemned.user.empty() ? "reach the ledger" : "end the writes of its VMs");
         if (!condemned.user.empty())
             return fmt::format("condemned {}, incarnation {}: {} requested fencing",
                                name(condemned.member), condemned.incarnation.value, condemned.user);
@@ -323,16 +323,22 @@ class Teller {
     }
     std::string operator()(const RecoveryPolicySet& set) const {
         const RecoveryPolicy& policy = set.policy;
+        std::string paths;
+        if (!policy.migration_path.empty()) paths = ", migration_path " + policy.migration_path;
+        for (const std::string& path : policy.migration_exclude)
+            paths += ", migration_exclude " + path;
         return fmt::format(
             "set the recovery policy: on_storage_loss {}, storage_timeout {}, fence_unguarded {}, "
-            "on_network_loss {}, probe_vlans {}, power_on {}",
+            "on_network_loss {}, probe_vlans {}, power_on {}{}{}",
             word(policy.on_storage_loss), text(policy.storage_timeout), policy.fence_unguarded,
-            word(policy.on_network_loss), policy.probe_vlans, policy.power_on);
+            word(policy.on_network_loss), policy.probe_vlans, policy.power_on,
+            policy.mend_bonds ? ", mend_bonds true" : "", paths);
     }
     std::string operator()(const VmMoveOrdered& ordered) const {
-        return fmt::format("{} is to move from {} to {}: {}", name(ordered.uuid),
+        return fmt::format("{} is to move from {} to {}: {}{}", name(ordered.uuid),
                            name(ordered.move.from), name(ordered.move.to),
-                           reason_of(ordered.move.cause));
+                           reason_of(ordered.move.cause),
+                           ordered.may_restart ? "; it restarts if it cannot migrate" : "");
     }
     std::string operator()(const PowerOnSet& set) const {
         const std::string host = name(set.member), by = name(set.step.by);
@@ -348,6 +354,11 @@ class Teller {
     std::string operator()(const NotifyTarget& target) const {
         return fmt::format("{} notification target {}", target.settings.empty() ? "dropped" : "set",
                            target.name);
+    }
+    std::string operator()(const FindingMuted& mute) const {
+        return fmt::format("{} {} the finding {}{}", mute.user,
+                           mute.length_seconds == 0 ? "unmuted" : "muted", mute.code,
+                           mute.subject.empty() ? "" : " of " + mute.subject);
     }
     std::string operator()(const Notified& sent) const {
         return fmt::format("sent a message to the target {}", sent.target);

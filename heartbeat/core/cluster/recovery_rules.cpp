@@ -2,6 +2,7 @@
 
 #include "heartbeat/core/cluster/contradiction_rules.hpp"
 #include "heartbeat/core/cluster/fence_rules.hpp"
+#include "heartbeat/core/cluster/service_options.hpp"
 #include "heartbeat/core/cluster/vm_rules.hpp"
 
 #include <algorithm>
@@ -38,6 +39,13 @@ EntryRefusal set_recovery_policy(ClusterState& state, const RecoveryPolicySet& e
     const Duration timeout = entry.policy.storage_timeout;
     if (timeout < storage_timeout_min || timeout > storage_timeout_max)
         return EntryRefusal::malformed;
+    std::vector<std::string> named = entry.policy.migration_exclude;
+    if (!entry.policy.migration_path.empty()) named.push_back(entry.policy.migration_path);
+    for (const std::string& name : named) {
+        const auto path = std::ranges::find(state.paths, name, &AgreedPath::name);
+        if (path == state.paths.end() || !is_ip(path->kind) || std::ranges::count(named, name) > 1)
+            return EntryRefusal::malformed;
+    }
     return std::exchange(state.recovery, entry.policy) == entry.policy ? EntryRefusal::already
                                                                        : EntryRefusal::none;
 }
@@ -47,6 +55,9 @@ EntryRefusal order_move(ClusterState& state, const VmMoveOrdered& entry) {
     GuardedVm* vm = state.vms.vm(entry.uuid);
     if (vm == nullptr) return EntryRefusal::no_vm;
     if (move.cause == MoveCause::request || move.from == move.to) return EntryRefusal::malformed;
+    if (entry.may_restart &&
+        (move.cause != MoveCause::network || on_network_loss(state, *vm) != OnNetworkLoss::recover))
+        return EntryRefusal::malformed;
     if (state.armed == Armed::no) return EntryRefusal::not_armed;
     if (vm->target_role != TargetRole::running) return EntryRefusal::target_stopped;
     if (!is_owned(state, *vm) || vm->owner->member != move.from || vm->epoch != entry.epoch)
@@ -62,7 +73,7 @@ EntryRefusal order_move(ClusterState& state, const VmMoveOrdered& entry) {
         return refusal;
     vm->destination = move.to;
     vm->move = {.index = state.index,
-                .is_live_only = move.cause != MoveCause::storage,
+                .is_live_only = move.cause != MoveCause::storage && !entry.may_restart,
                 .cause = move.cause};
     vm->failed_move.reset();
     vm->last_stop.clear();
@@ -82,14 +93,23 @@ Condemned lost_storage_condemnation(const AgreedMember& member, std::int64_t wal
             .cause = Cause::lost_storage};
 }
 
+Condemned stranded_condemnation(const AgreedMember& member, std::int64_t wall_seconds) {
+    Condemned entry = lost_storage_condemnation(member, wall_seconds);
+    entry.user.clear();
+    return entry;
+}
+
 EntryRefusal check_lost_storage(const ClusterState& state, const Condemned& entry) {
     const AgreedMember& member = *state.member(entry.member);
-    if (entry != lost_storage_condemnation(member, entry.wall_seconds))
+    const bool is_stranded =
+        state.level >= 4 && entry == stranded_condemnation(member, entry.wall_seconds);
+    if (!is_stranded && entry != lost_storage_condemnation(member, entry.wall_seconds))
         return EntryRefusal::malformed;
     if (state.armed == Armed::no) return EntryRefusal::not_armed;
     if (member.condemnation) return EntryRefusal::condemned;
     if (is_exempt_from_fencing(state, member)) return EntryRefusal::in_maintenance;
     if (!owns_any(state, member.id)) return EntryRefusal::not_owner;
+    if (is_stranded) return EntryRefusal::none;
     if (check_fence_devices(member) != EntryRefusal::none) return EntryRefusal::no_fence_device;
     if (!member.failures.empty() &&
         are_within(member.failures.back(), entry.wall_seconds, storage_fence_pause))

@@ -30,4 +30,8 @@ Condemned lost_storage_condemnation(const AgreedMember& member, std::int64_t wal
 /// Unlike a manual one it needs an armed cluster, and obeys the limit on fencing storms.
 EntryRefusal check_lost_storage(const ClusterState& state, const Condemned& entry);
 
+/// Condemns a member whose heartbeats say that it is stranded. It is fenced like a silent one, so
+/// its watchdog counts too.
+Condemned stranded_condemnation(const AgreedMember& member, std::int64_t wall_seconds);
+
 }  // namespace inquest

@@ -2,6 +2,9 @@
 
 #include "heartbeat/core/cluster/cluster_state.hpp"
 #include "heartbeat/core/cluster/vm_extended_settings.hpp"
+#include "heartbeat/core/settings/digest.hpp"
+
+#include <fmt/format.h>
 
 #include <algorithm>
 
@@ -26,6 +29,18 @@ std::optional<DefinitionPart> next_part(const GuardedVms& vms, const VmDefinitio
 
 }  // namespace
 
+std::uint64_t settings_digest(const GuardedVm* vm) {
+    if (vm == nullptr) return 0;
+    const VmSettings& settings = vm->settings;
+    std::string text = fmt::format(
+        "{}\n{}\n{} {} {} {} {} {}\n", vm->name, settings.group, settings.definition.digest(),
+        settings.priority, static_cast<int>(settings.on_isolation), settings.restarts.most,
+        settings.restarts.window.count(), settings.shutdown_timeout.count());
+    for (const MemberId member : settings.allowed) text += fmt::format("node {}\n", member.value);
+    for (const std::string& address : settings.probes) text += fmt::format("probe {}\n", address);
+    return digest_of(text + extended_settings_text({settings.disks, settings.options}));
+}
+
 VmDefinition known_text(const GuardedVms& vms, const VmDefinition& named) {
     for (const PartialDefinition& one : vms.partial) {
         if (one.whole != named || one.text.size() != named.bytes()) continue;
@@ -44,8 +59,9 @@ std::variant<DefinitionPart, VmGuarded> next_to_guard(const GuardedVms& vms,
         request.keeps_definition ? std::nullopt : next_part(vms, request.settings.definition);
     if (part_of_text) return std::move(*part_of_text);
     const ExtendedSettings extended{request.settings.disks, request.settings.options};
-    // An entry has room for a long name or for the disks.
-    const bool is_crowded = request.name.size() > name_bytes_max && !extended.disks.empty();
+    // An entry has room for a long name or for the disks. `based_on` displaces the last disk.
+    const bool is_crowded = (request.name.size() > name_bytes_max && !extended.disks.empty()) ||
+                            (request.based_on && extended.disks.size() == inline_disks_max);
     if (!extended.is_needed() && !is_crowded) return request;
     VmGuarded entry = request;
     entry.settings.disks.clear();

@@ -41,6 +41,9 @@ struct VmGuarded {
     std::optional<VmDefinition> extended{};
     /// Only the options of a guarded VM change. Its name, definition, size and disks stay.
     bool keeps_definition = false;
+    /// From level 4 on: settings_digest() of the VM as the proposer knew it. The ledger refuses the
+    /// entry if the VM has changed since, because the entry would undo that change.
+    std::optional<std::uint64_t> based_on{};
 
     friend bool operator==(const VmGuarded&, const VmGuarded&) = default;
 };
@@ -85,6 +88,7 @@ struct VmMoveOrdered {
     VmUuid uuid{};
     std::uint64_t epoch = 0;  ///< of the ownership that it is to leave
     AutomaticMove move;
+    bool may_restart = false;  ///< for a lost uplink, if the VM cannot migrate; from level 4 on
 
     friend bool operator==(const VmMoveOrdered&, const VmMoveOrdered&) = default;
 };
@@ -192,6 +196,10 @@ struct VmDrifted {
 
     friend bool operator==(const VmDrifted&, const VmDrifted&) = default;
 };
+
+/// Covers the VM's name, definition and options; 0 for a VM that is not guarded. All members must
+/// compute the same digest, so a change of this function needs a level.
+std::uint64_t settings_digest(const GuardedVm* vm);
 
 /// The text that an entry names, from a finished transfer or from a guarded VM. If there is
 /// neither, the result has no text.

@@ -32,10 +32,6 @@ OnShutdown on_shutdown(const VmSettings& settings) {
         .value_or(OnShutdown::restart);
 }
 
-void set_on_shutdown(VmSettings& settings, OnShutdown policy) {
-    set_option(settings, on_shutdown_option, policy == OnShutdown::restart ? "" : word(policy));
-}
-
 Duration migration_timeout(const VmSettings& settings) {
     using std::chrono::seconds;
     constexpr std::uint32_t mib_per_gib = 1024;
@@ -46,11 +42,6 @@ Duration migration_timeout(const VmSettings& settings) {
                                 ? seconds(count)
                                 : seconds(300) + seconds(30) * (settings.memory_mib / mib_per_gib);
     return std::min<Duration>(timeout, migration_timeout_max);
-}
-
-void set_migration_timeout(VmSettings& settings, Duration timeout) {
-    const auto count = std::chrono::ceil<std::chrono::seconds>(timeout).count();
-    set_option(settings, migration_timeout_option, count > 0 ? std::to_string(count) : "");
 }
 
 }  // namespace inquest

@@ -25,13 +25,10 @@ constexpr std::string_view word(OnShutdown policy) {
 }
 
 OnShutdown on_shutdown(const VmSettings& settings);
-void set_on_shutdown(VmSettings& settings, OnShutdown policy);
 
 inline constexpr Duration migration_timeout_max = std::chrono::hours(24);
 
 /// The guard aborts a migration after this time. The default is 5 minutes, and 30 s for each GiB.
 Duration migration_timeout(const VmSettings& settings);
-/// Zero restores the default. It counts in whole seconds.
-void set_migration_timeout(VmSettings& settings, Duration timeout);
 
 }  // namespace inquest

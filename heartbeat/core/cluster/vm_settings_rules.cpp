@@ -154,6 +154,8 @@ EntryRefusal take_definition(ClusterState& state, const DefinitionPart& entry) {
 
 EntryRefusal guard(ClusterState& state, const VmGuarded& entry) {
     GuardedVms& vms = state.vms;
+    if (entry.based_on && *entry.based_on != settings_digest(vms.vm(entry.uuid)))
+        return Refusal::stale_settings;
     VmSettings settings = entry.settings;
     if (const Refusal refusal =
             entry.extended ? unpack(vms, *entry.extended, settings) : Refusal::none;

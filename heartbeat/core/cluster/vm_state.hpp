@@ -248,7 +248,7 @@ inline constexpr std::size_t drift_bytes_max = 200;
 
 enum class MoveCause : std::uint8_t {
     request,     ///< of an administrator, a drain or a shutdown
-    storage,     ///< its disk fails on its owner; the only cause that restarts a VM
+    storage,     ///< its disk fails on its owner, so it restarts
     network,     ///< its bridge has no uplink on its owner
     evacuation,  ///< its owner is to be fenced for the hung storage of other VMs
     failback,    ///< a preferred node is back

@@ -60,6 +60,7 @@ struct Beat {
     bool goodbye = false;           ///< the sender shuts down cleanly
     bool stalled = false;           ///< the sender woke late, and cannot testify yet
     bool restarting = false;        ///< from the keeper: the daemon died, the node runs
+    bool stranded = false;          ///< the sender has lost both the ledger and its storage
     std::uint8_t paths = 0;         ///< cells in each row, 1..paths_max
     VoterSet voter_set;             ///< among whom its grants count; the sender is one of them
     FixedVector<PeerRow, members_max - 1> row;

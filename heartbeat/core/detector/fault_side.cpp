@@ -92,6 +92,22 @@ FaultSide fault_side(std::size_t path, const Matrix& matrix, const Roster& roste
     return side;
 }
 
+bool fails_with_all_peers(std::size_t path, const Matrix& matrix, const Roster& roster,
+                          Instant now) {
+    const std::size_t self = roster.self();
+    bool has_peer = false;
+    for (std::size_t peer = 0; peer < roster.size(); ++peer) {
+        if (peer == self || !matrix.current(peer, now) || !heard_at_all(peer, matrix, roster, now))
+            continue;
+        const auto& in = matrix.view(self).of[peer].cells;
+        const auto& out = matrix.view(peer).of[self].cells;
+        if (path >= std::min(in.size(), out.size()) || in[path] == off_status) continue;
+        if (!is_fault(in[path]) && !is_fault(out[path])) return false;
+        has_peer = true;
+    }
+    return has_peer;
+}
+
 std::string sentence(const FaultSide& side, std::size_t path, const Roster& roster) {
     const std::string& name = roster.path_name(path);
     switch (side.kind) {

@@ -36,6 +36,10 @@ struct FaultSide {
 /// left out: theirs is another question.
 FaultSide fault_side(std::size_t path, const Matrix& matrix, const Roster& roster, Instant now);
 
+/// The path fails between this node and each living peer on it, in at least one direction.
+bool fails_with_all_peers(std::size_t path, const Matrix& matrix, const Roster& roster,
+                          Instant now);
+
 /// `lan-a is down (sw-a)`; empty for `none`.
 std::string sentence(const FaultSide& side, std::size_t path, const Roster& roster);
 

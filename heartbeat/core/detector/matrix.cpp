@@ -93,6 +93,7 @@ void Matrix::heard(std::size_t observer, const Beat& beat, Instant arrived) {
     view.present = true;
     view.left = beat.goodbye;
     view.stalled = beat.stalled;
+    view.stranded = beat.stranded;
     view.incarnation = beat.incarnation;
     view.session = beat.session;
     view.sequence = beat.sequence;

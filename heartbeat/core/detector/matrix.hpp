@@ -45,6 +45,7 @@ struct View {
     bool present = false;     ///< a beat of its observer was heard
     bool left = false;        ///< its observer said goodbye
     bool stalled = false;     ///< its observer has stalled, and cannot testify yet
+    bool stranded = false;    ///< its observer has lost both the ledger and its storage
     Incarnation incarnation;  ///< of the observer
     Session session;
     Sequence sequence;

@@ -165,6 +165,7 @@ BeatRefusal PeerEvidence::heard(const Beat& beat, PathId path, Instant arrived, 
     if (!record.replay.take(beat)) return BeatRefusal::replayed;
     // A supervisor counts from elsewhere and begins anew: nothing was lost on the way there.
     if (beat.restarting && !restarting_) arrivals_.restart();
+    if (last_heard_ && arrived - *last_heard_ > 2 * timing_.path_limit) returned_at_ = arrived;
     count(record, beat, same_session && !beat.restarting);
     note_newest(beat);
 
@@ -206,7 +207,9 @@ void PeerEvidence::count(PathRecord& record, const Beat& beat, bool same_session
         const std::uint64_t steps = (beat.sequence.value - record.newest.value) / sender_paths;
         // What a disk had no time for was overtaken by a newer beat, and not lost.
         const bool comparable = record.sender_paths == sender_paths && !record.is_disk;
-        record.quality.heard(comparable ? std::max<std::uint64_t>(steps, 1) : 1);
+        // A peer that was silent on all paths may have sent nothing, so the gap is no loss.
+        const bool was_away = record.detector->last_arrival() < returned_at_;
+        record.quality.heard(comparable && !was_away ? std::max<std::uint64_t>(steps, 1) : 1);
     }
     record.newest = beat.sequence;
     record.sender_paths = sender_paths;

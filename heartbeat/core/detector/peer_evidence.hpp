@@ -209,7 +209,8 @@ class PeerEvidence {
     Instant first_heard_{};   ///< of this incarnation
     Instant counted_from_{};  ///< newest arrival on any path, plus own stalls
     std::optional<Instant> last_heard_;
-    LongestGap gaps_;  ///< between its beats, on whatever path
+    Instant returned_at_{};  ///< its last long silence on all paths ended then
+    LongestGap gaps_;        ///< between its beats, on whatever path
     std::optional<Instant> last_relayed_;
     Instant relay_counted_from_{};
 };

@@ -77,9 +77,9 @@ PathStatus PeerEvidence::judge_path(const PathRecord& record, Instant now, const
     if (state != PathState::silent) return {state, BlindReason::none};
     const PathState seen =
         record.pulse.judge(now, record.detector->limits().limit, timing_.pulse_limit);
-    // A peer that runs but delivers no beat has lost its lease by now. Stop doubting, so that its
-    // VMs can be recovered.
-    const bool is_too_late = now >= after(record.detector->silent_at(), timing_.lease);
+    // A peer that runs but delivers no beat gets no lease. The doubt ends, so that its VMs can be
+    // recovered.
+    const bool is_too_late = now >= after(record.detector->silent_at(), timing_.unrenewed_limit());
     return {seen == PathState::late && is_too_late ? PathState::silent : seen, BlindReason::none};
 }
 
@@ -163,7 +163,7 @@ Instant PeerEvidence::next_deadline(Instant now, const std::vector<LocalSide>& s
             record.pulse.next_deadline(record.detector->limits().limit, timing_.pulse_limit);
         if (pulse_deadline == never) continue;
         consider(pulse_deadline);
-        consider(after(record.detector->silent_at(), timing_.lease));
+        consider(after(record.detector->silent_at(), timing_.unrenewed_limit()));
     }
     const Instant together = all_paths_late_after(now);
     if (together != never) consider(together + Duration(1));

@@ -17,10 +17,9 @@ void LossMeter::heard(std::uint64_t steps) {
     came_ /= 2;
 }
 
-double LossMeter::ratio(std::uint64_t overdue) const {
-    const std::uint64_t due = due_ + std::min(overdue, window);
-    if (due <= came_) return 0.0;
-    return 1.0 - static_cast<double>(came_) / static_cast<double>(due);
+double LossMeter::ratio() const {
+    if (due_ <= came_) return 0.0;
+    return 1.0 - static_cast<double>(came_) / static_cast<double>(due_);
 }
 
 void Quality::round_trip(Duration trip) {

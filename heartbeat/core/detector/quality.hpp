@@ -18,8 +18,8 @@ class LossMeter {
  public:
     /// A beat came, `steps` beats of this path after the one before it. Pre: steps >= 1.
     void heard(std::uint64_t steps);
-    /// Share of beats lost, 0..1, counting `overdue` beats that should have come since.
-    double ratio(std::uint64_t overdue) const;
+    /// Share of beats lost, 0..1.
+    double ratio() const;
 
  private:
     std::uint64_t due_ = 0;

@@ -10,6 +10,7 @@ Roster::Roster(const ClusterConfig& cluster, MemberId self) {
     for (const PathConfig& path : cluster.paths) {
         path_names_.push_back(path.name);
         fates_.push_back(path.fate);
+        carries_ip_.push_back(is_ip(path.kind));
     }
     for (const MemberConfig& member : cluster.members) {
         std::vector<bool> on(cluster.paths.size());

@@ -33,6 +33,7 @@ class Roster {
     const std::string& path_name(std::size_t path) const { return path_names_[path]; }
     /// The path's failure domain, from the config key `fate`.
     const std::string& fate(std::size_t path) const { return fates_[path]; }
+    bool carries_ip(std::size_t path) const { return carries_ip_[path]; }
 
     /// Are both on this path, and is it switched on?
     bool connects(std::size_t path, std::size_t a, std::size_t b) const;
@@ -51,6 +52,7 @@ class Roster {
     std::vector<Member> members_;
     std::vector<std::string> path_names_;
     std::vector<std::string> fates_;
+    std::vector<bool> carries_ip_;
     std::size_t self_ = 0;
     int voters_ = 0;
 };

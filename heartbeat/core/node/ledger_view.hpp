@@ -70,6 +70,8 @@ struct LedgerView {
     bool may_send_beats = true;
     /// The index of the committed entry that has settled `voters`. Nothing during a change.
     std::optional<std::uint64_t> voters_settled{};
+    /// This node cannot release VMs whose storage it has lost (placement/stranded.hpp).
+    bool is_stranded = false;
 
     friend bool operator==(const LedgerView&, const LedgerView&) = default;
 };

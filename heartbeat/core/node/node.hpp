@@ -23,6 +23,7 @@
 #include "heartbeat/core/node/lease.hpp"
 #include "heartbeat/core/node/poison_pill_timer.hpp"
 #include "heartbeat/core/node/reach.hpp"
+#include "heartbeat/core/node/reconnection.hpp"
 #include "heartbeat/core/node/relays.hpp"
 #include "heartbeat/core/node/report.hpp"
 #include "heartbeat/core/node/stopwatches.hpp"
@@ -75,6 +76,8 @@ class Node {
     const std::array<std::uint64_t, beat_refusals>& refused() const { return refused_; }
     std::uint64_t beats_heard() const { return beats_heard_; }
     const Roster& roster() const { return roster_; }
+    /// As of its last wake.
+    const Matrix& matrix() const { return matrix_; }
     /// As of the last step.
     bool is_quorate() const { return inquorate_until_ < woke_; }
     std::optional<Instant> last_beat(std::size_t index) const {
@@ -123,6 +126,8 @@ class Node {
         Stopwatch since_grant{};                  ///< since it sent that grant, or since `met`
         std::optional<Instant> powered_off_at{};  ///< since when its receipt is a power-off
         bool has_outlived_power_off = false;
+        Instant left_at{};        ///< last found to have said goodbye
+        Instant awaited_until{};  ///< it has not been heard since a long loss of quorum
 
         Instant shown_since() const {
             return shown_verdict == Verdict::fenced ? fenced_at.value_or(since) : since;
@@ -158,6 +163,7 @@ class Node {
     void note_duplicate(std::size_t index, const Beat& beat, Instant now, Actions& out);
     bool has_duplicate(std::size_t index) const;
     void note_end_of_isolation(Instant arrived);
+    Duration gap_before(std::size_t index, const BeatHeard& heard) const;
     void note_echo(std::size_t index, const BeatHeard& heard);
     void report_member_change(std::size_t index, Incarnation before, Session session_before,
                               Instant now, Actions& out) const;
@@ -178,6 +184,8 @@ class Node {
     void publish_verdict(std::size_t index, Verdict verdict, Instant now, Actions& out);
     void record_failover(std::size_t index, Instant now, Actions& out);
     Instant silent_since(const Peer& peer) const;
+    Instant silence_deadline(const Peer& peer) const;
+    void await_late_ports(Instant now);
 
     // Condemnations.
     const KnownCondemnation* condemnation(std::size_t index) const;
@@ -291,6 +299,8 @@ class Node {
     Instant inquorate_until_;     ///< last instant without quorum
     Instant rejoin_grace_until_;  ///< path_limit after the end of an isolation
     Instant reach_judged_{};
+    Instant inquorate_since_ = never;  ///< `never` while it has a quorum
+    Reconnection reconnection_;
     bool ever_heard_anyone_ = false;
     bool leaving_ = false;
     bool abstention_reported_ = false;  ///< "cannot testify" has been reported

@@ -119,6 +119,7 @@ bool Node::is_heard_itself(Instant now) const {
 /// True if the cause of the condemnation has ended. Being heard is not enough after a lost lease,
 /// since a node that receives nothing can still send.
 bool Node::is_back(std::size_t index, const KnownCondemnation& known, Instant now) const {
+    if (known.cause == Cause::lost_storage && matrix_.view(index).stranded) return false;
     const bool is_heard = index == roster_.self()
                               ? known.incarnation == identity_.incarnation && is_heard_itself(now)
                               : heard_incarnation(index) == known.incarnation;
@@ -133,7 +134,7 @@ void Node::propose_condemnation(std::size_t index, Instant now, Proposals& propo
     for (const std::uint8_t testifier : peer.assessment.not_hearing) {
         if (roster_.votes(testifier)) proposal.testifiers.push_back(roster_.id(testifier));
     }
-    (now < silent + limits_.condemn ? proposals.condemn_if_off : proposals.condemn)
+    (now < silence_deadline(peer) ? proposals.condemn_if_off : proposals.condemn)
         .push_back(proposal);
 }
 
@@ -219,7 +220,7 @@ Explanation Node::explain_condemnation(std::size_t index, Instant now) const {
                                          "condemn_after was not awaited"});
     if (known.cause == Cause::no_lease) {
         leaf.because.push_back({.claim = "it owned guarded VMs, and too few voters had reached it "
-                                         "for lease + watchdog"});
+                                         "to renew its lease"});
         leaf.would_have_changed_it.push_back(
             fmt::format("a heartbeat from {} which shows that it hears enough voters again", name));
     }

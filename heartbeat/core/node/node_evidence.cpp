@@ -33,6 +33,7 @@ void Node::on(const BeatHeard& heard, Instant now, Actions& out) {
     const Incarnation incarnation = evidence.incarnation();
     const Session session = evidence.session();
     const Instant arrived = std::min(heard.arrived, now);
+    const Duration gap = gap_before(*index, heard);
     const BeatRefusal refusal = heard.beat.via == no_member_id
                                     ? evidence.heard(heard.beat, heard.path, arrived, now)
                                     : evidence.relayed(heard.beat, arrived, now);
@@ -44,7 +45,24 @@ void Node::on(const BeatHeard& heard, Instant now, Actions& out) {
         return refuse(refusal);
     }
     report_member_change(*index, incarnation, session, now, out);
+    reconnection_.heard(gap, timing_.boot_grace, now);
     accept(*index, heard, now);
+}
+
+/// For how long an IP path has carried no beat of a daemon that ran all the time; otherwise zero.
+/// Only a path that was silent towards all peers begins a wait, and a late port prolongs it.
+Duration Node::gap_before(std::size_t index, const BeatHeard& heard) const {
+    const PeerEvidence& evidence = peers_[index].evidence;
+    const Beat& beat = heard.beat;
+    const std::size_t path = heard.path.value;
+    if (beat.via != no_member_id || path >= roster_.path_count() || !roster_.carries_ip(path) ||
+        beat.incarnation != evidence.incarnation() || beat.session != evidence.session())
+        return Duration::zero();
+    const auto& detector = evidence.path(path).detector;
+    if (!detector) return Duration::zero();
+    const bool is_late_port = reconnection_.is_awaited(heard.arrived);
+    return heard.arrived -
+           (is_late_port ? detector->last_arrival() : sides_[path].last_heard_anyone);
 }
 
 /// True if the beats that were accepted for a member came from another boot.
@@ -254,6 +272,14 @@ void Node::judge_paths(Instant now, Actions& out) {
             change.path = roster_.path_name(path);
             change.from = word(before[path].state);
             change.to = word(status.state);
+            if (status.state == PathState::silent) {
+                const auto& detector = evidence.path(path).detector;
+                const Duration age = detector ? now - detector->last_arrival() : Duration::zero();
+                change.facts = fmt::format("silent_us={}", age / std::chrono::microseconds(1));
+            } else if (status.state == PathState::blind) {
+                const bool is_down = status.reason == BlindReason::link_down && sides_[path].broken;
+                change.facts = is_down ? "link=down" : "link=up";
+            }
             change.reason = evidence.reason(path, now, sides_);
             out.push_back(std::move(change));
         }

@@ -44,6 +44,7 @@ void Node::judge_reach(Instant now) {
     reach_judged_ = now;
     for (std::size_t index = 0; index < peers_.size(); ++index) {
         if (index == roster_.self()) continue;
+        if (peers_[index].assessment.verdict == Verdict::left) peers_[index].left_at = now;
         VoterReachability& reach = peers_[index].voter_reachability;
         if (!has_watched || reach.voters() != ledger_.voters || condemnation(index) != nullptr) {
             reach.restart(ledger_.voters, now);
@@ -64,25 +65,42 @@ bool Node::has_lease_quorum(std::size_t index, Instant now) const {
     return !ledger_.voters.empty() && reaching >= lease_quorum(ledger_.voters.size());
 }
 
-/// The instant at which the peer is condemned if it owns a VM, and stays out of reach.
+/// The instant at which the peer is condemned if it owns a VM, and stays out of reach. A daemon
+/// that was stopped on purpose has its whole lease to come back.
 Instant Node::unreachable_deadline(const Peer& peer) const {
     if (peer.voter_reachability.voters().empty()) return never;
-    const Duration wait = std::max(timing_.lease + timing_.watchdog, limits_.condemn);
+    const Instant reached = peer.voter_reachability.last();
+    const Instant running = std::max(reached, peer.left_at);
+    const Instant given_up =
+        std::min(after(reached, timing_.lease), after(running, timing_.unrenewed_limit()));
     const Instant booted = peer.evidence.ever_heard() ? peer.evidence.first_heard() : peer.met;
-    return std::max(after(peer.voter_reachability.last(), wait), after(booted, timing_.boot_grace));
+    return std::max({after(given_up, timing_.watchdog), after(reached, limits_.condemn),
+                     after(booted, timing_.boot_grace), peer.awaited_until});
 }
 
 std::optional<Explanation> Node::explain_reach(std::size_t index, Instant now) const {
     const Peer& peer = peers_[index];
     if (!ledger_.armed || peer.voter_reachability.voters().empty()) return std::nullopt;
     const Duration without = now - peer.voter_reachability.last();
-    if (without < 2 * limits_.limit) return std::nullopt;
     Explanation leaf;
+    if (without < 2 * limits_.limit) {
+        if (!peer.heard_since || !matrix_.view(index).stranded) return std::nullopt;
+        leaf.claim = "its heartbeats say that it has lost the ledger and the storage of its VMs";
+        leaf.rule = "it is condemned once other nodes read that storage, and have room for a VM";
+        return leaf;
+    }
     leaf.claim = fmt::format("too few voters have reached it for {}: its lease is not renewed",
                              format_duration(without));
-    leaf.rule = fmt::format(
-        "a node that owns guarded VMs is condemned after lease + watchdog, {}, without a grant",
-        format_duration(timing_.lease + timing_.watchdog));
+    if (peer.assessment.verdict == Verdict::lost && now < peer.awaited_until) {
+        leaf.rule =
+            fmt::format("after a loss of quorum a node has boot_grace to return; {} are left",
+                        format_duration(peer.awaited_until - now));
+        return leaf;
+    }
+    const Duration limit =
+        peer.verdict == Verdict::left ? timing_.lease : timing_.unrenewed_limit();
+    leaf.rule = fmt::format("a node that owns guarded VMs is condemned after {} without a grant",
+                            format_duration(limit + timing_.watchdog));
     return leaf;
 }
 
@@ -90,7 +108,10 @@ Reachability Node::reachability() const {
     Reachability all;
     const bool is_cut_off =
         self_verdict_ == Verdict::isolated && woke_ - self_since_ >= 2 * limits_.limit;
-    all.may_lead = !is_cut_off && lease_state_ != "ended";
+    const Duration unrenewed = lease_.length() - lease_.remaining(latest_reading());
+    const bool is_overdue = lease_state_ == "granted" && unrenewed >= timing_.unrenewed_limit();
+    all.may_lead = !is_cut_off && lease_state_ != "ended" && !is_overdue;
+    all.awaits_reconnection = reconnection_.is_awaited(woke_);
     all.heard.push_back(identity_.self);
     if (gate_.cannot_testify()) return all;
     for (std::size_t index = 0; index < peers_.size(); ++index) {
@@ -104,6 +125,8 @@ Reachability Node::reachability() const {
         if (is_lost || (assessment.verdict == Verdict::suspect && assessment.quorate))
             all.missed.push_back(roster_.id(index));
         if (is_lost) all.lost.push_back(roster_.id(index));
+        if (peers_[index].heard_since && matrix_.view(index).stranded)
+            all.stranded.push_back(roster_.id(index));
     }
     return all;
 }

@@ -1,4 +1,5 @@
 // What a node knows, put into plain data: Node::report.
+#include "heartbeat/core/detector/fault_side.hpp"
 #include "heartbeat/core/node/node.hpp"
 #include "heartbeat/core/settings/quorum.hpp"
 
@@ -9,12 +10,41 @@
 namespace inquest {
 namespace {
 
+std::vector<PathFault> path_faults(const Matrix& matrix, const Roster& roster, Instant now) {
+    using Kind = FaultSide::Kind;
+    std::vector<PathFault> all;
+    for (std::size_t path = 0; path < roster.path_count(); ++path) {
+        const FaultSide side = fault_side(path, matrix, roster, now);
+        if (side.kind == Kind::none) continue;
+        const bool has_node = side.kind != Kind::everybody && side.kind != Kind::directions;
+        all.push_back({roster.path_name(path), has_node ? roster.name(side.node) : "",
+                       sentence(side, path, roster)});
+    }
+    return all;
+}
+
+}  // namespace
+namespace {
+
 std::optional<Duration> age_at(std::optional<Instant> instant, Instant now) {
     if (!instant) return std::nullopt;
     return now - *instant;
 }
 
-PathReport report_path(const PeerEvidence& evidence, std::size_t path,
+/// A dead path loses all that a living peer sends. A peer that nobody hears may send nothing, so
+/// its silence is no loss. Neither is what this node misses by its own stall.
+double loss_of(const PeerEvidence::PathRecord& record, Verdict verdict) {
+    const PathStatus status = record.status;
+    const bool sends = verdict == Verdict::alive || verdict == Verdict::degraded ||
+                       verdict == Verdict::partitioned;
+    if (status.state == PathState::fresh || status.state == PathState::late)
+        return record.quality.recent_loss().ratio();
+    const bool is_dead =
+        status.state != PathState::blind || status.reason == BlindReason::link_down;
+    return sends && is_dead ? 1.0 : 0.0;
+}
+
+PathReport report_path(const PeerEvidence& evidence, Verdict verdict, std::size_t path,
                        const std::vector<LocalSide>& sides, Instant now) {
     const PeerEvidence::PathRecord& record = evidence.path(path);
     PathReport report;
@@ -28,13 +58,8 @@ PathReport report_path(const PeerEvidence& evidence, std::size_t path,
     report.jitter = record.quality.jitter();
     report.trips = record.quality.trips();
     report.flaps = record.flaps;
-    if (!record.detector) return report;
-    report.age = now - record.detector->last_arrival();
-    if (record.status.state == PathState::blind)
-        return report;  // what we miss is not the peer's loss
-    const auto overdue = *report.age / record.detector->limits().interval;
-    report.loss = record.quality.recent_loss().ratio(
-        overdue > 1 ? static_cast<std::uint64_t>(overdue - 1) : 0);
+    if (record.detector) report.age = now - record.detector->last_arrival();
+    report.loss = loss_of(record, verdict);
     return report;
 }
 
@@ -68,6 +93,7 @@ NodeReport Node::report(Instant now) const {
     report.quorate = has_quorum(report.partition_votes, report.voters);
     report.isolated = self_verdict_ == Verdict::isolated;
     report.faults = faults(now);
+    if (!report.faults.empty()) report.path_faults = path_faults(matrix_, roster_, now);
     report.lease = report_lease(now);
     report.watchdog = report_watchdog(now);
     report.stalls = stalls_;
@@ -95,7 +121,7 @@ NodeReport Node::report(Instant now) const {
             peer.evidence.ever_heard() && peer.evidence.config_hash() != config_hash_;
         for (std::size_t path = 0; path < roster_.path_count(); ++path) {
             if (!peer.evidence.path(path).connects) continue;
-            entry.paths.push_back(report_path(peer.evidence, path, sides_, now));
+            entry.paths.push_back(report_path(peer.evidence, peer.verdict, path, sides_, now));
         }
     }
     return report;

@@ -50,6 +50,7 @@ void Node::send(Schedule::Slot slot, Instant now, Actions& out) {
     beat.config_hash = config_hash_;
     beat.goodbye = leaving_;
     beat.stalled = gate_.is_stalled(now);
+    beat.stranded = ledger_.is_stranded;
     beat.paths = static_cast<std::uint8_t>(roster_.path_count());
     for (std::size_t index = 0; index < roster_.size(); ++index) {
         if (index == roster_.self()) continue;

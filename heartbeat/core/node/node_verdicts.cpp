@@ -62,6 +62,31 @@ void Node::judge_verdicts(Instant now, Actions& out) {
         publish_verdict(index, hangs ? Verdict::hung : known, now, out);
         record_failover(index, now, out);
     }
+    await_late_ports(now);
+}
+
+/// A switch that reboots takes the quorum, and brings its ports back one by one. So the peers that
+/// are still missing get boot_grace, from the last return.
+void Node::await_late_ports(Instant now) {
+    // No switch boots faster. A shorter loss is a stall, or the restart of a daemon.
+    constexpr Duration reboot_min = std::chrono::seconds(10);
+    const Instant deadline = after(now, timing_.boot_grace + limits_.condemn);
+    if (!is_quorate()) {
+        inquorate_since_ = std::min(inquorate_since_, now);
+        if (now - inquorate_since_ <= reboot_min) return;
+        for (Peer& peer : peers_) peer.awaited_until = deadline;
+        return;
+    }
+    inquorate_since_ = never;
+    bool is_one_back = false;
+    for (Peer& peer : peers_) {
+        if (!peer.heard_since || now >= peer.awaited_until) continue;
+        peer.awaited_until = {};
+        is_one_back = true;
+    }
+    for (Peer& peer : peers_) {
+        if (is_one_back && now < peer.awaited_until) peer.awaited_until = deadline;
+    }
 }
 
 /// True if a member of this partition reads its memory over RDMA, and finds its software stopped.
@@ -168,12 +193,17 @@ Instant Node::silent_since(const Peer& peer) const {
     return peer.evidence.ever_heard() ? counted : std::max(counted, peer.since);
 }
 
+/// The instant at which a lost peer is condemned for its silence alone.
+Instant Node::silence_deadline(const Peer& peer) const {
+    return std::max(silent_since(peer) + limits_.condemn, peer.awaited_until);
+}
+
 void Node::record_failover(std::size_t index, Instant now, Actions& out) {
     Peer& peer = peers_[index];
     if (peer.assessment.verdict != Verdict::lost || peer.recorded) return;
     // A fenced node runs nothing, so it needs no failover.
     if (refine_by_ledger(index, Verdict::lost) == Verdict::fenced) return;
-    if (now < silent_since(peer) + limits_.condemn) return;
+    if (now < silence_deadline(peer)) return;
     peer.recorded = true;
     const auto kind = ledger_.armed ? Transition::Kind::calls_for_condemnation
                                     : Transition::Kind::would_have_failed_over;

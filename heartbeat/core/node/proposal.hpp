@@ -55,8 +55,7 @@ struct Proposals {
     /// Lost, but condemn_after has not passed: condemned only if fence devices report them off, or
     /// they have announced a panic.
     FixedVector<CondemnProposal, members_max> condemn_if_off{};
-    /// Members that too few voters have reached for lease + watchdog: condemned only if they own
-    /// VMs.
+    /// Members that too few voters have reached for too long: condemned only if they own VMs.
     FixedVector<CondemnProposal, members_max> condemn_if_owner{};
     /// Members that have said goodbye. Their absence suggests no common cause.
     FixedVector<MemberId, members_max> left{};
@@ -80,9 +79,13 @@ struct Reachability {
     FixedVector<MemberId, members_max> heard;   ///< this node included
     FixedVector<MemberId, members_max> missed;  ///< suspect or lost; empty without a quorum
     FixedVector<MemberId, members_max> lost;
-    bool may_lead = true;  ///< false: this node hears no member, or its lease has ended
+    bool may_lead = true;  ///< false: this node hears no member, or its lease is not renewed
     /// Heard members whose boot has provably sent a beat after its power-off receipt.
     FixedVector<MemberId, members_max> falsely_fenced{};
+    /// Members whose heartbeats arrive, and say that they are stranded.
+    FixedVector<MemberId, members_max> stranded{};
+    /// A network has just returned, and storage clients may not have reconnected yet.
+    bool awaits_reconnection = false;
 
     friend bool operator==(const Reachability&, const Reachability&) = default;
 };

@@ -22,9 +22,9 @@ bool hears_on(const Matrix& matrix, std::size_t listener, std::size_t speaker, s
 void copy_used(const Beat& from, Beat& to) {
     const auto head = [](auto& beat) {
         auto& [sender, via, path, incarnation, session, sequence, boot_tag, config_hash, goodbye,
-               stalled, restarting, paths, voter_set, row] = beat;
+               stalled, restarting, stranded, paths, voter_set, row] = beat;
         return std::tie(sender, via, path, incarnation, session, sequence, boot_tag, config_hash,
-                        goodbye, stalled, restarting, paths, voter_set);
+                        goodbye, stalled, restarting, stranded, paths, voter_set);
     };
     head(to) = head(from);
     to.row.resize(from.row.size());

@@ -93,6 +93,13 @@ struct WatchdogReport {
     RunningVms guests = RunningVms::unknown;
 };
 
+/// The fault of one path, in the same words on every node that has the same matrix.
+struct PathFault {
+    std::string path;
+    std::string node;  ///< on whose side the fault is; empty: on no single one
+    std::string what;
+};
+
 struct NodeReport {
     std::string name;
     Incarnation incarnation;
@@ -105,6 +112,7 @@ struct NodeReport {
     LeaseReport lease;
     WatchdogReport watchdog;
     std::vector<std::string> faults;  ///< a sentence for each fault, naming the side that it is on
+    std::vector<PathFault> path_faults{};
     std::vector<PeerReport> peers;
     std::vector<ViewReport> views;
 };

@@ -16,11 +16,22 @@ std::string leg_line(const Transition& transition) {
                        transition.path);
 }
 
+/// A space between quotes does not end a fact.
+std::string_view first_fact(std::string_view facts) {
+    bool is_quoted = false;
+    std::size_t end = 0;
+    for (; end < facts.size() && (is_quoted || facts[end] != ' '); ++end) {
+        if (facts[end] == '"') is_quoted = !is_quoted;
+        if (is_quoted && facts[end] == '\\') ++end;
+    }
+    return facts.substr(0, end);
+}
+
 }  // namespace
 
 std::string_view fact(std::string_view facts, std::string_view key) {
     while (!facts.empty()) {
-        const std::string_view word = facts.substr(0, facts.find(' '));
+        const std::string_view word = first_fact(facts);
         if (word.size() > key.size() && word.starts_with(key) && word[key.size()] == '=')
             return word.substr(key.size() + 1);
         facts.remove_prefix(std::min(word.size() + 1, facts.size()));
@@ -66,7 +77,9 @@ std::string log_line(const Transition& transition) {
             return fmt::format("peer={} last-words: {}", transition.peer, transition.reason);
         case Transition::Kind::agreed: line += fmt::format(" agreed={}", transition.to); break;
     }
-    if (!transition.facts.empty()) line += fmt::format(" {}", transition.facts);
+    // The facts of a path only repeat its reason.
+    if (!transition.facts.empty() && transition.kind != Transition::Kind::path)
+        line += fmt::format(" {}", transition.facts);
     if (!transition.reason.empty()) line += fmt::format(" reason=\"{}\"", transition.reason);
     return line;
 }

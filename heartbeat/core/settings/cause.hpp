@@ -8,10 +8,10 @@ namespace inquest {
 
 enum class Cause : std::uint8_t {
     silence,       ///< lost for condemn_after
-    no_lease,      ///< it owns VMs, and too few voters have reached it for lease + watchdog
+    no_lease,      ///< it owns VMs, and too few voters reach it to renew its lease
     power_off,     ///< lost, and its fence devices report that it has no power
     panic,         ///< lost, and its kernel has announced a panic; from cluster level 3 on
-    lost_storage,  ///< it cannot end the writes of VMs whose storage it has lost; from level 3 on
+    lost_storage,  ///< it cannot release VMs whose storage it has lost; from level 3 on
 };
 
 constexpr std::string_view word(Cause cause) {

@@ -355,11 +355,6 @@ void check_votes(const ClusterConfig& cluster, Findings& findings) {
                          "two nodes need a third vote: with one lost, the other cannot tell that "
                          "from a cut and has no quorum",
                          "add a witness (`role = \"witness\"`) on any small third machine");
-    } else if (votes % 2 == 0) {
-        findings.warning("node",
-                         count + " votes bear the loss of " + std::to_string((votes - 1) / 2) +
-                             ", which " + std::to_string(votes - 1) + " do too",
-                         "add a witness, or set `vote = false` on one node");
     } else if (votes == 1 && cluster.members.size() > 1) {
         findings.warning("node", "only one node votes, so the quorum is lost together with it",
                          "let three nodes vote");

@@ -9,6 +9,7 @@
 #include "heartbeat/core/settings/fence_topology.hpp"
 #include "heartbeat/core/settings/recovery_policy.hpp"
 
+#include <algorithm>
 #include <cstdint>
 #include <optional>
 #include <string>
@@ -39,6 +40,12 @@ struct Timing {
 
     /// Waking later than this is a stall: evidence that came meanwhile may be missing.
     constexpr Duration stall_limit() const { return beat_interval / 2; }
+
+    /// How long the cluster waits for a running daemon whose lease is not renewed. A longer lease
+    /// is meant for an outage of all nodes, and must not delay the recovery of one.
+    constexpr Duration unrenewed_limit() const {
+        return std::min(lease, std::max<Duration>(30s, 3 * condemn_after));
+    }
 
     friend constexpr bool operator==(const Timing&, const Timing&) = default;
 };

@@ -338,9 +338,11 @@ class Checker {
                 return use.device == &cluster_.devices[position];
             });
             if (!used && !cluster_.devices[position].name.empty())
-                warning(device_key(position, "name"),
-                        fmt::format("no node's levels name {}", cluster_.devices[position].name),
-                        "add it to the `levels` of the node that it switches off");
+                warning(
+                    device_key(position, "name"),
+                    fmt::format("no node's levels name {}", cluster_.devices[position].name),
+                    "if its machine is gone, delete this [[fence.device]] and run `inquest config "
+                    "push`; name it in a node's `levels` only if it controls that very machine");
         }
     }
 

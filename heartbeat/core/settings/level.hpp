@@ -21,7 +21,10 @@
 //                  fence levels run side by side; a panic ends the wait of condemn_after;
 //                  the cluster moves VMs and powers hosts on by its recovery policy
 //       4  0.5     a contradicted power device gets no order and gives no receipt; an unproven
-//                  storage cut outlives its member
+//                  storage cut outlives its member;
+//                  a heartbeat says that its sender is stranded, which can condemn it;
+//                  the recovery policy can mend bonds, and restart a VM for a lost uplink;
+//                  a change of a VM names the settings that it is based on
 #pragma once
 
 #include "heartbeat/base/ids.hpp"

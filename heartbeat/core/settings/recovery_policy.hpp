@@ -6,7 +6,9 @@
 
 #include <chrono>
 #include <cstdint>
+#include <string>
 #include <string_view>
+#include <vector>
 
 namespace inquest {
 
@@ -20,15 +22,19 @@ constexpr std::string_view word(OnStorageLoss action) {
     return "?";
 }
 
-enum class OnNetworkLoss : std::uint8_t { report, migrate };
+enum class OnNetworkLoss : std::uint8_t { report, migrate, recover };
 
 constexpr std::string_view word(OnNetworkLoss action) {
     switch (action) {
         case OnNetworkLoss::report: return "report";
         case OnNetworkLoss::migrate: return "migrate";
+        case OnNetworkLoss::recover: return "recover";
     }
     return "?";
 }
+
+/// With `recover`, a guest that nobody reaches waits this long for a live migration.
+inline constexpr Duration network_restart_delay = std::chrono::seconds(30);
 
 inline constexpr Duration storage_timeout_min = std::chrono::seconds(10);
 inline constexpr Duration storage_timeout_max = std::chrono::hours(1);
@@ -43,8 +49,12 @@ struct RecoveryPolicy {
     OnNetworkLoss on_network_loss = OnNetworkLoss::report;  ///< unless the VM has its own
     bool probe_vlans = false;  ///< the nodes send test frames on the guests' VLANs
     bool power_on = false;     ///< a host that was fenced for silence is powered on again
+    bool mend_bonds = false;   ///< a node replaces an active leg that carries nothing
+    /// Live migrations take this path while it works; empty: the hypervisor's usual network.
+    std::string migration_path{};
+    std::vector<std::string> migration_exclude{};  ///< the paths that no live migration takes
 
-    friend constexpr bool operator==(const RecoveryPolicy&, const RecoveryPolicy&) = default;
+    friend bool operator==(const RecoveryPolicy&, const RecoveryPolicy&) = default;
 };
 
 }  // namespace inquest

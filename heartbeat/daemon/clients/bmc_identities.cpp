@@ -64,7 +64,8 @@ std::optional<BmcIdentities::Subject> BmcIdentities::subject_of(
 
 Fencing::JobDone BmcIdentities::on_answer(Reading& reading, const std::string& name,
                                           const Found& found) {
-    return [this, &reading, name, found](bool answers, const std::string& output, Duration) {
+    return [this, &reading, name, found](bool answers, const wire::DeviceReply& reply, Duration) {
+        const std::string& output = reply.text;
         const Duration interval =
             reading.subject.contradiction == 0 ? identity_interval : doubted_identity_interval;
         reading.retry_pause =

@@ -94,7 +94,7 @@ std::uint64_t Fencing::probe(const FenceDevice& device, MemberId target, const s
                                  ? device.timeout
                                  : std::min(device.timeout, probe_timeout);
     on_done = [this, key = std::pair(device.name, target), done = std::move(on_done)](
-                  bool answers, const std::string& output, Duration took) {
+                  bool answers, const wire::DeviceReply& output, Duration took) {
         if (took >= probe_timeout / 2)
             slow_probes_.insert(key);
         else if (answers)
@@ -225,11 +225,11 @@ void Fencing::notify(const std::string& program, std::vector<FenceOption> enviro
             .device = program,
             .node = "",
             .on_done =
-                [this, program](bool succeeded, const std::string& why, Duration) {
+                [this, program](bool succeeded, const wire::DeviceReply& reply, Duration) {
                     if (!succeeded)
                         journal_.log(
                             Level::warning,
-                            fmt::format("alerts: delivery to {} failed: {}", program, why));
+                            fmt::format("alerts: delivery to {} failed: {}", program, reply.text));
                 }},
            [&](wire::AgentJobId number) -> wire::AgentJob {
                alert.id = number;
@@ -302,24 +302,24 @@ void Fencing::take(const wire::AgentReport& answer) {
     if (answer.answer == wire::AgentOutcome::begun)
         job.queued = answer.took;
     else
-        finish(answer.id.value, answer.answer == job.expected, answer.why,
-               answer.took - job.queued);
+        finish(answer.id.value, answer.answer == job.expected, answer.why, answer.took - job.queued,
+               answer.power);
 }
 
-void Fencing::finish(std::uint64_t number, bool succeeded, const std::string& why, Duration took) {
+void Fencing::finish(std::uint64_t number, bool succeeded, const std::string& why, Duration took,
+                     wire::PowerReply power) {
     const auto entry = jobs_.find(number);
     if (entry == jobs_.end()) return;
     const Job finished = std::move(entry->second);
     jobs_.erase(entry);
     set_timer();
     const std::string shown = wire::sanitize(why, inquest::fence_why_bytes_max);
-    if (finished.on_done) return finished.on_done(succeeded, shown, took);
+    if (finished.on_done) return finished.on_done(succeeded, {shown, power}, took);
     journal_.log(succeeded ? Level::notice : Level::error,
                  fmt::format("fence: {} {} {}: {}", finished.device,
                              succeeded ? "has fenced" : "has not fenced", finished.node, shown));
     answered_({finished.id, succeeded ? FenceStatus::done : FenceStatus::failed,
-               succeeded ? "" : shown,
-               succeeded && wire::power_reply_of(why) == wire::PowerReply::already_off});
+               succeeded ? "" : shown, succeeded && power == wire::PowerReply::already_off});
 }
 
 /// inquest-fenced enforces its own time limits; this covers one that hangs or was suspended. It

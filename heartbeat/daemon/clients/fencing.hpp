@@ -29,7 +29,7 @@ class Fencing {
  public:
     using Answered = std::function<void(const agreement::FenceResult&)>;
     /// Whether the job succeeded, the device's output, and how long the agent ran.
-    using JobDone = std::function<void(bool, const std::string&, Duration)>;
+    using JobDone = std::function<void(bool, const wire::DeviceReply&, Duration)>;
 
     Fencing(boost::asio::io_context& io, std::filesystem::path socket, Journal& journal,
             const ClusterState& state, Answered answered);
@@ -80,7 +80,8 @@ class Fencing {
     void read_replies();
     void on_disconnect(const std::string& why);
     void take(const wire::AgentReport& answer);
-    void finish(std::uint64_t number, bool succeeded, const std::string& why, Duration took = {});
+    void finish(std::uint64_t number, bool succeeded, const std::string& why, Duration took = {},
+                wire::PowerReply power = wire::PowerReply::none);
     void expire_jobs();
     void set_timer();
 

@@ -80,8 +80,7 @@ void GuardClient::on_report(const wire::GuardReport& report) {
 void GuardClient::take(const wire::GuardStatus& status) {
     const std::string before = status_ ? status_->error : "";
     // Each start of the guard reports a hypervisor and a hook that have not answered yet.
-    const bool is_starting =
-        !status_ || wire::host_error_of(status.error) == wire::HostError::untested_hook;
+    const bool is_starting = !status_ || status.error_kind == wire::HostError::untested_hook;
     if (status.error != before)
         journal_.log(status.error.empty() || is_starting ? Level::notice : Level::error,
                      "guard: " + (status.error.empty() ? "the hypervisor is ready" : status.error));

@@ -37,7 +37,7 @@ class GuardClient {
         std::function<wire::LeaseUpdate()> lease;
         /// The lease alone: it keeps running VMs alive while no DesiredState can be sent.
         std::function<wire::LeaseUpdate()> lease_without_ledger;
-        /// Adds what the ledger does not hold: the handled failures, and the lost uplinks.
+        /// Adds what the ledger does not hold: handled failures, lost uplinks and migration paths.
         std::function<void(wire::DesiredState&)> complete;
         /// The guard has sent its status, or has disconnected (nothing). After an error the guard
         /// is not trusted, and gets no desired state.

@@ -23,10 +23,9 @@ std::string saved_in(const std::filesystem::path& file, Journal& journal) {
 }
 
 fencing::CommandResult::Outcome outcome_of(fencing::DeviceCommand::Action action, bool is_good,
-                                           const std::string& why) {
+                                           wire::PowerReply power) {
     using Outcome = fencing::CommandResult::Outcome;
     if (!is_good) return Outcome::failed;
-    const wire::PowerReply power = wire::power_reply_of(why);
     if (action != fencing::DeviceCommand::Action::status)
         return power == wire::PowerReply::already_off ? Outcome::is_off : Outcome::switched;
     if (power == wire::PowerReply::on) return Outcome::is_on;
@@ -71,8 +70,8 @@ void StorageDevices::run(const fencing::DeviceCommand& order) {
     if (order.action == Action::elect) return run_ceph_action(order, wire::CephAction::elect);
     if (order.action == Action::mark_dead)
         return run_ceph_action(order, wire::CephAction::mark_dead);
-    const auto done = [this, order](bool is_good, const std::string& why, Duration) {
-        finish(order, is_good, why);
+    const auto done = [this, order](bool is_good, const wire::DeviceReply& reply, Duration) {
+        finish(order, is_good, reply);
     };
     const auto ask = order.action == Action::status ? &Fencing::probe
                      : order.action == Action::off  ? &Fencing::refence_storage
@@ -81,11 +80,12 @@ void StorageDevices::run(const fencing::DeviceCommand& order) {
 }
 
 void StorageDevices::run_ceph_action(const fencing::DeviceCommand& order, wire::CephAction action) {
-    const auto done = [this, order, action](bool is_good, const std::string& why, Duration) {
+    const auto done = [this, order, action](bool is_good, const wire::DeviceReply& reply,
+                                            Duration) {
         journal_.log(is_good ? Level::notice : Level::warning,
                      fmt::format("storage: {} ran {} for {}{}: {}", order.device.name, word(action),
-                                 order.node, is_good ? "" : " in vain", why));
-        finish(order, is_good, why);
+                                 order.node, is_good ? "" : " in vain", reply.text));
+        finish(order, is_good, reply);
     };
     running_[order.id] = {&ceph_actions_,
                           ceph_actions_.run_ceph_action(action, order.device, order.target,
@@ -93,14 +93,15 @@ void StorageDevices::run_ceph_action(const fencing::DeviceCommand& order, wire::
 }
 
 void StorageDevices::finish(const fencing::DeviceCommand& order, bool is_good,
-                            const std::string& why) {
+                            const wire::DeviceReply& reply) {
     running_.erase(order.id);
-    decisions_.take({order.id, outcome_of(order.action, is_good, why), why}, read_clocks().now);
+    decisions_.take({order.id, outcome_of(order.action, is_good, reply.power), reply.text},
+                    read_clocks().now);
     if (order.action == fencing::DeviceCommand::Action::on) {
         const std::string trouble = own_access().error();
         if (is_good)
-            journal_.log(Level::notice,
-                         fmt::format("storage: {} unfenced this node: {}", order.device.name, why));
+            journal_.log(Level::notice, fmt::format("storage: {} unfenced this node: {}",
+                                                    order.device.name, reply.text));
         else if (trouble != logged_trouble_)
             journal_.log(Level::error, "storage: no VM is placed on this node: " + trouble);
         logged_trouble_ = trouble;

@@ -48,7 +48,7 @@ class StorageDevices {
  private:
     void run(const fencing::DeviceCommand& order);
     void run_ceph_action(const fencing::DeviceCommand& order, wire::CephAction action);
-    void finish(const fencing::DeviceCommand& order, bool is_good, const std::string& why);
+    void finish(const fencing::DeviceCommand& order, bool is_good, const wire::DeviceReply& reply);
     void save();
 
     Fencing& fencing_;

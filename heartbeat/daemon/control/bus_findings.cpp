@@ -1,7 +1,6 @@
 #include "heartbeat/daemon/control/bus_findings.hpp"
 
 #include <fmt/format.h>
-#include <nlohmann/json.hpp>
 
 #include <array>
 
@@ -33,10 +32,10 @@ std::uint64_t count(const bus::Counters& counters, Refusal refusal) {
 
 }  // namespace
 
-std::vector<BusFinding> bus_findings(const bus::Counters& counters) {
-    std::vector<BusFinding> found;
+api::Checks bus_findings(const bus::Counters& counters) {
+    api::Checks found;
     if (counters.unauthentic > 0) {
-        found.push_back({"bus: not authentic",
+        found.push_back({"bus: not authentic", api::Check::warning,
                          fmt::format("{} datagrams without this cluster's key since startup",
                                      counters.unauthentic),
                          "a node with an old key or a foreign host sends to the bus port; find it "
@@ -45,26 +44,26 @@ std::vector<BusFinding> bus_findings(const bus::Counters& counters) {
     for (const BusCure& cure : bus_cures) {
         if (count(counters, cure.refusal) == 0) continue;
         found.push_back(
-            {fmt::format("bus: refused: {}", word(cure.refusal)),
+            {fmt::format("bus: refused: {}", word(cure.refusal)), api::Check::warning,
              fmt::format("{} messages {} since startup", count(counters, cure.refusal), cure.what),
              cure.remedy});
     }
     return found;
 }
 
-nlohmann::ordered_json bus_counters(const bus::Counters& counters) {
-    nlohmann::ordered_json refused = nlohmann::ordered_json::object();
+api::BusCounters bus_counters(const bus::Counters& counters) {
+    api::CountsByReason refused;
     for (std::size_t i = 0; i < bus::refusals; ++i) {
         if (counters.refused[i] > 0)
-            refused[std::string(word(static_cast<Refusal>(i)))] = counters.refused[i];
+            refused.emplace_back(word(static_cast<Refusal>(i)), counters.refused[i]);
     }
-    return {{"sent", counters.sent},
-            {"received", counters.received},
-            {"lost_full", counters.lost_full},
-            {"lost_nobody", counters.lost_nobody},
-            {"lost_unread", counters.lost_unread},
-            {"unauthentic", counters.unauthentic},
-            {"refused", std::move(refused)}};
+    return {.sent = counters.sent,
+            .received = counters.received,
+            .lost_full = counters.lost_full,
+            .lost_nobody = counters.lost_nobody,
+            .lost_unread = counters.lost_unread,
+            .unauthentic = counters.unauthentic,
+            .refused = std::move(refused)};
 }
 
 }  // namespace inquest::daemon

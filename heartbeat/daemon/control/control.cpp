@@ -165,6 +165,13 @@ void Control::answer(const Handle& client, const std::string& text) {
     write_apart(client, std::get<LongReply>(std::move(reply)));
 }
 
+void Control::run_apart(std::function<void()> work, std::function<void()> done) {
+    asio::post(writer_, [this, first = std::move(work), then = std::move(done)]() mutable {
+        first();
+        asio::post(io_, std::move(then));
+    });
+}
+
 /// The other thread only carries the client's handle. The event loop alone uses the client.
 void Control::write_apart(const Handle& client, LongReply reply) {
     client->answering = true;

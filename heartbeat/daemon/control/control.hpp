@@ -67,6 +67,8 @@ class Control {
     /// Answers one request that waited for time: once after each beat.
     /// False: no client waits.
     bool serve_waiting();
+    /// Runs `work` on the thread of the long replies, and then `done` on the event loop.
+    void run_apart(std::function<void()> work, std::function<void()> done);
 
  private:
     struct Client;

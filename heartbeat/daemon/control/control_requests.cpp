@@ -37,6 +37,8 @@ Reply ControlRequests::reply(const wire::Request& request) {
         case wire::Verb::backup:
         case wire::Verb::probe:
         case wire::Verb::recover: return membership_.reply(request, node_);
+        case wire::Verb::findings: return findings_.findings_reply();
+        case wire::Verb::checked: return findings_.take_check(request.findings);
         case wire::Verb::events: break;
     }
     return std::string("{}");
@@ -52,7 +54,8 @@ std::string ControlRequests::find_domain(const std::string& name) {
     if (!guard_.has_guard())
         return refused("inquest-guardd does not run", "systemctl start inquest-guardd");
     const std::string error = guard_.status() ? guard_.status()->error : "";
-    const wire::HostError kind = wire::host_error_of(error);
+    const wire::HostError kind =
+        guard_.status() ? guard_.status()->error_kind : wire::HostError::none;
     if (kind == wire::HostError::untested_hook || kind == wire::HostError::slow_hypervisor)
         return domain_reply(nullptr);
     if (kind != wire::HostError::none) return refused(error, "see `journalctl -u inquest-guardd`");

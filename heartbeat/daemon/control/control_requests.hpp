@@ -5,6 +5,7 @@
 #pragma once
 
 #include "heartbeat/daemon/clients/guard_client.hpp"
+#include "heartbeat/daemon/control/finding_exchange.hpp"
 #include "heartbeat/daemon/control/reply_context.hpp"
 #include "heartbeat/daemon/host/journal.hpp"
 #include "heartbeat/daemon/host/reply.hpp"
@@ -20,12 +21,14 @@ namespace inquest::daemon {
 class ControlRequests {
  public:
     ControlRequests(MemberId self, const Node& node, Membership& membership, GuardClient& guard,
-                    Journal& journal, std::function<ReplyContext()> context)
+                    Journal& journal, FindingExchange& findings,
+                    std::function<ReplyContext()> context)
         : self_(self),
           node_(node),
           membership_(membership),
           guard_(guard),
           journal_(journal),
+          findings_(findings),
           context_(std::move(context)) {}
 
     Reply reply(const wire::Request& request);
@@ -39,6 +42,7 @@ class ControlRequests {
     Membership& membership_;
     GuardClient& guard_;
     Journal& journal_;
+    FindingExchange& findings_;
     std::function<ReplyContext()> context_;
 };
 

@@ -9,14 +9,14 @@
 
 namespace inquest::daemon {
 
-void check_panic_reception(const ReplyContext& context, nlohmann::ordered_json& checks) {
+void check_panic_reception(const ReplyContext& context, api::Checks& checks) {
     constexpr const char* name = "panics of peers";
     const PanicReception& reception = context.panics;
     if (!reception.port) return;
     if (reception.error)
         return checks.push_back(
-            check(name, "warning", reception.error->message,
-                  "free the port, or set another netconsole.port on all nodes"));
+            api::Check{name, api::Check::warning, reception.error->message,
+                       "free the port, or set another netconsole.port on all nodes"});
     std::vector<std::string> ready;
     std::vector<std::string> silent;
     for (const MemberConfig& member : context.config.cluster.members) {
@@ -31,7 +31,7 @@ void check_panic_reception(const ReplyContext& context, nlohmann::ordered_json& 
     if (!silent.empty())
         what += "; nothing arrives from " + join(silent, ", ") +
                 " (see `inquest doctor` there, and the firewall here)";
-    checks.push_back(check(name, "ok", what, ""));
+    checks.push_back(api::Check{name, api::Check::ok, what});
 }
 
 }  // namespace inquest::daemon

@@ -1,5 +1,6 @@
 #include "heartbeat/daemon/control/doctor_reply.hpp"
 
+#include "heartbeat/api/doctor.hpp"
 #include "heartbeat/core/cluster/fence_story.hpp"
 #include "heartbeat/core/cluster/self_fencing_rules.hpp"
 #include "heartbeat/core/node/lease.hpp"
@@ -8,19 +9,19 @@
 #include "heartbeat/daemon/control/doctor_checks.hpp"
 #include "heartbeat/daemon/control/fence_replies.hpp"
 #include "heartbeat/daemon/control/health_reply.hpp"
-#include "heartbeat/daemon/control/link_replies.hpp"
-#include "heartbeat/daemon/host/json_text.hpp"
+#include "heartbeat/watchdog/trust.hpp"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
-#include <nlohmann/json.hpp>
 
 #include <algorithm>
 
 namespace inquest::daemon {
 namespace {
 
-using nlohmann::ordered_json;
+/// libknet reports at most this until it has measured a link, which can take minutes in front of a
+/// black hole. The full-size probes report that.
+constexpr std::size_t unmeasured_mtu_bytes = 469;
 
 std::string listed(const std::vector<std::string>& names) {
     return fmt::format("{}", fmt::join(names, ", "));
@@ -28,7 +29,7 @@ std::string listed(const std::vector<std::string>& names) {
 
 /// One line for each path that the bus goes over: to whom it does not get through, and where its
 /// longest ordinary messages need more than one datagram.
-void check_bus(const ReplyContext& k, ordered_json& checks) {
+void check_bus(const ReplyContext& k, const NodeReport& report, api::Checks& checks) {
     if (k.membership.runner() == nullptr || k.membership.removed()) return;
     const auto links = k.membership.runner()->links();
     for (std::size_t i = 0; i < k.config.cluster.paths.size(); ++i) {
@@ -39,20 +40,18 @@ void check_bus(const ReplyContext& k, ordered_json& checks) {
             const std::string& peer = k.config.cluster.members[*position].name;
             const bool is_up = link.carrying == bus::Carrying::up;
             (is_up ? up : down).push_back(peer);
-            if (is_up && link.mtu_bytes > 0 && link.mtu_bytes < bus::message_bytes_max)
+            if (is_up && link.mtu_bytes > unmeasured_mtu_bytes &&
+                link.mtu_bytes < bus::message_bytes_max)
                 narrow.push_back(fmt::format("{} ({} bytes)", peer, link.mtu_bytes));
         }
         const std::string name = "bus on " + k.config.cluster.paths[i].name;
-        if (!down.empty())
-            checks.push_back(check(name, "warning", "no connection to " + listed(down),
-                                   "see `inquest status`; if that node is up and its heartbeats "
-                                   "pass, open UDP port 7741 as well"));
+        if (!down.empty()) checks.push_back(bus_down_check(k, report, i, down));
         if (!narrow.empty())
-            checks.push_back(check(name, "warning",
-                                   "the path MTU is too small to " + listed(narrow),
-                                   "set the same MTU on all NICs and switches of this path"));
+            checks.push_back(api::Check{name, api::Check::warning,
+                                        "the path MTU is too small to " + listed(narrow),
+                                        "set the same MTU on all NICs and switches of this path"});
         if (down.empty() && narrow.empty() && !up.empty())
-            checks.push_back(check(name, "ok", "connected to " + listed(up), ""));
+            checks.push_back(api::Check{name, api::Check::ok, "connected to " + listed(up)});
     }
 }
 
@@ -64,22 +63,28 @@ bool bus_is_up(const ReplyContext& k) {
     });
 }
 
-void check_peers(const NodeReport& report, ordered_json& checks) {
+void check_peers(const NodeReport& report, bool agrees, api::Checks& checks) {
     for (const PeerReport& peer : report.peers) {
         if (peer.has_duplicate)
-            checks.push_back(check("machine of " + peer.name, "failed",
-                                   "two machines run under this name, and one of them is a copy",
-                                   "power off the copy, or run `inquest reset-node` on it"));
+            checks.push_back(
+                api::Check{"machine of " + peer.name, api::Check::failed,
+                           "two machines run under this name, and one of them is a copy",
+                           "power off the copy, or run `inquest reset-node` on it"}
+                    .coded("node-duplicate", peer.name));
         if (!peer.config_differs) continue;
-        checks.push_back(check(
-            "configuration of " + peer.name, "warning", "its cluster.toml differs from this node's",
-            "make cluster.toml the same on all nodes, then restart inquestd one node at a time"));
+        checks.push_back(
+            api::Check{"configuration of " + peer.name, api::Check::warning,
+                       "its cluster.toml differs from this node's",
+                       agrees ? "one of the two lags behind the ledger; see `inquest doctor` there"
+                              : "make cluster.toml the same on all nodes, then restart inquestd "
+                                "one node at a time"}
+                .coded("config-differs"));
     }
 }
 
 /// The refused heartbeats that need an administrator's attention.
 void check_refused(std::map<std::string, std::uint64_t> refused, const NodeReport& report,
-                   bool agrees, ordered_json& checks) {
+                   bool agrees, api::Checks& checks) {
     // A delayed beat from before a restart is ancient too. A lost boot file silences its node.
     const auto is_heard = [](const PeerReport& peer) {
         return peer.verdict == Verdict::alive || peer.verdict == Verdict::degraded;
@@ -108,79 +113,82 @@ void check_refused(std::map<std::string, std::uint64_t> refused, const NodeRepor
     for (const Cure& cure : cures) {
         const auto found = refused.find(cure.reason);
         if (found == refused.end()) continue;
-        checks.push_back(check(std::string("refused: ") + cure.reason, "warning",
-                               fmt::format("{} ({} since startup)", cure.what, found->second),
-                               // Where members agree nobody keeps files alike by hand.
-                               agrees && cure.is_in_files
-                                   ? "a node was removed or has not joined; check `inquest status` "
-                                     "there, and stop it with `inquest reset-node`"
-                                   : cure.remedy));
+        checks.push_back(
+            api::Check{std::string("refused: ") + cure.reason, api::Check::warning,
+                       fmt::format("{} ({} since startup)", cure.what, found->second),
+                       // Where members agree nobody keeps files alike by hand.
+                       agrees && cure.is_in_files
+                           ? "a node was removed or has not joined; check `inquest status` "
+                             "there, and stop it with `inquest reset-node`"
+                           : cure.remedy});
     }
 }
 
 /// Nothing without a ledger: nobody could condemn this node, and nobody grants it a lease.
-void check_lease(const LeaseReport& report, const std::string& self, ordered_json& checks) {
+void check_lease(const LeaseReport& report, const std::string& self, api::Checks& checks) {
     if (!report.remaining) return;
     if (*report.remaining > Duration::zero()) {
-        checks.push_back(check(
-            "lease", "ok",
-            fmt::format("survives a loss of all networks for {}", format_duration(report.length)),
-            ""));
+        checks.push_back(api::Check{
+            "lease", api::Check::ok,
+            fmt::format("survives a loss of all networks for {}", format_duration(report.length))});
         return;
     }
-    checks.push_back(
-        check("lease", "warning",
-              fmt::format("no lease; fewer than {} of {} voters have renewed it in the last {}",
-                          lease_quorum(report.grants.size()), report.grants.size(),
-                          format_duration(report.length)),
-              fmt::format("see `inquest explain {}` for the voters that grant the lease", self)));
+    checks.push_back(api::Check{
+        "lease", api::Check::warning,
+        fmt::format("no lease; fewer than {} of {} voters have renewed it in the last {}",
+                    lease_quorum(report.grants.size()), report.grants.size(),
+                    format_duration(report.length)),
+        fmt::format("see `inquest explain {}` for the voters that grant the lease", self)}
+                         .coded("no-lease"));
 }
 
-ordered_json check_supervisor(const ReplyContext& k) {
+api::Check check_supervisor(const ReplyContext& k) {
     if (!k.kept)
-        return check("keeper", "warning",
-                     "not running, so this node counts as lost if inquestd crashes",
-                     "start inquestd without --no-keeper");
-    return check("keeper", "ok",
-                 fmt::format("sends heartbeats for {} if inquestd crashes",
-                             format_duration(k.config.cluster.timing.restart_grace)),
-                 "");
+        return api::Check{"keeper", api::Check::warning,
+                          "not running, so this node counts as lost if inquestd crashes",
+                          "start inquestd without --no-keeper"};
+    return api::Check{"keeper", api::Check::ok,
+                      fmt::format("sends heartbeats for {} if inquestd crashes",
+                                  format_duration(k.config.cluster.timing.restart_grace))};
 }
 
 /// Nothing where the cluster only observes, or node.toml names none: then no guarded VM may run
 /// here.
-void check_watchdog(const ReplyContext& k, const WatchdogReport& report, ordered_json& checks) {
+void check_watchdog(const ReplyContext& k, const WatchdogReport& report, api::Checks& checks) {
     const WatchdogControl& watchdog = k.watchdog;
     if (watchdog.error()) {
-        checks.push_back(check("watchdog", "warning", *watchdog.error(),
-                               "no guarded VM runs on this node until the watchdog is open"));
+        checks.push_back(api::Check{"watchdog", api::Check::warning, *watchdog.error(),
+                                    "no guarded VM runs on this node until the watchdog is open"}
+                             .coded("watchdog-not-open"));
         return;
     }
     if (!report.open) {
-        checks.push_back(check(
-            "watchdog", "ok",
+        checks.push_back(api::Check{
+            "watchdog", api::Check::ok,
             k.config.watchdog ? "not open yet; it opens with the first lease after `inquest arm`"
-                              : "not configured in node.toml, so no guarded VM runs on this node",
-            ""));
+                              : "not configured in node.toml, so no guarded VM runs on this node"});
         return;
     }
     if (watchdog.holder_error())
-        checks.push_back(
-            check("holder", "failed", *watchdog.holder_error(),
-                  "see `journalctl -u inquestd`; run `inquest maintenance on` before a restart"));
+        checks.push_back(api::Check{
+            "holder", api::Check::failed, *watchdog.holder_error(),
+            "see `journalctl -u inquestd`; run `inquest maintenance on` before a restart"}
+                             .coded("watchdog-no-holder"));
     if (!report.fed) {
-        checks.push_back(check(
-            "watchdog", "failed",
+        checks.push_back(api::Check{
+            "watchdog", api::Check::failed,
             fmt::format("not fed for {}: this machine is reset within {}",
                         format_duration(*report.starved_for), format_duration(report.reset_within)),
-            "see `inquest explain self`"));
+            "see `inquest explain self`"}
+                             .coded("watchdog-not-fed"));
         return;
     }
     if (const auto error = watchdog.feed_failure()) {
         checks.push_back(
-            check("watchdog", "failed",
-                  fmt::format("it cannot be fed ({}), so this machine may be reset", *error),
-                  "move the VMs away, then check the device or watchdog-mux"));
+            api::Check{"watchdog", api::Check::failed,
+                       fmt::format("it cannot be fed ({}), so this machine may be reset", *error),
+                       "move the VMs away, then check the device or watchdog-mux"}
+                .coded("watchdog-not-fed"));
         return;
     }
     const bool is_trusted = !watchdog.watchdog() || watchdog.watchdog()->trusted == Trusted::yes;
@@ -189,55 +197,62 @@ void check_watchdog(const ReplyContext& k, const WatchdogReport& report, ordered
             ? fmt::format("resets this machine within {} of its last lease",
                           format_duration(report.reset_within))
             : "since `inquest disarm`, the end of the lease does not reset this machine";
-    checks.push_back(check("watchdog", is_trusted ? "ok" : "warning",
-                           fmt::format("{}: {}{}", watchdog.device(), effect,
-                                       watchdog.doubt() ? "; " + *watchdog.doubt() : ""),
-                           is_trusted ? ""
-                                      : "configure a hardware watchdog, or state why this one is "
-                                        "reliable in `trusted_because` in node.toml"));
+    const char* const remedy = k.config.watchdog && !k.config.watchdog->trusted_because.empty()
+                                   ? inquest::watchdog::reboot_for_trust
+                                   : "configure a hardware watchdog, or state why this one is "
+                                     "reliable in `trusted_because` in node.toml; then reboot";
+    checks.push_back(api::Check{"watchdog", is_trusted ? api::Check::ok : api::Check::warning,
+                                fmt::format("{}: {}{}", watchdog.device(), effect,
+                                            watchdog.doubt() ? "; " + *watchdog.doubt() : ""),
+                                is_trusted ? "" : remedy}
+                         .coded("power-cut-no-failover"));
 }
 
 /// New rules wait for members that do not know them; only the coordinator is told who that is.
-void check_releases(const ReplyContext& k, ordered_json& checks) {
+void check_releases(const ReplyContext& k, api::Checks& checks) {
     const AgreementRunner* runner = k.membership.runner();
     if (runner == nullptr || k.membership.removed()) return;
     std::vector<std::string> older;
     for (const MemberId member : runner->agreement().level_blockers())
         older.push_back(runner->agreement().state().member(member)->name);
     if (older.empty()) return;
-    checks.push_back(check(
-        "releases", "warning",
+    checks.push_back(api::Check{
+        "releases", api::Check::warning,
         fmt::format("{} run{} an older release or {} offline, so the features of {} are disabled",
                     listed(older), older.size() == 1 ? "s" : "", older.size() == 1 ? "is" : "are",
                     first_version_of(supported_level)),
-        "upgrade them one by one, or remove a node that is permanently lost"));
+        "upgrade them one by one, or remove a node that is permanently lost"}
+                         .coded("upgrade-unfinished"));
 }
 
 /// How long it takes until a node that nobody hears has certainly reset itself.
-void check_takeover(const ReplyContext& k, ordered_json& checks) {
+void check_takeover(const ReplyContext& k, api::Checks& checks) {
     if (!k.membership.follows_ledger() || k.membership.removed()) return;
     const ClusterState& state = k.membership.runner()->agreement().state();
     std::vector<std::string> waits;
     for (const AgreedMember& member : state.members) {
         if (state.armed == Armed::yes && member.enforcement != Enforcement::on)
-            checks.push_back(
-                check("failover of " + member.name, "warning",
-                      "it has not enforced its lease since `inquest disarm`, so only a power-off, "
-                      "a reboot or `inquest confirm-off` lets its VMs fail over",
-                      "it needs a lease and an open watchdog; see `inquest doctor` there"));
+            checks.push_back(api::Check{
+                "failover of " + member.name, api::Check::warning,
+                "it has not enforced its lease since `inquest disarm`, so only a power-off, "
+                "a reboot or `inquest confirm-off` lets its VMs fail over",
+                "it needs a lease and an open watchdog; see `inquest doctor` there"}
+                                 .coded("lease-not-enforced", member.name));
         if (!member.self_fencing || member.enforcement != Enforcement::on) continue;
         if (const std::string why = why_self_is_void(member); !why.empty())
-            checks.push_back(check("failover of " + member.name, "warning", why,
-                                   "remove `self` from its levels, or set `trusted_because` in "
-                                   "its node.toml"));
+            checks.push_back(api::Check{"failover of " + member.name, api::Check::warning, why,
+                                        "remove `self` from its levels, or follow the advice of "
+                                        "`inquest doctor` on its watchdog there"}
+                                 .coded("power-cut-no-failover", member.name));
         if (!can_self_fence(member)) {
             const auto& levels = member.fence.levels;
             if (std::none_of(levels.begin(), levels.end(), has_device))
-                checks.push_back(
-                    check("failover of " + member.name, "warning",
-                          "its VMs cannot fail over automatically: no fence device or watchdog can "
-                          "confirm fencing",
-                          "give it a fence device, or a trusted watchdog and the level `self`"));
+                checks.push_back(api::Check{
+                    "failover of " + member.name, api::Check::warning,
+                    "its VMs cannot fail over automatically: no fence device or watchdog can "
+                    "confirm fencing",
+                    "give it a fence device, or a trusted watchdog and the level `self`"}
+                                     .coded("node-unfenceable", member.name));
             continue;
         }
         const Duration wait = self_fence_time(state, *member.self_fencing);
@@ -245,102 +260,113 @@ void check_takeover(const ReplyContext& k, ordered_json& checks) {
     }
     if (waits.empty()) return;
     checks.push_back(
-        check("self-fence", "ok",
-              "time from a node's last heartbeat to its guaranteed reset: " + listed(waits), ""));
+        api::Check{"self-fence", api::Check::ok,
+                   "time from a node's last heartbeat to its guaranteed reset: " + listed(waits)});
 }
 
-ordered_json check_events(const EventLog::Health& event_log) {
+api::Check check_events(const EventLog::Health& event_log) {
     const std::string lost =
         event_log.lost == 0 ? "" : fmt::format("; {} were lost since startup", event_log.lost);
     if (!event_log.error && event_log.damaged > 0) {
-        return check("events", "warning",
-                     fmt::format("damaged events in events.db are skipped ({} so far){}",
-                                 event_log.damaged, lost),
-                     "check the disk; the other events are unaffected");
+        return api::Check{"events", api::Check::warning,
+                          fmt::format("damaged events in events.db are skipped ({} so far){}",
+                                      event_log.damaged, lost),
+                          "check the disk; the other events are unaffected"};
     }
     if (!event_log.error) {
-        return check("events", event_log.lost == 0 ? "ok" : "warning",
-                     "written to events.db" + lost,
-                     event_log.lost == 0 ? "" : "check whether the disk is full or slow");
+        return api::Check{"events", event_log.lost == 0 ? api::Check::ok : api::Check::warning,
+                          "written to events.db" + lost,
+                          event_log.lost == 0 ? "" : "check whether the disk is full or slow"};
     }
-    return check("events", "warning", event_log.error->message,
-                 fmt::format("{} events are buffered in memory{}", event_log.unsaved, lost));
+    return api::Check{"events", api::Check::warning, event_log.error->message,
+                      fmt::format("{} events are buffered in memory{}", event_log.unsaved, lost)};
 }
 
-void check_state_disks(const ReplyContext& k, ordered_json& checks) {
+void check_state_disks(const ReplyContext& k, api::Checks& checks) {
     const AgreementRunner* runner = k.membership.runner();
     if (runner == nullptr) return;
     for (const MemberConfig& member : k.config.cluster.members) {
         const auto error = disk_error(runner->disk_of(member.id));
         if (!error) continue;
-        checks.push_back(check("state disk of " + member.name, "failed", *error,
-                               "its VMs keep running, but cannot be moved or stopped meanwhile"));
+        checks.push_back(
+            api::Check{"state disk of " + member.name, api::Check::failed, *error,
+                       "its VMs keep running, but cannot be moved or stopped meanwhile"}
+                .coded("state-disk", member.name));
     }
 }
 
-void check_fences(const ReplyContext& k, ordered_json& checks) {
+void check_fences(const ReplyContext& k, api::Checks& checks) {
     const AgreementRunner* runner = k.membership.runner();
     if (runner == nullptr || runner->fenceability().empty()) return;
     std::size_t ready = 0;
     for (const fencing::Fenceability& one : runner->fenceability()) {
         if (const auto slow = slowness_of(one)) {
-            checks.push_back(check("fencing", "warning", slow->what, slow->remedy));
+            api::Check check{"fencing", api::Check::warning, slow->what, slow->remedy};
+            // A device that still fits its timeout is only advice.
+            if (slow->exceeds_timeout) {
+                check.code = "fence-device-slow";
+                check.subject = one.device.name;
+            }
+            checks.push_back(check);
             continue;
         }
         ready += one.ready.value_or(false) ? 1 : 0;
         if (!one.ready || *one.ready) continue;
         checks.push_back(
-            check("fencing", "warning",
-                  fmt::format("{} cannot fence {} from this node: {}", one.device.name, one.node,
-                              one.why),
-                  "see docs/guides/fencing.md; `inquest fence status` shows all nodes"));
+            api::Check{"fencing", api::Check::warning,
+                       fmt::format("{} cannot fence {} from this node: {}", one.device.name,
+                                   one.node, one.why),
+                       "see docs/guides/fencing.md; `inquest fence status` shows all nodes"}
+                .coded("fence-device-failed", one.device.name));
     }
     if (ready == runner->fenceability().size())
-        checks.push_back(
-            check("fencing", "ok",
-                  fmt::format("all {} fence devices that this node may use are ready", ready), ""));
+        checks.push_back(api::Check{
+            "fencing", api::Check::ok,
+            fmt::format("all {} fence devices that this node may use are ready", ready)});
 }
 
 }  // namespace
 
 std::string doctor_reply(const ReplyContext& k) {
     const NodeReport report = k.node.report(k.clocks.now);
-    ordered_json checks = ordered_json::array();
+    api::Checks checks;
     for (const Privilege& privilege : k.privileges) {
-        checks.push_back(check(privilege.name, privilege.granted ? "ok" : "warning", privilege.what,
-                               privilege.remedy));
+        checks.push_back(api::Check{privilege.name,
+                                    privilege.granted ? api::Check::ok : api::Check::warning,
+                                    privilege.what, privilege.remedy});
     }
     if (k.membership.removed()) {
-        checks.push_back(check("member", "failed", k.membership.exclusion().value_or(""),
-                               "run `inquest reset-node`, then invite this node again"));
-        return dump({{"checks", std::move(checks)}, {"refused", ordered_json::object()}});
+        checks.push_back(api::Check{"member", api::Check::failed,
+                                    k.membership.exclusion().value_or(""),
+                                    "run `inquest reset-node`, then invite this node again"}
+                             .coded("node-removed"));
+        return api::to_json(api::Doctor{.checks = std::move(checks)});
     }
     checks.push_back(check_supervisor(k));
     check_paths(k, report, checks);
-    for (const netmon::Finding& finding : link_findings(k))
-        checks.push_back(check(finding.name, finding.remedy.empty() ? "ok" : "warning",
-                               finding.what, finding.remedy));
-    check_bus(k, checks);
-    check_peers(report, checks);
-    checks.push_back(
-        check("waking in time", report.stalls.cannot_testify ? "warning" : "ok",
-              report.stalls.count == 0
-                  ? std::string("no scheduling delay since startup")
-                  : fmt::format("{} scheduling delay{} since startup ({} in total, longest {})",
-                                report.stalls.count, report.stalls.count == 1 ? "" : "s",
-                                format_duration(report.stalls.total),
-                                format_duration(report.stalls.longest)),
-              report.stalls.cannot_testify ? "this node is too busy to monitor its peers; give "
-                                             "inquestd real-time priority and a CPU"
-                                           : ""));
+    check_links(k, checks);
+    check_bus(k, report, checks);
+    check_peers(report, k.membership.follows_ledger(), checks);
+    checks.push_back(api::Check{
+        "waking in time", report.stalls.cannot_testify ? api::Check::warning : api::Check::ok,
+        report.stalls.count == 0
+            ? std::string("no scheduling delay since startup")
+            : fmt::format("{} scheduling delay{} since startup ({} in total, longest {})",
+                          report.stalls.count, report.stalls.count == 1 ? "" : "s",
+                          format_duration(report.stalls.total),
+                          format_duration(report.stalls.longest)),
+        report.stalls.cannot_testify ? "this node is too busy to monitor its peers; give "
+                                       "inquestd real-time priority and a CPU"
+                                     : ""}
+                         .coded("node-overloaded"));
     check_fences(k, checks);
     check_panic_reception(k, checks);
     checks.push_back(check_events(k.event_log));
     check_state_disks(k, checks);
     if (k.log_dropped > 0) {
-        checks.push_back(check("log", "warning",
-                               fmt::format("{} lines were dropped", k.log_dropped),
-                               "journald or the terminal is too slow"));
+        checks.push_back(api::Check{"log", api::Check::warning,
+                                    fmt::format("{} lines were dropped", k.log_dropped),
+                                    "journald or the terminal is too slow"});
     }
     const std::map<std::string, std::uint64_t> refused = refused_beats(k);
     check_refused(refused, report, k.membership.follows_ledger(), checks);
@@ -350,25 +376,25 @@ std::string doctor_reply(const ReplyContext& k) {
     check_releases(k, checks);
     check_guard(k, checks);
     if (report.isolated) {
-        checks.push_back(
-            check("hearing", "warning", "this node receives no heartbeats on any path",
-                  bus_is_up(k) ? "the bus works, so open the firewall for heartbeats too (UDP 7740)"
-                               : "check its links and switches; see `inquest explain self`"));
+        checks.push_back(api::Check{
+            "hearing", api::Check::warning, "this node receives no heartbeats on any path",
+            bus_is_up(k) ? "the bus works, so open the firewall for heartbeats too (UDP 7740)"
+                         : "check its links and switches; see `inquest explain self`"}
+                             .coded("no-quorum"));
     } else if (!report.quorate) {
-        checks.push_back(check("quorum", "warning", "this node has no quorum",
-                               "check connectivity with `inquest status --matrix`"));
+        checks.push_back(api::Check{"quorum", api::Check::warning, "this node has no quorum",
+                                    "check connectivity with `inquest status --matrix`"}
+                             .coded("no-quorum"));
     }
-    ordered_json bus = nullptr;
+    api::Doctor reply{.checks = std::move(checks),
+                      .refused = {refused.begin(), refused.end()},
+                      .beats = k.node.beats_heard()};
     if (const AgreementRunner* runner = k.membership.runner()) {
         const bus::Counters counters = runner->counters();
-        for (const BusFinding& finding : bus_findings(counters))
-            checks.push_back(check(finding.name, "warning", finding.what, finding.remedy));
-        bus = bus_counters(counters);
+        for (api::Check& found : bus_findings(counters)) reply.checks.push_back(std::move(found));
+        reply.bus = bus_counters(counters);
     }
-    return dump({{"checks", std::move(checks)},
-                 {"refused", refused},
-                 {"beats", k.node.beats_heard()},
-                 {"bus", std::move(bus)}});
+    return api::to_json(reply);
 }
 
 }  // namespace inquest::daemon

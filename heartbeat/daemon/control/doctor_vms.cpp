@@ -6,7 +6,9 @@
 #include "heartbeat/guests/host_findings.hpp"
 #include "heartbeat/guests/lock_waits.hpp"
 #include "heartbeat/guests/service_watch.hpp"
+#include "heartbeat/guests/storage_watch.hpp"
 #include "heartbeat/placement/scheduler.hpp"
+#include "heartbeat/wire/bus/released_sentences.hpp"
 
 #include <fmt/format.h>
 
@@ -15,59 +17,65 @@
 namespace inquest::daemon {
 namespace {
 
-using nlohmann::ordered_json;
-
 /// Where a guest's fault is one of this node, or would keep it from being started.
-void check_vm(const GuardedVm& vm, const wire::VmStatus& seen, ordered_json& checks) {
+void check_vm(const GuardedVm& vm, const wire::VmStatus& seen, api::Checks& checks) {
     const std::string name = "vm " + vm.name;
-    if (!seen.storage.empty())
-        checks.push_back(check(
-            name, "failed", "its storage does not answer: " + seen.storage,
-            "restore access to its storage, or see `inquest explain " + shell_word(vm.name) + "`"));
+    if (seen.is_storage_full)
+        checks.push_back(api::Check{name, api::Check::failed,
+                                    "its storage is full: " + seen.storage,
+                                    guests::full_storage_remedy}
+                             .coded("vm-storage-full", vm.name));
+    else if (!seen.storage.empty())
+        checks.push_back(api::Check{
+            name, api::Check::failed, "its storage does not answer: " + seen.storage,
+            "restore access to its storage, or see `inquest explain " + shell_word(vm.name) + "`"}
+                             .coded("vm-storage-lost", vm.name));
     else if (seen.state == wire::VmState::vetoed || seen.state == wire::VmState::failed ||
              seen.state == wire::VmState::unknown)
-        checks.push_back(check(name, "warning",
-                               fmt::format("{}: {}", wire::word(seen.state), seen.why),
-                               "see `inquest explain " + shell_word(vm.name) + "`"));
+        checks.push_back(api::Check{name, api::Check::warning,
+                                    fmt::format("{}: {}", wire::word(seen.state), seen.why),
+                                    "see `inquest explain " + shell_word(vm.name) + "`"}
+                             .coded("vm-failed", vm.name));
     else if (seen.epoch == 0 && wire::may_run(seen.state))
-        checks.push_back(
-            check(name, "warning", "it runs here but has no owner",
-                  "`inquest vm guard " + shell_word(vm.name) + "` here assigns it to this node"));
+        checks.push_back(api::Check{
+            name, api::Check::warning, "it runs here but has no owner",
+            "`inquest vm guard " + shell_word(vm.name) + "` here assigns it to this node"});
 }
 
 /// Could this node take them all over?
 void check_preflight(const ReplyContext& k, const ClusterState& state, MemberId self,
-                     ordered_json& checks) {
-    constexpr const char* name = "guarded VMs";
+                     api::Checks& checks) {
+    constexpr const char* name = guests::host_check_name;
     if (k.preflight == nullptr) {
-        checks.push_back(
-            check(name, "warning", "this node has not been checked for their requirements yet",
-                  "try again in a few seconds; if this persists, check the hypervisor and "
-                  "the VMs' storage on this node"));
+        checks.push_back(api::Check{
+            name, api::Check::warning, "this node has not been checked for their requirements yet",
+            "try again in a few seconds; if this persists, check the hypervisor and "
+            "the VMs' storage on this node"});
         return;
     }
-    const std::vector<guests::HostFinding> findings =
-        guests::host_findings(*k.preflight, state, self);
-    for (const guests::HostFinding& finding : findings)
-        checks.push_back(check(name, "warning", finding.what, finding.remedy));
+    const api::Checks findings = guests::host_findings(*k.preflight, state, self);
+    checks.insert(checks.end(), findings.begin(), findings.end());
     if (findings.empty())
-        checks.push_back(check(name, "ok", "this node meets their requirements", ""));
+        checks.push_back(api::Check{name, api::Check::ok, "this node meets their requirements"});
 }
 
-void check_hook(const ReplyContext& k, ordered_json& checks) {
+void check_hook(const ReplyContext& k, api::Checks& checks) {
     if (k.guard == nullptr) return;
-    const wire::HostError error = wire::host_error_of(k.guard->error);
+    const wire::HostError error = k.guard->error_kind;
     if (error == wire::HostError::none)
-        checks.push_back(
-            check("hook", "ok", "the hypervisor calls it before a guarded VM starts", ""));
+        checks.push_back(api::Check{"hook", api::Check::ok,
+                                    "the hypervisor calls it before a guarded VM starts"});
     else if (error == wire::HostError::untested_hook)
-        checks.push_back(check("hook", "warning", "its test is running", "try again in a moment"));
+        checks.push_back(
+            api::Check{"hook", api::Check::warning, "its test is running", "try again in a moment"}
+                .coded("node-takes-no-vms"));
     else if (error == wire::HostError::failed_hook)
-        checks.push_back(check("hook", "failed", k.guard->error,
-                               "no guarded VM starts here until this is fixed"));
+        checks.push_back(api::Check{"hook", api::Check::failed, k.guard->error,
+                                    "no guarded VM starts here until this is fixed"}
+                             .coded("node-takes-no-vms"));
 }
 
-void check_unguarded(const ClusterState& state, ordered_json& checks) {
+void check_unguarded(const ClusterState& state, api::Checks& checks) {
     for (const UnguardedVm& vm : state.vms.unguarded) {
         const std::string keep_node = guests::name_of(state, vm.keep_node);
         for (const MemberId member : vm.pending) {
@@ -78,16 +86,16 @@ void check_unguarded(const ClusterState& state, ordered_json& checks) {
                     : fmt::format(
                           "{} keeps the unguarded VM, and {} may still define or run a copy",
                           keep_node, node);
-            checks.push_back(check(
-                "vm " + vm.name, "warning", what,
+            checks.push_back(api::Check{
+                "vm " + vm.name, api::Check::warning, what,
                 fmt::format("on {}, see `virsh list --all` and `journalctl -u inquest-guardd`",
-                            node)));
+                            node)});
         }
     }
 }
 
 /// A cluster without live migration works, so the line never changes the exit code.
-void check_migration(const wire::Preflight& preflight, ordered_json& checks) {
+void check_migration(const wire::Preflight& preflight, api::Checks& checks) {
     std::vector<std::string> reached, unreached;
     std::string error;
     for (const wire::PeerConnection& peer : preflight.connections) {
@@ -95,32 +103,31 @@ void check_migration(const wire::Preflight& preflight, ordered_json& checks) {
         if (error.empty()) error = peer.error;
     }
     if (!unreached.empty())
-        checks.push_back(check("live migration", "ok",
-                               fmt::format("not available to {}, so a move there restarts the VM "
-                                           "({}); see docs/guides/moves.md",
-                                           join(unreached, ", "), error),
-                               ""));
-    else if (!reached.empty())
         checks.push_back(
-            check("live migration", "ok", "the hypervisor connects to " + join(reached, ", "), ""));
+            api::Check{"live migration", api::Check::ok,
+                       fmt::format("not available to {}, so a move there restarts the VM "
+                                   "({}); see docs/guides/moves.md",
+                                   join(unreached, ", "), error)});
+    else if (!reached.empty())
+        checks.push_back(api::Check{"live migration", api::Check::ok,
+                                    "the hypervisor connects to " + join(reached, ", ")});
 }
 
 /// Reporting alone is a valid choice, so the line never changes the exit code.
-void check_recovery_policy(const ClusterState& state, ordered_json& checks) {
+void check_recovery_policy(const ClusterState& state, api::Checks& checks) {
     const RecoveryPolicy policy = recovery_policy(state);
     std::vector<std::string> reported;
     if (policy.on_storage_loss == OnStorageLoss::report) reported.emplace_back("lost storage");
     if (policy.on_network_loss == OnNetworkLoss::report) reported.emplace_back("lost uplinks");
     if (state.level < 3 || reported.empty() || state.vms.list.empty()) return;
-    checks.push_back(check("recovery", "ok",
-                           fmt::format("by default, Inquest only reports {}; `inquest setup` "
-                                       "proposes to act (docs/guides/service.md)",
-                                       join(reported, " and ")),
-                           ""));
+    checks.push_back(api::Check{"recovery", api::Check::ok,
+                                fmt::format("by default, Inquest only reports {}; `inquest setup` "
+                                            "proposes to act (docs/guides/service.md)",
+                                            join(reported, " and "))});
 }
 
 /// The nodes that could take a VM over, but lack its uplink. The owner's lack is a VM's finding.
-void check_standby_uplinks(const guests::VmOverview& overview, ordered_json& checks) {
+void check_standby_uplinks(const guests::VmOverview& overview, api::Checks& checks) {
     for (const AgreedMember& member : overview.state.members) {
         std::map<std::string, std::vector<std::string>> vms_by_link;
         for (const GuardedVm& vm : overview.state.vms.list) {
@@ -133,22 +140,22 @@ void check_standby_uplinks(const guests::VmOverview& overview, ordered_json& che
         for (const auto& [link, vms] : vms_by_link) {
             const std::string others =
                 vms.size() > 1 ? fmt::format(" and {} more", vms.size() - 1) : "";
-            checks.push_back(check(
-                "uplinks", "warning", fmt::format("{} has no uplink for {}", member.name, link),
+            checks.push_back(api::Check{
+                "uplinks", api::Check::warning,
+                fmt::format("{} has no uplink for {}", member.name, link),
                 fmt::format("repair it, or {}{} would have no network after a failover to {}",
-                            vms.front(), others, member.name)));
+                            vms.front(), others, member.name)}
+                                 .coded("standby-no-uplink", member.name));
         }
     }
 }
 
-void check_nfs_locks(const wire::Preflight& preflight, ordered_json& checks) {
-    for (const guests::LockFinding& finding : guests::lock_findings(preflight))
-        checks.push_back(check("NFS locks", finding.remedy.empty() ? "ok" : "warning", finding.what,
-                               finding.remedy));
+void check_nfs_locks(const wire::Preflight& preflight, api::Checks& checks) {
+    for (const api::Check& found : guests::lock_findings(preflight)) checks.push_back(found);
 }
 
 /// A full node is no fault: `inquest capacity` judges whether the cluster has enough room.
-void check_placement(const ReplyContext& k, const AgreedMember& self, ordered_json& checks) {
+void check_placement(const ReplyContext& k, const AgreedMember& self, api::Checks& checks) {
     const AgreementRunner& runner = *k.membership.runner();
     const ClusterState& state = runner.agreement().state();
     const placement::Scheduler scheduler(state, runner.agreement().vm_hosts());
@@ -165,16 +172,16 @@ void check_placement(const ReplyContext& k, const AgreedMember& self, ordered_js
             example = fmt::format("; for {} it {}", vm.name, describe(*block, vm, self));
     }
     if (others == 0) return;
-    checks.push_back(check("placement", "ok",
-                           fmt::format("{} of {} VMs of other nodes fit here, each checked alone{}",
-                                       fitting, others, example),
-                           ""));
+    checks.push_back(
+        api::Check{"placement", api::Check::ok,
+                   fmt::format("{} of {} VMs of other nodes fit here, each checked alone{}",
+                               fitting, others, example)});
 }
 
 }  // namespace
 
 /// The guard is not checked on a witness, or while no VM is guarded.
-void check_guard(const ReplyContext& k, ordered_json& checks) {
+void check_guard(const ReplyContext& k, api::Checks& checks) {
     const AgreementRunner* runner = k.membership.runner();
     if (runner == nullptr) return;
     const ClusterState& state = runner->agreement().state();
@@ -184,14 +191,16 @@ void check_guard(const ReplyContext& k, ordered_json& checks) {
     const guests::VmOverview overview = vm_picture(snapshot);
     for (const GuardedVm& vm : snapshot.state.vms.list) {
         if (const auto since = k.outages.overdue_since(vm.uuid))
-            checks.push_back(check(
-                "vm " + vm.name, "failed",
+            checks.push_back(api::Check{
+                "vm " + vm.name, api::Check::failed,
                 "no node has reported it as running for " + format_duration(k.clocks.now - *since),
-                "see `inquest explain " + shell_word(vm.name) + "`"));
+                "see `inquest explain " + shell_word(vm.name) + "`"}
+                                 .coded("vm-down", vm.name));
         for (const guests::VmFinding& finding : guests::all_findings(overview, vm)) {
             // Snapshots are ordinary, and a node that has some is healthy.
-            const char* state_word = finding.kind == "snapshots" ? "ok" : "warning";
-            checks.push_back(check("vm " + vm.name, state_word, finding.what, finding.remedy));
+            const auto grade = finding.kind == "snapshots" ? api::Check::ok : api::Check::warning;
+            checks.push_back(api::Check{"vm " + vm.name, grade, finding.what, finding.remedy}.coded(
+                fmt::format("vm-{}", finding.kind), vm.name));
         }
     }
     check_standby_uplinks(overview, checks);
@@ -201,20 +210,19 @@ void check_guard(const ReplyContext& k, ordered_json& checks) {
     if (k.preflight != nullptr) check_migration(*k.preflight, checks);
     if (state.vms.list.empty() || member == nullptr || member->role == Role::witness) return;
     const guests::VmView::Room* room = runner->vm_view().room(self, k.clocks.now);
-    const wire::HostError error =
-        room == nullptr ? wire::HostError::no_guard : wire::host_error_of(room->error);
+    const wire::HostError error = room == nullptr ? wire::HostError::no_guard : room->error_kind;
     if (error == wire::HostError::untested_hook || error == wire::HostError::failed_hook) return;
     if (room == nullptr || !room->ready) {
-        checks.push_back(check("guard", "warning",
-                               room == nullptr ? wire::guard_absent : room->error,
-                               "no guarded VM starts here; see `systemctl status inquest-guardd "
-                               "libvirtd`"));
+        checks.push_back(api::Check{
+            "guard", api::Check::warning, room == nullptr ? wire::guard_absent : room->error,
+            "no guarded VM starts here; see `systemctl status inquest-guardd "
+            "libvirtd`"}
+                             .coded("node-takes-no-vms"));
         return;
     }
-    checks.push_back(check("guard", "ok",
-                           fmt::format("connected to the hypervisor; {} of {} MiB are free",
-                                       room->memory_free_mib, room->memory_mib),
-                           ""));
+    checks.push_back(api::Check{"guard", api::Check::ok,
+                                fmt::format("connected to the hypervisor; {} of {} MiB are free",
+                                            room->memory_free_mib, room->memory_mib)});
     check_preflight(k, state, self, checks);
     if (k.preflight != nullptr) check_nfs_locks(*k.preflight, checks);
     check_placement(k, *member, checks);

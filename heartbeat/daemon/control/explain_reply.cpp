@@ -188,10 +188,10 @@ std::string explain_reply(const ReplyContext& k, const std::string& node) {
     const MemberId id = k.node.roster().id(k.node.roster().index_of(name).value_or(0));
     const ReportedVerdict reported = reported_verdict(verdict, "", id, k);
     if (!reported.storage.empty()) explanation = with_storage(*explanation, name, reported.storage);
-    if (const auto disk = disk_error(disk_of(id, k));
-        disk && reported.verdict == word(Verdict::degraded))
+    if (const auto disk = disk_error(disk_of(id, k)); disk && reported.verdict == Verdict::degraded)
         explanation = with_state_disk(*explanation, name, *disk);
-    ordered_json json{{"node", name}, {"verdict", reported.verdict}, {"observer", report.name}};
+    ordered_json json{
+        {"node", name}, {"verdict", word(reported.verdict)}, {"observer", report.name}};
     json.update(tree(*explanation, k));
     return dump(json);
 }

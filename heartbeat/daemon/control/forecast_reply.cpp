@@ -3,16 +3,17 @@
 #include "heartbeat/core/cluster/fence_planning.hpp"
 #include "heartbeat/core/settings/digest.hpp"
 #include "heartbeat/guests/lock_waits.hpp"
+#include "netmon/local_side.hpp"
+#include "netmon/uplink.hpp"
 
 #include <algorithm>
 #include <cmath>
+#include <map>
 #include <set>
 #include <utility>
 
 namespace inquest::daemon {
 namespace {
-
-using nlohmann::ordered_json;
 
 std::vector<forecast::NodeInput> node_inputs(const ReplyContext& k) {
     std::vector<forecast::NodeInput> all;
@@ -50,6 +51,46 @@ bool is_san_storage(const std::string& storage) {
     return kind == "wwn" || kind == "wwid" || kind == "serial" || kind == "lvm" || kind == "dm";
 }
 
+/// The forecast takes the other nodes to be wired like this one.
+void add_wiring(const netmon::Table& table, const wire::Preflight& preflight,
+                std::vector<forecast::VmInput>& vms) {
+    using Cards = std::vector<const netmon::Link*>;
+    std::map<std::string, Cards> known;
+    const auto cards_below = [&](const std::string& name) -> const Cards& {
+        const auto [one, is_new] = known.try_emplace(name);
+        if (is_new) one->second = netmon::follow_uplink(table, name).cards;
+        return one->second;
+    };
+    const netmon::Link* corosync =
+        netmon::link_of(table, {{}, "", netmon::canonical(preflight.corosync_address)});
+    std::map<VmUuid, std::vector<const wire::GuestLink*>> links;
+    for (const wire::GuestLink& link : preflight.links) links[link.vm].push_back(&link);
+    for (forecast::VmInput& vm : vms) {
+        for (const wire::GuestLink* link : links[vm.vm]) {
+            const Cards& cards = cards_below(link->name);
+            if (!link->are_all_listed || cards != cards_below(links[vm.vm].front()->name))
+                vm.has_other_card = true;
+            if (corosync != nullptr && !cards.empty() && cards == cards_below(corosync->name))
+                vm.restart_reason = "corosync's only link shares that uplink";
+        }
+    }
+}
+
+/// One node to which the VM can migrate is enough.
+void add_restart_reasons(const ClusterState& state, const placement::Hosts& hosts,
+                         std::vector<forecast::VmInput>& vms) {
+    const placement::Scheduler scheduler(state, hosts);
+    for (forecast::VmInput& input : vms) {
+        const GuardedVm* vm = state.vms.vm(input.vm);
+        if (vm == nullptr || !vm->owner || !input.restart_reason.empty()) continue;
+        for (const placement::Host& host : hosts) {
+            if (host.member == vm->owner->member || !host.resources.ready) continue;
+            input.restart_reason = scheduler.restart_reason(*vm, host.member);
+            if (input.restart_reason.empty()) break;
+        }
+    }
+}
+
 std::vector<forecast::VmInput> vm_inputs(const ReplyContext& k, const ClusterState& state) {
     std::set<std::uint64_t> pools, luns;
     if (k.preflight != nullptr) {
@@ -68,6 +109,7 @@ std::vector<forecast::VmInput> vm_inputs(const ReplyContext& k, const ClusterSta
                        .lock_wait = k.preflight == nullptr
                                         ? std::nullopt
                                         : guests::lock_wait_of(*k.preflight, vm.uuid)});
+    if (k.preflight != nullptr) add_wiring(k.links.table(), *k.preflight, all);
     return all;
 }
 
@@ -105,27 +147,30 @@ void add_room(const ClusterState& state, const placement::Hosts& hosts,
 }
 
 /// To a tenth.
-ordered_json forecast_seconds(std::optional<Duration> length) {
-    if (!length) return nullptr;
+std::optional<double> forecast_seconds(std::optional<Duration> length) {
+    if (!length) return std::nullopt;
     return std::round(std::chrono::duration<double>(*length).count() * 10) / 10;
 }
 
-ordered_json node_forecast(const forecast::NodeForecast& node) {
-    ordered_json faults = ordered_json::array();
+api::NodeForecast node_forecast(const forecast::NodeForecast& node) {
+    std::vector<api::Outage> faults;
     for (const forecast::Fault fault : forecast::all_faults)
-        faults.push_back({{"fault", word(fault)},
-                          {"seconds", forecast_seconds(node.after(fault).length)},
-                          {"why", node.after(fault).why}});
-    ordered_json service = ordered_json::array();
+        faults.push_back({.fault = api::Word<api::ForecastFault>(word(fault)),
+                          .seconds = forecast_seconds(node.after(fault).length),
+                          .why = node.after(fault).why,
+                          .fenced_after = node.after(fault).fenced_after,
+                          .why_unfenced = node.after(fault).why_unfenced});
+    std::vector<api::Outage> service;
     for (const auto& [fault, outage] : node.service_outages)
-        service.push_back({{"fault", word(fault)},
-                           {"seconds", forecast_seconds(outage.length)},
-                           {"why", outage.why}});
-    return {{"node", node.node},
-            {"vms", node.vms},
-            {"down", node.is_down},
-            {"faults", std::move(faults)},
-            {"service_faults", std::move(service)}};
+        service.push_back({.fault = api::Word<api::ForecastFault>(word(fault)),
+                           .seconds = forecast_seconds(outage.length),
+                           .why = outage.why});
+    return {.node = node.node,
+            .vms = node.vms,
+            .down = node.is_down,
+            .faults = std::move(faults),
+            .service_faults = std::move(service),
+            .long_lease_vms = node.after(forecast::Fault::power_and_bmc).long_lease_vms};
 }
 
 }  // namespace
@@ -136,19 +181,19 @@ forecast::Inputs forecast_inputs(const ReplyContext& k, const ClusterState& stat
 }
 
 void add_forecast(const ClusterState& state, const placement::Hosts& hosts, forecast::Inputs inputs,
-                  const std::vector<placement::Shortage>& shortages, JsonText& reply) {
+                  const std::vector<placement::Shortage>& shortages, api::Vms& reply) {
     add_room(state, hosts, unplaced_vms(shortages), inputs.vms);
+    add_restart_reasons(state, hosts, inputs.vms);
     const forecast::Forecast all = forecast_of(state, inputs);
-    ordered_json nodes = ordered_json::array(), advice = ordered_json::array();
-    for (const forecast::NodeForecast& node : all.nodes) nodes.push_back(node_forecast(node));
+    for (const forecast::NodeForecast& node : all.nodes)
+        reply.forecast.push_back(node_forecast(node));
     for (const forecast::Advice& one : all.advice)
-        advice.push_back({{"change", one.change},
-                          {"what", one.what},
-                          {"nodes", one.nodes},
-                          {"fault", word(one.fault)},
-                          {"seconds_before", forecast_seconds(one.before)},
-                          {"seconds_after", forecast_seconds(one.after)}});
-    reply.add("forecast", nodes).add("advice", advice);
+        reply.advice.push_back({.change = std::string(one.change),
+                                .what = one.what,
+                                .nodes = one.nodes,
+                                .fault = api::Word<api::ForecastFault>(word(one.fault)),
+                                .seconds_before = forecast_seconds(one.before),
+                                .seconds_after = forecast_seconds(one.after)});
 }
 
 }  // namespace inquest::daemon

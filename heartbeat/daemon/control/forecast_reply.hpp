@@ -1,8 +1,8 @@
 // The fields `forecast` and `advice` of the reply about guarded VMs.
 #pragma once
 
+#include "heartbeat/api/vms.hpp"
 #include "heartbeat/daemon/control/reply_context.hpp"
-#include "heartbeat/daemon/host/json_text.hpp"
 #include "heartbeat/forecast/forecast.hpp"
 #include "heartbeat/placement/plans.hpp"
 
@@ -15,6 +15,6 @@ forecast::Inputs forecast_inputs(const ReplyContext& context, const ClusterState
 
 /// It can run on any thread. `shortages`: the capacity() of that state and those hosts.
 void add_forecast(const ClusterState& state, const placement::Hosts& hosts, forecast::Inputs inputs,
-                  const std::vector<placement::Shortage>& shortages, JsonText& reply);
+                  const std::vector<placement::Shortage>& shortages, api::Vms& reply);
 
 }  // namespace inquest::daemon

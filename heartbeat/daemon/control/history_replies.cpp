@@ -3,14 +3,11 @@
 #include "heartbeat/daemon/host/wall_time.hpp"
 
 #include <fmt/format.h>
-#include <nlohmann/json.hpp>
 
 #include <chrono>
 
 namespace inquest::daemon {
 namespace {
-
-using nlohmann::ordered_json;
 
 /// Of paths that are in use, and of which nobody has said yet that they share a fate.
 std::vector<JointLosses::Pair> unexplained(const ReplyContext& k) {
@@ -28,28 +25,28 @@ std::vector<JointLosses::Pair> unexplained(const ReplyContext& k) {
 
 }  // namespace
 
-ordered_json flapping(const ReplyContext& k) {
-    ordered_json all = ordered_json::array();
-    for (const Flapping::Flap& flap : k.history.flapping().flapping()) {
-        const Duration left = std::max(flap.calm_at - k.clocks.now, Duration::zero());
-        all.push_back({{"what", flap.subject.name},
-                       {"peer", flap.subject.peer},
-                       {"path", flap.subject.path},
-                       {"up", flap.way == Way::up},
-                       {"changes", flap.changes + flap.held},
-                       {"held", flap.held},
-                       {"left_ms", std::chrono::ceil<std::chrono::milliseconds>(left).count()}});
+std::vector<api::Flap> flapping(const PathHistory& history, const Clocks& clocks) {
+    std::vector<api::Flap> all;
+    for (const Flapping::Flap& flap : history.flapping().flapping()) {
+        const Duration left = std::max(flap.calm_at - clocks.now, Duration::zero());
+        all.push_back({.what = flap.subject.name,
+                       .peer = flap.subject.peer,
+                       .path = flap.subject.path,
+                       .up = flap.way == Way::up,
+                       .changes = flap.changes + flap.held,
+                       .held = flap.held,
+                       .left = std::chrono::ceil<std::chrono::milliseconds>(left)});
     }
     return all;
 }
 
-ordered_json lost_together(const ReplyContext& k) {
-    ordered_json all = ordered_json::array();
+std::vector<api::JointLoss> lost_together(const ReplyContext& k) {
+    std::vector<api::JointLoss> all;
     for (const JointLosses::Pair& pair : unexplained(k)) {
         const auto name = [&](PathId path) { return k.config.cluster.paths[path.value].name; };
-        all.push_back({{"paths", {name(pair.one), name(pair.other)}},
-                       {"together", pair.together},
-                       {"times", pair.times}});
+        all.push_back({.paths = {name(pair.one), name(pair.other)},
+                       .together = pair.together,
+                       .times = pair.times});
     }
     return all;
 }
@@ -68,16 +65,16 @@ std::vector<netmon::Finding> joint_loss_findings(const ReplyContext& k) {
     return found;
 }
 
-ordered_json path_warnings(const ReplyContext& k) {
-    ordered_json all = ordered_json::array();
-    for (const PathWarning& warning : k.path_health.warnings()) {
-        all.push_back({{"cause", word(warning.cause)},
-                       {"paths", warning.paths},
-                       {"peers", warning.peers},
-                       {"port", warning.cause == PathWarning::Cause::loss ? "" : warning.subject},
-                       {"since", wall_time(warning.since, k.clocks)},
-                       {"what", warning.what},
-                       {"remedy", warning.remedy}});
+std::vector<api::PathWarning> path_warnings(const PathHealth& path_health, const Clocks& clocks) {
+    std::vector<api::PathWarning> all;
+    for (const PathWarning& warning : path_health.warnings()) {
+        all.push_back({.cause = api::Word<api::WarningCause>(word(warning.cause)),
+                       .paths = warning.paths,
+                       .peers = warning.peers,
+                       .port = warning.peers.empty() ? warning.subject : "",
+                       .since = wall_time(warning.since, clocks),
+                       .what = warning.what,
+                       .remedy = warning.remedy});
     }
     return all;
 }

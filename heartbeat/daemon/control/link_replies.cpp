@@ -1,5 +1,6 @@
 #include "heartbeat/daemon/control/link_replies.hpp"
 
+#include "heartbeat/core/detector/fault_side.hpp"
 #include "heartbeat/daemon/control/history_replies.hpp"
 #include "heartbeat/daemon/host/wall_time.hpp"
 #include "heartbeat/daemon/network/fence_networks.hpp"
@@ -7,7 +8,6 @@
 #include "netmon/hca.hpp"
 
 #include <fmt/format.h>
-#include <nlohmann/json.hpp>
 
 #include <algorithm>
 #include <cstdint>
@@ -17,11 +17,6 @@ namespace inquest::daemon {
 namespace {
 
 using netmon::Finding;
-using nlohmann::ordered_json;
-
-std::int64_t milliseconds(Duration length) {
-    return std::chrono::duration_cast<std::chrono::milliseconds>(length).count();
-}
 
 /// A disk has neither a link nor a port.
 netmon::Bearer bearer_of(const ReplyContext& k, PathId path) {
@@ -92,78 +87,103 @@ void check_history(const ReplyContext& k, std::vector<Finding>& found) {
     }
 }
 
+/// The kernel sees only a leg's carrier. The `l2` paths on the leg show whether frames pass.
+bool is_leg_silent(const ReplyContext& k, const netmon::KnownLeg& leg) {
+    for (std::size_t i = 0; i < k.traffic.size(); ++i) {
+        const netmon::Link* const link = k.links.link_of(PathId(static_cast<std::uint8_t>(i)));
+        if (link != nullptr && link->index == leg.link &&
+            fails_with_all_peers(i, k.node.matrix(), k.node.roster(), k.clocks.now))
+            return true;
+    }
+    return false;
+}
+
 }  // namespace
 
-ordered_json links_of_path(const ReplyContext& k, PathId path) {
-    ordered_json links = ordered_json::array();
+std::vector<api::Link> links_of_path(const ReplyContext& k, PathId path) {
+    std::vector<api::Link> links;
     for (const netmon::Link* link : all_links(k, path)) {
-        links.push_back({{"name", link->name},
-                         {"kind", link->kind.empty() ? "card" : link->kind},
-                         {"carrier", link->carrier != netmon::Carrier::lost},
-                         {"state", link->state},
-                         {"mtu", link->mtu_bytes},
-                         {"received_wrong", link->counters.received_wrong},
-                         {"received_dropped", link->counters.received_dropped},
-                         {"sent_wrong", link->counters.sent_wrong},
-                         {"sent_dropped", link->counters.sent_dropped}});
+        links.push_back({.name = link->name,
+                         .kind = link->kind.empty() ? "card" : link->kind,
+                         .carrier = link->carrier != netmon::Carrier::lost,
+                         .state = std::string(link->state),
+                         .mtu = link->mtu_bytes,
+                         .received_wrong = link->counters.received_wrong,
+                         .received_dropped = link->counters.received_dropped,
+                         .sent_wrong = link->counters.sent_wrong,
+                         .sent_dropped = link->counters.sent_dropped});
     }
     return links;
 }
 
-ordered_json bond_of_path(const ReplyContext& k, PathId path) {
+std::optional<api::Bond> bond_of_path(const ReplyContext& k, PathId path) {
     const netmon::Link* bond = nullptr;
     for (const netmon::Link* top : top_links(k, path)) {
         if (bond == nullptr) bond = netmon::bond_under(k.links.table(), *top);
     }
-    if (bond == nullptr) return nullptr;
-    ordered_json legs = ordered_json::array();
+    if (bond == nullptr) return std::nullopt;
+    std::vector<api::BondLeg> legs;
     for (const netmon::KnownLeg& leg : k.links.legs().known()) {
         if (leg.bond != bond->index) continue;
-        legs.push_back({{"name", leg.name},
-                        {"in_use", leg.in_use},
-                        {"good", leg.trouble.empty()},
-                        {"reason", leg.trouble},
-                        {"since", wall_time(leg.since, k.clocks)},
-                        {"age_ms", milliseconds(k.clocks.now - leg.since)}});
+        // In the other modes the switch may deliver a leg's frames to another leg.
+        if (bond->bond->mode == netmon::BondMode::active_backup && leg.trouble.empty() &&
+            is_leg_silent(k, leg)) {
+            legs.push_back({.name = leg.name,
+                            .in_use = leg.in_use,
+                            .reason = "it has a carrier, but heartbeats do not pass",
+                            .since = wall_time(leg.since, k.clocks)});
+            continue;
+        }
+        legs.push_back({.name = leg.name,
+                        .in_use = leg.in_use,
+                        .good = leg.trouble.empty(),
+                        .reason = leg.trouble,
+                        .since = wall_time(leg.since, k.clocks),
+                        .age = k.clocks.now - leg.since});
     }
-    return {{"name", bond->name},
-            {"mode", netmon::word(bond->bond->mode)},
-            {"miimon_ms", milliseconds(bond->bond->miimon)},
-            {"legs", std::move(legs)}};
+    std::optional<api::BondTrouble> trouble;
+    if (const auto found = k.bonds.trouble_of(*bond))
+        trouble = {found->code, found->what, found->remedy};
+    return api::Bond{.name = bond->name,
+                     .mode = std::string(netmon::word(bond->bond->mode)),
+                     .miimon = bond->bond->miimon,
+                     .legs = std::move(legs),
+                     .trouble = std::move(trouble)};
 }
 
-ordered_json hca_of_path(const ReplyContext& k, PathId path) {
+std::optional<api::Hca> hca_of_path(const ReplyContext& k, PathId path) {
     const netmon::HcaPort* const port = bearer_of(k, path).port;
-    if (port == nullptr) return nullptr;
-    ordered_json faults = ordered_json::object();
-    for (const netmon::HcaPort::Count& count : port->faults) faults[count.what] = count.times;
+    if (port == nullptr) return std::nullopt;
+    std::vector<std::pair<std::string, std::uint64_t>> faults;
+    for (const netmon::HcaPort::Count& count : port->faults)
+        faults.emplace_back(count.what, count.times);
     const netmon::Link* const link = netmon::interface_of(k.links.table(), *port);
-    return {{"device", port->device},
-            {"port", port->port},
-            {"up", port->is_up()},
-            {"state", port->state},
-            {"physical", port->physical},
-            {"layer", port->layer},
-            {"rate", port->rate},
-            {"lid", port->lid},
-            {"gid_types", port->gid_types},
-            {"partitions", port->partitions},
-            {"interface", link == nullptr ? "" : link->name},
-            {"faults", std::move(faults)},
-            {"bytes_per_second", port->bytes_per_second()}};
+    return api::Hca{.device = port->device,
+                    .port = port->port,
+                    .up = port->is_up(),
+                    .state = port->state,
+                    .physical = port->physical,
+                    .layer = port->layer,
+                    .rate = port->rate,
+                    .lid = port->lid,
+                    .gid_types = port->gid_types,
+                    .partitions = port->partitions,
+                    .interface = link == nullptr ? "" : link->name,
+                    .faults = std::move(faults),
+                    .bytes_per_second = port->bytes_per_second()};
 }
 
-ordered_json way_to(const ReplyContext& k, PathId path, const std::string& peer) {
+std::optional<api::Route> way_to(const ReplyContext& k, PathId path, const std::string& peer) {
     const std::vector<netmon::Way>& ways = k.links.ways();
     const auto way = std::find_if(ways.begin(), ways.end(), [&](const netmon::Way& each) {
         return each.destination.path == path && each.destination.peer == peer;
     });
-    if (way == ways.end()) return nullptr;
+    if (way == ways.end()) return std::nullopt;
     const netmon::Link* const by = k.links.table().link(way->by);
-    return {{"by", by == nullptr ? "" : by->name},
-            {"router", way->router},
-            {"answered", netmon::word(way->answer)},
-            {"fault", netmon::route_fault(k.links.table(), *way)}};
+    return api::Route{.by = by == nullptr ? "" : by->name,
+                      .router = way->router,
+                      .answered = api::Word<api::NeighbourAnswer>(netmon::word(way->answer)),
+                      .fault = netmon::route_fault(k.links.table(), *way)};
 }
 
 std::vector<Finding> link_findings(const ReplyContext& k) {
@@ -196,15 +216,15 @@ std::vector<Finding> link_findings(const ReplyContext& k) {
     return found;
 }
 
-nlohmann::ordered_json shared_paths(const ReplyContext& k) {
+std::vector<api::SharedPath> shared_paths(const ReplyContext& k) {
     const std::vector<netmon::PathOnLink> paths = paths_on_links(k);
-    auto all = nlohmann::ordered_json::array();
+    std::vector<api::SharedPath> all;
     for (const auto& found : {netmon::findings(k.links.table(), paths),
                               netmon::findings_of_ways(k.links.table(), paths, k.links.ways())}) {
         for (const Finding& finding : found) {
             if (finding.joins_paths)
                 all.push_back(
-                    {{"name", finding.name}, {"what", finding.what}, {"remedy", finding.remedy}});
+                    {.name = finding.name, .what = finding.what, .remedy = finding.remedy});
         }
     }
     return all;

@@ -1,61 +1,40 @@
 #include "heartbeat/daemon/control/matrix_replies.hpp"
 
-#include "heartbeat/daemon/host/json_text.hpp"
-
-#include <fmt/format.h>
-#include <nlohmann/json.hpp>
-
 namespace inquest::daemon {
 namespace {
 
-using nlohmann::ordered_json;
-
-std::string row(const RowReport& report) {
-    JsonText cells = JsonText::array();
-    JsonText reasons = JsonText::array();
+api::MatrixRow row(const RowReport& report) {
+    api::MatrixRow made{.peer = report.peer, .age = report.age, .relayed = report.relayed};
     for (const PathStatus& cell : report.cells) {
-        cells.push(fmt::format("\"{}\"", word(cell.state)));
-        reasons.push(
-            fmt::format("\"{}\"", cell.reason == BlindReason::none ? "" : word(cell.reason)));
+        made.cells.emplace_back(cell.state);
+        made.reasons.push_back(cell.reason == BlindReason::none ? api::Word<BlindReason>()
+                                                                : cell.reason);
     }
-    return JsonText::object()
-        .add("peer", report.peer)
-        .add("age_ms", ms(report.age))
-        .add("relayed", report.relayed)
-        .add_text("cells", cells.text())
-        .add_text("reasons", reasons.text())
-        .text();
+    return made;
 }
 
-std::string view(const ViewReport& report) {
-    JsonText rows = JsonText::array();
-    for (const RowReport& one : report.rows) rows.push(row(one));
-    return JsonText::object()
-        .add("observer", report.observer)
-        .add("current", report.current)
-        .add("stalled", report.stalled)
-        .add("relayed", !report.via.empty())
-        .add("via", report.via)
-        .add("age_ms", ms(report.age))
-        .add_text("rows", rows.text())
-        .text();
+api::MatrixView view(const ViewReport& report) {
+    api::MatrixView made{.observer = report.observer,
+                         .current = report.current,
+                         .stalled = report.stalled,
+                         .relayed = !report.via.empty(),
+                         .via = report.via,
+                         .age = report.age};
+    for (const RowReport& one : report.rows) made.rows.push_back(row(one));
+    return made;
 }
 
 }  // namespace
 
-std::string matrix_of_status(const NodeReport& report, const ClusterConfig& cluster) {
-    ordered_json members = ordered_json::array();
-    ordered_json paths = ordered_json::array();
-    JsonText views = JsonText::array();
-    for (const MemberConfig& member : cluster.members) members.push_back(member.name);
-    for (const PathConfig& path : cluster.paths) paths.push_back(path.name);
-    for (const ViewReport& entry : report.views) views.push(view(entry));
-    return JsonText::object()
-        .add("members", members)
-        .add("paths", paths)
-        .add("faults", report.faults)
-        .add_text("views", views.text())
-        .text();
+api::PathMatrix matrix_of_status(const NodeReport& report, const ClusterConfig& cluster) {
+    api::PathMatrix matrix{.faults = report.faults};
+    for (const MemberConfig& member : cluster.members) matrix.members.push_back(member.name);
+    for (const PathConfig& path : cluster.paths) matrix.paths.push_back(path.name);
+    for (const ViewReport& entry : report.views) matrix.views.push_back(view(entry));
+    matrix.path_faults.emplace();
+    for (const PathFault& fault : report.path_faults)
+        matrix.path_faults->push_back({fault.path, fault.node, fault.what});
+    return matrix;
 }
 
 }  // namespace inquest::daemon

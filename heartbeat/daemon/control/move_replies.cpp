@@ -34,8 +34,11 @@ std::string fit_text(const guests::VmOverview& picture, const GuardedVm& vm,
         else if (blocks(obstacle, placement::Purpose::automatic))
             warning = member.name + " " + text;
     }
+    const bool lacks_uplink =
+        picture.scheduler.finding(member.id, vm, placement::Finding::Kind::no_uplink) != nullptr;
     return dump({{"obstacle", blocking.empty() ? "" : member.name + " " + join(blocking, "; it ")},
                  {"warning", warning},
+                 {"lacks_uplink", lacks_uplink},
                  {"restart_reason", picture.scheduler.restart_reason(vm, member.id)}});
 }
 

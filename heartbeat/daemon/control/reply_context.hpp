@@ -12,6 +12,7 @@
 #include "heartbeat/daemon/host/privileges.hpp"
 #include "heartbeat/daemon/host/reply.hpp"
 #include "heartbeat/daemon/membership/membership.hpp"
+#include "heartbeat/daemon/network/bond_mender.hpp"
 #include "heartbeat/daemon/network/links.hpp"
 #include "heartbeat/daemon/network/path_health.hpp"
 #include "heartbeat/daemon/network/path_history.hpp"
@@ -44,6 +45,7 @@ struct ReplyContext {
     const Membership& membership;
     const WatchdogControl& watchdog;
     const Links& links;
+    const BondMender& bonds;
     const PathHistory& history;
     const PathHealth& path_health;
     const std::map<std::string, FinalLog>& final_log;  ///< by name of the peer

@@ -16,14 +16,14 @@ ReportedVerdict reported_verdict(Verdict heard, const std::string& reason, Membe
                                  const ReplyContext& k) {
     const bool is_heard = heard == Verdict::alive || heard == Verdict::degraded;
     const AgreementRunner* runner = k.membership.runner();
-    if (!is_heard || runner == nullptr) return {word(heard), reason, ""};
+    if (!is_heard || runner == nullptr) return {heard, reason, ""};
     const std::string storage =
         guests::storage_error(runner->agreement().state(), runner->vm_view(), id, k.clocks.now);
     std::vector<std::string> reasons{disk_error(runner->disk_of(id)).value_or(""), storage};
     std::erase(reasons, "");
-    if (reasons.empty()) return {word(heard), reason, ""};
+    if (reasons.empty()) return {heard, reason, ""};
     if (!reason.empty()) reasons.push_back(reason);
-    return {word(Verdict::degraded), join(reasons, "; "), storage};
+    return {Verdict::degraded, join(reasons, "; "), storage};
 }
 
 }  // namespace inquest::daemon

@@ -6,14 +6,13 @@
 #include "heartbeat/wire/bus/state_disk_report.hpp"
 
 #include <string>
-#include <string_view>
 
 namespace inquest::daemon {
 
 /// The verdict that inquestd reports. It calls a node degraded, even with good heartbeats, while
 /// that node's VM storage or state disk fails.
 struct ReportedVerdict {
-    std::string_view verdict;
+    Verdict verdict = Verdict::unknown;
     std::string reason;
     std::string storage;  ///< its VM storage's fault; empty if none, or if the node is not alive
 };

@@ -1,10 +1,12 @@
-// What the control socket answers about guarded VMs, as JSON.
+// What the control socket answers about guarded VMs.
 #pragma once
 
+#include "heartbeat/api/vms.hpp"
 #include "heartbeat/daemon/control/reply_context.hpp"
 #include "heartbeat/guests/vm_summary.hpp"
 #include "heartbeat/wire/local/guard_line.hpp"
 
+#include <functional>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -28,8 +30,10 @@ VmSnapshot vm_snapshot(const ReplyContext& context);
 guests::VmOverview vm_picture(const VmSnapshot& known);
 
 /// `vms` of `inquest status --json`: name, owner, epoch, state.
-std::string vms_of_status(const VmSnapshot& known);
+std::vector<api::BriefVm> vms_of_status(const VmSnapshot& known);
 /// All of them with all that is agreed and known, and the room that each node has.
+/// It copies what it needs, so the caller may run the result on another thread.
+std::function<api::Vms()> vms_of(const ReplyContext& context);
 LongReply vms_reply(const ReplyContext& context);
 struct ExplainedVm {
     std::string_view state;

@@ -20,6 +20,7 @@ using namespace std::chrono_literals;
 using std::chrono::steady_clock;
 
 constexpr std::size_t queue_max = 1024;
+constexpr std::size_t rounds_max = 32;
 /// A batch is written after this time, or when it has this many events.
 constexpr Duration batch_time = 1s;
 constexpr std::size_t batch_size = 256;
@@ -51,7 +52,8 @@ EventLogThread::EventLogThread(std::filesystem::path state, std::filesystem::pat
       sink_(std::move(sink)),
       event_log_({.file = state_ / "events.db"}),
       alive_at_(steady_clock::now()),
-      queue_(queue_max) {
+      queue_(queue_max),
+      rounds_(rounds_max) {
     if (!wake_.is_open()) throw service::Failure(fmt::format("eventfd: {}", std::strerror(errno)));
     thread_ = begin_without_signals([this] { this->run(); });
 }
@@ -66,6 +68,10 @@ EventLogThread::~EventLogThread() {
 
 void EventLogThread::note(LoggedEvent event) {
     put({.kind = Note::Kind::event, .event = std::move(event)});
+}
+
+void EventLogThread::share(HistoryRound round) {
+    if (rounds_.push(std::move(round))) wake_.ring();
 }
 
 bool EventLogThread::ask(const Question& question) {
@@ -96,16 +102,23 @@ void EventLogThread::put(Note note) {
 void EventLogThread::run() {
     note_alive();
     save(steady_clock::now());
+    HistoryReplica history(state_, run_);
     for (;;) {
         wait(next_duty());
         const bool last = ending_;
         take_notes();
+        for (std::size_t i = 0; i < rounds_max; ++i) {
+            const std::optional<HistoryRound> round = rounds_.pop();
+            if (!round) break;
+            for (HistoryMessage& message : history.take(*round)) sink_(std::move(message));
+        }
         const Moment now = steady_clock::now();
         const bool many = !reported_health_.error && event_log_.unsaved() >= batch_size;
         if (last || many || now >= save_at_) save(now);
         if (last) break;
         if (now >= alive_at_.load()) note_alive();
     }
+    history.save();
     event_log_.close();
     if (signal_ != 0) note_ending(reboot_reason::Word::left);
 }

@@ -7,6 +7,7 @@
 
 #include "heartbeat/base/error.hpp"
 #include "heartbeat/daemon/events/event_log.hpp"
+#include "heartbeat/daemon/events/history_replica.hpp"
 #include "heartbeat/daemon/events/logged_event.hpp"
 #include "heartbeat/daemon/events/run_file.hpp"
 #include "heartbeat/daemon/host/journal.hpp"
@@ -46,7 +47,7 @@ struct Remark {
     std::string text;
 };
 
-using EventLogOutput = std::variant<Answer, Remark, EventLog::Health>;
+using EventLogOutput = std::variant<Answer, Remark, EventLog::Health, HistoryMessage>;
 
 class EventLogThread {
  public:
@@ -64,6 +65,8 @@ class EventLogThread {
 
     /// If the queue is full, the event is counted and reported as lost.
     void note(LoggedEvent event);
+    /// Rounds have a queue of their own. If it is full, later rounds make up for this one.
+    void share(HistoryRound round);
     /// False: the queue is full.
     [[nodiscard]] bool ask(const Question& question);
     /// `signal` has stopped the process. The run record shows a clean exit once the thread has
@@ -113,6 +116,7 @@ class EventLogThread {
     std::atomic<int> record_errno_{0};
     int signal_ = 0;  ///< that stopped the process
     threads::Queue<Note> queue_;
+    threads::Queue<HistoryRound> rounds_;
     std::atomic<std::uint64_t> overflow_{0};
     threads::Bell wake_;
     std::atomic<bool> ending_{false};

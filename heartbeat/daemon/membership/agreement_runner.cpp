@@ -5,6 +5,7 @@
 #include "heartbeat/core/settings/text_format.hpp"
 #include "heartbeat/daemon/host/wall_time.hpp"
 #include "heartbeat/service/clocks.hpp"
+#include "heartbeat/wire/bus/history_message.hpp"
 
 #include <fmt/format.h>
 
@@ -14,6 +15,8 @@
 
 namespace inquest::daemon {
 namespace {
+
+constexpr std::size_t history_inbox_max = 64;
 
 agreement::Channel channel_of(bus::Kind kind) {
     switch (kind) {
@@ -83,8 +86,10 @@ void AgreementRunner::set_self_fencing(const std::optional<Watchdog>& watchdog, 
 
 /// A node that cannot reach its storage takes no VM, however healthy its hypervisor is.
 void AgreementRunner::take(GuardReports guard) {
-    if (guard.status && guard.status->error.empty())
+    if (guard.status && guard.status->error.empty()) {
         guard.status->error = fence_.storage().own_access().error();
+        if (!guard.status->error.empty()) guard.status->error_kind = wire::HostError::other;
+    }
     vms_.take(std::move(guard));
 }
 
@@ -130,6 +135,10 @@ void AgreementRunner::wake() {
 void AgreementRunner::receive(const bus::Message& message) {
     if (message.kind == bus::Kind::probe) return;
     if (message.kind == bus::Kind::sight) {
+        if (auto text = wire::decode_history_message(message.body);
+            text && history_inbox_.size() < history_inbox_max)
+            history_inbox_.emplace_back(message.sender, std::move(*text));
+        health_reports_.take(message, read_clocks().now);
         disk_.take_report(message);
         versions_.take_report(message);
         return fence_.take_report(message);
@@ -139,6 +148,11 @@ void AgreementRunner::receive(const bus::Message& message) {
         return;
     }
     step(agreement::Heard{message.sender, channel_of(message.kind), message.body});
+}
+
+void AgreementRunner::send_history(MemberId to, const std::string& text) {
+    if (agreement_.state().member(to) != nullptr)
+        bus_.send(to, bus::Kind::sight, wire::encode_history_message(text));
 }
 
 void AgreementRunner::submit(RequestId request, ClusterEntry::Body body, Duration time) {
@@ -208,6 +222,7 @@ void AgreementRunner::carry(const agreement::Applied& applied) {
         event.facts += " " + facts;
     if (const auto* sent = std::get_if<Notified>(&applied.entry.body))
         event.facts += fmt::format(" notified={} topics={}", sent->target, sent->topics);
+    event.facts += " " + applied.facts;
     event.reason = applied.sentence;
     callbacks_.report(event);
     if (applied.outcome != EntryRefusal::none) return;

@@ -20,6 +20,7 @@
 #include "heartbeat/daemon/membership/admission.hpp"
 #include "heartbeat/daemon/membership/bus_endpoint.hpp"
 #include "heartbeat/daemon/membership/fence_runner.hpp"
+#include "heartbeat/daemon/membership/health_reports.hpp"
 #include "heartbeat/daemon/membership/ledger_disk.hpp"
 #include "heartbeat/daemon/membership/ledger_port.hpp"
 #include "heartbeat/daemon/membership/version_exchange.hpp"
@@ -116,6 +117,14 @@ class AgreementRunner final : private LedgerPort {
     void notify(const std::string& program, std::vector<FenceOption> environment) {
         fence_.notify(program, std::move(environment));
     }
+    /// The peers' messages about the VMs' history wait here for the event log's thread.
+    using HistoryInbox = std::vector<std::pair<MemberId, std::string>>;
+    HistoryInbox take_history() { return std::exchange(history_inbox_, {}); }
+    void send_history(MemberId to, const std::string& text);
+    void send_health_report(const std::string& text) {
+        for (const wire::Bytes& body : wire::encode_health_report(text))
+            broadcast(bus::Kind::sight, body);
+    }
 
     // Queries.
 
@@ -137,6 +146,7 @@ class AgreementRunner final : private LedgerPort {
     /// True while no guarded VM may start here, because this node's storage may still be cut off.
     bool awaits_storage() const { return fence_.storage().own_access().holds_starts(); }
     const guests::VmView& vm_view() const { return vms_.view(); }
+    const HealthReports& health_reports() const { return health_reports_; }
     bool may_adopt() const { return vms_.may_adopt(); }
     /// The highest number of a VM failure that has been handled.
     void acknowledge_failures(wire::DesiredState& desired) const {
@@ -188,12 +198,14 @@ class AgreementRunner final : private LedgerPort {
     MemberId coordinator_;      ///< as reported last
     LedgerView ledger_update_;  ///< as passed to the core last
     bool was_caught_up_ = false;
+    HistoryInbox history_inbox_;
     BusEndpoint bus_;
     LedgerDisk disk_;
     BootTimer timer_;
     Admission admission_;
     VmExchange vms_;
     VersionExchange versions_;
+    HealthReports health_reports_;
     FenceRunner fence_;
 };
 

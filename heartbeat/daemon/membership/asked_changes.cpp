@@ -23,9 +23,11 @@ tl::unexpected<wire::ErrorMessage> refused(std::string why, std::string remedy) 
 }
 
 /// `feature` is the subject of the sentence.
-tl::unexpected<wire::ErrorMessage> needs_upgrade(std::string_view feature) {
-    return refused(fmt::format("{} needs release {} on all nodes", feature, first_version_of(3)),
-                   "finish the upgrade first: `inquest status` shows the versions");
+tl::unexpected<wire::ErrorMessage> needs_upgrade(std::string_view feature,
+                                                 inquest::Level level = 3) {
+    return refused(
+        fmt::format("{} needs release {} on all nodes", feature, first_version_of(level)),
+        "finish the upgrade first: `inquest status` shows the versions");
 }
 
 class Translator {
@@ -215,6 +217,12 @@ class Translator {
     Answer operator()(const NotifyTarget& target) const {
         if (state_.level < 3) return needs_upgrade("a notification target");
         return AskedChange{target, {}};
+    }
+
+    Answer operator()(FindingMuted mute) const {
+        if (state_.level < 4) return needs_upgrade("`inquest health mute`", 4);
+        mute.wall_seconds = std::clamp<std::int64_t>(std::time(nullptr), 0, mute_wall_seconds_max);
+        return AskedChange{std::move(mute), {}};
     }
 
     Answer operator()(const Notified& sent) const { return AskedChange{sent, {}}; }

@@ -82,7 +82,7 @@ void BusEndpoint::wait_for_bus() {
 }
 
 void BusEndpoint::reconfigure(const config::HostConfig& config, const wire::Keyring& keyring) {
-    if (const auto problem = bus_->set_keys(keyring)) journal_.log(Level::error, *problem);
+    bus_->set_keys(keyring);
     set_members(config);
     apply_peers();
 }
@@ -106,9 +106,7 @@ void BusEndpoint::set_members(const config::HostConfig& config) {
 
 void BusEndpoint::apply_peers() {
     std::erase_if(peers_, [&](const bus::Peer& peer) { return !bus_peers_.has(peer.id); });
-    for (const std::string& problem :
-         bus_->set_peers(quick_pings_until_ ? pinged_quickly(peers_) : peers_))
-        journal_.log(Level::warning, problem);
+    bus_->set_peers(quick_pings_until_ ? pinged_quickly(peers_) : peers_);
 }
 
 void BusEndpoint::add_unknown_peer(MemberId stranger, const bus::Lane& lane,
@@ -140,6 +138,10 @@ void BusEndpoint::tick(const ledger::Ledger& ledger) {
 
 void BusEndpoint::said(const bus::LogLine& line) {
     if (line.severity == bus::Severity::info || line.severity == bus::Severity::debug) return;
+    // The bus's own complaints have this prefix. Unlike knet's lines they never flood.
+    if (line.text.starts_with("bus: "))
+        return journal_.log(line.severity == bus::Severity::error ? Level::error : Level::warning,
+                            line.text);
     if (const auto text = bus_log_.pass(line.text, read_clocks().now))
         journal_.log(Level::warning, "bus: " + *text);
 }

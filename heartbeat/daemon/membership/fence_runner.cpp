@@ -24,7 +24,8 @@ wire::Bytes encode_probe_result(const fencing::Fenceability& seen, Instant now) 
                                                 .ready = seen.ready.value_or(false),
                                                 .age = now - seen.seen,
                                                 .held = now - seen.since,
-                                                .why = seen.why});
+                                                .why = seen.why,
+                                                .power = seen.power});
 }
 
 }  // namespace
@@ -58,7 +59,7 @@ void FenceRunner::run(const agreement::FenceRequest& request) {
 
 void FenceRunner::run(const agreement::PowerQuery& query) {
     fencing_.probe(query.device, query.target, query.node,
-                   [this, query](bool answers, const std::string& output, Duration) {
+                   [this, query](bool answers, const wire::DeviceReply& output, Duration) {
                        port_.step(agreement::PowerResult{
                            query.device.name, query.target,
                            fencing::power_of(answers && is_current(query.device), output)});
@@ -114,8 +115,8 @@ void FenceRunner::run_probes() {
 
 void FenceRunner::start_probe(const agreement::PowerQuery& query, int repeats_left) {
     const Instant began = read_clocks().now;
-    const auto done = [this, query, began, repeats_left](bool answers, const std::string& output,
-                                                         Duration took) {
+    const auto done = [this, query, began, repeats_left](
+                          bool answers, const wire::DeviceReply& output, Duration took) {
         // A device that was changed meanwhile gets a probe of its own.
         if (!is_current(query.device)) return;
         // It may have begun before the repair, and `arm` would take its failure for the retry's.
@@ -129,11 +130,12 @@ void FenceRunner::start_probe(const agreement::PowerQuery& query, int repeats_le
 }
 
 void FenceRunner::take_probe(const agreement::PowerQuery& query, bool answers,
-                             const std::string& output, Duration took, BmcIdentity identity) {
+                             const wire::DeviceReply& output, Duration took, BmcIdentity identity) {
     const auto seen =
         probes_.take(query.device.name, query.target, answers, output, read_clocks().now, took);
-    if (!seen) return;
-    publish(*seen);
+    // A preempted probe has no result to publish, but may bring an identity.
+    if (!seen && answers) return;
+    if (seen) publish(*seen);
     port_.step(agreement::PowerResult{query.device.name, query.target,
                                       fencing::power_of(answers, output), identity});
     if (answers) identify_if_due(query);
@@ -143,8 +145,8 @@ void FenceRunner::take_probe(const agreement::PowerQuery& query, bool answers,
 void FenceRunner::identify_if_due(const agreement::PowerQuery& query) {
     const auto subject = identities_.subject_of(query);
     identities_.read_if_due(query, [this, query, subject](BmcIdentity identity) {
-        const auto done = [this, query, subject, identity](bool answers, const std::string& output,
-                                                           Duration took) {
+        const auto done = [this, query, subject, identity](
+                              bool answers, const wire::DeviceReply& output, Duration took) {
             const bool is_valid = identities_.subject_of(query) == subject;
             if (is_current(query.device))
                 take_probe(query, answers, output, took, is_valid ? identity : BmcIdentity{});
@@ -208,7 +210,7 @@ void FenceRunner::publish(const fencing::Fenceability& seen) {
         journal_.log(Level::warning, fmt::format("fence: {} is not ready to fence {}: {}",
                                                  seen.device.name, seen.node, seen.why));
     port_.broadcast(bus::Kind::sight, encode_probe_result(seen, read_clocks().now));
-    power_history_.take(seen.target, seen.device.name, seen.why, seen.seen);
+    power_history_.take(seen.target, seen.device.name, seen.power, seen.seen);
     for (const AgreedMember& member : port_.state().members) report_readiness(member.id);
     port_.step(DeviceProbe{port_.identity().self, seen.target, seen.device.name, ready});
 }
@@ -226,7 +228,7 @@ void FenceRunner::take_report(const bus::Message& message) {
     if (!report) return;
     view_.take(message.sender, *report, port_.state(), now);
     if (port_.state().device(report->device) != nullptr)
-        power_history_.take(report->target, report->device, report->why, now - report->age);
+        power_history_.take(report->target, report->device, report->power, now - report->age);
     if (report->ready && report->age < new_probe_age_max)
         probes_.take_peer_success(message.sender, report->device, report->target, now);
     report_readiness(report->target);

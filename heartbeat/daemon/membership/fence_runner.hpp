@@ -71,8 +71,8 @@ class FenceRunner {
     bool lacks_results_of(MemberId peer) const;
     void resend_results(MemberId peer);
     void start_probe(const agreement::PowerQuery& query, int repeats_left);
-    void take_probe(const agreement::PowerQuery& query, bool answers, const std::string& output,
-                    Duration took, BmcIdentity identity);
+    void take_probe(const agreement::PowerQuery& query, bool answers,
+                    const wire::DeviceReply& output, Duration took, BmcIdentity identity);
     void identify_if_due(const agreement::PowerQuery& query);
     bool is_current(const FenceDevice& device) const;
     void retry_own_probes(Instant now);

@@ -97,6 +97,16 @@ class Membership {
     void notify(const std::string& program, std::vector<FenceOption> environment) {
         if (runner_) runner_->notify(program, std::move(environment));
     }
+    void send_health_report(const std::string& text) {
+        if (runner_ && !removed()) runner_->send_health_report(text);
+    }
+    /// The nodes exchange the VMs' history over the bus, beside the ledger.
+    void send_history(MemberId to, const std::string& text) {
+        if (runner_ && !removed()) runner_->send_history(to, text);
+    }
+    AgreementRunner::HistoryInbox take_history() {
+        return runner_ ? runner_->take_history() : AgreementRunner::HistoryInbox();
+    }
     /// Answers a control request about the ledger.
     Reply reply(const wire::Request& request, const Node& node);
 

@@ -3,7 +3,7 @@
 #include "heartbeat/core/cluster/vm_rules.hpp"
 #include "heartbeat/guests/service_report.hpp"
 #include "heartbeat/service/clocks.hpp"
-#include "heartbeat/wire/bus/host_error.hpp"
+#include "heartbeat/wire/bus/released_sentences.hpp"
 
 #include <algorithm>
 #include <chrono>
@@ -50,8 +50,9 @@ void VmExchange::publish(const wire::DiskReport& disks) {
         filter_.filter(reports_.status(port_.state().level), read_clocks().now);
     vm_view_.take(port_.identity().self, report, read_clocks().now);
     vm_view_.take_disk_report(port_.identity().self, disks, read_clocks().now);
-    std::vector<wire::Bytes> bodies = wire::encode(report);
-    for (wire::Bytes& body : wire::encode(disks)) bodies.push_back(std::move(body));
+    std::vector<wire::Bytes> bodies = wire::encode(report, port_.state().level);
+    for (wire::Bytes& body : wire::encode(disks, port_.state().level))
+        bodies.push_back(std::move(body));
     for (const wire::Bytes& body : bodies) {
         port_.broadcast(bus::Kind::guests, body);
     }
@@ -74,13 +75,14 @@ void VmExchange::report_missing_guard() {
     const Instant now = read_clocks().now;
     if (now - guard_heard_at_ < std::chrono::seconds(3)) return;
     if (!owns_any(port_.state(), port_.identity().self)) return;
-    const bool is_absent = wire::host_error_of(reports_.status(port_.state().level).error) ==
-                           wire::HostError::no_guard;
+    const bool is_absent =
+        reports_.status(port_.state().level).error_kind == wire::HostError::no_guard;
     const wire::HypervisorReport report{
         .incarnation = port_.identity().incarnation,
-        .error = is_absent ? wire::guard_absent : wire::guard_silent};
+        .error = is_absent ? wire::guard_absent : wire::guard_silent,
+        .error_kind = is_absent ? wire::HostError::no_guard : wire::HostError::silent_guard};
     vm_view_.take(port_.identity().self, report, now);
-    const wire::Bytes body = wire::encode(report).front();
+    const wire::Bytes body = wire::encode(report, port_.state().level).front();
     port_.broadcast(bus::Kind::guests, body);
 }
 

@@ -56,7 +56,9 @@ std::vector<HealthSample::Peer> peer_samples(const config::HostConfig& config,
         const netmon::Link* link = routed_link(links, path, name);
         if (link == nullptr) link = bearer.link;
         if (!ports.contains(link)) ports[link] = port_names(links, {link, bearer.port});
-        peers.push_back({name, traffic.loss().counts(path, there.member), ports[link], is_mesh});
+        peers.push_back({name, traffic.loss().counts(path, there.member), ports[link], is_mesh,
+                         traffic.full_size().state(path, there.member),
+                         traffic.full_size().bytes(path, there.member)});
     }
     return peers;
 }

@@ -18,6 +18,7 @@ Words words_of(To to) {
         case To::good: return {"broken", "good"};
         case To::gone: return {"", "no-leg-any-more"};
         case To::in_use: return {"", "in-use"};
+        case To::chosen: return {"", "chosen"};
     }
     return {"", "?"};
 }

@@ -52,6 +52,7 @@ std::string_view word(PathWarning::Cause cause) {
         case PathWarning::Cause::loss: return "loss";
         case PathWarning::Cause::errors: return "errors";
         case PathWarning::Cause::speed: return "speed";
+        case PathWarning::Cause::mtu: return "mtu";
     }
     return "?";
 }
@@ -83,6 +84,9 @@ std::map<std::string, PathHealth::PortUse> PathHealth::update_paths(const Health
             trends.insert(before[path].extract(peer.name));
             PeerTrend& trend = trends[peer.name];
             trend.add(peer.totals);
+            trend.full_size = peer.full_size;
+            trend.full_bytes = peer.full_bytes;
+            trend.narrow_samples = peer.full_size == FullSize::lost ? trend.narrow_samples + 1 : 0;
             if (peer.is_in_mesh && !trend.is_heard()) is_mesh_peer_silent = true;
             for (const std::string& port : peer.ports) {
                 PortUse& use = uses[port];
@@ -96,6 +100,15 @@ std::map<std::string, PathHealth::PortUse> PathHealth::update_paths(const Health
         }
     }
     return uses;
+}
+
+std::uint64_t PathHealth::speed_of(const std::string& path) const {
+    std::uint64_t slowest = 0;
+    for (const auto& [name, port] : ports_) {
+        if (port.last.up && port.speed > 0 && std::ranges::count(port.use.paths, path) > 0)
+            slowest = slowest == 0 ? port.speed : std::min(slowest, port.speed);
+    }
+    return slowest;
 }
 
 /// A port keeps its record while no route uses it: it may return from an outage at a lower speed.
@@ -165,6 +178,7 @@ std::vector<PathWarning> PathHealth::current_warnings() const {
     std::vector<PathWarning> all;
     for (const auto& [path, peers] : paths_) {
         if (auto warning = loss_warning(path, peers)) all.push_back(std::move(*warning));
+        if (auto warning = mtu_warning(path, peers)) all.push_back(std::move(*warning));
     }
     for (const auto& [name, port] : ports_) {
         if (port.use.paths.empty()) continue;
@@ -193,6 +207,22 @@ std::optional<PathWarning> PathHealth::loss_warning(const std::string& path,
     warning.remedy = has_clean_peer ? "check the cable and switch port of " + senders
                      : is_one       ? "check the cables and switch ports at both ends"
                                     : "check this node's cable and switch port, then the switch";
+    return warning;
+}
+
+/// By the second sample the probes of all peers have a result, and a bond has changed its leg.
+std::optional<PathWarning> PathHealth::mtu_warning(const std::string& path,
+                                                   const PeerTrends& peers) {
+    PathWarning warning{.cause = PathWarning::Cause::mtu, .subject = path, .paths = {path}};
+    std::size_t bytes = 0;
+    for (const auto& [name, trend] : peers) {
+        if (trend.narrow_samples > 0) warning.peers.push_back(name);
+        if (trend.narrow_samples > 1) bytes = std::max(bytes, trend.full_bytes);
+    }
+    if (bytes == 0) return std::nullopt;
+    warning.what = fmt::format("{} drops packets of the full MTU ({} bytes) to or from {}", path,
+                               bytes, peers_text(warning.peers));
+    warning.remedy = "raise the MTU of the switch ports between them, or lower that of the nodes";
     return warning;
 }
 
@@ -238,7 +268,20 @@ std::string PathHealth::why_loss_ended(const PathWarning& warning) const {
     return fmt::format("{} now carries no heartbeats from {}", warning.subject, peers_text(silent));
 }
 
+std::string PathHealth::why_mtu_ended(const PathWarning& warning) const {
+    const auto path = paths_.find(warning.subject);
+    if (path == paths_.end()) return warning.subject + " is no longer in use";
+    const bool passes = std::ranges::all_of(warning.peers, [&](const std::string& name) {
+        const auto peer = path->second.find(name);
+        return peer != path->second.end() && peer->second.full_size == FullSize::passes;
+    });
+    if (passes) return warning.subject + " carries packets of the full MTU again";
+    return fmt::format("the MTU of {} to {} cannot be tested now", warning.subject,
+                       peers_text(warning.peers));
+}
+
 std::string PathHealth::why_ended(const PathWarning& warning) const {
+    if (warning.cause == PathWarning::Cause::mtu) return why_mtu_ended(warning);
     if (warning.cause == PathWarning::Cause::loss) return why_loss_ended(warning);
     const auto found = ports_.find(warning.subject);
     if (found == ports_.end()) return warning.subject + " is gone";

@@ -1,11 +1,12 @@
-// Warns of a path that still works but is getting worse: it loses heartbeats, or a port below it
-// counts errors or has negotiated a lower speed. Pure. No verdict depends on it.
+// Warns of a path that still works but is getting worse: it loses heartbeats or full-size frames,
+// or a port below it counts errors or has negotiated a lower speed. Pure. No verdict depends on it.
 //
 // The caller passes one sample per `interval`. A warning needs three bad samples, because a pulled
 // plug causes one burst of errors and its return another.
 #pragma once
 
 #include "heartbeat/base/time.hpp"
+#include "heartbeat/core/detector/full_size.hpp"
 #include "heartbeat/daemon/network/beat_loss.hpp"
 #include "netmon/port_readings.hpp"
 
@@ -27,18 +28,20 @@ struct HealthSample {
         BeatCounts totals;
         std::vector<std::string> ports;  ///< this host's, on the way to the peer
         bool is_in_mesh = false;         ///< any port of the path may be cabled directly to it
+        FullSize full_size = FullSize::unknown;
+        std::size_t full_bytes = 0;
     };
     std::map<std::string, std::vector<Peer>> paths;  ///< by name
     std::vector<netmon::PortReading> ports;
 };
 
 struct PathWarning {
-    enum class Cause : std::uint8_t { loss, errors, speed };
+    enum class Cause : std::uint8_t { loss, errors, speed, mtu };
 
     Cause cause = Cause::loss;
-    std::string subject;  ///< the path for `loss`, otherwise the port
+    std::string subject;  ///< the path for `loss` and `mtu`, otherwise the port
     std::vector<std::string> paths;
-    std::vector<std::string> peers;  ///< `loss` only: the senders
+    std::vector<std::string> peers;  ///< only for `loss` and `mtu`
     std::string what;
     std::string remedy;
     Instant since{};
@@ -58,6 +61,8 @@ class PathHealth {
     /// Forgets the paths, peers and ports that `sample` lacks.
     std::vector<Change> update(const HealthSample& sample, Instant now);
     const std::vector<PathWarning>& warnings() const { return warnings_; }
+    /// The speed of the slowest port that is up below the path, in Mb/s; 0: unknown.
+    std::uint64_t speed_of(const std::string& path) const;
 
  private:
     struct PeerTrend {
@@ -65,6 +70,9 @@ class PathHealth {
         std::deque<BeatCounts> window;  ///< the increase in each sample, newest last
         double loss = 0;
         bool is_lossy = false;
+        FullSize full_size = FullSize::unknown;
+        std::size_t full_bytes = 0;
+        std::size_t narrow_samples = 0;  ///< in a row, with full-size frames lost
 
         void add(const BeatCounts& new_totals);
         bool is_heard() const { return window.back().received > 0; }
@@ -94,9 +102,11 @@ class PathHealth {
     std::vector<PathWarning> current_warnings() const;
     static std::optional<PathWarning> loss_warning(const std::string& path,
                                                    const PeerTrends& peers);
+    static std::optional<PathWarning> mtu_warning(const std::string& path, const PeerTrends& peers);
     static PathWarning error_warning(const PortTrend& port);
     static PathWarning speed_warning(const PortTrend& port);
     std::string why_loss_ended(const PathWarning& warning) const;
+    std::string why_mtu_ended(const PathWarning& warning) const;
     std::string why_ended(const PathWarning& warning) const;
 
     std::map<std::string, PeerTrends> paths_;

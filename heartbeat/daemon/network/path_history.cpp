@@ -71,7 +71,7 @@ std::optional<Transition> PathHistory::heed(const Transition& transition, const 
         if (!way || (is_expected && !flapping_.flaps(name))) return std::nullopt;
         return went({.name = name, .peer = transition.peer, .path = transition.path}, *way, clocks);
     }
-    if (transition.kind == Kind::leg && transition.to != "in-use")
+    if (transition.kind == Kind::leg && transition.to != "in-use" && transition.to != "chosen")
         return went(
             {.name = leg_name(transition), .peer = transition.peer, .path = transition.path},
             transition.to == "good" ? Way::up : Way::down, clocks);

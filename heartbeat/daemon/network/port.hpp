@@ -80,6 +80,8 @@ class Port {
     virtual const std::string& reason() const = 0;
     /// The network interface or the device.
     virtual std::string interface() const = 0;
+    /// The interface to which a socket on this path must be bound; empty: none.
+    virtual std::string bound_interface() const { return {}; }
     virtual std::vector<Check> checks() const = 0;
     /// Adds the datagrams that it has refused or lost, by reason.
     virtual void count_refused(Counts& counts) const = 0;

@@ -1,5 +1,7 @@
 #include "heartbeat/daemon/network/probe_socket.hpp"
 
+#include "heartbeat/base/send_buffer.hpp"
+
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -54,9 +56,7 @@ ProbeSocket::ProbeSocket(std::string port, wire::ClusterTag cluster, MemberId se
 
 ProbeSocket::~ProbeSocket() {
     paths::close_apart(std::move(socket_));
-    if (!opening_.valid() || opening_.wait_for(Duration::zero()) != std::future_status::ready)
-        return;
-    if (auto opened = opening_.get()) paths::close_apart(std::move(opened->socket));
+    paths::close_apart(std::move(opening_));
 }
 
 std::error_code ProbeSocket::keep_open(Instant now) {
@@ -70,6 +70,7 @@ std::error_code ProbeSocket::keep_open(Instant now) {
     }
     error_ = {};
     socket_ = std::move(opened->socket);
+    grow_send_buffer(socket_.get());
     return {};
 }
 

@@ -82,6 +82,7 @@ class SocketPort final : public Port {
         return link_good_ ? socket_reason_ : link_reason_;
     }
     std::string interface() const override { return socket_.interface(); }
+    std::string bound_interface() const override { return link_.is_routed ? "" : link_.name; }
 
     std::vector<Check> checks() const override {
         if (!good())
@@ -112,6 +113,7 @@ class SocketPort final : public Port {
     void link_changed(const netmon::Change& change, Instant now) override {
         link_good_ = change.good;
         link_reason_ = change.reason;
+        link_ = {change.interface, change.is_routed};
         if (change.reopen || (change.good && !socket_.is_open())) open(now);
     }
 
@@ -120,10 +122,15 @@ class SocketPort final : public Port {
         const bool frames = config.cluster.paths[path_.value].kind == PathKind::l2;
         const auto options = frames ? frame_options(config, path_) : udp_options(config, path_);
         if (!is_here() || socket_.options() != options) {
+            // netmon does not report a link again if only the port or the VLAN has changed.
+            if (!is_here() || options.interface != socket_.options().interface ||
+                options.address != socket_.options().address) {
+                link_ = {options.interface};
+                link_good_ = false;
+                link_reason_ = not_looked_at;
+            }
             socket_.move(options);
-            link_good_ = false;
-            link_reason_ = not_looked_at;
-            socket_reason_.clear();
+            socket_reason_ = not_looked_at;
         }
         removed_.clear();
         removed_until_ = now + farewell_intervals * config.cluster.timing.beat_interval;
@@ -139,7 +146,7 @@ class SocketPort final : public Port {
 
     void open(Instant now) {
         tried_ = now;
-        note(socket_.open(now));
+        note(socket_.open_on(link_, now));
     }
 
     void note(const Result<void>& opened) {
@@ -151,6 +158,7 @@ class SocketPort final : public Port {
     std::vector<paths::Endpoint> everybody_;
     std::vector<paths::Endpoint> removed_;  ///< get heartbeats until `removed_until_`
     Instant removed_until_{};
+    paths::LocalInterface link_;  ///< as netmon last reported it
     bool link_good_ = false;
     std::string link_reason_ = not_looked_at;
     std::string socket_reason_;

@@ -1,6 +1,7 @@
 #include "heartbeat/daemon/network/traffic.hpp"
 
 #include "heartbeat/base/words.hpp"
+#include "heartbeat/wire/beats/size_probe.hpp"
 
 #include <variant>
 
@@ -35,8 +36,10 @@ class Traffic::Intake final : public Port::Sink {
     Actions& out_;
 };
 
-Traffic::Traffic(const config::HostConfig& config, wire::Keyring keyring)
-    : self_(config.self), keyring_(std::move(keyring)) {
+Traffic::Traffic(const config::HostConfig& config, const Identity& identity, wire::Keyring keyring)
+    : self_(config.self),
+      keyring_(std::move(keyring)),
+      full_size_(identity.self, identity.incarnation, identity.session) {
     reconfigure(config, Instant{});
 }
 
@@ -106,6 +109,7 @@ Port::FinalLog Traffic::take_final_log() {
 
 void Traffic::take(std::span<const std::byte> datagram, const Origin& origin, Node& node,
                    Actions& out) {
+    if (take_size_probe(datagram, origin.path, origin.arrived)) return;
     const auto decoded = wire::decode(datagram, keyring_, beat_);
     if (decoded) {
         if (!node.roster().index_of(beat_.sender) && beat_.via == no_member_id)
@@ -125,6 +129,12 @@ void Traffic::take(std::span<const std::byte> datagram, const Origin& origin, No
         }
     }
     ++refused_[static_cast<std::size_t>(decoded.error())];
+}
+
+bool Traffic::take_size_probe(Port::Datagram datagram, PathId path, Instant arrived) {
+    const auto probe = wire::decode_size_probe(datagram, keyring_);
+    if (probe && probe->path == path) full_size_.heard(*probe, arrived);
+    return wire::looks_like_size_probe(datagram);
 }
 
 void Traffic::on_non_member(const Origin& origin, wire::KeyId key) {

@@ -5,6 +5,7 @@
 #pragma once
 
 #include "heartbeat/config/host_config.hpp"
+#include "heartbeat/core/detector/full_size.hpp"
 #include "heartbeat/core/node/node.hpp"
 #include "heartbeat/daemon/network/beat_loss.hpp"
 #include "heartbeat/daemon/network/port.hpp"
@@ -28,7 +29,7 @@ namespace inquest::daemon {
 
 class Traffic {
  public:
-    Traffic(const config::HostConfig& config, wire::Keyring keyring);
+    Traffic(const config::HostConfig& config, const Identity& identity, wire::Keyring keyring);
     Traffic(const Traffic&) = delete;
     Traffic& operator=(const Traffic&) = delete;
 
@@ -90,12 +91,18 @@ class Traffic {
     Port::FinalLog take_final_log();
 
     const Port& port(std::size_t path) const { return *ports_[path]; }
+    Port& port(std::size_t path) { return *ports_[path]; }
     std::size_t size() const { return ports_.size(); }
     std::vector<netmon::Wanted> wanted() const;
 
     /// Datagrams refused before the core saw them, by reason.
     Port::Counts refused() const;
     const BeatLoss& loss() const { return loss_; }
+    const FullSizeWatch& full_size() const { return full_size_; }
+    FullSizeWatch& full_size() { return full_size_; }
+    /// Returns false if it is no full-size probe. A probe with a wrong key is not counted, because
+    /// the heartbeats of its sender are.
+    bool take_size_probe(Port::Datagram datagram, PathId path, Instant arrived);
 
  private:
     struct Origin {
@@ -126,6 +133,7 @@ class Traffic {
     std::array<std::byte, wire::beat_bytes_max> bytes_{};
     std::array<std::uint64_t, wire::refusals> refused_{};
     BeatLoss loss_;
+    FullSizeWatch full_size_;
 };
 
 }  // namespace inquest::daemon

@@ -1,11 +1,11 @@
 #include "heartbeat/daemon/node/event_reporter.hpp"
 
+#include "heartbeat/core/settings/event_facts.hpp"
 #include "heartbeat/core/settings/text_format.hpp"
 #include "heartbeat/daemon/events/alert.hpp"
 #include "heartbeat/daemon/events/logged_event.hpp"
 #include "heartbeat/daemon/host/wall_time.hpp"
 #include "heartbeat/daemon/network/health_sample.hpp"
-#include "heartbeat/guests/vm_findings.hpp"
 
 #include <fmt/format.h>
 
@@ -69,6 +69,7 @@ EventReporter::EventReporter(const Parts& parts)
 
 void EventReporter::report(const Transition& transition, const Clocks& clocks) {
     const auto flaps = history_.heed(transition, clocks);
+    ++count_;
     journal_.log(level_of(transition), transition);
     LoggedEvent event{transition, wall_of(transition.when, clocks)};
     add_failure_domain(event.transition, config_.cluster);
@@ -168,7 +169,7 @@ void EventReporter::report_downtime(const guests::DowntimeMeter::Change& change,
         .facts = fmt::format(
             "cause={} down_ms={} exact={} on={} {}", change.cause,
             change.length / std::chrono::milliseconds(1), change.is_exact ? "yes" : "no",
-            change.new_node.empty() ? "-" : change.new_node, guests::vm_fact(change.vm)),
+            change.new_node.empty() ? "-" : change.new_node, fact_text("vm", change.vm)),
         .reason = change.vm + " " + what};
     record_named("downtime", fields, Level::notice,
                  fmt::format("downtime={}->{} {}", fields.from, fields.to, fields.facts), clocks);

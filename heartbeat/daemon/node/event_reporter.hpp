@@ -51,6 +51,8 @@ class EventReporter {
     void report_downtime(const guests::DowntimeMeter::Change& change, const Clocks& clocks);
     void tick(const Clocks& clocks);
 
+    /// Of the transitions since the start.
+    std::uint64_t count() const { return count_; }
     const PathHistory& history() const { return history_; }
     const PathHealth& path_health() const { return path_health_; }
     const std::map<std::string, FinalLog>& final_log() const { return final_log_; }
@@ -73,6 +75,7 @@ class EventReporter {
     Traffic& traffic_;
     const Links& links_;
     PathHistory history_;
+    std::uint64_t count_ = 0;
     PathHealth path_health_;
     Instant sample_due_;
     std::map<std::string, FinalLog> final_log_;  ///< the newest, by the peer's name

@@ -1,5 +1,7 @@
 #include "heartbeat/daemon/node/guard_link.hpp"
 
+#include "heartbeat/core/detector/full_size.hpp"
+#include "heartbeat/guests/migration_paths.hpp"
 #include "heartbeat/guests/restart_budget.hpp"
 #include "heartbeat/guests/service_report.hpp"
 #include "heartbeat/service/clocks.hpp"
@@ -10,8 +12,11 @@ GuardLink::GuardLink(const Parts& parts)
     : self_(parts.core.identity().self),
       membership_(parts.membership),
       lease_(parts.lease),
-      uplink_monitor_(
-          {parts.core.identity(), parts.links, parts.traffic, parts.membership, parts.journal}),
+      core_(parts.core),
+      traffic_(parts.traffic),
+      speed_of_(parts.speed_of),
+      uplink_monitor_({parts.core.identity(), parts.core.node(), parts.links, parts.traffic,
+                       parts.membership, parts.journal}),
       client_(parts.io, parts.socket, parts.journal,
               {self_, parts.core.identity().incarnation, parts.core.identity().boot_tag},
               parts.lease_length, callbacks()) {}
@@ -24,6 +29,7 @@ GuardClient::Callbacks GuardLink::callbacks() {
             .complete =
                 [this](auto& desired) {
                     membership_.runner()->acknowledge_failures(desired);
+                    add_migration_paths(desired);
                     guests::mark_spent_restarts(membership_.runner()->agreement().state().vms,
                                                 read_clocks().realtime / std::chrono::seconds(1),
                                                 desired);
@@ -50,6 +56,16 @@ const ClusterState* GuardLink::current_state() const {
     if (!membership_.follows_ledger() || membership_.removed()) return nullptr;
     const agreement::Agreement& agreement = membership_.runner()->agreement();
     return agreement.is_caught_up() ? &agreement.state() : nullptr;
+}
+
+void GuardLink::add_migration_paths(wire::DesiredState& desired) const {
+    if (desired.vms.empty()) return;
+    const ClusterState& state = membership_.runner()->agreement().state();
+    const auto facts_of = [&](PathId path, MemberId peer) {
+        return guests::PathFacts{speed_of_(state.paths[path.value].name),
+                                 traffic_.full_size().state(path, peer) == FullSize::lost};
+    };
+    guests::add_migration_paths(state, core_.node().report(read_clocks().now), facts_of, desired);
 }
 
 tl::expected<void, std::string> GuardLink::take_status(

@@ -17,7 +17,9 @@
 #include <boost/asio/io_context.hpp>
 #include <tl/expected.hpp>
 
+#include <cstdint>
 #include <filesystem>
+#include <functional>
 #include <optional>
 #include <string>
 
@@ -35,6 +37,8 @@ class GuardLink {
         LeaseEnforcer& lease;
         const Links& links;
         const Traffic& traffic;
+        /// Returns the speed of a path in Mb/s; 0: unknown.
+        std::function<std::uint64_t(const std::string& path)> speed_of;
     };
 
     /// Throws Failure if the socket cannot be created.
@@ -52,12 +56,16 @@ class GuardLink {
  private:
     GuardClient::Callbacks callbacks();
     const ClusterState* current_state() const;
+    void add_migration_paths(wire::DesiredState& desired) const;
     tl::expected<void, std::string> take_status(const std::optional<wire::GuardStatus>& status);
     void report_hypervisor(const std::optional<wire::GuardStatus>& status);
 
     MemberId self_;
     Membership& membership_;
     LeaseEnforcer& lease_;
+    const CoreDriver& core_;
+    const Traffic& traffic_;
+    std::function<std::uint64_t(const std::string& path)> speed_of_;
     bool is_shutting_down_ = false;
     UplinkMonitor uplink_monitor_;
     GuardClient client_;

@@ -1,5 +1,7 @@
 #include "heartbeat/daemon/node/health_monitor.hpp"
 
+#include "heartbeat/core/settings/event_facts.hpp"
+
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -12,6 +14,7 @@ namespace inquest::daemon {
 void HealthMonitor::check(const Clocks& clocks) {
     report_storage(clocks);
     measure_downtime(clocks);
+    history_.exchange(clocks.now);
     if (clocks.now < health_due_) return;
     health_due_ = clocks.now + std::chrono::seconds(1);
     membership_.tick(
@@ -19,6 +22,7 @@ void HealthMonitor::check(const Clocks& clocks) {
     watchdog_.set_disk_hangs(is_disk_hanging());
     report_holder(clocks);
     if (const AgreementRunner* runner = membership_.runner()) report_outages(*runner, clocks);
+    exchange_.tick(events_.count());
 }
 
 bool HealthMonitor::is_disk_hanging() const {
@@ -72,7 +76,7 @@ void HealthMonitor::report_findings(const AgreementRunner& runner, const Clocks&
              .peer = change.node,
              .from = std::string(over ? change.kind : "none"),
              .to = std::string(over ? "none" : change.kind),
-             .facts = guests::vm_fact(change.vm),
+             .facts = fact_text("vm", change.vm),
              .reason = over ? fmt::format("{}: the finding {} has cleared", change.vm, change.kind)
                             : change.text},
             clocks);
@@ -91,7 +95,7 @@ void HealthMonitor::report_services(const AgreementRunner& runner, const placeme
              .peer = change.node,
              .from = std::string(change.is_over ? change.kind : "none"),
              .to = std::string(change.is_over ? "none" : change.kind),
-             .facts = change.kind == "started-early" ? guests::vm_fact(change.subject) : "",
+             .facts = change.kind == "started-early" ? fact_text("vm", change.subject) : "",
              .reason = change.text},
             clocks);
     }
@@ -109,9 +113,9 @@ void HealthMonitor::measure_downtime(const Clocks& clocks) {
         const auto index = node.roster().index_of(member);
         return index && *index != node.roster().self() ? node.last_beat(*index) : std::nullopt;
     };
-    for (const auto& change :
-         downtime_.update_from(state, runner->vm_view(), last_beat, clocks.now))
-        events_.report_downtime(change, clocks);
+    const auto changes = downtime_.update_from(state, runner->vm_view(), last_beat, clocks.now);
+    for (const auto& change : changes) events_.report_downtime(change, clocks);
+    history_.survey(downtime_, changes, clocks);
 }
 
 void HealthMonitor::report_holder(const Clocks& clocks) {
@@ -144,7 +148,7 @@ void HealthMonitor::report_outages(const AgreementRunner& runner, const Clocks& 
                         .peer = change.node.empty() ? self : change.node,
                         .from = is_down ? "none" : "down",
                         .to = is_down ? "down" : "none",
-                        .facts = guests::vm_fact(change.vm),
+                        .facts = fact_text("vm", change.vm),
                         .reason = change.text},
                        clocks);
     }

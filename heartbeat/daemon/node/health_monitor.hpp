@@ -5,10 +5,12 @@
 // one event when it begins, and one when it ends.
 #pragma once
 
+#include "heartbeat/daemon/control/finding_exchange.hpp"
 #include "heartbeat/daemon/events/event_log_thread.hpp"
 #include "heartbeat/daemon/membership/membership.hpp"
 #include "heartbeat/daemon/node/core_driver.hpp"
 #include "heartbeat/daemon/node/event_reporter.hpp"
+#include "heartbeat/daemon/node/history_feed.hpp"
 #include "heartbeat/daemon/supervisor/watchdog_control.hpp"
 #include "heartbeat/guests/downtime_meter.hpp"
 #include "heartbeat/guests/outage_watch.hpp"
@@ -22,12 +24,14 @@ namespace inquest::daemon {
 class HealthMonitor {
  public:
     HealthMonitor(const CoreDriver& core, Membership& membership, WatchdogControl& watchdog,
-                  const EventLogThread& event_log, EventReporter& events)
+                  EventLogThread& event_log, EventReporter& events, FindingExchange& exchange)
         : core_(core),
           membership_(membership),
           watchdog_(watchdog),
           event_log_(event_log),
-          events_(events) {}
+          events_(events),
+          exchange_(exchange),
+          history_(core.identity().self, membership, event_log) {}
 
     void check(const Clocks& clocks);
     bool is_disk_hanging() const;
@@ -47,6 +51,8 @@ class HealthMonitor {
     WatchdogControl& watchdog_;
     const EventLogThread& event_log_;
     EventReporter& events_;
+    FindingExchange& exchange_;
+    HistoryFeed history_;
     guests::DowntimeMeter downtime_;
     guests::FindingWatch findings_;
     guests::OutageWatch outages_;

@@ -3,6 +3,7 @@
 #include <optional>
 #include <sys/socket.h>
 #include <unistd.h>
+#include <utility>
 
 namespace inquest::daemon {
 
@@ -26,10 +27,14 @@ void KeeperClient::receive() {
 }
 
 void KeeperClient::update() {
-    if (parts_.line.leave(
-            is_withdrawn_ ? std::nullopt
-                          : last_will_of(parts_.core.node(), parts_.config, parts_.traffic.keys())))
-        return;
+    auto will = is_withdrawn_
+                    ? std::nullopt
+                    : last_will_of(parts_.core.node(), parts_.config, parts_.traffic.keys());
+    if (will) {
+        for (wire::BeatHandoverMessage::Way& way : will->ways)
+            way.interface = parts_.traffic.port(way.path.value).bound_interface();
+    }
+    if (parts_.line.leave(std::move(will))) return;
     parts_.journal.log(
         Level::warning,
         "inquest-keeper did not accept an update: it would report stale state if inquestd crashed");

@@ -20,6 +20,24 @@ constexpr std::size_t probed_links_max = 64;
 /// Of one member on one link between two updates. More frames are a flood.
 constexpr std::size_t probes_per_update_max = 4;
 
+PortListener::Place listening_place(const Links& links, PathId path, const netmon::Link& card) {
+    PortListener::Place place{.port = card.index, .asks_on = links.link_of(path)->index};
+    std::set<std::string> neighbours;
+    for (const netmon::Way& way : links.ways()) {
+        if (way.destination.path != path || way.by != place.asks_on) continue;
+        place.own = way.destination.from;
+        neighbours.insert(way.router.empty() ? way.destination.to : way.router);
+    }
+    place.neighbours.assign(neighbours.begin(), neighbours.end());
+    return place;
+}
+
+/// Otherwise the guests' frames may leave by a sound leg while this node's requests do not.
+bool has_one_way_out(const std::vector<const netmon::Link*>& cards) {
+    return cards.size() == 1 &&
+           (!cards.front()->bond || cards.front()->bond->mode == netmon::BondMode::active_backup);
+}
+
 }  // namespace
 
 void UplinkMonitor::update(const wire::Preflight* preflight, Instant now) {
@@ -28,6 +46,8 @@ void UplinkMonitor::update(const wire::Preflight* preflight, Instant now) {
     std::vector<Observed> all;
     if (preflight != nullptr) all = follow_ports(*preflight);
     probe(choose_probed(all), now);
+    listen_on_lost_vlans(all, now);
+    follow_paths(all, now);
     std::map<std::string, guests::Uplink> states;
     for (Observed& link : all) states[link.label] = std::move(link.uplink);
     uplinks_.update(states, now);
@@ -44,12 +64,14 @@ std::vector<UplinkMonitor::Observed> UplinkMonitor::follow_ports(const wire::Pre
         if (found.kind == Kind::good || found.kind == Kind::lost) had_ports_.insert(name);
         if (found.kind == Kind::opaque) had_ports_.erase(name);
         // A bridge that never had a port is meant for this host's guests alone.
-        const guests::Uplink uplink = found.kind == Kind::good ? guests::Uplink{State::good}
-                                      : had_ports_.contains(name)
-                                          ? guests::Uplink{State::lost, found.why}
-                                          : guests::Uplink{};
+        const guests::Uplink uplink =
+            found.kind == Kind::good ? guests::Uplink{State::good}
+            : had_ports_.contains(name)
+                ? guests::Uplink{.state = State::lost, .why = found.why, .is_closed = true}
+                : guests::Uplink{};
         for (const std::uint16_t vlan : tags)
-            all.push_back({guests::link_label({{}, name, vlan}), vlan, uplink, found.ports});
+            all.push_back(
+                {guests::link_label({{}, name, vlan}), vlan, uplink, found.ports, found.cards});
     }
     return all;
 }
@@ -116,6 +138,84 @@ void UplinkMonitor::probe(const Probed& probed, Instant now) {
             evidence.interrupt();
         else
             link->uplink = evidence.judge(link->label, hosts, own.self, now);
+    }
+}
+
+/// A switch may filter only the probes, so the VLAN is closed only if no other frame arrives.
+void UplinkMonitor::listen_on_lost_vlans(std::vector<Observed>& all, Instant now) {
+    std::set<PortListener::Place> places;
+    for (Observed& link : all) {
+        if (link.uplink.state != guests::Uplink::State::lost) continue;
+        link.uplink.is_closed = true;
+        for (const netmon::Link* port : link.ports) {
+            // By default a bridge gives untagged frames to VLAN 1.
+            const PortListener::Place place{port->index,
+                                            link.vlan == 1 ? paths::untagged : link.vlan};
+            places.insert(place);
+            SuspectVlan& suspect = suspect_vlans_.try_emplace(place, place).first->second;
+            const PortListener::Heard heard = suspect.listener.take();
+            if (heard.has_frames) suspect.open_until = now + guests::frame_counts_for;
+            if (!heard.is_listening || now < suspect.open_until) link.uplink.is_closed = false;
+        }
+    }
+    std::erase_if(suspect_vlans_, [&](const auto& one) { return !places.contains(one.first); });
+}
+
+/// Judges those of the `used` cards that bear a path which is silent for this node alone.
+std::map<netmon::LinkIndex, guests::Uplink> UplinkMonitor::judge_silent_cards(
+    const std::set<netmon::LinkIndex>& used, Instant now) {
+    const Roster& roster = parts_.node.roster();
+    std::map<netmon::LinkIndex, guests::Uplink> judged;
+    std::set<PortListener::Place> places;
+    for (std::size_t position = 0; position < roster.path_count() && !used.empty(); ++position) {
+        const PathId path(static_cast<std::uint8_t>(position));
+        const netmon::Link* link = parts_.links.link_of(path);
+        if (link == nullptr || parts_.links.is_routed(path)) continue;
+        const auto silence = guests::own_silence(position, parts_.node.matrix(), roster, now);
+        if (silence == guests::OwnSilence::none) continue;
+        const auto cards = netmon::follow_uplink(parts_.links.table(), link->name).cards;
+        for (const netmon::Link* card : cards) {
+            if (!used.contains(card->index) || judged.contains(card->index)) continue;
+            const PortListener::Place place = listening_place(parts_.links, path, *card);
+            places.insert(place);
+            SuspectCard& suspect = suspect_cards_.try_emplace(place, place).first->second;
+            const PortListener::Heard heard = suspect.listener.take();
+            judged[card->index] = suspect.evidence.judge(
+                {roster.path_name(position), card->name, card->bond.has_value()},
+                {.is_listening = heard.is_listening,
+                 .has_frames = heard.has_frames,
+                 .has_asked = heard.has_asked && has_one_way_out(cards),
+                 .has_answer = heard.has_answer,
+                 .hears_peers = heard.has_request || silence == guests::OwnSilence::mute},
+                now);
+        }
+    }
+    std::erase_if(suspect_cards_, [&](const auto& one) { return !places.contains(one.first); });
+    return judged;
+}
+
+/// One sound card is enough. A doubt hides a loss by the probes only where a bond may be mended.
+void UplinkMonitor::follow_paths(std::vector<Observed>& all, Instant now) {
+    using State = guests::Uplink::State;
+    std::set<netmon::LinkIndex> used;
+    for (const Observed& link : all) {
+        for (const netmon::Link* card : link.cards) used.insert(card->index);
+    }
+    const auto judged = judge_silent_cards(used, now);
+    const auto state_of_card = [&](const netmon::Link* card) {
+        const auto found = judged.find(card->index);
+        return found == judged.end() ? State::good : found->second.state;
+    };
+    const auto is_mending = [&](const netmon::Link* card) {
+        return judged.at(card->index).is_mending;
+    };
+    for (Observed& link : all) {
+        if (link.cards.empty() || std::ranges::count(link.cards, State::good, state_of_card) > 0)
+            continue;
+        if (std::ranges::count(link.cards, State::unknown, state_of_card) == 0)
+            link.uplink = judged.at(link.cards.front()->index);
+        else if (link.uplink.state == State::good || std::ranges::any_of(link.cards, is_mending))
+            link.uplink = {};
     }
 }
 

@@ -1,12 +1,16 @@
 // Observes the links of the guarded VMs: their ports in the link table, which the kernel's
-// notifications keep current, and with `recovery.probe_vlans` the probes of the other nodes.
+// notifications keep current, the paths over those ports, and with `recovery.probe_vlans` the
+// probes of the other nodes.
 #pragma once
 
+#include "heartbeat/core/node/node.hpp"
 #include "heartbeat/daemon/host/journal.hpp"
 #include "heartbeat/daemon/membership/membership.hpp"
 #include "heartbeat/daemon/network/links.hpp"
+#include "heartbeat/daemon/network/port_listener.hpp"
 #include "heartbeat/daemon/network/probe_socket.hpp"
 #include "heartbeat/daemon/network/traffic.hpp"
+#include "heartbeat/guests/port_evidence.hpp"
 #include "heartbeat/guests/uplinks.hpp"
 #include "heartbeat/guests/vlan_evidence.hpp"
 
@@ -22,6 +26,7 @@ class UplinkMonitor {
  public:
     struct Parts {
         const Identity& identity;
+        const Node& node;
         const Links& links;
         const Traffic& traffic;  ///< has the keys
         const Membership& membership;
@@ -41,6 +46,17 @@ class UplinkMonitor {
         std::uint16_t vlan = 0;
         guests::Uplink uplink;
         std::vector<const netmon::Link*> ports;  ///< those that work
+        std::vector<const netmon::Link*> cards;  ///< below them
+    };
+    struct SuspectCard {
+        explicit SuspectCard(const PortListener::Place& place) : listener(place) {}
+        PortListener listener;
+        guests::PortEvidence evidence;
+    };
+    struct SuspectVlan {
+        explicit SuspectVlan(const PortListener::Place& place) : listener(place) {}
+        PortListener listener;
+        Instant open_until{};
     };
     /// By the digest of the label, which a probe carries.
     using Probed = std::map<std::uint32_t, Observed*>;
@@ -49,6 +65,10 @@ class UplinkMonitor {
     Probed choose_probed(std::vector<Observed>& all);
     std::set<netmon::LinkIndex> receive_probes(const Probed& probed, Instant now);
     void probe(const Probed& probed, Instant now);
+    void listen_on_lost_vlans(std::vector<Observed>& all, Instant now);
+    std::map<netmon::LinkIndex, guests::Uplink> judge_silent_cards(
+        const std::set<netmon::LinkIndex>& used, Instant now);
+    void follow_paths(std::vector<Observed>& all, Instant now);
 
     Parts parts_;
     guests::Uplinks uplinks_;
@@ -56,6 +76,8 @@ class UplinkMonitor {
     std::set<std::string> had_ports_;  ///< the links that have had an uplink port
     std::map<std::uint32_t, guests::VlanEvidence> evidence_;
     std::map<netmon::LinkIndex, ProbeSocket> sockets_;
+    std::map<PortListener::Place, SuspectCard> suspect_cards_;
+    std::map<PortListener::Place, SuspectVlan> suspect_vlans_;
     bool has_too_many_ = false;
 };
 

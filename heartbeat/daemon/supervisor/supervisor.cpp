@@ -355,10 +355,15 @@ void Supervisor::send(const Beat& beat) {
     const auto way = std::find_if(ways_.begin(), ways_.end(),
                                   [&](const Way& known) { return known.path == beat.path; });
     if (way == ways_.end() || !keyring_) return;
-    // An interface that is not there today may be there tomorrow.
-    if (!way->socket.is_open() && !way->socket.open(read_clocks().now)) return;
+    // The daemon has named the interface, because asking the kernel could wait for a hung driver.
+    // If it has been renamed since, the routes choose one.
+    const Instant now = read_clocks().now;
+    paths::SocketPath& socket = way->socket;
+    if (!socket.is_open() && !socket.open_on({socket.options().interface}, now) &&
+        !socket.open_on({}, now))
+        return;
     const std::size_t size = wire::encode(beat, *keyring_, bytes_);
-    way->socket.send(std::span(bytes_).first(size), way->peers);
+    socket.send(std::span(bytes_).first(size), way->peers);
 }
 
 /// Rather nothing than to wait for whoever reads the log.

@@ -36,7 +36,8 @@ constexpr std::uint8_t version_for(std::size_t rows) {
 
 bool is_answered(const PeerRow& peer_row) { return peer_row.echo || peer_row.grant; }
 
-constexpr std::uint8_t goodbye_flag = 1, stalled_flag = 2, restarting_flag = 4, beat_flags = 7;
+constexpr std::uint8_t goodbye_flag = 1, stalled_flag = 2, restarting_flag = 4, stranded_flag = 8,
+                       beat_flags = 15;
 constexpr std::uint8_t relayed_flag = 1, left_flag = 2, echo_flag = 4, grant_flag = 8,
                        row_flags = 15;
 
@@ -153,7 +154,8 @@ namespace {
 void write_header(const Beat& beat, const Keyring& keyring, std::byte* to) {
     const unsigned path_and_paths = beat.path.value | (beat.paths - 1U) << 4;
     const unsigned flags = (beat.goodbye ? goodbye_flag : 0U) | (beat.stalled ? stalled_flag : 0U) |
-                           (beat.restarting ? restarting_flag : 0U);
+                           (beat.restarting ? restarting_flag : 0U) |
+                           (beat.stranded ? stranded_flag : 0U);
     std::copy(beat_magic.begin(), beat_magic.end(), to);
     store_little_endian(to + header::version, version_for(beat.row.size()));
     store_little_endian(to + header::cluster, keyring.cluster().value);
@@ -312,6 +314,7 @@ bool read_header(const std::byte* from, const Envelope& envelope, Beat& beat) {
     beat.goodbye = (flags & goodbye_flag) != 0;
     beat.stalled = (flags & stalled_flag) != 0;
     beat.restarting = (flags & restarting_flag) != 0;
+    beat.stranded = (flags & stranded_flag) != 0;
     beat.paths = static_cast<std::uint8_t>(envelope.paths);
     return (flags & ~beat_flags) == 0 && envelope.rows <= beat.row.capacity() &&
            load_u8(from + header::version) == version_for(envelope.rows) &&

@@ -9,7 +9,7 @@
 //        3      1  version, 2
 //        4      4  cluster tag
 //        8      1  key id
-//        9      1  bit 0 goodbye, bit 1 stalled, bit 2 restarting
+//        9      1  bit 0 goodbye, bit 1 stalled, bit 2 restarting, bit 3 stranded (from level 4)
 //       10      1  bits 0-3 path, bits 4-7 number of paths - 1
 //       11      1  rows, 0..31
 //       12      2  sender, not 0

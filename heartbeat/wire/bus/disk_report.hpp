@@ -49,7 +49,9 @@ struct VmRemark {
         misplaced,      ///< it runs here, and the hypervisor's own record names another node
         snapshots,    ///< this node's hypervisor has metadata of snapshots, which other nodes lack
         silent_qemu,  ///< its QEMU does not answer
-        unhealthy,    ///< its health check fails, or cannot run
+        unhealthy,    ///< its health check fails
+        unchecked,    ///< its health check cannot run
+        full_pool,    ///< a Ceph pool of its disks is full
     };
     VmUuid vm{};
     What what = What::second_writer;
@@ -57,7 +59,7 @@ struct VmRemark {
 
     friend bool operator==(const VmRemark&, const VmRemark&) = default;
 };
-inline constexpr std::size_t vm_remark_kinds = 12;
+inline constexpr std::size_t vm_remark_kinds = 14;
 
 struct DiskReport {
     std::vector<DiskQuestion> questions;

@@ -1,6 +1,7 @@
 #include "heartbeat/wire/bus/fence_device_report.hpp"
 
 #include "heartbeat/core/cluster/fence_attempt.hpp"
+#include "heartbeat/wire/bus/released_sentences.hpp"
 
 namespace inquest::wire {
 namespace {
@@ -21,7 +22,9 @@ Bytes encode(const FenceDeviceReport& report) {
     Bytes bytes;
     Writer writer(bytes);
     writer.number(fence_device_report_version);
-    fields(writer, report);
+    FenceDeviceReport sent = report;
+    sent.why = released_sentence(sent.power, sent.why);
+    fields(writer, sent);
     return bytes;
 }
 
@@ -35,6 +38,7 @@ std::optional<FenceDeviceReport> decode_fence_device_report(std::span<const std:
     reader.must(!report.device.empty() && report.target != no_member_id);
     reader.must(Duration::zero() <= report.age && report.age <= report.held);
     if (!reader.complete()) return std::nullopt;
+    report.power = power_reply_of(report.why);
     return report;
 }
 

@@ -6,6 +6,7 @@
 
 #include "heartbeat/base/ids.hpp"
 #include "heartbeat/base/time.hpp"
+#include "heartbeat/wire/bus/power_reply.hpp"
 #include "heartbeat/wire/bytes/packing.hpp"
 
 #include <cstdint>
@@ -24,6 +25,7 @@ struct FenceDeviceReport {
     Duration age{};   ///< since it was seen, >= 0
     Duration held{};  ///< how long it has had this state, >= age
     std::string why;  ///< what was seen; at most fence_why_bytes_max
+    PowerReply power = PowerReply::none;
 
     friend bool operator==(const FenceDeviceReport&, const FenceDeviceReport&) = default;
 };

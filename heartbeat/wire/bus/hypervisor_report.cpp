@@ -1,5 +1,6 @@
 #include "heartbeat/wire/bus/hypervisor_report.hpp"
 
+#include "heartbeat/wire/bus/released_sentences.hpp"
 #include "heartbeat/wire/bytes/packing.hpp"
 #include "heartbeat/wire/bytes/sanitize.hpp"
 
@@ -15,17 +16,20 @@ void fields(Pack& pack, typename Pack::template Of<HypervisorReport>& report) {
     pack.number(report.memory_free_mib);
     pack.number(report.vcpus);
     pack.list(report.vms, guarded_vms_max, [&](auto& vm) { fields(pack, vm); });
+    if (pack.level() >= first_version_with_codes)
+        pack.word(report.error_kind, word_count<HostError>());
 }
 
-Bytes encoded(const HypervisorReport& report) {
+Bytes encoded(const HypervisorReport& report, std::uint8_t version) {
     Bytes bytes;
-    Writer writer(bytes);
-    writer.number(hypervisor_report_version);
+    Writer writer(bytes, version);
+    writer.number(version);
     fields(writer, report);
     return bytes;
 }
 
-VmStatus fitting(VmStatus vm) {
+VmStatus fitting(VmStatus vm, Level level) {
+    if (level < 4) vm.why = released_sentence(vm.reason, vm.why);
     vm.why = sanitize(vm.why, guard_why_bytes_max);
     vm.storage = sanitize(vm.storage, guard_storage_bytes_max);
     return vm;
@@ -33,28 +37,31 @@ VmStatus fitting(VmStatus vm) {
 
 }  // namespace
 
-std::vector<Bytes> encode(const HypervisorReport& report) {
+std::vector<Bytes> encode(const HypervisorReport& report, Level level) {
+    const std::uint8_t version =
+        level < 4 ? hypervisor_report_version : coded_hypervisor_report_version;
     HypervisorReport part = report;
+    if (level < 4) part.error = released_sentence(part.error_kind, part.error);
     part.error = sanitize(part.error, guard_why_bytes_max);
     part.vms.clear();
-    const std::size_t header_bytes = encoded(part).size();
+    const std::size_t header_bytes = encoded(part, version).size();
     std::size_t part_bytes = header_bytes;
     std::vector<Bytes> bodies;
     Bytes alone;
     for (const VmStatus& vm : report.vms) {
-        const VmStatus next = fitting(vm);
+        const VmStatus next = fitting(vm, level);
         alone.clear();
-        Writer writer(alone);
+        Writer writer(alone, version);
         fields(writer, next);
         if (part_bytes + alone.size() > report_bytes_max) {
-            bodies.push_back(encoded(part));
+            bodies.push_back(encoded(part, version));
             part.vms.clear();
             part_bytes = header_bytes;
         }
         part.vms.push_back(next);
         part_bytes += alone.size();
     }
-    bodies.push_back(encoded(part));
+    bodies.push_back(encoded(part, version));
     return bodies;
 }
 
@@ -63,18 +70,25 @@ std::optional<HypervisorReport> decode_hypervisor_report(std::span<const std::by
     Reader reader(bytes);
     std::uint8_t version = 0;
     reader.number(version);
-    reader.must(version == hypervisor_report_version);
+    reader.must(version == hypervisor_report_version || version == coded_hypervisor_report_version);
+    reader.read_as(version);
     HypervisorReport report;
     fields(reader, report);
     if (!reader.complete()) return std::nullopt;
+    if (version == hypervisor_report_version) {
+        report.error_kind = host_error_of(report.error);
+        for (VmStatus& vm : report.vms) read_sentences(vm);
+    }
     return report;
 }
 
-std::vector<Bytes> encode(const DiskReport& all) {
+std::vector<Bytes> encode(const DiskReport& disks, Level level) {
+    DiskReport all = disks;
+    if (level < 4) write_sentences(all);
     std::vector<Bytes> bodies;
     const auto add = [&](const DiskReport& part) {
         Writer writer(bodies.emplace_back());
-        writer.number(disk_report_version);
+        writer.number(level < 4 ? disk_report_version : coded_disk_report_version);
         fields(writer, part);
     };
     for (const DiskQuestion& question : all.questions) add({.questions = {question}});
@@ -87,10 +101,12 @@ std::optional<DiskReport> decode_disk_report(std::span<const std::byte> bytes) {
     Reader reader(bytes);
     std::uint8_t version = 0;
     reader.number(version);
-    reader.must(version == disk_report_version && bytes.size() <= report_bytes_max);
+    reader.must(version == disk_report_version || version == coded_disk_report_version);
+    reader.must(bytes.size() <= report_bytes_max);
     DiskReport all;
     fields(reader, all);
     if (!reader.complete()) return std::nullopt;
+    if (version == disk_report_version) read_sentences(all);
     return all;
 }
 

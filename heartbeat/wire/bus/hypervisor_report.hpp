@@ -3,12 +3,14 @@
 //
 //   a body of the bus: version 1, then the fields of HypervisorReport as packing.hpp writes them
 //                      or 2, then those of DiskReport, which release 0.1 ignores
+//                      or, from level 4 on, 3 and 4: the same two with codes
 //
 // A body fits one datagram. A node with many VMs sends several bodies, and each repeats the
 // capacity. The receiver handles each one by itself, and a lost one is repeated a second later.
 #pragma once
 
 #include "heartbeat/base/ids.hpp"
+#include "heartbeat/core/settings/level.hpp"
 #include "heartbeat/wire/bus/disk_report.hpp"
 #include "heartbeat/wire/bus/host_error.hpp"
 #include "heartbeat/wire/bus/vm_status.hpp"
@@ -25,6 +27,8 @@ namespace inquest::wire {
 
 inline constexpr std::uint8_t hypervisor_report_version = 1;
 inline constexpr std::uint8_t disk_report_version = 2;
+inline constexpr std::uint8_t coded_hypervisor_report_version = first_version_with_codes;
+inline constexpr std::uint8_t coded_disk_report_version = 4;
 /// What the bus carries in one datagram of every carrier.
 inline constexpr std::size_t report_bytes_max = 1184;
 
@@ -36,17 +40,18 @@ struct HypervisorReport {
     std::uint32_t memory_free_mib = 0;
     std::uint16_t vcpus = 0;
     std::vector<VmStatus> vms;
+    HostError error_kind = HostError::none;
 
     friend bool operator==(const HypervisorReport&, const HypervisorReport&) = default;
 };
 
 /// As many bodies as it takes, at least one. Texts are cut to their bounds.
-std::vector<Bytes> encode(const HypervisorReport& report);
+std::vector<Bytes> encode(const HypervisorReport& report, Level level);
 /// Returns nothing for any other bytes.
 std::optional<HypervisorReport> decode_hypervisor_report(std::span<const std::byte> bytes);
 
 /// One body for each question and remark, and one for all answers.
-std::vector<Bytes> encode(const DiskReport& all);
+std::vector<Bytes> encode(const DiskReport& disks, Level level);
 std::optional<DiskReport> decode_disk_report(std::span<const std::byte> bytes);
 
 }  // namespace inquest::wire

@@ -163,8 +163,25 @@ void fields(Pack& pack, typename Pack::template Of<RecoveryPolicy>& policy) {
     pack.word(policy.on_network_loss, word_count<OnNetworkLoss>());
     pack.word(policy.probe_vlans, truth_values);
     pack.word(policy.power_on, truth_values);
+    if (pack.level() >= 4) {
+        pack.word(policy.mend_bonds, truth_values);
+        pack.text(policy.migration_path, name_bytes_max);
+        pack.list(policy.migration_exclude, paths_max,
+                  [&](auto& path) { pack.text(path, name_bytes_max); });
+    }
+    pack.must(pack.level() >= 4 || policy.on_network_loss != OnNetworkLoss::recover);
     pack.must(policy.storage_timeout >= storage_timeout_min &&
               policy.storage_timeout <= storage_timeout_max);
+}
+
+template <typename Pack>
+void fields(Pack& pack, typename Pack::template Of<FindingMuted>& mute) {
+    pack.text(mute.code, name_bytes_max);
+    pack.text(mute.subject, mute_subject_bytes_max);
+    pack.text(mute.user, name_bytes_max);
+    pack.number(mute.wall_seconds);
+    pack.number(mute.length_seconds);
+    pack.must(mute.wall_seconds >= 0 && mute.wall_seconds <= mute_wall_seconds_max);
 }
 
 template <typename Pack>
@@ -304,6 +321,7 @@ void fields(Pack& pack, typename Pack::template Of<ClusterState>& state) {
     pack.list(state.notify_targets, notify_targets_max, [&](auto& one) { fields(pack, one); });
     if (pack.level() < 4) return;
     pack.list(state.removed_machines, members_max, [&](auto& one) { fields(pack, one); });
+    pack.list(state.mutes, mutes_max, [&](auto& one) { fields(pack, one); });
 }
 
 }  // namespace inquest::wire

@@ -234,6 +234,8 @@ void fields(Pack& pack, typename Pack::template Of<VmGuarded>& guarded) {
     });
     // Only a VM that this node's guard has shown can be running.
     if (pack.level() >= 3 && !guarded.running) pack.word(guarded.keeps_definition, truth_values);
+    if (pack.level() >= 4)
+        pack.optional(guarded.based_on, [&](auto& digest) { pack.number(digest); });
 }
 
 template <typename Pack>
@@ -278,6 +280,7 @@ void fields(Pack& pack, typename Pack::template Of<VmMoveOrdered>& ordered) {
     pack.fixed(ordered.uuid);
     pack.number(ordered.epoch);
     fields(pack, ordered.move);
+    if (pack.level() >= 4) pack.word(ordered.may_restart, truth_values);
 }
 
 template <typename Pack>

@@ -53,25 +53,38 @@ constexpr bool may_run(VmState state) {
            state == VmState::stopping || state == VmState::unknown;
 }
 
+/// What programs need to know of the cause of a VmState.
+enum class VmReason : std::uint8_t {
+    other,
+    migrating,
+    switchover,   ///< it migrates, and the guest has stood still for longer than usual
+    disk_locked,  ///< it is vetoed, and `--override-veto` does not help
+};
+
+constexpr std::string_view word(VmReason reason) {
+    switch (reason) {
+        case VmReason::other: return "other";
+        case VmReason::migrating: return "migrating";
+        case VmReason::switchover: return "switchover";
+        case VmReason::disk_locked: return "disk-locked";
+    }
+    return "?";
+}
+
 struct VmStatus {
     VmUuid uuid{};
     std::uint64_t epoch = 0;  ///< in which it runs or ended; 0: it runs here without ownership
     VmState state = VmState::absent;
     std::string why;      ///< for a person; cut to guard_why_bytes_max
     std::string storage;  ///< the disk that no longer answers; empty: no known problem
+    VmReason reason = VmReason::other;
+    bool is_storage_full = false;  ///< `storage` answers, but has no space for a write
 
     friend bool operator==(const VmStatus&, const VmStatus&) = default;
 };
 
-/// VmStatus::why of a VM that migrates begins with the first, and has the second while the guest
-/// stands still. VmState has no value for either, so these texts never change.
-inline constexpr const char* migrating_to = "migrating to ";
-inline constexpr const char* paused_for_switchover = "paused for the hand-over";
-
-constexpr bool says_migrating(std::string_view why) { return why.starts_with(migrating_to); }
-constexpr bool says_switchover(std::string_view why) {
-    return why.find(paused_for_switchover) != std::string_view::npos;
-}
+/// The version from which a GuardStatus and a HypervisorReport have codes beside their sentences.
+inline constexpr std::uint8_t first_version_with_codes = 3;
 
 template <typename Pack>
 void fields(Pack& pack, typename Pack::template Of<VmStatus>& vm) {
@@ -80,6 +93,9 @@ void fields(Pack& pack, typename Pack::template Of<VmStatus>& vm) {
     pack.word(vm.state, vm_states);
     pack.text(vm.why, guard_why_bytes_max);
     pack.text(vm.storage, guard_storage_bytes_max);
+    if (pack.level() < first_version_with_codes) return;
+    pack.word(vm.reason, word_count<VmReason>());
+    pack.word(vm.is_storage_full, truth_values);
 }
 
 }  // namespace inquest::wire

@@ -39,7 +39,8 @@ constexpr std::array<std::string_view, std::variant_size_v<Change>> change_kinds
     "power-on",
     "notify-target",
     "notified",
-    "confirm-devices"};
+    "confirm-devices",
+    "mute"};
 static_assert(!change_kinds.back().empty());
 
 /// "bmc-n3+pdu-a+pdu-b+self".
@@ -99,7 +100,7 @@ form::Reworded<form::Map<form::Token, form::Token>> address_by_path() {
     return {{paths_max, name_form, address_form}, "is not an object with an address for each path"};
 }
 
-form::Reworded<form::Map<form::Token, form::Line>> service_values() {
+form::Reworded<form::Map<form::Token, form::Line>> option_texts() {
     constexpr std::size_t value_bytes_max = 4096;
     return {{vm_options_max, name_form, {0, value_bytes_max}}, "is not an object of texts"};
 }
@@ -223,6 +224,9 @@ void change_fields(Pack& pack, typename Pack::template Of<FenceRateLimitChange>&
 template <typename Pack>
 void change_fields(Pack& pack, typename Pack::template Of<VmGuardChange>& change) {
     pack.field("vm", change.vm, VmNameForm{});
+    pack.optional("keeps_definition", change.keeps_definition, form::Flag<>{});
+    pack.optional("options", change.patch, option_texts());
+    if (change.patch) return pack.optional("seen_definition", change.seen_definition, name_form);
     pack.field("priority", change.priority, form::Number{0, 65535});
     pack.field("group", change.group, free_text(name_bytes_max));
     pack.field("nodes", change.nodes, token_list(members_max, name_bytes_max));
@@ -233,8 +237,7 @@ void change_fields(Pack& pack, typename Pack::template Of<VmGuardChange>& change
     pack.optional("shutdown_timeout_ns", change.shutdown_timeout, Nanoseconds{});
     pack.optional("on_shutdown", change.on_shutdown, Keyword<>{});
     pack.optional("migration_timeout_ns", change.migration_timeout, Nanoseconds{});
-    pack.optional("keeps_definition", change.keeps_definition, form::Flag<>{});
-    pack.optional("service", change.service, service_values());
+    pack.optional("service", change.service, option_texts());
 }
 
 template <typename Pack>
@@ -278,6 +281,10 @@ void change_fields(Pack& pack, typename Pack::template Of<RecoveryChange>& chang
     pack.field("on_network_loss", change.policy.on_network_loss, Keyword<>{});
     pack.field("probe_vlans", change.policy.probe_vlans, form::Flag<>{});
     pack.field("power_on", change.policy.power_on, form::Flag<>{});
+    pack.optional("mend_bonds", change.policy.mend_bonds, form::Flag<>{});
+    pack.optional("migration_path", change.policy.migration_path, name_form);
+    pack.optional("migration_exclude", change.policy.migration_exclude,
+                  token_list(paths_max, name_bytes_max));
 }
 
 template <typename Pack>
@@ -290,6 +297,14 @@ template <typename Pack>
 void change_fields(Pack& pack, typename Pack::template Of<NotifyTarget>& change) {
     pack.field("name", change.name, name_form);
     pack.field("settings", change.settings, form::Line{0, notify_text_bytes_max});
+}
+
+template <typename Pack>
+void change_fields(Pack& pack, typename Pack::template Of<FindingMuted>& change) {
+    pack.field("code", change.code, name_form);
+    pack.field("subject", change.subject, form::Line{0, mute_subject_bytes_max});
+    pack.field("person", change.user, name_form);
+    pack.field("length_s", change.length_seconds, form::Number{0, length_ns_max / 1'000'000'000});
 }
 
 template <typename Pack>

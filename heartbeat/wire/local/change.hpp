@@ -22,8 +22,7 @@
 //   {"kind":"fence-plan","node":"n3","levels":["bmc-n3","pdu+self"],"delay_ns":..,
 //    "priority":0,"fate":"rack-2"}
 //   {"kind":"storm-guard","limit":1,"window_ns":..}
-//   {"kind":"vm-guard","vm":"web","priority":0,"group":"","nodes":["n1"],"on_isolation":"auto",
-//    "restarts":3,"window_ns":..,"probes":["192.0.2.80"]}
+//   {"kind":"vm-guard","vm":"web","options":{"priority":"7","nodes":"n1,n2"}}
 //   {"kind":"vm-unguard","vm":"web"}
 //   {"kind":"vm-want","vm":"web","running":true,"node":""}
 //   {"kind":"overcommit","percent":0}
@@ -168,21 +167,26 @@ struct FenceRateLimitChange {
 };
 
 /// Starts guarding a VM of the asked node's hypervisor, or changes its settings. The definition
-/// comes from the guard of that node.
+/// comes from the guard of that node. Below level 4 the request has no `patch`, but a field for
+/// each option (vm_options/whole_request.hpp).
 struct VmGuardChange {
     std::string vm;
     std::uint16_t priority = 0;
-    std::string group;
-    std::vector<std::string> nodes;  ///< that it may run on; empty: every one
+    std::string group{};
+    std::vector<std::string> nodes{};  ///< that it may run on; empty: every one
     OnIsolation on_isolation = OnIsolation::automatic;
-    RestartLimit restarts;
-    std::vector<std::string> probes;
+    RestartLimit restarts{};
+    std::vector<std::string> probes{};
     Duration shutdown_timeout{};                  ///< zero: the default of the guard
     std::optional<OnShutdown> on_shutdown{};      ///< nothing: as agreed
     std::optional<Duration> migration_timeout{};  ///< nothing: as agreed; zero: the default
     bool keeps_definition = false;                ///< as in VmGuarded; needs no guard on this node
-    /// The typed values of guests/service_requests.hpp, by the option's name. Others stay.
+    /// The typed values of the other options of release 0.4, by their flags without `--`.
     std::map<std::string, std::string> service{};
+    /// The typed values by the options' names. Every other option stays as it is.
+    std::optional<std::map<std::string, std::string>> patch{};
+    /// With a patch: the agreed definition's digest, from before the command asked the hypervisor.
+    std::string seen_definition{};
 
     friend bool operator==(const VmGuardChange&, const VmGuardChange&) = default;
 };
@@ -253,6 +257,6 @@ using Change =
                  FenceDeviceDropChange, FencePlanChange, FenceRateLimitChange, WithdrawWordChange,
                  SwitchOffChange, VmGuardChange, VmUnguardChange, VmTargetChange, AddressChange,
                  BarrierChange, OvercommitChange, RecoveryChange, PowerOnChange, NotifyTarget,
-                 Notified, ConfirmDevicesChange>;
+                 Notified, ConfirmDevicesChange, FindingMuted>;
 
 }  // namespace inquest::wire

@@ -135,6 +135,8 @@ void each_field(AnyRequest& request, const Visit& visit) {
           request.vm, Reworded(vm_name_form, "is not the name of a VM"));
     visit({"person", {Verb::override_veto}, "say whose word it is", "say whose word it is"},
           request.user, Reworded(request_name_form, "is nobody's name"));
+    visit({"findings", {Verb::checked}, versions_remedy, "say what was found"}, request.findings,
+          form::Line{1, request_bytes_max});
 }
 
 // ---- Reading a request --------------------------------------------------------------------------

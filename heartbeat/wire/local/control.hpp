@@ -2,7 +2,7 @@
 //
 // One SOCK_SEQPACKET message is one JSON object. Parsing is strict, so a misspelt field gives an
 // error and is never ignored. A parsed Request has every field that its verb needs and no other.
-// The daemon builds the other replies and the CLI renders them; they have no type here.
+// The types of the other replies are in heartbeat/api.
 #pragma once
 
 #include "heartbeat/base/time.hpp"
@@ -55,6 +55,8 @@ enum class Verb : std::uint8_t {
     fit,            ///< whether `vm` can move to `node`, and whether that takes a restart
     drain,          ///< where the VMs of `node` would go, and which ones would return to it
     probe,          ///< have all members probe their failing fence devices again
+    findings,       ///< what each host has found on itself, since when, and what is muted
+    checked,        ///< `inquest doctor` has checked this host, and found `findings`
 };
 
 constexpr std::string_view word(Verb verb) {
@@ -78,6 +80,8 @@ constexpr std::string_view word(Verb verb) {
         case Verb::fit: return "fit";
         case Verb::drain: return "drain";
         case Verb::probe: return "probe";
+        case Verb::findings: return "findings";
+        case Verb::checked: return "checked";
     }
     return "?";
 }
@@ -94,6 +98,7 @@ constexpr bool is_read_only(Verb verb) {
         case Verb::fit:
         case Verb::drain:
         case Verb::doctor:
+        case Verb::findings:
         case Verb::state_text:  // the settings of cluster.toml, which every user can read
         case Verb::health: return true;
         case Verb::ledger:
@@ -104,6 +109,7 @@ constexpr bool is_read_only(Verb verb) {
         case Verb::recover:
         case Verb::domain:
         case Verb::probe:
+        case Verb::checked:
         case Verb::override_veto: return false;
     }
     return false;
@@ -134,6 +140,7 @@ struct Request {
     std::optional<RecoveryOrder> recovery;  ///< recover
     std::string vm;                         ///< domain, override_veto, fit: its name
     std::string user;                       ///< override_veto
+    std::string findings{};                 ///< checked: an api::HostReport, as JSON
 
     friend bool operator==(const Request&, const Request&) = default;
 };

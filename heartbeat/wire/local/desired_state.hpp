@@ -10,6 +10,7 @@
 #include "heartbeat/core/cluster/cluster_state.hpp"
 #include "heartbeat/core/cluster/vm_state.hpp"
 #include "heartbeat/wire/bus/disk_report.hpp"
+#include "heartbeat/wire/local/migration_path.hpp"
 
 #include <chrono>
 #include <cstddef>
@@ -69,6 +70,7 @@ struct MoveParameters {
     Duration timeout = std::chrono::hours(24);  ///< of one migration
     bool can_report_failure = false;  ///< the ledger accepts the owner's report of a failed move
     bool can_share = false;           ///< the ledger and the destination's guard know co-owners
+    MigrationPaths paths{};           ///< to the destination, the best first
 
     friend bool operator==(const MoveParameters&, const MoveParameters&) = default;
 };
@@ -90,7 +92,7 @@ struct DesiredVm {
     WhenIsolated when_isolated = WhenIsolated::stop;
     Vetoes vetoes = Vetoes::enforced;
     std::uint64_t digest = 0;  ///< definition_digest() of its agreed definition
-    std::string to;            ///< with `leave`: an address of that node
+    std::string to;            ///< with `leave`: that node's address on the best path
     /// Index of the ledger entry that gave it its owner; 0: it has none. Unlike the epoch, which
     /// restarts when the VM is guarded again, this only rises. A co-owner gets the index of
     /// the offer.
@@ -144,9 +146,10 @@ struct Unguarding {
 /// Another node that could take VMs.
 struct MigrationPeer {
     std::string node;
-    std::string address;
+    std::string address;     ///< on the best path
+    MigrationPaths paths{};  ///< the best first
 
-    friend auto operator<=>(const MigrationPeer&, const MigrationPeer&) = default;
+    friend bool operator==(const MigrationPeer&, const MigrationPeer&) = default;
 };
 
 struct DesiredState {  // NOLINT(clang-analyzer-optin.performance.Padding): a process has only one

@@ -39,6 +39,8 @@ constexpr FaultEffect effect_of(VmFault::What what) {
         case What::own_path:
         case What::no_firmware_state:
         case What::unfit:
+        case What::uncovered:
+        case What::full_pool:
         case What::needs_restart: break;
     }
     return FaultEffect::none;

@@ -1,5 +1,6 @@
 #include "heartbeat/wire/local/fence_line.hpp"
 
+#include "heartbeat/wire/bus/released_sentences.hpp"
 #include "heartbeat/wire/local/fence_json.hpp"
 
 #include <algorithm>
@@ -99,6 +100,8 @@ std::string to_text(const AgentJob& job) { return on_one_line(write_object(job))
 std::string to_text(const AgentReport& report) {
     AgentReport bounded = report;
     bounded.steps.resize(std::min(bounded.steps.size(), fence_steps_max));
+    bounded.why = released_sentence(bounded.power, bounded.why);
+    for (FenceStep& step : bounded.steps) step.why = released_sentence(step.power, step.why);
     return on_one_line(write_object(bounded));
 }
 
@@ -107,7 +110,11 @@ tl::expected<AgentJob, std::string> parse_agent_job(std::string_view text) {
 }
 
 tl::expected<AgentReport, std::string> parse_agent_report(std::string_view text) {
-    return parse_object<AgentReport>(text, fence_message_bytes_max);
+    auto report = parse_object<AgentReport>(text, fence_message_bytes_max);
+    if (!report) return report;
+    report->power = power_reply_of(report->why);
+    for (FenceStep& step : report->steps) step.power = power_reply_of(step.why);
+    return report;
 }
 
 }  // namespace inquest::wire

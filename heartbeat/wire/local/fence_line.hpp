@@ -26,6 +26,7 @@
 #include "heartbeat/base/ids.hpp"
 #include "heartbeat/base/words.hpp"
 #include "heartbeat/core/settings/fence_topology.hpp"
+#include "heartbeat/wire/bus/power_reply.hpp"
 #include "heartbeat/wire/bytes/sanitize.hpp"
 
 #include <tl/expected.hpp>
@@ -199,6 +200,7 @@ struct FenceStep {
     Outcome outcome = Outcome::good;
     Duration took{};
     std::string why;  ///< what was seen
+    PowerReply power = PowerReply::none;
 
     friend bool operator==(const FenceStep&, const FenceStep&) = default;
 };
@@ -211,29 +213,13 @@ constexpr std::string_view word(FenceStep::Outcome outcome) {
     return "?";
 }
 
-/// `why` of an `off` for which nothing had to be done.
-inline constexpr std::string_view was_off_before = "status said off before anything was switched";
-
-/// `why` of a probe that is `ready`.
-inline constexpr const char* status_on = "status says on";
-inline constexpr const char* status_off = "status says off";
-
-/// What a `why` says of the target's power. The line carries only the text, so the three above
-/// never change.
-enum class PowerReply : std::uint8_t { none, on, off, already_off };
-
-constexpr PowerReply power_reply_of(std::string_view why) {
-    if (why == status_on) return PowerReply::on;
-    if (why == status_off) return PowerReply::off;
-    return why == was_off_before ? PowerReply::already_off : PowerReply::none;
-}
-
 struct AgentReport {
     AgentJobId id;
     AgentOutcome answer = AgentOutcome::failed;
     std::string why;  ///< for a person; cut to agent_why_bytes_max
     Duration took{};  ///< since the job was received
     std::vector<FenceStep> steps;
+    PowerReply power = PowerReply::none;  ///< any other value replaces `why` on the line
 
     friend bool operator==(const AgentReport&, const AgentReport&) = default;
 };

@@ -17,7 +17,7 @@
 
 namespace inquest::wire {
 
-// The first byte of each message at level 0 (variants.hpp).
+// The first byte of each message at level 0 (variants.hpp). At level 3 it wraps around to 0.
 inline constexpr std::uint8_t first_guard_tag = 0xd0;
 constexpr std::uint8_t tag_of(const DesiredState*) { return first_guard_tag; }
 constexpr std::uint8_t tag_of(const DefinitionPiece*) { return first_guard_tag + 1; }
@@ -80,6 +80,18 @@ void fields(Pack& pack, typename Pack::template Of<LeaseUpdate>& lease) {
 }
 
 template <typename Pack>
+void fields(Pack& pack, typename Pack::template Of<MigrationPaths>& paths) {
+    if (pack.level() < 3) return;
+    pack.list(paths, paths_max, [&](auto& path) {
+        pack.text(path.name, name_bytes_max);
+        pack.text(path.address, address_bytes_max);
+        pack.word(path.grade, MigrationPath::grades);
+        pack.word(path.rank, MigrationPath::ranks);
+        pack.number(path.megabits_per_second);
+    });
+}
+
+template <typename Pack>
 void fields(Pack& pack, typename Pack::template Of<MoveParameters>& move) {
     pack.number(move.request.index);
     pack.word(move.request.is_live_only, truth_values);
@@ -93,6 +105,7 @@ void fields(Pack& pack, typename Pack::template Of<MoveParameters>& move) {
     pack.word(move.can_report_failure, truth_values);
     pack.word(move.can_share, truth_values);
     pack.word(move.request.is_external, truth_values);
+    fields(pack, move.paths);
     for (const Duration length : {move.report_age, move.timeout})
         pack.must(length >= Duration::zero() && length <= migration_timeout_max);
 }
@@ -159,6 +172,7 @@ void fields(Pack& pack, typename Pack::template Of<DesiredState>& desired) {
     pack.list(desired.peers, members_max, [&](auto& peer) {
         pack.text(peer.node, name_bytes_max);
         pack.text(peer.address, address_bytes_max);
+        fields(pack, peer.paths);
     });
     pack.length(desired.storage_timeout);
     pack.must(desired.storage_timeout >= storage_timeout_min &&
@@ -258,6 +272,7 @@ void fields(Pack& pack, typename Pack::template Of<GuardStatus>& status) {
         pack.number(report.move);
         pack.text(report.task, vm_failure_why_bytes_max);
     });
+    if (pack.level() >= 3) pack.word(status.error_kind, word_count<HostError>());
 }
 
 template <typename Pack>
@@ -287,6 +302,7 @@ void fields(Pack& pack, typename Pack::template Of<VmLookupResult>& found) {
     disks(pack, found.disks, line_disks_max(pack.level()));
     pack.list(found.notes, domain_problems_max,
               [&](auto& note) { pack.text(note, domain_problem_bytes_max); });
+    if (pack.level() >= 3) pack.word(found.is_too_long, truth_values);
 }
 
 template <typename Pack>
@@ -294,6 +310,7 @@ void fields(Pack& pack, typename Pack::template Of<VmFault>& fault) {
     pack.word(fault.what, vm_faults);
     pack.text(fault.about, vm_fault_bytes_max);
     pack.fixed(fault.vm);
+    if (pack.level() >= 3) pack.text(fault.remedy, vm_fault_bytes_max);
 }
 
 template <typename Pack>
@@ -322,7 +339,9 @@ void fields(Pack& pack, typename Pack::template Of<Preflight>& preflight) {
         pack.fixed(link.vm);
         pack.text(link.name, link_name_bytes_max);
         pack.number(link.vlan);
+        if (pack.level() >= 3) pack.word(link.are_all_listed, truth_values);
     });
+    if (pack.level() >= 3) pack.text(preflight.corosync_address, vm_fault_bytes_max);
 }
 
 template <typename Pack>

@@ -3,9 +3,11 @@
 #include "heartbeat/wire/bytes/sanitize.hpp"
 #include "heartbeat/wire/bytes/variants.hpp"
 #include "heartbeat/wire/local/guard_fields.hpp"
+#include "heartbeat/wire/local/guard_sentences.hpp"
 
 #include <algorithm>
 #include <array>
+#include <utility>
 
 namespace inquest::wire {
 namespace {
@@ -94,17 +96,22 @@ Preflight fitting(Preflight preflight, std::uint8_t level) {
     for (VmFault& fault : preflight.faults) {
         if (level < 2 && fault.what == VmFault::What::unusable) fault.what = VmFault::What::unfit;
     }
-    const std::array known{vm_faults_of_level_0, vm_faults_of_level_1, vm_faults};
+    const std::array known{vm_faults_of_level_0, vm_faults_of_level_1, vm_faults_of_level_2,
+                           vm_faults};
     std::erase_if(preflight.faults, [&](const VmFault& fault) {
         return static_cast<std::size_t>(fault.what) >= known.at(level);
     });
     shorten(preflight.faults, level < 2 ? reported_faults_at_level_1 : reported_faults_max);
     for (PeerConnection& connection : preflight.connections)
         fit(connection.error, vm_fault_bytes_max);
-    for (VmFault& fault : preflight.faults) fit(fault.about, vm_fault_bytes_max);
+    for (VmFault& fault : preflight.faults) {
+        fit(fault.about, vm_fault_bytes_max);
+        fit(fault.remedy, vm_fault_bytes_max);
+    }
     fit(preflight.storages, reported_storages_max, storage_name_bytes_max);
     shorten(preflight.lock_waits, reported_lock_waits_max);
     for (LockWait& lock : preflight.lock_waits) fit(lock.storage, storage_name_bytes_max);
+    fit(preflight.corosync_address, vm_fault_bytes_max);
     shorten(preflight.links, reported_links_max);
     for (GuestLink& link : preflight.links) fit(link.name, link_name_bytes_max);
     return preflight;
@@ -135,11 +142,15 @@ Duration remaining(const LeaseUpdate& lease, const ClockSample& now) {
 }
 
 Bytes encode(const GuardOrder& order, std::uint8_t level) { return encode_fitted(order, level); }
-Bytes encode(const GuardReport& report, std::uint8_t level) { return encode_fitted(report, level); }
+Bytes encode(const GuardReport& report, std::uint8_t level) {
+    if (level >= first_version_with_codes) return encode_fitted(report, level);
+    return encode_fitted(with_released_sentences(report), level);
+}
 
 std::uint8_t guard_level_of(std::span<const std::byte> bytes) {
     const int above = bytes.empty() ? 0 : std::to_integer<int>(bytes[0]) - first_guard_tag;
-    return static_cast<std::uint8_t>(std::max(above, 0) / tags_per_level);
+    const int level = static_cast<std::uint8_t>(above) / tags_per_level;
+    return static_cast<std::uint8_t>(level <= guard_line_level ? level : 0);
 }
 
 std::optional<GuardOrder> decode_guard_order(std::span<const std::byte> bytes) {
@@ -149,7 +160,10 @@ std::optional<GuardOrder> decode_guard_order(std::span<const std::byte> bytes) {
 
 std::optional<GuardReport> decode_guard_report(std::span<const std::byte> bytes) {
     if (bytes.size() > guard_message_bytes_max) return std::nullopt;
-    return decode_tagged<GuardReport>(bytes, guard_level_of(bytes));
+    const std::uint8_t level = guard_level_of(bytes);
+    auto report = decode_tagged<GuardReport>(bytes, level);
+    if (!report || level >= first_version_with_codes) return report;
+    return with_codes(std::move(*report));
 }
 
 }  // namespace inquest::wire

@@ -28,7 +28,7 @@ struct VmFailureReport {
     std::uint64_t epoch = 0;
     VmFailure::What what = VmFailure::What::start_failed;
     std::int64_t wall_seconds = 0;  ///< since 1970
-    std::string why;
+    std::string why;                ///< empty: nothing is known beyond `what`
 
     friend bool operator==(const VmFailureReport&, const VmFailureReport&) = default;
 };
@@ -89,7 +89,7 @@ inline constexpr std::size_t disk_fault_states = 3;
 struct GuardStatus {  // NOLINT(clang-analyzer-optin.performance.Padding): one for each guard
     RunningVms guests =
         RunningVms::unknown;  ///< for the watchdog; unknown while the hypervisor is silent
-    std::string error;        ///< why it starts no VM; see host_error_of()
+    std::string error;        ///< why it starts no VM, for a person
     HostMemory memory{};
     std::uint16_t vcpus = 0;    ///< processors of this machine
     std::vector<VmStatus> vms;  ///< ascending by uuid; those that a DesiredState named or that run
@@ -108,6 +108,7 @@ struct GuardStatus {  // NOLINT(clang-analyzer-optin.performance.Padding): one f
     std::vector<VmUuid> readable{};
     std::uint16_t unguarded_vms = 0;  ///< that run here
     std::vector<HandoverReport> handovers{};
+    HostError error_kind = HostError::none;
 
     friend bool operator==(const GuardStatus&, const GuardStatus&) = default;
 };

@@ -38,20 +38,25 @@ struct VmFault {
         host_device,         ///< one is there, and may be another kind of device
         own_path,            ///< one of its directories or logs is local to this node
         no_firmware_state,   ///< its NVRAM or TPM state does not reach this node
-        unfit,               ///< `about` has the finding, `; ` and the remedy
+        unfit,               ///< `about` is a whole finding, which has a `remedy`
         // From line level 2 on. Unless noted, `about` is as for `unfit`.
         unusable,       ///< like `unfit`, and a start here would fail
         no_answer,      ///< a disk or the hypervisor hangs or fails when it is examined
         backing_off,    ///< a start has just failed here for a missing thing
         needs_restart,  ///< it runs here and cannot migrate live; `about` is the reason alone
+        // From line level 3 on. Both are like `unfit`.
+        uncovered,  ///< no storage cut frees it; that matters only if a device cuts storage
+        full_pool,  ///< a Ceph pool of its disks is full
     };
     What what = What::no_network;
-    std::string about;  ///< cut to guest_fault_bytes_max
+    std::string about;  ///< cut to vm_fault_bytes_max
     VmUuid vm{};
+    std::string remedy{};  ///< cut likewise
 
     friend auto operator<=>(const VmFault&, const VmFault&) = default;
 };
-inline constexpr std::size_t vm_faults = 25;
+inline constexpr std::size_t vm_faults = 27;
+inline constexpr std::size_t vm_faults_of_level_2 = 25;
 inline constexpr std::size_t vm_faults_of_level_1 = 21;
 inline constexpr std::size_t vm_faults_of_level_0 = 14;
 inline constexpr std::size_t reported_storages_max = 512;
@@ -94,6 +99,8 @@ struct GuestLink {
     VmUuid vm{};
     std::string name;        ///< of the interface
     std::uint16_t vlan = 0;  ///< the tag that the bridge adds; 0: none
+    /// The VM has no card beside its links, such as one with NAT. From line level 3 on.
+    bool are_all_listed = false;
 
     friend auto operator<=>(const GuestLink&, const GuestLink&) = default;
 };
@@ -110,6 +117,8 @@ struct Preflight {
     std::vector<PeerConnection> connections{};
     std::vector<LockWait> lock_waits{};
     std::vector<GuestLink> links{};
+    /// This node's address in corosync, if that has only one link. From line level 3 on.
+    std::string corosync_address{};
 
     friend bool operator==(const Preflight&, const Preflight&) = default;
 };

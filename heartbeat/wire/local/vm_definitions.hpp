@@ -44,13 +44,6 @@ struct VmLookupRequest {
     friend bool operator==(const VmLookupRequest&, const VmLookupRequest&) = default;
 };
 
-/// The first words of the problem of a definition that is too long. Problems travel as texts.
-inline constexpr std::string_view definition_too_long = "its XML has more than";
-
-constexpr bool says_too_long(std::string_view problem) {
-    return problem.starts_with(definition_too_long);
-}
-
 /// A VM of this node's hypervisor, with its inactive definition as the ledger would keep it:
 /// without secrets, and marked as guarded.
 struct VmLookupResult {
@@ -66,6 +59,7 @@ struct VmLookupResult {
     std::string definition;
     std::vector<AgreedDisk> disks{};   ///< empty: not known
     std::vector<std::string> notes{};  ///< for a person: what other nodes need, or would lack
+    bool is_too_long = false;          ///< the problem is the size of its definition
 
     friend bool operator==(const VmLookupResult&, const VmLookupResult&) = default;
 };

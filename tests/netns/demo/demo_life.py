@@ -7,7 +7,7 @@ import os
 import signal
 
 import power
-from check import await_all, events, eventually, status, verdict_changes, verdicts
+from check import await_all, await_verdict, events, eventually, status, verdict_changes, verdicts
 from demo_fence import switched_off_by_its_bmc
 from demo_stage import ALL, Stage, Step, all_say
 from laboratory import Lab
@@ -27,6 +27,21 @@ def founded(lab: Lab, stage: Stage) -> tuple[str, str]:
     await_all(lab, "alive", ALL)
     stage.command("n3", "inquest", "status")
     return all_say(lab), ""
+
+
+def card_is_stuck(lab: Lab, stage: Stage) -> tuple[str, str]:
+    stage.tell(
+        """The first card of n3 hangs: its link stays up, but it sends nothing. Heartbeats and the
+        ledger go on over the second card, so n3 can even have the cluster's key replaced."""
+    )
+    lab.jam("n3", "lan-a")
+    await_verdict(lab, ["n1", "n2"], "n3", "degraded")
+    stage.must("n3", "inquest", "rekey")
+    stage.matrix()
+    said = verdicts(lab, "n1")["n3"]
+    lab.heal_all()
+    await_all(lab, "alive", ALL)
+    return f"n1 said {said} of n3", ""
 
 
 def fourth_joins(lab: Lab, stage: Stage) -> tuple[str, str]:
@@ -74,7 +89,7 @@ def condemned_and_boots(lab: Lab, stage: Stage) -> tuple[str, str]:
     lab.start("n4")
     await_condemned(lab, "n4", False)
     await_all(lab, "alive", [*ALL, "n4"])
-    stage.command("n1", "inquest", "status")
+    stage.command("n1", "inquest", "status", only="^.*(this node|fresh|nodes are up).*")
     return decided(lab, "n4"), ""
 
 
@@ -131,7 +146,7 @@ def guest_ends_with_its_lease(lab: Lab, stage: Stage) -> tuple[str, str]:
         lab.start("n3")
         eventually(lambda: status(lab, "n3")["terms"], "n3 has said by what it goes")
         guard = guard_of(lab, "n3", "some")
-        stage.command("n3", "inquest", "status", only="^.*(Lease|Watchdog):.*")
+        stage.command("n3", "inquest", "status", only="^.*Watchdog:.*")
         stage.tell("Now n3 is cut off from everybody, and its guest runs on:")
         for path in ("lan-a", "lan-b"):
             lab.cut("n3", path)
@@ -193,6 +208,7 @@ def decided(lab: Lab, node: str) -> str:
 
 LIFE: list[tuple[str, str, Step]] = [
     ("from bare nodes to a cluster", "every node says alive of both others", founded),
+    ("a stuck card", "n1 said degraded of n3", card_is_stuck),
     ("a fourth node joins", "n1 knows n2 n3 n4", fourth_joins),
     (
         "it is removed, and returns",

@@ -54,6 +54,7 @@ def test_the_second_copy_ends_and_the_device_waits_for_a_person(lab: Lab) -> Non
             said = lab.run("n1", "inquest", *words.split())
             print(words, said.out, said.err, sep="\n")
             expect(said.code != 0, f"the BMC does not count: {said}")
+        expect("fence confirm" not in said.err, f"the command does not advise itself: {said}")
         bmc.power = True
         lab.must("n1", "inquest", "fence", "confirm", "n3")
         eventually(lambda: lab.run("n1", "inquest", "fence", "status").code == 0, "it is ready")

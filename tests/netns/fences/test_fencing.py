@@ -282,7 +282,7 @@ def test_fence_that_would_not_work_is_told_before_it_is_needed(lab: Lab) -> None
             expect("bmc-n3 from" in told[-1]["reason"], f"with what was seen: {told[-1]}")
         table = lab.run("n2", "inquest", "fence", "status")
         expect(table.code == 3, f"no good health: {table.code}")
-        expect("n3 CANNOT BE FENCED" in table.out, f"in plain words: {table.out}")
+        expect("n3 cannot be fenced" in table.out, f"in plain words: {table.out}")
         armed = lab.run("n1", "inquest", "arm")
         expect(armed.code == 1, "nobody arms this by mistake")
         expect_one_error(armed.err, "bmc-n3 could not switch n3 off")

@@ -26,7 +26,7 @@ def when(event: dict) -> datetime:
 def test_leases_end_as_foretold_and_come_back(lab: Lab) -> None:
     await_all(lab, "alive")
     await_leases(lab, *ALL)
-    expect("Lease:" in lab.run("n1", "inquest", "status").out, "status says so to people")
+    expect("Lease:" not in lab.run("n1", "inquest", "status").out, "a lease is no news")
     checks = {c["name"]: c for c in ask(lab, "n1", "doctor")["checks"]}
     expect(
         checks["lease"]["what"] == "survives a loss of all networks for 2s",  # profile fast
@@ -44,7 +44,7 @@ def test_leases_end_as_foretold_and_come_back(lab: Lab) -> None:
     expect(len(ended) == 1, f"it ends once: {ended}")
     early = foretold - when(ended[0])
     expect(early <= timedelta(milliseconds=2), f"it ended {early} before what status had foretold")
-    expect("No lease" in lab.run("n1", "inquest", "status").out, "status says so to people")
+    expect("Lease: none" in lab.run("n1", "inquest", "status").out, "status says so to people")
     warned = [c for c in ask(lab, "n1", "doctor")["checks"] if c["name"] == "lease"]
     expect(warned[0]["state"] == "warning", f"and doctor: {warned}")
     text = lab.run("n1", "inquest", "explain", "n1").out

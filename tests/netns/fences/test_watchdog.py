@@ -249,7 +249,7 @@ def test_a_holder_that_is_not_replaced_is_reported(lab: Lab) -> None:
         os.kill(holders(lab, "n3")[0], signal.SIGKILL)
         eventually(lambda: watchdog(lab, "n3")["holder_error"], "n3 misses its holder")
         shown = lab.run("n3", "inquest", "status")
-        expect(shown.code == 3 and "No holder" in shown.out, f"status says so: {shown}")
+        expect(shown.code == 3 and "n3 has no holder" in shown.out, f"status says so: {shown}")
         failed = failed_checks(lab, "n3")
         expect("holder" in failed, f"so does doctor: {failed}")
         eventually(lambda: any(e["to"] == "no-holder" for e in events(lab, "n3")), "and an event")

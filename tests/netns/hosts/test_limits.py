@@ -96,7 +96,12 @@ COUNTS = (
     Case("an option or a plug", CHECK, lambda n: cluster() + device(f"plugs.n3='{'x' * n}'"), "{}"),
     Case("storages in `covers`", CHECK, covering, "up to {}"),
     Case("addresses in `--probe`", APPLY, probing, "{}"),
-    Case("restarts in `--max-restarts`", APPLY, '[vm.web]\nmax_restarts = "{}/1h"'.format, "below"),
+    Case(
+        "restarts in `--max-restarts`",
+        APPLY,
+        '[vm.web]\nmax_restarts = "{}/1h"'.format,
+        "count of at most {}",
+    ),
     Case("resources in a CIB", IMPORT, lambda n: cib(numbered(resource(0), n)), "{} resources"),
     Case("settings of a resource", IMPORT, lambda n: cib(resource(n).format(1)), "{} settings"),
 )

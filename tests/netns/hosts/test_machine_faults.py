@@ -292,6 +292,6 @@ def test_a_slow_disk(lab: Lab) -> None:
                 expect(status(lab, HOST)["lease_remaining_ms"], "it answers, with a lease")
             expect(change.ended().code == 0, "the cluster makes its change")
         with stalled():
-            await_status(lab, 3, "state disk does not answer", "1 running")
+            await_status(lab, 3, f"the state disk of {HOST} is hanging", "1 running")
             # In inquestd the fault point itself polls, 1,000 times a second.
             expect_no_spin({name: pid_of(lab, HOST, name) for name in CORE[1:]})

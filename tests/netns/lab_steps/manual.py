@@ -14,7 +14,8 @@ STAND_INS = {r"\bweb\b": "vm1", r" db\b": " vm2", "/dev/mapper/heartbeat": DISK_
 # A lab has no time service, so doctor warns.
 EXIT_CODES = {"inquest doctor": (0, 3)}
 # On a busy machine one late heartbeat makes these exit with 3, so they are repeated.
-HEALTH_REPORTS = ("inquest status", "inquest paths", "inquest explain", "inquest fence status")
+HEALTH_REPORTS = ("inquest status", "inquest paths", "inquest explain", "inquest fence status",
+                  "inquest health")
 FOLDER = "/var/log"  # the node's own, and it survives a power cut
 
 

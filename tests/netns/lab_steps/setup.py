@@ -7,17 +7,21 @@ import subprocess
 from collections.abc import Iterator
 
 import power
+import wires
 from bmc import Bmc
 from check import expect
-from console import Line, answer_wizard
+from console import Line, answer_wizard, tokens_on
 from laboratory import Lab, Output
 from manual import ROOT
+from service_lab import on_switch, switch
 
+Answers = dict[str, str | list[str]]
 EXAMPLES = ROOT / "packaging/unattended"
 PASSWORD = "let-me-in"
+ON_SW_A = "192.0.2.60"
 
 
-def at_terminal(lab: Lab, node: str, answers: dict[str, str | list[str]]) -> str:
+def at_terminal(lab: Lab, node: str, answers: Answers) -> str:
     line = Line()
     typed = "trap : INT; inquest setup; code=$?; stty -a; echo END=$code"
     # A shell starts its background jobs, such as this tier, with SIGINT ignored.
@@ -63,3 +67,30 @@ def bmcs(lab: Lab) -> Iterator[dict[str, str]]:
             all_bmcs[node] = stack.enter_context(Bmc(address(lab, "n1"), port, enter=enter))
         yield {node: f"{bmc.address}:{bmc.port}" for node, bmc in all_bmcs.items()}
         expect(not any(bmc.switched for bmc in all_bmcs.values()), "no BMC has switched")
+
+
+@contextlib.contextmanager
+def bmcs_on_a_switch(lab: Lab) -> Iterator[dict[str, Bmc]]:
+    on_switch(lab, f"address add {ON_SW_A}/26 dev sw-a")
+    enter = tuple(wires.inside(switch(lab)))
+    with contextlib.ExitStack() as stack:
+        yield {
+            node: stack.enter_context(Bmc(ON_SW_A, port, enter=enter))
+            for port, node in enumerate(lab.record().plan.node_names(), start=9601)
+        }
+
+
+def wizard(lab: Lab, node: str, answers: Answers) -> list[str]:
+    """Returns the tokens that the wizard prints."""
+    screen = at_terminal(lab, node, answers)
+    expect("END=0" in screen, "the wizard succeeds")
+    return tokens_on(screen)
+
+
+def login(bmc: Bmc) -> Answers:
+    return {"node's BMC": f"{bmc.address}:{bmc.port}", "IPMI user": bmc.user, "Password": PASSWORD}
+
+
+def inviting(lab: Lab, *nodes: str) -> Answers:
+    answers: Answers = {f"{node} on lan-a": address(lab, node) for node in nodes}
+    return {"nodes to invite": " ".join(nodes), **answers}

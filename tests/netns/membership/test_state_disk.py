@@ -60,7 +60,8 @@ def test_a_failing_disk_costs_a_vote_and_no_lease(lab: Lab) -> None:
     for node in MEMBERS:
         shown = lab.run(node, "inquest", "status")
         text = " ".join(shown.out.split())
-        expect(shown.code == 3 and "state disk fails" in text, f"{node} says why: {shown}")
+        expect(shown.code == 3 and f"the state disk of {victim} is failing" in text,
+               f"{node} says why: {shown}")
         failed = failed_checks(lab, node)
         expect(f"state disk of {victim}" in failed, f"so does its doctor: {failed}")
     expect(not accusations(lab, healthy, since), f"{victim} is never missed")

@@ -22,16 +22,19 @@ def test_it_refuses_and_continues(lab):
         lab.must("n1", *apt, text='#!/bin/sh\necho Inst inquest; [ "$2" != --yes ]\n')
         lab.cut("n1", "lan-b")
         await_verdict(lab, ["n1"], "n2", "degraded")
+        # A late path degrades the peer, and only a silent one is a fault.
+        eventually(lambda: status(lab, "n1")["matrix"]["faults"], "lan-b is silent")
         said = lab.run("n1", "inquest", "upgrade")
         expect(said.code == 1 and "apt-get failed" in said.err, f"it stops: {said}")
         expect(hosts(lab, "vm1") != ["n1"], "n1 is drained")
-        expect("not every path works" in said.err.partition("[2/6]")[0], f"it warns first: {said}")
+        expect("may restart instead" not in said.err, f"one path is enough to migrate: {said}")
+        expect("lan-b" in said.err.rpartition("; see `inquest health`")[0], f"a finding: {said}")
         expect("n1 stays in maintenance mode" in said.err, f"it says what it leaves: {said}")
         lab.heal_all()
         await_all(lab, "alive")
 
         said = lab.run("n3", "inquest", "upgrade", "--no-install")
-        expect("n1 is in maintenance" in said.err, f"one node at a time: {said}")
+        expect("not upgraded: n1 is in maintenance" in said.err, f"one node at a time: {said}")
         expect(not status(lab, "n3")["maintenance"], "n3 is as it was")
 
         said = lab.must("n1", "inquest", "upgrade", "--no-install")

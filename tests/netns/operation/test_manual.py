@@ -113,6 +113,7 @@ def test_fencing_monitoring_and_vms(lab):
     follow(lab, "docs/guides/fencing.md", {"inquest fence off": power_on}, typed="n3")
     power_on()
     follow(lab, "docs/guides/monitoring.md")
+    follow(lab, "docs/guides/health.md")
     follow(lab, "docs/guides/links.md")
     follow(lab, "docs/reference/json.md")
     virsh(lab, "n1", "define", "/etc/libvirt/vm1.xml")

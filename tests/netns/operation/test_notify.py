@@ -58,7 +58,10 @@ def test_a_power_cut_gives_two_messages(lab: Lab) -> None:
     expect(causes == ["node"] and row["availability"] < 1, f"{row}")
     metrics = lab.must("n1", "curl", "-s", "--noproxy", "*", "127.0.0.1:9740/metrics").out
     counted = re.search(r'inquest_vm_downtime_seconds_total{planned="no",vm="vm1"} (.*)', metrics)
-    expect(counted and round(1000 * float(counted[1])) == row["down_ms"], f"metrics: {counted}")
+    # The metric is n1's own measurement, and the report has the coordinator's.
+    own = re.findall(r"down_ms=(\d+)", lab.must("n1", "inquest", "events", "--json").out)
+    expect(counted and round(1000 * float(counted[1])) == int(own[-1]), f"metrics: {counted}")
+    expect(abs(row["down_ms"] - int(own[-1])) <= 1000, f"the report agrees with {own}: {row}")
 
     lab.start("n3")
     install_sendmail(lab, "n3", host)

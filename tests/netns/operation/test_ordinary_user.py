@@ -48,7 +48,7 @@ def test_check(lab: Lab) -> None:
         await_check(lab, 3, "UNKNOWN - wrong usage", wrong)
     await_check(lab, 3, "belongs to no cluster", "--etc /none --state /none --run /none")
     lab.cut_switch("sw-a")
-    await_check(lab, 1, "WARNING - lan-a is down")
+    await_check(lab, 1, "WARNING - the path lan-a is down")
     lab.heal_all()
     lab.kill("n3")
     await_check(lab, 2, "CRITICAL - n3 is lost")
@@ -66,6 +66,7 @@ def test_check(lab: Lab) -> None:
 def test_reading_works_and_changing_is_refused(lab: Lab) -> None:
     await_all(lab, "alive")
     for command in ("status --matrix", "paths", "explain n2", "events", "history", "report",
+                    "health", "health codes",
                     "incident list", "vm list", "vm export", "capacity", "fence status", "doctor"):
         said = as_user(lab, command)
         expect(said.code in (0, 3) and said.out and not said.err, f"{command}: {said}")

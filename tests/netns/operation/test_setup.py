@@ -3,7 +3,9 @@
 from __future__ import annotations
 
 import textwrap
+import tomllib
 
+import guarding
 import power
 from check import await_all, eventually, expect, expect_one_error, needs, status
 from console import CTRL_C, tokens_on
@@ -34,7 +36,7 @@ def shrink_to_nothing(lab: Lab) -> None:
 @needs(nodes=2, members="nobody")
 def test_mistakes_and_ctrl_c(lab):
     with bmcs(lab) as bmc:
-        at_terminal(lab, "n1", {"Create": "create", "Failure domain of lan-b": CTRL_C})
+        at_terminal(lab, "n1", {"Create": "create", "share one switch": CTRL_C})
         expect(not power.is_configured(lab.record(), "n1"), "nothing is written yet")
         login: dict[str, str | list[str]] = {"this node's BMC": bmc["n1"], "IPMI user": "inquest"}
         screen = at_terminal(lab, "n1", {
@@ -103,6 +105,29 @@ def test_a_windows_file_and_the_cloud_init_example(lab):
     expect(len(status(lab, "n1")["peers"][0]["paths"]) == 3, "n2 is on all paths")
 
 
+@needs(nodes=2, members="nobody", strip=True)
+def test_answers_for_one_switch(lab: Lab) -> None:
+    def settings_after(answers: str, saying: str = "") -> tuple[str, str, bool]:
+        said = scripted(lab, "n1", f"watchdog = 'none'\n{answers}")
+        expect(said.code == 0 and saying in " ".join(said.out.split()), f"{said}")
+        agreed = tomllib.loads(lab.must("n1", "inquest", "config", "show").out)
+        policy = agreed["recovery"]
+        return agreed["timing"]["lease"], policy["on_network_loss"], bool(policy.get("mend_bonds"))
+
+    found = settings_after("cluster = 'lab'\none_switch = true\nmigrate_network = true")
+    expect(found == ("30s", "migrate", False), f"the old key gives what it gave: {found}")
+    lab.join("n1", "n2")
+    found = settings_after("long_lease = true\nrecover_network = true", "neither Ceph nor")
+    expect(found == ("30s", "recover", False), f"a watchdog needs the short lease: {found}")
+    shown = lab.must("n1", "inquest", "config", "show").out
+    lab.write("n1", "wanted.toml", guarding.agreed_toml(shown, slow=False))
+    lab.must("n1", "inquest", "config", "push", "/etc/inquest/wanted.toml")
+    found = settings_after("mend_bonds = true")
+    expect(found == ("30s", "recover", True), f"a missing key changes nothing: {found}")
+    found = settings_after("long_lease = true\nrecover_network = false", "The price")
+    expect(found == ("4m", "migrate", True), f"a power strip allows the long one: {found}")
+
+
 @needs(nodes=2, vms=1, members="ledger")
 def test_bundle_and_completion(lab):
     start_guarded(lab, "n1", "vm1")
@@ -125,6 +150,7 @@ def test_bundle_and_completion(lab):
         text = lab.must("n1", "cat", file).out
         expect(not [one for one in ("planted", key, token[20:60]) if one in text], text)
         expect(all(one in text for one in (sign, "harmless line", "[[path]]")), text)
+        expect("===== inquest health --json\n" in text, text)
         expect(lab.must("n1", "stat", "-c%a", file).out == "600\n", "only root reads it")
         expect_one_error(lab.run("n1", "inquest", "bundle", file).err, "exists")
         lab.stop_daemon("n1")

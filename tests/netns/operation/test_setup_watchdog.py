@@ -115,6 +115,9 @@ def test_the_mux_counts_where_it_is_trusted(lab: Lab) -> None:
 
         screen = set_up(lab, "n3", "trust_watchdog = true")
         expect("counts only from the next boot" in screen, screen)
+        expect("power-cut-no-failover" in screen and "Setup is complete" not in screen, screen)
+        advice = lab.run("n3", "inquest", "doctor", "--json").out
+        expect("from the next boot" in advice and "trusted_because" not in advice, advice)
         lab.kill("n3")
         lab.start("n3")
         power.launch(lab.record(), "n3", "inquest-fenced", "/var/log/fenced.log")

@@ -74,6 +74,8 @@ def test_one_path_cut_loses_and_delays_nothing(lab: Lab) -> None:
         ("lan-b deaf at n2", lambda: lab.cut("n2", "lan-b", "in")),
         ("sw-a without power", lambda: lab.cut_switch("sw-a")),
         ("a third of lan-b lost", lambda: lab.loss("n2", "lan-b", 33)),
+        ("n1's queue on lan-a full", lambda: lab.jam("n1", "lan-a")),
+        ("n1's card on lan-a gone", lambda: lab.unplug("n1", "lan-a")),
     ]
     with bus(lab) as ends:
         for stream, (what, fault) in enumerate(faults, start=1):
@@ -85,6 +87,18 @@ def test_one_path_cut_loses_and_delays_nothing(lab: Lab) -> None:
             seen = await_heard(ends["n2"], "n1", stream, 3_000)
             expect(seen["delay_max_us"] < GIVEN_UP_US, f"{what}: no message waits: {seen}")
             lab.heal_all()
+
+
+@needs(bare=True, bound=300)
+def test_held_queue_fills_the_send_buffer(lab: Lab) -> None:
+    """These messages exceed knet's buffer of 16 MiB before it gives the link up."""
+    with bus(lab) as ends:
+        await_up(ends)
+        lab.jam("n1", "lan-a", "held")
+        ends["n1"].ask("send", 2, 1, 400, 60_000, 2_000)
+        eventually(lambda: ends["n1"].carries("n2") == [False, True], "n1 has one link left")
+        pass_through(ends, "n1", "n3", 2, 100, 1_200)
+        ends["n1"].ask("quit")
 
 
 @needs(bare=True, bound=300)
@@ -170,15 +184,16 @@ def test_keys_change_without_a_lost_message(lab: Lab) -> None:
         await_heard(ends["n3"], "n2", 1, 8_000)
         await_up(ends)
         for end in ends.values():
+            end.expect_no_complaint()
             report = end.report()
             expect(report["counters"]["unauthentic"] == 0, f"{end.node}: {report['counters']}")
             downs = [link["downs"] for link in report["links"].values()]
             expect(not any(downs), f"{end.node}: no link went down: {report['log']}")
         ends["n1"].change("keys", FIRST)  # the old key is forgotten
-        ends["n1"].ask("send", 2, 2, 100, 200, 1_000)
         eventually(
             lambda: ends["n2"].report()["counters"]["unauthentic"] > 0, "n2 has dropped the key"
         )
+        ends["n1"].ask("send", 2, 2, 100, 200, 1_000)
         expect(ends["n2"].heard("n1", 2)["heard"] == 0, "a message under it is not heard")
 
 
@@ -189,22 +204,26 @@ def test_peers_come_and_go(lab: Lab) -> None:
         await_up(ends)
         ends["n1"].order("send", 2, 9, 4_000, 200, 1_000)  # nobody else notices
         ends["n2"].change("peers", *lanes(lab, "n2", ["n1"]))
+        eventually(lambda: not ends["n2"].carries("n3"), "n3 has no path left")
         ends["n3"].ask("send", 2, 1, 200, 200, 1_000)
         ends["n2"].ask("send", 3, 1, 5, 200, 1_000)
         expect(ends["n2"].heard("n3", 1)["heard"] == 0, "n2 hears n3 no longer")
         expect(ends["n2"].report()["counters"]["lost_nobody"] == 5, "and has no such peer")
         ends["n2"].change("peers", *lanes(lab, "n2", NODES))
+        eventually(lambda: len(ends["n2"].carries("n3")) == 2, "n3 has both paths")
         await_up(ends, ["n2", "n3"])
         pass_through(ends, "n2", "n3", 2, 100, 1_200)
 
         ends["n2"].change("peers", *lanes(lab, "n2", ["n1"]), lanes(lab, "n2", ["n3"])[0])
-        expect(len(ends["n2"].carries("n3")) == 1, "n3 has one path left")
+        eventually(lambda: len(ends["n2"].carries("n3")) == 1, "n3 has one path left")
         pass_through(ends, "n2", "n3", 3, 100, 1_200)
         ends["n2"].change("peers", *lanes(lab, "n2", NODES))
+        eventually(lambda: len(ends["n2"].carries("n3")) == 2, "n3 has both paths")
         await_up(ends, ["n2", "n3"])
 
         expect(ends["n1"].answer("send")["sent"] == 4_000, "n1 sends")
         await_heard(ends["n2"], "n1", 9, 4_000)
+        ends["n2"].expect_no_complaint()
 
 
 @needs(bare=True, bound=300)

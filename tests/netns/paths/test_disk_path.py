@@ -228,6 +228,8 @@ def test_another_clusters_disk_is_no_path(lab: Lab) -> None:
     expect(not written, f"nobody writes to it: {written}")
     shown = lab.must("n1", "inquest", "paths").out
     expect("BROKEN HERE" in shown and "another cluster" in shown, f"paths says so: {shown}")
+    row = {c["name"]: c for c in ask(lab, "n1", "doctor")["checks"]}[f"path {DISK_PATH}"]
+    expect(row["state"] == "warning" and "another cluster" in row["what"], f"doctor too: {row}")
 
     kept = lab.run("n1", "inquest", "disk", "init", DISK_PATH, text="no\n")
     expect(kept.code == 1 and "other" in kept.err, f"nothing is overwritten unasked: {kept.err}")

@@ -5,30 +5,8 @@ nothing from it."""
 from __future__ import annotations
 
 from check import accusations, await_all, await_verdict, eventually, needs, path_states, stays
+from lab_steps.frame_path import LEG, found_with_frames
 from laboratory import Lab
-
-LEG = "leg-b"
-
-
-def found(lab: Lab) -> list[str]:
-    """A cluster on lan-a and on the links of lan-b, whose interfaces lose their addresses."""
-    plan = lab.record().plan
-    lan, link = plan.path_list()
-    first, *others = names = plan.node_names()
-    leg = f"{LEG}=dev:{link.interface}"
-    for node in names:
-        lab.must(node, "ip", "address", "flush", "dev", link.interface)
-    lab.must(
-        first,
-        *("inquest", "init", "--cluster", plan.cluster, "--node", first),
-        *("--address", f"{lan.name}={plan.address(first, lan)}@{lan.switch}"),
-        *("--address", f"{leg}@{link.switch}"),
-    )
-    for node in others:
-        placed = ("--address", f"{lan.name}={plan.address(node, lan)}", "--address", leg)
-        token = lab.must(first, "inquest", "invite", node, *placed).out
-        lab.must(node, "inquest", "join", "-", text=token)
-    return names
 
 
 def await_state(lab: Lab, node: str, peer: str, state: str) -> None:
@@ -41,7 +19,7 @@ def await_state(lab: Lab, node: str, peer: str, state: str) -> None:
 
 @needs(nodes=3, paths=2, members="nobody", bound=600)
 def test_frames_are_a_path_of_their_own(lab: Lab) -> None:
-    names = found(lab)
+    names = found_with_frames(lab)
     await_all(lab, "alive", names)
     for node in names:
         for peer in names:

@@ -22,7 +22,8 @@ PATIENT = {"beat_interval": "1s", "path_limit": "3s", "condemn_after": "10s"}
 
 
 def doctor(lab: Lab, node: str) -> str:
-    return " ".join(lab.run(node, "inquest", "doctor").out.split())  # its lines are broken
+    """Its rows on one line, without the list that follows them."""
+    return " ".join(lab.run(node, "inquest", "doctor").out.partition("\nHealth: ")[0].split())
 
 
 def is_silent(lab: Lab, peer: str) -> bool:
@@ -90,9 +91,10 @@ def test_one_that_flaps_is_told_of_once(lab: Lab) -> None:
     expect("lan-b to n2 flaps: 7 changes in " in told[0]["reason"], f"in words: {told}")
     flapping = ask(lab, "n1", "status")["flapping"]
     expect([flap["held"] for flap in flapping] == [2], f"two were held back since: {flapping}")
-    for verb in ("status", "paths"):
+    for verb, phrases in (("status", ["lan-b is flapping", "lan-b is down for n2"]),
+                          ("paths", ["Flapping: lan-b to n2", "at least"])):
         text = " ".join(lab.run("n1", "inquest", verb).out.split())
-        expect("Flapping: lan-b to n2" in text and "at least" in text, f"{verb} says: {text}")
+        expect(all(phrase in text for phrase in phrases), f"{verb} says: {text}")
 
 
 @contextlib.contextmanager

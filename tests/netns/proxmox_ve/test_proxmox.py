@@ -14,6 +14,7 @@ import proxmox
 from check import ask, await_all, eventually, expect, needs, stays
 from console import tokens_on
 from guests import await_boot, hosts, start_guarded, ticks
+from lab_steps.health import expect_sound
 from lab_steps.moving import TRICKLE
 from lab_steps.proxmox import HOLD, allow, await_fit, await_words, guard, said, settled
 from lab_steps.setup import PASSWORD, at_terminal, bmcs
@@ -286,6 +287,7 @@ def test_the_page_for_proxmox_users(lab):
                 expect(done.code == (3 if "doctor" in command.text else 0), f"{command}: {done}")
             elif command.node == "n1":
                 set_up(lab, bmc)
+                expect_sound(lab, list(bmc))
     expect(hosts(lab, "vm1") == ["n2"] and await_boot(lab, "vm1", 1), "it has moved live")
     expect("hookscript" not in proxmox.file_of(lab.name, "vm1").read_text(), "the key is gone")
     for node in bmc:

@@ -10,6 +10,7 @@ import power
 import proxmox
 import ticker
 from check import ask, eventually, expect, needs, stays
+from chores import await_findings, shown
 from guests import await_boot, expect_no_twins, hosts, start_guarded
 from laboratory import Lab
 from service_lab import put_on_share, set_recovery
@@ -96,3 +97,35 @@ def test_a_vm_without_a_lock_is_recovered_by_fencing(lab: Lab) -> None:
     expect([node for _, node in guarding.switched_off(lab.name)] == ["n1"], "n1 is fenced")
     expect(hosts(lab, "vm1") in (["n2"], ["n3"]), "it runs on another node")
     expect_no_twins(lab)
+
+
+@needs(nodes=2, vms=1, proxmox=True, members="ledger")
+def test_a_full_storage_is_called_full_and_room_ends_that(lab: Lab) -> None:
+    put_on_share(lab, "n1", "vm1")
+    start_guarded(lab, "n1", "vm1")
+    lab.must("n1", "inquest", "vm", "stop", "101")
+    folder = ticker.shared_folder(lab.name) / "images/101"
+    image, original = folder / "vm-101-disk-0.raw", str(ticker.disk_file(lab.name, "vm1"))
+    lab.must("n1", "mount", "-t", "tmpfs", "-o", "size=4m", "small", str(folder))
+    lab.must("n1", "cp", "--sparse=always", original, str(image))
+    lab.must("n1", "inquest", "vm", "start", "101")
+    eventually(lambda: lab.run("n1", "cmp", str(image), original).code, "the guest writes")
+    process = of_qemu(lab, "n1", "pwd")
+    # The guest's next write needs a new block, and finds none.
+    hypervisor.send(lab.record(), "n1", hypervisor.QEMU, signal.SIGSTOP)
+    lab.must("n1", "fallocate", "--punch-hole", "--length", "64KiB", str(image))
+    lab.must("n1", "sh", "-c", f"! head -c 5M /dev/zero >{folder}/filler")
+    hypervisor.send(lab.record(), "n1", hypervisor.QEMU, signal.SIGCONT)
+
+    await_findings(lab, "n2", "101", "storage-full")
+    vm = shown(lab, "n2", "101")
+    expect(vm["storage"] == "virtio0 (no space left)", f"it names the disk: {vm}")
+    for command in ("status", "doctor", "vm list", "explain 101", "explain n1"):
+        node = "n1" if command == "doctor" else "n2"
+        said = " ".join(lab.run(node, "inquest", *command.split()).out.split())
+        expect("free space" in said and "fence off" not in said, f"{command}: {said}")
+
+    lab.must("n1", "rm", f"{folder}/filler")
+    eventually(lambda: shown(lab, "n2", "101")["state"] == "running", "it resumes", 60)
+    await_findings(lab, "n2", "101")
+    expect(of_qemu(lab, "n1", "pwd") == process, "the same QEMU goes on")

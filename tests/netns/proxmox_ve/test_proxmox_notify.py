@@ -7,7 +7,7 @@ import json
 import power
 import proxmox
 from check import expect, needs
-from lab_steps.notify import start_notifier
+from lab_steps.notify import add, notify, start_notifier
 from lab_steps.setup import scripted
 from laboratory import Lab
 
@@ -50,3 +50,21 @@ def test_the_wizard_adds_the_target_and_text_stays_text(lab: Lab) -> None:
     expect(odd in report["text"] and report["severity"] == "error", f"text stays text: {report}")
     expect("<b>" not in report["html"] and "&lt;b&gt;Büro" in report["html"], f"escaped: {report}")
     expect(lab.run("n1", PROGRAM).code == 2, "without a message it prints its usage")
+
+
+@needs(nodes=3, vms=1, proxmox=True, members="ledger")
+def test_a_message_fails_if_a_target_failed_and_none_took_it(lab: Lab) -> None:
+    install(lab, "n1")
+    start_notifier(lab, "n1")
+    add(lab, f"proxmox --program {PROGRAM}")
+    for targets, error in (
+        ("fails disabled", "`fails`: Connection refused"), ("missing", "it does not exist"),
+        ("fails works", ""), ("works hangs", ""), ("disabled", ""), ("", ""),
+    ):
+        lab.must("n1", "tee", "/run/notification-targets", text=targets + "\n")
+        done = notify(lab, "n1", "test")
+        said = " ".join(done.out.split())
+        expect(done.code == (1 if error else 0) and error in said, f"{targets}: {done}")
+    expect(len(sent(lab, "n1")) == 2, "the target that works got each message once")
+    lab.must("n1", "rm", "/etc/perl/PVE/Notify.pm")
+    expect(notify(lab, "n1", "test").code == 1, "a notifier that dies has delivered nothing")

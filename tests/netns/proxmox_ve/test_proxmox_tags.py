@@ -25,6 +25,14 @@ def await_guarded(lab: Lab, *wanted: int) -> None:
     eventually(lambda: guarded() == {*wanted}, f"exactly {wanted} are guarded", seen=guarded)
 
 
+def await_name(lab: Lab, vm: int, name: str) -> None:
+    def names() -> list[str]:
+        listed = ask(lab, "n1", "vm", "list")["vms"] + ask(lab, "n1", "status")["vms"]
+        return [one["guest_name"] for one in listed if one["name"] == str(vm)]
+
+    eventually(lambda: names() == [name, name], f"n1 calls {vm} {name}", seen=names)
+
+
 def await_unmarked(lab: Lab, node: str, *vms: int) -> None:
     def files() -> str:
         return said(lab, node, ";".join(f"{FILE.format(vm)} | sed '/^\\[/,$d'" for vm in vms))
@@ -35,7 +43,7 @@ def await_unmarked(lab: Lab, node: str, *vms: int) -> None:
 @needs(nodes=2, vms=1, proxmox=True, members="ledger")
 def test_the_tag_guards_and_is_not_inherited(lab: Lab) -> None:
     (proxmox.store(lab.name) / "storage.cfg").write_text(f"{proxmox.STORAGES}\nzfspool: tank\n")
-    create(lab, "n2", 201, "tags: inquest\n")
+    create(lab, "n2", 201, "name: mail\ntags: inquest\n")
     create(lab, "n2", 202, "tags: inquest\nscsi0: tank:vm-202-disk-1\n")
     create(lab, "n2", 203, "tags: inquest\ntemplate: 1\n")
     allow(lab, "n1", "lower_expected_votes")
@@ -53,6 +61,9 @@ def test_the_tag_guards_and_is_not_inherited(lab: Lab) -> None:
     await_unmarked(lab, "n2", 202, 203)
     await_unmarked(lab, "n1", 102)
     await_guarded(lab, 101, 201)
+    await_name(lab, 201, "mail")
+    lab.must("n2", "qm", "set", "201", "--name", "post")
+    await_name(lab, 201, "post")
 
     lab.must("n2", "inquest", "vm", "unguard", "201")
     lab.must("n1", "qm", "set", "101", "--tags", "web")

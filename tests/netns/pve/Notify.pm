@@ -1,10 +1,13 @@
-# Proxmox VE's notification system, with one target that takes everything: a line of JSON in
+# Proxmox VE's notification system. A target that works writes a line of JSON to
 # /var/log/notifications. The templates may use only {{name}}.
+# /run/notification-targets lists the targets that the matchers choose, each named after what it
+# does: works, fails, hangs, disabled or missing. Without that file one target works.
 package PVE::Notify;
 use strict;
 use warnings;
 
 use JSON::PP;
+use POSIX ();
 
 my $TEMPLATES = '/etc/pve/notification-templates/default';
 my %ENTITY = ('&' => '&amp;', '<' => '&lt;', '>' => '&gt;', '"' => '&quot;', "'" => '&#x27;');
@@ -23,6 +26,18 @@ sub render {
     return $file =~ /subject/ ? $text =~ tr/\n/ /r : $text;
 }
 
+my %LOGGED = (
+    works => 'INFO: notified via target `works`',
+    fails => 'ERROR: could not notify via target `fails`: Connection refused',
+    disabled => "INFO: skipping disabled target 'disabled'",
+    missing => "ERROR: could not notify via target 'missing', it does not exist",
+);
+
+sub chosen_targets {
+    open my $file, '<', '/run/notification-targets' or return 'works';
+    return map { split } <$file>;
+}
+
 sub notify {
     my ($severity, $name, $data, $fields) = @_;
     $severity =~ /^(info|notice|warning|error|unknown)$/ or die "unknown variant `$severity`\n";
@@ -34,8 +49,16 @@ sub notify {
         text => render("$name-body.txt.hbs", $data),
         html => render("$name-body.html.hbs", $data),
     );
-    open my $log, '>>', '/var/log/notifications' or die "/var/log/notifications: $!\n";
-    print $log encode_json(\%sent), "\n";
+    for my $target (chosen_targets()) {
+        sleep 1 while $target eq 'hangs';
+        if ($target eq 'works') {
+            open my $log, '>>', '/var/log/notifications' or die "/var/log/notifications: $!\n";
+            print $log encode_json(\%sent), "\n";
+        }
+        # The library is written in Rust. It logs past Perl's handles, and returns no failure.
+        my $line = "$LOGGED{$target}\n";
+        POSIX::write(2, $line, length $line);
+    }
 }
 
 1;

@@ -126,10 +126,10 @@ def qmp(vm: str, command: str, /, **arguments: object) -> Any:
     raise Refused(f"VM {vm} qmp command '{command}' failed - got timeout")
 
 
-def remote_qm(node: str, *words: str) -> str:
+def remote_qm(node: str, *words: str, address: str = "") -> str:
     """As over ssh: it waits without a limit for a node that has vanished. The first word may be
-    `pct`, which then runs in place of qm."""
-    with socket.create_connection((members()[node]["ip"], SSH_PORT)) as line:
+    `pct`, `pvecm` or `true`, which then runs in place of qm."""
+    with socket.create_connection((address or members()[node]["ip"], SSH_PORT)) as line:
         line.sendall(json.dumps(words).encode() + b"\n")
         code, said = json.loads(line.makefile().readline() or '[255, "connection closed"]')
     if code != 0:

@@ -15,7 +15,7 @@ import power
 import ticker
 from ceph_fencing import addresses, await_ready, block, blocked, fence_by, unblock, wanted
 from check import await_all, await_verdict, eventually, events, expect, needs, stays
-from chores import must, shown, start_copy
+from chores import findings, must, shown, start_copy
 from console import tokens_on
 from guests import await_boot, create, expect_no_twins, expect_refused, hosts, start_guarded, ticks
 from lab_steps.condemnations import condemned
@@ -254,6 +254,7 @@ def test_starts_wait_for_a_full_pool_and_for_silent_monitors(lab):
     await_words(lab, "n1", "inquest doctor", "is full, so guests hang")
     lab.run("n1", *"inquest vm start vm1 --timeout 1s".split())
     await_state(lab, "vetoed", "no space left for vms/vm1")
+    eventually(lambda: "storage-full" in findings(lab, "n1", "vm1"), "the VM has the finding", 90)
     set_full_ratios(lab, 0.95)
     await_boot(lab, "vm1", 2)
 

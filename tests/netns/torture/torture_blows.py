@@ -70,6 +70,10 @@ def lose_half(lab: Lab, node: str) -> None:
     lab.loss(node, "lan-*", 50, "out")
 
 
+def jam_last_card(lab: Lab, node: str, queue: str) -> None:
+    lab.jam(node, lab.record().plan.path_list()[-1].name, queue)
+
+
 def cut_uplink(lab: Lab, node: str) -> None:
     on_switch(lab, f"link set to-{node} down")
 
@@ -111,6 +115,8 @@ BLOWS = {
         Blow("is deaf", Kind.DEAF, lambda lab, node: lab.cut(node, "lan-*", "in")),
         Blow("is mute", Kind.UNHEARD, lambda lab, node: lab.cut(node, "lan-*", "out")),
         Blow("loses half of what it sends", Kind.LOSSY, lose_half),
+        Blow("has a full transmit queue", Kind.CARD_STUCK, partial(jam_last_card, queue="full")),
+        Blow("has a held transmit queue", Kind.CARD_STUCK, partial(jam_last_card, queue="held")),
         Blow("dies", Kind.SWITCH_DEAD, Lab.cut_switch, Hits.SWITCH),
         Blow("hangs", Kind.SWITCH_DEAD, partial(Lab.cut_switch, silent=True), Hits.SWITCH),
     ),

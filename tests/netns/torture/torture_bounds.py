@@ -38,6 +38,11 @@ MOVE_WINDOW = 3600.0
 MOVE_PAUSE = 30.0
 STORAGE_FENCE_PAUSE = 600.0
 POWER_ON_PAUSE = 15.0
+# Storage may need time to reconnect after a network outage of at least this length.
+OUTAGE_MIN = 5.0
+RETRANSMISSION_MAX = 120.0
+# After a longer loss of quorum a missing node gets boot_grace.
+SWITCH_REBOOT_MIN = 10.0
 
 
 def alert_bound(settings: Settings) -> float:

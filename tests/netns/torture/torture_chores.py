@@ -107,7 +107,10 @@ class Chores:
         self.is_slow = False
         self.await_settled()
         if self.drained:
-            self.lab.must("n1", "inquest", "maintenance", "off", self.drained, "--live")
+            words = ("inquest", "maintenance", "off", self.drained, "--live")
+            off = self.lab.run("n1", *words, timeout=180)
+            # A VM that cannot migrate back runs on where it is.
+            assert off.code == 0 or (off.code == 3 and "stays on" in off.err), off
             self.drained = ""
             self.await_settled()
 

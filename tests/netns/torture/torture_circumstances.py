@@ -63,8 +63,11 @@ class Circumstances:
         return [f for f in self.faults if f.subject in chosen and f.begin <= end and f.end >= begin]
 
     def is_silent(self, node: str, time: float) -> bool:
+        switches = self.history.switches
+        if self.has(node, time, Kind.CARD_STUCK):
+            switches = switches[:-1]
         return self.has(node, time, Kind.OFF, Kind.PAUSED, Kind.UNHEARD) or all(
-            self.has(switch, time, Kind.SWITCH_DEAD) for switch in self.history.switches
+            self.has(switch, time, Kind.SWITCH_DEAD) for switch in switches
         )
 
     def is_connected(self, node: str, time: float) -> bool:

@@ -44,6 +44,7 @@ class Kind(Enum):
     UNHEARD = auto()  # the other nodes receive nothing from it
     DEAF = auto()
     LOSSY = auto()
+    CARD_STUCK = auto()  # its card on the last switch sends nothing
     SWITCH_DEAD = auto()  # a switch
     DAEMON_KILLED = auto()  # its keeper restarts it at once
     NO_GUARD = auto()

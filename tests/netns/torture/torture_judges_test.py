@@ -94,6 +94,10 @@ class NoHarm(unittest.TestCase):
             history = with_faults(failover(5), Fault(kind, "n1", 50, 102))
             self.assertEqual(broken(history), ["no-harm"], kind)
 
+    def test_a_stuck_card_is_no_reason(self):
+        history = with_faults(failover(5), Fault(Kind.CARD_STUCK, "n1", 50, 102))
+        self.assertEqual(broken(history), ["no-harm"])
+
     def test_one_reason_pays_for_one_boot(self):
         history = history_of(("n1", 0, 100), ("n2", 102.2, 102.8), ("n3", 105, math.inf))
         history.power_losses = [PowerLoss(100, "n1", By.TORTURE)]

@@ -13,8 +13,10 @@ from torture_bounds import (
     MOVE_PAUSE,
     MOVE_WINDOW,
     MOVES_MAX,
+    OUTAGE_MIN,
     PRECISION,
     PROBING_TAKES,
+    RETRANSMISSION_MAX,
     SCREENSHOT_TAKES,
     STORAGE_FENCE_PAUSE,
     SWITCHING_TAKES,
@@ -171,6 +173,18 @@ def must_be_fenced(truth: Circumstances, host: str, time: float) -> bool:
     )
 
 
+def reconnected(truth: Circumstances, time: float) -> float:
+    """Until then no host is fenced for its storage, because a network has returned."""
+    history = truth.history
+    outages = (Kind.PAUSED, Kind.UNHEARD, Kind.DEAF, Kind.CARD_STUCK, Kind.SWITCH_DEAD)
+    ends = (
+        fault.end + min(fault.end - fault.begin, RETRANSMISSION_MAX) + history.settings.boot_grace
+        for fault in truth.between([*history.nodes, *history.switches], 0, time)
+        if fault.kind in outages and fault.begin + OUTAGE_MIN - PRECISION <= fault.end <= time
+    )
+    return max(ends, default=0.0)
+
+
 def remedy_takes(truth: Circumstances, guest: str, owner: str, since: float, time: float) -> float:
     """What a fault on a living host adds to the bound of a start."""
     settings = truth.history.settings
@@ -178,6 +192,7 @@ def remedy_takes(truth: Circumstances, guest: str, owner: str, since: float, tim
         takes = settings.storage_timeout + PROBING_TAKES
         if truth.has(owner, time, Kind.STORAGE_FAILS):
             return takes
+        takes = max(takes, reconnected(truth, time) - since)
         healthy = [g for g in truth.guests_on(owner, since) if not truth.lacks_disk(owner, g, time)]
         fencing = ANSWERING_TAKES + SWITCHING_TAKES + settings.restart_grace
         return takes + MIGRATION_TAKES * len(healthy) + fencing

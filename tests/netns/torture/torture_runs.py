@@ -9,6 +9,7 @@ from torture_bounds import (
     PRECISION,
     STARTING_TAKES,
     STEP,
+    SWITCH_REBOOT_MIN,
     SWITCHING_TAKES,
     TARGET_AWAITED,
 )
@@ -124,11 +125,27 @@ def outage_bound(truth: Circumstances, owner: str, since: float, time: float) ->
         bound += settings.lease + settings.watchdog + ANSWERING_TAKES
     others = [node for node in history.nodes if node != owner]
     started = max(daemon_started(truth, node, time) for node in others)
+    # The strip's "off" ends the wait for a late port.
+    if not truth.has(owner, time, Kind.OFF):
+        started = max(started, quorum_returned(truth, owner, time))
     bound += max(started + settings.boot_grace - since, 0)
     # A node that is heard may be asked to run the device, although it cannot follow the ledger.
     if any(not truth.is_silent(n, time) and n not in truth.quorum(time) for n in others):
         bound += settings.device_timeout + ANSWERING_TAKES + PAUSE_AFTER_FAILED_FENCE
     return bound
+
+
+def quorum_returned(truth: Circumstances, owner: str, time: float) -> float:
+    """When a long loss of quorum last ended without that node; 0 if none did."""
+    history = truth.history
+    ends = (
+        fault.end
+        for fault in truth.between([*history.nodes, *history.switches], 0, time)
+        if fault.begin + SWITCH_REBOOT_MIN < fault.end <= time
+        and not truth.quorum(fault.end - STEP)
+        and not truth.is_connected(owner, fault.end + STEP)
+    )
+    return max(ends, default=0.0)
 
 
 def daemon_started(truth: Circumstances, node: str, time: float) -> float:

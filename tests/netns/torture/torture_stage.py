@@ -16,7 +16,7 @@ RESTART_WINDOW = 60
 HEALTH_TIMEOUT = 15
 AFTER_TIMEOUT = 40
 #: What `inquest setup` proposes.
-RECOVERY = 'on_storage_loss = "recover"\non_network_loss = "migrate"\npower_on = true'
+RECOVERY = 'on_storage_loss = "recover"\non_network_loss = "recover"\npower_on = true'
 CHECK = "/etc/inquest/check"
 #: It fails whenever the guest does not tick, so Inquest has to find out whose fault that is.
 CHECK_TEXT = f'#!/bin/sh\ntest ! -e "{guarding.STRIP_INSIDE}/$INQUEST_VM.still"\n'

@@ -73,7 +73,7 @@ def test_a_vm_is_guarded_started_moved_and_stopped(lab: Lab) -> None:
         entry = next(one for one in status(lab, "n3")["vms"] if one["name"] == "web")
         promised = {"name": "web", "owner": where[0], "epoch": 1, "state": "running", "why": ""}
         expect(
-            entry == promised | {"down_ms": None, "seen_ms": None},
+            entry == promised | {"guest_name": "", "down_ms": None, "seen_ms": None},
             f"the contract of `inquest status --json`: {entry}",
         )
 

@@ -12,6 +12,7 @@ from lab_steps.migration_tls import set_up, wizard
 from lab_steps.moving import GUEST, TRICKLE, come_in, runs_once
 from lab_steps.setup import address
 from laboratory import Lab, each
+from service_lab import set_recovery
 
 NODES = ["n1", "n2", "n3"]
 AUTHORITY = "/etc/pki/CA/cacert.pem"
@@ -37,6 +38,23 @@ def set_up_all(lab: Lab) -> None:
     start_guarded(lab, "n1", GUEST)
 
 
+def return_over_a_dead_switch(lab: Lab) -> None:
+    lab.must("n2", "inquest", "maintenance", "on", "--live")
+    host = runs_once(lab)
+    set_recovery(lab, 'migration_exclude = ["lan-b"]')
+    lab.cut_switch("sw-a")
+    said = lab.run("n2", "inquest", "maintenance", "off", "--live", timeout=180)
+    expect(said.code == 3 and f"stays on {host}" in said.err, f"the VM is not back: {said}")
+    expect(f"`inquest vm move {GUEST} n2`" in said.err, f"the remedy is a move: {said}")
+    checks = ask(lab, "n2", "doctor")["checks"]
+    remedies = [one["remedy"] for one in checks if one["name"] == "live migration"]
+    expect({one.partition(",")[0] for one in remedies} == {"repair lan-a"}, f"{remedies}")
+    set_recovery(lab, "")
+    move(lab, "n2")
+    lab.heal_switch("sw-a")
+    await_all(lab, "alive")
+
+
 @needs(nodes=3, vms=1, members="ledger", bound=600)
 def test_from_the_wizard_to_a_removal(lab):
     wizard(lab, "n1", "")
@@ -47,6 +65,7 @@ def test_from_the_wizard_to_a_removal(lab):
 
     set_up_all(lab)
     move(lab, "n2")
+    return_over_a_dead_switch(lab)
     lab.must("n1", "inquest", "rekey")
     move(lab, "n1")
 
@@ -93,6 +112,11 @@ def test_changes_and_faults_during_a_migration(lab):
     lab.must("n1", "ip", "address", "add", f"{new}/24", "dev", "eth0")
     lab.must("n2", "inquest", "readdress", "n1", f"lan-a={new}")
     await_all(lab, "alive")
+    move(lab, "n1")
+
+    lab.must("n2", "nft", "add rule inet plain in iifname eth0 tcp dport 16514 drop")
+    await_doctor(lab, "n1", "warning: cannot use lan-a to n2")
+    move(lab, "n2")
     move(lab, "n1")
 
     hold_up(lab, "n1", "n2")

@@ -8,10 +8,13 @@ from typing import Any
 
 import proxmox
 import wires
-from check import events, eventually, expect, needs, stays
+from check import ask, events, eventually, expect, needs, stays
 from guests import await_boot, expect_no_twins, hosts, start_guarded, ticks
 from laboratory import Lab
-from service_lab import add_guest_network, on_switch, set_recovery, start_on_bridge, switch
+from service_lab import (
+    add_card, add_guest_network, bridge_first_card, on_switch, set_recovery, start_on_bridge,
+    switch,
+)
 from shell import run
 
 NODES = ("n1", "n2", "n3")
@@ -67,6 +70,12 @@ def await_live_move(lab: Lab, target: str, nonce: str) -> None:
 def test_a_lost_uplink_is_reported_and_on_request_moves_the_vm_live(lab: Lab) -> None:
     start_on_bridge(lab)
     nonce = await_boot(lab, "vm1", 1).nonce
+    # On n2 the bridge belongs to a VLAN zone of Proxmox's SDN.
+    lab.must("n2", "ip", "-batch", "-", text=(
+        "link add zone up type bridge\nlink add ln_br0 type veth peer name pr_br0\n"
+        "link set ln_br0 master br0 up\nlink set pr_br0 master zone up\n"
+        "link set uplink master zone\n"
+    ))
     on_switch(lab, "link set to-n1 down", "link set to-n2 down")
     await_doctor(lab, "n2 has no uplink for br0 (uplink has no carrier)")
     eventually(
@@ -74,6 +83,8 @@ def test_a_lost_uplink_is_reported_and_on_request_moves_the_vm_live(lab: Lab) ->
         "an alert says why vm1 stays", seen=lambda: alerts(lab),
     )
     expect(hosts(lab, "vm1") == ["n1"], "by default it stays")
+    said = lab.must("n1", "inquest", "vm", "move", "vm1", "n2")
+    expect("warning: a network of vm1 has no uplink on n2" in said.err, f"a move warns: {said}")
     set_recovery(lab, 'on_network_loss = "migrate"')
     await_live_move(lab, "n3", nonce)
 
@@ -108,6 +119,43 @@ def test_probes_move_a_vm_from_a_switch_port_that_forwards_nothing(lab: Lab) -> 
     expect(any("probes do not arrive" in text for text in alerts(lab)), f"{alerts(lab)}")
 
 
+def start_on_first_card(lab: Lab) -> None:
+    for node in NODES:
+        bridge_first_card(lab, node)
+    add_card(lab, "n1", "vm1")
+    start_guarded(lab, "n1", "vm1", "--on-network-loss", "recover")
+    await_boot(lab, "vm1", 1)
+
+
+@needs(**CLUSTER, paths=2, proxmox=True)
+def test_a_vm_restarts_elsewhere_when_the_card_of_its_bridge_and_corosync_hangs(lab: Lab) -> None:
+    start_on_first_card(lab)
+    eventually(
+        lambda: "corosync's only link" in str(ask(lab, "n2", "capacity")),
+        "the forecast promises no live move",
+    )
+    lab.cut("n1", "lan-a")
+    await_doctor(lab, "lan-a is silent, and eth0 receives nothing")
+    await_boot(lab, "vm1", 2, 150)
+    expect(hosts(lab, "vm1") in (["n2"], ["n3"]), "it has left n1")
+    expect_no_twins(lab)
+
+
+@needs(**CLUSTER, paths=2, on_request=True)
+def test_a_firewall_is_no_lost_uplink_but_a_card_that_sends_nothing_is(lab: Lab) -> None:
+    start_on_first_card(lab)
+    for hook, side in (("input", "iifname"), ("output", "oifname")):
+        rule = f'type filter hook {hook} priority 0; {side} "br0" meta l4proto udp drop;'
+        lab.must("n1", "nft", "-f", "-", text=f"table inet wall {{\nchain c {{ {rule} }}\n}}\n")
+        stays(lab, 16.0, lambda: alerts(lab), f"a firewall on {hook} loses no uplink")
+        lab.must("n1", "nft", "delete table inet wall")
+    lab.jam("n1", "lan-a")
+    await_doctor(lab, "lan-a is silent, and eth0 sends nothing")
+    await_boot(lab, "vm1", 2, 150)
+    expect(hosts(lab, "vm1") in (["n2"], ["n3"]), "it has left n1")
+    expect_no_twins(lab)
+
+
 @needs(**CLUSTER, proxmox=True)
 def test_probes_find_a_vlan_that_one_switch_port_lacks(lab: Lab) -> None:
     """On Proxmox VE, because libvirt before 11.0 refuses a tag on a Linux bridge."""
@@ -119,7 +167,7 @@ def test_probes_find_a_vlan_that_one_switch_port_lacks(lab: Lab) -> None:
     set_recovery(lab, "probe_vlans = true")
     drop_on_switch(lab, "to-n2", "vlan id 20")
     await_doctor(lab, "n2 has no uplink for VLAN 20 on br0")
-    said = doctor(lab)
+    said = " ".join(check["what"] for check in ask(lab, "n3", "doctor")["checks"])
     expect(said.count("has no uplink") == 1, f"only that VLAN, and only on n2: {said}")
     run([*wires.inside(switch(lab)), "nft", "delete table bridge trunk"])
     eventually(lambda: "no uplink" not in doctor(lab), "the warning ends with the repair")

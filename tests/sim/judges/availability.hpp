@@ -45,6 +45,7 @@ enum class HarmReason : std::uint8_t {
     misplaced,
     host_stood_still,
     lost_storage,
+    unreachable,
     guest_failed,
     no_reason,
 };
@@ -58,6 +59,7 @@ constexpr std::string_view word(HarmReason reason) {
         case HarmReason::misplaced: return "it runs where it must not";
         case HarmReason::host_stood_still: return "the host has stood still";
         case HarmReason::lost_storage: return "the host has lost its storage";
+        case HarmReason::unreachable: return "nobody has reached the guest for 30 s";
         case HarmReason::guest_failed: return "the guest is unhealthy, or has crashed too often";
         case HarmReason::no_reason: return "NO REASON";
     }

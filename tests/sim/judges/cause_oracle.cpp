@@ -2,6 +2,7 @@
 
 #include "heartbeat/core/cluster/vm_rules.hpp"
 #include "heartbeat/wire/bus/cluster_codec.hpp"
+#include "tests/sim/judges/circumstances.hpp"
 #include "tests/sim/judges/lost_service.hpp"
 #include "tests/sim/world/world.hpp"
 
@@ -15,8 +16,10 @@ void CauseOracle::happened(const World& world, const Event& event) {
 void CauseOracle::woke(const World& world, std::size_t host) {
     const Host& machine = world.host(host);
     Leased& leased = leased_[host];
-    const bool was_away = world.now() - leased.woke >= machine.node().lease().length();
-    if (was_away || machine.lease_remaining(world.now()) == Duration::zero())
+    const Duration length = machine.node().lease().length();
+    const Duration borne = std::min(length, deafness_borne(machine.papers().cluster.timing));
+    const bool was_away = world.now() - leased.woke >= borne;
+    if (was_away || machine.lease_remaining(world.now()) <= length - borne)
         leased.since = world.now();
     leased.woke = world.now();
 }
@@ -70,7 +73,7 @@ void CauseOracle::judge(const World& world, const ClusterState& state, const Con
     if (said.cause == Cause::no_lease && holds &&
         world.now() - leased_[place].since > state.timing.watchdog)
         violations_.push_back({world.now(), "leased-is-not-condemned",
-                               name + " holds its lease, and is condemned for having none"});
+                               name + " has its lease renewed, and is condemned for having none"});
 }
 
 void CauseOracle::judge(const World& world, const ClusterState& state, const FenceBegun& said) {

@@ -22,7 +22,7 @@ class CauseOracle : public Watcher {
 
  private:
     struct Leased {
-        Moment since{};  ///< its daemon has held a lease at every wake since then
+        Moment since{};  ///< its daemon has held a recent lease at every wake since then
         Moment woke{};
     };
 

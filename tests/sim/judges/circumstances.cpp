@@ -301,7 +301,18 @@ void Circumstances::find_quorum(const World& world) {
             since.reset();
         else if (!since)
             since = world.now();
+        if (!since) continue;
+        OfHost& known = hosts_[host];
+        // The manual says 10 s; a tenth is for clocks that drift.
+        const Duration away = world.now() - std::max(known.last_in_quorum, known.daemon_started);
+        if (since == world.now() && away > 9s) known.returned = world.now();
+        known.last_in_quorum = world.now();
     }
+}
+
+Moment Circumstances::others_returned(std::size_t host) const {
+    const Moment last = std::ranges::max_element(hosts_, {}, &OfHost::returned)->returned;
+    return last > at(host).last_in_quorum ? last : Moment{};
 }
 
 bool Circumstances::is_heard(const World& world, std::size_t host) const {
@@ -321,6 +332,10 @@ bool Circumstances::reports_to(const World& world, std::size_t from, std::size_t
 }
 
 // ---- Leases -------------------------------------------------------------------------------------
+
+Duration deafness_borne(const Timing& timing) {
+    return std::min(timing.lease, std::max<Duration>(30s, 3 * timing.condemn_after));
+}
 
 /// A voter hears the host directly, or through members that relay heartbeats and their grants.
 bool Circumstances::reaches_grantors(const World& world, std::size_t host) const {

@@ -33,6 +33,9 @@ class Circumstances : public Watcher {
     /// Since when the host has worked with such a majority; nothing: it does not.
     std::optional<Moment> in_quorum_since(std::size_t host) const { return at(host).in_quorum; }
     bool is_in_quorum(std::size_t host) const { return at(host).in_quorum.has_value(); }
+    /// The last time at which a host returned to the quorum, after an absence that was as long as
+    /// a switch's reboot, and that this host has outlasted.
+    Moment others_returned(std::size_t host) const;
     /// Can any of its heartbeats reach a host of that majority?
     bool is_heard(const World& world, std::size_t host) const;
     /// Can a message of the bus from one host reach the other?
@@ -84,6 +87,8 @@ class Circumstances : public Watcher {
     };
     struct OfHost {
         std::optional<Moment> in_quorum;
+        Moment last_in_quorum{};
+        Moment returned{};
         std::optional<Moment> granted_since;
         Moment lease_certain_until{};
         Moment lease_lapsed{};
@@ -136,6 +141,9 @@ class Circumstances : public Watcher {
     std::set<std::size_t> unheard_since_goodbye_;
     std::set<std::pair<VmUuid, std::uint64_t>> released_;  ///< with the epoch
 };
+
+/// The manual's time for which a running owner may go without a renewal of its lease.
+Duration deafness_borne(const Timing& timing);
 
 /// Would that device do its work within its timeout, if `asker` asked it about `target`?
 bool device_works(const World& world, std::size_t asker, std::size_t target,

@@ -1,5 +1,6 @@
 #include "tests/sim/judges/harm_judge.hpp"
 
+#include "heartbeat/core/cluster/service_options.hpp"
 #include "heartbeat/core/cluster/vm_rules.hpp"
 #include "tests/sim/judges/lost_service.hpp"
 #include "tests/sim/world/guard.hpp"
@@ -131,6 +132,10 @@ HarmReason HarmJudge::reason_for(const World& world, std::size_t host, const Har
         if (cause == MoveCause::storage &&
             has_lost_storage(world, truth_.state(), host, harm.ordered))
             return HarmReason::lost_storage;
+        if (cause == MoveCause::network && has_long_lost_uplink(world, host, harm.first_ordered) &&
+            on_network_loss(truth_.state(), *truth_.state().vms.vm(harm.vm)) ==
+                OnNetworkLoss::recover)
+            return HarmReason::unreachable;
     }
     if (machine.shutdown() != Host::Shutdown::none) return HarmReason::shutdown;
     const ClusterState& state = truth_.state();

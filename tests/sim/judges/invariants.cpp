@@ -91,8 +91,8 @@ const std::vector<Invariant> list{
      "... and of the running members none is condemned any more, for they are heard and hear the "
      "voters",
      ""},
-    {"leased-is-not-condemned", "an owner is condemned for want of a lease only if it has lost it",
-     ""},
+    {"leased-is-not-condemned",
+     "an owner is condemned for want of a lease only if that is not renewed", ""},
     {"powered-is-awaited", "only a node without power is condemned before condemn_after", ""},
     {"idle-is-not-fenced", "only a person has a node switched off that owns no VM", ""},
     {"election-safety", "a term has at most one leader, and each voter gives one vote in it", ""},

@@ -61,6 +61,7 @@ void Log::note_entry(const World& world, std::size_t host, const agreement::Appl
                           .reason = applied.sentence};
     line(world, host, log_line(told));
     told_.push_back({world.now(), told});
+    told_.back().transition.facts += " " + applied.facts;
 }
 
 void Log::removed(const World& world, std::size_t host, const std::string& word) {

@@ -49,6 +49,11 @@ bool has_lost_uplink(const World& world, std::size_t host) {
                       world.host(host), world.now());
 }
 
+bool has_long_lost_uplink(const World& world, std::size_t host, Moment when) {
+    return has_lasted(hypervisor_of(world, host).uplink_outage(),
+                      uplink_lost_after + std::chrono::seconds(30), world.host(host), when);
+}
+
 bool has_had_uplink(const World& world, std::size_t host) {
     const Period& outage = hypervisor_of(world, host).uplink_outage();
     return !outage.has(world.now()) || world.now() - outage.begin < evidence_travels;

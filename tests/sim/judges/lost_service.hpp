@@ -15,6 +15,8 @@ bool has_lost_storage(const World& world, const ClusterState& state, std::size_t
 bool has_had_storage(const World& world, const ClusterState& state, std::size_t host);
 
 bool has_lost_uplink(const World& world, std::size_t host);
+/// Its guests have had no uplink for the time after which the manual allows a restart.
+bool has_long_lost_uplink(const World& world, std::size_t host, Moment when);
 bool has_had_uplink(const World& world, std::size_t host);
 
 }  // namespace inquest::sim

@@ -293,14 +293,17 @@ std::optional<Duration> OutageCauses::devices_time(const GuardedVm& vm, std::siz
     return least;
 }
 
-/// An owner that is heard, or has said goodbye, is condemned only when its lease must be over.
+/// An owner that has said goodbye is condemned only when its lease must be over.
 Duration OutageCauses::detection_time(std::size_t owner, Moment since) const {
     const Timing& timing = state_.timing;
     Duration time = timing.condemn_after + timing.restart_grace;
-    if (truth_.has_left(owner) || truth_.is_unheard_since_goodbye(owner) ||
-        truth_.is_heard(world_, owner))
+    if (truth_.has_left(owner) || truth_.is_unheard_since_goodbye(owner))
         time += timing.lease + timing.watchdog + answering_takes;
+    else if (truth_.is_heard(world_, owner))
+        time += deafness_borne(timing) + timing.watchdog + answering_takes;
     Duration grace{};
+    if (const Moment returned = truth_.others_returned(owner); returned != Moment{})
+        grace = std::max(grace, returned + timing.boot_grace - since);
     for (std::size_t host = 0; host < world_.size(); ++host) {
         if (!truth_.is_in_quorum(host)) continue;
         grace = std::max(grace, truth_.daemon_started(host) + timing.boot_grace - since);

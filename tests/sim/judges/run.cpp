@@ -64,8 +64,14 @@ Outcome run(const Scenario& scenario, Authentication authentication,
                                      &runs, &harm, &truth});
     watchers.insert(watchers.end(), more.begin(), more.end());
 
-    World world({scenario.cluster, scenario.outside, scenario.furniture.vms, scenario.seed,
-                 authentication, off_from_the_start(scenario.events), scenario.level},
+    World world({.cluster = scenario.cluster,
+                 .outside = scenario.outside,
+                 .guests = scenario.furniture.vms,
+                 .seed = scenario.seed,
+                 .authentication = authentication,
+                 .absent = off_from_the_start(scenario.events),
+                 .level = scenario.level,
+                 .bond = scenario.bond},
                 std::move(watchers));
     // What happens at the first instant comes before any node: one powered off then never ran.
     world.plan(scenario.events);

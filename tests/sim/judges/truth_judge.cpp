@@ -44,7 +44,7 @@ Duration alert_bound(const ClusterState& state) {
         slowest = std::max(slowest, all);
     }
     const Duration detection =
-        timing.condemn_after + std::max(timing.boot_grace, timing.lease + 5s);
+        timing.condemn_after + std::max(timing.boot_grace, deafness_borne(timing) + 5s);
     return detection + slowest + 1min + may_lag + 5s;
 }
 

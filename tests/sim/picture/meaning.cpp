@@ -164,6 +164,13 @@ std::string meaning(const Event& event, const ClusterConfig& cluster) {
         case Verb::switch_hang: return "nothing passes on " + paths + ", its links keep carrier";
         case Verb::unplug: return who + "'s own link has no carrier" + where;
         case Verb::plug: return who + "'s own link has carrier" + where;
+        case Verb::port_fault:
+            return fmt::format("the defect of {}'s port{}: {}", who, where, word(event.defect));
+        case Verb::switch_fault:
+            return fmt::format("the defect of the switch of {}: {}", paths, word(event.defect));
+        case Verb::trunk_fault:
+            return fmt::format("the defect of the trunk: {}", word(event.defect));
+        case Verb::active_leg: return who + "'s bond runs" + where;
         case Verb::loss: return percent(event.millionths) + " of the datagrams are lost, " + way;
         case Verb::delay: return "datagrams take " + span(event.length) + " longer, " + way;
         case Verb::duplicate:

@@ -18,7 +18,11 @@ bool names(const std::vector<PathId>& paths, std::size_t path) {
                                         [&](PathId named) { return named.value == path; });
 }
 
-bool is_of_switch(Verb verb) { return verb == Verb::switch_off || verb == Verb::switch_hang; }
+bool is_of_switch(Verb verb) {
+    return verb == Verb::switch_off || verb == Verb::switch_hang || verb == Verb::switch_fault;
+}
+
+bool is_of_port(Verb verb) { return verb == Verb::unplug || verb == Verb::port_fault; }
 
 bool ends_a_daemon(Verb verb) {
     return verb == Verb::power_off || verb == Verb::hang || verb == Verb::panic ||
@@ -33,6 +37,9 @@ bool mends(const Event& event) {
         case Verb::heal:
         case Verb::switch_on:
         case Verb::plug: return true;
+        case Verb::port_fault:
+        case Verb::switch_fault:
+        case Verb::trunk_fault: return event.defect == Defect::none;
         case Verb::loss:
         case Verb::duplicate:
         case Verb::reorder:
@@ -120,6 +127,7 @@ bool mends(const Event& event) {
         case Verb::switch_off:
         case Verb::switch_hang:
         case Verb::unplug:
+        case Verb::active_leg:
         case Verb::clock_step:
         case Verb::expect:
         case Verb::never:
@@ -130,13 +138,14 @@ bool mends(const Event& event) {
 
 std::vector<Effect> effects_of(const Event& event, const ClusterConfig& cluster) {
     std::vector<Effect> effects;
-    if (is_of_switch(event.verb)) return {{event.verb, 0, 0, 0, event.fate}};
-    const bool of_path = is_of_link(event.verb) || event.verb == Verb::unplug;
+    if (is_of_switch(event.verb) || event.verb == Verb::trunk_fault)
+        return {{event.verb, 0, 0, 0, event.fate}};
+    const bool of_path = is_of_link(event.verb) || is_of_port(event.verb);
     for (const std::size_t from : event.nodes) {
         if (!of_path) effects.push_back({event.verb, from, 0, 0, {}});
         for (std::size_t path = 0; of_path && path < cluster.paths.size(); ++path) {
             if (!names(event.paths, path)) continue;
-            if (event.verb == Verb::unplug) effects.push_back({event.verb, from, 0, path, {}});
+            if (is_of_port(event.verb)) effects.push_back({event.verb, from, 0, path, {}});
             for (const std::size_t to : event.to) {
                 if (from == to) continue;
                 effects.push_back({event.verb, from, to, path, {}});
@@ -155,7 +164,8 @@ bool is_same_link(const Event& event, const Effect& effect) {
 
 bool heals(const Event& heal, const Effect& effect) {
     if (heal.nodes.empty())
-        return is_of_link(effect.verb) || is_of_switch(effect.verb) || effect.verb == Verb::unplug;
+        return is_of_link(effect.verb) || is_of_switch(effect.verb) || is_of_port(effect.verb) ||
+               effect.verb == Verb::trunk_fault;
     return is_of_link(effect.verb) && is_same_link(heal, effect);
 }
 
@@ -168,9 +178,12 @@ bool undoes(const Event& later, const Effect& effect) {
         case Verb::heal: return heals(later, effect);
         case Verb::switch_on:
         case Verb::switch_off:
+        case Verb::switch_fault:
         case Verb::switch_hang: return is_of_switch(effect.verb) && effect.fate == later.fate;
+        case Verb::trunk_fault: return effect.verb == Verb::trunk_fault;
+        case Verb::port_fault:
         case Verb::plug:
-            return effect.verb == Verb::unplug && same_node && names(later.paths, effect.path);
+            return is_of_port(effect.verb) && same_node && names(later.paths, effect.path);
         case Verb::loss:
         case Verb::delay:
         case Verb::duplicate:
@@ -255,6 +268,7 @@ bool undoes(const Event& later, const Effect& effect) {
         case Verb::filter_beats:
         case Verb::filter_bus:
         case Verb::unplug:
+        case Verb::active_leg:
         case Verb::clock_step:
         case Verb::expect:
         case Verb::never:
@@ -265,18 +279,19 @@ bool undoes(const Event& later, const Effect& effect) {
 
 Trouble::Kind kind_of(const Event& event) {
     if (mends(event)) return Trouble::Kind::mending;
-    const bool instant =
-        event.verb == Verb::clock_step || event.verb == Verb::lose_disk ||
-        event.verb == Verb::damage_disk || event.verb == Verb::reset ||
-        event.verb == Verb::fence_fails || event.verb == Verb::fence_lies ||
-        event.verb == Verb::fence_swap || event.verb == Verb::fence_mend ||
-        event.verb == Verb::bmc_identity || event.verb == Verb::disk_copy ||
-        event.verb == Verb::fence_slow || event.verb == Verb::fence_refuses ||
-        event.verb == Verb::storage_cut || event.verb == Verb::storage_restore ||
-        event.verb == Verb::upgrade || event.verb == Verb::memory || event.verb == Verb::bridge ||
-        event.verb == Verb::uplink || event.verb == Verb::migration_slow ||
-        event.verb == Verb::proxmox || event.verb == Verb::multipath || is_of_guests(event.verb) ||
-        is_errand(event.verb) || is_of_virsh(event.verb) || is_of_clones(event.verb);
+    const bool instant = event.verb == Verb::clock_step || event.verb == Verb::lose_disk ||
+                         event.verb == Verb::damage_disk || event.verb == Verb::reset ||
+                         event.verb == Verb::fence_fails || event.verb == Verb::fence_lies ||
+                         event.verb == Verb::fence_swap || event.verb == Verb::fence_mend ||
+                         event.verb == Verb::bmc_identity || event.verb == Verb::disk_copy ||
+                         event.verb == Verb::fence_slow || event.verb == Verb::fence_refuses ||
+                         event.verb == Verb::storage_cut || event.verb == Verb::storage_restore ||
+                         event.verb == Verb::upgrade || event.verb == Verb::memory ||
+                         event.verb == Verb::bridge || event.verb == Verb::uplink ||
+                         event.verb == Verb::migration_slow || event.verb == Verb::proxmox ||
+                         event.verb == Verb::multipath || is_of_guests(event.verb) ||
+                         is_errand(event.verb) || is_of_virsh(event.verb) ||
+                         is_of_clones(event.verb) || event.verb == Verb::active_leg;
     return instant ? Trouble::Kind::instant : Trouble::Kind::lasting;
 }
 

@@ -15,6 +15,14 @@
 namespace inquest::sim {
 namespace {
 
+tl::expected<Defect, Mistake> parse_defect(std::string_view written) {
+    for (const Defect defect : values_of<Defect>()) {
+        if (written == word(defect)) return defect;
+    }
+    return tl::unexpected(Mistake{"no defect " + shown(written),
+                                  config::suggestion(written, inquest::words_of<Defect>())});
+}
+
 /// Reads what stands after one verb into the event.
 class Arguments {
  public:
@@ -72,6 +80,20 @@ class Arguments {
                 break;
             case Shape::fate:
                 if (has(1)) fate();
+                break;
+            case Shape::nodes_paths_defect:
+                if (!has(3)) break;
+                take(parse_defect, event_.defect);
+                places(rest_, event_.nodes, PathWords::needed);
+                break;
+            case Shape::fate_defect:
+                if (!has(2)) break;
+                take(parse_defect, event_.defect);
+                fate();
+                break;
+            case Shape::defect:
+                if (has(1)) take(parse_defect, event_.defect);
+                if (!rest_.empty()) names_.note("takes one word", form());
                 break;
             case Shape::expect:
             case Shape::never:

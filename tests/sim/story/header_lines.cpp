@@ -25,6 +25,7 @@ constexpr std::array headers{
     HeaderEntry{"voters", "NODE...", 1},
     HeaderEntry{"outside", "NODE...", 1},
     HeaderEntry{"without", "NODE PATH", 2, Times::often},
+    HeaderEntry{"bond", "PATH LEG LEG", 3},
     HeaderEntry{"vms", "COUNT", 1},
     HeaderEntry{"fence", "LEVEL...", 1},
     HeaderEntry{"level", "N", 1},

@@ -6,6 +6,7 @@
 #include "tests/sim/world/timeline.hpp"
 
 #include <cstdint>
+#include <optional>
 #include <set>
 #include <string>
 #include <utility>
@@ -33,6 +34,7 @@ struct Scenario {
     /// The run goes on past `end` while a wanted VM is down, for at most so long.
     Duration overtime{};
     Level level = supported_level;  ///< of the ledger, and of each program until its `upgrade`
+    std::optional<Bond> bond{};
 };
 
 }  // namespace inquest::sim

@@ -106,6 +106,11 @@ std::string arguments_text(const Event& event, const ClusterConfig& cluster) {
         case Shape::vms_length: return vms_text(event.vms) + " " + length_text(event.length);
         case Shape::vms_options: return vms_text(event.vms) + options_text(event);
         case Shape::fate: return " " + event.fate;
+        case Shape::nodes_paths_defect:
+            return fmt::format("{}{} {}", nodes(), needed_paths_text(event, cluster),
+                               word(event.defect));
+        case Shape::fate_defect: return fmt::format(" {} {}", event.fate, word(event.defect));
+        case Shape::defect: return fmt::format(" {}", word(event.defect));
         case Shape::expect:
         case Shape::never: return question_text(event, cluster);
         case Shape::nothing: return "";
@@ -197,6 +202,11 @@ std::string text(const Scenario& scenario) {
                          [](const auto& member) { return member.role == Role::witness; });
     text += votes_text(cluster) + outside_text(scenario) + places_text(cluster) +
             furniture_lines(scenario.furniture);
+    if (const auto& bond = scenario.bond) {
+        const auto name = [&](PathId path) { return cluster.paths[path.value].name; };
+        text += fmt::format("bond {} {} {}\n", name(bond->ip), name(bond->legs[0]),
+                            name(bond->legs[1]));
+    }
     if (scenario.level != supported_level) text += fmt::format("level {}\n", scenario.level);
     if (scenario.overtime > Duration::zero())
         text += fmt::format("overtime {}\n", length_text(scenario.overtime));

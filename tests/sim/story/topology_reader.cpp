@@ -46,6 +46,7 @@ class TopologyReader {
         if (const Line* found = lines_.find("timing")) read_timing(*found);
         if (understood_) read_roles(lines_, cluster());
         if (understood_) read_outside();
+        if (understood_) read_bond();
         read_furniture();
         read_level();
         read_overtime();
@@ -77,6 +78,22 @@ class TopologyReader {
         for (std::size_t place = 0; place < members.size(); ++place)
             if (members[place].votes && is_inside(place)) return;
         lines_.note(*found, "leaves nobody in the cluster who votes", "leave one of them out");
+    }
+
+    void read_bond() {
+        const Line* found = lines_.find("bond");
+        if (!found) return;
+        const Names names(&cluster());
+        NameReader reader(names, found->number, found->words.front(), lines_.margin());
+        std::vector<PathId> paths;
+        reader.paths(Words(found->words).subspan(1), paths, PathWords::needed);
+        if (!reader.sound()) return lines_.unsound();
+        const auto kind_of = [&](PathId path) { return cluster().paths[path.value].kind; };
+        constexpr std::array kinds{PathKind::udp, PathKind::l2, PathKind::l2};
+        if (!std::ranges::equal(paths, kinds, {}, kind_of))
+            return lines_.note(*found, "takes one udp path and two l2 paths",
+                               "name the path over the bond, then the path on each leg");
+        scenario_.bond = Bond{paths[0], {paths[1], paths[2]}};
     }
 
     void read_seed() {
@@ -258,7 +275,8 @@ void read_beginning(const std::vector<Line>& header, Understood cluster, Scenari
     std::vector<Line> said;
     for (const Line& line : header) {
         const std::string_view word = line.words.front();
-        if (word == "seed" || word == "outside" || word == "vms" || word == "level")
+        if (word == "seed" || word == "outside" || word == "vms" || word == "level" ||
+            word == "bond")
             said.push_back(line);
         else
             margin.note(line.number, line.words.front(), "cluster.toml says it", "remove the line");
@@ -267,7 +285,9 @@ void read_beginning(const std::vector<Line>& header, Understood cluster, Scenari
     reader.read_seed();
     reader.read_level();
     reader.read_furniture();
-    if (cluster == Understood::yes) reader.read_outside();
+    if (cluster == Understood::no) return;
+    reader.read_outside();
+    reader.read_bond();
 }
 
 }  // namespace inquest::sim

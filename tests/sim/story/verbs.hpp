@@ -32,6 +32,9 @@ enum class Shape : std::uint8_t {
     vms_length,          ///< the same, and a length of time
     vms_options,         ///< the same, and options with their values
     fate,
+    nodes_paths_defect,
+    fate_defect,
+    defect,
     expect,
     never,
     nothing,

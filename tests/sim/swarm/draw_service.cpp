@@ -25,6 +25,20 @@ void draw_lost_uplink(Dice& dice, Scenario& scenario, Duration length) {
     if (dice.chance(60)) insert_event(scenario.events, event);
 }
 
+/// The card also carries corosync, so no guest of that host migrates.
+void draw_hung_first_card(Dice& dice, Scenario& scenario, Duration length) {
+    Event uplink = service_fault(dice, scenario, Verb::uplink, length);
+    const Duration lasts = dice.length(25s, 100s);
+    insert_event(
+        scenario.events,
+        {.when = uplink.when, .verb = Verb::corosync_cut, .nodes = uplink.nodes, .length = lasts});
+    uplink.word = "off";
+    insert_event(scenario.events, uplink);
+    uplink.when += lasts;
+    uplink.word = "on";
+    insert_event(scenario.events, uplink);
+}
+
 }  // namespace
 
 void draw_service(Dice& dice, Scenario& scenario, Duration length) {
@@ -42,6 +56,7 @@ void draw_service(Dice& dice, Scenario& scenario, Duration length) {
     Event multipath = service_fault(dice, scenario, Verb::multipath, length);
     multipath.when = 0s;
     if (dice.chance(40)) insert_event(scenario.events, multipath);
+    if (scenario.level >= 4 && dice.chance(40)) draw_hung_first_card(dice, scenario, length);
 }
 
 }  // namespace inquest::sim

@@ -94,7 +94,7 @@ void find_thin_nodes(const ClusterConfig& cluster, Sentences& found) {
     }
 }
 
-/// What the configuration's warning of an even number of votes means on the day of a cut.
+/// What an even number of votes means on the day of a cut.
 void find_halves(const ClusterConfig& cluster, Sentences& found) {
     const int votes = voters(cluster);
     if (votes <= 2 || votes % 2 != 0) return;

@@ -105,6 +105,25 @@ std::string seen(const Case& of, Speech speech) {
     return fmt::format("{}", fmt::join(parts, ", "));
 }
 
+std::string vms_text(const Case& of, Speech speech) {
+    Names restarted;
+    Names down;
+    for (const VmEffect& vm : of.vms) {
+        if (vm.stops_after) (vm.starts_after ? restarted : down).push_back(vm.node);
+    }
+    const auto whose = [&](const Names& nodes) -> std::string {
+        if (nodes.size() == of.vms.size()) return "all";
+        const bool pronoun = speech == Speech::as_that_node && nodes == named_nodes(of);
+        return "those of " + (pronoun ? that_node(nodes) : listed(nodes));
+    };
+    Names parts;
+    if (!down.empty()) parts.push_back(whose(down) + " go down and stay down");
+    if (!restarted.empty()) parts.push_back(whose(restarted) + " restart");
+    if (parts.empty() && !of.vms.empty())
+        return "all keep running, unless it cuts their uplink or storage";
+    return fmt::format("{}", fmt::join(parts, "; "));
+}
+
 Duration latest(const Case& of) {
     Duration longest{};
     for (const Effect& effect : of.effects) longest = std::max(longest, effect.after);
@@ -115,11 +134,13 @@ Row row(const Case& of, Speech speech) {
     return {.faults = of.faults.size(),
             .seen = seen(of, speech),
             .votes = fmt::format("{} of {}", of.partition_votes, of.voters),
-            .costs = costs(of, speech)};
+            .costs = costs(of, speech),
+            .vms = vms_text(of, speech)};
 }
 
 bool ends_the_same(const Row& a, const Row& b) {
-    return a.faults == b.faults && a.seen == b.seen && a.votes == b.votes && a.costs == b.costs;
+    return a.faults == b.faults && a.seen == b.seen && a.votes == b.votes && a.costs == b.costs &&
+           a.vms == b.vms;
 }
 
 }  // namespace
@@ -135,6 +156,9 @@ std::vector<Row> rows(const std::vector<Case>& cases) {
         if (std::count(known->cases.begin(), known->cases.end(), each.faults) == 0)
             known->cases.push_back(each.faults);
         known->after = std::max(known->after, latest(each));
+        for (const VmEffect& vm : each.vms)
+            known->vms_after = std::max({known->vms_after, vm.stops_after.value_or(Duration{}),
+                                         vm.starts_after.value_or(Duration{})});
     }
     for (const Case& each : cases) {
         for (Row& alone : rows) {
@@ -142,6 +166,7 @@ std::vector<Row> rows(const std::vector<Case>& cases) {
             Row named = row(each, Speech::by_name);
             alone.seen = std::move(named.seen);
             alone.costs = std::move(named.costs);
+            alone.vms = std::move(named.vms);
         }
     }
     std::stable_sort(rows.begin(), rows.end(), [](const Row& a, const Row& b) {

@@ -19,6 +19,8 @@ struct Row {
     Duration after{};  ///< of the slowest case
     std::string votes;
     std::vector<std::string> costs;
+    std::string vms{};     ///< what becomes of them; empty: the cases do not say
+    Duration vms_after{};  ///< until the last stop or start, in the slowest case
 };
 
 /// Fewer faults first, and of those what costs more first; else in the order of the cases.

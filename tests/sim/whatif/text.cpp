@@ -116,6 +116,12 @@ std::string marked(const std::string& sentence, std::string_view mark) {
     return fmt::format("{}{}\n", mark, fmt::join(lines, "\n" + std::string(mark.size(), ' ')));
 }
 
+std::string vms_line(const Row& row) {
+    if (row.vms.empty()) return "";
+    const bool takes_time = row.vms_after > Duration::zero();
+    return marked(row.vms + (takes_time ? ", within " + about(row.vms_after) : ""), "    VMs: ");
+}
+
 std::string heading(const Row& row) {
     const bool one = row.faults == 1;
     return fmt::format("{}osts {} than the node{} fault{}:\n",
@@ -134,7 +140,7 @@ std::string printed(const std::vector<Row>& rows) {
     for (std::size_t i = 0; i < rows.size(); ++i) {
         if (heading(rows[i]) != above) text += (above.empty() ? "" : "\n") + heading(rows[i]);
         above = heading(rows[i]);
-        text += printed(all[i + 1], room);
+        text += printed(all[i + 1], room) + vms_line(rows[i]);
         for (const std::string& cost : rows[i].costs) text += marked(cost, "    ! ");
     }
     return text;
@@ -178,6 +184,11 @@ std::string legend(const std::vector<Row>& rows, const std::vector<Case>& cases)
         if (used) text += fmt::format("  {:<12} {}\n", each.word, each.meaning);
     }
     text += failover_legend(cases);
+    if (!rows.empty() && !rows.front().vms.empty())
+        text += marked(
+            "in an armed cluster with room for them, whose storage, guests' network, watchdogs and "
+            "fence devices go on working; real devices and guests add their own time",
+            "  VMs          ");
     return text.empty() ? text : "\n" + text;
 }
 
@@ -198,6 +209,21 @@ std::string list(const std::vector<std::string>& findings) {
 
 std::int64_t milliseconds(Duration length) {
     return std::chrono::duration_cast<std::chrono::milliseconds>(length).count();
+}
+
+nlohmann::ordered_json vms_json(const std::vector<VmEffect>& vms) {
+    nlohmann::ordered_json all = nlohmann::json::array();
+    for (const VmEffect& vm : vms) {
+        nlohmann::ordered_json made{{"node", vm.node},
+                                    {"runs_on", nullptr},
+                                    {"stops_after_ms", nullptr},
+                                    {"starts_after_ms", nullptr}};
+        if (!vm.runs_on.empty()) made["runs_on"] = vm.runs_on;
+        if (vm.stops_after) made["stops_after_ms"] = milliseconds(*vm.stops_after);
+        if (vm.starts_after) made["starts_after_ms"] = milliseconds(*vm.starts_after);
+        all.push_back(std::move(made));
+    }
+    return all;
 }
 
 }  // namespace
@@ -233,6 +259,7 @@ std::string json(const std::vector<Case>& cases, const std::vector<std::string>&
         made["voters"] = each.voters;
         made["quorate"] = each.quorate;
         made["costs"] = each.costs;
+        made["vms"] = vms_json(each.vms);
         root["cases"].push_back(std::move(made));
     }
     return root.dump(2) + "\n";

@@ -91,19 +91,6 @@ class FirstWords : public Watcher {
     std::vector<FailedOver> failed_over_;
 };
 
-Event event(const ClusterConfig& cluster, const Fault& fault) {
-    switch (fault.kind) {
-        case Fault::Kind::kill:
-            return {.verb = Verb::power_off, .nodes = {node_place(cluster, fault.node)}};
-        case Fault::Kind::switch_off: return {.verb = Verb::switch_off, .fate = fault.fate};
-        case Fault::Kind::cut:
-            return {.verb = Verb::unplug,
-                    .nodes = {node_place(cluster, fault.node)},
-                    .paths = {path_id(cluster, fault.path)}};
-    }
-    return {};
-}
-
 bool is_well(const World& world) {
     for (std::size_t observer = 0; observer < world.size(); ++observer) {
         if (!world.host(observer).runs()) return false;
@@ -202,6 +189,19 @@ std::string text(const Fault& fault) {
     return "?";
 }
 
+Event event_of(const ClusterConfig& cluster, const Fault& fault) {
+    switch (fault.kind) {
+        case Fault::Kind::kill:
+            return {.verb = Verb::power_off, .nodes = {node_place(cluster, fault.node)}};
+        case Fault::Kind::switch_off: return {.verb = Verb::switch_off, .fate = fault.fate};
+        case Fault::Kind::cut:
+            return {.verb = Verb::unplug,
+                    .nodes = {node_place(cluster, fault.node)},
+                    .paths = {path_id(cluster, fault.path)}};
+    }
+    return {};
+}
+
 Faults single_faults(const ClusterConfig& cluster) {
     Faults kills;
     Faults switches;
@@ -234,7 +234,7 @@ Case what_if(const ClusterConfig& cluster, const Faults& faults) {
     world.power_on_all();
     const bool was_well = becomes_well(world);
     words.begin(world.now());
-    for (const Fault& fault : faults) world.apply(event(cluster, fault));
+    for (const Fault& fault : faults) world.apply(event_of(cluster, fault));
     const Timing& timing = cluster.timing;
     world.run(world.now() + timing.condemn_after + 4 * timing.path_limit + settling);
 

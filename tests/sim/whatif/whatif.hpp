@@ -3,6 +3,7 @@
 
 #include "heartbeat/core/detector/verdict.hpp"
 #include "heartbeat/core/settings/config.hpp"
+#include "tests/sim/world/timeline.hpp"
 
 #include <cstdint>
 #include <optional>
@@ -32,6 +33,9 @@ using Faults = std::vector<Fault>;
 /// `kill n1`, `switch-off sw-a`, `cut n1:lan-a`.
 std::string text(const Fault& fault);
 
+/// Pre: the cluster has what the fault names.
+Event event_of(const ClusterConfig& cluster, const Fault& fault);
+
 /// Every single fault of the cluster: each node killed, each switch off, each link cut. Paths that
 /// are switched off, or that lead nowhere, have none.
 Faults single_faults(const ClusterConfig& cluster);
@@ -49,6 +53,14 @@ struct Effect {
     Duration fails_over_after{};  ///< from the faults, where it would
 };
 
+/// What becomes of the guarded VMs of one node. The times count from the faults.
+struct VmEffect {
+    std::string node{};
+    std::string runs_on{};                  ///< in the end; empty: they stay down
+    std::optional<Duration> stops_after{};  ///< nothing: they run on
+    std::optional<Duration> starts_after{};
+};
+
 struct Case {
     Faults faults;
     std::vector<Effect> effects;  ///< a node each, in the order of the file
@@ -57,6 +69,7 @@ struct Case {
     bool quorate = false;
     /// What it costs beyond the nodes that are off, in sentences; empty: nothing.
     std::vector<std::string> costs;
+    std::vector<VmEffect> vms{};  ///< from vm_effects(), which needs a run of its own
 };
 
 /// Runs the faults, all at once, against a cluster that is well.

@@ -16,6 +16,7 @@ struct Due {
         arrival,       ///< datagram `what` reaches host `host` on path `path`
         wake,          ///< host `host` wakes, if `what` still is its latest alarm
         links,         ///< host `host` learns what its links do
+        leg,           ///< the bond of host `host` changes to the leg of path `path`
         supervisor,    ///< the supervisor of host `host` may speak, if `what` still is the daemon's
                        ///< run
         watchdog,      ///< the watchdog of host `host` may reset it

@@ -92,6 +92,7 @@ ClusterState founding(const ClusterConfig& machines, const Nodes& outside, const
     std::sort(state.devices.begin(), state.devices.end(),
               [](const FenceDevice& a, const FenceDevice& b) { return a.name < b.name; });
     settle_covers(state);
+    state.recovery = machines.recovery;
     for (const PathConfig& path : machines.paths)
         state.paths.push_back({path.name, path.kind, path.fate, beat_port, path.admin});
     for (std::size_t place = 0; place < machines.members.size(); ++place) {
@@ -125,6 +126,13 @@ ledger::Restored beginning(const ClusterState& state) {
             members.learners.push_back(member.id);
     }
     return restored;
+}
+
+RecoveryPolicy proposed_recovery(Level level) {
+    return {.on_storage_loss = OnStorageLoss::recover,
+            .on_network_loss = level >= 4 ? OnNetworkLoss::recover : OnNetworkLoss::migrate,
+            .power_on = true,
+            .mend_bonds = level >= 4};
 }
 
 }  // namespace inquest::sim

@@ -21,4 +21,7 @@ ledger::Restored beginning(const ClusterState& state);
 AgreedMember invited(const ClusterConfig& machines, std::size_t place, MemberId id,
                      const SecretDigest& invitation);
 
+/// What `inquest setup` proposes at that level.
+RecoveryPolicy proposed_recovery(Level level);
+
 }  // namespace inquest::sim

@@ -1,5 +1,6 @@
 #include "tests/sim/world/guard_line.hpp"
 
+#include "heartbeat/guests/migration_paths.hpp"
 #include "heartbeat/guests/restart_budget.hpp"
 #include "heartbeat/guests/service_report.hpp"
 
@@ -10,9 +11,12 @@ namespace inquest::sim {
 
 using namespace std::chrono_literals;
 
-GuardLine::GuardLine(guests::ThisBoot here, guests::VmReports::Requests requests,
+GuardLine::GuardLine(guests::ThisBoot here, guests::VmReports::Requests requests, Links links,
                      Instant silent_until)
-    : here_(here), reports_(here, std::move(requests)), silent_until_(silent_until) {}
+    : here_(here),
+      reports_(here, std::move(requests)),
+      links_(links),
+      silent_until_(silent_until) {}
 
 void GuardLine::exchange(Moment now, Guard& guard, const agreement::Agreement& agreement,
                          const Leases& leases, const std::string& storage_error,
@@ -65,17 +69,50 @@ void GuardLine::exchange(Moment now, Guard& guard, const agreement::Agreement& a
 
 void GuardLine::observe_uplink(const Hypervisor& hypervisor, Moment now, Instant local) {
     using State = guests::Uplink::State;
+    // inquestd sees at once that a bridge has gone, long before the guard examines the node.
+    if (!hypervisor.has_bridge) return uplinks_.update({}, local);
+    if (links_.bond.has_carrier && !links_.bond.has_uplink)
+        return uplinks_.update({{"br0", judge_silent_bond(local)}}, local);
+    port_evidence_ = {};
     const bool is_lost = hypervisor.uplink_outage().has(now);
-    uplinks_.update({{"br0", {is_lost ? State::lost : State::good, is_lost ? "no carrier" : ""}}},
+    uplinks_.update({{"br0",
+                      {.state = is_lost ? State::lost : State::good,
+                       .why = is_lost ? "no carrier" : "",
+                       .is_closed = is_lost}}},
                     local);
+}
+
+/// The kernel shows nothing wrong, so the daemon has only the heartbeats and the port's traffic.
+guests::Uplink GuardLine::judge_silent_bond(Instant local) {
+    const BondState& bond = links_.bond;
+    const Roster& roster = links_.node.roster();
+    if (guests::own_silence(bond.path.value, links_.node.matrix(), roster, local) ==
+        guests::OwnSilence::none) {
+        port_evidence_ = {};
+        return {guests::Uplink::State::good};
+    }
+    return port_evidence_.judge(
+        {.path = roster.path_name(bond.path.value), .port = "bond0", .is_bond = true},
+        {.is_listening = true,
+         .has_frames = bond.receives,
+         .has_asked = true,
+         .hears_peers = bond.receives},
+        local);
 }
 
 void GuardLine::send_duty(Moment now, Guard& guard, const agreement::Agreement& agreement,
                           const wire::LeaseUpdate& lease, Duration realtime) {
     wire::DesiredState duty =
         guests::desired_state_of(agreement.state(), here_, digests_, agreement.vm_hosts());
-    if (std::ranges::count(duty.vms, wire::VmGoal::leave, &wire::DesiredVm::goal) > 0)
+    if (std::ranges::count(duty.vms, wire::VmGoal::leave, &wire::DesiredVm::goal) > 0) {
         duty_due_ = std::min(duty_due_, lease.read.now + 200ms);
+        const auto facts = [&](PathId path, MemberId peer) {
+            return guests::PathFacts{.loses_large_frames =
+                                         links_.sizes.state(path, peer) == FullSize::lost};
+        };
+        guests::add_migration_paths(agreement.state(), links_.node.report(lease.read.now), facts,
+                                    duty);
+    }
     duty.lease = lease;
     duty.disk_report = view_.disk_report_for(here_.self, lease.read.now);
     duty.vote_needed = view_.is_another_stopping(here_.self, lease.read.now);

@@ -3,8 +3,11 @@
 #pragma once
 
 #include "heartbeat/agreement/agreement.hpp"
+#include "heartbeat/core/detector/full_size.hpp"
+#include "heartbeat/core/node/node.hpp"
 #include "heartbeat/guests/desired_state.hpp"
 #include "heartbeat/guests/outage_watch.hpp"
+#include "heartbeat/guests/port_evidence.hpp"
 #include "heartbeat/guests/uplinks.hpp"
 #include "heartbeat/guests/vm_reports.hpp"
 #include "heartbeat/guests/vm_view.hpp"
@@ -18,8 +21,15 @@ namespace inquest::sim {
 
 class GuardLine {
  public:
+    /// They live while the daemon runs.
+    struct Links {
+        const Node& node;
+        const FullSizeWatch& sizes;
+        const BondState& bond;
+    };
     /// Until `silent_until` the guard may hold a lease from an earlier run of the daemon.
-    GuardLine(guests::ThisBoot here, guests::VmReports::Requests requests, Instant silent_until);
+    GuardLine(guests::ThisBoot here, guests::VmReports::Requests requests, Links links,
+              Instant silent_until);
 
     struct Leases {
         wire::LeaseUpdate for_duty;
@@ -52,11 +62,14 @@ class GuardLine {
 
  private:
     void observe_uplink(const Hypervisor& hypervisor, Moment now, Instant local);
+    guests::Uplink judge_silent_bond(Instant local);
     void send_duty(Moment now, Guard& guard, const agreement::Agreement& agreement,
                    const wire::LeaseUpdate& lease, Duration realtime);
 
     guests::ThisBoot here_;
     guests::VmReports reports_;
+    Links links_;
+    guests::PortEvidence port_evidence_;
     guests::VmView view_;
     guests::OutageWatch outages_;
     Instant outages_due_{};

@@ -92,6 +92,8 @@ void Host::start_daemon(Moment now) {
                             .machine = machine_.value};
     hold_watchdog(now);
     node_ = std::make_unique<Node>(papers_.cluster, identity, started);
+    link_rules_ = std::make_unique<LinkRules>(
+        LinkRules{FullSizeWatch(papers_.self, stored_.incarnation, stored_.session)});
     if (stored_.session.value > 1) {
         Actions none;
         node_->step(started, LeaseInherited{handed_on_}, none);
@@ -293,7 +295,7 @@ void Host::read_links(Moment now, Actions& out) {
         if (link.carrier && !link.told_good) {
             node_->step(local, LocalSideGood{id}, out);
         } else if (!link.carrier && !link.told_broken) {
-            const std::string reason = fmt::format("eth{}: no carrier", path);
+            const std::string reason = fmt::format("{}: no carrier", port_name(id));
             node_->step(local, LocalSideBroken{id, reason}, out);
         }
         link.told_good = link.carrier;

@@ -10,10 +10,13 @@
 #include "heartbeat/agreement/bus_peers.hpp"
 #include "heartbeat/agreement/self_reports.hpp"
 #include "heartbeat/base/random.hpp"
+#include "heartbeat/core/detector/bond_rule.hpp"
+#include "heartbeat/core/detector/full_size.hpp"
 #include "heartbeat/core/node/node.hpp"
 #include "heartbeat/core/node/supervisor_beats.hpp"
 #include "heartbeat/fencing/probes.hpp"
 #include "heartbeat/fencing/storage_fencing.hpp"
+#include "tests/sim/world/cabling.hpp"
 #include "tests/sim/world/former_machine.hpp"
 #include "tests/sim/world/host_clock.hpp"
 #include "tests/sim/world/moment.hpp"
@@ -97,6 +100,19 @@ class Host {
     bool set_carrier(PathId path, bool carrier) {
         return std::exchange(links_[path.value].carrier, carrier) != carrier;
     }
+
+    BondState exchange_bond(const BondState& state) { return std::exchange(bond_, state); }
+
+    /// What one run of its daemon finds out about its links.
+    struct LinkRules {
+        FullSizeWatch sizes;
+        BondRule bond{};
+        Moment probes_due{};
+        Moment bond_due{};
+        std::uint64_t targets_index = 0;  ///< of the state whose members `sizes` probes
+    };
+    LinkRules& link_rules() { return *link_rules_; }  ///< Pre: runs()
+    const LinkRules& link_rules() const { return *link_rules_; }
 
     // The daemon at work. Each appends the core's actions.
     void read_links(Moment now, Actions& out);
@@ -263,6 +279,8 @@ class Host {
     Stored life_;
     std::uint32_t boot_tag_ = 0;
     std::unique_ptr<Node> node_;  ///< none while no daemon runs
+    std::unique_ptr<LinkRules> link_rules_;
+    BondState bond_;  ///< stays as it is in a world without bonds
     SupervisorBeats supervisor_;
     MachineId machine_;
     std::uint32_t first_boot_tag_;  ///< 0 once it has booted

@@ -29,6 +29,7 @@ void Host::open_guard_line(Moment now) {
         guests::VmReports::Requests{
             ask_,
             [this](RequestId request) { return scribe_.agreement().request_status(request); }},
+        GuardLine::Links{*node_, link_rules_->sizes, bond_},
         clock_.since_boot(now) + papers_.cluster.timing.lease);
     const std::uint64_t seed =
         std::uint64_t{boot_tag_} << 32 | life_.session.value << 8 | papers_.self.value;

@@ -65,7 +65,8 @@ wire::Preflight Hypervisor::faults_of(const vmguard::Tasks::Examination& examina
     wire::Preflight preflight;
     for (const vmguard::Examined& vm : examination.vms) {
         if (!has_bridge) preflight.faults.push_back({What::no_link, "br0", vm.uuid});
-        if (has_bridge) preflight.links.push_back({vm.uuid, "br0"});
+        if (has_bridge)
+            preflight.links.push_back({.vm = vm.uuid, .name = "br0", .are_all_listed = true});
         if (cut_.empty() && !storage_fails(now)) continue;
         for (const std::string& path : images_of(vm.definition)) {
             if (are_disks_fenced(cut_, path) || storage_fails(now))
@@ -124,7 +125,10 @@ std::optional<std::string> Hypervisor::advance(Job& job, Moment now, const Peers
         job.due = std::min(no_quorum_known_, no_quorum_until_);
         if (now < job.due) return std::nullopt;
         if (order.action == VmAction::start) job.error_kind = ErrorKind::unanswered;
-        job.cause = FailedMove::Cause::cancelled;
+        // As vmguard/proxmox/move.cpp: only a lock forbids the restart.
+        const Domain* domain = active_domain(order.uuid);
+        if (domain == nullptr || domain->guest.backup.has(now))
+            job.cause = FailedMove::Cause::cancelled;
         return no_quorum;
     }
     if (order.action == VmAction::start) return start(job, now);
@@ -437,6 +441,7 @@ vmguard::Listing Hypervisor::list(Instant asked, Moment now) const {
         listing.vms.emplace_back(domain.seen).is_silent = is_qemu_silent(uuid, now);
     // As vmguard/proxmox/lister.cpp: only the end of the task tells a departure from a crash.
     for (vmguard::ListedVm& vm : listing.vms) {
+        vm.has_job = domains_.at(vm.uuid).guest.backup.has(now);
         vm.needs_co_owner = has_task(vm.uuid);
         if (vm.needs_co_owner)
             vm.is_halted = std::exchange(vm.run_state, RunState::running) != RunState::running;

@@ -8,6 +8,7 @@ namespace {
 using namespace std::chrono_literals;
 
 constexpr std::uint64_t certain_ppm = 1'000'000;
+constexpr std::int64_t tolerable_ppm = 100'000;
 /// A wire's own delay, and up to so much more at random.
 constexpr Duration wire_delay = 60us;
 constexpr Duration wire_jitter = 120us;
@@ -20,28 +21,38 @@ bool happens(std::int64_t millionths, Random& random) {
 
 }  // namespace
 
-Network::Network(const ClusterConfig& cluster, std::uint64_t seed)
-    : hosts_(cluster.members.size()), interval_(cluster.timing.beat_interval), random_(seed) {
+Network::Network(const ClusterConfig& cluster, std::uint64_t seed, std::optional<Bond> bond)
+    : hosts_(cluster.members.size()),
+      interval_(cluster.timing.beat_interval),
+      random_(seed),
+      bond_(bond) {
     for (const PathConfig& path : cluster.paths) {
         const auto known = std::find(fates_.begin(), fates_.end(), path.fate);
         switch_of_.push_back(static_cast<std::size_t>(known - fates_.begin()));
         if (known == fates_.end()) fates_.push_back(path.fate);
     }
-    switches_.assign(fates_.size(), Switch::works);
-    links_.resize(hosts_ * hosts_ * switch_of_.size());
-    unplugged_.assign(hosts_ * switch_of_.size(), false);
-}
-
-bool Network::carrier(std::size_t host, PathId path) const {
-    return switches_[switch_of_[path.value]] != Switch::off &&
-           !unplugged_[host * switch_of_.size() + path.value];
+    switches_.assign(fates_.size(), Defect::none);
+    wires_.resize(hosts_ * hosts_ * switch_of_.size());
+    links_ = wires_;
+    ports_.assign(hosts_ * switch_of_.size(), Defect::none);
+    if (bond_) active_legs_.assign(hosts_, bond_->legs.front());
 }
 
 bool Network::passes(std::size_t from, std::size_t to, PathId path, Traffic traffic) const {
     const Conditions& conditions = links_[link(from, to, path)];
-    return switches_[switch_of_[path.value]] == Switch::works && carrier(from, path) &&
-           carrier(to, path) &&
+    return !conditions.holds &&
            !(traffic == Traffic::beats ? conditions.drops_beats : conditions.drops_bus);
+}
+
+bool Network::fits_full_size(std::size_t from, std::size_t to, PathId path) const {
+    const std::size_t mtu = links_[link(from, to, path)].mtu;
+    return mtu == 0 || mtu >= host_mtu;
+}
+
+bool Network::carries_migration(std::size_t from, std::size_t to, PathId path) const {
+    const Conditions& forth = links_[link(from, to, path)];
+    return passes(from, to, path) && passes(to, from, path) && fits_full_size(from, to, path) &&
+           forth.loss + forth.corrupt <= tolerable_ppm;
 }
 
 bool Network::is_well(std::size_t from, std::size_t to, PathId path) const {
@@ -49,7 +60,6 @@ bool Network::is_well(std::size_t from, std::size_t to, PathId path) const {
 }
 
 bool Network::is_usable(std::size_t from, std::size_t to, PathId path, Traffic traffic) const {
-    constexpr std::int64_t tolerable_ppm = 100'000;
     constexpr std::size_t ample_mtu = 1280;
     const Conditions& link_is = links_[link(from, to, path)];
     return passes(from, to, path, traffic) &&
@@ -95,7 +105,7 @@ Network::Passages Network::carry(std::size_t from, std::size_t to, PathId path, 
     return passages;
 }
 
-void Network::set_switch(const std::string& fate, Switch state) {
+void Network::set_switch(const std::string& fate, Defect state) {
     const auto known = std::find(fates_.begin(), fates_.end(), fate);
     if (known != fates_.end()) switches_[static_cast<std::size_t>(known - fates_.begin())] = state;
 }
@@ -113,11 +123,10 @@ void Network::change(const Event& event, Change&& change) {
         for (const std::size_t from : event.nodes) {
             for (const std::size_t to : event.to) {
                 if (from == to) continue;
-                change(links_[link(from, to, id)]);
-                if (event.ways == Ways::both) change(links_[link(to, from, id)]);
+                change(wires_[link(from, to, id)]);
+                if (event.ways == Ways::both) change(wires_[link(to, from, id)]);
             }
-            if (event.verb == Verb::plug || event.verb == Verb::unplug)
-                unplugged_[from * switch_of_.size() + path] = event.verb == Verb::unplug;
+            set_port(event, from, id);
         }
     }
 }
@@ -135,17 +144,20 @@ void Network::set(const Event& event, Conditions& conditions) const {
 }
 
 void Network::apply(const Event& event) {
-    if (event.verb == Verb::switch_off) return set_switch(event.fate, Switch::off);
-    if (event.verb == Verb::switch_hang) return set_switch(event.fate, Switch::hangs);
-    if (event.verb == Verb::switch_on) return set_switch(event.fate, Switch::works);
+    if (event.verb == Verb::switch_off) set_switch(event.fate, Defect::no_carrier);
+    if (event.verb == Verb::switch_hang) set_switch(event.fate, Defect::deaf);
+    if (event.verb == Verb::switch_on) set_switch(event.fate, Defect::none);
+    if (event.verb == Verb::switch_fault) set_switch(event.fate, event.defect);
+    if (event.verb == Verb::trunk_fault) trunk_ = event.defect;
     if (event.verb == Verb::heal && event.nodes.empty()) {
         // `heal all`: every wire and every switch and plug.
-        links_.assign(links_.size(), {});
-        switches_.assign(switches_.size(), Switch::works);
-        unplugged_.assign(unplugged_.size(), false);
-        return;
+        wires_.assign(wires_.size(), {});
+        switches_.assign(switches_.size(), Defect::none);
+        ports_.assign(ports_.size(), Defect::none);
+        trunk_ = Defect::none;
     }
     change(event, [&](Conditions& conditions) { set(event, conditions); });
+    settle();
 }
 
 }  // namespace inquest::sim

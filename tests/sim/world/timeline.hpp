@@ -3,6 +3,7 @@
 
 #include "heartbeat/base/ids.hpp"
 #include "heartbeat/base/time.hpp"
+#include "tests/sim/world/cabling.hpp"
 
 #include <cstdint>
 #include <map>
@@ -98,6 +99,10 @@ enum class Verb : std::uint8_t {
     switch_hang,  ///< the switch passes nothing, its links keep carrier; switch-on mends it
     unplug,       ///< a node's own link: no carrier
     plug,
+    port_fault,    ///< a node's port or its cable has a defect
+    switch_fault,  ///< a whole switch has one
+    trunk_fault,   ///< the cable between the switches of a bond's legs has one
+    active_leg,    ///< a node's bond changes to that leg
     loss,
     delay,
     duplicate,
@@ -139,6 +144,7 @@ struct Event {
     std::optional<std::size_t> observer;  ///< of expect; nothing: everybody else
     /// Of vm-guard: each value as a person types it, by the option's name without its dashes.
     std::map<std::string, std::string> options{};
+    Defect defect = Defect::none;
 
     friend bool operator==(const Event&, const Event&) = default;
 };

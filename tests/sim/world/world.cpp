@@ -38,9 +38,10 @@ World::World(Setup setup, std::vector<Watcher*> watchers)
       random_(mixed(setup_.seed)),
       keys_(setup_.cluster.name, mixed(setup_.seed ^ keys_salt)),
       post_(keys_, setup_.authentication),
-      network_(setup_.cluster, random_.next()),
+      network_(setup_.cluster, random_.next(), setup_.bond),
       bus_(setup_.cluster),
       bus_random_(mixed(setup_.seed ^ bus_salt)),
+      probe_random_(mixed(~setup_.seed)),
       people_(mixed(setup_.seed ^ people_salt)),
       clients_(mixed(setup_.seed ^ clients_salt)),
       eyes_(setup_.cluster.members.size()),
@@ -151,6 +152,12 @@ void World::take(const Due& due) {
             carry_out(due.host);
             arm(due.host);
             break;
+        case Due::Kind::leg:
+            carry_out(Event{.when = now_ - dawn,
+                            .verb = Verb::active_leg,
+                            .nodes = {due.host},
+                            .paths = {PathId(due.path)}});
+            break;
         case Due::Kind::supervisor:
             if (due.what == hosts_[due.host].run()) keep(due.host);
             break;
@@ -258,6 +265,8 @@ void World::wake(std::size_t place) {
     if (host.is_member()) step_storage(place);
     if (host.is_member()) run_probes(place);
     if (!host.is_member()) return;
+    probe_sizes(place);
+    mend_bond(place);
     for (Watcher* watcher : watchers_) watcher->woke(*this, place);
     if (now_ >= host.leaves_at())
         host.end_daemon(Scribe::Ending::in_peace);
@@ -339,6 +348,7 @@ void World::carry_out(std::size_t from) {
 }
 
 void World::send(std::size_t from, std::size_t to, PathId path, Post::Letter letter) {
+    if (network_.holds(from, to, path)) return hold({from, to, path, letter});
     if (const auto most = network_.most_bytes(from, to, path); most && post_.size(letter) > *most)
         return;
     for (const Network::Passage& passage : network_.carry(from, to, path)) {

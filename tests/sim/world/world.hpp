@@ -41,6 +41,7 @@ class World {
         Nodes absent{};                 ///< members that are off from the first instant on
         Level level = supported_level;  ///< of the ledger, and of each program until its `upgrade`
         bool with_clients = true;       ///< clients.hpp
+        std::optional<Bond> bond{};
     };
 
     struct Counts {
@@ -110,6 +111,14 @@ class World {
                      const ledger::Ledger& after, const ledger::Actions& actions) override;
     };
 
+    /// A heartbeat in a stuck queue.
+    struct HeldBeat {
+        std::size_t from;
+        std::size_t to;
+        PathId path;
+        Post::Letter letter;
+    };
+
     void begin_hosts();
     void sample_until(Moment until);
     void take(const Due& due);
@@ -134,6 +143,14 @@ class World {
     void carry_out(std::size_t from);
     void send(std::size_t from, std::size_t to, PathId path, Post::Letter letter);
     void note(std::uint64_t value);
+
+    // Bonds, full-size probes and stuck queues (world_links.cpp).
+    void probe_sizes(std::size_t from);
+    void send_probe(std::size_t from, std::size_t to, const SizeProbe& probe);
+    void mend_bond(std::size_t place);
+    void follow_bond(std::size_t place);
+    void hold(const HeldBeat& beat);
+    void release_held_beats();
 
     // What is agreed (world_agreement.cpp).
     void deliver(std::size_t host, PathId path, Bus::Parcel parcel);
@@ -223,6 +240,7 @@ class World {
     Network network_;
     Bus bus_;
     Random bus_random_;
+    Random probe_random_;
     Random people_;  ///< numbers of requests, secrets
     Clients clients_;
     bool clients_ask_ = false;
@@ -237,6 +255,7 @@ class World {
     std::vector<StorageWork> storage_works_;
     PoisonPills poison_pills_;
     std::vector<bool> stays_off_;  ///< [place]: a fence device took its power
+    std::vector<HeldBeat> held_beats_;
     std::vector<Errand> errands_;
     bool errands_due_ = false;
     EventQueue queue_;

@@ -228,6 +228,10 @@ void World::apply_to(const Event& event, std::size_t place) {
         case Verb::switch_hang:
         case Verb::unplug:
         case Verb::plug:
+        case Verb::port_fault:
+        case Verb::switch_fault:
+        case Verb::trunk_fault:
+        case Verb::active_leg:
         case Verb::loss:
         case Verb::delay:
         case Verb::duplicate:
@@ -324,7 +328,9 @@ void World::update_links() {
             changed = hosts_[place].set_carrier(path, network_.carrier(place, path)) || changed;
         }
         if (changed) put(Due::Kind::links, now_ + random_.below(link_news_max), place);
+        follow_bond(place);
     }
+    release_held_beats();
 }
 
 }  // namespace inquest::sim

@@ -23,16 +23,14 @@ constexpr Duration strangers_every = 1s;
 /// The next entry of `inquest vm guard`. An option that the event does not name stays as it is.
 std::optional<ClusterEntry::Body> options_entry(const Event& event, const ClusterState& state,
                                                 std::string& why_not) {
-    wire::VmGuardChange change{
-        .vm = vm_name(event.vms.front()), .keeps_definition = true, .service = event.options};
-    if (const GuardedVm* vm = state.vms.vm(vm_uuid(event.vms.front()))) {
-        change.priority = vm->settings.priority;
-        change.restarts = vm->settings.restarts;
+    std::map<std::string, std::string> patch;
+    for (const auto& [flag, value] : event.options) {
+        std::string name = flag;
+        std::ranges::replace(name, '-', '_');
+        patch[name] = name == "max_restarts" ? value + "/1h" : value;
     }
-    if (const auto priority = change.service.extract("priority"))
-        change.priority = static_cast<std::uint16_t>(std::stoi(priority.mapped()));
-    if (const auto restarts = change.service.extract("max-restarts"))
-        change.restarts.most = static_cast<std::uint8_t>(std::stoi(restarts.mapped()));
+    const wire::VmGuardChange change{
+        .vm = vm_name(event.vms.front()), .keeps_definition = true, .patch = patch};
     guests::VmAnswer answer = guests::entry_for(change, state, {}, nullptr);
     if (answer) return std::move(answer->body);
     why_not = answer.error().why;
@@ -149,10 +147,7 @@ std::optional<ClusterEntry::Body> World::body_of(const Errand& errand, std::size
     const ClusterState& state = hosts_[asked].scribe().agreement().state();
     if (verb == Verb::arm) return ArmedSet{Armed::yes};
     if (verb == Verb::disarm) return ArmedSet{Armed::no};
-    if (verb == Verb::recovery)
-        return RecoveryPolicySet{{.on_storage_loss = OnStorageLoss::recover,
-                                  .on_network_loss = OnNetworkLoss::migrate,
-                                  .power_on = true}};
+    if (verb == Verb::recovery) return RecoveryPolicySet{proposed_recovery(state.level)};
     if (verb == Verb::rekey) return KeyAdded{keys_.draw(state.keys)};
     if (verb == Verb::invite || verb == Verb::join) return invitation_of(errand, asked, why_not);
     if (verb == Verb::vm_start || verb == Verb::vm_stop)
@@ -241,6 +236,7 @@ void World::answered(Errand& errand, const agreement::RequestStatus& handling) {
         return errand.entry.reset();
     // The options of a VM travel in parts, before the entry that sets them.
     if (handling.outcome == EntryRefusal::no_definition ||
+        handling.outcome == EntryRefusal::stale_settings ||
         (errand.entry && std::holds_alternative<DefinitionPart>(errand.entry->body)))
         return errand.entry.reset();
     if (handling.outcome != EntryRefusal::none)

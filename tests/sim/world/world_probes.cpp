@@ -1,6 +1,6 @@
 // The routine probes of fence devices. This is the part of
 // heartbeat/daemon/membership/fence_runner.cpp that runs them.
-#include "heartbeat/wire/local/fence_line.hpp"
+#include "heartbeat/wire/bus/power_reply.hpp"
 #include "tests/sim/world/world.hpp"
 
 #include <algorithm>
@@ -20,9 +20,10 @@ void World::answer_probe(const FenceWork& work, agreement::Power power) {
     using agreement::Power;
     Host& host = hosts_[work.by];
     const std::string& device = work.order.device.name;
-    const std::string said = power == Power::on    ? wire::status_on
-                             : power == Power::off ? wire::status_off
-                                                   : "the device does not answer";
+    wire::DeviceReply said{"the device does not answer"};
+    if (power != Power::unknown)
+        said = {"the device answers",
+                power == Power::on ? wire::PowerReply::on : wire::PowerReply::off};
     const auto seen = host.probes()->take(device, work.order.target, power != Power::unknown, said,
                                           host.clock().since_boot(now_));
     if (!seen) return;

@@ -61,7 +61,7 @@ Hypervisor* World::connect(std::size_t from, const std::string& address) {
         for (const PathId path : setup_.cluster.members[to].paths) {
             if (address != address_of(to, path)) continue;
             Guard* guard = hosts_[to].guard();
-            const bool passes = network_.passes(from, to, path) && network_.passes(to, from, path);
+            const bool passes = network_.carries_migration(from, to, path);
             if (guard == nullptr || !hosts_[to].is_up(now_) || !passes) return nullptr;
             guard->look_soon(now_);
             arm_guard(to);

@@ -26,17 +26,18 @@ config::HostConfig host_with(const std::vector<FenceLevel>& levels) {
     return host;
 }
 
-Json status_with(const std::string& own, const std::string& other) {
-    return Json::parse(R"({"terms":)" + own +
-                       R"(,"peers":[{"name":"n2","verdict":"alive","terms":)" + other + "}]}");
+api::Status status_with(const std::string& own, const std::string& other) {
+    return *api::parse<api::Status>(R"({"terms":)" + own +
+                                    R"(,"peers":[{"name":"n2","verdict":"alive","terms":)" + other +
+                                    "}]}");
 }
 
 const std::string closed = "null", trusted = R"({"trusted":true})",
                   untrusted = R"({"trusted":false})";
 
-std::string warnings(const config::HostConfig& host, const Json& status) {
+std::string warnings(const config::HostConfig& host, const api::Status& status) {
     std::string all;
-    for (const BmcLossWarning& one : bmc_loss_warnings(host, status)) all += one.what + "\n";
+    for (const api::Check& one : bmc_loss_warnings(host, status)) all += one.what + "\n";
     return all;
 }
 

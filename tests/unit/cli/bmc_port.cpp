@@ -31,7 +31,7 @@ TEST_CASE("bmc port: with a second card only the firmware tells which port is on
 }
 
 TEST_CASE("bmc port: the paths over it are named with their failure domains") {
-    const Json paths = Json::parse(R"({"paths":[
+    const auto paths = *api::parse<api::Paths>(R"({"paths":[
         {"name":"leg-a","fate":"sw-a","local":{"links":[{"name":"eth0"}]}},
         {"name":"leg-b","fate":"sw-b","local":{"links":[{"name":"eth1"}]}},
         {"name":"lan","fate":"lan","local":{"links":[{"name":"bond0"},{"name":"eth0"}]}}]})");

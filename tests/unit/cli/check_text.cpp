@@ -1,6 +1,8 @@
 // The state and the line of `inquest check`.
 #include "heartbeat/cli/text/check_text.hpp"
 
+#include "tests/unit/cli/drawn.hpp"
+
 #include <doctest/doctest.h>
 
 #include <string>
@@ -14,7 +16,7 @@ std::string line_with(const char* patch) {
         "peers":[{"name":"n2","verdict":"alive"},{"name":"n3","standing":"invited"}],
         "vms":[{"name":"web","state":"running"},{"name":"old","state":"stopped"}]})");
     status.merge_patch(Json::parse(patch));
-    return check_line(judge_status(status));
+    return check_line(check_result(drawn::status(status), drawn::assessed(status)));
 }
 
 TEST_CASE("check: the line of a healthy cluster") {
@@ -38,15 +40,34 @@ TEST_CASE("check: the worst problem decides, and comes first") {
         {R"({"armed":false,"vms":[]})", "OK - 2/2 nodes up, not armed"},
         {R"({"peers":[{"name":"n2","verdict":"left"}]})", "OK - 1/2 nodes up"},
         {R"({"peers":[{"name":"n2","verdict":"fenced"}]})", "WARNING - n2 is fenced"},
-        {R"({"peers":[{"name":"n2","verdict":"degraded"}]})", "WARNING - the cluster is"},
+        {R"({"peers":[{"name":"n2","verdict":"degraded"}]})", "WARNING - n2 is degraded"},
         {R"({"armed":false,"peers":[{"name":"n2","verdict":"held"}]})", "CRITICAL - n2 is held"},
         {R"({"fenceable":[{"node":"n2","state":"unfenceable"}]})", "WARNING - n2 cannot be"},
-        {R"({"vms":[{"name":"web","state":"paused"}]})", "WARNING - VM web is paused"},
-        {R"({"vms":[{"name":"a|b\nc","down_ms":1}]})", "CRITICAL - VM a/b?c is down"},
-        {R"({"matrix":{"faults":["a","b","c","d","e"]}})", "WARNING - a, b, c, 2 more, 2/2"},
+        {R"({"vms":[{"name":"web","state":"paused"}]})", "WARNING - web is paused"},
+        {R"({"vms":[{"name":"a|b\nc","down_ms":1}]})", "CRITICAL - a/b?c is down"},
+        {R"({"matrix":{"faults":["a","b","c","d","e"]}})", "WARNING - a, b, c, d, e, 2/2"},
+        {R"({"matrix":{"path_faults":[{"path":"a"},{"path":"b"},{"path":"c"},{"path":"d"}]}})",
+         "WARNING - the path a is down, the path b is down, the path c is down, 1 more, 2/2"},
     };
     for (const Row& row : rows)
         CHECK(line_with(row.patch).substr(0, 8 + row.start.size()) == "INQUEST " + row.start);
+}
+
+TEST_CASE("check: it names a VM without a failover, and counts what is muted") {
+    const api::Status status{.time = "2027-01-01T10:00:00Z",
+                             .node = "n1",
+                             .quorate = true,
+                             .armed = true,
+                             .fenceable = {{"n1", FenceReadiness::unplanned}}};
+    const api::Vms vms = drawn::vms(Json::parse(R"({"rooms":[{"node":"n1","stranded":["101"]}],
+        "forecast":[{"node":"n1","faults":[{"fault":"hang","why_unfenced":"it has no BMC"}]}],
+        "vms":[{"name":"101","guest_name":"web","owner":"n1"}]})"));
+    const api::Findings findings{
+        .mutes = {{"node-unfenceable", "", "alice", "2027-01-02T10:00:00Z"}}};
+    const CheckResult result = check_result(status, health::assess({status, vms, {}, findings}));
+    CHECK(result.state == CheckState::warning);
+    CHECK(result.summary == "no other node can take 101 (web), 1 muted, 1/1 nodes up, armed");
+    CHECK(check_json(result)["performance"]["unfenceable"] == 1);
 }
 
 }  // namespace

@@ -46,7 +46,7 @@ TEST_SUITE("cli command") {
     }
 
     TEST_CASE("what is no command is wrong usage, on one line") {
-        for (const char* typed : {"", "stauts", "status --matrx", "paths --matrix", "config",
+        for (const char* typed : {"--json", "stauts", "status --matrx", "paths --matrix", "config",
                                   "explain n1 n2", "--run", "events --since"}) {
             CAPTURE(std::string(typed));
             std::istringstream stream(typed);
@@ -65,6 +65,37 @@ TEST_SUITE("cli command") {
               "inquest: wrong usage: \"stauts\" is not a command: did you mean `status`?\n");
         CHECK(parse_command({"config", "chek"}).error().text ==
               "inquest: wrong usage: \"chek\" is not a command: did you mean `check`?\n");
+    }
+
+    TEST_CASE("an unknown option is not called a command") {
+        CHECK(parse_command({"vm", "stop", "--all"}).error().text ==
+              "inquest: wrong usage: \"--all\" is not an option of this command: see inquest vm "
+              "stop --help\n");
+    }
+
+    TEST_CASE("the help has each command in a group, and a bare call shows it") {
+        const Aside bare = parse_command({}).error();
+        CHECK(bare.kind == Aside::Kind::wrong_usage);
+        CHECK(bare.text == parse_command({"--help"}).error().text);
+        CHECK(bare.text.find("Daily commands:\n  status") < bare.text.find("commands:"));
+        CHECK(bare.text.find("Other commands") == std::string::npos);
+    }
+
+    TEST_CASE("health lists, and mutes for a bounded time") {
+        using Action = HealthOptions::Action;
+        CHECK(parse_command({"health", "--json"}).value().verb == Verb::health);
+        CHECK(parse_command({"health"}).value().health.action == Action::list);
+        CHECK(parse_command({"health", "codes"}).value().health.action == Action::codes);
+        CHECK(parse_command({"health", "unmute", "x"}).value().health.action == Action::unmute);
+        const HealthOptions mute =
+            parse_command({"health", "mute", "x", "disk", "--for", "7d"}).value().health;
+        CHECK((mute.action == Action::mute && mute.code == "x" && mute.subject == "disk"));
+        CHECK(mute.length == 7 * 24h);
+        CHECK_FALSE(parse_command({"health", "mute", "x"}));
+        for (const char* length : {"1s", "1.5d", "365d"})
+            CHECK(parse_command({"health", "mute", "x", "--for", length}));
+        for (const char* length : {"", "d", "7", "999ms", "8761h", "366d", "8784d"})
+            CHECK_FALSE(parse_command({"health", "mute", "x", "--for", length}));
     }
 
     TEST_CASE("help and version are answers") {

@@ -1,6 +1,7 @@
 // Which fence devices are ready, as people read it.
 #include "heartbeat/cli/arguments/command_line.hpp"
 #include "heartbeat/cli/text/fence_status_text.hpp"
+#include "tests/unit/cli/drawn.hpp"
 
 #include <doctest/doctest.h>
 
@@ -9,7 +10,11 @@
 namespace inquest::cli::fence_text_test {
 namespace {
 
-Json status(const char* fence) { return Json{{"fence", Json::parse(fence)}}; }
+Json status(const char* fence) { return Json{{"quorate", true}, {"fence", Json::parse(fence)}}; }
+
+std::string with_list(const Json& reply) {
+    return fence_status_text({}, drawn::status(reply), drawn::assessed(reply).list);
+}
 
 constexpr const char* three =
     R"([{"node":"n2","device":"bmc-n2","from":"n1","ready":true,"why":"on","age_ms":1500},
@@ -22,17 +27,16 @@ TEST_SUITE("cli fence text") {
     TEST_CASE("a table of devices, each with what was seen and when") {
         Screen screen;
         screen.width = 120;
-        CHECK(fence_status_text(screen, status(three)) ==
+        CHECK(fence_status_text(screen, drawn::status(status(three)), {}) ==
               "node  device  from  state        checked    detail\n"
               "n2    bmc-n2  n1    ready        1.5s ago   on\n"
               "n3    bmc-n3  n1    NOT READY    1m01s ago  no route\n"
               "n3    pdu     n1    not checked  -\n");
-        CHECK(fence_status_text(screen, status("[]")) ==
+        CHECK(fence_status_text(screen, drawn::status(status("[]")), {}) ==
               "No fence device is known to this node. See docs/guides/fencing.md.\n");
     }
 
     TEST_CASE("below it, the nodes that need a word") {
-        Screen screen;
         Json all = status(R"([{"node":"n2","device":"bmc-n2","from":"n1","ready":true,"why":"on",
                               "age_ms":1500}])");
         all["fenceable"] = Json::parse(
@@ -40,24 +44,22 @@ TEST_SUITE("cli fence text") {
                 {"node":"n3","state":"unfenceable"},{"node":"n4","state":"later-level"},
                 {"node":"n5","state":"unknown"}])");
         all["armed"] = false;
-        CHECK(fence_status_text(screen, all).find("level of n4 would fail;") != std::string::npos);
+        CHECK(with_list(all).find("level of n4 would fail\n") != std::string::npos);
         all["armed"] = true;
-        CHECK(fence_status_text(screen, all) ==
-              "node  device  from  state  checked   detail\n"
-              "n2    bmc-n2  n1    ready  1.5s ago  on\n"
-              "\n"
-              "n3 CANNOT BE FENCED: none of its levels would work\n"
-              "n4 can be fenced only by a later level: the first would fail\n"
-              "this node has no result for the fence devices of n5 yet\n");
-        CHECK(fence_status_exit(all) == wire::Exit::degraded);
+        for (const char* part : {"node-unfenceable n3\n", "none of its fencing levels would work\n",
+                                 "level of n4 would fail\n",
+                                 "\nthis node has no result for the fence devices of n5 yet\n"})
+            CHECK(with_list(all).find(part) != std::string::npos);
+        CHECK(fence_status_exit(drawn::status(all)) == wire::Exit::degraded);
     }
 
     TEST_CASE("one that is not ready is no good health; one that was not asked yet is no news") {
-        CHECK(fence_status_exit(status(three)) == wire::Exit::degraded);
-        CHECK(fence_status_exit(status("[]")) == wire::Exit::healthy);
-        CHECK(fence_status_exit(status(R"([{"ready":null},{"ready":true}])")) ==
+        CHECK(fence_status_exit(drawn::status(status(three))) == wire::Exit::degraded);
+        CHECK(fence_status_exit(drawn::status(status("[]"))) == wire::Exit::healthy);
+        CHECK(fence_status_exit(drawn::status(status(R"([{"ready":null},{"ready":true}])"))) ==
               wire::Exit::healthy);
-        CHECK(fence_status_exit(status(R"([{"ready":"no"}])")) == wire::Exit::healthy);
+        CHECK(fence_status_exit(drawn::status(status(R"([{"ready":"no"}])"))) ==
+              wire::Exit::healthy);
     }
 
     TEST_CASE("a power device that reports a running node off is named once") {
@@ -84,12 +86,12 @@ TEST_SUITE("cli fence text") {
         SUBCASE("it has booted since") { set("outdated", true); }
         SUBCASE("it says on") { set("why", "status says on"); }
         SUBCASE("a storage device") { device.proves = FenceProof::storage; }
-        CHECK(false_power_offs(all, {device}).size() == expected);
+        CHECK(false_power_offs(drawn::status(all), {device}).size() == expected);
     }
 
     TEST_CASE("a device that is too slow for its timeout is not ready") {
         const auto shown = [](const char* fence) {
-            return fence_status_text(Screen{}, status(fence));
+            return fence_status_text(Screen{}, drawn::status(status(fence)), {});
         };
         CHECK(shown(R"([{"ready":true,"slow":true}])").find("slow") != std::string::npos);
         CHECK(shown(R"([{"ready":false,"slow":true}])").find("NOT READY") != std::string::npos);

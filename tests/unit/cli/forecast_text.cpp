@@ -1,6 +1,8 @@
 // The forecast of failover times, as people read it.
 #include "heartbeat/cli/text/forecast_text.hpp"
 
+#include "tests/unit/cli/drawn.hpp"
+
 #include <doctest/doctest.h>
 
 #include <string>
@@ -33,7 +35,7 @@ TEST_SUITE("the forecast as text") {
                              node("n3", nullptr, "its BMC has no power")};
         reply["advice"] = Json::parse(R"([{"what":"trust the watchdog","nodes":["n3"],
             "fault":"power-and-bmc","seconds_before":null,"seconds_after":172.3}])");
-        CHECK(forecast_text(narrow, reply) == R"(
+        CHECK(forecast_text(narrow, drawn::vms(reply)) == R"(
 If a node fails, its VMs are started elsewhere after:
 node  VMs  host off  kernel panic  hang  power and BMC gone
 n1    2    1.9 s     14 s          14 s  40 s
@@ -56,7 +58,7 @@ What would help most:
     TEST_CASE("a reason that holds for every fault stands once") {
         Json one = node("n1", nullptr, "");
         for (Json& outage : one["faults"]) outage["why"] = "the cluster is not armed";
-        CHECK(forecast_text(narrow, {{"forecast", Json::array({one})}})
+        CHECK(forecast_text(narrow, drawn::vms({{"forecast", Json::array({one})}}))
                   .ends_with("never\n\nevery fault         the cluster is not armed\n"));
     }
 
@@ -64,7 +66,7 @@ What would help most:
         Json reply;
         reply["forecast"] = {node("n1", 40.1, "it waits"), node("n2", nullptr, "it is lost")};
         reply["forecast"][1]["down"] = true;
-        const std::string text = forecast_text(narrow, reply);
+        const std::string text = forecast_text(narrow, drawn::vms(reply));
         CHECK(text.find("n2    2    down      down          down  down\n") != std::string::npos);
         CHECK(text.ends_with("power and BMC gone  it waits\n"));
     }
@@ -75,14 +77,14 @@ What would help most:
         for (Json& one : reply["forecast"])
             one["service_faults"] =
                 Json::parse(R"([{"fault":"uplink-lost","seconds":7,"why":"x"}])");
-        CHECK(forecast_text(narrow, reply)
+        CHECK(forecast_text(narrow, drawn::vms(reply))
                   .ends_with("serve nobody:\nuplink lost         n1 and n2: 7.0 s; x\n"));
     }
 
     TEST_CASE("an older daemon has none, and a damaged one does no harm") {
-        CHECK(forecast_text(narrow, Json::object()).empty());
+        CHECK(forecast_text(narrow, drawn::vms(Json::object())).empty());
         const Json damaged = Json::parse(R"({"forecast":[{"node":"n1","faults":3}],"advice":[7]})");
-        CHECK(forecast_text(narrow, damaged).find("n1    ?") != std::string::npos);
+        CHECK(forecast_text(narrow, drawn::vms(damaged)).find("n1    0    ?") != std::string::npos);
     }
 }
 

@@ -2,7 +2,6 @@
 #include "heartbeat/cli/commands/host_checks.hpp"
 
 #include <doctest/doctest.h>
-#include <nlohmann/json.hpp>
 
 #include <string>
 
@@ -11,9 +10,8 @@ namespace {
 
 std::string told(const HostSigns& signs) {
     std::string text;
-    for (const Json& check : host_checks(signs))
-        text += text_of(check, "state") + " " + text_of(check, "name") + ": " +
-                text_of(check, "what") + "\n";
+    for (const api::Check& check : host_checks(signs))
+        text += std::string(word(check.state)) + " " + check.name + ": " + check.what + "\n";
     return text;
 }
 

@@ -2,6 +2,8 @@
 // lldpcli's own (1.0.16, Debian 12); the others are what nobody should send.
 #include "heartbeat/cli/text/lldp.hpp"
 
+#include "heartbeat/cli/text/reply.hpp"
+
 #include <doctest/doctest.h>
 #include <fmt/format.h>
 #include <nlohmann/json.hpp>
@@ -45,9 +47,9 @@ Json path(const std::string& name, const std::string& fate, const std::vector<st
 
 std::string told(const std::string& answer, const Json& paths) {
     std::string text;
-    for (const Json& check : switch_checks(switch_ports(answer), {{"paths", paths}}))
-        text += text_of(check, "state") + " " + text_of(check, "name") + ": " +
-                text_of(check, "what") + "\n";
+    for (const api::Check& check : switch_checks(
+             switch_ports(answer), {.paths = *api::parse<std::vector<api::Path>>(line(paths))}))
+        text += std::string(word(check.state)) + " " + check.name + ": " + check.what + "\n";
     return text;
 }
 

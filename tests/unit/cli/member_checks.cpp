@@ -8,6 +8,10 @@
 namespace inquest::cli::member_checks_test {
 namespace {
 
+std::vector<MemberCheck> checks_of(const Json& ledger, const Json& status, const char* version) {
+    return member_checks(ledger, api::parse<api::Status>(line(status)).value(), version);
+}
+
 TEST_SUITE("cli life") {
     Json status_of_n4(const std::string& here, const std::string& there) {
         return Json::parse(R"({"version":"1","node":"n4","peers":[
@@ -33,12 +37,12 @@ TEST_SUITE("cli life") {
     }
 
     std::string drawn(const Json& ledger, const Json& status) {
-        return checks_text(Screen{}, member_checks(ledger, status, "1"));
+        return checks_text(Screen{}, checks_of(ledger, status, "1"));
     }
 
     TEST_CASE("all is well") {
         const Json ledger = ledger_of_n4("joined", voting);
-        const auto checks = member_checks(ledger, status_of_n4("fresh", "late"), "1");
+        const auto checks = checks_of(ledger, status_of_n4("fresh", "late"), "1");
         CHECK(is_settled(checks));
         CHECK(drawn(ledger, status_of_n4("fresh", "late")) ==
               "state  check        finding\n"
@@ -88,7 +92,7 @@ TEST_SUITE("cli life") {
         // clang-format on
         for (const Row& row : rows) {
             CAPTURE(row.why);
-            CHECK(is_settled(member_checks(row.ledger, row.status, "1")) == row.settled);
+            CHECK(is_settled(checks_of(row.ledger, row.status, "1")) == row.settled);
             CAPTURE(drawn(row.ledger, row.status));
             CHECK(drawn(row.ledger, row.status).find(row.told) != std::string::npos);
         }
@@ -103,9 +107,9 @@ TEST_SUITE("cli life") {
         CHECK(drawn(ledger, status_of_n4("fresh", "fresh"))
                   .find("no full-size messages with n1 (1199 bytes fit: check the MTU)") !=
               std::string::npos);
-        CHECK(checks_text(Screen{}, member_checks(ledger, status_of_n4("fresh", "fresh"), "2"))
+        CHECK(checks_text(Screen{}, checks_of(ledger, status_of_n4("fresh", "fresh"), "2"))
                   .find("inquest is 2 and inquestd 1") != std::string::npos);
-        const auto checks = member_checks(Json::object(), Json::object(), "1");
+        const auto checks = checks_of(Json::object(), Json::object(), "1");
         CHECK_FALSE(is_settled(checks));
         REQUIRE(first_missing(checks) != nullptr);
         CHECK(first_missing(checks)->what.find("the cluster's ledger") != std::string::npos);

@@ -2,6 +2,7 @@
 #include "heartbeat/cli/setup/path_proposals.hpp"
 
 #include "heartbeat/cli/commands/bmc_port.hpp"
+#include "heartbeat/cli/setup/leg_paths.hpp"
 #include "netmon/bonds.hpp"
 #include "tests/unit/cli/board.hpp"
 #include "tests/unit/netmon/drivers.hpp"
@@ -49,15 +50,15 @@ struct Server : Hardware {
     }
 
     /// The proposals with their links, as the daemon lists them (links_of_path).
-    Json paths_reply() const {
-        Json reply;
+    api::Paths paths_reply() const {
+        api::Paths reply;
         for (const PathProposal& path : propose_paths(*this)) {
-            Json entry{{"name", path.name}, {"fate", path.fate}};
+            api::Path entry{.name = path.name, .fate = path.fate};
             const netmon::Link* const top = network.link(path.device);
             if (top == nullptr) throw std::logic_error("no link " + path.device);
             for (const netmon::Link* lower : netmon::foundation(network, *top))
-                entry["local"]["links"].push_back(Json::object({{"name", lower->name}}));
-            reply["paths"].push_back(std::move(entry));
+                entry.local.links.push_back({.name = lower->name});
+            reply.paths.push_back(std::move(entry));
         }
         return reply;
     }
@@ -84,6 +85,60 @@ TEST_CASE("setup: a bridge over a bond, a VLAN on it, InfiniBand, libvirt's brid
     CHECK(server.proposed() ==
           "lan-a=192.0.2.1@bond-a leg-a=dev:eno1@sw-a leg-b=dev:eno2@sw-b (shares eno1 with lan-a) "
           "ib-a=rdma:203.0.113.1@sw-c (is overwritten if you choose it) ");
+
+    std::vector<PathProposal> paths = propose_paths(server);
+    CHECK(may_have_two_switches({paths[0]}));
+    put_on_one_switch(paths);
+    CHECK_FALSE(may_have_two_switches(paths));
+    std::string fates;
+    for (const PathProposal& path : paths) fates += path.fate + " ";
+    CHECK(fates == "sw-a sw-a sw-a sw-a sw-c san-a ");
+}
+
+TEST_CASE("setup: each leg of a bond that can be mended gets a path") {
+    Server server;
+    const auto set_bond = [&](const netmon::Bond& bond) {
+        server.add(4, {.name = "bond0", .kind = "bond", .master = LinkIndex(5), .bond = bond});
+    };
+    server.add(2, {.name = "eno1", .master = LinkIndex(4)});
+    server.add(3, {.name = "eno2", .master = LinkIndex(4)});
+    set_bond({.mode = netmon::BondMode::active_backup});
+    server.add(5, {.name = "br0", .kind = "bridge"}, "192.0.2.1");
+    ClusterState state;
+    state.paths = {{"lan", PathKind::udp, "bond-a"}};
+    state.members = {{.addresses = {{PathId(0), "192.0.2.1"}}}, {}};
+    const auto missing = [&] {
+        std::string all;
+        for (const LegPath& leg : leg_paths(state, state.members[0], server.network)) {
+            if (!leg.is_set_up)
+                all += leg.path.name + "=" + leg.address + "@" + leg.path.fate + " ";
+        }
+        return all;
+    };
+    CHECK(missing() == "leg-a=dev:eno1@leg-a leg-b=dev:eno2@leg-b ");
+    state.paths[0].fate = "sw-a";
+    CHECK(missing() == "leg-a=dev:eno1@sw-a leg-b=dev:eno2@sw-a ");
+
+    netmon::LinkMessage vlan(6, "storage", netmon::up_and_running);
+    vlan.put(IFLA_LINK, 5U).nest(IFLA_LINKINFO, [](netmon::LinkMessage& info) {
+        info.put_text(IFLA_INFO_KIND, "vlan");
+        info.nest(IFLA_INFO_DATA,
+                  [](netmon::LinkMessage& data) { data.put(IFLA_VLAN_ID, std::uint16_t{9}); });
+    });
+    server.add(std::move(vlan), "198.51.100.1");
+    state.members[0].addresses[0].address = "198.51.100.1";
+    CHECK(missing() == "leg-a=dev:eno1:vlan9@sw-a leg-b=dev:eno2:vlan9@sw-a ");
+    state.members[0].addresses[0].address = "192.0.2.1";
+
+    state.paths.push_back({"upper", PathKind::l2, "top"});
+    state.paths.push_back({"leg-a", PathKind::l2, "low"});
+    state.members[1].addresses = {{PathId(1), "dev:eno1:vlan7"}, {PathId(2), "dev:eth9"}};
+    CHECK(missing() == "upper=dev:eno1:vlan7@top leg-a=dev:eno2@low ");
+    state.members[0].addresses.push_back({PathId(1), "dev:eno1:vlan7"});
+    CHECK(missing() == "leg-a=dev:eno2@low ");
+
+    set_bond({.mode = netmon::BondMode::active_backup, .arp_interval = 1s});
+    CHECK(missing().empty());
 }
 
 TEST_CASE("setup: two igb ports in a bond below a VLAN-aware bridge, a ConnectX-3 and a BMC") {

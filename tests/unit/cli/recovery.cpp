@@ -2,6 +2,7 @@
 #include "heartbeat/cli/text/recovery_plan.hpp"
 #include "heartbeat/cli/text/status_text.hpp"
 #include "tests/unit/agreement/agreed_cluster.hpp"
+#include "tests/unit/cli/drawn.hpp"
 
 #include <doctest/doctest.h>
 
@@ -30,7 +31,8 @@ Json json(const char* text) {
 }
 
 RecoveryPlan plan() {
-    return recovery_plan(json(ledger_text), json(status_of_n1), json(paths_of_n1));
+    return recovery_plan(json(ledger_text), api::parse<api::Status>(status_of_n1).value(),
+                         api::parse<api::Paths>(paths_of_n1).value());
 }
 
 /// Lines broken for the width of a screen do not hide a sentence.
@@ -70,7 +72,7 @@ TEST_SUITE("cli: recovery") {
     }
 
     TEST_CASE("an answer that lacks everything makes a plan that promises nothing") {
-        const RecoveryPlan empty = recovery_plan(Json::object(), Json::object(), Json::object());
+        const RecoveryPlan empty = recovery_plan(Json::object(), {}, {});
         CHECK(empty.left_out.empty());
         CHECK(flat(plan_text(Screen{}, empty)).find("MUST BE OFF none") != std::string::npos);
         const auto obstacle = recovery_obstacle(Json::object());
@@ -128,14 +130,14 @@ TEST_SUITE("cli: recovery") {
         Json status = json(R"({"cluster": "prod", "node": "n1", "quorate": true, "peers": [],
             "recovered": {"generation": 2, "time": "2026-11-26T07:00:00Z", "survivor": "n1",
                           "person": "root", "left_out": ["n2", "n3"]}})");
-        const std::string text = flat(status_text(Screen{}, status));
+        const std::string text = flat(drawn::status_text(Screen{}, status));
         CHECK(text.find("Recovered: generation 2 began at 2026-11-26T07:00:00Z with n1 alone; "
                         "root confirmed") != std::string::npos);
         CHECK(text.find("before they are invited again: n2, n3.") != std::string::npos);
         status["recovered"]["left_out"] = Json::array();
-        CHECK(flat(status_text(Screen{}, status)).find("Left out") == std::string::npos);
+        CHECK(flat(drawn::status_text(Screen{}, status)).find("Left out") == std::string::npos);
         status["recovered"] = nullptr;
-        CHECK(flat(status_text(Screen{}, status)).find("Recovered") == std::string::npos);
+        CHECK(flat(drawn::status_text(Screen{}, status)).find("Recovered") == std::string::npos);
     }
 }
 

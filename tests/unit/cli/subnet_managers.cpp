@@ -28,7 +28,7 @@ std::string node_record(const std::string& type, const std::string& guid, const 
 
 /// Only the first of these paths needs a check.
 std::string checked(const std::optional<std::string>& managers) {
-    const Json paths = Json::parse(R"({"paths":[
+    const auto paths = *api::parse<api::Paths>(R"({"paths":[
         {"name":"a","local":{"hca":{"device":"mlx4_0","port":1,"layer":"InfiniBand","up":true}}},
         {"name":"b","local":{"hca":{"device":"mlx4_0","port":1,"layer":"InfiniBand","up":true}}},
         {"name":"c","local":{"hca":{"device":"mlx4_0","port":2,"layer":"InfiniBand","up":false}}},
@@ -41,12 +41,13 @@ std::string checked(const std::optional<std::string>& managers) {
         {"2", node_record("Switch", "200000", "sw")},
         {"3", node_record("Channel Adapter", "100002", "n2")},
         {"4", node_record("Channel Adapter", "100000", "n1")}};
-    const Json checks = subnet_manager_checks(paths, [&](const std::vector<std::string>& words) {
-        CHECK(words.at(1) == "mlx4_0");
-        return answers.at(words.back());
-    });
+    const api::Checks checks =
+        subnet_manager_checks(paths, [&](const std::vector<std::string>& words) {
+            CHECK(words.at(1) == "mlx4_0");
+            return answers.at(words.back());
+        });
     REQUIRE(checks.size() == 1);
-    return text_of(checks[0], "state") + ": " + text_of(checks[0], "what");
+    return std::string(word(checks[0].state)) + ": " + checks[0].what;
 }
 
 }  // namespace

@@ -9,6 +9,7 @@
 #include "heartbeat/cli/text/screen.hpp"
 #include "heartbeat/cli/text/status_text.hpp"
 #include "heartbeat/cli/text/why_rebooted_text.hpp"
+#include "tests/unit/cli/drawn.hpp"
 
 #include <doctest/doctest.h>
 #include <nlohmann/json.hpp>
@@ -55,18 +56,22 @@ Json status() {
 
 TEST_SUITE("cli text") {
     TEST_CASE("status fits on one screen and names the worst path") {
-        CHECK(status_text(pipe, status()) ==
-              "Cluster lab seen from n1: quorate, observing (no failover).\n"
-              "n3 is degraded; all 3 nodes are up.\n"
+        CHECK(drawn::status_text(pipe, status()) ==
+              "Health: WARNING (1 problem). See `inquest health`.\n"
+              "  warning   n3 is degraded: cut n3->n1 on lan-b\n"
               "\n"
-              "peer  role     verdict   for    paths                    reason\n"
-              "n2             alive     1m05s  2/2 fresh\n"
-              "n3    witness  degraded  2s     1/2 fresh, lan-b silent  cut n3->n1 on lan-b; its "
-              "cluster.toml differs from this node's\n");
+              "node  health   role     verdict    for    paths\n"
+              "n1    ok                this node\n"
+              "n2    ok                alive      1m05s  2/2 fresh\n"
+              "n3    warning  witness  degraded   2s     1/2 fresh, lan-b silent\n"
+              "    cut n3->n1 on lan-b; its cluster.toml differs from this node's\n"
+              "\n"
+              "Cluster lab seen from n1: quorate, observing (no failover).\n"
+              "All 3 nodes are up.\n");
     }
 
     TEST_CASE("the matrix in a pipe is words") {
-        CHECK(matrix_text(pipe, status()) ==
+        CHECK(matrix_text(pipe, drawn::status(status())) ==
               "Heartbeats: each row is a receiver, each column a sender.\n"
               "\n"
               "         | n1            | n2            | n3\n"
@@ -84,12 +89,14 @@ TEST_SUITE("cli text") {
     }
 
     TEST_CASE("the matrix on a terminal is marks") {
-        const std::string text = matrix_text(terminal, status());
+        const std::string text = matrix_text(terminal, drawn::status(status()));
         CHECK(text.find("n1 hears │      ╲      │   ●     ●   │   ●     ✕\n") != std::string::npos);
         const Screen narrow{.width = 30, .signs = Screen::Signs::symbols};
-        CHECK(matrix_text(narrow, status()).find("n1 hears  ╲   ●●  ●✕\n") != std::string::npos);
+        CHECK(matrix_text(narrow, drawn::status(status())).find("n1 hears  ╲   ●●  ●✕\n") !=
+              std::string::npos);
         const Screen colours{.width = 80, .signs = Screen::Signs::symbols, .colours = true};
-        CHECK(matrix_text(colours, status()).find("\x1b[1;31m✕\x1b[0m") != std::string::npos);
+        CHECK(matrix_text(colours, drawn::status(status())).find("\x1b[1;31m✕\x1b[0m") !=
+              std::string::npos);
         CHECK(columns("\x1b[1;31m✕\x1b[0m") == 1);
     }
 
@@ -103,7 +110,7 @@ TEST_SUITE("cli text") {
                             {"reasons", {"", ""}}});
         }
         many["matrix"]["views"] = {{{"observer", "n1"}, {"current", true}, {"rows", rows}}};
-        const std::string text = matrix_text(terminal, many);
+        const std::string text = matrix_text(terminal, drawn::status(many));
         std::size_t widest = 0;
         for (std::size_t begin = 0; begin < text.size();) {
             const std::size_t end = text.find('\n', begin);
@@ -121,21 +128,22 @@ TEST_SUITE("cli text") {
             view["current"] = true;
             for (Json& row : view["rows"]) row["cells"] = {"fresh", "silent"};
         }
-        CHECK(matrix_text(pipe, all).ends_with("\n  - lan-b is down\n"));
+        CHECK(matrix_text(pipe, drawn::status(all)).ends_with("\n  - lan-b is down\n"));
         for (Json& view : all["matrix"]["views"]) {
             for (Json& row : view["rows"]) {
                 row["cells"] = {"fresh", row["peer"] == "n3" ? "silent" : "fresh"};
             }
         }
-        CHECK(matrix_text(pipe, all).ends_with("\n  - no node hears n3 on lan-b\n"));
+        CHECK(matrix_text(pipe, drawn::status(all)).ends_with("\n  - no node hears n3 on lan-b\n"));
         all["peers"][1]["verdict"] = "lost";
-        CHECK(matrix_text(pipe, all).find("  - ") == std::string::npos);
+        CHECK(matrix_text(pipe, drawn::status(all)).find("  - ") == std::string::npos);
     }
 
     TEST_CASE("the matrix adds only what the summary of status does not say") {
         Json all = status();
         all["matrix"]["faults"] = {"n2 is disconnected on lan-a", "cut n3->n1 on lan-b"};
-        CHECK(matrix_text(pipe, all).ends_with("\n\n  - n2 cannot monitor lan-a (link-down)\n"));
+        CHECK(matrix_text(pipe, drawn::status(all))
+                  .ends_with("\n\n  - n2 cannot monitor lan-a (link-down)\n"));
 
         all["matrix"]["faults"] = {"lan-a is down (sw-a, eth0: no carrier)"};
         for (Json& view : all["matrix"]["views"]) {
@@ -146,31 +154,30 @@ TEST_SUITE("cli text") {
             }
         }
         all["peers"][0]["paths"][0].update({{"state", "blind"}, {"reason", "eth0: no carrier"}});
-        CHECK(matrix_text(pipe, all).find("  - ") == std::string::npos);
-        CHECK(status_text(pipe, all).find("1/2 fresh, lan-a blind\n") != std::string::npos);
+        CHECK(matrix_text(pipe, drawn::status(all)).find("  - ") == std::string::npos);
+        CHECK(drawn::status_text(pipe, all).find("1/2 fresh, lan-a blind\n") != std::string::npos);
 
         all["matrix"]["faults"] = Json::array();
-        CHECK(matrix_text(pipe, all).ends_with(
-            "\n\n  - n1, n2 and n3 cannot monitor lan-a (link-down)\n"));
-        CHECK(status_text(pipe, all).find("lan-a blind (eth0: no carrier)") != std::string::npos);
+        CHECK(matrix_text(pipe, drawn::status(all))
+                  .ends_with("\n\n  - n1, n2 and n3 cannot monitor lan-a (link-down)\n"));
+        CHECK(drawn::status_text(pipe, all).find("lan-a blind (eth0: no carrier)") !=
+              std::string::npos);
     }
 
     TEST_CASE("status names a node that waits for a fence order to expire") {
-        const Json status = Json::parse(R"({"quorate":true,"pending_fence":true,
+        const Json status = Json::parse(R"({"node":"n1","quorate":true,"pending_fence":true,
             "peers":[{"name":"n2","verdict":"alive","pending_fence":true}]})");
-        const std::string text = status_text({.width = 200}, status);
-        CHECK(text.find("Warning: this node takes no VMs until a fence order") !=
-              std::string::npos);
-        CHECK(
-            text.ends_with("takes no VMs until a fence order against its last boot has expired\n"));
-        CHECK(status_exit(status) == wire::Exit::healthy);
+        const std::string text = drawn::status_text({.width = 200}, status);
+        for (const std::string node : {"n1", "n2"})
+            CHECK(text.find(node + " takes no VMs yet: a fence order") != std::string::npos);
+        CHECK(drawn::status_exit(status) == wire::Exit::healthy);
     }
 
     TEST_CASE("status exits with 0 only when all is well") {
         const Json well = Json::parse(R"({"quorate":true,"ledger":true,"coordinator":"n1",
             "lease_remaining_ms":29000,"trouble":"","condemned":null,
             "vms":[{"name":"web","state":"starting","down_ms":null}]})");
-        CHECK(status_exit(well) == wire::Exit::healthy);
+        CHECK(drawn::status_exit(well) == wire::Exit::healthy);
         for (const std::string patch :
              {R"({"lease_remaining_ms":0})", R"({"coordinator":null})",
               R"({"trouble":"not voting"})", R"({"condemned":{"entry":7}})",
@@ -179,7 +186,7 @@ TEST_SUITE("cli text") {
             CAPTURE(patch);
             Json changed = well;
             changed.merge_patch(Json::parse(patch));
-            CHECK(status_exit(changed) == wire::Exit::degraded);
+            CHECK(drawn::status_exit(changed) == wire::Exit::degraded);
         }
     }
 
@@ -204,7 +211,7 @@ TEST_SUITE("cli text") {
             CAPTURE(row.why);
             Json changed = status();
             changed.merge_patch(Json::parse(row.patch));
-            CHECK(status_exit(changed) == row.expect);
+            CHECK(drawn::status_exit(changed) == row.expect);
         }
     }
 
@@ -248,7 +255,8 @@ TEST_SUITE("cli text") {
         CHECK(is_end(json(R"({"end":true})")));
         CHECK_FALSE(is_end(json(R"({"end":1})")));
         CHECK(paths_text(pipe,
-                         json(R"({"paths":[{"name":"lan-a","kind":"udp","fate":"sw-a","off":false,
+                         drawn::paths(json(
+                             R"({"paths":[{"name":"lan-a","kind":"udp","fate":"sw-a","off":false,
  "local":{"address":"192.0.2.1","interface":"eth0","port":7740,"good":false,"reason":"no carrier"},
  "peers":[{"name":"n2","address":"192.0.2.2",
  "state":"silent","reason":"","age_ms":null,"rtt_us":180,
@@ -257,7 +265,7 @@ TEST_SUITE("cli text") {
  "rtt_p50_us":180,"rtt_p99_us":310,"jitter_p50_us":20,"jitter_p99_us":90},
  "bus":{"up":true,"latency_us":210,"mtu":1413,"downs":1}},{"name":"n4","address":"192.0.2.4",
  "state":"fresh","reason":"","age_ms":5,"rtt_us":190,"loss":0,"flaps":0,
- "bus":{"up":false,"latency_us":0,"mtu":0,"downs":2}}]}]})")) ==
+ "bus":{"up":false,"latency_us":0,"mtu":0,"downs":2}}]}]})"))) ==
               "lan-a  udp over sw-a, here 192.0.2.1 port 7740 on eth0, BROKEN HERE: no carrier\n"
               "  peer  address    state   last beat  rtt p50/p99   jitter        loss    p50/p99  "
               "flaps  bus\n"
@@ -267,29 +275,18 @@ TEST_SUITE("cli text") {
               "0      up 0.21 ms 1413 B\n"
               "  n4    192.0.2.4  fresh   5ms        -             -             0.0 %   -        "
               "0      down\n");
-        const Json doctor =
-            json(R"({"checks":[{"name":"memory","state":"warning","what":"not locked",
- "remedy":"raise LimitMEMLOCK"}],"refused":{"mac":3,"magic":0}})");
-        CHECK(doctor_text(pipe, doctor) ==
-              "state    check   finding\n"
-              "warning  memory  not locked\n"
-              "                 -> raise LimitMEMLOCK\n"
-              "\n"
-              "Heartbeats refused: 3 mac\n");
-        CHECK(doctor_exit(doctor) == wire::Exit::degraded);
-        CHECK(doctor_exit(json(R"({"checks":[{"state":"failed"}]})")) == wire::Exit::failed);
-        CHECK(doctor_exit(json("{}")) == wire::Exit::healthy);
     }
 
     TEST_CASE("below a path over a bond stand its legs") {
         const std::string text = paths_text(
-            pipe, json(R"({"paths":[{"name":"lan-a","kind":"udp","fate":"sw-a","off":false,
+            pipe,
+            drawn::paths(json(R"({"paths":[{"name":"lan-a","kind":"udp","fate":"sw-a","off":false,
  "local":{"address":"192.0.2.1","interface":"bond0","port":7740,"good":true,"reason":"",
   "bond":{"name":"bond0","mode":"active-backup","legs":[
    {"name":"eth0","in_use":true,"good":true,"reason":"","age_ms":9},
    {"name":"eth1","in_use":false,"good":false,"reason":"no carrier","age_ms":3200},
    {"name":"eth2","in_use":false,"good":true,"reason":"","age_ms":9}]}},
- "peers":[]}]})"));
+ "peers":[]}]})")));
         CHECK(text.find("\n  bond0 (active-backup): eth0 in use, eth1 BROKEN for 3.2s: no carrier, "
                         "eth2 ready\n") != std::string::npos);
     }
@@ -344,15 +341,17 @@ TEST_SUITE("cli text") {
             json(nested(30)),
         };
         for (const Json& reply : replies) {
-            for (const auto draw : {status_text, matrix_text, explain_text, event_text, paths_text,
-                                    doctor_text, why_rebooted_text}) {
-                const std::string text = draw(pipe, reply);
+            for (const std::string& text :
+                 {drawn::status_text(pipe, reply), matrix_text(pipe, drawn::status(reply)),
+                  explain_text(pipe, reply), event_text(pipe, reply),
+                  paths_text(pipe, drawn::paths(reply)),
+                  doctor_text(pipe, api::parse<api::Doctor>(line(reply)).value_or(api::Doctor{})),
+                  why_rebooted_text(pipe, reply)}) {
                 CHECK(text.find('\x1b') == std::string::npos);
                 CHECK(text.find('\x07') == std::string::npos);
                 CHECK(text.find("\xc2\x9b") == std::string::npos);
             }
-            status_exit(reply);
-            doctor_exit(reply);
+            drawn::status_exit(reply);
         }
     }
 
@@ -362,6 +361,9 @@ TEST_SUITE("cli text") {
         CHECK(cut("abcdef", 4) == "abc~");
         CHECK(cut("ab", 4) == "ab");
         CHECK(cut("●●●", 2) == "●~");
+        CHECK(paragraph("", "Then run (`inquest arm`).", 20) == "Then run\n(`inquest arm`).\n");
+        CHECK(paragraph("", "Run `inquest maintenance off` or `a b", 20) ==
+              "Run `inquest\nmaintenance off` or\n`a b\n");
         CHECK(padded("●", 3) == "●  ");
         CHECK(paragraph("- ", "one two three four five six", 20) ==
               "- one two three four\n  five six\n");

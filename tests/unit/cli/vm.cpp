@@ -1,9 +1,10 @@
 // Guarded VMs, as people type and read them.
 #include "heartbeat/cli/arguments/command_line.hpp"
-#include "heartbeat/cli/arguments/vm_command_line.hpp"
 #include "heartbeat/cli/text/move_text.hpp"
 #include "heartbeat/cli/text/status_text.hpp"
 #include "heartbeat/cli/text/vm_text.hpp"
+#include "heartbeat/vm_options/values.hpp"
+#include "tests/unit/cli/drawn.hpp"
 
 #include <doctest/doctest.h>
 
@@ -40,7 +41,7 @@ Json vm(const char* name, const char* state, const char* owner, const char* why 
 Json reply(std::initializer_list<Json> vms) { return {{"vms", Json::array_t(vms)}}; }
 
 std::string planned(const Json& vms, const char* node, const char* list) {
-    const Json plan = drain_by_fits(vms, node);
+    const Json plan = drain_by_fits(api::parse<api::Vms>(line(vms)).value(), node);
     std::string text;
     for (const Move& move : moves_of(list_of(plan, list)))
         text += move.vm + " " + move.from + ">" + move.to + ", ";
@@ -63,12 +64,18 @@ TEST_SUITE("cli vm") {
                            "192.0.2.80", "--probe", "192.0.2.81"});
         REQUIRE(guard);
         CHECK((guard->verb == Verb::vm_guard && guard->vm.name == "web"));
-        CHECK((guard->vm.priority == 10 && guard->vm.group == "a" && guard->vm.nodes == "n1,n2"));
-        CHECK((guard->vm.on_isolation == "stop" && guard->vm.max_restarts == "5/2h"));
-        CHECK(guard->vm.probes == std::vector<std::string>{"192.0.2.80", "192.0.2.81"});
+        CHECK(guard->vm.patch == vm_options::Texts{{"priority", "10"},
+                                                   {"group", "a"},
+                                                   {"nodes", "n1,n2"},
+                                                   {"on_isolation", "stop"},
+                                                   {"max_restarts", "5/2h"},
+                                                   {"probe", "192.0.2.80,192.0.2.81"}});
+        for (const char* other : {"", ",", "192.0.2.80"})
+            CHECK_FALSE(parse_command({"vm", "guard", "web", "--probe", "", "--probe", other}));
+        CHECK_FALSE(parse_command({"vm", "guard", "web", "--probe", ""}));
         const auto bare = parse_command({"vm", "guard", "web"});
         REQUIRE(bare);
-        CHECK_FALSE((bare->vm.priority || bare->vm.group || bare->vm.nodes));
+        CHECK(bare->vm.patch.empty());
         CHECK(parse_command({"vm", "move", "web", "n2"})->vm.to == "n2");
         CHECK(parse_command({"vm", "start", "web", "--override-veto"})->vm.override_veto);
         CHECK(parse_command({"vm", "list", "--json"})->verb == Verb::vm_list);
@@ -106,7 +113,7 @@ TEST_SUITE("cli vm") {
                             {"3/9000", {}}};
         for (const Row& row : rows) {
             CAPTURE(row.typed);
-            const auto limit = restart_limit(row.typed);
+            const auto limit = vm_options::restart_limit(row.typed);
             CHECK(limit.has_value() == row.limit.has_value());
             if (limit && row.limit) CHECK(*limit == *row.limit);
         }
@@ -116,24 +123,24 @@ TEST_SUITE("cli vm") {
         const Json all = reply({vm("db", "running", "n1"),
                                 vm("web", "waiting", "", "no node that may run it is there"),
                                 vm("old", "stopped", "", "", "stopped")});
-        CHECK(vm_list_text(wide(), all) ==
+        CHECK(vm_list_text(wide(), drawn::vms(all)) ==
               "vm   state    node  priority  needs                   remarks\n"
               "db   running  n1    10        2048 MiB, 2 processors\n"
               "web  waiting  -     10        2048 MiB, 2 processors  no node that may run it is "
               "there\n"
               "old  stopped  -     10        2048 MiB, 2 processors\n");
-        CHECK(vm_list_exit(all) == wire::Exit::degraded);
-        CHECK(vm_list_exit(
-                  reply({vm("db", "running", "n1"), vm("old", "stopped", "", "", "stopped")})) ==
+        CHECK(vm_list_exit(drawn::vms(all)) == wire::Exit::degraded);
+        CHECK(vm_list_exit(drawn::vms(
+                  reply({vm("db", "running", "n1"), vm("old", "stopped", "", "", "stopped")}))) ==
               wire::Exit::healthy);
-        CHECK(vm_list_text(wide(), reply({})).starts_with("No VM is guarded."));
+        CHECK(vm_list_text(wide(), drawn::vms(reply({}))).starts_with("No VM is guarded."));
     }
 
     TEST_CASE("one of them, with its failures") {
         Json web = vm("web", "running", "n2");
         web["failures"] = Json::parse(
             R"([{"what":"crashed","node":"n1","epoch":2,"time":"2026-12-18 10:00:00Z"}])");
-        const std::string text = vm_text(wide(), web);
+        const std::string text = vm_text(wide(), drawn::vm(web));
         CHECK(text.starts_with("web: running on n2\n"));
         for (const char* part :
              {"nodes              n1, n2\n", "restarts           at most 3 in 1h00m\n",
@@ -182,12 +189,13 @@ TEST_SUITE("cli vm") {
         };
         for (const Row& row : rows) {
             CAPTURE(row.why);
-            CHECK(vm_blocker(row.vm, row.awaited) == row.blocker);
+            CHECK(vm_blocker(drawn::vm(row.vm), row.awaited) == row.blocker);
         }
-        const auto vetoed = vm_blocker(vm("web", "vetoed", "n1", "192.0.2.80 answers"), {});
+        const auto vetoed =
+            vm_blocker(drawn::vm(vm("web", "vetoed", "n1", "192.0.2.80 answers")), {});
         REQUIRE(vetoed);
         CHECK(vetoed->find("--override-veto") != std::string::npos);
-        CHECK(vm_blocker(vm("web", "vetoed", "n1", "its disk is locked"), {}) ==
+        CHECK(vm_blocker(drawn::vm(vm("web", "vetoed", "n1", "its disk is locked")), {}) ==
               "web to start on n1: its disk is locked");
     }
 
@@ -250,6 +258,7 @@ TEST_SUITE("cli vm") {
             {vm("a", "paused", ""), R"({"moving_to":null})", Stage::waiting},
             {vm("a", "paused", "n2"), "{}", Stage::paused},
             {vm("a", "running", "n2"), "{}", Stage::arrived},
+            {vm("a", "a-later-state", "n2"), "{}", Stage::waiting},
             {vm("a", "running", "n2"), R"({"failed_move":{"cause":"error"}})", Stage::arrived},
             {vm("a", "running", "n3"), "{}", Stage::elsewhere},
             {vm("a", "stopped", "", "", "stopped"), "{}", Stage::elsewhere},
@@ -261,7 +270,8 @@ TEST_SUITE("cli vm") {
         for (Row row : rows) {
             row.vm.update(Json::parse(row.more));
             CAPTURE(line(row.vm));
-            CHECK(move_state(row.vm, {"", "a", "n1", "n2"}).stage == row.stage);
+            CHECK(move_state(api::parse<api::Vm>(line(row.vm)).value(), {"", "a", "n1", "n2"})
+                      .stage == row.stage);
         }
     }
 
@@ -278,6 +288,16 @@ TEST_SUITE("cli vm") {
         CHECK(vote_warning(ledger, "n4").empty());
     }
 
+    TEST_CASE("lists name a guest beside its ID, and capacity follows the list") {
+        const api::Vms all = drawn::vms(Json::parse(R"({"vms":[{"name":"101","guest_name":"web"}],
+            "rooms":[{"node":"n1","ready":true,"enforces":true,"stranded":["101"]}]})"));
+        CHECK(vm_list_text(wide(), all).find("\n101 (web) ") != std::string::npos);
+        CHECK(vm_text(wide(), all.vms[0]).starts_with("101 (web): "));
+        const api::Item item{{.node = "n1", .what = "n1 has no lease", .code = "no-lease"}};
+        CHECK(capacity_text(wide(), all, {.findings = {item}})
+                  .ends_with("NO PLACE for 101 (web)\nn1 takes no VMs: n1 has no lease.\n"));
+    }
+
     TEST_CASE("what would fit nowhere if a node was lost") {
         Json all = reply({vm("db", "running", "n1")});
         all["rooms"] = Json::parse(
@@ -286,7 +306,7 @@ TEST_SUITE("cli vm") {
                 {"node":"n2","role":"voter","ready":true,"trouble":"","enforces":false,
                  "memory_mib":8192,"memory_free_mib":4096,"vcpus":4,"stranded":[]},
                 {"node":"w","role":"witness","stranded":[]}])");
-        CHECK(capacity_text(wide(), all) ==
+        CHECK(capacity_text(wide(), drawn::vms(all), {}) ==
               "node  free      memory    takes VMs  if it was lost\n"
               "n1    2048 MiB  8192 MiB  yes        NO PLACE for db\n"
               "n2    4096 MiB  8192 MiB  no         all find a place\n"
@@ -294,16 +314,17 @@ TEST_SUITE("cli vm") {
         Json without_quorum = all;
         without_quorum["forecast"] =
             Json::parse(R"([{"node":"n2","faults":[{"fault":"hang","seconds":null}]}])");
-        CHECK(capacity_text(wide(), without_quorum).find("fit, no failover") != std::string::npos);
+        CHECK(capacity_text(wide(), drawn::vms(without_quorum), {}).find("fit, no failover") !=
+              std::string::npos);
         all["rooms"][0]["obstacle"] = "it is in maintenance";
         all["rooms"][1]["obstacle"] = "it is condemned";
         all["rooms"][1]["trouble"] = "it does not report its VMs";
-        CHECK(capacity_text(wide(), all)
+        CHECK(capacity_text(wide(), drawn::vms(all), {})
                   .ends_with("n1 takes no VMs: it is in maintenance.\n"
                              "n2 takes no VMs: it is condemned.\n"));
-        CHECK(capacity_exit(all) == wire::Exit::degraded);
+        CHECK(capacity_exit(drawn::vms(all)) == wire::Exit::degraded);
         all["rooms"][0]["stranded"] = Json::array();
-        CHECK(capacity_exit(all) == wire::Exit::healthy);
+        CHECK(capacity_exit(drawn::vms(all)) == wire::Exit::healthy);
     }
 }
 

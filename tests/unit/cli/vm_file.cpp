@@ -84,7 +84,7 @@ TEST_CASE("a wrong VM file gets its line, its key and the reason") {
         {"[vm.a]\nnodes = 'n1,n2'", "is not a list"},
         {"[vm.a]\nnodes = ['n9']", ":2: vm.a.nodes: n9 is not a node"},
         {"[vm.a]\nnodes = ['n1']\nprefer = ['n2']", ":3: vm.a.prefer: n2 is not among"},
-        {"[vm.a]\nmax_restarts = '16/1h'", "below 16"},
+        {"[vm.a]\nmax_restarts = '16/1h'", "at most 15"},
         {"[vm.a]\nhealth_timeout = '9s'", "from 10s to 24h"},
         {"[vm.a]\nhealth = 'tcp:22'", "needs the guest's address"},
         {"[vm.a]\nfailback = true", "needs preferred nodes"},

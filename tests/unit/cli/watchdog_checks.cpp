@@ -19,9 +19,9 @@ watchdog::Measurement reset_after(Duration took) {
             .took = took};
 }
 
-std::string judged(const watchdog::Measurement& test, const char* field = "state") {
+std::string judged(const watchdog::Measurement& test) {
     CHECK(watchdog::parse_measurement(to_text(test)) == test);
-    return text_of(measurement_check(to_text(test), "same", "now"), field);
+    return std::string(word(measurement_check(to_text(test), "same", "now").state));
 }
 
 TEST_CASE("doctor: systemd must leave the watchdog alone") {
@@ -35,14 +35,15 @@ TEST_CASE("doctor: systemd must leave the watchdog alone") {
     };
     for (const auto& row : rows) {
         CAPTURE(row.first);
-        CHECK(text_of(systemd_watchdog_check(row.first), "state") == row.second);
+        CHECK(std::string(word(systemd_watchdog_check(row.first).state)) == row.second);
     }
 }
 
 TEST_CASE("doctor: the measured reset must fit into the promise twice") {
     CHECK(judged(reset_after(4500ms)) == "ok");
     CHECK(judged(reset_after(4501ms)) == "failed");
-    CHECK(judged(reset_after(8s), "remedy").starts_with("add 7s to"));
+    CHECK(
+        measurement_check(to_text(reset_after(8s)), "same", "now").remedy.starts_with("add 7s to"));
     auto dead = reset_after(18s);
     dead.survived = true;
     dead.boot_id = "now";
@@ -52,10 +53,10 @@ TEST_CASE("doctor: the measured reset must fit into the promise twice") {
 TEST_CASE("doctor: an unfinished, outdated or damaged watchdog test does not pass") {
     CHECK(judged(reset_after(1s)) == "warning");
     const std::string record = to_text(reset_after(4s));
-    CHECK(text_of(measurement_check(record, "same", "earlier"), "state") == "warning");
-    CHECK(text_of(measurement_check(record, "other", "now"), "state") == "warning");
+    CHECK(std::string(word(measurement_check(record, "same", "earlier").state)) == "warning");
+    CHECK(std::string(word(measurement_check(record, "other", "now").state)) == "warning");
     for (std::size_t length = 0; length + 1 < record.size(); ++length)
-        CHECK(text_of(measurement_check(record.substr(0, length), "same", "now"), "state") ==
+        CHECK(std::string(word(measurement_check(record.substr(0, length), "same", "now").state)) ==
               "warning");
 }
 

@@ -2,10 +2,12 @@
 #include "heartbeat/cli/text/reply.hpp"
 #include "heartbeat/cli/text/screen.hpp"
 #include "heartbeat/cli/text/status_text.hpp"
+#include "tests/unit/cli/drawn.hpp"
 
 #include <doctest/doctest.h>
 #include <nlohmann/json.hpp>
 
+#include <sstream>
 #include <string>
 
 namespace inquest::cli::watchdog_text_test {
@@ -25,15 +27,14 @@ Json status() {
  "peers":[]})");
 }
 
-/// What is said of it: all between the lease and the peers.
+/// The lines that speak of the watchdog.
 std::string said(const Json& reply, const Screen& screen = pipe) {
-    const std::string text = status_text(screen, reply);
-    const std::string before = "Lease: 29.9s of 30s left.\n";
-    const std::size_t from = text.find(before);
-    const std::size_t to = text.find("\n\n");
-    REQUIRE(from != std::string::npos);
-    REQUIRE(to != std::string::npos);
-    return text.substr(from + before.size(), to + 1 - from - before.size());
+    std::istringstream lines(drawn::status_text(screen, reply));
+    std::string text;
+    for (std::string one; std::getline(lines, one);) {
+        if (one.find("atchdog") != std::string::npos) text += one + "\n";
+    }
+    return text;
 }
 
 std::string said_with(const char* patch) {
@@ -49,6 +50,9 @@ TEST_SUITE("cli watchdog text") {
             const char* patch;
             std::string expect;
         };
+        const std::string starved =
+            "  critical  n1 does not feed its watchdog: it has no lease while VMs may run, so it "
+            "is reset within 9s of the last feed\n";
         const Row rows[] = {
             {"fed, with guests", "{}",
              "Watchdog: iTCO_wdt, 4s, fed; VMs run; reset within 9s of losing the lease.\n"},
@@ -63,24 +67,30 @@ TEST_SUITE("cli watchdog text") {
              "Watchdog: watchdog-mux, 10s, fed; VMs run; reset within 1m21s of losing the "
              "lease.\n"},
             {"starved, with guests", R"({"watchdog":{"fed":false,"starved_for_ms":2500}})",
-             "Watchdog not fed: no lease, and VMs run: this machine is reset within 9s of the last "
-             "feed.\n"},
+             starved},
             {"starved, and nobody knows of guests",
-             R"({"guests":"unknown","watchdog":{"fed":false,"starved_for_ms":2500}})",
-             "Watchdog not fed: no lease, and VMs may run: this machine is reset within 9s of the "
-             "last feed.\n"},
+             R"({"guests":"unknown","watchdog":{"fed":false,"starved_for_ms":2500}})", starved},
             {"none is open", R"({"watchdog":{"open":false,"fed":false,"reset_within_ms":null}})",
              ""},
             {"it cannot be opened",
              R"({"watchdog":{"open":false,"fed":false,"reset_within_ms":null,
                  "trouble":"/dev/watchdog: cannot be opened: Device or resource busy: stop it"}})",
-             "No watchdog: /dev/watchdog: cannot be opened: Device or resource busy: stop it.\n"},
+             "  warning   n1 has no watchdog: /dev/watchdog: cannot be opened: Device or resource "
+             "busy: stop it\n"},
             {"an older daemon says nothing of it", R"({"guests":null,"watchdog":null})", ""},
         };
         for (const Row& row : rows) {
             CAPTURE(row.why);
             CHECK(said_with(row.patch) == row.expect);
         }
+    }
+
+    TEST_CASE("the lease is shown only while it runs out") {
+        Json reply = status();
+        CHECK(drawn::status_text(pipe, reply).find("Lease") == std::string::npos);
+        reply["quorate"] = false;
+        CHECK(drawn::status_text(pipe, reply).find("Lease: 29.9s of 30s left.") !=
+              std::string::npos);
     }
 
     TEST_CASE("with no guests a fed watchdog is told, and that none run") {
@@ -94,14 +104,14 @@ TEST_SUITE("cli watchdog text") {
         Json reply = status();
         reply["watchdog"]["fed"] = false;
         const Screen colours{.width = 200, .colours = true};
-        CHECK(said(reply, colours).starts_with("\x1b[1;31mWatchdog not fed:\x1b[0m no lease"));
+        CHECK(said(reply, colours).starts_with("  \x1b[1;31mcritical\x1b[0m  n1 does not feed"));
         CHECK(said(status(), colours).starts_with("Watchdog: "));
     }
 
     TEST_CASE("trouble that a terminal would obey is cleaned") {
         Json reply = status();
         reply["watchdog"]["trouble"] = "\x1b]0;x\x07";
-        CHECK(said(reply) == "No watchdog: ?]0;x?.\n");
+        CHECK(said(reply) == "  warning   n1 has no watchdog: ?]0;x?\n");
     }
 }
 
@@ -114,7 +124,7 @@ std::string remark(const char* stands, const char* peer = "{}") {
     condemned["condemned"].merge_patch(Json::parse(stands));
     condemned.merge_patch(Json::parse(peer));
     reply["peers"].push_back(condemned);
-    const std::string text = status_text(pipe, reply);
+    const std::string text = drawn::status_text(pipe, reply);
     const std::size_t from = text.find("condemned at");
     REQUIRE(from != std::string::npos);
     return text.substr(from, text.find('\n', from) - from);
@@ -185,7 +195,7 @@ TEST_SUITE("cli condemned text") {
         reply["peers"].push_back(
             Json::parse(R"({"name":"n2","verdict":"lost","reason":"no beat for 7s",
  "maintenance":true,"condemned":{"time":"2026-11-22T09:59:53Z","receipt":"released"}})"));
-        CHECK(status_text(pipe, reply)
+        CHECK(drawn::status_text(pipe, reply)
                   .find("no beat for 7s; in maintenance; condemned at 2026-11-22T09:59:53Z, and "
                         "runs no VMs\n") != std::string::npos);
     }

@@ -74,8 +74,8 @@ Bytes body_again(const bus::Message& heard, const bus::Route& route) {
     }
     if (heard.kind == bus::Kind::guests) {
         if (const auto news = wire::decode_disk_report(heard.body))
-            return wire::encode(*news).at(0);
-        return wire::encode(wire::decode_hypervisor_report(heard.body).value()).at(0);
+            return wire::encode(*news, 3).at(0);
+        return wire::encode(wire::decode_hypervisor_report(heard.body).value(), 3).at(0);
     }
     const ledger::Message message =
         wire::decode(heard.body, wire::LedgerRoute{route.sender, route.receiver}).value();

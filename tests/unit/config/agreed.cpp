@@ -268,6 +268,41 @@ TEST_CASE("overcommit_percent reads back, and a file without it leaves the agree
     CHECK_FALSE(read_cluster_alone(render(state)));
 }
 
+TEST_CASE("the remedies for the network read back, and release 0.4 reads their defaults") {
+    ClusterState state = agreed_cluster();
+    state.recovery = RecoveryPolicy{.on_network_loss = OnNetworkLoss::recover, .mend_bonds = true};
+    CHECK(read_back(state).cluster.recovery == state.recovery);
+    state.recovery = RecoveryPolicy{};
+    CHECK(render(state).find("mend_bonds") == std::string::npos);
+}
+
+TEST_CASE("the settings for migrations read back, and name only IP paths") {
+    ClusterState state = agreed_cluster();
+    const std::string path = state.paths.front().name;
+    for (const RecoveryPolicy& policy :
+         {RecoveryPolicy{.migration_path = path}, RecoveryPolicy{.migration_exclude = {path}}}) {
+        state.recovery = policy;
+        CHECK(read_back(state).cluster.recovery == policy);
+    }
+    for (const RecoveryPolicy& policy :
+         {RecoveryPolicy{.migration_path = "none"}, RecoveryPolicy{.migration_exclude = {"none"}},
+          RecoveryPolicy{.migration_path = path, .migration_exclude = {path}}}) {
+        state.recovery = policy;
+        CHECK_FALSE(read_cluster_alone(render(state)));
+    }
+}
+
+TEST_CASE("a wrong migration_path lists the paths, and excluding them all warns") {
+    ClusterState state = agreed_cluster();
+    RecoveryPolicy policy;
+    for (const auto& path : state.paths) policy.migration_exclude.push_back(path.name);
+    CHECK(effects(state, RecoveryPolicySet{policy}).back().starts_with("warning: "));
+    state.recovery = RecoveryPolicy{.migration_path = "none"};
+    const auto read = read_cluster_alone(render(state));
+    REQUIRE_FALSE(read);
+    CHECK(read.error().front().remedy.starts_with("write \"" + state.paths.front().name));
+}
+
 TEST_CASE("[recovery] reads back, and a file without it leaves the agreed policy") {
     ClusterState state = agreed_cluster();
     const HostConfig without = read_back(state);

@@ -293,7 +293,7 @@ TEST_SUITE("config relations") {
         CHECK(found(cluster_of(3, paths_max + 1)) == List{"error path.17.name"});
         CHECK(found(cluster_of(1, 2)) == List{"warning node"});
         CHECK(found(cluster_of(2, 2)) == List{"warning node"});
-        CHECK(found(cluster_of(4, 2)) == List{"warning node"});
+        CHECK(found(cluster_of(4, 2)) == List{});
         CHECK(found(cluster_of(0, 2)) == List{"error node"});
         CHECK(found(cluster_of(3, 0)).front() == "error path");
         ClusterConfig six = cluster_of(6, 2);

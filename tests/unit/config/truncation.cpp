@@ -67,6 +67,11 @@ TEST_CASE("a truncated file changes nothing, wherever it is cut") {
     }
 }
 
+TEST_CASE("a push names a changed plug") {
+    CHECK(pushed(edited("\"4\"", "\"7\"")) ==
+          "fence device pdu has plug 7 for n3 instead of plug 4");
+}
+
 TEST_CASE("a truncated file still makes the changes that it has in full") {
     const std::string moved = edited("192.0.2.9", "192.0.2.8");
     CHECK(pushed(cut_at(moved, "[[node]]")) == "fence device pdu (fence_apc) has new settings");

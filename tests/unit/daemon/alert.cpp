@@ -47,6 +47,7 @@ TEST_CASE("alert: what somebody should look at, and nothing else") {
         {Kind::leg, "broken", "good", true},
         {Kind::leg, "", "no-leg-any-more", true},
         {Kind::leg, "", "in-use", false},
+        {Kind::leg, "", "chosen", true},
         {Kind::flapping, "calm", "flaps", true},
         {Kind::flapping, "flaps", "calm", true},
     };

@@ -21,6 +21,7 @@ struct Interval {
     std::uint64_t speed = 1000;
     bool up = true;
     bool is_counter_full = false;
+    FullSize full_size = FullSize::passes;
 };
 constexpr BeatCounts silence{};
 
@@ -43,7 +44,8 @@ struct Host {
             now += PathHealth::interval;
             HealthSample sample;
             sample.paths["lan"] = silent_peers;
-            sample.paths["lan"].push_back({"n2", totals, {"bond0", "eth0"}});
+            sample.paths["lan"].push_back(
+                {"n2", totals, {"bond0", "eth0"}, false, each.full_size, 9000});
             sample.ports.push_back({.name = "eth0",
                                     .up = each.up,
                                     .megabits_per_second = each.speed,
@@ -57,6 +59,21 @@ struct Host {
 };
 
 }  // namespace
+
+TEST_CASE("path health: lost full-size frames warn, unless a bond has mended that") {
+    Host host;
+    CHECK(host.run(1, {.full_size = FullSize::lost}).empty());
+    CHECK(host.run(1, {}).empty());
+    CHECK(host.run(2, {.full_size = FullSize::lost}) ==
+          Lines{"+ lan drops packets of the full MTU (9000 bytes) to or from n2"});
+    SUBCASE("a repair") {
+        CHECK(host.run(1, {}) == Lines{"- lan carries packets of the full MTU again"});
+    }
+    SUBCASE("a dead peer is no repair") {
+        CHECK(host.run(1, {.beats = silence, .full_size = FullSize::unknown}) ==
+              Lines{"- the MTU of lan to n2 cannot be tested now"});
+    }
+}
 
 TEST_CASE("path health: only short gaps within one run of the sender are loss") {
     BeatLoss loss;

@@ -15,16 +15,16 @@ TEST_CASE("power history: a newer answer or a boot outdates the opposite state")
     Told told = fenced_cluster();
     PowerHistory history;
     history.update_from(told.state, start);
-    history.take(id(3), "pdu-a", wire::status_off, start + 2s);
-    CHECK(history.is_outdated(id(3), "pdu-a", wire::status_on, start));
-    CHECK_FALSE(history.is_outdated(id(3), "pdu-b", wire::status_on, start));
-    CHECK_FALSE(history.is_outdated(id(3), "pdu-a", "timed out", start));
-    CHECK_FALSE(history.is_outdated(id(3), "pdu-a", wire::status_off, start));
+    history.take(id(3), "pdu-a", wire::PowerReply::off, start + 2s);
+    CHECK(history.is_outdated(id(3), "pdu-a", wire::PowerReply::on, start));
+    CHECK_FALSE(history.is_outdated(id(3), "pdu-b", wire::PowerReply::on, start));
+    CHECK_FALSE(history.is_outdated(id(3), "pdu-a", wire::PowerReply::none, start));
+    CHECK_FALSE(history.is_outdated(id(3), "pdu-a", wire::PowerReply::off, start));
 
     told.accept(IncarnationBegun{id(3), Incarnation(5), 50U});
     history.update_from(told.state, start + 3s);
-    CHECK(history.is_outdated(id(3), "pdu-a", wire::status_off, start + 2s));
-    CHECK_FALSE(history.is_outdated(id(3), "pdu-a", wire::status_off, start + 4s));
+    CHECK(history.is_outdated(id(3), "pdu-a", wire::PowerReply::off, start + 2s));
+    CHECK_FALSE(history.is_outdated(id(3), "pdu-a", wire::PowerReply::off, start + 4s));
 }
 
 }  // namespace inquest::fencing::power_history_test

@@ -44,7 +44,7 @@ struct Askers {
             longest_gap = std::max(longest_gap, now - last_success);
             for (auto& [node, probes] : all) {
                 if (probes.due(now).empty()) continue;
-                probes.take("bmc", id(1), !failing.contains(node), "", now);
+                probes.take("bmc", id(1), !failing.contains(node), {}, now);
                 if (!failing.contains(node)) report_success(node);
                 ++counts[node];
                 ++total;
@@ -70,6 +70,18 @@ TEST_CASE("probes: a device gets two a minute at any size, and every member has 
         CHECK(askers.run(1h) == doctest::Approx(120).epsilon(0.06));
         CHECK(askers.counts.size() == askers.all.size());
     }
+}
+
+TEST_CASE("probes: one that a power-off preempts is no failure, and is repeated") {
+    Askers askers(2);
+    Probes& probes = askers.all.at(2);
+    const Instant now = askers.now + 2min;
+    REQUIRE(probes.due(now).size() == 1);
+    wire::DeviceReply reply;
+    reply.text = "preempted by a power-off";
+    CHECK_FALSE(probes.take("bmc", id(1), false, reply, now).has_value());
+    CHECK(probes.due(now).empty());
+    CHECK(probes.due(now + 30s).size() == 1);
 }
 
 TEST_CASE("probes: the next member stands in for one that is down") {

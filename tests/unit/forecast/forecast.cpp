@@ -25,7 +25,7 @@ struct Rack {
         state.armed = Armed::yes;
         state.timing = Timing::founding();
         state.newest_id = n3;
-        state.paths = {{"lan"}};
+        state.paths = {{"lan", PathKind::udp, "sw-a"}};
         for (const MemberId id : {n1, n2, n3}) {
             const std::string name = fmt::format("n{}", id.value), bmc = "bmc-" + name;
             state.devices.push_back({.name = bmc, .agent = "fence_ipmilan"});
@@ -147,11 +147,35 @@ TEST_SUITE("forecast") {
         CHECK(advice() == Words{"power-strip 13", "panic 4"});
     }
 
-    TEST_CASE_FIXTURE(Rack, "a shorter lease is advised only with a third path") {
+    TEST_CASE_FIXTURE(Rack, "a shorter lease is advised only with an independent third path") {
         CHECK_FALSE(advises("lease"));
-        state.paths.push_back({"disk", PathKind::disk});
+        state.paths.push_back({"disk", PathKind::disk, "san"});
         node().addresses.push_back({PathId(1), "slot-1"});
         CHECK(std::ranges::count(advice(), "lease 22") == 1);
+        SUBCASE("the disk lies behind the LAN's switch") { state.paths[1].fate = "sw-a"; }
+        SUBCASE("RDMA is the only path") {
+            state.paths[0].kind = PathKind::rdma;
+            state.paths[1].admin = Switched::off;
+        }
+        CHECK_FALSE(advises("lease"));
+    }
+
+    TEST_CASE_FIXTURE(Rack, "a long lease delays only the VMs that no device frees") {
+        const auto waiting = [&](std::size_t position) {
+            return forecast_of(state, inputs)
+                .nodes[position]
+                .after(Fault::power_and_bmc)
+                .long_lease_vms;
+        };
+        CHECK(waiting(0).empty());
+        state.timing.lease = node().self_fencing->lease = 4min;
+        CHECK(waiting(0) == Words{"db"});
+        CHECK_MESSAGE(waiting(1).empty(), "n2 runs no VM");
+        add_ceph("192.0.2.11");
+        CHECK(after(Fault::power_and_bmc).starts_with("12: "));
+        add_vm("mail", {});
+        state.vms.list[1].settings.disks = {{2, digest_of("nfs:nas")}};
+        CHECK(waiting(0) == Words{"mail"});
     }
 
     TEST_CASE_FIXTURE(Rack, "a device that no member reaches is not ready") {
@@ -171,6 +195,20 @@ TEST_SUITE("forecast") {
         CHECK(after(Fault::hang).starts_with("29: "));
         inputs.probes = {{n2, n1, "bmc-n1", true, 15s}};
         CHECK(after(Fault::hang).starts_with("40: its BMC exceeds its timeout, so"));
+    }
+
+    TEST_CASE_FIXTURE(Rack, "a cipher suite is advised only for a slow BMC that lacks one") {
+        const auto advises_suite = [&] {
+            return std::ranges::any_of(forecast_of(state, inputs).advice, [](const Advice& one) {
+                return one.what.find("cipher suite") != std::string::npos;
+            });
+        };
+        inputs.probes = {{n2, n1, "bmc-n1", true, 4s}};
+        state.devices[0].options = {{"lanplus", "1"}};
+        CHECK(advises_suite());
+        state.devices[0].options = {{"cipher", "17"}, {"lanplus", "1"}};
+        CHECK_FALSE(advises_suite());
+        CHECK(advises("faster-bmc"));
     }
 
     TEST_CASE_FIXTURE(Rack, "a device's own delay is not overtaken") {
@@ -197,7 +235,7 @@ TEST_SUITE("forecast") {
         SUBCASE("another voter is down") {
             inputs.nodes = {{.member = n3, .is_up = false}};
             CHECK(after(Fault::hang) ==
-                  "never: the other nodes have no quorum without it (1 of 2 votes)");
+                  "never: the other nodes have no quorum without it (votes: 1 left, 2 needed)");
             CHECK(advises("votes"));
         }
         SUBCASE("maintenance") {
@@ -333,6 +371,18 @@ TEST_SUITE("forecast") {
         CHECK(after(ServiceFault::uplink_lost) == "never: no other node can take mail");
         state.armed = Armed::no;
         CHECK(after(ServiceFault::guest_hangs) == "never: the cluster is not armed");
+    }
+
+    TEST_CASE_FIXTURE(Rack, "a VM that cannot migrate leaves a lost uplink only by a restart") {
+        inputs.vms = {{.vm = state.vms.list[0].uuid, .restart_reason = "no TLS"}};
+        state.recovery = RecoveryPolicy{.on_network_loss = OnNetworkLoss::migrate};
+        CHECK(after(ServiceFault::uplink_lost) ==
+              "never: db cannot migrate live (no TLS), and lacks `--on-network-loss recover`");
+        state.recovery->on_network_loss = OnNetworkLoss::recover;
+        CHECK(after(ServiceFault::uplink_lost)
+                  .starts_with("58: db cannot migrate live (no TLS), so it restarts"));
+        inputs.vms[0].has_other_card = true;
+        CHECK(after(ServiceFault::uplink_lost).starts_with("never"));
     }
 
     TEST_CASE_FIXTURE(Rack, "the order of starts lengthens a failover") {

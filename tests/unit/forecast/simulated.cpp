@@ -152,6 +152,11 @@ TEST_SUITE("the forecast agrees with the simulator") {
                        [](ClusterConfig& cluster) { cluster.timing.lease = 12s; });
     }
 
+    TEST_CASE("with the wizard's lease for one switch") {
+        check_forecast({wizards_with_ceph, 0, "topology 3 lan-a:udp:sw lan-b:udp:sw\nvms 3\n"},
+                       [](ClusterConfig& cluster) { cluster.timing.lease = 4min; });
+    }
+
     TEST_CASE("below cluster level 3, where levels run in turn") {
         const std::string header = "topology 3 lan-a:udp:sw-a lan-b:udp:sw-b\nvms 3\nlevel 2\n";
         check_forecast({"bmc pdu", 0, header});

@@ -1,5 +1,6 @@
 #include "heartbeat/guests/definition_proposals.hpp"
 
+#include "heartbeat/core/settings/event_facts.hpp"
 #include "heartbeat/guests/vm_findings.hpp"
 #include "tests/unit/core/cluster/vm_states.hpp"
 
@@ -100,7 +101,7 @@ TEST_CASE("disk news: a question goes to the other guards, and its answer back")
     const wire::DiskQuestion question{"file /srv/top", 7};
     guests::VmView view;
     const auto tell = [&](int member, const wire::DiskReport& news) {
-        const wire::Bytes body = wire::encode(news).at(0);
+        const wire::Bytes body = wire::encode(news, supported_level).at(0);
         CHECK_FALSE(wire::decode_hypervisor_report(body));
         return view.take_disk_report(id(member), wire::decode_disk_report(body).value(), at(1s));
     };
@@ -119,8 +120,8 @@ TEST_CASE("proposals: a new name travels with the definition") {
     node.proposals.take(node.snapshot);
     node.submit_pending(10);
     CHECK(node.cluster.vm(1).name == "Windows 10");
-    CHECK(guests::vm_fact(node.cluster.vm(1).name) == R"(vm="Windows 10")");
-    CHECK(guests::vm_fact("web") == "vm=web");
+    CHECK(fact_text("vm", node.cluster.vm(1).name) == R"(vm="Windows 10")");
+    CHECK(fact_text("vm", "web") == "vm=web");
 }
 
 TEST_CASE("findings: a VM beside another of its group, and outside its nodes") {

@@ -101,6 +101,19 @@ TEST_CASE("downtime: a requested stop ends it, and a requested start is none") {
     CHECK(scene.pass(1s, 3, State::running).empty());
 }
 
+TEST_CASE("downtime: a restart for a lost uplink keeps its cause after the order has ended") {
+    Scene scene;
+    GuardedVm& vm = *scene.told.told.state.vms.vm(uuid(1));
+    vm.destination = id(1);
+    vm.move.cause = MoveCause::network;
+    vm.move.is_live_only = false;
+    CHECK(scene.pass(5s, 3, State::stopping).empty());
+    vm.destination = no_member_id;
+    vm.owner.reset();
+    scene.told.accept(given(1, 1, 2));
+    CHECK(scene.pass(4s, 1, State::starting) == Texts{"down network 1000"});
+}
+
 TEST_CASE("downtime: an end that this node has missed is an upper bound") {
     Scene scene;
     scene.pass(2s, 3, State::paused);

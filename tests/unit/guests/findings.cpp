@@ -21,7 +21,7 @@ VmsTold with_vms(int count) {
 
 std::string said_of(const wire::Preflight& preflight, const VmsTold& told) {
     std::string text;
-    for (const HostFinding& finding : host_findings(preflight, told.told.state, id(1)))
+    for (const api::Check& finding : host_findings(preflight, told.told.state, id(1)))
         text += finding.what + "\n";
     return text;
 }
@@ -68,7 +68,9 @@ TEST_CASE("what a VM lacks matters only where it may run, and a bad habit everyw
 TEST_CASE("storage that no cut covers is a finding only where a device cuts storage") {
     VmsTold told = with_vms(1);
     const domain::Disk disk = domain::extra_disk("-readconfig", domain::unknown_source());
-    const wire::Preflight preflight{{{What::unfit, extra_disk_warning(disk, {}), uuid(1)}}};
+    REQUIRE(is_beyond_cuts(disk));
+    const wire::Preflight preflight{
+        {{What::uncovered, extra_disk_warning(disk, {}).what, uuid(1), "any remedy"}}};
     told.told.state.devices.clear();
     CHECK(said_of(preflight, told).empty());
     told.told.state.devices.emplace_back().proves = FenceProof::storage;
@@ -83,7 +85,7 @@ TEST_CASE("every fault has a sentence and a remedy") {
         if (static_cast<What>(i) == What::backing_off ||
             static_cast<What>(i) == What::needs_restart)
             continue;
-        const wire::Preflight preflight{{{static_cast<What>(i), "it; mend it", uuid(1)}}};
+        const wire::Preflight preflight{{{static_cast<What>(i), "it", uuid(1), "mend it"}}};
         const auto findings = host_findings(preflight, told.told.state, id(1));
         REQUIRE(findings.size() == 1);
         CHECK(findings[0].what.starts_with("vm1"));

@@ -26,13 +26,13 @@ TEST_CASE("a VM waits for the slowest of its NFS storages") {
 }
 
 TEST_CASE("each NFS storage is named once, and only NFS 3 with locks is a fault") {
-    const std::vector<LockFinding> findings = lock_findings(preflight);
+    const std::vector<api::Check> findings = lock_findings(preflight);
     REQUIRE(findings.size() == 4);
     CHECK(findings[0].what.ends_with("1m30s or more; to shorten that, see docs/guides/nfs.md"));
     CHECK(findings[1].what.ends_with("30s or more"));
     CHECK(findings[2].what.starts_with("nfs:c uses NFS 3"));
     CHECK(findings[3].what.starts_with("nfs:d is mounted with local locks"));
-    for (const LockFinding& finding : findings)
+    for (const api::Check& finding : findings)
         CHECK(finding.remedy.empty() == (&finding != &findings[2]));
 }
 

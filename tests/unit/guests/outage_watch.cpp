@@ -62,6 +62,9 @@ TEST_CASE("outage: the bound follows the timings and the slowest node's fencing 
     FenceTopology& plan = state.member(id(3))->fence;
     plan.levels = {{device("pdu-a"), device("pdu-b")}};
     CHECK(seconds() == 45 + 65 + 60);
+    state.timing.lease = 4min;
+    CHECK(seconds() == 45 + 65 + 60);
+    state.timing = Timing::founding();
     plan.levels.push_back({{FenceMethod::Kind::self_fencing, ""}});
     plan.levels.push_back({{FenceMethod::Kind::operator_confirmed, ""}});
     plan.delay = 7s;
@@ -115,10 +118,11 @@ TEST_CASE("outage: a shutdown counts only after its timeout") {
 
 TEST_CASE("outage: the report on an owner without a guard says what a person can do") {
     Scene scene;
-    const Texts texts =
-        scene.pass(10min, {.incarnation = Incarnation(4), .error = wire::guard_absent});
+    const Texts texts = scene.pass(10min, {.incarnation = Incarnation(4),
+                                           .error = "its guard is away",
+                                           .error_kind = wire::HostError::no_guard});
     CHECK(texts == Texts{"no node has reported vm1 as running for 2m19s: n3 owns it, and "
-                         "inquest-guardd does not run; run `systemctl restart inquest-guardd` "
+                         "its guard is away; run `systemctl restart inquest-guardd` "
                          "there, or `inquest fence off n3` to start it elsewhere"});
 }
 

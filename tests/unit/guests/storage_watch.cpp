@@ -1,6 +1,7 @@
 // Nodes whose guests' disks do not answer: what is said of them, and when.
 #include "heartbeat/guests/storage_watch.hpp"
 
+#include "heartbeat/guests/vm_findings.hpp"
 #include "tests/unit/core/cluster/vm_states.hpp"
 
 #include <doctest/doctest.h>
@@ -19,6 +20,7 @@ const Instant start = Instant{} + 1h;
 struct Scene {
     VmsTold told;
     VmView view;
+    bool is_full = false;
 
     Scene() {
         told.accept(guarded(1));
@@ -31,7 +33,8 @@ struct Scene {
                                  .epoch = 1,
                                  .state = wire::VmState::paused,
                                  .why = "",
-                                 .storage = storage});
+                                 .storage = storage,
+                                 .is_storage_full = is_full && !storage.empty()});
         view.take(id(number), sight, start);
     }
     std::string trouble(int number, Duration later = 0s) const {
@@ -68,6 +71,26 @@ TEST_CASE("storage: a VM that has left is no fault of its old node") {
     scene.told.accept(released(1, 3, 1));
     scene.told.accept(given(1, 2, 2));
     CHECK(scene.trouble(3).empty());
+}
+
+TEST_CASE("storage: a full one is called full, and the remedy is to make room") {
+    Scene scene;
+    scene.told.accept(given(1, 3));
+    const ClusterState& state = scene.told.told.state;
+    const auto found = [&] {
+        return findings_of(state, scene.view, *state.vms.vm(uuid(1)), start);
+    };
+    scene.is_full = true;
+    scene.tell(3, "vda");
+    CHECK(scene.trouble(3) ==
+          std::string("storage: disk vda of vm1 is on a full storage: ") + full_storage_remedy);
+    CHECK(found().at(0).kind == "storage-full");
+    scene.tell(3, "");
+    CHECK(found().empty());
+    scene.view.take_disk_report(
+        id(3), {.remarks = {{uuid(1), wire::VmRemark::What::full_pool, "the pool vms is full"}}},
+        start);
+    CHECK(found().at(0).kind == "storage-full");
 }
 
 TEST_CASE("storage: each change is told once") {

@@ -1,5 +1,6 @@
 // The cost of incidents, and the availability of VMs.
 #include "heartbeat/incidents/incident.hpp"
+#include "heartbeat/incidents/old_sentences.hpp"
 #include "heartbeat/incidents/vm_availability.hpp"
 
 #include <doctest/doctest.h>
@@ -24,7 +25,8 @@ Event downtime(Duration at, const char* to, const char* cause, int ms, const cha
 }
 
 Event agreed(Duration at, const char* sentence) {
-    return {.time = zero + at, .kind = "agreed", .to = "accepted", .reason = sentence};
+    return with_old_facts(
+        {.time = zero + at, .kind = "agreed", .to = "accepted", .reason = sentence});
 }
 
 }  // namespace
@@ -73,6 +75,17 @@ TEST_CASE("availability: only the time in the period in which the VM was to run 
     CHECK(all[1].wanted / 1s == 0);
     CHECK(all[2].share == doctest::Approx(0.9));
     CHECK(all[2].causes.at("node").length / 1s == 10);
+}
+
+TEST_CASE("availability: the sentences of 0.3 count, and a renamed VM keeps its past") {
+    const auto all = vm_availability(
+        {agreed(0s, "guards web, which runs on n3"), downtime(20s, "running", "node", 10000),
+         agreed(50s, "web shall be stopped"), agreed(60s, "web is renamed to shop wanted=running"),
+         agreed(950s, "shop wanted=running shall run")},
+        {{"shop wanted=running", true}}, zero, zero + 1000s);
+    REQUIRE(all.size() == 1);
+    CHECK(all[0].wanted / 1s == 100);
+    CHECK(all[0].down / 1s == 10);
 }
 
 }  // namespace inquest::incidents::downtime_test

@@ -1,4 +1,5 @@
 // Events of a night become incidents, each with one sentence.
+#include "heartbeat/incidents/old_sentences.hpp"
 #include "heartbeat/incidents/past.hpp"
 #include "heartbeat/incidents/timeline.hpp"
 
@@ -25,12 +26,12 @@ Event verdict(Duration after, const std::string& peer, const std::string& to,
 }
 
 Event agreed(Duration after, const std::string& sentence, const std::string& facts = "") {
-    return {.time = midnight + after,
-            .observer = "n1",
-            .kind = "agreed",
-            .to = "accepted",
-            .reason = sentence,
-            .facts = facts};
+    return with_old_facts({.time = midnight + after,
+                           .observer = "n1",
+                           .kind = "agreed",
+                           .to = "accepted",
+                           .reason = sentence,
+                           .facts = facts});
 }
 
 Event lan_a(Duration after, const std::string& peer, const std::string& to) {
@@ -147,6 +148,18 @@ TEST_SUITE("incidents") {
               R"("headline":"n3 was lost for 30s, and has recovered","events":4,"downtime":[]})");
     }
 
+    TEST_CASE("a lossy cable stays in the headline beside a longer fault") {
+        std::vector<Event> events{verdict(0s, "n3", "lost")};
+        for (Duration at = 1s; at < 30s; at += 1s) {
+            events.push_back(verdict(at, "n2", "degraded"));
+            events.emplace_back(lan_a(at + 100ms, "n2", "fresh")).from = "late";
+            events.push_back(verdict(at + 100ms, "n2", "alive"));
+        }
+        events.push_back(verdict(40s, "n3", "alive"));
+        CHECK(headlines(events).at(0) ==
+              "n3 was lost for 40s, and has recovered; lan-a (sw-a) kept losing heartbeats");
+    }
+
     TEST_CASE("faults that begin in one second are one incident") {
         const auto all = incidents_of({verdict(0ms, "n2", "suspect"), verdict(200ms, "n2", "alive"),
                                        verdict(700ms, "n3", "lost")});
@@ -177,14 +190,14 @@ TEST_SUITE("incidents") {
         const auto path = [](Duration after, const std::string& peer, const std::string& name,
                              const std::string& from, const std::string& to,
                              const std::string& reason = "") {
-            return Event{.time = midnight + after,
-                         .observer = "n1",
-                         .peer = peer,
-                         .kind = "path",
-                         .path = name,
-                         .from = from,
-                         .to = to,
-                         .reason = reason};
+            return with_old_facts({.time = midnight + after,
+                                   .observer = "n1",
+                                   .peer = peer,
+                                   .kind = "path",
+                                   .path = name,
+                                   .from = from,
+                                   .to = to,
+                                   .reason = reason});
         };
         const std::string silent = "last beat 400ms ago, limit 400ms";
         const Event boot{.time = midnight + 70s,
@@ -234,13 +247,14 @@ TEST_SUITE("incidents") {
 
     TEST_CASE("a look back finds how close a failover was, and what stood in its way") {
         const auto path = [](Duration after, const char* name, const char* to) {
-            return Event{.time = midnight + after,
-                         .observer = "n1",
-                         .peer = "n3",
-                         .kind = "path",
-                         .path = name,
-                         .to = to,
-                         .reason = std::string(to) == "silent" ? "last beat 1s ago, limit 1s" : ""};
+            return with_old_facts(
+                {.time = midnight + after,
+                 .observer = "n1",
+                 .peer = "n3",
+                 .kind = "path",
+                 .path = name,
+                 .to = to,
+                 .reason = std::string(to) == "silent" ? "last beat 1s ago, limit 1s" : ""});
         };
         const auto fence = [](Duration after, const char* to) {
             return Event{.time = midnight + after, .peer = "n3", .kind = "fencing", .to = to};
@@ -261,6 +275,20 @@ TEST_SUITE("incidents") {
         REQUIRE(past.gaps.size() == 1);
         CHECK(past.gaps[0].length == 30s);
         CHECK(past.failovers.size() == 1);
+    }
+
+    TEST_CASE("the silence of a node that was fenced, or has left, is no near miss") {
+        const Past past = look_back(
+            {lan_a(0s, "n2", "silent"), verdict(9s, "n2", "fenced"), lan_a(28s, "n2", "fresh"),
+             verdict(29s, "n2", "alive"), verdict(39s, "n2", "left"), lan_a(40s, "n2", "silent"),
+             lan_a(50s, "n2", "fresh"), verdict(51s, "n2", "alive"), lan_a(60s, "n2", "silent"),
+             verdict(61s, "n3", "fenced"), lan_a(63s, "n2", "fresh")},
+            midnight + 100s);
+        REQUIRE(past.closest.size() == 3);
+        for (std::size_t i = 0; i < 3; ++i) {
+            CHECK(past.closest[i].was_fenced == (i == 0));
+            CHECK(past.closest[i].has_left == (i == 1));
+        }
     }
 
     TEST_CASE("an event is read from what inquestd tells, and nothing from anything else") {
@@ -285,7 +313,7 @@ TEST_CASE("incidents: a silence begins with the last beat, in whatever unit its 
                           .kind = "path",
                           .to = "silent",
                           .reason = "last beat " + written + " ago, limit 1s"};
-        return midnight - silences_of({event}).at(0).begin;
+        return midnight - silences_of({with_old_facts(event)}).at(0).begin;
     };
     CHECK(age("400ms") == 400ms);
     CHECK(age("2.5s") == 2500ms);

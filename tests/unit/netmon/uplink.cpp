@@ -3,6 +3,7 @@
 #include <doctest/doctest.h>
 
 #include <string>
+#include <utility>
 #include <vector>
 
 namespace inquest::netmon::uplink_test {
@@ -12,7 +13,7 @@ struct Interface {
     std::string name;
     std::string kind{};
     std::string master{};
-    std::string lower{};
+    std::string lower{};  ///< or the other end of a veth
     Carrier carrier = Carrier::good;
     Admin admin = Admin::up;
 };
@@ -34,6 +35,7 @@ Table table_of(const std::vector<Interface>& all) {
                   .master = index_of(one.master),
                   .lower = index_of(one.lower)};
         if (one.kind == "bond") link.bond = Bond{.miimon = std::chrono::milliseconds(100)};
+        if (one.kind == "veth") std::swap(link.lower, link.peer);
         table.put(link);
     }
     return table;
@@ -88,6 +90,21 @@ TEST_CASE("uplink: a VLAN of another bridge has the uplink of that bridge") {
                     {"vmbr0", "bridge"},
                     {"tap100i0", "tun", "vmbr0"},
                     {"eth0", "", "vmbr0", "", Carrier::lost}}) == "lost: eth0 has no carrier");
+}
+
+TEST_CASE("uplink: the bridge of an SDN network has the uplink of its zone") {
+    std::vector<Interface> all{br0,
+                               {"ln_br0", "veth", "br0", "pr_br0"},
+                               {"pr_br0", "veth", "vmbr0v20", "ln_br0"},
+                               {"vmbr0v20", "bridge"}};
+    CHECK(state_of(all) == "absent: br0 has no uplink port");
+    all.push_back({"eth0.20", "vlan", "vmbr0v20", "eth0"});
+    all.push_back({"eth0"});
+    CHECK(state_of(all) == "good ln_br0");
+    const Table table = table_of(all);
+    CHECK(follow_uplink(table, "br0").cards == std::vector{table.link("eth0")});
+    all.back().carrier = Carrier::lost;
+    CHECK(state_of(all) == "lost: eth0 has no carrier");
 }
 
 TEST_CASE("uplink: a macvtap's parent is its own port") {

@@ -96,6 +96,73 @@ TEST_CASE("recovery: a host whose storage hangs is fenced") {
     }
 }
 
+TEST_CASE("recovery: a VM without an uplink restarts only if nothing else helps") {
+    Service cluster;
+    cluster.told.state.level = 4;
+    cluster.add(1, 3, {.on_network_loss = OnNetworkLoss::recover});
+    cluster.report(3, Fact::no_uplink, 1, "br0");
+    const auto without_proof = cluster.host(3).findings;
+    cluster.report(3, Fact::unreachable, 1);
+    cluster.report(2, Fact::has_uplink, 1, "br0");
+    cluster.host(3).resources.ready = false;
+    const std::set<VmUuid> overdue{uuid(1)};
+    const std::string why = "it cannot migrate live (the hypervisor of n3 is not ready)";
+    SUBCASE("after its wait") {
+        CHECK(cluster.recover() == why + ", and restarts on n2 if that lasts 30s");
+        CHECK(cluster.recover(overdue) == "vm1 n2 network");
+        CHECK_FALSE(cluster.vm(1).move.is_live_only);
+        CHECK(cluster.recover() == "it restarts on n2, unless it can still migrate");
+    }
+    SUBCASE("after a live move that has failed, and then on another node") {
+        cluster.host(3).resources.ready = true;
+        CHECK(cluster.recover(overdue) == "vm1 n2 network");
+        const GuardedVm vm = cluster.vm(1);
+        CHECK(vm.move.is_live_only);
+        ClusterEntry failed =
+            entry(VmMoveFailed{vm.uuid, id(3), vm.owner->incarnation, vm.epoch, vm.move.index,
+                               FailedMove::Cause::error, "no route"});
+        failed.asked_by = id(3);
+        REQUIRE(cluster.told.tell(failed) == EntryRefusal::none);
+        cluster.report(1, Fact::has_uplink, 1, "br0");
+        cluster.wall += 30;
+        CHECK(cluster.recover().starts_with("it cannot migrate live (no route)"));
+        CHECK(cluster.recover(overdue) == "vm1 n1 network");
+    }
+    SUBCASE("not while something may reach it") {
+        cluster.host(3).findings = without_proof;
+        CHECK(cluster.recover(overdue).starts_with("it stays, because " + why));
+    }
+    SUBCASE("not without a node that has the network") {
+        cluster.host(2).findings.reset();
+        CHECK(cluster.recover(overdue) == "it stays, because no other node has that uplink either");
+    }
+    SUBCASE("not in a disarmed cluster") {
+        cluster.told.accept(ArmedSet{Armed::no});
+        CHECK(cluster.recover(overdue) == "an armed cluster would restart it on n2");
+    }
+    SUBCASE("not with `migrate`, even by an order that is under way") {
+        const auto order =
+            plan_recovery(cluster.told.state, cluster.hosts, cluster.wall, overdue).next.value();
+        cluster.add(1, 0, {.on_network_loss = OnNetworkLoss::migrate});
+        CHECK(cluster.recover(overdue) == "it stays, because " + why);
+        CHECK(cluster.tell(order) == "malformed");
+    }
+}
+
+TEST_CASE("recovery: the end of a maintenance returns no VM to a dead uplink") {
+    Service cluster;
+    cluster.add(1, 2);
+    cluster.told.state.vms.vm(uuid(1))->home = id(1);
+    const auto target = [&] {
+        return plan_return(cluster.told.state, cluster.hosts, id(1)).at(0).to;
+    };
+    CHECK(target() == id(1));
+    cluster.report(1, Fact::no_uplink, 1, "br0");
+    CHECK(target() == no_member_id);
+    cluster.report(2, Fact::no_uplink, 1, "br0");
+    CHECK(target() == id(1));
+}
+
 TEST_CASE("recovery: an uplink that is always better elsewhere moves a VM three times an hour") {
     Service cluster;
     cluster.add(1, 1, {.on_network_loss = OnNetworkLoss::migrate});

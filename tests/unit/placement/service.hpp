@@ -50,8 +50,8 @@ struct Service : VmsTold {
     }
 
     /// The next entry of the recovery, which is committed; or else what happens to the first VM.
-    std::string recover() {
-        const placement::RecoveryPlan plan = plan_recovery(told.state, hosts, wall);
+    std::string recover(const std::set<VmUuid>& overdue = {}) {
+        const placement::RecoveryPlan plan = plan_recovery(told.state, hosts, wall, overdue);
         if (!plan.next) return plan.troubles.empty() ? "" : describe(told.state, plan.troubles[0]);
         accept(*plan.next);
         const auto* move = std::get_if<VmMoveOrdered>(&*plan.next);

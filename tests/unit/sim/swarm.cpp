@@ -56,8 +56,9 @@ TEST_CASE("drawn clusters are sound, and every verb of the world comes up") {
     }
     CHECK(sizes == std::set<std::size_t>{3, 4, 5, 6, 7});
     // All but the two questions, and devices that lie: nothing can be kept with those.
-    // Drawn worlds have no corosync to cut.
-    CHECK(verbs.size() == static_cast<std::size_t>(Verb::end) + 1 - 4);
+    // Drawn worlds have no bond; tests/redundancy tries each of its faults.
+    verbs.insert({Verb::port_fault, Verb::switch_fault, Verb::trunk_fault, Verb::active_leg});
+    CHECK(verbs.size() == static_cast<std::size_t>(Verb::end) + 1 - 3);
 }
 
 TEST_CASE("a seed is drawn the same each time, and another one differs") {

@@ -80,6 +80,8 @@ class Drawing {
                 event.nodes = nodes();
                 event.millionths = static_cast<std::int64_t>(random_.next() % 200'001) - 100'000;
                 break;
+            case Shape::defect: event.defect = defect(); break;
+            case Shape::nodes_paths_defect: event.defect = defect(); [[fallthrough]];
             case Shape::nodes_paths:
                 event.nodes = nodes();
                 event.paths = paths();
@@ -115,6 +117,7 @@ class Drawing {
                 event.nodes = {random_.next() % cluster_.members.size()};
                 if (chance(2)) event.word = "bmc-n1";
                 break;
+            case Shape::fate_defect: event.defect = defect(); [[fallthrough]];
             case Shape::fate:
                 event.fate = cluster_.paths[random_.next() % cluster_.paths.size()].fate;
                 break;
@@ -150,6 +153,8 @@ class Drawing {
 
  private:
     bool chance(std::uint64_t in) { return random_.next() % in == 0; }
+
+    Defect defect() { return values_of<Defect>()[random_.next() % values_of<Defect>().size()]; }
 
     Duration length() {
         constexpr Duration units[] = {1ns, 1us, 1ms, 10ms, 1s, 1min};

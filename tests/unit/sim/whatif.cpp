@@ -2,9 +2,11 @@
 #include "tests/sim/whatif/whatif.hpp"
 
 #include "heartbeat/base/random.hpp"
+#include "tests/sim/story/fence_levels.hpp"
 #include "tests/sim/whatif/audit.hpp"
 #include "tests/sim/whatif/fault_groups.hpp"
 #include "tests/sim/whatif/text.hpp"
+#include "tests/sim/whatif/vm_effects.hpp"
 
 #include <doctest/doctest.h>
 #include <nlohmann/json.hpp>
@@ -267,9 +269,8 @@ TEST_SUITE("sim.audit") {
         const ClusterConfig four = cluster_of({{"lan-a", "sw"}, {"lan-b", "sw"}, {"ib", "ibsw"}},
                                               {{0, 1, 2}, {0, 1, 2}, {0, 1, 2}, {0, 1, 2}});
         CHECK(has(audit(four), "lan-b shares \"sw\" with lan-a"));
-        CHECK(has(audit(four), "4 votes bear the loss of 1, which 3 do too"));
         CHECK(has(audit(four), "4 votes can be cut into two halves of 2"));
-        CHECK(audit(four).size() == 3);
+        CHECK(audit(four).size() == 2);
     }
 
     TEST_CASE("a node on one path is named once, not once for each other node") {
@@ -351,6 +352,41 @@ TEST_SUITE("sim.whatif.text") {
         const std::string pairs = table(doubles(cluster), {});
         CHECK(pairs.find("any two of: kill n1, n2, n3 ") != std::string::npos);
         CHECK(pairs.find("those nodes suspect, the other isolated") != std::string::npos);
+    }
+
+    TEST_CASE("it says what becomes of the VMs") {
+        struct Row {
+            List levels;
+            Faults faults;
+            const char* text;
+            bool stops;
+            bool starts;
+        };
+        const Row rows[] = {
+            {{"bmc"}, {off("sw-a")}, "all keep running, unless it cuts their uplink", false, false},
+            {{"bmc"}, {kill("n1")}, "those of n1 restart, within ", true, true},
+            {{"self"}, {kill("n1")}, "those of n1 restart, within 4", true, true},
+            {{"operator"}, {kill("n1")}, "those of n1 go down and stay down\n", true, false},
+            {{"bmc"},
+             {off("sw-a"), off("sw-b")},
+             "all go down and stay down, within 3",
+             true,
+             false},
+        };
+        for (const Row& row : rows) {
+            ClusterConfig cluster = three_by_two();
+            give_fences(cluster, row.levels);
+            Case of = what_if(cluster, row.faults);
+            of.vms = vm_effects(cluster, row.faults);
+            const std::string shown = table({of}, {});
+            CAPTURE(shown);
+            CHECK(shown.find(std::string("VMs: ") + row.text) != std::string::npos);
+            const auto first = nlohmann::json::parse(json({of}, {}))["cases"][0]["vms"][0];
+            CHECK(first["node"] == "n1");
+            CHECK(first["stops_after_ms"].is_number() == row.stops);
+            CHECK(first["starts_after_ms"].is_number() == row.starts);
+            CHECK(first["runs_on"].is_null() == (row.stops && !row.starts));
+        }
     }
 
     TEST_CASE("a case asked for twice is said once") {

@@ -63,6 +63,28 @@ TEST_CASE("guest links: the card's tag overrides the port group's, and that the 
           "br0/4");
 }
 
+TEST_CASE("guest links: a card that is not listed may still connect the guest") {
+    const auto on_libvirt = [](const std::string& device) {
+        const std::string xml =
+            "<domain><devices><interface type='bridge'><source bridge='br0'/></interface>" +
+            device + "</devices></domain>";
+        return guest_links_of({}, xml, [](const std::string& name) { return name; })
+            .begin()
+            ->are_all_listed;
+    };
+    CHECK(on_libvirt("<interface type='user'><link state='down'/></interface>"));
+    CHECK_FALSE(on_libvirt("<interface type='user'/>"));
+    CHECK_FALSE(on_libvirt("<hostdev type='pci'/>"));
+    const auto on_proxmox = [](const std::string& line) {
+        const auto settings = proxmox::parse_vm_file("net0: virtio,bridge=vmbr0\n" + line + "\n");
+        return proxmox::guest_links_of({}, settings).begin()->are_all_listed;
+    };
+    CHECK(on_proxmox("net1: virtio,link_down=1"));
+    CHECK(on_proxmox("usb0: spice"));
+    CHECK_FALSE(on_proxmox("net1: virtio"));
+    CHECK_FALSE(on_proxmox("hostpci0: 01:00.1"));
+}
+
 TEST_CASE("guest links: Proxmox VE names them in the VM's file") {
     const proxmox::Keys settings = proxmox::parse_vm_file(
         "net0: virtio=02:00:00:00:00:01,bridge=vmbr0,firewall=1\n"

@@ -185,7 +185,7 @@ TEST_CASE("health: a crash names the panic, and the next one does not") {
     node.run_state = RunState::off;
     node.settle();
     CHECK(node.status().failures.at(0).why == "its guest panicked");
-    CHECK(node.status().failures.at(1).why == "it ended by itself");
+    CHECK(node.status().failures.at(1).why.empty());
 }
 
 TEST_CASE("health: a freeze or a job excuses every kind of check") {

@@ -1,4 +1,5 @@
 // The guard on a node whose hypervisor may not ask the hook.
+#include "heartbeat/wire/bus/released_sentences.hpp"
 #include "tests/unit/vmguard/worlds.hpp"
 
 #include <doctest/doctest.h>

@@ -10,7 +10,7 @@ using RunState = ListedVm::RunState;
 using Goal = wire::VmGoal;
 using State = wire::VmState;
 
-constexpr const char* held = "the kernel still has writes for /dev/san/web";
+constexpr const char* held = "a write to /dev/san/web is under way";
 
 GuardWorld running() {
     GuardWorld node;
@@ -38,7 +38,7 @@ void let_writes_end(GuardWorld& node) {
 
 TEST_CASE("last writes: a VM that was killed is not released before they have ended") {
     GuardWorld node = running();
-    node.pending_writes = Error{held};
+    node.pending_writes = domain::held_by_kernel(held);
     node.say(Goal::stop, 4, 0s);
     node.settle(100);
     REQUIRE(node.done == std::vector{VmAction::destroy});
@@ -54,7 +54,7 @@ TEST_CASE("last writes: a VM that was killed is not released before they have en
 
 TEST_CASE("last writes: a VM that has crashed is not started again before") {
     GuardWorld node = running();
-    node.pending_writes = Error{held};
+    node.pending_writes = domain::held_by_kernel(held);
     node.run_state = RunState::off;
     node.settle(100);
     check_that_it_counts(node);
@@ -64,7 +64,7 @@ TEST_CASE("last writes: a VM that has crashed is not started again before") {
 
 TEST_CASE("last writes: a VM that another node keeps is not undefined before") {
     GuardWorld node = running();
-    node.pending_writes = Error{held};
+    node.pending_writes = domain::held_by_kernel(held);
     node.run_state = RunState::off;
     node.settle(100);
     node.duty.vms.clear();
@@ -78,7 +78,7 @@ TEST_CASE("last writes: a VM that another node keeps is not undefined before") {
 
 TEST_CASE("last writes: those that the kernel holds for long count as hung storage") {
     GuardWorld node = running();
-    node.pending_writes = Error{held};
+    node.pending_writes = domain::held_by_kernel(held);
     node.run_state = RunState::off;
     std::size_t expected = 0;
     SUBCASE("of a VM that is to run") { expected = 1; }
@@ -135,7 +135,7 @@ TEST_CASE("last writes: a VM that has vanished while no guard ran is checked") {
         node.reconciler = Reconciler(libvirt_xml(), {}, 1s, {}, {web});
         node.say(Goal::foreign, 4, 1h);
     }
-    node.pending_writes = Error{held};
+    node.pending_writes = domain::held_by_kernel(held);
     node.settle();
     check_that_it_counts(node);
     let_writes_end(node);
@@ -151,7 +151,7 @@ TEST_CASE("last writes: a VM that begins and ends between two listings is checke
     node.finish(VmAction::start);
     node.done.clear();
     node.run_state = RunState::off;
-    node.pending_writes = Error{held};
+    node.pending_writes = domain::held_by_kernel(held);
     node.settle();
     check_that_it_counts(node);
 }
@@ -159,7 +159,7 @@ TEST_CASE("last writes: a VM that begins and ends between two listings is checke
 TEST_CASE("last writes: a target admits no migration beside them") {
     GuardWorld node;
     node.reconciler = Reconciler(libvirt_xml(), {}, 1s, {}, {web});
-    node.pending_writes = Error{held};
+    node.pending_writes = domain::held_by_kernel(held);
     node.say(Goal::arrive, 4, 1h);
     node.settle();
     using Operation = HookRequest::Operation;

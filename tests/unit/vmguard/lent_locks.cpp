@@ -89,9 +89,7 @@ TEST_CASE("lent locks: the stuck ring of another process holds no VM whose own d
     domain::Disk disk{.source = {.kind = domain::Source::Kind::block}, .needs_lent_lock = true};
     const auto verdict = [&](const OpenDisks& recorded) -> std::string {
         const auto why = unlocked_writes(recorded, {disk}, tree.root);
-        return !why                                                  ? "free"
-               : why->message.starts_with(domain::kernel_has_writes) ? "hung"
-                                                                     : "held";
+        return !why ? "free" : why->is_held_by_kernel ? "hung" : "held";
     };
     const std::string device = "dev/block/" + std::to_string(major(file.st_dev)) + ":" +
                                std::to_string(minor(file.st_dev));

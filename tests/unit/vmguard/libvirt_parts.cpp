@@ -2,6 +2,7 @@
 #include "vmguard/domain/claims.hpp"
 #include "vmguard/libvirt/lifecycles.hpp"
 #include "vmguard/libvirt/migrations.hpp"
+#include "vmguard/libvirt/peer.hpp"
 #include "vmguard/libvirt/xml/format.hpp"
 #include "vmguard/libvirt/xml/migration.hpp"
 #include "vmguard/libvirt/xml/needs.hpp"
@@ -131,6 +132,17 @@ TEST_CASE("libvirt: an abort stops a move that has not begun, and no later one")
     CHECK(migrations.started_vms().contains(web));
 }
 
+TEST_CASE("peer: memory takes a substitute unencrypted only if the usual path has a fault") {
+    using Path = wire::MigrationPath;
+    const MigrationRoute plain{"qemu+tcp://{}/system"};
+    const Path usual{"a", "192.0.2.2"};
+    const Path substitute{"b", "198.51.100.2", Path::Grade::sound, Path::Rank::other};
+    CHECK(paths_for_memory({}, {usual, substitute}) == wire::MigrationPaths{usual, substitute});
+    CHECK(paths_for_memory(plain, {usual, substitute}) == wire::MigrationPaths{usual});
+    CHECK(paths_for_memory(plain, {substitute}) == wire::MigrationPaths{substitute});
+    CHECK(paths_for_memory(plain, {}).empty());
+}
+
 TEST_CASE("peer tests: an owner tests each peer, a bad one more often") {
     using Peers = std::vector<wire::MigrationPeer>;
     const wire::MigrationPeer n2{"n2", "192.0.2.2"}, n3{"n3", "192.0.2.3"};
@@ -158,6 +170,13 @@ TEST_CASE("peer tests: an owner tests each peer, a bad one more often") {
     duty.peers = {n2, n3};
     tests.update_from(duty);
     CHECK(tests.begin_due(noon + 5min) == Peers{n2});
+
+    SUBCASE("a path fails during a test, so the next follows at once") {
+        duty.peers[0].address = "198.51.100.2";
+        tests.update_from(duty);
+        tests.finish(n2, Error{"no route"}, noon + 5min);
+        CHECK(tests.begin_due(noon + 5min) == Peers{duty.peers[0]});
+    }
 }
 
 }  // namespace inquest::vmguard::libvirt_parts_test

@@ -48,6 +48,18 @@ TEST_CASE("moves: a live move that fails leaves the guest running, and says why 
     CHECK(node.seen().state == wire::VmState::running);
 }
 
+TEST_CASE("moves: a migration goes on when another path becomes the best") {
+    Source node;
+    node.leave();
+    node.adjust = [](wire::DesiredVm& vm) {
+        vm.to = "198.51.100.3";
+        vm.move.paths = {{"b", vm.to}};
+    };
+    node.leave();
+    node.wait(5s);
+    CHECK(node.done == Actions{VmAction::move});
+}
+
 TEST_CASE("moves: the progress says when the guest is paused for the last pages") {
     Source node;
     node.leave();
@@ -97,6 +109,7 @@ TEST_CASE("moves: a guest whose hand-over hangs does not read as running") {
     node.wait(5s);
     CHECK(node.seen().state == wire::VmState::paused);
     CHECK(node.seen().why.starts_with("migrating to"));
+    CHECK(node.seen().reason == wire::VmReason::switchover);
 }
 
 TEST_CASE("moves: a restart follows two failures, and only towards a target that reports as fit") {

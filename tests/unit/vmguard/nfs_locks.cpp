@@ -1,7 +1,7 @@
 // The wait for a dead NFS client's lock: how the guard learns it, and what a VM does meanwhile.
 #include "vmguard/storage/nfs_locks.hpp"
 
-#include "heartbeat/wire/bus/lock_veto.hpp"
+#include "heartbeat/wire/bus/released_sentences.hpp"
 #include "tests/unit/vmguard/tree.hpp"
 #include "tests/unit/vmguard/worlds.hpp"
 #include "vmguard/rules/lock_reason.hpp"
@@ -109,7 +109,7 @@ TEST_CASE("nfs: only the write lock of a disk that the VM writes alone keeps it 
 /// The node has examined the VM while another node ran it, and now takes it over.
 void take_over(GuardWorld& world, Duration wait) {
     world.lock_waits = {{web, "nfs:192.0.2.9:/vms", wait}};
-    world.life = wire::disk_is_locked;
+    world.life = SignOfLife{"in other words", wire::VmReason::disk_locked};
     world.say(wire::VmGoal::unowned, 3, 1h);
     world.wait(2s);
     world.say(wire::VmGoal::run, 4, 1h);
@@ -129,6 +129,7 @@ TEST_CASE("nfs: a VM waits for the lock without a start, and starts within 2 s o
     CHECK(world.seen().why.ends_with("find the living host that has the image open"));
     CHECK_FALSE(world.was(VmAction::start));
     CHECK(world.reconciler.status(world.now()).failures.empty());
+    CHECK(world.seen().reason == wire::VmReason::disk_locked);
     world.life.reset();
     world.clock += 2s;
     world.settle();
@@ -157,7 +158,7 @@ TEST_CASE("nfs: each reason fits a report") {
     for (const std::string& why : {lock_reason(59min, 0s), lock_reason(59min, 2h),
                                    lock_reason(wire::LockWait::until_boot, 1h)}) {
         CHECK(why.size() <= wire::guard_why_bytes_max);
-        CHECK(wire::says_disk_locked(why));
+        CHECK(wire::vm_reason_of(why) == wire::VmReason::disk_locked);
     }
 }
 

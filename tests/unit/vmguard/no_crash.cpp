@@ -187,6 +187,7 @@ TEST_CASE("no crash: an examination that hangs is a finding, until a later one h
     node.faults.reset();
     node.wait(25s);
     CHECK(node.finds(Fault::no_answer));
+    CHECK(node.preflight.faults.at(0).remedy == "check this node's storage");
     for (std::uint64_t number = 2; number < 5; ++number)
         node.reconciler.examined(number, wire::Preflight{}, node.now());
     node.wait(1s);

@@ -195,6 +195,11 @@ TEST_CASE("proxmox: votes are lowered only if allowed, and if every missing node
 TEST_CASE("proxmox: a field of another type in QEMU's answer counts as missing") {
     CHECK(parse_qmp(R"({"id":"inquest","error":"busy"})").error == "QEMU refuses");
     CHECK(parse_qmp(R"({"return":{}})").kind == QmpMessage::Kind::other);
+    const QmpMessage full = parse_qmp(R"({"id":"inquest","return":[
+        {"device":"drive-ide2","io-status":"ok"},{"device":"drive-scsi0","io-status":"nospace"},
+        {"device":"","qdev":"/machine/peripheral/virtio1/virtio-backend","io-status":"failed"}]})");
+    CHECK(full.disk_errors.names == "scsi0 (no space left), virtio1");
+    CHECK(full.disk_errors.is_full);
     const QmpMessage disks = parse_qmp(R"({"id":"inquest","return":[{"stats":null},
         {"stats":{"rd_operations":7,"wr_operations":"2"}}]})");
     CHECK(disks.disk_requests == 7);

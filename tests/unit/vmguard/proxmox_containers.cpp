@@ -76,7 +76,7 @@ TEST_CASE("containers: the summary and the mounts have each volume that is writt
 }
 
 TEST_CASE("containers: what only this node has ties it") {
-    const auto tie = [](const char* line) { return assessed(line).ties.at(0); };
+    const auto tie = [](const char* line) { return assessed(line).ties.at(0).line(); };
     CHECK(tie("rootfs: tank:subvol-200-disk-0").ends_with("`pct move-volume`"));
     CHECK(tie("mp0: /srv,mp=/srv,ro=1").starts_with("mp0 (/srv) is a folder of this node"));
     CHECK(tie("mp0: /dev/sdb,mp=/srv").starts_with("mp0 (/dev/sdb) is a device of this node"));

@@ -29,7 +29,7 @@ void stay_stuck(GuardWorld& world) {
 
 TEST_CASE("rbd: a finding names the data pool that is full") {
     const State state{.image = {"vms/web"}, .is = State::Is::full, .full_pool = "data"};
-    CHECK(ceph::finding_of(state).starts_with("the pool data is full"));
+    CHECK(ceph::finding_of(state).what.starts_with("the pool data is full"));
 }
 
 TEST_CASE("rbd: the caps of a login are tested until they pass, and then once an hour") {
@@ -74,7 +74,7 @@ TEST_CASE("rbd: the state of an image vetoes a start, or shows that its guest is
         CAPTURE(row.why);
         CHECK(ceph::veto_of({row.state}).has_value() == row.vetoes);
         CHECK(ceph::is_shut_out({row.state}) == row.is_shut_out);
-        CHECK(ceph::finding_of(row.state).empty() == (row.state.is == Is::ready));
+        CHECK(ceph::finding_of(row.state).what.empty() == (row.state.is == Is::ready));
     }
     CHECK_FALSE(ceph::is_shut_out({}));
     CHECK_FALSE(ceph::is_shut_out({{plain, Is::ready}, {plain, Is::silent}}));
@@ -83,7 +83,7 @@ TEST_CASE("rbd: the state of an image vetoes a start, or shows that its guest is
 TEST_CASE("rbd: a VM without a probe address waits for Ceph's answer too") {
     GuardWorld world;
     put_on_rbd(world);
-    world.life = "192.0.2.2 has vms/web open";
+    world.life = SignOfLife{"192.0.2.2 has vms/web open"};
     world.say(wire::VmGoal::run, 4, 1h);
     world.settle();
     CHECK(world.seen().state == wire::VmState::vetoed);

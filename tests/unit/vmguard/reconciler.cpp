@@ -61,7 +61,7 @@ TEST_CASE("nothing starts without a right to it") {
         {"its own address answers",
          [](GuardWorld& world) {
              world.probes = {"192.0.2.7"};
-             world.life = "192.0.2.7 answers";
+             world.life = SignOfLife{"192.0.2.7 answers"};
              world.say(Goal::run, 4);
          },
          State::vetoed},
@@ -85,7 +85,7 @@ TEST_CASE("nothing starts without a right to it") {
 TEST_CASE("a sign of life is heeded until it ends, or a person says so") {
     GuardWorld world;
     world.probes = {"192.0.2.7"};
-    world.life = "192.0.2.7 answers";
+    world.life = SignOfLife{"192.0.2.7 answers"};
     world.say(Goal::run, 4, 1h);
     world.settle();
     CHECK(world.seen().why == "192.0.2.7 answers");
@@ -369,6 +369,33 @@ TEST_CASE("a guest whose storage did not answer is told, and tried again") {
     world.settle();
     CHECK(world.seen().state == State::running);
     CHECK(world.seen().storage.empty());
+}
+
+TEST_CASE("the guard calls a full storage full, until there is room") {
+    GuardWorld world;
+    world.say(Goal::run, 4, 1h);
+    world.settle();
+    world.holds = world.is_storage_full = true;
+    world.run_state = RunState::io_error;
+    world.reconciler.examined_images({{wire::VmFault::What::full_pool, "vms is full", web}});
+    world.settle();
+    const auto remarks = [&] { return world.reconciler.status(world.now()).disk_report.remarks; };
+    CHECK(world.seen().is_storage_full);
+    CHECK(world.seen().why == "its storage is full");
+    CHECK(remarks().at(0).what == wire::VmRemark::What::full_pool);
+    world.failed_disk = unnamed_disk;
+    world.is_storage_full = false;
+    world.settle();
+    CHECK(world.seen().is_storage_full);
+    world.run_state = RunState::running;
+    world.reconciler.examined_images({});
+    world.clock += storage_recovery_time;
+    world.settle();
+    CHECK_FALSE(world.seen().is_storage_full);
+    CHECK(remarks().empty());
+    world.run_state = RunState::io_error;
+    world.settle();
+    CHECK_FALSE(world.seen().is_storage_full);
 }
 
 TEST_CASE("what a VM of another node is started from is here before it is needed") {

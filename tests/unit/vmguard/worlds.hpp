@@ -56,10 +56,11 @@ class GuardWorld {
     void show() {
         clock += 1ms;
         Listing listing{.asked = now().now, .hook = hook};
-        const std::string silent = run_state == ListedVm::RunState::io_error ? "vda" : "";
+        const std::string silent = run_state == ListedVm::RunState::io_error ? failed_disk : "";
         if (run_state)
             listing.vms.push_back({web, "web", *run_state, marked, false, handover, silent});
         if (run_state) listing.vms[0].end = end;
+        if (run_state) listing.vms[0].is_storage_full = is_storage_full;
         if (run_state) listing.vms[0].migration = migration;
         if (run_state) listing.vms[0].has_saved_memory = end == ListedVm::End::saved;
         if (run_state) listing.vms[0].is_silent = is_silent;
@@ -159,7 +160,7 @@ class GuardWorld {
     std::string xml = xml_of(web);
     std::optional<MigrationProgress> migration;
     std::vector<std::string> probes;
-    std::optional<std::string> life;  ///< what answers at its addresses
+    std::optional<SignOfLife> life;  ///< what answers at its addresses
     Blocklisted blocklisted = Blocklisted::no;
     std::optional<ListedVm::RunState> run_state;
     bool marked = true;
@@ -181,7 +182,9 @@ class GuardWorld {
     std::optional<std::vector<wire::VmFault>> faults = std::vector<wire::VmFault>();
     std::vector<wire::LockWait> lock_waits;
     wire::Preflight preflight;
-    std::optional<Error> pending_writes;  ///< what a check finds
+    std::optional<domain::PendingWrite> pending_writes;  ///< what a check finds
+    std::string failed_disk = "vda";
+    bool is_storage_full = false;
     bool write_check_hangs = false;
     int write_checks = 0;
     bool records_fail = false;

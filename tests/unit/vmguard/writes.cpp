@@ -54,7 +54,7 @@ TEST_CASE("writes: a file that the kernel keeps open without a descriptor is fou
     void* const mapping = ::mmap(nullptr, 1, PROT_READ, MAP_SHARED, image.get(), 0);
     REQUIRE(mapping != MAP_FAILED);
     image.close();
-    CHECK(pending_writes(recorded, {}) == Error{"the kernel still has writes for " + path});
+    CHECK(pending_writes(recorded, {}) == domain::kernel_has_writes(path));
     // The guard has never seen that QEMU, and the definition does not name the device.
     const domain::Disk unnamed{.source = {.kind = domain::Source::Kind::block}};
     CHECK(pending_writes({}, {unnamed}).value().message.ends_with("which may be this VM's"));

@@ -1,5 +1,5 @@
 // The last hour of each path, from inquestd's replies to `paths`.
-#include "heartbeat/web/path_series.hpp"
+#include "dashboards/webd/path_series.hpp"
 
 #include <doctest/doctest.h>
 #include <fmt/format.h>
@@ -15,7 +15,7 @@ using namespace std::chrono_literals;
 
 /// n2 is healthy; the arguments describe n3.
 std::string reply(const char* state, int received, int lost, int flaps) {
-    return fmt::format(R"({{"paths":[{{"name":"lan","local":{{"good":true}},"peers":[
+    return fmt::format(R"({{"node":"n1","paths":[{{"name":"lan","local":{{"good":true}},"peers":[
         {{"name":"n2","state":"fresh","rtt_us":100,"beats_received":{1},"beats_lost":0,"flaps":0}},
         {{"name":"n3","state":"{0}","rtt_us":900,"beats_received":{1},"beats_lost":{2},
           "flaps":{3}}}]}}]}})",
@@ -43,6 +43,14 @@ TEST_CASE("path series: a sample has the worst peer since the previous one") {
     SUBCASE("a silent peer has no round trip") {
         CHECK(next(reply("silent", 1000, 500, 2))["rtt_us"] == 100);
     }
+    SUBCASE("a dead path") {
+        const auto sample = next(reply(R"(silent","loss":1,"reason":")", 1000, 500, 3));
+        CHECK(sample["loss"] == 1);
+        CHECK(sample["down"] == 1);
+    }
+    SUBCASE("a dead peer") {
+        CHECK(next(reply(R"(silent","loss":0,"reason":")", 1000, 500, 3))["down"] == 0);
+    }
     SUBCASE("an outage between two samples") {
         CHECK(next(reply("fresh", 1050, 500, 3))["down"] == 1);
     }
@@ -56,7 +64,7 @@ TEST_CASE("path series: the history is bounded in size and age") {
     for (int i = 0; i < 400; ++i) series.add(reply("fresh", i, 0, 0), at(i * 1s));
     CHECK(samples(series, 400s).size() == PathSeries::samples_max);
     CHECK(samples(series, 1h + 399s).size() == 1);
-    series.add(R"({"paths":[]})", at(400s));
+    series.add(R"({"node":"n1","paths":[]})", at(400s));
     CHECK(series.document(at(400s)).find("lan") == std::string::npos);
 }
 

@@ -1,8 +1,9 @@
 // The status page's server without its sockets: addresses, metrics, and what is counted.
-#include "heartbeat/web/address.hpp"
-#include "heartbeat/web/metrics.hpp"
-#include "heartbeat/web/page_files.hpp"
-#include "heartbeat/web/tallies.hpp"
+#include "dashboards/webd/address.hpp"
+#include "dashboards/webd/metrics.hpp"
+#include "dashboards/webd/page_files.hpp"
+#include "dashboards/webd/picture.hpp"
+#include "dashboards/webd/tallies.hpp"
 
 #include <doctest/doctest.h>
 #include <nlohmann/json.hpp>
@@ -20,7 +21,7 @@ namespace {
 using namespace std::chrono_literals;
 
 /// What a node of two says that has one path, one device and one VM.
-Picture small_cluster() {
+ReplyTexts small_cluster() {
     return {.status = R"({"time":"2026-12-20T00:00:10Z","version":"0.1.0","cluster":"lab",
                 "node":"n1","quorate":true,"votes_together":2,"votes_needed":2,"armed":false,
                 "isolated":false,"coordinator":"n1","maintenance":false,
@@ -40,7 +41,7 @@ Picture small_cluster() {
                 "lost_together":[{"paths":["lan","ib"],"together":4}]})",
             .vms = R"({"vms":[{"name":"db","state":"running","owner":"n1","epoch":3}],
                 "rooms":[{"node":"n1","stranded":["db"]}]})",
-            .health = R"({"config":"00c0ffee","gaps":{"count":2,"total_us":1500000,
+            .counters = R"({"config":"00c0ffee","gaps":{"count":2,"total_us":1500000,
                 "longest_us":1000000},"refused":{"forged":7},"events":{"unsaved":0,"lost":0},
                 "bounds_us":[100,1000],
                 "ledger":{"term":4,"applied":17,"writes":{"counts":[1,2,3],"sum_us":9000000}},
@@ -50,6 +51,10 @@ Picture small_cluster() {
 
 std::string served(const std::vector<prometheus::MetricFamily>& families) {
     return prometheus::TextSerializer().Serialize(families);
+}
+
+std::string metrics_text(const ReplyTexts& texts) {
+    return served(metrics_of(*picture_of(texts).value()));
 }
 
 incidents::Event fencing(Duration after, const std::string& facts) {
@@ -71,7 +76,7 @@ TEST_SUITE("web") {
     }
 
     TEST_CASE("a picture as metrics") {
-        const std::string text = served(metrics_of(small_cluster()));
+        const std::string text = metrics_text(small_cluster());
         const std::string lines[] = {
             R"(inquest_node_info{cluster="lab",node="n1"} 1)",
             R"(inquest_config_info{hash="00c0ffee"} 1)",
@@ -120,12 +125,12 @@ TEST_SUITE("web") {
 
     TEST_CASE("an RDMA port has a rate, unless the daemon is too old to report it") {
         const auto served_with = [](const std::string& rate) {
-            Picture picture = small_cluster();
+            ReplyTexts picture = small_cluster();
             const std::string none = R"("hca":null)";
             picture.paths.replace(
                 picture.paths.find(none), none.size(),
                 R"("hca":{"device":"mlx4_0","port":1,"up":true,"faults":{})" + rate + "}");
-            return served(metrics_of(picture));
+            return metrics_text(picture);
         };
         const std::string series =
             R"(inquest_hca_port_rate_bytes_per_second{device="mlx4_0",port="1"} )";
@@ -136,11 +141,43 @@ TEST_SUITE("web") {
     }
 
     TEST_CASE("a picture of another version is refused") {
-        Picture wrong = small_cluster();
-        wrong.health = "{}";
-        CHECK_THROWS_AS(metrics_of(wrong), nlohmann::json::exception);
-        wrong.health = "";
-        CHECK_THROWS_AS(metrics_of(wrong), nlohmann::json::exception);
+        ReplyTexts wrong = small_cluster();
+        wrong.counters = "{}";
+        CHECK_THROWS_AS(metrics_text(wrong), nlohmann::json::exception);
+        wrong.counters = "";
+        CHECK_THROWS_AS(metrics_text(wrong), nlohmann::json::exception);
+        wrong.status = "{}";
+        CHECK_FALSE(picture_of(wrong).has_value());
+    }
+
+    TEST_CASE("a finding is due after the delay of its code, unless it is muted") {
+        ReplyTexts texts = small_cluster();
+        const auto serves = [&](const std::string& more, const std::string& line) {
+            texts.findings = R"({"machine":[{"code":"run-full","subject":"n1"}],)" + more + "}";
+            return metrics_text(texts).find(line) != std::string::npos;
+        };
+        const auto since = [](const std::string& time) {
+            return R"("onsets":[{"topic":"run-full:n1","since":"2026-12-19T)" + time + R"(Z"}])";
+        };
+        const std::string labels = R"({code="run-full",subject="n1",severity="warning")";
+        CHECK(serves(since("23:58:11"), "inquest_finding" + labels + R"(,muted="false"} 1)"));
+        CHECK(serves(since("23:58:11"), "inquest_finding_due" + labels + "} 0"));
+        CHECK(serves(since("23:58:10"), "inquest_finding_due" + labels + "} 1"));
+        const std::string mute = R"("mutes":[{"code":"run-full","until":"2026-12-27T00:00:00Z"}])";
+        CHECK(serves(mute, "inquest_finding" + labels + R"(,muted="true"} 1)"));
+        CHECK_FALSE(serves(mute, "inquest_finding_due" + labels));
+    }
+
+    TEST_CASE("a silent inquestd is a critical item") {
+        boost::asio::io_context io;
+        Pictures pictures(io, "/nonexistent", "n1");
+        std::string text;
+        pictures.look([&](const Shown& shown) { text = pictures.health_json(shown); });
+        io.run();
+        const api::Health list = api::parse<api::Health>(text).value();
+        CHECK(list.state == api::Severity::critical);
+        CHECK(list.findings.at(0).code == "daemon-silent");
+        CHECK_FALSE(list.findings.at(0).since.empty());
     }
 
     TEST_CASE("the counters of a VM that is gone end after a week") {

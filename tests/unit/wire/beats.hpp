@@ -115,6 +115,7 @@ class BeatMaker {
         beat.config_hash = static_cast<std::uint32_t>(random_.next());
         beat.goodbye = coin();
         beat.stalled = coin();
+        beat.stranded = coin();
         if (coin()) name_voters(beat);
         beat.restarting = !beat.goodbye && beat.voter_set.empty() && coin();
         const std::size_t rows = number(members_max);

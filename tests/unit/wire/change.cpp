@@ -84,6 +84,9 @@ TEST_CASE("a change is the same on both sides") {
         {"one of which nothing more is said", VmGuardChange{.vm = "web"},
          R"({"group":"","kind":"vm-guard","nodes":[],"on_isolation":"auto","priority":0,)"
          R"("probes":[],"restarts":3,"vm":"web","window_ns":3600000000000})"},
+        {"a patch", VmGuardChange{.vm = "web", .patch = std::map<std::string, std::string>{
+                                                   {"group", ""}, {"priority", "7"}}},
+         R"({"kind":"vm-guard","options":{"group":"","priority":"7"},"vm":"web"})"},
         {"a VM less", VmUnguardChange{"web"}, R"({"kind":"vm-unguard","vm":"web"})"},
         {"a VM that is wanted on a node", VmTargetChange{"web", TargetRole::running, "n2"},
          R"({"kind":"vm-want","node":"n2","running":true,"vm":"web"})"},
@@ -100,6 +103,8 @@ TEST_CASE("a change is the same on both sides") {
          R"({"kind":"power-on","node":"n4","person":"alice"})"},
         {"notify-target", NotifyTarget{"mail", "{}"},
          R"({"kind":"notify-target","name":"mail","settings":"{}"})"},
+        {"mute", FindingMuted{"path-down", "lan-a", "alice", 0, 60},
+         R"({"code":"path-down","kind":"mute","length_s":60,"person":"alice","subject":"lan-a"})"},
         {"notified", Notified{"mail", "+1,-2"},
          R"({"kind":"notified","target":"mail","topics":"+1,-2"})"},
         {"overcommit", OvercommitChange{50}, R"({"kind":"overcommit","percent":50})"},

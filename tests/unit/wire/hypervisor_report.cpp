@@ -1,6 +1,8 @@
 // How a member's guests fare, as it tells the others: each body fits one datagram.
 #include "heartbeat/wire/bus/hypervisor_report.hpp"
 
+#include "heartbeat/wire/bus/released_sentences.hpp"
+
 #include <doctest/doctest.h>
 
 #include <string>
@@ -34,7 +36,7 @@ TEST_CASE("guest sight: many guests take several bodies, each of which says the 
         CAPTURE(guests);
         const HypervisorReport told = sight(guests);
         std::vector<VmStatus> heard;
-        for (const Bytes& body : encode(told)) {
+        for (const Bytes& body : encode(told, supported_level)) {
             CHECK(body.size() <= report_bytes_max);
             const auto part = decode_hypervisor_report(body);
             REQUIRE(part.has_value());
@@ -46,7 +48,7 @@ TEST_CASE("guest sight: many guests take several bodies, each of which says the 
 }
 
 TEST_CASE("guest sight: anything else is none") {
-    const Bytes sound = encode(sight(1)).front();
+    const Bytes sound = encode(sight(1), supported_level).front();
     REQUIRE(decode_hypervisor_report(sound).has_value());
     for (std::size_t length = 0; length < sound.size(); ++length)
         CHECK_FALSE(decode_hypervisor_report(std::span(sound).first(length)).has_value());

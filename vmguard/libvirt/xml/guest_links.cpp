@@ -35,25 +35,47 @@ pugi::xml_node vlan_on(const pugi::xml_node& network, const pugi::xml_node& card
     return group.child("vlan") ? group.child("vlan") : network.child("vlan");
 }
 
+std::set<wire::GuestLink> links_of_card(const VmUuid& vm, const pugi::xml_node& card,
+                                        const NetworkXml& network_xml) {
+    const pugi::xml_node source = card.child("source");
+    const std::string_view type = card.attribute("type").value();
+    std::set<wire::GuestLink> all;
+    if (type == "bridge")
+        add_tagged({vm, source.attribute("bridge").value()}, card.child("vlan"), all);
+    // A card that is passed through may be down on every node that does not run the VM.
+    if (type == "direct" && std::string_view(source.attribute("mode").value()) != "passthrough")
+        add_tagged({vm, source.attribute("dev").value()}, card.child("vlan"), all);
+    if (type != "network") return all;
+    const XmlDocument network(network_xml(source.attribute("network").value()));
+    add_tagged({vm, host_link_of(network.root)}, vlan_on(network.root, card), all);
+    return all;
+}
+
+/// A device of the host may be a network card, and so may one that QEMU's own arguments add.
+bool may_have_foreign_card(const pugi::xml_node& root) {
+    for (const pugi::xml_node& argument : root.child("qemu:commandline").children("qemu:arg")) {
+        const std::string_view value = argument.attribute("value").value();
+        if (value.starts_with("-net") || value == "-nic" || value.find("vfio") != value.npos)
+            return true;
+    }
+    return !root.child("devices").child("hostdev").empty();
+}
+
 }  // namespace
 
 std::set<wire::GuestLink> guest_links_of(const VmUuid& vm, std::string_view xml,
                                          const NetworkXml& network_xml) {
     const XmlDocument read(xml);
-    std::set<wire::GuestLink> all;
+    std::set<wire::GuestLink> found, all;
+    bool are_all_listed = !may_have_foreign_card(read.root);
     for (const pugi::xml_node& card : read.root.child("devices").children("interface")) {
-        const pugi::xml_node source = card.child("source");
-        const std::string_view type = card.attribute("type").value();
         if (std::string_view(card.child("link").attribute("state").value()) == "down") continue;
-        if (type == "bridge")
-            add_tagged({vm, source.attribute("bridge").value()}, card.child("vlan"), all);
-        // A card that is passed through may be down on every node that does not run the VM.
-        if (type == "direct" && std::string_view(source.attribute("mode").value()) != "passthrough")
-            add_tagged({vm, source.attribute("dev").value()}, card.child("vlan"), all);
-        if (type != "network") continue;
-        const XmlDocument network(network_xml(source.attribute("network").value()));
-        add_tagged({vm, host_link_of(network.root)}, vlan_on(network.root, card), all);
+        std::set<wire::GuestLink> links = links_of_card(vm, card, network_xml);
+        are_all_listed = are_all_listed && !links.empty();
+        found.merge(links);
     }
+    for (const wire::GuestLink& link : found)
+        all.insert({vm, link.name, link.vlan, are_all_listed});
     return all;
 }
 

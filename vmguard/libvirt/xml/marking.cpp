@@ -1,5 +1,6 @@
 #include "vmguard/libvirt/xml/marking.hpp"
 
+#include "heartbeat/wire/bus/released_sentences.hpp"
 #include "vmguard/domain/disks.hpp"
 #include "vmguard/domain/xml_document.hpp"
 #include "vmguard/libvirt/xml/consoles.hpp"
@@ -185,6 +186,7 @@ wire::VmLookupResult found(const Candidate& candidate, std::uint32_t offset) {
     mark(read.root);
     const std::string xml = with_masked_passwords(read.text());
     if (xml.size() > definition_bytes_max) {
+        found.is_too_long = found.problems.empty();
         found.problems.push_back(too_long(xml.size()));
         return found;
     }

@@ -111,13 +111,13 @@ void add_drive(const Survey& cluster, const std::string& drive, const Keys& opti
     if (!is_path) vm.storages.insert(name);
     const bool is_local = is_path ? is_medium : !is_shared_storage(storage);
     if (is_local && file.find("-cloudinit") != std::string::npos && is_medium)
-        return vm.notes.push_back(drive +
-                                  " is a local cloud-init drive, which a failover makes again; "
-                                  "keep its storage enabled on every node");
+        return vm.notes.push_back(
+            {drive + " is a local cloud-init drive, which a failover makes again",
+             "keep its storage enabled on every node"});
     if (is_local)
-        vm.ties.push_back(drive + " (" + file + ") is not on shared storage" +
-                          replication_note(storage) + "; " +
-                          (is_medium ? "eject it" : "move it with `qm disk move`"));
+        vm.ties.push_back(
+            {drive + " (" + file + ") is not on shared storage" + replication_note(storage),
+             (is_medium ? "eject it" : "move it with `qm disk move`")});
     if (is_medium || is_on(options, "ro")) return;
     domain::Disk disk{.target = drive, .cache = value_of(options, "cache")};
     disk.source = is_path ? Source{.kind = Source::Kind::block, .path = file}
@@ -136,11 +136,12 @@ void add_drive(const Survey& cluster, const std::string& drive, const Keys& opti
     if (disk.cache.empty() || (disk.source.protocol == "rbd" && !is_on(storage, "krbd")))
         disk.cache = "none";
     if (is_cached(disk))
-        vm.problems.push_back(drive + " has cache=" + disk.cache +
-                              ", which may write after a failover; set cache=none");
+        vm.problems.push_back(
+            {drive + " has cache=" + disk.cache + ", which may write after a failover",
+             "set cache=none"});
     if (is_path)
-        vm.notes.push_back(drive + " is " + file +
-                           "; make sure that every node has this very disk under that name");
+        vm.notes.push_back({drive + " is " + file,
+                            "make sure that every node has this very disk under that name"});
     vm.summary.disks.push_back(disk);
 }
 
@@ -184,8 +185,9 @@ void add_host_mount(const std::string& key, const Keys& options, Assessment& con
     const std::string path = value_of(options, "volume");
     const bool is_device = path.starts_with("/dev/");
     if (!is_on(options, "shared"))
-        container.ties.push_back(key + " (" + path + ") is a " + (is_device ? "device" : "folder") +
-                                 " of this node; if every node has the same one, set shared=1");
+        container.ties.push_back(
+            {key + " (" + path + ") is a " + (is_device ? "device" : "folder") + " of this node",
+             "if every node has the same one, set shared=1"});
     container.host_paths.push_back(path);
     if (is_on(options, "ro")) return;
     const Source on_host{.kind = is_device ? Source::Kind::block : Source::Kind::directory,
@@ -208,8 +210,9 @@ void add_volume(const Survey& cluster, const std::string& key, const Keys& optio
     const Keys storage = cluster.storages.contains(name) ? cluster.storages.at(name) : Keys();
     container.storages.insert(name);
     if (!is_shared_storage(storage))
-        container.ties.push_back(key + " (" + full + ") is not on shared storage" +
-                                 replication_note(storage) + "; move it with `pct move-volume`");
+        container.ties.push_back(
+            {key + " (" + full + ") is not on shared storage" + replication_note(storage),
+             "move it with `pct move-volume`"});
     if (is_on(options, "ro") || volume.starts_with("iso/")) return;
     const Source source = source_on(storage, name, volume);
     container.summary.disks.push_back({.target = key, .cache = "none", .source = source});
@@ -223,9 +226,10 @@ void add_volume(const Survey& cluster, const std::string& key, const Keys& optio
     if (!is_shared_storage(storage)) return;
     Source on_host = host_source(storage, volume);
     if (on_host.path.empty())
-        return container.ties.push_back(
-            key + " is on a storage of type " + value_of(storage, "type") +
-            ", whose mounts Inquest cannot check; move it to RBD, LVM or a shared folder");
+        return container.ties.push_back({key + " is on a storage of type " +
+                                             value_of(storage, "type") +
+                                             ", whose mounts Inquest cannot check",
+                                         "move it to RBD, LVM or a shared folder"});
     if (volume.ends_with(".subvol")) on_host.kind = Source::Kind::directory;
     container.mounts.insert(on_host);
     container.host_disks.push_back({.target = key, .source = on_host});
@@ -254,9 +258,9 @@ Assessment assess_container(const Survey& cluster, const std::string& id) {
         }
     }
     if (settings.contains("lxc.mount.entry"))
-        container.notes.emplace_back(
-            "Inquest does not check that every node has what its lxc.mount.entry mounts; use mpN "
-            "or devN instead");
+        container.notes.push_back(
+            {"Inquest does not check that every node has what its lxc.mount.entry mounts",
+             "use mpN or devN instead"});
     return container;
 }
 
@@ -307,12 +311,13 @@ Assessment assess(const Survey& cluster, const std::string& id) {
     vm.problems.insert(vm.problems.end(), vm.ties.begin(), vm.ties.end());
     if (cluster.in_ha.contains(id)) vm.problems.push_back(ha_conflict(cluster, id));
     if (is_on(settings, "template"))
-        vm.problems.emplace_back("it is a template; guard a clone of it");
+        vm.problems.push_back({"it is a template", "guard a clone of it"});
     const std::string script = value_of(settings, "hookscript");
     if (!chained_script(script) && !hook_with(script))
-        vm.notes.emplace_back(
-            "its own hook script has a name that Inquest cannot chain, so Proxmox's buttons and "
-            "backups may fail; use only letters, digits, `.`, `_` and `-`");
+        vm.notes.push_back(
+            {"its own hook script has a name that Inquest cannot chain, so Proxmox's buttons and "
+             "backups may fail",
+             "use only letters, digits, `.`, `_` and `-`"});
     return vm;
 }
 
@@ -329,9 +334,10 @@ std::string mount_point(const Keys& storage) {
     return is_mount ? value_of(storage, "path") : "";
 }
 
-std::string ha_conflict(const Survey& cluster, const std::string& id) {
-    return "Proxmox's HA manages it; see `inquest import proxmox`, or run `ha-manager remove " +
-           std::string(cluster.guest(id).kind().ha_type) + ":" + id + "`";
+domain::Defect ha_conflict(const Survey& cluster, const std::string& id) {
+    return {"Proxmox's HA manages it", "see `inquest import proxmox`, or run `ha-manager remove " +
+                                           std::string(cluster.guest(id).kind().ha_type) + ":" +
+                                           id + "`"};
 }
 
 }  // namespace inquest::proxmox

@@ -1,6 +1,7 @@
 // Judges whether a VM or a container of Proxmox VE can fail over. Pure.
 #pragma once
 
+#include "vmguard/domain/defect.hpp"
 #include "vmguard/domain/rbd_image.hpp"
 #include "vmguard/domain/summary.hpp"
 #include "vmguard/proxmox/config/survey.hpp"
@@ -15,9 +16,9 @@ namespace inquest::proxmox {
 /// Each finding has `; ` in front of its remedy.
 struct Assessment {
     domain::Summary summary;
-    std::vector<std::string> ties{};      ///< it must not, or cannot, start on another node
-    std::vector<std::string> problems{};  ///< these, and others for which it is not guarded
-    std::vector<std::string> notes{};
+    std::vector<domain::Defect> ties{};      ///< it must not, or cannot, start on another node
+    std::vector<domain::Defect> problems{};  ///< these, and others for which it is not guarded
+    std::vector<domain::Defect> notes{};
     std::set<std::string> bridges{};
     std::set<std::string> storages{};
     std::vector<std::string> devices{};  ///< passed through
@@ -39,6 +40,6 @@ bool is_cached(const domain::Disk& disk);
 /// The folder that must be mounted for this storage; empty: none.
 std::string mount_point(const Keys& storage);
 
-std::string ha_conflict(const Survey& cluster, const std::string& id);
+domain::Defect ha_conflict(const Survey& cluster, const std::string& id);
 
 }  // namespace inquest::proxmox

@@ -54,6 +54,11 @@ MoveFailure migration_failure(const std::string& output, const std::string& targ
     return {is_final ? Cause::needs_restart : Cause::error, why};
 }
 
+bool says_unreachable(std::string_view output) {
+    return has_any(output, {"Can't connect to destination address", "get_migration_ip",
+                            "failed to get ip for node"});
+}
+
 bool names_missing_thing(std::string_view message) {
     return has_any(message, {"does not exist",
                              "is not available on node",

@@ -16,6 +16,9 @@ struct MoveFailure {
 /// From the whole output of a `qm migrate` to `target` that has not moved the VM.
 MoveFailure migration_failure(const std::string& output, const std::string& target);
 
+/// True if `qm migrate` has not reached the target by ssh, so that another path may help.
+bool says_unreachable(std::string_view output);
+
 /// Does the message of a failed start name something that the node lacks?
 bool names_missing_thing(std::string_view message);
 

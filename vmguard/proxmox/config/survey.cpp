@@ -41,7 +41,11 @@ Survey read_all(const std::function<bool(const std::string&)>& wanted) {
     const json nodes = members.value("nodelist", json::object());
     for (const auto& [name, node] : nodes.items()) {
         if (node.value("online", 0) != 0) found.online.insert(name);
+        found.addresses[name] = node.value("ip", "");
     }
+    const Keys datacenter = parse_vm_file(read_pve("/etc/pve/datacenter.cfg", Missing::is_empty));
+    found.migration_network =
+        value_of(parse_options(value_of(datacenter, "migration"), "type"), "network");
     struct stat link {};
     found.is_quorate = ::lstat("/etc/pve/local", &link) == 0 && (link.st_mode & S_IWUSR) != 0;
     found.nodes = parse_corosync_nodes(read_pve("/etc/pve/corosync.conf", Missing::is_empty));

@@ -33,6 +33,8 @@ struct Survey {
     std::set<std::string> in_ha;                ///< the IDs that pve-ha-manager manages
     std::set<std::string> migratable_mappings;  ///< of PCI devices that can migrate live
     Keys folder_mappings;                       ///< the paths on this node, by their names
+    Keys addresses{};                           ///< where ssh reaches each node
+    std::string migration_network{};            ///< of datacenter.cfg; empty: it names none
 
     /// An empty one where there is none.
     const Guest& guest(const std::string& id) const;

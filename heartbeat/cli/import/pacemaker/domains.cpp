@@ -4,6 +4,7 @@
 #include "heartbeat/config/duration.hpp"
 #include "heartbeat/core/cluster/service_options.hpp"
 #include "heartbeat/core/cluster/vm_state.hpp"
+#include "heartbeat/vm_options/values.hpp"
 
 #include <fmt/format.h>
 
@@ -118,7 +119,7 @@ class DomainReader {
         auto timeout = resource_.operations.take(operation + " timeout", parse_time);
         if (!timeout) timeout = parse_time(cib_.operation_defaults.get("timeout"));
         if (!timeout || *timeout == Duration::zero()) return "";
-        const Duration bounded = std::clamp<Duration>(*timeout - reserve, 1s, 24h);
+        const Duration bounded = std::clamp<Duration>(*timeout - reserve, 1s, shutdown_timeout_max);
         if (*timeout - reserve > bounded) notes_.differs(id_, "A timeout is shortened to 24h.");
         return config::duration_text(std::chrono::ceil<std::chrono::seconds>(bounded));
     }
@@ -144,8 +145,9 @@ class DomainReader {
         const Duration window = resource_.meta.take("failure-timeout", parse_time).value_or(0s);
         const std::size_t restarts = static_cast<std::size_t>(threshold) * scores_.size() - 1;
         vm.max_restarts = fmt::format(
-            "{}/{}", std::min(restarts, vm_failures_max - 1),
-            config::duration_text(window < 1s ? 1h : std::min<Duration>(window, 365 * 24h)));
+            "{}/{}", std::min(restarts, vm_options::restarts_max),
+            config::duration_text(
+                window < 1s ? 1h : std::min<Duration>(window, vm_options::restart_window_max)));
     }
 
     void report_other_settings() {

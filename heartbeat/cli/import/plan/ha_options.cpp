@@ -2,6 +2,7 @@
 
 #include "heartbeat/core/cluster/service_options.hpp"
 #include "heartbeat/core/settings/text_format.hpp"
+#include "heartbeat/vm_options/values.hpp"
 
 #include <fmt/format.h>
 
@@ -12,13 +13,13 @@
 namespace inquest::cli::importing {
 namespace {
 
-constexpr std::uint64_t day_seconds = 24 * 60 * 60;
+constexpr std::uint64_t day_seconds = shutdown_timeout_max / std::chrono::seconds(1);
 /// Order 0 gets this priority. A VM without an order keeps priority 0, and starts last in both.
 constexpr std::uint64_t first_priority = 1000;
-constexpr std::uint64_t default_restarts = 3;
+constexpr std::uint64_t default_restarts = RestartLimit{}.most;
 
-void add_option(Item& item, const std::string& flag, const std::string& value) {
-    item.options.insert(item.options.end(), {flag, value});
+void add_option(Item& item, const std::string& name, const std::string& value) {
+    item.options.insert(item.options.end(), {vm_options::option_named(name).flag(), value});
 }
 
 std::optional<Startup> startup_of(const HaCluster& ha, const std::string& id) {
@@ -33,9 +34,10 @@ void map_restarts(const Section& resource, Item& item) {
         return std::min<std::uint64_t>(retries, 1000) + 1;
     };
     const std::uint64_t retries = tries("max_restart") * tries("max_relocate") - 1;
-    const auto restarts = std::clamp<std::uint64_t>(retries, default_restarts, vm_failures_max - 1);
+    const auto restarts =
+        std::clamp<std::uint64_t>(retries, default_restarts, vm_options::restarts_max);
     if (restarts != default_restarts)
-        add_option(item, "--max-restarts", fmt::format("{}/1h", restarts));
+        add_option(item, "max_restarts", fmt::format("{}/1h", restarts));
     if (restarts != retries)
         item.notes.push_back(fmt::format(
             "max_restart and max_relocate allow {} retries of a start; Inquest allows {} failures "
@@ -70,8 +72,8 @@ Words map_preference(Tiers tiers, bool has_failback, Item& item) {
         item.notes.push_back(fmt::format("only {} nodes can be preferred", preferred_nodes_max));
         preferred.resize(preferred_nodes_max);
     }
-    add_option(item, "--prefer", join(preferred, ","));
-    if (has_failback) add_option(item, "--failback", "on");
+    add_option(item, "prefer", join(preferred, ","));
+    if (has_failback) add_option(item, "failback", "on");
     if (has_ties && has_failback)
         item.notes.emplace_back(
             "equal priorities have no counterpart: it also fails back among those nodes");
@@ -103,9 +105,9 @@ OptionMapper::OptionMapper(const HaCluster& ha, const InquestView& inquest, Word
     std::map<std::string, std::set<std::string>> taken;
     for (const Rule& rule : rules_) {
         std::string& flag =
-            flags_.emplace_back(rule.kind == Rule::Kind::together ? "--together" : "");
+            flags_.emplace_back(rule.kind == Rule::Kind::together ? "together" : "");
         if (rule.kind != Rule::Kind::apart) continue;
-        for (const char* candidate : {"--group", "--spread"}) {
+        for (const char* candidate : {"group", "spread"}) {
             std::set<std::string>& members = taken[candidate];
             const auto is_taken = [&](const std::string& one) { return members.contains(one); };
             if (std::ranges::any_of(rule.resources, is_taken)) continue;
@@ -153,7 +155,7 @@ std::string OptionMapper::map_nodes(const Rule& rule, const Section& resource, I
         tiers[priority].push_back(node);
         allowed.push_back(node);
     }
-    if (rule.is_strict && !allowed.empty()) add_option(item, "--nodes", join(allowed, ","));
+    if (rule.is_strict && !allowed.empty()) add_option(item, "nodes", join(allowed, ","));
     // Where no other node is possible, the lowest tier needs no mention.
     if (!tiers.empty() && (rule.is_strict || allowed.size() == inquest_.hosts.size()))
         tiers.erase(std::prev(tiers.end()));
@@ -172,7 +174,7 @@ void OptionMapper::map_affinity(std::size_t index, Item& item) const {
     // The prefix keeps a rule named `none` from clearing the option.
     const std::string name = "ha-" + rule.name;
     add_option(item, flag, name.size() <= name_bytes_max ? name : fmt::format("ha.{}", index));
-    if (flag != "--group")
+    if (flag != "group")
         item.notes.push_back(rule.title() + " becomes a wish, which never keeps the VM down");
     Words left;
     for (const std::string& other : rule.resources) {
@@ -187,14 +189,14 @@ void OptionMapper::map_startup(Item& item) const {
     const auto startup = startup_of(ha_, item.vm);
     if (!startup) return item.notes.push_back("its `startup` is invalid, and is left out");
     if (startup->down_seconds > 0)
-        add_option(item, "--shutdown-timeout",
+        add_option(item, "shutdown_timeout",
                    fmt::format("{}s", std::min(startup->down_seconds, day_seconds)));
     if (!startup->order) {
         if (startup->up_seconds > 0)
             item.notes.emplace_back("a startup delay without an order has no counterpart");
         return;
     }
-    add_option(item, "--priority",
+    add_option(item, "priority",
                std::to_string(first_priority - std::min(*startup->order, first_priority - 1)));
     // Only the nearest earlier order with a delay counts: its VMs wait for the ones before.
     std::optional<std::uint64_t> nearest;

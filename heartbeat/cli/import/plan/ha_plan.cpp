@@ -88,8 +88,8 @@ std::string first_obstacle(std::initializer_list<std::string> obstacles) {
 std::string unfit_obstacle(const HaCluster& ha, Item& item) {
     proxmox::Assessment assessment = proxmox::assess(ha.survey, item.vm);
     std::erase(assessment.problems, proxmox::ha_conflict(ha.survey, item.vm));
-    item.notes.insert(item.notes.end(), assessment.notes.begin(), assessment.notes.end());
-    return join(assessment.problems, "; ");
+    for (const domain::Defect& note : assessment.notes) item.notes.push_back(note.line());
+    return join(domain::defect_lines(assessment.problems), "; ");
 }
 
 Item plan_guarded(const HaCluster& ha, const InquestView& inquest, Item item) {
@@ -140,10 +140,12 @@ Item plan_resource(const HaCluster& ha, const InquestView& inquest, const Option
 std::string guarded_obstacle(const InquestView& inquest, const Item& item) {
     const InquestView::Vm& vm = *inquest.vm(item.vm);
     if (vm.is_moving) return "it is moving; wait";
-    const bool is_settled = vm.is_wanted ? (vm.state == "running" || vm.state == "paused") &&
-                                               vm.owner == lower_case(item.node)
-                                         : vm.state == "stopped";
-    if (!is_settled) return "its state is " + vm.state + "; see `inquest explain " + item.vm + "`";
+    const bool is_settled =
+        vm.is_wanted ? (vm.state == api::VmState::running || vm.state == api::VmState::paused) &&
+                           vm.owner == lower_case(item.node)
+                     : vm.state == api::VmState::stopped;
+    if (!is_settled)
+        return "its state is " + vm.state.text() + "; see `inquest explain " + item.vm + "`";
     return host_obstacle(inquest, item.node);
 }
 

@@ -1,6 +1,8 @@
 // What an import would do, or has done. It is the same for each cluster manager.
 #pragma once
 
+#include "heartbeat/api/vms.hpp"
+
 #include <cstdint>
 #include <map>
 #include <string>
@@ -77,7 +79,7 @@ struct Plan {
 struct InquestView {
     struct Vm {
         std::string owner{};
-        std::string state{};
+        api::Word<api::VmState> state{};
         bool is_wanted = false;  ///< it should run
         bool is_moving = false;
         Words after{};

@@ -47,7 +47,7 @@ TEST_CASE("an opaque path may fail only with the switch of its fate") {
         const Flow flow{"ovs", "n1", "n2"};
         Sample before = recorded_sample("healthy");
         before.paths.push_back({.name = "ovs",
-                                .kind = "udp",
+                                .kind = PathKind::udp,
                                 .fate = shares_fate ? "sw-a" : "sw-c",
                                 .is_opaque = true});
         before.flows[flow] = FlowState::up;

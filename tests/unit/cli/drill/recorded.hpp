@@ -3,6 +3,7 @@
 #pragma once
 
 #include "heartbeat/cli/drill/sample.hpp"
+#include "heartbeat/cli/text/reply.hpp"
 
 #include <fstream>
 #include <string>
@@ -22,7 +23,10 @@ struct RecordedReplies {
         }
     }
 
-    Sample sample() const { return read_sample(status, wiring); }
+    Sample sample() const {
+        return read_sample(api::parse<api::Status>(line(status)).value(),
+                           api::parse<api::Paths>(line(wiring)).value());
+    }
 };
 
 inline Sample recorded_sample(const std::string& name) { return RecordedReplies(name).sample(); }

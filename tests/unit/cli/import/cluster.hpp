@@ -45,7 +45,7 @@ struct TestCluster {
         ha.survey.guests.at(id).node = ha.status.services.at("vm:" + id).node = node;
     }
 
-    void guard(const std::string& id) { inquest.vms[id] = {"n1", "running", true}; }
+    void guard(const std::string& id) { inquest.vms[id] = {"n1", api::VmState::running, true}; }
 
     static Item find(const Plan& plan, const std::string& id) {
         const auto found = std::ranges::find(plan.items, id, &Item::vm);

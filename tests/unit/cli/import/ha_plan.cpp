@@ -145,7 +145,8 @@ TEST_CASE("the way back takes imported VMs that are at rest") {
         expect(changed.undone("101"), Action::blocked, why);
     };
     blocks("moving", [](TestCluster& c) { c.inquest.vms["101"].is_moving = true; });
-    blocks("inquest explain 101", [](TestCluster& c) { c.inquest.vms["101"].state = "unknown"; });
+    blocks("inquest explain 101",
+           [](TestCluster& c) { c.inquest.vms["101"].state = api::VmState::unknown; });
     blocks("inquest explain 101", [](TestCluster& c) { c.inquest.vms["101"].is_wanted = false; });
     blocks("inquest explain 101", [](TestCluster& c) { c.inquest.vms["101"].owner = "n2"; });
     blocks("silent", [](TestCluster& c) { c.ha.wall_seconds = 61; });
@@ -206,7 +207,7 @@ TEST_CASE("a switch is unfinished until a guest that has crashed in it is starte
     CHECK(unfinished() == Words{"101"});
     cluster.guard("101");
     CHECK(unfinished().empty());
-    cluster.inquest.vms["101"] = {"", "stopped"};
+    cluster.inquest.vms["101"] = {"", api::VmState::stopped};
     CHECK(unfinished() == Words{"101"});
     for (const Record& record : {Record{Step::importing, "stopped"}, Record{Step::imported}}) {
         cluster.ha.records["101"] = record;

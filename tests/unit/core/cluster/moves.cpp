@@ -93,8 +93,8 @@ TEST_CASE(
     "options: they change without the definition, and stay-off stops a VM that was shut down") {
     Owned cluster;
     VmGuarded options{.uuid = uuid(1), .name = "vm1", .keeps_definition = true};
-    set_on_shutdown(options.settings, OnShutdown::stay_off);
-    set_migration_timeout(options.settings, 90s);
+    set_option(options.settings, "on_shutdown", "stay-off");
+    set_option(options.settings, "migration_timeout_s", "90");
     cluster.accept(options);
     CHECK(cluster.vm(1).settings.definition.text() == "<domain/>");
     CHECK(cluster.vm(1).settings.memory_mib == 1024);

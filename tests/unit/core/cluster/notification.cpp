@@ -1,4 +1,4 @@
-// The notification targets in the ledger.
+// The notification targets and the mutes in the ledger.
 #include "tests/unit/core/cluster/vm_states.hpp"
 
 #include <doctest/doctest.h>
@@ -21,6 +21,24 @@ TEST_CASE("notification targets: set, replaced and removed, from level 3 on and 
     CHECK(told.tell(NotifyTarget{"t0", "b"}) == EntryRefusal::none);
     CHECK(told.tell(NotifyTarget{"t0", ""}) == EntryRefusal::none);
     CHECK(told.tell(NotifyTarget{"t0", ""}) == EntryRefusal::already);
+}
+
+TEST_CASE("mutes: set, replaced, ended and expired, from level 4 on and up to the limit") {
+    auto told = test::fenced_cluster(3);
+    const auto mute = [&](const std::string& subject, std::int64_t now, std::uint32_t length) {
+        return told.tell(FindingMuted{"path-down", subject, "alice", now, length});
+    };
+    told.state.level = 3;
+    CHECK(mute("0", 100, 60) == EntryRefusal::old_level);
+    told.state.level = 4;
+    for (std::size_t i = 0; i < mutes_max; ++i)
+        CHECK(mute(std::to_string(i), 100, 60) == EntryRefusal::none);
+    CHECK(mute("more", 159, 60) == EntryRefusal::no_room);
+    CHECK(mute("0", 100, 600) == EntryRefusal::none);
+    CHECK(mute("1", 100, 0) == EntryRefusal::none);
+    CHECK(told.state.mutes.size() == mutes_max - 1);
+    CHECK(mute("more", 160, 60) == EntryRefusal::none);
+    CHECK(told.state.mutes.size() == 2);
 }
 
 }  // namespace inquest::notification_test

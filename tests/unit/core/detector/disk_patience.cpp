@@ -40,7 +40,7 @@ class Ears {
         return evidence_.path(path.value).status.state;
     }
     double loss(PathId path) const {
-        return evidence_.path(path.value).quality.recent_loss().ratio(0);
+        return evidence_.path(path.value).quality.recent_loss().ratio();
     }
     Instant late_after(PathId path) const {
         return evidence_.path(path.value).detector->late_after();

@@ -15,22 +15,19 @@ using namespace std::chrono_literals;
 TEST_SUITE("core.quality") {
     TEST_CASE("loss is what did not come of what was due") {
         LossMeter meter;
-        CHECK(meter.ratio(0) == 0.0);
-        CHECK(meter.ratio(5) == 1.0);
+        CHECK(meter.ratio() == 0.0);
         for (int i = 0; i < 100; ++i) meter.heard(1);
-        CHECK(meter.ratio(0) == 0.0);
+        CHECK(meter.ratio() == 0.0);
         for (int i = 0; i < 50; ++i) meter.heard(2);  // every other one is missing
-        CHECK(meter.ratio(0) == doctest::Approx(50.0 / 200.0));
-        CHECK(meter.ratio(50) == doctest::Approx(100.0 / 250.0));
-        CHECK(meter.ratio(~std::uint64_t{0}) < 1.0);
+        CHECK(meter.ratio() == doctest::Approx(50.0 / 200.0));
     }
 
     TEST_CASE("old losses are forgotten, one long gap is not the whole truth") {
         LossMeter meter;
         meter.heard(1'000'000'000);
-        CHECK(meter.ratio(0) > 0.9);
+        CHECK(meter.ratio() > 0.9);
         for (int i = 0; i < 2000; ++i) meter.heard(1);
-        CHECK(meter.ratio(0) < 0.01);
+        CHECK(meter.ratio() < 0.01);
     }
 
     TEST_CASE("steady loss is measured well enough for a person") {
@@ -45,8 +42,8 @@ TEST_SUITE("core.quality") {
             meter.heard(steps);
             steps = 1;
         }
-        CHECK(meter.ratio(0) > 0.10);
-        CHECK(meter.ratio(0) < 0.30);
+        CHECK(meter.ratio() > 0.10);
+        CHECK(meter.ratio() < 0.30);
     }
 
     TEST_CASE("an echo becomes a round trip, without the time that the peer held it") {

@@ -1,5 +1,6 @@
 // A node that is gone, and a network that is gone: the first must be told in time, and the second
 // must never be taken for it.
+#include "heartbeat/core/detector/fault_side.hpp"
 #include "tests/unit/core/node/cluster.hpp"
 
 #include <doctest/doctest.h>
@@ -173,6 +174,51 @@ TEST_SUITE("core.lost_nodes") {
             CHECK(path.loss > 0.10);
             CHECK(path.loss < 0.30);
         }
+    }
+
+    TEST_CASE("a dead path loses all, and a dead peer is no loss of a path") {
+        Cluster cluster({.nodes = 3, .paths = 2});
+        const auto loss = [&](std::size_t path) {
+            return cluster.report("n1").peers[0].paths[path].loss;
+        };
+        const std::string first = cluster.newest().paths[0].name;
+        cluster.run(30s);
+        double expect = 1;
+        SUBCASE("a dead switch") { cluster.switch_off(first); }
+        SUBCASE("no carrier") { cluster.unplug("n1", first); }
+        SUBCASE("a dead peer") {
+            cluster.power_off("n2");
+            expect = 0;
+        }
+        SUBCASE("a peer that was away") {
+            cluster.separate("n1", "n2");
+            cluster.separate("n3", "n2");
+            cluster.run(5s);
+            cluster.heal();
+            expect = 0;
+        }
+        cluster.run(2s);
+        CHECK(loss(0) == expect);
+        CHECK(loss(1) == 0.0);
+    }
+
+    TEST_CASE("a path that fails with all living peers, either way, points at this node") {
+        Cluster cluster({.nodes = 3, .paths = 2});
+        const std::string first = cluster.newest().paths[0].name;
+        const auto fails = [&](const char* name) {
+            cluster.run(2s);
+            const Node& node = cluster.node(name);
+            return fails_with_all_peers(0, node.matrix(), node.roster(), node.next_deadline());
+        };
+        CHECK_FALSE(fails("n1"));
+        cluster.cut("n1", "n2", first);
+        CHECK_FALSE(fails("n1"));
+        cluster.cut("n1", "n3", first);
+        CHECK(fails("n1"));
+        CHECK_FALSE(fails("n2"));
+        cluster.power_off("n2");
+        cluster.power_off("n3");
+        CHECK_FALSE(fails("n1"));
     }
 
     TEST_CASE("jitter of half an interval blurs no verdict, and a loss is still told in time") {

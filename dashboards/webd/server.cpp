@@ -1,0 +1,182 @@
+#include "dashboards/webd/server.hpp"
+
+#include "dashboards/webd/visitor.hpp"
+#include "heartbeat/service/failure.hpp"
+#include "heartbeat/service/fair_share.hpp"
+
+#include <boost/asio/ip/address.hpp>
+#include <boost/asio/steady_timer.hpp>
+#include <boost/beast/core/flat_buffer.hpp>
+#include <boost/beast/core/tcp_stream.hpp>
+#include <boost/beast/http.hpp>
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <chrono>
+#include <optional>
+#include <string_view>
+#include <utility>
+
+namespace inquest::web {
+namespace {
+
+using namespace std::chrono_literals;
+using boost::asio::ip::tcp;
+namespace beast = boost::beast;
+namespace http = beast::http;
+
+constexpr std::uint32_t header_bytes_max = 8 * 1024;
+/// For a request from its first byte to its last, and for the rest between two of them.
+constexpr auto request_time_max = 10s;
+constexpr auto response_time_max = 30s;
+
+/// The page is its own files and nothing else; nobody frames it.
+constexpr std::string_view policy =
+    "default-src 'self'; base-uri 'none'; form-action 'none'; frame-ancestors 'none'";
+
+constexpr const char* unknown_host =
+    "This page is not served under this host name. Add the name to `http_names` in "
+    "/etc/inquest/node.toml, and restart inquest-webd.\n";
+
+}  // namespace
+
+class Server::Session : public std::enable_shared_from_this<Session> {
+ public:
+    Session(tcp::socket socket, std::string visitor, Server& server)
+        : stream_(std::move(socket)), visitor_(std::move(visitor)), server_(server) {}
+
+    const std::string& visitor() const { return visitor_; }
+    bool awaits_answer() const { return awaits_answer_; }
+    void close() { stream_.close(); }
+
+    void read() {
+        parser_.emplace();
+        parser_->header_limit(header_bytes_max);
+        parser_->body_limit(std::uint64_t{0});
+        stream_.expires_after(request_time_max);
+        http::async_read(stream_, buffer_, *parser_,
+                         [self = shared_from_this()](beast::error_code error, std::size_t) {
+                             self->take(error);
+                         });
+    }
+
+ private:
+    void take(beast::error_code error) {
+        if (error) return refuse(error);
+        const auto& request = parser_->get();
+        const bool is_head = request.method() == http::verb::head;
+        if (request.method() != http::verb::get && !is_head)
+            return write({405, "text/plain", "this server is read-only\n"});
+        const std::string_view target(request.target().data(), request.target().size());
+        const auto host = request[http::field::host];
+        if (!server_.hosts_.allows({host.data(), host.size()}, target))
+            return write({421, "text/plain", unknown_host});
+        if (target == "/api/live" && !is_head)
+            return server_.live_.join(std::move(stream_), visitor_);
+        awaits_answer_ = true;
+        const Reply reply = [self = shared_from_this()](Response response) {
+            self->awaits_answer_ = false;
+            self->write(std::move(response));
+        };
+        server_.site_.answer(target, reply, visitor_);
+    }
+
+    /// What is no HTTP gets one answer; who has gone, or took too long, gets none.
+    void refuse(beast::error_code error) {
+        const bool is_http_error =
+            error.category() == make_error_code(http::error::bad_method).category();
+        if (!is_http_error || error == http::error::end_of_stream) return;
+        const bool is_long = error == http::error::header_limit ||
+                             error == http::error::body_limit ||
+                             error == http::error::buffer_overflow;
+        parser_.emplace();  // nothing of it is believed, nor that the connection may stay
+        is_last_ = true;
+        write({is_long ? 431U : 400U, "text/plain", "unsupported request\n"});
+    }
+
+    void write(Response response) {
+        const auto& request = parser_->get();
+        response_ = {};
+        response_.result(response.status);
+        response_.version(11);
+        response_.keep_alive(!is_last_ && request.keep_alive());
+        response_.set(http::field::content_type, response.type);
+        response_.set(http::field::cache_control, "no-store");
+        response_.set("Content-Security-Policy", policy);
+        response_.set("X-Content-Type-Options", "nosniff");
+        response_.set("Referrer-Policy", "no-referrer");
+        if (response.status == 405) response_.set(http::field::allow, "GET, HEAD");
+        response_.content_length(response.body.size());
+        if (request.method() != http::verb::head) response_.body() = std::move(response.body);
+        stream_.expires_after(response_time_max);
+        http::async_write(stream_, response_,
+                          [self = shared_from_this()](beast::error_code error, std::size_t) {
+                              if (!error && self->response_.keep_alive()) return self->read();
+                              beast::error_code ignored;
+                              self->stream_.socket().shutdown(tcp::socket::shutdown_send, ignored);
+                          });
+    }
+
+    beast::tcp_stream stream_;
+    std::string visitor_;
+    Server& server_;
+    beast::flat_buffer buffer_{header_bytes_max};
+    std::optional<http::request_parser<http::empty_body>> parser_;
+    http::response<http::string_body> response_;
+    bool awaits_answer_ = false;
+    bool is_last_ = false;
+};
+
+Server::Server(boost::asio::io_context& io, const config::HttpEndpoint& endpoint, HostCheck hosts,
+               Site& site, Live& live)
+    : listening_(io), hosts_(std::move(hosts)), site_(site), live_(live) {
+    boost::system::error_code error;
+    const tcp::endpoint here(boost::asio::ip::make_address(endpoint.address), endpoint.port);
+    listening_.open(here.protocol(), error);
+    if (!error) listening_.set_option(tcp::acceptor::reuse_address(true), error);
+    if (!error) listening_.bind(here, error);
+    if (!error) listening_.listen(tcp::acceptor::max_listen_connections, error);
+    if (error)
+        throw service::Failure(
+            fmt::format("{}: {}: set another `http` in node.toml, unless inquest-webd runs already",
+                        to_text(endpoint), error.message()));
+    accept();
+}
+
+void Server::accept() {
+    listening_.async_accept([this](boost::system::error_code error, tcp::socket socket) {
+        if (error == boost::asio::error::operation_aborted) return;
+        if (error) return backoff_.retry_later(error.value(), [this] { accept(); });
+        admit(std::move(socket));
+        accept();
+    });
+}
+
+void Server::admit(tcp::socket socket) {
+    std::string visitor = visitor_of(socket);
+    if (!make_room(visitor)) return;
+    const auto session = std::make_shared<Session>(std::move(socket), std::move(visitor), *this);
+    sessions_.push_back(session);
+    session->read();
+}
+
+/// The visitor with the most connections loses the oldest. That may be the newcomer itself: a proxy
+/// is one visitor, and its slow clients must not lock out the rest.
+bool Server::make_room(const std::string& visitor) {
+    std::erase_if(sessions_, [](const auto& one) { return one.expired(); });
+    if (sessions_.size() < connections_max) return true;
+    const auto owner_of = [](const auto& one) { return one.lock()->visitor(); };
+    auto loser = service::over_fair_share(sessions_, visitor, owner_of);
+    if (loser == sessions_.end()) {
+        const bool is_new = std::ranges::count(sessions_, visitor, owner_of) == 0;
+        loser = std::ranges::find_if(sessions_, [&](const auto& one) {
+            return !one.lock()->awaits_answer() && (is_new || owner_of(one) == visitor);
+        });
+    }
+    if (loser == sessions_.end()) return false;
+    loser->lock()->close();
+    sessions_.erase(loser);
+    return true;
+}
+
+}  // namespace inquest::web

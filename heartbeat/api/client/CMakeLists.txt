@@ -1,0 +1,1 @@
+inquest_module(inquest_api_client COLD USES inquest_api inquest_service)

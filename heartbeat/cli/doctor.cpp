@@ -1,0 +1,210 @@
+#include "heartbeat/cli/doctor.hpp"
+
+#include "heartbeat/api/doctor.hpp"
+#include "heartbeat/cli/client/asking.hpp"
+#include "heartbeat/cli/client/event_reading.hpp"
+#include "heartbeat/cli/client/permissions.hpp"
+#include "heartbeat/cli/client/terminal.hpp"
+#include "heartbeat/cli/commands/bmc_loss.hpp"
+#include "heartbeat/cli/commands/bmc_port.hpp"
+#include "heartbeat/cli/commands/ceph_host.hpp"
+#include "heartbeat/cli/commands/host_checks.hpp"
+#include "heartbeat/cli/commands/local_checks.hpp"
+#include "heartbeat/cli/commands/migration_host.hpp"
+#include "heartbeat/cli/commands/notify.hpp"
+#include "heartbeat/cli/commands/proxmox_host.hpp"
+#include "heartbeat/cli/commands/watchdog_checks.hpp"
+#include "heartbeat/cli/import/import.hpp"
+#include "heartbeat/cli/panic_check.hpp"
+#include "heartbeat/cli/text/doctor_findings.hpp"
+#include "heartbeat/cli/text/doctor_text.hpp"
+#include "heartbeat/cli/text/fence_status_text.hpp"
+#include "heartbeat/cli/text/health_text.hpp"
+#include "heartbeat/cli/text/lldp.hpp"
+#include "heartbeat/cli/text/subnet_managers.hpp"
+#include "heartbeat/config/files.hpp"
+#include "heartbeat/health/host/asking.hpp"
+#include "heartbeat/health/host/machine.hpp"
+#include "heartbeat/reboot_reason/wall.hpp"
+#include "heartbeat/service/program_output.hpp"
+#include "heartbeat/watchdog/trust.hpp"
+
+#include <algorithm>
+#include <chrono>
+#include <cstdlib>
+#include <unistd.h>
+#include <vector>
+
+namespace inquest::cli {
+namespace {
+
+/// inquest-notifyd sets this variable. Its checks must change nothing, and nobody reads their rows.
+bool is_unattended() { return std::getenv("INQUEST_UNATTENDED") != nullptr; }
+
+void add_rows(api::Checks& checks, const api::Checks& more) {
+    checks.insert(checks.end(), more.begin(), more.end());
+}
+
+/// At which switches this node's paths end, where lldpd listens.
+void add_switches(const api::Paths& paths, api::Checks& checks) {
+    const service::ProgramOutput answer = service::output_of(
+        {"lldpcli", "-f", "json0", "show", "neighbors"}, std::chrono::seconds(2));
+    if (answer.is_late)
+        checks.push_back(api::Check{"lldpd", api::Check::warning,
+                                    "lldpd does not answer, so shared switches cannot be detected",
+                                    "run `systemctl restart lldpd`"});
+    // Without lldpd the check does not apply; only a running one has this socket.
+    else if (::access("/run/lldpd.socket", F_OK) == 0 &&
+             (answer.has_failed || !parse_reply(answer.text)))
+        checks.push_back(api::Check{"lldpd", api::Check::warning,
+                                    "lldpcli has failed, so shared switches cannot be detected",
+                                    "see `lldpcli show neighbors`"});
+    if (answer.text.empty()) return;
+    add_rows(checks, switch_checks(switch_ports(answer.text), paths));
+}
+
+void add_subnet_managers(const api::Paths& paths, api::Checks& checks) {
+    const auto saquery = [](const std::vector<std::string>& arguments) {
+        std::vector<const char*> words{"saquery"};
+        for (const std::string& argument : arguments) words.push_back(argument.c_str());
+        const service::ProgramOutput answer =
+            service::output_of(words, std::chrono::seconds(10), service::Errors::kept);
+        return answer.is_late ? std::nullopt : std::optional(answer.text);
+    };
+    add_rows(checks, subnet_manager_checks(paths, saquery));
+}
+
+void add_fence_device_checks(const config::HostConfig& host, const api::Status& status,
+                             api::Checks& checks) {
+    if (host.cluster.devices.empty()) return;
+    for (const api::ContradictedDevice& one : status.contradicted) {
+        const bool was_false = one.evidence == Contradiction::Evidence::false_fence;
+        checks.push_back({"fencing of " + one.node, api::Check::warning, one.what, one.remedy,
+                          was_false ? "false-fence" : "fence-device-wrong"});
+    }
+    for (const api::CutOffMachine& one : status.removed_machines)
+        checks.push_back({"fencing of " + one.node, api::Check::warning, one.what, one.remedy,
+                          "removed-machine"});
+    add_rows(checks, false_power_offs(status, host.cluster.devices));
+    add_rows(checks, bmc_loss_warnings(host, status));
+}
+
+/// inquestd has read node.toml at its start, and does not know of a later `trusted_because`.
+void advise_reboot_for_trust(api::Checks& checks) {
+    for (api::Check& check : checks) {
+        if (check.name == "watchdog" && check.state == api::Check::warning)
+            check.remedy = watchdog::reboot_for_trust;
+    }
+}
+
+api::Checks checks_without_daemon(const Command& command, const Findings& of_files) {
+    api::Checks checks = findings_checks(of_files);
+    add_rows(checks, host_checks(host_signs()));
+    for (const api::Finding& fault : health::machine_findings(command.run, "this node"))
+        checks.push_back(
+            {"this machine", api::Check::warning, fault.cause, fault.remedy, fault.code});
+    if (is_ordinary_user(command.etc)) {
+        checks.push_back({"needs root", api::Check::skipped,
+                          "keys, certificates, fence agents, notifications, netconsole, switches, "
+                          "InfiniBand, Ceph and Proxmox VE",
+                          "run `inquest doctor` as root to check these too"});
+    } else {
+        add_rows(checks, proxmox_checks(!is_unattended()));
+        add_panic_check(command.etc, checks);
+    }
+    return checks;
+}
+
+void add_checks_with_daemon(const Command& command, const api::Status& status,
+                            api::Checks& checks) {
+    add_listener_check(command.etc, checks);
+    if (const auto host = config::read_folder(command.etc)) {
+        if (is_trusted_after_reboot(*host, status)) advise_reboot_for_trust(checks);
+        add_fence_device_checks(*host, status, checks);
+    }
+    if (is_ordinary_user(command.etc)) return;
+    add_notify_checks(command, checks);
+    if (const auto paths = api::ask<api::Paths>(command.run)) {
+        add_switches(*paths, checks);
+        add_subnet_managers(*paths, checks);
+    }
+    add_ceph_checks(command, checks);
+    add_migration_checks(command, checks);
+    importing::add_unfinished_check(command, checks);
+    if (const std::string shared = is_unattended() ? "" : bmc_port_here(command); !shared.empty())
+        checks.push_back({"BMC port", api::Check::ok, shared});
+}
+
+/// A daemon before release 0.5 refuses the request as wrong usage.
+void share_checks(const Command& command, const api::HostReport& report) {
+    const auto taken =
+        api::ask_text(command.run, {.verb = wire::Verb::checked, .findings = api::to_json(report)});
+    if (!taken && taken.error().exit != wire::Exit::usage)
+        say("note: the cluster's list lacks this check: " + clean(taken.error().error.why) + "\n");
+}
+
+/// The counters keep the daemon's own fields.
+std::string doctor_json(const api::Answer<api::Doctor>& doctor, const api::Health& list) {
+    const Json reply = parse_reply(doctor.json).value_or(Json::object());
+    return line({{"checks", Json::parse(api::to_json(doctor.checks))},
+                 {"refused", object_of(reply, "refused")},
+                 {"bus", object_of(reply, "bus")},
+                 {"health", Json::parse(api::to_json(list))}}) +
+           "\n";
+}
+
+}  // namespace
+
+/// inquestd restores only a file that it cannot read, not one whose devices lack a password here.
+void note_restorable_config(const Command& command) {
+    const auto host = config::read_folder(command.etc);
+    if (host) return;
+    const auto is_restorable = [](const config::Complaint& one) {
+        return one.severity == config::Severity::error && one.file.ends_with("cluster.toml");
+    };
+    std::error_code hidden;
+    if (std::ranges::any_of(host.error(), is_restorable) &&
+        std::filesystem::exists(command.etc / "cluster.toml", hidden) &&
+        std::filesystem::exists(command.state / "ledger.db", hidden))
+        say("note: if cluster.toml is damaged, restart inquestd, which restores it\n");
+}
+
+wire::Exit run_doctor(const Command& command) {
+    if (const auto why = no_node_here(command)) return refused(*why);
+    const Findings of_files = check_folder(command.etc);
+    note_restorable_config(command);
+    api::Checks checks = checks_without_daemon(command, of_files);
+    // After one request has failed, no other one waits for inquestd.
+    const auto reply = api::ask<api::Doctor>(command.run);
+    const auto status =
+        reply.and_then([&](const auto&) { return api::ask<api::Status>(command.run); });
+    auto doctor = reply.value_or(api::Answer<api::Doctor>{});
+    add_rows(checks, doctor.checks);
+    if (status) {
+        add_checks_with_daemon(command, *status, checks);
+    } else {
+        const wire::ErrorMessage& error = status.error().error;
+        checks.push_back({"inquestd", api::Check::failed, error.what + ": " + error.why,
+                          error.remedy, "daemon-silent"});
+    }
+    add_rows(checks, watchdog_checks(command.etc, command.state));
+    complete_codes(checks, status.value_or(api::Answer<api::Status>{}));
+    if (status && ::geteuid() == 0) share_checks(command, checked_report(checks, status->node));
+
+    const auto survey = status.and_then([&](const auto&) { return health::survey(command.run); });
+    const std::string node = of_files.node.empty() ? "this node" : of_files.node;
+    const api::Health list =
+        survey ? survey->list
+               : health::assess_silence(node, reboot_reason::wall_phrase(wall_now()),
+                                        survey.error().error)
+                     .list;
+    point_to_causes(checks, list);
+    doctor.checks = std::move(checks);
+    if (command.json)
+        print(doctor_json(doctor, list));
+    else if (!command.life.guided)
+        print(doctor_text(screen_here(), doctor) + "\n" + health_text(screen_here(), list));
+    return doctor_exit(doctor.checks, list);
+}
+
+}  // namespace inquest::cli

@@ -1,0 +1,89 @@
+#include "heartbeat/cli/setup/lease_choice.hpp"
+
+#include "heartbeat/cli/setup/path_proposals.hpp"
+#include "heartbeat/config/fence_agents.hpp"
+#include "heartbeat/core/cluster/storage_cover.hpp"
+#include "heartbeat/core/cluster/vm_rules.hpp"
+#include "heartbeat/core/settings/digest.hpp"
+
+#include <algorithm>
+#include <cstdint>
+#include <set>
+#include <vector>
+
+namespace inquest::cli::setup {
+namespace {
+
+bool has_one_switch(const ClusterState& state) {
+    std::set<std::string> fates;
+    for (const AgreedPath& path : state.paths) {
+        if (path.admin == Switched::on) fates.insert(path.fate);
+    }
+    return fates.size() == 1 && !may_span_switches(*fates.begin());
+}
+
+/// An unknown agent may talk to a BMC, unless its device serves several nodes.
+bool outlasts_power_cut(const FenceDevice& device) {
+    const config::AgentKind kind = config::kind_of_agent(device.agent);
+    return device.proves == FenceProof::storage || kind == config::AgentKind::outlets ||
+           (kind == config::AgentKind::unknown && device.plugs.size() > 1);
+}
+
+/// What a member's levels prove without its BMC, its watchdog or a person.
+struct DeviceProofs {
+    bool switches_off = false;
+    std::vector<std::uint64_t> cut_storages{};  ///< ascending
+};
+
+DeviceProofs proofs_without_bmc(const ClusterState& state, const AgreedMember& member) {
+    const auto works = [&](const FenceMethod& part) {
+        const FenceDevice* device = state.device(part.device);
+        return device != nullptr && outlasts_power_cut(*device) &&
+               storage_fence_gap(state, *device, member.id).empty();
+    };
+    DeviceProofs proofs;
+    for (const FenceLevel& level : member.fence.levels) {
+        if (!std::ranges::all_of(level, works)) continue;
+        for (const FenceMethod& part : level) {
+            const FenceDevice& device = *state.device(part.device);
+            if (device.proves == FenceProof::power) proofs.switches_off = true;
+            for (const std::string& storage : device.covers)
+                proofs.cut_storages.push_back(digest_of(storage));
+        }
+    }
+    std::ranges::sort(proofs.cut_storages);
+    return proofs;
+}
+
+}  // namespace
+
+LeaseChoice lease_for(const ClusterState& state, Duration usual) {
+    if (!has_one_switch(state)) return {usual};
+    LeaseChoice choice{switch_reboot_lease};
+    for (const AgreedMember& member : state.members) {
+        if (member.role == Role::witness) continue;
+        const DeviceProofs proofs = proofs_without_bmc(state, member);
+        if (proofs.switches_off) continue;
+        if (proofs.cut_storages.empty())
+            return {usual, "neither Ceph nor a power strip fences " + member.name + " by itself"};
+        for (const GuardedVm& vm : state.vms.list) {
+            if (is_allowed_on(vm, member.id) && !are_disks_fenced(proofs.cut_storages, vm))
+                return {usual, "no storage cut frees " + vm.name};
+        }
+        choice.relies_on_cut = true;
+    }
+    return choice;
+}
+
+bool may_choose_lease(const ClusterState& state) {
+    // Below level 3 an arming left no index, but the nodes opened their watchdogs.
+    const bool was_armed = state.armed == Armed::yes || state.armed_index != 0 ||
+                           std::ranges::any_of(state.members, [](const AgreedMember& member) {
+                               return member.self_fencing.has_value();
+                           });
+    // Older nodes would wait a whole lease for a deaf owner.
+    return !was_armed && state.level >= 4 &&
+           (state.timing == Timing::founding() || state.timing == slow_timing);
+}
+
+}  // namespace inquest::cli::setup

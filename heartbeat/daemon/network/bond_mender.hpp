@@ -1,0 +1,70 @@
+// Runs the rule of core/detector/bond_rule.hpp for each active-backup bond below a path, and
+// announces the guests after every change of legs, whoever made it.
+//
+// Each call to the kernel has a thread that nobody joins, because a hung driver may hold it up.
+#pragma once
+
+#include "heartbeat/base/result.hpp"
+#include "heartbeat/core/detector/bond_rule.hpp"
+#include "heartbeat/core/node/node.hpp"
+#include "heartbeat/daemon/host/journal.hpp"
+#include "heartbeat/daemon/network/links.hpp"
+#include "heartbeat/daemon/network/traffic.hpp"
+
+#include <cstdint>
+#include <future>
+#include <map>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+namespace inquest::daemon {
+
+class BondMender {
+ public:
+    struct Parts {
+        const ClusterConfig& cluster;
+        const Node& node;
+        const Links& links;
+        const Traffic& traffic;
+        Journal& journal;
+    };
+    enum class Mode : std::uint8_t { report, mend };
+
+    /// A fault that needs a person.
+    struct Trouble {
+        std::string code;  ///< of its finding
+        std::string what;
+        std::string remedy;
+    };
+
+    explicit BondMender(const Parts& parts) : parts_(parts) {}
+
+    /// Call it after each wake of the core. Returns the changes that it has ordered.
+    std::vector<netmon::LegChange> tick(Mode mode, Instant now);
+    std::optional<Trouble> trouble_of(const netmon::Link& bond) const;
+
+ private:
+    using Call = std::future<Result<void>>;
+    struct Watched {
+        BondRule rule;
+        std::optional<netmon::LinkIndex> active;  ///< nothing before the first look
+        Call changing;
+        Call announcing;
+        int announcements_left = 0;
+        Instant announce_at{};
+    };
+
+    BondReading read(const netmon::Link& bond, Instant now) const;
+    std::optional<netmon::LegChange> mend(const netmon::Link& bond, Watched& watched, Instant now);
+    void announce(const netmon::Link& bond, Watched& watched, Instant now);
+    bool is_pending(Call& call, const netmon::Link& bond, std::string_view failure);
+
+    Parts parts_;
+    std::map<netmon::LinkIndex, Watched> bonds_;
+    Mode mode_ = Mode::report;
+    Instant due_{};
+};
+
+}  // namespace inquest::daemon

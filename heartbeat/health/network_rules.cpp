@@ -1,0 +1,132 @@
+// The faults of paths, links and bonds. The findings of several nodes on one path become one item.
+// Where a rule gives no remedy, network_parts.hpp adds it, with the port or switch to check.
+#include "heartbeat/core/settings/text_format.hpp"
+#include "heartbeat/health/rules.hpp"
+
+#include <algorithm>
+#include <map>
+#include <set>
+#include <string>
+
+namespace inquest::health {
+namespace {
+
+/// The node to blame if this one has trouble with `ends` of a path. Trouble with one peer is that
+/// peer's, if another is well. Empty: either end may be at fault.
+std::string blamed_end(const api::Status& status, const std::string& path,
+                       const std::set<std::string>& ends) {
+    if (ends.size() != 1 || ends.contains(status.node)) return status.node;
+    const bool is_another_well = std::ranges::any_of(status.peers, [&](const api::Peer& peer) {
+        return is_up(peer) && !ends.contains(peer.name) &&
+               std::ranges::count(peer.paths, path, &api::PeerPath::name) > 0;
+    });
+    return is_another_well ? *ends.begin() : "";
+}
+
+void check_local_end(const std::string& self, const api::Path& path, Raised& raise) {
+    if (!path.local.good && !path.peers.empty())
+        raise("link-down", {.subject = path.name,
+                            .node = self,
+                            .what = "a link of " + path.name + " is down",
+                            .cause = path.local.reason + ", on " + self,
+                            .remedy = "Check that device and its cable."});
+    for (const api::BondLeg& leg : path.local.bond.value_or(api::Bond{}).legs) {
+        if (!leg.good)
+            raise("leg-down", {.subject = leg.name,
+                               .node = self,
+                               .what = "the bond leg " + leg.name + " is down",
+                               .cause = leg.reason + ", on " + self,
+                               .remedy = "Check its cable and its switch port."});
+    }
+    for (const api::PathPeer& peer : path.peers) {
+        if (peer.state == PathState::fresh && peer.bus && !peer.bus->up)
+            raise("bus-down",
+                  {.subject = path.name,
+                   .what = "the ledger's messages do not pass on " + path.name,
+                   .cause = self + " hears " + peer.name + ", but has no connection to it",
+                   .remedy = "Allow UDP port 7741 in the firewalls of those nodes."});
+    }
+}
+
+void check_warning(const api::Status& status, const api::PathWarning& warning, Raised& raise) {
+    const std::string subject = join(warning.paths, ",");
+    Finding finding{.subject = subject,
+                    .node = warning.peers.size() == 1 ? warning.peers.front() : status.node,
+                    .what = "a link of " + listing(warning.paths) + " is unreliable",
+                    .cause = "on " + status.node + ", " + warning.what,
+                    .remedy = warning.peers.empty() ? warning.remedy : ""};
+    if (warning.cause == api::WarningCause::mtu) {
+        finding.node = blamed_end(status, subject, {warning.peers.begin(), warning.peers.end()});
+        raise("path-mtu", std::move(finding)).what = subject + " has too small an MTU";
+    } else {
+        raise("path-unreliable", std::move(finding));
+    }
+}
+
+/// No cable explains that one peer comes and goes on all of its paths.
+bool flaps_as_a_whole(const api::Status& status, const std::string& name) {
+    const api::Peer* peer = find_peer(status, name);
+    return peer != nullptr && peer->paths.size() > 1 &&
+           status.flapping.size() == peer->paths.size() &&
+           std::ranges::all_of(status.flapping,
+                               [&](const api::Flap& flap) { return flap.peer == name; });
+}
+
+void check_flapping(const api::Status& status, Raised& raise) {
+    std::map<std::string, std::set<std::string>> ends;
+    for (const api::Flap& flap : status.flapping) ends[flap.path].insert(flap.peer);
+    for (const api::Flap& flap : status.flapping) {
+        const std::string& subject = flap.path.empty() ? flap.what : flap.path;
+        const std::string cause = "on " + status.node + ", " + flap.what + " goes up and down";
+        if (flaps_as_a_whole(status, flap.peer))
+            raise.on(flap.peer, "path-flapping",
+                     {.what = flap.peer + " is flapping on all paths",
+                      .cause = cause,
+                      .remedy = "Look for restarts or stalls of that host in `inquest events`."});
+        else
+            raise("path-flapping", {.subject = subject,
+                                    .node = blamed_end(status, flap.path, ends[flap.path]),
+                                    .what = subject + " is flapping",
+                                    .cause = cause});
+    }
+}
+
+void check_quality(const api::Status& status, Raised& raise) {
+    const std::string& self = status.node;
+    for (const api::PathWarning& warning : status.path_warnings)
+        check_warning(status, warning, raise);
+    check_flapping(status, raise);
+    for (const api::SharedPath& shared : status.shared_paths)
+        raise("paths-share-a-part", {.subject = shared.name,
+                                     .node = self,
+                                     .what = shared.name + " can fail together",
+                                     .cause = "on " + self + ", " + shared.what,
+                                     .remedy = shared.remedy});
+}
+
+}  // namespace
+
+void check_network(const Replies& replies, Raised& raise) {
+    const api::PathMatrix& matrix = replies.status.matrix;
+    if (matrix.path_faults) {
+        for (const api::MatrixFault& fault : *matrix.path_faults)
+            raise("path-down", {.subject = fault.path,
+                                .node = fault.node,
+                                .what = "the path " + fault.path + " is down",
+                                .cause = fault.what});
+    } else {
+        // A daemon before release 0.5 has only sentences.
+        for (const std::string& fault : matrix.faults)
+            raise("path-down", {.what = join(matrix.faults, ", "),
+                                .cause = fault,
+                                .remedy = "Check its switch and cables; `inquest status --matrix` "
+                                          "shows who hears whom."});
+    }
+    for (const api::Path& path : replies.paths.paths) {
+        if (!path.off && !path.local.address.empty())
+            check_local_end(replies.status.node, path, raise);
+    }
+    check_quality(replies.status, raise);
+}
+
+}  // namespace inquest::health

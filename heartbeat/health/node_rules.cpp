@@ -1,0 +1,220 @@
+// Which nodes are missing, and which ones take no VMs.
+#include "heartbeat/core/settings/level.hpp"
+#include "heartbeat/core/settings/text_format.hpp"
+#include "heartbeat/health/rules.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+namespace inquest::health {
+namespace {
+
+bool is_lost(const api::Peer& peer) {
+    return peer.verdict == Verdict::lost || peer.verdict == Verdict::hung ||
+           peer.verdict == Verdict::held;
+}
+
+std::string proof_of(const api::CondemnedState& condemned) {
+    if (condemned.receipt == Receipt::operator_confirmed)
+        return condemned.person + " confirmed that it is off";
+    if (condemned.receipt == Receipt::self_fence_elapsed)
+        return "its lease and its watchdog have run out";
+    if (condemned.receipt == Receipt::storage_cut) return "it is cut off from its storage";
+    if (condemned.receipt == Receipt::no_vms) return "it has reported that it runs no VMs";
+    if (condemned.cause == api::CondemnedFor::power_off)
+        return "its power was off already, and Inquest powers on no node that it found off";
+    return (condemned.switched_by.empty() ? "a fence device" : condemned.switched_by) +
+           " switched it off";
+}
+
+Finding fenced_node(const api::Peer& peer) {
+    const api::CondemnedState& condemned = *peer.condemned;
+    Finding finding{
+        .what = peer.name + " failed and was fenced",
+        .cause = proof_of(condemned) + (condemned.fencing.empty() ? "" : "; " + condemned.fencing),
+        .remedy = "Check " + peer.name + " and boot it. It rejoins by itself."};
+    if (is_up(peer)) {
+        finding.remedy = peer.name + " is heard. If it does not rejoin within a minute, reboot it.";
+    } else if (!condemned.fencing.empty()) {
+        finding.remedy = "Check " + peer.name +
+                         ", and boot it when `inquest health` shows no open fence order any more. "
+                         "The device's timeout ends the order.";
+    } else if (peer.power_on && peer.power_on->entry > condemned.entry &&
+               peer.power_on->stage != PowerOn::Stage::failed) {
+        finding.remedy = peer.name + " is being powered on. Check it if it does not come back.";
+    } else if (condemned.receipt == Receipt::power_off) {
+        finding.command = "inquest fence on " + peer.name;
+        finding.remedy =
+            fmt::format("Check {} and boot it, for example with `{}`. It rejoins by itself.",
+                        peer.name, finding.command);
+    }
+    return finding;
+}
+
+void check_condemned(const Replies& replies, const api::Peer& peer, Raised& raise) {
+    const api::CondemnedState& condemned = *peer.condemned;
+    if (condemned.receipt.empty())
+        describe_failover(replies, peer,
+                          raise.on(peer.name, "node-failed",
+                                   {.what = peer.name + " failed and is not fenced",
+                                    .cause = condemned.fencing}));
+    else
+        raise.on(peer.name, "node-fenced", fenced_node(peer));
+    if (condemned.cause == api::CondemnedFor::person)
+        raise.all.back().what = condemned.wished_by + " asked to fence " + peer.name;
+}
+
+void check_absent(const Replies& replies, const api::Peer& peer, Raised& raise) {
+    const std::string& name = peer.name;
+    const std::string boot = "Boot " + name + ", or run `systemctl start inquestd` there.";
+    if (peer.verdict == Verdict::left)
+        raise.on(name, "node-stopped",
+                 {.what = name + " has left", .cause = "it was stopped in order", .remedy = boot});
+    else if (peer.verdict == Verdict::unknown)
+        raise.on(name, "node-not-seen",
+                 {.what = name + " has not been heard yet",
+                  .cause = "it may still be booting",
+                  .remedy = boot});
+    else if (is_lost(peer))
+        describe_failover(replies, peer,
+                          raise.on(name, "node-lost",
+                                   {.what = name + " is " + peer.verdict.text(),
+                                    .cause = peer.verdict == Verdict::hung
+                                                 ? "its RDMA card answers, and its kernel does not"
+                                                 : "no node hears it on any path"}));
+    else
+        raise.on(name, "node-suspect",
+                 {.what = name + " is " + peer.verdict.text(),
+                  .cause = "its heartbeats are missing",
+                  .remedy = "See `inquest explain " + name + "`."});
+}
+
+/// `member` is the status itself, or one of its peers.
+template <typename Member>
+void check_member(const std::string& name, const Member& member, bool runs, Raised& raise) {
+    const std::string command = "inquest maintenance off " + name;
+    if (member.maintenance)
+        raise.on(name, "maintenance",
+                 {.what = name + (runs ? " is in maintenance" : " is down for maintenance"),
+                  .cause = "`inquest maintenance on` keeps VMs away from it",
+                  .remedy = fmt::format("When the work is done, {}run `{}`.",
+                                        runs ? "" : "boot it, and ", command),
+                  .command = runs ? command : ""});
+    if (member.pending_fence)
+        raise.on(name, "fence-order-open",
+                 {.what = name + " takes no VMs yet",
+                  .cause = "a fence order against its last boot may still act",
+                  .remedy = "Wait until that order has expired."});
+    if (!member.state_disk.empty() && member.state_disk != wire::StateDisk::ok)
+        raise.on(name, "state-disk",
+                 {.what = fmt::format("the state disk of {} is {}", name, member.state_disk.text()),
+                  .cause = "it cannot store the ledger, so it does not vote",
+                  .remedy = member.state_disk == wire::StateDisk::full
+                                ? "Free space under /var/lib/inquest on " + name + "."
+                                : "See `inquest doctor` and `dmesg` on " + name +
+                                      ", and repair the disk."});
+}
+
+void check_peer(const Replies& replies, const api::Peer& peer, Raised& raise) {
+    const std::string& name = peer.name;
+    if (peer.standing == api::Standing::invited) {
+        raise.on(
+            name, "node-invited",
+            {.what = name + " has not joined",
+             .cause = "it is only invited",
+             .remedy = fmt::format("Run `inquest setup` on {0}, or `inquest remove {0}`.", name)});
+        return;
+    }
+    if (peer.condemned)
+        check_condemned(replies, peer, raise);
+    else if (!is_up(peer) && !peer.maintenance)
+        check_absent(replies, peer, raise);
+    check_member(name, peer, is_up(peer), raise);
+    // The verdict alone decides the exit codes, whatever else explains it.
+    if (peer.verdict != Verdict::alive && peer.verdict != Verdict::left)
+        raise.on(name, "node-degraded",
+                 {.what = name + " is " + peer.verdict.text(),
+                  .cause = peer.reason,
+                  .remedy = "See `inquest explain " + name + "`.",
+                  .severity =
+                      is_lost(peer) && !peer.maintenance ? Severity::critical : Severity::warning});
+    // A dead path is no effect of maintenance, whose severity would then differ between the nodes.
+    if (peer.verdict == Verdict::degraded && peer.maintenance &&
+        !replies.status.matrix.faults.empty())
+        raise.all.back().node.clear();
+    if (peer.has_duplicate)
+        raise.on(name, "node-duplicate",
+                 {.what = "two machines run as " + name,
+                  .cause = "one of them is a copy, and its heartbeats are refused",
+                  .remedy = "Switch the copy off, or run `inquest reset-node` on it."});
+    if (peer.config_differs && is_up(peer))
+        raise("config-differs",
+              {.what = "the nodes have different configurations",
+               .cause = fmt::format("{} differs from {}", std::min(name, replies.status.node),
+                                    std::max(name, replies.status.node)),
+               .remedy = replies.status.ledger
+                             ? "Run `inquest doctor` on both: one of them lags behind the ledger."
+                             : "Make cluster.toml the same on all nodes, then restart inquestd one "
+                               "node at a time."});
+}
+
+void check_room(const api::Room& room, const api::Status& status, Raised& raise) {
+    using wire::HostError;
+    const std::string& name = room.node;
+    const std::string what = name + " takes no VMs";
+    const bool has_no_guard =
+        room.error == HostError::no_guard || room.error == HostError::silent_guard;
+    const api::Peer* peer = find_peer(status, name);
+    // For an absent node it only keeps the onset, which links the effects of a reboot to their
+    // cause.
+    if (peer != nullptr && (!is_up(*peer) || peer->standing == api::Standing::invited))
+        raise.on(name, "node-takes-no-vms",
+                 {.what = what,
+                  .cause = "it is absent",
+                  .remedy = "Bring it back.",
+                  .severity = Severity::advice});
+    else if (room.error == HostError::shutdown)
+        raise.on(name, "node-stopping",
+                 {.what = name + " is shutting down",
+                  .cause = room.trouble,
+                  .remedy = "Wait until it is back."});
+    else if (!room.ready)
+        raise.on(name, "node-takes-no-vms",
+                 {.what = what,
+                  .cause = room.trouble,
+                  .remedy = has_no_guard ? "Run `systemctl restart inquest-guardd` on " + name + "."
+                                         : "If this lasts, correct that on " + name +
+                                               "; `inquest doctor` there has more."});
+    else if (status.armed && !room.enforces)
+        raise.on(name, "node-takes-no-vms",
+                 {.what = what,
+                  .cause = "it has no open watchdog",
+                  .remedy = "Choose one with `inquest setup` on " + name + "."});
+}
+
+}  // namespace
+
+void check_nodes(const Replies& replies, Raised& raise) {
+    const api::Status& status = replies.status;
+    check_member(status.node, status, true, raise);
+    for (const api::Peer& peer : status.peers) check_peer(replies, peer, raise);
+    for (const api::Room& room : replies.vms.rooms) {
+        if (room.role != Role::witness && !status.vms.empty()) check_room(room, status, raise);
+    }
+    for (const api::HostReport& report : replies.findings.peers) {
+        if (report.silent)
+            raise.on(report.node, "node-silent",
+                     {.what = report.node + " does not report its health",
+                      .cause = "its heartbeats arrive, and its reports do not",
+                      .remedy = "Run `inquest doctor` on " + report.node + "."});
+    }
+    if (status.ledger && status.level < supported_level)
+        raise(
+            "upgrade-unfinished",
+            {.what = "the upgrade is not finished",
+             .cause = "some node runs an older release, and this list lacks that node's own faults",
+             .remedy = "Run `inquest upgrade` on each node that `inquest status` shows as older."});
+}
+
+}  // namespace inquest::health

@@ -1,0 +1,136 @@
+// What a node knows only of itself: its place in the cluster, and its watchdog.
+#include "heartbeat/core/settings/text_format.hpp"
+#include "heartbeat/health/rules.hpp"
+
+#include <fmt/format.h>
+
+namespace inquest::health {
+namespace {
+
+bool has_lease(const api::Status& status) {
+    return status.lease_remaining.value_or(Duration::zero()) > Duration::zero();
+}
+
+Finding own_condemnation(const std::string& self, const api::CondemnedState& condemned) {
+    Finding finding{.what = self + " is condemned",
+                    .cause = "the cluster lost contact with it",
+                    .remedy = "It gets no lease until it is acquitted or reboots."};
+    if (condemned.receipt == Receipt::storage_cut) {
+        finding.cause = "it is fenced from its storage";
+        finding.remedy =
+            "Reboot it to rejoin. On new hardware, switch the old machine off, and run `inquest "
+            "confirm-off " +
+            self + "` on another node.";
+    } else if (condemned.receipt == Receipt::power_off) {
+        finding.cause = "a fence device reported it off";
+        finding.remedy = "Check the device, then reboot this node.";
+    } else if (!condemned.wished_by.empty()) {
+        finding.cause = condemned.wished_by + " requested fencing";
+    }
+    return finding;
+}
+
+Finding lack_of_quorum(const api::Status& status) {
+    const std::string for_good =
+        " If the other nodes have a quorum, ask one of them. If they are lost for good, see "
+        "`inquest recover-quorum --help`.";
+    if (status.isolated)
+        return {.what = status.node + " is isolated, and has no quorum",
+                .cause = "it receives no heartbeats on any path",
+                .remedy = "Check its links, and boot the nodes that are off." + for_good};
+    return {.what = status.node + " has no quorum",
+            .cause = fmt::format("{} of {} votes are present, {} are needed", status.votes_together,
+                                 status.voters, status.votes_needed),
+            .remedy = "Check the network, and boot the nodes that are off." + for_good};
+}
+
+void check_standing(const api::Status& status, Raised& raise) {
+    const std::string& self = status.node;
+    const std::string see_bus = "If this lasts, see `inquest doctor` on " + self +
+                                ", and allow UDP port 7741 on all nodes.";
+    if (status.isolated || !status.quorate)
+        raise.on(self, "no-quorum", lack_of_quorum(status));
+    else if (status.condemned)
+        raise.on(self, "node-condemned", own_condemnation(self, *status.condemned));
+    else if (status.ledger && !has_lease(status))
+        raise.on(self, "no-lease",
+                 {.what = self + " has no lease",
+                  .cause = fmt::format("fewer than {} of {} voters have renewed it in the last {}",
+                                       status.lease.needed, status.lease.grants.size(),
+                                       format_duration(status.lease.length)),
+                  .remedy = "See `inquest explain self` on " + self + "."});
+    else if (status.ledger && !status.coordinator)
+        raise.on(self, "no-coordinator",
+                 {.what = self + " has no coordinator",
+                  .cause = "an election is running, or the ledger's messages do not arrive",
+                  .remedy = see_bus});
+}
+
+void check_watchdog(const api::Status& status, Raised& raise) {
+    const std::string& self = status.node;
+    const api::WatchdogState& watchdog = status.watchdog;
+    const std::string drain = "Move its VMs away with `inquest maintenance on " + self + "`";
+    if (!watchdog.feed_error.empty())
+        raise.on(self, "watchdog-not-fed",
+                 {.what = self + " does not feed its watchdog",
+                  .cause = "the write fails (" + watchdog.feed_error + "), so it may be reset",
+                  .remedy = drain + ", then check the device or watchdog-mux."});
+    else if (watchdog.open && !watchdog.fed)
+        raise.on(
+            self, "watchdog-not-fed",
+            {.what = self + " does not feed its watchdog",
+             .cause = fmt::format(
+                 "it has no lease while VMs may run, so it is reset within {} of the last feed",
+                 format_duration(watchdog.reset_within.value_or(Duration::zero()))),
+             .remedy = "Restore its network."});
+    if (!watchdog.trouble.empty())
+        raise.on(self, "watchdog-not-open",
+                 {.what = self + " has no watchdog",
+                  .cause = watchdog.trouble,
+                  .remedy = "Correct that, or choose another one with `inquest setup` on " + self +
+                            ". No guarded VM runs there until it is open."});
+    if (!watchdog.holder_error.empty())
+        raise.on(self, "watchdog-no-holder",
+                 {.what = self + " has no holder for its watchdog",
+                  .cause = watchdog.holder_error,
+                  .remedy = drain + " before you restart inquestd there."});
+}
+
+}  // namespace
+
+bool is_in_cluster(const api::Status& status) {
+    return status.quorate && status.coordinator && has_lease(status) && !status.condemned;
+}
+
+void check_own_node(const Replies& replies, Raised& raise) {
+    const api::Status& status = replies.status;
+    const std::string& self = status.node;
+    if (status.removed) {
+        raise.on(self, "node-removed",
+                 {.what = self + " was removed from the cluster",
+                  .cause = status.trouble,
+                  .remedy = "Run `inquest reset-node` on it before you invite it again."});
+        return;
+    }
+    check_standing(status, raise);
+    check_watchdog(status, raise);
+    if (!status.trouble.empty())
+        raise.on(self, "ledger-trouble",
+                 {.what = self + " takes no full part in the ledger",
+                  .cause = status.trouble,
+                  .remedy = "See `journalctl -u inquestd` on " + self + "."});
+    if (replies.findings.check_age > 2h)
+        raise.on(self, "check-overdue",
+                 {.what = "the checks of " + self + " are outdated",
+                  .cause = "inquest-notifyd does not run, or `inquest doctor` hangs",
+                  .remedy = "Run `inquest doctor` on " + self +
+                            ", and see `journalctl -u inquest-notifyd`."});
+    if (status.cannot_testify)
+        raise.on(self, "node-overloaded",
+                 {.what = self + " is too busy to monitor its peers",
+                  .cause = "it " + *status.cannot_testify,
+                  .remedy = "Lower its load. `inquest doctor` there shows whether inquestd has "
+                            "real-time priority."});
+}
+
+}  // namespace inquest::health

@@ -1,0 +1,131 @@
+// Would the VMs start elsewhere, once their node is fenced?
+#include "heartbeat/base/shell_word.hpp"
+#include "heartbeat/core/settings/duration_text.hpp"
+#include "heartbeat/health/rules.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <map>
+#include <set>
+
+namespace inquest::health {
+namespace {
+
+void check_votes(const api::Status& status, Raised& raise) {
+    if (!status.ledger) return;
+    // A node counts while any member hears it, so that all nodes count alike.
+    std::vector<std::string> missing;
+    for (const api::Peer& peer : status.peers) {
+        if (peer.votes && !is_up(peer)) missing.push_back(peer.name);
+    }
+    const std::int64_t present = status.voters - std::ssize(missing);
+    if (present > status.votes_needed) return;
+    raise("quorum-no-reserve",
+          {.node = missing.empty() ? "" : missing.front(),
+           .what = "the quorum has no reserve",
+           .cause = fmt::format("it needs {} of {} votes and has {}, so no VM would fail over",
+                                status.votes_needed, status.voters, present),
+           .remedy = missing.empty()
+                         ? "Add a node or a witness with `inquest setup`, until three vote."
+                         : "Bring " + missing.front() + " back.",
+           .severity = status.armed ? Severity::warning : Severity::advice});
+}
+
+void check_room_for(const api::Vm& vm, Raised& raise) {
+    const std::string name = shell_word(vm.name);
+    Finding& finding = raise(
+        "vm-no-failover",
+        {.subject = vm.name,
+         .node = vm.owner.value_or(""),
+         .what = "no other node can take " + label(vm),
+         .cause = vm.obstacles,
+         .remedy = "Give another node what it lacks; `inquest explain " + name + "` lists all.",
+         .vms = {vm.name}});
+    if (vm.nodes.size() == 1) {
+        finding.cause = "its --nodes allow only " + vm.nodes.front();
+        finding.remedy = fmt::format(
+            "Allow more nodes, as with `inquest vm guard {0} --nodes all`. If one node is "
+            "intended, run `inquest health mute vm-no-failover {0} --for 365d`.",
+            name);
+    } else if (std::ssize(vm.fits) > std::ranges::count(vm.fits, finding.node)) {
+        finding.cause = "the other VMs of " + finding.node + " would take the room that is left";
+        finding.remedy = "Stop or shrink a VM, or add memory; `inquest capacity` has the figures.";
+    } else if (finding.cause.empty()) {
+        finding.cause = "no other node meets its needs";
+    }
+}
+
+std::set<std::string> vms_behind_long_lease(const api::Vms& vms) {
+    std::set<std::string> names;
+    for (const api::NodeForecast& node : vms.forecast) {
+        if (!node.down) names.insert(node.long_lease_vms.begin(), node.long_lease_vms.end());
+    }
+    return names;
+}
+
+void check_long_lease(const Replies& replies, Raised& raise) {
+    std::set<std::string> waiting = vms_behind_long_lease(replies.vms);
+    // The item of its storage names such a VM, and the lease.
+    for (const api::Vm& vm : replies.vms.vms) {
+        if (!vm.uncovered.empty()) waiting.erase(vm.name);
+    }
+    if (waiting.empty()) return;
+    const std::vector<std::string> vms(waiting.begin(), waiting.end());
+    raise("vm-waits-for-lease",
+          {.what = fmt::format("after a power cut, {} would wait for the lease of {}",
+                               vm_listing(replies.status, vms), text(replies.status.lease.length)),
+           .cause = "a BMC has no power then, and no other fence device gives the proof",
+           .remedy = "Add Ceph or a power strip as a fencing level of its own. Or shorten `lease`, "
+                     "which is how long the VMs outlast a loss of all paths. If the wait is "
+                     "acceptable, mute this item.",
+           .vms = vms});
+}
+
+void check_cover(const Replies& replies, Raised& raise) {
+    const std::set<std::string> waiting = vms_behind_long_lease(replies.vms);
+    const auto waits = [&](const std::string& vm) { return waiting.contains(vm); };
+    const std::string lease = ", which follows the lease of " + text(replies.status.lease.length);
+    std::map<std::string, std::vector<std::string>> vms_by_storage;
+    for (const api::Vm& vm : replies.vms.vms) {
+        for (const std::string& storage : vm.uncovered) vms_by_storage[storage].push_back(vm.name);
+    }
+    for (const auto& [storage, vms] : vms_by_storage) {
+        const std::string names = vm_listing(replies.status, vms);
+        const std::string add = "If the device really cuts a node off from that storage, add \"" +
+                                storage +
+                                "\" to its `covers`, and run `inquest config push`; a false entry "
+                                "would let a VM run twice. Or move";
+        raise("storage-uncovered",
+              {.subject = storage.empty() ? "unnamed" : storage,
+               .what = fmt::format("the storage cut does not cover {} of {}",
+                                   storage.empty() ? "a disk or folder" : storage, names),
+               .cause = "a failover has to wait for a power-off or a watchdog" +
+                        (std::ranges::any_of(vms, waits) ? lease : ""),
+               .remedy = (storage.empty() ? "Move" : add) +
+                         " the disks to a storage that is covered. If the wait is acceptable, mute "
+                         "this item.",
+               .vms = vms});
+    }
+}
+
+}  // namespace
+
+void check_reserves(const Replies& replies, Raised& raise) {
+    const api::Status& status = replies.status;
+    check_votes(status, raise);
+    if (!status.armed && !status.vms.empty())
+        raise("not-armed", {.what = "guarded VMs would not fail over",
+                            .cause = "the cluster is not armed",
+                            .remedy = "Run `inquest arm`.",
+                            .command = "inquest arm"});
+    for (const api::Room& room : replies.vms.rooms) {
+        for (const std::string& name : room.stranded) {
+            if (const api::Vm* vm = find_vm(replies.vms, name)) check_room_for(*vm, raise);
+        }
+    }
+    check_cover(replies, raise);
+    check_long_lease(replies, raise);
+}
+
+}  // namespace inquest::health

@@ -1,0 +1,144 @@
+// The VMs that do not run, and what inquestd has found on each VM.
+#include "heartbeat/base/shell_word.hpp"
+#include "heartbeat/core/settings/text_format.hpp"
+#include "heartbeat/health/rules.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+namespace inquest::health {
+namespace {
+
+using api::VmState;
+
+Finding of_vm(const api::BriefVm& vm, const std::string& predicate) {
+    return {.subject = vm.name,
+            .node = vm.owner.value_or(""),
+            .what = label(vm) + " " + predicate,
+            .cause = vm.why.empty() ? "its state is " + vm.state.text() : vm.why,
+            .remedy = "See `inquest explain " + shell_word(vm.name) + "`.",
+            .vms = {vm.name}};
+}
+
+/// Proxmox VE knows its guests by their IDs.
+std::string resume_remedy(const api::BriefVm& vm) {
+    const std::string node = vm.owner.value_or("its node");
+    const std::string resume =
+        vm.name.find_first_not_of("0123456789") == std::string::npos
+            ? fmt::format("`qm resume {0}` on {1}, or `pct resume {0}` for a container", vm.name,
+                          node)
+            : fmt::format("`virsh resume {}` on {}", shell_word(vm.name), node);
+    // A copy whose migration is not settled may be older than its disks.
+    return "If a person paused it, run " + resume + ". Never resume one that is migrating.";
+}
+
+/// Leaves the finding as it is if no other node can take the VM.
+void offer_move(const api::Vm& vm, const std::string& lead, Finding& finding) {
+    const auto target = std::ranges::find_if(
+        vm.fits, [&](const std::string& node) { return node != finding.node; });
+    if (target == vm.fits.end() || vm.moving_to) return;
+    finding.command = fmt::format("inquest vm move {} {}", shell_word(vm.name), *target);
+    if (has_code(finding, "vm-no-uplink")) finding.command += " --restart";
+    finding.remedy = fmt::format("{} `{}`.", lead, finding.command);
+}
+
+/// For a lost uplink or storage, inquestd says only what becomes of the VM.
+void complete_remedy(const api::Vm& vm, Finding& finding) {
+    if (has_code(finding, "vm-group") || has_code(finding, "vm-outside-nodes")) {
+        offer_move(vm, "Move it with", finding);
+    } else if (has_code(finding, "vm-no-uplink")) {
+        finding.remedy += " Check that cable and switch port of " + finding.node + ".";
+        offer_move(vm, finding.remedy + " Or move it to a node that has the uplink, as with",
+                   finding);
+    } else if (has_code(finding, "vm-storage-lost")) {
+        finding.remedy += " Restore the access of " + finding.node + " to that storage.";
+    }
+}
+
+/// Of the VMs of one group on one node, the last may stay. So two of them are one item.
+bool is_last_of_group(const api::Vms& all, const api::Vm& vm) {
+    std::vector<std::string> names;
+    for (const api::Vm& one : all.vms) {
+        if (!vm.group.empty() && one.group == vm.group && one.owner == vm.owner)
+            names.push_back(one.name);
+    }
+    return names.size() > 1 && vm.name == std::ranges::max(names);
+}
+
+void check_state(const api::BriefVm& vm, Raised& raise) {
+    Finding finding = of_vm(vm, vm.state == VmState::unknown ? "is not known to run" : "is down");
+    if (vm.state == VmState::failed) {
+        finding.command = "inquest vm start " + shell_word(vm.name);
+        finding.remedy = "Correct the cause, then run `" + finding.command + "`.";
+    } else if (vm.state == VmState::paused) {
+        finding.what = label(vm) + (vm.down ? " is down" : " is paused");
+        finding.remedy = resume_remedy(vm);
+    }
+    // A container is `stopping` throughout a backup in stop mode.
+    if (vm.down && vm.state == VmState::stopping)
+        raise("vm-stopping", finding);
+    else if (vm.down)
+        raise("vm-down", finding);
+    else if (vm.state == VmState::failed)
+        raise("vm-failed", finding);
+    else if (vm.state == VmState::paused)
+        raise("vm-paused", finding);
+    else if (vm.state == VmState::starting)
+        raise("vm-starting", of_vm(vm, "is starting")).wait = Duration::zero();
+    else if (vm.state == VmState::waiting || vm.state == VmState::vetoed)
+        raise("vm-waiting", finding);
+    else if (vm.state != VmState::running && vm.state != VmState::stopped &&
+             vm.state != VmState::stopping)
+        raise("vm-unknown", finding);
+}
+
+/// The kind `x` has the code `vm-x`. One that has no row and does not alert is only a remark.
+void check_findings(const api::Vms& all, const api::Vm& vm, Raised& raise) {
+    bool is_explained = false;
+    for (const api::VmFinding& found : vm.findings) {
+        const std::string code = "vm-" + found.kind;
+        if (!found.alert && find_row(code) == nullptr) continue;
+        if (code == "vm-group" && is_last_of_group(all, vm)) continue;
+        raise.all.push_back(
+            finding_of_any(code, {.subject = vm.name,
+                                  .node = found.node,
+                                  .what = label(vm) + " has the finding " + found.kind,
+                                  .cause = found.what,
+                                  .remedy = found.remedy,
+                                  .vms = {vm.name},
+                                  .severity = found.alert ? Severity::ok : Severity::advice}));
+        Finding& finding = raise.all.back();
+        const Row& row = row_of(finding);
+        if (!row.predicate.empty()) finding.what = fmt::format("{} {}", label(vm), row.predicate);
+        complete_remedy(vm, finding);
+        is_explained = is_explained || has_code(finding, "vm-storage-lost") ||
+                       has_code(finding, "vm-storage-full");
+    }
+    if (vm.storage.empty() || is_explained) return;
+    Finding& finding = raise("vm-storage-lost", of_vm(vm, "has lost its storage"));
+    finding.cause = "its storage does not answer: " + vm.storage;
+    finding.remedy = "Restore the access of " + finding.node + " to that storage.";
+}
+
+}  // namespace
+
+std::string vm_listing(const api::Status& status, const std::vector<std::string>& names) {
+    constexpr std::size_t named_max = 5;
+    std::vector<std::string> labels;
+    for (const std::string& name : names) {
+        if (names.size() > named_max && labels.size() == named_max - 1) break;
+        const api::BriefVm* vm = find_vm(status, name);
+        labels.push_back(vm == nullptr ? name : label(*vm));
+    }
+    if (labels.size() < names.size())
+        labels.push_back(fmt::format("{} more", names.size() - labels.size()));
+    return listing(labels);
+}
+
+void check_vms(const Replies& replies, Raised& raise) {
+    for (const api::BriefVm& vm : replies.status.vms) check_state(vm, raise);
+    for (const api::Vm& vm : replies.vms.vms) check_findings(replies.vms, vm, raise);
+}
+
+}  // namespace inquest::health

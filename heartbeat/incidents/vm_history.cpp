@@ -1,0 +1,190 @@
+#include "heartbeat/incidents/vm_history.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <chrono>
+#include <iterator>
+#include <set>
+#include <sstream>
+#include <utility>
+
+namespace inquest::incidents {
+namespace {
+
+constexpr std::size_t history_line_bytes_max = 700;
+/// Clocks that differ by less are taken for the same.
+constexpr Duration history_skew_max = std::chrono::minutes(2);
+constexpr const char* gap_end_name = "gap";
+
+std::string mark_text(std::uint64_t key, const VmHistory::Record& record) {
+    const VmMark& mark = record.mark;
+    return fmt::format("{} {} {} {} {} {}", key, record.written.time_since_epoch().count(),
+                       mark.since.time_since_epoch().count(), mark.vm, mark.state, mark.name);
+}
+
+/// The coordinator saw the VM run until `seen` began, so a wrong clock has dated `last`.
+bool is_misdated(const VmMark& last, const VmMark& seen, const VmSurvey& survey) {
+    return last.is_down() && seen.is_down() && seen.since - last.since > history_skew_max &&
+           survey.time - seen.since + std::chrono::seconds(1) < survey.watched;
+}
+
+}  // namespace
+
+std::uint64_t history_hash(std::string_view bytes) {
+    std::uint64_t hash = 0xcbf29ce484222325;
+    for (const char byte : bytes) hash = (hash ^ static_cast<unsigned char>(byte)) * 0x100000001b3U;
+    return hash;
+}
+
+std::string history_line(std::uint64_t key, const VmHistory::Record& record) {
+    return fmt::format("{} {}\n", record.hash, mark_text(key, record));
+}
+
+std::vector<const VmHistory::Records::value_type*> VmHistory::counted(
+    reboot_reason::Wall now) const {
+    std::vector<const Records::value_type*> kept, behind;
+    for (const auto& one : records_) {
+        const reboot_reason::Wall written = one.second.written;
+        if (written > now + history_skew_max) continue;
+        const auto lag_after = [&](const auto& marks) {
+            return marks.empty() ? Duration::zero() : marks.back()->second.written - written;
+        };
+        if (lag_after(kept) > history_skew_max) {
+            if (lag_after(behind) <= history_skew_max) behind.push_back(&one);
+            continue;
+        }
+        // A clock that runs up to the kept marks writes just before them. One that is set skips
+        // that.
+        if (!behind.empty() && lag_after(kept) > history_skew_max / 2) {
+            while (!kept.empty() && kept.back()->second.written > behind.front()->second.written)
+                kept.pop_back();
+            kept.insert(kept.end(), behind.begin(), behind.end());
+        }
+        behind.clear();
+        kept.push_back(&one);
+    }
+    return kept;
+}
+
+const VmMark& VmHistory::append(const VmMark& mark, reboot_reason::Wall now) {
+    auto key = static_cast<std::uint64_t>(now.time_since_epoch().count());
+    if (!records_.empty()) key = std::max(key, records_.rbegin()->first + 1);
+    Record& added = records_[key] = {mark, 0, now};
+    added.hash = history_hash(mark_text(key, added));
+    hash_ += added.hash;
+    ++revision_;
+    return added.mark;
+}
+
+/// If the newest mark does not count, a new one shows all readers where this clock stands.
+void VmHistory::mark_begin(const VmSurvey& survey) {
+    const auto marks = counted(survey.time);
+    if (!marks.empty() && survey.follows_gap)
+        append({0, gap_end_name, "unguarded", survey.time}, survey.time);
+    else if (marks.empty() || marks.back()->first != records_.rbegin()->first)
+        append({0, "-", "unguarded", survey.time}, survey.time);
+}
+
+void VmHistory::record(const VmSurvey& survey) {
+    mark_begin(survey);
+    std::map<std::uint64_t, const VmMark*> latest;
+    for (const auto* one : counted(survey.time)) latest[one->second.mark.vm] = &one->second.mark;
+    const auto add = [&](const VmMark& mark) { latest[mark.vm] = &append(mark, survey.time); };
+    const auto withdraw = [&](const VmMark& down) {
+        add({down.vm, down.name, "running", down.since});
+    };
+    const auto add_watched = [&](VmMark mark) {
+        mark.since = survey.time - std::min<Duration>(survey.time - mark.since, survey.watched);
+        add(mark);
+    };
+    for (const VmMark& ended : survey.ended) {
+        const VmMark* last = latest[ended.vm];
+        const bool has_length = ended.since < survey.time;
+        if (last != nullptr &&
+            (has_length ? is_misdated(*last, ended, survey) : last->state == ended.state))
+            withdraw(*last);
+        if (has_length) add_watched(ended);
+    }
+    for (VmMark vm : survey.vms) {
+        const VmMark* const& last = latest[vm.vm];
+        if (last != nullptr && !vm.state.empty() && is_misdated(*last, vm, survey)) withdraw(*last);
+        if (vm.state.empty())
+            vm.state = last != nullptr && last->is_down() ? last->state : "running";
+        if (last == nullptr || last->state != vm.state || last->name != vm.name) add_watched(vm);
+        latest.erase(vm.vm);
+    }
+    for (const auto& [vm, last] : latest) {
+        if (last != nullptr && last->state != "unguarded")
+            add({vm, last->name, "unguarded", survey.time});
+    }
+    trim();
+}
+
+void VmHistory::merge(std::string_view lines) {
+    std::istringstream all{std::string(lines)};
+    for (std::string line; std::getline(all, line);) {
+        std::istringstream fields(line);
+        Record read;
+        std::uint64_t key = 0;
+        std::int64_t written = 0, since = 0;
+        fields >> read.hash >> key >> written >> since >> read.mark.vm >> read.mark.state;
+        std::getline(fields.ignore(), read.mark.name);
+        read.mark.since = reboot_reason::Wall(Duration(since));
+        read.written = reboot_reason::Wall(Duration(written));
+        if (written < 0 || since < 0 || line.size() > history_line_bytes_max ||
+            read.hash != history_hash(mark_text(key, read)))
+            continue;
+        // If two coordinators have used one key, every node keeps the same of their marks.
+        const auto [place, is_new] = records_.try_emplace(key, read);
+        if (!is_new && place->second.hash >= read.hash) continue;
+        hash_ += read.hash - (is_new ? 0 : place->second.hash);
+        place->second = std::move(read);
+        ++revision_;
+    }
+    trim();
+}
+
+void VmHistory::trim() {
+    if (!is_full()) return;
+    std::set<std::uint64_t> seen;
+    auto old =
+        std::next(records_.begin(), static_cast<std::ptrdiff_t>(records_.size() - marks_max_));
+    while (old != records_.begin()) {
+        const VmMark& mark = (--old)->second.mark;
+        const bool is_gone = mark.vm != 0 && mark.state == "unguarded";
+        if (seen.insert(mark.vm).second && !is_gone) continue;
+        hash_ -= old->second.hash;
+        old = records_.erase(old);
+    }
+}
+
+std::optional<reboot_reason::Wall> VmHistory::begin_time(reboot_reason::Wall now) const {
+    if (records_.empty()) return std::nullopt;
+    const std::size_t old = is_full() ? records_.size() - marks_max_ : 0;
+    const std::uint64_t first =
+        std::next(records_.begin(), static_cast<std::ptrdiff_t>(old))->first;
+    for (const auto* one : counted(now)) {
+        if (one->first >= first) return one->second.mark.since;
+    }
+    return std::nullopt;
+}
+
+std::vector<reboot_reason::Wall> VmHistory::gap_ends(reboot_reason::Wall since,
+                                                     reboot_reason::Wall now) const {
+    std::vector<reboot_reason::Wall> ends;
+    for (const auto* one : counted(now)) {
+        const VmMark& mark = one->second.mark;
+        if (mark.vm == 0 && mark.name == gap_end_name && mark.since >= since)
+            ends.push_back(mark.since);
+    }
+    return ends;
+}
+
+std::string VmHistory::text() const {
+    std::string lines;
+    for (const auto& [key, known] : records_) lines += history_line(key, known);
+    return lines;
+}
+
+}  // namespace inquest::incidents

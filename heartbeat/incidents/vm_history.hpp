@@ -1,0 +1,100 @@
+// When each VM ran, was down or was stopped: the one record from which all nodes report.
+//
+// The coordinator adds marks, and the nodes exchange those that they lack (history_exchange.hpp).
+// No mark ever changes, so the order of their arrival does not matter. Nothing decides by them.
+//
+// A coordinator overrules only the time that it has lived through. That limits the harm of a wrong
+// clock, and of a node that was cut off.
+#pragma once
+
+#include "heartbeat/reboot_reason/wall.hpp"
+
+#include <cstddef>
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+namespace inquest::incidents {
+
+inline constexpr std::size_t history_marks_max = 20'000;
+
+/// inquestd keeps this file in its state folder, and a copy for `inquest report` beside its socket.
+inline constexpr const char* vm_history_file = "vm-history";
+inline constexpr std::size_t vm_history_bytes_max = std::size_t{16} << 20U;
+
+/// From `since` on the VM is in this state, whatever earlier marks say of that time.
+struct VmMark {
+    std::uint64_t vm = 0;  ///< a hash of its UUID; 0: a coordinator begins to measure
+    std::string name;
+    std::string state;  ///< `running`, `stopped`, `unguarded`, or the cause of a downtime
+    reboot_reason::Wall since{};
+
+    bool is_wanted() const { return state != "stopped" && state != "unguarded"; }
+    bool is_down() const { return is_wanted() && state != "running"; }
+};
+
+/// What the coordinator sees at one moment.
+struct VmSurvey {
+    reboot_reason::Wall time{};
+    std::vector<VmMark> ended{};  ///< downtimes that end now; one without length was a false alarm
+    std::vector<VmMark>
+        vms{};  ///< all guarded ones; an empty state: it is to run, and may or may not
+    Duration watched = Duration::max();  ///< for so long this node has measured without a gap
+    bool follows_gap = false;            ///< it has seen no other coordinator measure before it
+};
+
+class VmHistory {
+ public:
+    struct Record {
+        VmMark mark;
+        std::uint64_t hash = 0;         ///< of its line
+        reboot_reason::Wall written{};  ///< by the coordinator's clock
+    };
+    /// The key orders the marks as they were written.
+    using Records = std::map<std::uint64_t, Record>;
+
+    /// It keeps so many marks, and of the older ones the last of each guarded VM.
+    explicit VmHistory(std::size_t marks_max = history_marks_max) : marks_max_(marks_max) {}
+
+    /// Adds a mark for all that differs from the history.
+    void record(const VmSurvey& survey);
+    /// Adds the marks of another history's lines, and skips damaged lines.
+    void merge(std::string_view lines);
+
+    const Records& records() const { return records_; }
+    /// The marks that count at `now`, in their order. Those from the future do not, nor those of a
+    /// clock that went back, until that clock has run up to the marks before them.
+    std::vector<const Records::value_type*> counted(reboot_reason::Wall now) const;
+    /// The ends of the times in which no coordinator measured.
+    std::vector<reboot_reason::Wall> gap_ends(reboot_reason::Wall since,
+                                              reboot_reason::Wall now) const;
+    /// The sum of all marks' hashes.
+    std::uint64_t hash() const { return hash_; }
+    /// It rises with each new mark.
+    std::uint64_t revision() const { return revision_; }
+    bool is_full() const { return records_.size() > marks_max_; }
+    /// The history is complete from this time on.
+    std::optional<reboot_reason::Wall> begin_time(reboot_reason::Wall now) const;
+    std::string text() const;
+
+ private:
+    const VmMark& append(const VmMark& mark, reboot_reason::Wall now);
+    void mark_begin(const VmSurvey& survey);
+    void trim();
+
+    std::size_t marks_max_;
+    Records records_;
+    std::uint64_t revision_ = 0;
+    std::uint64_t hash_ = 0;
+};
+
+/// "HASH KEY WRITTEN SINCE VM STATE NAME", with its newline.
+std::string history_line(std::uint64_t key, const VmHistory::Record& record);
+
+/// FNV-1a.
+std::uint64_t history_hash(std::string_view bytes);
+
+}  // namespace inquest::incidents

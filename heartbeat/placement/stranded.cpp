@@ -1,0 +1,60 @@
+#include "heartbeat/placement/stranded.hpp"
+
+#include "heartbeat/core/cluster/service_options.hpp"
+#include "heartbeat/core/cluster/vm_rules.hpp"
+#include "heartbeat/placement/plans.hpp"
+#include "heartbeat/placement/scheduler.hpp"
+
+#include <algorithm>
+
+namespace inquest::placement {
+
+/// No guest can migrate from here. So one that may still serve keeps the host on.
+bool is_stranded(const ClusterState& state, MemberId self, const HypervisorStatus& seen) {
+    // A member of release 0.4 would refuse the heartbeat.
+    if (state.level < 4) return false;
+    bool is_one_lost = false;
+    bool are_all_cut_off = true;
+    for (const GuardedVm* vm : vms_of(state, self)) {
+        if (vm->target_role != TargetRole::running) continue;
+        const auto has = [&](Finding::Kind kind) {
+            return std::ranges::any_of(seen.findings, [&](const Finding& finding) {
+                return finding.kind == kind && std::ranges::count(finding.vms, vm->uuid) > 0;
+            });
+        };
+        const bool is_lost =
+            on_storage_loss(state, *vm) == OnStorageLoss::recover &&
+            (has(Finding::Kind::storage_failed) || has(Finding::Kind::storage_hung));
+        if (!is_lost && std::ranges::count(seen.running, vm->uuid) == 0) continue;
+        // A guest without its disk may be paused, and only a running one is `unreachable`.
+        const bool is_cut_off =
+            on_network_loss(state, *vm) == OnNetworkLoss::recover &&
+            has(is_lost ? Finding::Kind::no_uplink : Finding::Kind::unreachable);
+        if (!is_lost && !is_cut_off) return false;
+        is_one_lost = is_one_lost || is_lost;
+        are_all_cut_off = are_all_cut_off && is_cut_off;
+    }
+    return is_one_lost &&
+           (seen.unguarded_vms == 0 || recovery_policy(state).fence_unguarded || are_all_cut_off);
+}
+
+bool helps_to_fence(const ClusterState& state, const Hosts& hosts, const Host& stranded) {
+    if (stranded.is_storage_awaited || stranded.is_vote_needed) return false;
+    const Scheduler scheduler(state, hosts);
+    bool can_one_start = false;
+    for (const GuardedVm* vm : vms_of(state, stranded.member)) {
+        if (vm->target_role != TargetRole::running) continue;
+        bool is_read = false;
+        for (const Host& other : hosts) {
+            if (other.age > evidence_age_max ||
+                scheduler.finding(other.member, *vm, Finding::Kind::storage_readable) == nullptr)
+                continue;
+            is_read = true;
+            can_one_start = can_one_start || scheduler.fits(*vm, other.member, Purpose::automatic);
+        }
+        if (!is_read) return false;
+    }
+    return can_one_start;
+}
+
+}  // namespace inquest::placement

@@ -1,0 +1,27 @@
+"""The table of docs/guides/redundancy.md is what the simulator finds."""
+
+from __future__ import annotations
+
+import subprocess
+from pathlib import Path
+
+import pytest
+
+from tools import ROOT, succeeds
+
+pytestmark = pytest.mark.sim
+
+
+@pytest.mark.parametrize("cluster", ["--nodes 3", "--nodes 4 --libvirt"])
+def test_each_cell_holds_as_the_manual_says(binaries: Path, cluster: str) -> None:
+    page = (ROOT / "docs/guides/redundancy.md").read_text().splitlines()
+    table = succeeds(binaries / "inquest-redundancy", *cluster.split())
+    assert table.splitlines() == [line for line in page if line.startswith("|")]
+
+
+@pytest.mark.parametrize("way", ["deaf", "small MTU"])
+def test_a_cell_fails_without_mending(binaries: Path, way: str) -> None:
+    command = [binaries / "inquest-redundancy", "--without-mending", f"--only=active port: {way}"]
+    done = subprocess.run(list(map(str, command)), capture_output=True, text=True, check=False)
+    assert done.returncode == 1
+    assert "vm2 was restarted" in done.stderr

@@ -1,0 +1,201 @@
+// One bad port or switch below a bond is one item, which names it alike on all nodes.
+#include "tests/unit/health/mailbox.hpp"
+#include "tests/unit/health/node_view.hpp"
+
+#include <doctest/doctest.h>
+
+#include <string>
+#include <vector>
+
+namespace inquest::health::test::network_parts {
+namespace {
+
+/// Each node has `lan` on a bond, and a path on each of its legs.
+struct Rack {
+    std::vector<NodeView> views{NodeView("n1"), NodeView("n2"), NodeView("n3")};
+
+    Rack() {
+        const api::Bond bond{.legs = {{"eth0", true, true}, {"eth1", false, true}}};
+        for (NodeView& view : views) {
+            view.paths.paths = {{.name = "lan", .local = {.address = "192.0.2.1", .bond = bond}},
+                                {.name = "leg-a", .fate = "sw-a", .local = {"dev:eth0", "eth0"}},
+                                {.name = "leg-b", .fate = "sw-b", .local = {"dev:eth1", "eth1"}}};
+            for (api::Peer& peer : view.status.peers)
+                peer.paths = {{.name = "lan"}, {.name = "leg-a"}, {.name = "leg-b"}};
+        }
+    }
+
+    /// An empty `node` stands for the switch.
+    void spoil(const std::string& code, const std::string& path, const std::string& node) {
+        for (NodeView& view : views) {
+            api::Status& status = view.status;
+            std::vector<std::string> peers;
+            for (const api::Peer& peer : status.peers) {
+                if (node.empty() || node == status.node || node == peer.name)
+                    peers.push_back(peer.name);
+            }
+            if (code == "path-down") status.matrix.path_faults->push_back({path, node, "cut"});
+            if (code == "path-mtu")
+                status.path_warnings.push_back({api::WarningCause::mtu, {path}, peers});
+            if (code == "path-unreliable")
+                status.path_warnings.push_back({api::WarningCause::loss, {path}, peers});
+            if (code != "path-flapping") continue;
+            for (const std::string& peer : peers) status.flapping.push_back({path, peer, path});
+        }
+    }
+
+    std::vector<api::Item> items(std::size_t asked = 0, Duration later = {}) {
+        std::vector<api::HostReport> reports;
+        for (NodeView& view : views) reports.push_back(view.after(later).report);
+        std::erase_if(reports,
+                      [&](const auto& one) { return one.node == views[asked].status.node; });
+        views[asked].findings.peers = reports;
+        return views[asked].after().list.findings;
+    }
+};
+
+}  // namespace
+
+TEST_CASE("health: a bad port or switch is one item that names it") {
+    for (const char* code : {"path-down", "path-unreliable", "path-flapping", "path-mtu"}) {
+        for (const std::string& node : {std::string("n2"), std::string()}) {
+            Rack rack;
+            rack.spoil(code, "lan", node);
+            rack.spoil(code, "leg-a", node);
+            for (std::size_t asked = 0; asked < 3; ++asked) {
+                const auto items = rack.items(asked);
+                REQUIRE(codes_of(items) == code);
+                CHECK(items[0].subject == "leg-a");
+                CHECK(items[0].node == node);
+                CHECK(has(items[0].remedy,
+                          node.empty() ? "switch of leg-a (sw-a)" : "port eth0 of n2"));
+            }
+        }
+    }
+}
+
+TEST_CASE("health: no subset of a lossy port's warnings blames another part") {
+    // The bits are the directions: n1 from n3, n3 from n1, n2 from n3, and n3 from n2.
+    for (unsigned warned = 1; warned < 16; ++warned) {
+        CAPTURE(warned);
+        Rack rack;
+        const auto warn = [&](unsigned bit, std::size_t at, const char* from) {
+            api::Status& status = rack.views[at].status;
+            // An earlier outage still shows in the long-term figure.
+            for (api::Peer& peer : status.peers) {
+                peer.paths[1].state = PathState::fresh;
+                peer.paths[1].loss = 0.3;
+            }
+            if ((warned & bit) == 0) return;
+            if (status.path_warnings.empty())
+                status.path_warnings.push_back({api::WarningCause::loss, {"leg-a"}, {}});
+            status.path_warnings[0].peers.emplace_back(from);
+        };
+        warn(1, 0, "n3");
+        warn(2, 2, "n1");
+        warn(4, 1, "n3");
+        warn(8, 2, "n2");
+        const bool is_certain = (warned & 3U) != 0 && (warned & 12U) != 0;
+        for (std::size_t asked = 0; asked < 3; ++asked) {
+            const auto items = rack.items(asked);
+            REQUIRE(codes_of(items) == "path-unreliable");
+            CHECK(items[0].node == std::string(is_certain ? "n3" : ""));
+            CHECK(has(items[0].what, is_certain ? "at port eth0 of n3" : " and n3"));
+            CHECK(has(items[0].remedy, "port eth0 of n3"));
+        }
+    }
+}
+
+TEST_CASE("health: a dead port does not hide older loss at another node") {
+    Rack rack;
+    rack.spoil("path-unreliable", "leg-a", "n3");
+    rack.items();
+    rack.items(0, 1min);
+    rack.spoil("path-down", "leg-a", "n2");
+    rack.items();
+    CHECK(codes_of(rack.items(0, 10s)) == "path-down path-unreliable");
+}
+
+TEST_CASE("health: a bad port hides no other fault") {
+    Rack rack;
+    rack.spoil("path-mtu", "leg-a", "n2");
+    rack.items();
+    SUBCASE("the other leg") { rack.spoil("path-down", "leg-b", "n2"); }
+    SUBCASE("another node") { rack.spoil("path-down", "lan", "n3"); }
+    SUBCASE("its bond, much later") {
+        rack.items(0, 1h);
+        rack.spoil("path-down", "lan", "n2");
+    }
+    CHECK(codes_of(rack.items()) == "path-down path-mtu");
+}
+
+TEST_CASE("health: loss over a bond whose legs work points at the trunk") {
+    Rack rack;
+    rack.spoil("path-unreliable", "lan", "n2");
+    CHECK(has(rack.items().at(0).remedy, "the trunk between the switches"));
+}
+
+TEST_CASE("health: a flapping port stays the item while its node reports no carrier") {
+    Rack rack;
+    rack.spoil("path-flapping", "leg-a", "n2");
+    rack.items();
+    rack.views[1].paths.paths[0].local.bond->legs[0].good = false;
+    rack.views[1].paths.paths[1].peers = {{.name = "n1"}};
+    CHECK(codes_of(rack.items(0, 1h)) == "path-flapping");
+}
+
+TEST_CASE("health: a lossy port is down only if its silence lasts") {
+    Rack rack;
+    rack.spoil("path-unreliable", "leg-a", "n2");
+    rack.spoil("path-down", "leg-a", "n2");
+    CHECK(codes_of(rack.items()) == "path-unreliable");
+    CHECK(codes_of(rack.items(0, 5s)) == "path-down");
+}
+
+TEST_CASE("health: a VM behind a dead port or switch is its effect, and keeps its message") {
+    NodeView view("n3");
+    view.paths.paths[0].local.interface = "br0";
+    view.paths.paths[0].local.links = {{"br0", "bridge"}, {"eth0", "card"}};
+    std::string node = "n3";
+    std::string why = "eth0 has no carrier";
+    SUBCASE("a cable") {}
+    SUBCASE("a card") { why = "lan-a is silent, and bond0 sends nothing"; }
+    SUBCASE("a switch") { node.clear(); }
+    view.status.matrix.path_faults->push_back({"lan-a", node, "cut"});
+    Mailbox mailbox;
+    CHECK(mailbox.during(view, 1h).size() == 1);
+    view.vms.vms[0].findings = {{"no-uplink", "n3", "n3 has no uplink for br0 (" + why + ")",
+                                 "it stays, because no other node has that uplink either", true}};
+    const auto items = view.after().list.findings;
+    REQUIRE(codes_of(items) == "path-down");
+    CHECK(has(items[0].remedy, node.empty() ? "switch of lan-a" : "port eth0 of n3"));
+    CHECK(effects_of(items[0]) == "101 (web) has no uplink");
+    const auto sent = mailbox.during(view, 10min);
+    REQUIRE(sent.size() == 1);
+    CHECK(has(sent[0].subject, "101 (web) has no uplink"));
+
+    view.findings.mutes = {{.code = "path-down", .until = "2027-02-01T00:00:00Z"}};
+    CHECK(codes_of(view.after().list.findings) == "vm-no-uplink");
+    view.findings.mutes.clear();
+    view.vms.vms[0].findings[0].what = "n3 has no uplink for br1 (eth01 has no carrier)";
+    CHECK(codes_of(view.after().list.findings) == "path-down vm-no-uplink");
+}
+
+TEST_CASE("health: a lossy path explains a lost connection of the ledger") {
+    NodeView view;
+    view.status.path_warnings = {{.paths = {"lan-a"}, .peers = {"n3"}, .what = "20 % are lost"}};
+    view.paths.paths[0].peers[0].bus.emplace();
+    view.after();
+    CHECK(codes_of(view.after(1min).list.findings) == "path-unreliable");
+}
+
+TEST_CASE("health: a peer that dies again and again is no bad port") {
+    Rack rack;
+    for (const char* path : {"lan", "leg-a", "leg-b"}) rack.spoil("path-flapping", path, "n2");
+    rack.views[1].status.flapping.clear();
+    const auto items = rack.items();
+    REQUIRE(items.size() == 1);
+    CHECK(items[0].what == "n2 is flapping on all paths");
+}
+
+}  // namespace inquest::health::test::network_parts
