@@ -113,19 +113,28 @@ Choice choose(const ClusterState& state, const Scheduler& scheduler, const Guard
                               : VmBlocker::drifted};
 }
 
-/// Reserves resources for each of these VMs in turn.
+/// Whether the VMs can run on where they are.
+enum class MayStay : bool { no, yes };
+
+/// Reserves resources for each of these VMs in turn. A VM that may stay gives up no uplink.
 std::vector<Move> moves_of(Scheduler scheduler, const std::vector<const GuardedVm*>& vms,
-                           MemberId only = no_member_id) {
+                           MayStay may_stay, MemberId only = no_member_id) {
     std::vector<Move> moves;
     for (const GuardedVm* vm : vms) {
-        MemberId to = only;
-        if (only == no_member_id)
-            to = scheduler.best_destination(*vm);
-        else if (!scheduler.fits(*vm, only, Purpose::automatic))
-            to = no_member_id;
-        if (to != no_member_id) scheduler.reserve(*vm, to);
-        moves.push_back({vm->uuid, vm->owner->member, to,
-                         to == no_member_id ? "" : scheduler.restart_reason(*vm, to)});
+        std::vector<MemberId> nodes = scheduler.destinations(*vm);
+        std::erase_if(nodes, [&](MemberId node) { return only != no_member_id && node != only; });
+        const std::size_t without_uplink = std::erase_if(nodes, [&](MemberId node) {
+            return may_stay == MayStay::yes && node != vm->destination &&
+                   scheduler.would_lose_uplink(*vm, node);
+        });
+        Move move{vm->uuid, vm->owner->member, scheduler.best(*vm, nodes), ""};
+        if (move.to == no_member_id) {
+            move.stays_for_uplink = without_uplink > 0;
+        } else {
+            scheduler.reserve(*vm, move.to);
+            move.restart_reason = scheduler.restart_reason(*vm, move.to);
+        }
+        moves.push_back(move);
     }
     return moves;
 }
@@ -195,26 +204,14 @@ VmPlan plan_vms(const ClusterState& state, const Hosts& hosts, std::int64_t wall
 }
 
 std::vector<Move> plan_drain(const ClusterState& state, const Hosts& hosts, MemberId member) {
-    return moves_of(Scheduler(state, hosts), vms_of(state, member));
+    return moves_of(Scheduler(state, hosts), vms_of(state, member), MayStay::yes);
 }
 
 std::vector<Move> plan_return(const ClusterState& state, const Hosts& hosts, MemberId member) {
     const auto is_away = [&](const GuardedVm& vm) {
         return vm.home == member && is_owned(state, vm) && vm.owner->member != member;
     };
-    const Scheduler scheduler(state, hosts);
-    const auto lacks_uplink = [&](const GuardedVm& vm, MemberId node) {
-        return scheduler.finding(node, vm, Finding::Kind::no_uplink) != nullptr;
-    };
-    std::vector<Move> moves = moves_of(scheduler, by_priority(state, is_away), member);
-    // A VM stays where it is if its return would cost it its network.
-    for (Move& move : moves) {
-        const GuardedVm& vm = *state.vms.vm(move.vm);
-        if (vm.destination == no_member_id && lacks_uplink(vm, member) &&
-            !lacks_uplink(vm, move.from))
-            move = {move.vm, move.from, no_member_id, ""};
-    }
-    return moves;
+    return moves_of(Scheduler(state, hosts), by_priority(state, is_away), MayStay::yes, member);
 }
 
 std::vector<Shortage> capacity(const ClusterState& state, const Hosts& hosts) {
@@ -223,7 +220,7 @@ std::vector<Shortage> capacity(const ClusterState& state, const Hosts& hosts) {
     for (const AgreedMember& lost : state.members) {
         if (now.host(lost.id) == nullptr || !owns_any(state, lost.id)) continue;
         Shortage& shortage = all.emplace_back(Shortage{lost.id, {}});
-        for (const Move& move : moves_of(now, vms_of(state, lost.id))) {
+        for (const Move& move : moves_of(now, vms_of(state, lost.id), MayStay::no)) {
             if (move.to == no_member_id) shortage.unplaced.push_back(move.vm);
         }
     }
@@ -233,7 +230,8 @@ std::vector<Shortage> capacity(const ClusterState& state, const Hosts& hosts) {
 std::vector<VmTargetSet> plan_evacuation(const ClusterState& state, const Hosts& hosts,
                                          MemberId leaving) {
     std::vector<VmTargetSet> all;
-    for (const Move& move : plan_drain(state, hosts, leaving)) {
+    for (const Move& move :
+         moves_of(Scheduler(state, hosts), vms_of(state, leaving), MayStay::no)) {
         if (move.to == no_member_id || !shall_run_at(*state.vms.vm(move.vm), leaving)) continue;
         all.push_back({.uuid = move.vm,
                        .destination = move.to,

@@ -87,14 +87,15 @@ Duration restart_backoff(std::size_t failures);
 struct Move {
     VmUuid vm{};
     MemberId from;
-    MemberId to;                 ///< no_member_id: no node can take the VM
-    std::string restart_reason;  ///< why only a restart can move it; empty: it can migrate
+    MemberId to;                    ///< no_member_id: no node can take the VM
+    std::string restart_reason;     ///< why only a restart can move it; empty: it can migrate
+    bool stays_for_uplink = false;  ///< each node that fits lacks an uplink that the VM has now
 
     friend bool operator==(const Move&, const Move&) = default;
 };
 
 /// A destination for each VM that should run on that member. A VM that is already moving keeps its
-/// destination.
+/// destination. Neither this plan nor the next takes an uplink from a VM.
 std::vector<Move> plan_drain(const ClusterState& state, const Hosts& hosts, MemberId member);
 /// The moves that return the VMs which were drained from that member for maintenance.
 std::vector<Move> plan_return(const ClusterState& state, const Hosts& hosts, MemberId member);

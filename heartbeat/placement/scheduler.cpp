@@ -273,6 +273,15 @@ bool Scheduler::is_sound_for(const GuardedVm& vm, MemberId member) const {
            finding(member, vm, Finding::Kind::no_uplink) == nullptr;
 }
 
+bool Scheduler::would_lose_uplink(const GuardedVm& vm, MemberId member) const {
+    if (!is_owned(*state_, vm)) return false;
+    const auto lost = findings(vm.owner->member, vm, Finding::Kind::no_uplink);
+    return std::ranges::any_of(
+        findings(member, vm, Finding::Kind::no_uplink), [&](const Finding* there) {
+            return std::ranges::count(lost, there->subject(), &Finding::subject) == 0;
+        });
+}
+
 std::size_t Scheduler::spread_conflicts(const GuardedVm& vm, MemberId member) const {
     const auto load = loads_.find(member);
     if (load == loads_.end() || load->second.spread.empty()) return 0;
@@ -305,13 +314,13 @@ MemberId Scheduler::best(const GuardedVm& vm, const std::vector<MemberId>& candi
     return candidates.empty() ? no_member_id : std::ranges::max(candidates, {}, rank);
 }
 
-MemberId Scheduler::best_destination(const GuardedVm& vm) const {
+std::vector<MemberId> Scheduler::destinations(const GuardedVm& vm) const {
     std::vector<MemberId> candidates;
     for (const auto& [member, load] : loads_) {
         if (!is_owner(*state_, vm, member) && fits(vm, member, Purpose::automatic))
             candidates.push_back(member);
     }
-    return best(vm, candidates);
+    return candidates;
 }
 
 }  // namespace inquest::placement

@@ -71,8 +71,8 @@ class Scheduler {
     /// the wishes --together, --spread and --prefer, free processors, and free memory.
     /// Returns `no_member_id` if there are no candidates.
     MemberId best(const GuardedVm& vm, const std::vector<MemberId>& candidates) const;
-    /// The best node other than its owner's that fits; no_member_id: none does.
-    MemberId best_destination(const GuardedVm& vm) const;
+    /// The nodes other than its owner's that fit.
+    std::vector<MemberId> destinations(const GuardedVm& vm) const;
     void reserve(const GuardedVm& vm, MemberId member);
 
     /// The ready member that has a copy of the VM without owning it, or `no_member_id`.
@@ -84,6 +84,8 @@ class Scheduler {
 
     /// False if the VM's network has no uplink there, or if that host has lost a storage.
     bool is_sound_for(const GuardedVm& vm, MemberId member) const;
+    /// True if a network of the VM has no uplink there, and its owner does not lack that one.
+    bool would_lose_uplink(const GuardedVm& vm, MemberId member) const;
     /// How many other VMs of its `--spread` group run there.
     std::size_t spread_conflicts(const GuardedVm& vm, MemberId member) const;
     /// True while a host starts a VM of a higher priority.

@@ -15,6 +15,8 @@ namespace {
 
 /// A node's room is unknown for a moment after a restart or a change of the coordinator.
 constexpr const char* room_awaited = "15s";
+constexpr const char* no_uplink_there =
+    " (it would lose its uplink; only `inquest vm move` allows that)";
 
 std::vector<Move> planned(const Command& command, const Json& plan, Drain::Way way) {
     std::vector<Move> moves = moves_of(list_of(plan, way == Drain::Way::away ? "drain" : "return"));
@@ -111,12 +113,14 @@ wire::Exit Drain::run(Way way, Waiting& waiting, FailedReturn failed) {
         const Liveness liveness(command_);
         std::vector<Move> moves;
         std::vector<std::string> staying, unplaced;
+        Stayers reasons = stayers;
         for (const Move& move : planned(command_, *reply, way)) {
             due.insert(move.uuid);
+            reasons.emplace(move.uuid, move.label + (move.stays_for_uplink ? no_uplink_there : ""));
             if (stayers.contains(move.uuid))
-                staying.push_back(stayers[move.uuid]);
+                staying.push_back(reasons[move.uuid]);
             else if (move.to.empty() || (liveness.is_silent(move.to) && !move.is_under_way))
-                unplaced.push_back(move.label);
+                unplaced.push_back(reasons[move.uuid]);
             else
                 moves.push_back(move);
         }
@@ -138,7 +142,7 @@ wire::Exit Drain::run(Way way, Waiting& waiting, FailedReturn failed) {
         if (!unplaced.empty() && is_patient &&
             waiting.goes_on("a node that can take " + unplaced.front()))
             continue;
-        if (way == Way::back) return conclude_return(due, stayers, what, failed);
+        if (way == Way::back) return conclude_return(due, reasons, what, failed);
         staying.insert(staying.begin(), unplaced.begin(), unplaced.end());
         if (has_moved && liveness.is_silent(node_))
             say("warning: " + node_ + " was lost during the drain. The VMs that were still there " +

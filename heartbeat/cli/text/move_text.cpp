@@ -49,7 +49,7 @@ std::vector<Move> moves_of(const Json& list) {
     for (const Json& one : list)
         moves.push_back({text_of(one, "uuid"), text_of(one, "vm"), text_of(one, "from"),
                          text_of(one, "to"), text_of(one, "restart_reason"),
-                         flag_of(one, "under_way")});
+                         flag_of(one, "under_way"), flag_of(one, "stays_for_uplink")});
     return moves;
 }
 

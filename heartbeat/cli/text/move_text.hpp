@@ -19,7 +19,8 @@ struct Move {
     std::string to;    ///< empty: no node can take it
     std::string restart_reason{};
     bool is_under_way = false;  ///< another command has asked for it
-    std::string label{};        ///< of the VM, for people
+    bool stays_for_uplink = false;
+    std::string label{};  ///< of the VM, for people
 
     friend bool operator==(const Move&, const Move&) = default;
 };

@@ -53,7 +53,8 @@ ordered_json moves(const ClusterState& state, const std::vector<placement::Move>
                        {"from", guests::name_of(state, move.from)},
                        {"to", to == no_member_id ? "" : guests::name_of(state, to)},
                        {"restart_reason", is_under_way ? "" : move.restart_reason},
-                       {"under_way", is_under_way}});
+                       {"under_way", is_under_way},
+                       {"stays_for_uplink", move.stays_for_uplink}});
     }
     return all;
 }

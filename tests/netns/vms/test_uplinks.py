@@ -102,6 +102,21 @@ def test_an_uplink_that_all_nodes_lose_moves_nothing(lab: Lab) -> None:
     await_live_move(lab, "n2", nonce)
 
 
+@needs(**CLUSTER, live_moves=True)
+def test_a_drain_takes_no_uplink_from_a_vm(lab: Lab) -> None:
+    start_on_bridge(lab, "--nodes", "n1,n2")
+    nonce = await_boot(lab, "vm1", 1).nonce
+    on_switch(lab, "link set to-n2 down")
+    await_doctor(lab, "n2 has no uplink for br0")
+    said = lab.run("n3", "inquest", "maintenance", "on", "n1")
+    expect(said.code != 0 and "would lose its uplink" in said.err, f"it says why: {said}")
+    expect(hosts(lab, "vm1") == ["n1"], "vm1 stays")
+    on_switch(lab, "link set to-n2 up")
+    eventually(lambda: "no uplink" not in doctor(lab), "the warning ends with the repair")
+    lab.must("n3", "inquest", "maintenance", "on", "n1")
+    await_live_move(lab, "n2", nonce)
+
+
 @needs(**CLUSTER, live_moves=True, slow=True)
 def test_probes_move_a_vm_from_a_switch_port_that_forwards_nothing(lab: Lab) -> None:
     start_on_bridge(lab, "--on-network-loss", "migrate", "--nodes", "n1,n2")

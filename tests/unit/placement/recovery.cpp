@@ -163,6 +163,21 @@ TEST_CASE("recovery: the end of a maintenance returns no VM to a dead uplink") {
     CHECK(target() == id(1));
 }
 
+TEST_CASE("recovery: a drain takes no uplink from a VM, but a shutdown must") {
+    Service cluster;
+    cluster.add(1, 1);
+    const auto drain = [&] { return plan_drain(cluster.told.state, cluster.hosts, id(1)).at(0); };
+    cluster.report(2, Fact::no_uplink, 1, "br0");
+    CHECK(drain().to == id(3));
+    CHECK_FALSE(drain().stays_for_uplink);
+    cluster.report(3, Fact::no_uplink, 1, "br1");
+    CHECK(drain().to == no_member_id);
+    CHECK(drain().stays_for_uplink);
+    CHECK(plan_evacuation(cluster.told.state, cluster.hosts, id(1)).size() == 1);
+    cluster.report(1, Fact::no_uplink, 1, "br1");
+    CHECK(drain().to == id(3));
+}
+
 TEST_CASE("recovery: an uplink that is always better elsewhere moves a VM three times an hour") {
     Service cluster;
     cluster.add(1, 1, {.on_network_loss = OnNetworkLoss::migrate});
