@@ -60,7 +60,7 @@ void EventLoop::wake() {
     // 4. Do the work that must not delay a heartbeat.
     if (const AgreementRunner* runner = membership_.runner();
         runner != nullptr && runner->agreement().state().level >= full_size_level)
-        size_prober_.tick(clocks);
+        size_prober_.tick(clocks, core_.node());
     mend_bonds(clocks);
     health_.check(clocks);
     events_.tick(clocks);

@@ -83,7 +83,7 @@ wire::MigrationPaths migration_paths(const ClusterState& state, const NodeReport
         const bool works = loss && !facts.loses_large_frames;
         paths.push_back({path.name, end.address, works ? PathGrade::sound : PathGrade::broken, rank,
                          facts.megabits_per_second});
-        losses.push_back(loss.value_or(1));
+        losses.push_back(std::max(loss.value_or(1), facts.outbound_loss));
         if (works && rank != PathRank::excluded) least_loss = std::min(least_loss, losses.back());
     }
     for (std::size_t i = 0; i < paths.size(); ++i) {

@@ -18,6 +18,7 @@ namespace inquest::guests {
 struct PathFacts {
     std::uint64_t megabits_per_second = 0;  ///< 0: unknown
     bool loses_large_frames = false;
+    double outbound_loss = 0;  ///< the share of this node's heartbeats that the peer misses
 };
 using FactsOfPath = std::function<PathFacts(PathId path, MemberId peer)>;
 

@@ -46,7 +46,7 @@ void check_signed(Input input) {
     if (const auto read = decode_vlan_probe(probe, keys))
         INQUEST_ASSERT(encode_vlan_probe(*read, keys) == probe);
     decode_size_probe(bytes_of(input), keys);
-    constexpr std::size_t probe_with_one_row = 54;
+    constexpr std::size_t probe_with_one_row = 55;
     if (const auto read = decode_size_probe(with_mac<probe_with_one_row>(input, keys), keys))
         INQUEST_ASSERT(decode_size_probe(encode_size_probe(*read, 0, keys), keys) == read);
     auto pulse = with_mac<wire::pulse_bytes>(input, keys);

@@ -55,13 +55,17 @@ void FullSizeWatch::set_targets(const std::vector<Target>& targets) {
     }
 }
 
-std::vector<FullSizeWatch::Send> FullSizeWatch::take_due(Instant now) {
+std::vector<FullSizeWatch::Send> FullSizeWatch::take_due(Instant now, const InboundLoss& loss) {
     std::vector<Send> out;
     for (auto& [path, tracks] : paths_) {
         for (auto& [peer, track] : tracks) {
             if (now - track.heard_at > size_results_last) track.results = {};
         }
         send_on(path, tracks, now, out);
+    }
+    for (Send& send : out) {
+        for (SizeProbe::Row& row : send.probe.rows)
+            row.loss_percent = static_cast<std::uint8_t>(loss(send.probe.path, row.peer) * 100);
     }
     return out;
 }
@@ -128,6 +132,11 @@ FullSize FullSizeWatch::state(PathId path, MemberId peer) const {
 std::uint16_t FullSizeWatch::bytes(PathId path, MemberId peer) const {
     const Track* track = find(path, peer);
     return track == nullptr ? std::uint16_t{0} : track->bytes();
+}
+
+double FullSizeWatch::outbound_loss(PathId path, MemberId peer) const {
+    const Track* track = find(path, peer);
+    return track == nullptr ? 0.0 : track->results.outbound.loss_percent / 100.0;
 }
 
 }  // namespace inquest

@@ -15,6 +15,7 @@
 #include <compare>
 #include <cstddef>
 #include <cstdint>
+#include <functional>
 #include <map>
 #include <optional>
 #include <utility>
@@ -43,7 +44,8 @@ struct SizeProbe {
     struct Row {
         MemberId peer{};
         FullSize state = FullSize::unknown;
-        bool is_in_doubt = false;  ///< it asks that peer to probe faster
+        bool is_in_doubt = false;       ///< it asks that peer to probe faster
+        std::uint8_t loss_percent = 0;  ///< of that peer's recent heartbeats
 
         friend bool operator==(const Row&, const Row&) = default;
     };
@@ -77,6 +79,8 @@ class FullSizeWatch {
         MemberId to{};
         SizeProbe probe{};
     };
+    /// Returns the share of a peer's heartbeats that this node misses on a path, from 0 to 1.
+    using InboundLoss = std::function<double(PathId path, MemberId peer)>;
 
     FullSizeWatch(MemberId self, Incarnation incarnation, Session session)
         : self_(self), stamp_{incarnation, session, 0} {}
@@ -84,7 +88,7 @@ class FullSizeWatch {
     /// Forgets all other targets, and the results of one whose MTU has changed.
     void set_targets(const std::vector<Target>& targets);
     /// The caller sends these in order, and pads each long probe to its `bytes`.
-    std::vector<Send> take_due(Instant now);
+    std::vector<Send> take_due(Instant now, const InboundLoss& loss);
     /// Accepts any authentic probe, also a repeated or old one.
     void heard(const SizeProbe& probe, Instant now);
 
@@ -92,6 +96,8 @@ class FullSizeWatch {
     FullSize state(PathId path, MemberId peer) const;
     /// The size that this node tests with the peer; 0: none.
     std::uint16_t bytes(PathId path, MemberId peer) const;
+    /// The share of this node's heartbeats that the peer misses; 0 without a recent probe from it.
+    double outbound_loss(PathId path, MemberId peer) const;
 
  private:
     struct Results {

@@ -83,6 +83,8 @@ class Node {
     std::optional<Instant> last_beat(std::size_t index) const {
         return peers_[index].evidence.last_beat();
     }
+    /// The share of that peer's recent beats that the path has lost; 0 for an unknown one.
+    double loss_from(PathId path, MemberId peer) const;
     /// This node's right to run guarded VMs, as of its last wake.
     const Lease& lease() const { return lease_; }
     /// As of its last wake.

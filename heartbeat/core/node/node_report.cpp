@@ -83,6 +83,12 @@ ViewReport report_view(const View& view, std::size_t observer, const Matrix& mat
 
 }  // namespace
 
+double Node::loss_from(PathId path, MemberId peer) const {
+    const auto index = roster_.index_of(peer);
+    if (!index || path.value >= peers_[*index].evidence.path_count()) return 0;
+    return peers_[*index].evidence.path(path.value).quality.recent_loss().ratio();
+}
+
 NodeReport Node::report(Instant now) const {
     NodeReport report;
     report.name = roster_.name(roster_.self());

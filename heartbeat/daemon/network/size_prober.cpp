@@ -34,7 +34,7 @@ class SizeProbeSink final : public Port::Sink {
 
 }  // namespace
 
-void SizeProber::tick(const Clocks& clocks) {
+void SizeProber::tick(const Clocks& clocks, const Node& node) {
     const Instant now = clocks.now;
     if (now < due_) return;
     due_ = std::max(due_ + FullSizeWatch::tick, now + FullSizeWatch::tick / 2);
@@ -47,7 +47,8 @@ void SizeProber::tick(const Clocks& clocks) {
         SizeProbeSink sink(traffic_, path);
         side.port->drain(clocks, sink);
     }
-    for (const FullSizeWatch::Send& send : traffic_.full_size().take_due(now)) {
+    const auto loss = [&](PathId path, MemberId peer) { return node.loss_from(path, peer); };
+    for (const FullSizeWatch::Send& send : traffic_.full_size().take_due(now, loss)) {
         const PathId path = send.probe.path;
         const auto side = ip_sides_.find(path);
         Port& port = side == ip_sides_.end() ? traffic_.port(path.value) : *side->second.port;

@@ -6,6 +6,7 @@
 #pragma once
 
 #include "heartbeat/config/host_config.hpp"
+#include "heartbeat/core/node/node.hpp"
 #include "heartbeat/daemon/network/links.hpp"
 #include "heartbeat/daemon/network/port.hpp"
 #include "heartbeat/daemon/network/traffic.hpp"
@@ -22,7 +23,7 @@ class SizeProber {
         : config_(config), traffic_(traffic), links_(links) {}
 
     /// The event loop calls it in each wake, from `full_size_level` on.
-    void tick(const Clocks& clocks);
+    void tick(const Clocks& clocks, const Node& node);
 
  private:
     struct IpSide {

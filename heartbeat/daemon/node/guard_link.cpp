@@ -63,7 +63,8 @@ void GuardLink::add_migration_paths(wire::DesiredState& desired) const {
     const ClusterState& state = membership_.runner()->agreement().state();
     const auto facts_of = [&](PathId path, MemberId peer) {
         return guests::PathFacts{speed_of_(state.paths[path.value].name),
-                                 traffic_.full_size().state(path, peer) == FullSize::lost};
+                                 traffic_.full_size().state(path, peer) == FullSize::lost,
+                                 traffic_.full_size().outbound_loss(path, peer)};
     };
     guests::add_migration_paths(state, core_.node().report(read_clocks().now), facts_of, desired);
 }

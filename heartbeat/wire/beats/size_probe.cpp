@@ -11,7 +11,7 @@ namespace {
 
 constexpr std::array size_probe_magic{std::byte{'I'}, std::byte{'N'}, std::byte{'S'}};
 constexpr std::uint8_t size_probe_version = 1;
-constexpr std::size_t size_row_bytes = 4;
+constexpr std::size_t size_row_bytes = 5;
 
 namespace size_probe_at {
 constexpr std::size_t version = 3, cluster = 4, key = 8, path = 9, sender = 10, incarnation = 12,
@@ -46,6 +46,7 @@ std::vector<std::byte> encode_size_probe(const SizeProbe& probe, std::size_t hea
         store_little_endian(next, one.peer.value);
         store_little_endian(next + 2, static_cast<std::uint8_t>(one.state));
         store_little_endian(next + 3, static_cast<std::uint8_t>(one.is_in_doubt));
+        store_little_endian(next + 4, one.loss_percent);
         next += size_row_bytes;
     }
     std::ranges::copy(keyring.mac(0, std::span(bytes).first(mac_at)), next);
@@ -82,8 +83,9 @@ std::optional<SizeProbe> decode_size_probe(std::span<const std::byte> bytes,
     for (std::size_t next = size_probe_at::rows; next < mac_at; next += size_row_bytes) {
         const auto state = static_cast<FullSize>(load_u8(from + next + 2));
         const std::uint8_t doubt = load_u8(from + next + 3);
-        if (state > FullSize::lost || doubt > 1) return std::nullopt;
-        probe.rows.push_back({MemberId(load_u16(from + next)), state, doubt == 1});
+        const std::uint8_t loss = load_u8(from + next + 4);
+        if (state > FullSize::lost || doubt > 1 || loss > 100) return std::nullopt;
+        probe.rows.push_back({MemberId(load_u16(from + next)), state, doubt == 1, loss});
     }
     return probe;
 }

@@ -14,7 +14,7 @@
 //       30      2  size of the pair's long probe
 //       32      1  1 in the long probe, else 0
 //       33      1  count of rows
-//       34  4 each  peer (2), state (1), 1 if in doubt (1)
+//       34  5 each  peer (2), state (1), 1 if in doubt (1), loss in percent (1)
 //        .     16  keyed BLAKE2b-128 of all before
 //        .      .  padding
 //

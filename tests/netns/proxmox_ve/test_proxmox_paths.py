@@ -47,6 +47,15 @@ def test_moves_without_the_first_path_and_without_corosync(lab: Lab) -> None:
     expect(settled(lab, 2) == "n3", "it has restarted where corosync has its quorum")
 
 
+@needs(nodes=3, vms=1, proxmox=True, members="ledger")
+def test_a_move_avoids_a_path_that_loses_only_towards_its_target(lab: Lab) -> None:
+    begin(lab)
+    lab.loss("n1", "lan-a", 20, "out")
+    await_words(lab, "n1", "inquest health", "path-unreliable")
+    move(lab, "n2")
+    expect_migration(lab, "n1", "n2", 1, "secure")
+
+
 @needs(nodes=3, vms=1, proxmox=True, members="ledger", bound=420, on_request=True)
 def test_the_chosen_path_is_closed_or_fails(lab: Lab) -> None:
     begin(lab)

@@ -107,8 +107,9 @@ void GuardLine::send_duty(Moment now, Guard& guard, const agreement::Agreement& 
     if (std::ranges::count(duty.vms, wire::VmGoal::leave, &wire::DesiredVm::goal) > 0) {
         duty_due_ = std::min(duty_due_, lease.read.now + 200ms);
         const auto facts = [&](PathId path, MemberId peer) {
-            return guests::PathFacts{.loses_large_frames =
-                                         links_.sizes.state(path, peer) == FullSize::lost};
+            return guests::PathFacts{
+                .loses_large_frames = links_.sizes.state(path, peer) == FullSize::lost,
+                .outbound_loss = links_.sizes.outbound_loss(path, peer)};
         };
         guests::add_migration_paths(agreement.state(), links_.node.report(lease.read.now), facts,
                                     duty);

@@ -38,7 +38,8 @@ void World::probe_sizes(std::size_t from) {
     if (state.level < full_size_level) return;
     if (std::exchange(rules.targets_index, state.index) != state.index)
         rules.sizes.set_targets(size_targets(host.papers().cluster, host.self()));
-    for (const auto& [member, probe] : rules.sizes.take_due(host.clock().since_boot(now_))) {
+    const auto loss = [&](PathId path, MemberId peer) { return host.node().loss_from(path, peer); };
+    for (const auto& [member, probe] : rules.sizes.take_due(host.clock().since_boot(now_), loss)) {
         const bool is_multicast = setup_.cluster.paths[probe.path.value].kind == PathKind::l2;
         for (std::size_t to = 0; to < hosts_.size(); ++to) {
             if (to != from && (is_multicast || hosts_[to].self() == member))

@@ -87,6 +87,8 @@ TEST_CASE("migration paths: the choice, then the first, then the fastest, while 
         {"it loses large frames", [](Source& s) { s.facts[0].loses_large_frames = true; }, "ib"},
         {"it loses 1 %", [](Source& s) { s.heard(0).loss = 0.01; }, "a"},
         {"it loses 2 %", [](Source& s) { s.heard(0).loss = 0.02; }, "ib"},
+        {"it loses only towards the target", [](Source& s) { s.facts[0].outbound_loss = 0.2; },
+         "ib"},
         {"the target has stood still",
          [](Source& s) {
              s.heard(0).loss = 0.05;

@@ -18,11 +18,11 @@ TEST_CASE("a full-size probe may lose its padding, and no other byte may change"
                           .mtu = 9000,
                           .bytes = 1500,
                           .is_long = true,
-                          .rows = {{MemberId(1), FullSize::lost, true}}};
+                          .rows = {{MemberId(1), FullSize::lost, true, 20}}};
     auto bytes = encode_size_probe(probe, 28, ring);
     CHECK(bytes.size() == 1472);
     CHECK(decode_size_probe(bytes, ring) == probe);
-    bytes.resize(54);
+    bytes.resize(55);
     CHECK(decode_size_probe(bytes, ring) == probe);
     for (std::size_t i = 0; i < bytes.size(); ++i) {
         CAPTURE(i);

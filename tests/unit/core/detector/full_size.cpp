@@ -23,6 +23,7 @@ struct Segment {
     std::size_t to_last_max = 9000;
     std::size_t from_last_max = 9000;
     unsigned loss_percent = 0;
+    double beat_loss_from_last_to_first = 0;
     std::size_t sent = 0;
     bool was_lost = false;
     Instant now = at(1h);
@@ -59,7 +60,10 @@ struct Segment {
     void run(Duration length) {
         for (const Instant end = now + length; now < end; now += FullSizeWatch::tick) {
             for (std::size_t from = 0; from < 3; ++from) {
-                for (const FullSizeWatch::Send& send : nodes[from].take_due(now))
+                const auto loss = [&](PathId, MemberId peer) {
+                    return from == 0 && peer == member(2) ? beat_loss_from_last_to_first : 0;
+                };
+                for (const FullSizeWatch::Send& send : nodes[from].take_due(now, loss))
                     deliver(from, send);
             }
         }
@@ -69,6 +73,19 @@ struct Segment {
 std::array<Segment, 2> both_kinds() { return {Segment(false), Segment(true)}; }
 
 }  // namespace
+
+TEST_CASE("full size: a sender learns what each peer misses of its heartbeats, and forgets it") {
+    for (Segment& net : both_kinds()) {
+        net.beat_loss_from_last_to_first = 0.25;
+        net.run(4s);
+        CHECK(net.nodes[2].outbound_loss(lan, member(0)) == 0.25);
+        CHECK(net.nodes[2].outbound_loss(lan, member(1)) == 0);
+        CHECK(net.nodes[1].outbound_loss(lan, member(0)) == 0);
+        net.loss_percent = 100;
+        net.run(16s);
+        CHECK(net.nodes[2].outbound_loss(lan, member(0)) == 0);
+    }
+}
 
 TEST_CASE("full size: both ends know of a black hole within 8 s, and of its repair within 2 s") {
     using Port = std::array<std::size_t, 2>;
@@ -134,7 +151,8 @@ TEST_CASE("full size: a sound path costs one pair in 3 s") {
 
 TEST_CASE("full size: a replayed short probe counts once") {
     Segment net(true);
-    const SizeProbe probe = net.nodes[0].take_due(net.now + 3s).at(1).probe;
+    const auto no_loss = [](PathId, MemberId) { return 0.0; };
+    const SizeProbe probe = net.nodes[0].take_due(net.now + 3s, no_loss).at(1).probe;
     for (int i = 0; i < 2 * FullSizeWatch::misses_max; ++i) net.nodes[1].heard(probe, net.now);
     CHECK(net.state(1, 0) == FullSize::passes);
 }
