@@ -14,7 +14,6 @@ bool is_stranded(const ClusterState& state, MemberId self, const HypervisorStatu
     // A member of release 0.4 would refuse the heartbeat.
     if (state.level < 4) return false;
     bool is_one_lost = false;
-    bool are_all_cut_off = true;
     for (const GuardedVm* vm : vms_of(state, self)) {
         if (vm->target_role != TargetRole::running) continue;
         const auto has = [&](Finding::Kind kind) {
@@ -26,16 +25,12 @@ bool is_stranded(const ClusterState& state, MemberId self, const HypervisorStatu
             on_storage_loss(state, *vm) == OnStorageLoss::recover &&
             (has(Finding::Kind::storage_failed) || has(Finding::Kind::storage_hung));
         if (!is_lost && std::ranges::count(seen.running, vm->uuid) == 0) continue;
-        // A guest without its disk may be paused, and only a running one is `unreachable`.
-        const bool is_cut_off =
-            on_network_loss(state, *vm) == OnNetworkLoss::recover &&
-            has(is_lost ? Finding::Kind::no_uplink : Finding::Kind::unreachable);
+        const bool is_cut_off = on_network_loss(state, *vm) == OnNetworkLoss::recover &&
+                                has(Finding::Kind::unreachable);
         if (!is_lost && !is_cut_off) return false;
         is_one_lost = is_one_lost || is_lost;
-        are_all_cut_off = are_all_cut_off && is_cut_off;
     }
-    return is_one_lost &&
-           (seen.unguarded_vms == 0 || recovery_policy(state).fence_unguarded || are_all_cut_off);
+    return is_one_lost && (seen.unguarded_vms == 0 || recovery_policy(state).fence_unguarded);
 }
 
 bool helps_to_fence(const ClusterState& state, const Hosts& hosts, const Host& stranded) {

@@ -51,11 +51,9 @@ TEST_CASE("stranded: an owner says so only if none of its guests may serve") {
         scene.report(3, Scene::Fact::unreachable, 2);
         CHECK(scene.says_so());
     }
-    SUBCASE("unguarded guests count while the host has an uplink, or the policy restarts none") {
+    SUBCASE("unguarded guests count even without that uplink, since they may use another") {
         CHECK_FALSE(scene.says_so(1));
         scene.report(3, Scene::Fact::no_uplink, 1);
-        CHECK(scene.says_so(1));
-        scene.told.state.recovery->on_network_loss = OnNetworkLoss::migrate;
         CHECK_FALSE(scene.says_so(1));
         scene.told.state.recovery->fence_unguarded = true;
         CHECK(scene.says_so(1));
