@@ -5,6 +5,7 @@
 #include "fence/runnable.hpp"
 #include "fence/secrets_file.hpp"
 #include "heartbeat/config/fence_agents.hpp"
+#include "heartbeat/wire/bus/released_sentences.hpp"
 #include "heartbeat/wire/local/fence_identity.hpp"
 
 #include <fmt/format.h>
@@ -164,8 +165,7 @@ void Orders::next_turn() {
         const auto found = orders_.find(ticket);
         if (found != orders_.end())
             stop(Handle(found->second),
-                 reads_identity(found->second->order) ? "the device was busy"
-                                                      : "preempted by a power-off",
+                 reads_identity(found->second->order) ? "the device was busy" : wire::was_preempted,
                  ProcessEnd::How::given_up);
     }
     for (const Schedule::Ticket ticket : turn.begin) {

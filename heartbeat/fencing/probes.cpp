@@ -114,8 +114,8 @@ std::optional<Fenceability> Probes::take(const std::string& device, MemberId tar
                                          Duration took) {
     Fenceability* one = find(device, target);
     if (one == nullptr) return std::nullopt;
-    // inquest-fenced has ended the probe itself, so the last result stands. Only its text says so.
-    if (!answers && reply.text.find("preempted by a power-off") != std::string::npos) {
+    // inquest-fenced has ended the probe itself, so the last result stands.
+    if (!answers && reply.power == wire::PowerReply::preempted) {
         one->asked = false;
         one->due = now + turn_length;
         return std::nullopt;

@@ -12,6 +12,7 @@ enum class PowerReply : std::uint8_t {
     on,
     off,
     already_off,  ///< a power-off found nothing to do
+    preempted,    ///< inquest-fenced has ended the query, to make way for a power-off
 };
 
 constexpr std::string_view word(PowerReply reply) {
@@ -20,6 +21,7 @@ constexpr std::string_view word(PowerReply reply) {
         case PowerReply::on: return "on";
         case PowerReply::off: return "off";
         case PowerReply::already_off: return "already-off";
+        case PowerReply::preempted: return "preempted";
     }
     return "?";
 }

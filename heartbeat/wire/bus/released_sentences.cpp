@@ -32,6 +32,7 @@ VmReason vm_reason_of(std::string_view sentence) {
 PowerReply power_reply_of(std::string_view sentence) {
     if (sentence == status_on) return PowerReply::on;
     if (sentence == status_off) return PowerReply::off;
+    if (sentence == was_preempted) return PowerReply::preempted;
     return sentence == was_off_before ? PowerReply::already_off : PowerReply::none;
 }
 
@@ -79,6 +80,7 @@ std::string released_sentence(PowerReply power, const std::string& sentence) {
         case PowerReply::on: return status_on;
         case PowerReply::off: return status_off;
         case PowerReply::already_off: return was_off_before;
+        case PowerReply::preempted: return was_preempted;
         case PowerReply::none: break;
     }
     return sentence;

@@ -36,10 +36,11 @@ inline constexpr const char* needs_power_device =
     "its failover needs a power device or a trusted watchdog";
 
 // The line of inquest-fenced has no versions, and its readers refuse a new field. So there, and in
-// a FenceDeviceReport, a PowerReply travels as one of these three values of `why`.
+// a FenceDeviceReport, a PowerReply travels as one of these four values of `why`.
 inline constexpr const char* status_on = "status says on";
 inline constexpr const char* status_off = "status says off";
 inline constexpr const char* was_off_before = "status said off before anything was switched";
+inline constexpr const char* was_preempted = "preempted by a power-off";
 
 HostError host_error_of(std::string_view sentence);
 VmReason vm_reason_of(std::string_view sentence);

@@ -78,7 +78,7 @@ TEST_CASE("probes: one that a power-off preempts is no failure, and is repeated"
     const Instant now = askers.now + 2min;
     REQUIRE(probes.due(now).size() == 1);
     wire::DeviceReply reply;
-    reply.text = "preempted by a power-off";
+    reply.power = wire::PowerReply::preempted;
     CHECK_FALSE(probes.take("bmc", id(1), false, reply, now).has_value());
     CHECK(probes.due(now).empty());
     CHECK(probes.due(now + 30s).size() == 1);
