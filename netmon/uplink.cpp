@@ -47,13 +47,15 @@ UplinkState follow_bridge(const Table& table, const Link& bridge, int depth_left
         const UplinkState one = follow_link(table, *port, depth_left);
         if (one.kind == UplinkKind::good) all.ports.push_back(port);
         all.cards.insert(all.cards.end(), one.cards.begin(), one.cards.end());
+        all.dead_ports.insert(all.dead_ports.end(), one.dead_ports.begin(), one.dead_ports.end());
         if (one.kind == UplinkKind::lost) all.why += (all.why.empty() ? "" : ", ") + one.why;
         is_any_opaque = is_any_opaque || one.kind == UplinkKind::opaque;
     }
     if (all.ports.empty() && is_any_opaque) return {UplinkKind::opaque};
     if (all.ports.empty() && all.why.empty())
         return {UplinkKind::absent, bridge.name + " has no uplink port"};
-    if (all.ports.empty()) return {UplinkKind::lost, all.why};
+    if (all.ports.empty())
+        return {.kind = UplinkKind::lost, .why = all.why, .dead_ports = all.dead_ports};
     if (bridge.admin == Admin::down) return {UplinkKind::lost, bridge.name + " is switched off"};
     return {UplinkKind::good, "", all.ports, all.cards};
 }
@@ -77,18 +79,28 @@ UplinkState follow_link(const Table& table, const Link& link, int depth_left) {
     } else if (link.name.starts_with("ln_")) {
         return {UplinkKind::absent, link.name + " leads to no bridge"};
     }
-    if (link.admin == Admin::down) return {UplinkKind::lost, link.name + " is switched off"};
+    const auto lost = [&](const std::string& why) -> UplinkState {
+        return {.kind = UplinkKind::lost, .why = why, .dead_ports = port_names(table, link)};
+    };
+    if (link.admin == Admin::down) return lost(link.name + " is switched off");
     if (link.bond) {
         const Judgement bond = judge(table, {.path = {}, .interface = link.name, .address = ""});
-        if (bond.fault != Fault::none) return {UplinkKind::lost, bond.reason};
+        if (bond.fault != Fault::none) return lost(bond.reason);
     }
-    if (link.carrier == Carrier::lost) return {UplinkKind::lost, link.name + " has no carrier"};
+    if (link.carrier == Carrier::lost) return lost(link.name + " has no carrier");
     if (link.carrier == Carrier::dormant)
-        return {UplinkKind::lost, link.name + " waits for authentication such as 802.1X"};
+        return lost(link.name + " waits for authentication such as 802.1X");
     return {UplinkKind::good, "", {&link}, cards};
 }
 
 }  // namespace
+
+std::vector<std::string> port_names(const Table& table, const Link& link) {
+    if (!link.bond) return {link.name};
+    std::vector<std::string> names;
+    for (const Link* leg : below(table, link)) names.push_back(leg->name);
+    return names;
+}
 
 UplinkState follow_uplink(const Table& table, std::string_view name) {
     constexpr int depth_max = 12;

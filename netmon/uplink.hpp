@@ -22,8 +22,12 @@ struct UplinkState {
     /// If `good`: the working ports of the bridge, or else the link itself. The guests' frames pass
     /// them with the tags that the bridge has added.
     std::vector<const Link*> ports{};
-    std::vector<const Link*> cards{};  ///< the cards and bonds that those ports stand on
+    std::vector<const Link*> cards{};       ///< the cards and bonds that those ports stand on
+    std::vector<std::string> dead_ports{};  ///< if `lost`; a bond counts as its legs
 };
+
+/// The names of a bond's legs, or else of the link itself.
+std::vector<std::string> port_names(const Table& table, const Link& link);
 
 /// Follows bridges, those of SDN zones too, VLAN interfaces, macvlans and bonds down to the cards.
 /// One working port of a bridge is enough.

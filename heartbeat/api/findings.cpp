@@ -51,12 +51,18 @@ void describe(Fields& field, PathEnd& end) {
     field("ports", end.ports);
 }
 
+void describe(Fields& field, LostUplink& uplink) {
+    field("link", uplink.link);
+    field("ports", uplink.ports);
+}
+
 void describe(Fields& field, HostReport& report) {
     field("node", report.node);
     field("findings", report.findings);
     field("onsets", report.onsets);
     field("silent", report.silent);
     field("ends", report.ends);
+    field("lost_uplinks", report.lost_uplinks);
 }
 
 void describe(Fields& field, Findings& findings) {
@@ -66,6 +72,7 @@ void describe(Fields& field, Findings& findings) {
     field("check_age_ms", findings.check_age);
     field("onsets", findings.onsets);
     field("mutes", findings.mutes);
+    field("lost_uplinks", findings.lost_uplinks);
 }
 
 }  // namespace inquest::api

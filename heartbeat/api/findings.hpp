@@ -81,6 +81,12 @@ struct PathEnd {
     std::vector<std::string> ports{};
 };
 
+/// A link of the guests, and the dead ports that have cut it off.
+struct LostUplink {
+    std::string link{};
+    std::vector<std::string> ports{};
+};
+
 /// What only this node can see. Each inquestd sends its own to the others.
 struct HostReport {
     std::string node{};
@@ -88,6 +94,7 @@ struct HostReport {
     std::vector<Onset> onsets{};
     bool silent = false;  ///< the receiver has heard the node for long, and got no report
     std::vector<PathEnd> ends{};
+    std::vector<LostUplink> lost_uplinks{};
 };
 
 struct Findings {
@@ -99,6 +106,7 @@ struct Findings {
     std::optional<Duration> check_age{};  ///< nothing: none has run since inquestd started
     std::vector<Onset> onsets{};
     std::vector<Mute> mutes{};
+    std::vector<LostUplink> lost_uplinks{};  ///< of this node
 };
 
 void describe(Fields& field, Finding& finding);
@@ -107,6 +115,7 @@ void describe(Fields& field, Item& item);
 void describe(Fields& field, Health& health);
 void describe(Fields& field, Onset& onset);
 void describe(Fields& field, PathEnd& end);
+void describe(Fields& field, LostUplink& uplink);
 void describe(Fields& field, HostReport& report);
 void describe(Fields& field, Findings& findings);
 

@@ -73,6 +73,7 @@ void describe(Fields& field, VmFinding& finding) {
     field("what", finding.what);
     field("remedy", finding.remedy);
     field("alert", finding.alert);
+    field("subject", finding.subject);
 }
 
 void describe(Fields& field, VmRecord& record) {
@@ -128,6 +129,7 @@ void describe(Fields& field, Vm& vm) {
     field("storages", vm.storages);
     field("findings", vm.findings);
     field("obstacles", vm.obstacles);
+    field("unsound", vm.unsound);
     field("uncovered", vm.uncovered);
     field("failures", vm.failures);
     field("actions", vm.actions);

@@ -96,6 +96,7 @@ struct VmFinding {
     std::string what{};
     std::string remedy{};
     bool alert = false;
+    std::string subject{};  ///< the lost storage or link
 };
 
 /// A failure of a VM, or an action on it from outside Inquest.
@@ -139,6 +140,7 @@ struct Vm : BriefVm {
     std::vector<VmRecord> actions{};
     std::map<std::string, std::string> options{};  ///< each as a person would type it
     std::vector<std::string> fits{};               ///< the nodes that placement could choose now
+    std::vector<std::string> unsound{};            ///< those that lack its uplink or a storage
     std::string obstacles{};                       ///< of the other nodes, if it fits none of them
     /// Its storages that no storage cut covers. One without a name is "".
     std::vector<std::string> uncovered{};

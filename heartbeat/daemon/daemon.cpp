@@ -211,6 +211,7 @@ ReplyContext Daemon::reply_context() const {
             .final_log = events_->final_log(),
             .outages = health_->outages(),
             .panics = panics_->reception(),
+            .uplinks = guard_->uplinks(),
             .kept = supervisor_.is_there(),
             .preflight = guard.preflight(),
             .guard = guard.status() && guard.guard_protocol() >= 1 ? &*guard.status() : nullptr};

@@ -111,7 +111,7 @@ std::vector<VmFinding> service_findings(const VmOverview& overview, const Guarde
         if (trouble.vm != vm.uuid) continue;
         const std::string node = name_of(state, trouble.owner);
         findings.push_back({kind_of_trouble(trouble.kind), node, lack_text(trouble, {node}),
-                            placement::describe(state, trouble)});
+                            placement::describe(state, trouble), true, trouble.subject});
     }
     if (auto early = of_early_start(state, overview.scheduler, vm)) findings.push_back(*early);
     if (auto apart = of_party(state, vm)) findings.push_back(*apart);

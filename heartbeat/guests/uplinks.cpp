@@ -23,4 +23,12 @@ Uplink Uplinks::of(const wire::GuestLink& link) const {
     return known != links_.end() && known->second.is_settled ? known->second.uplink : Uplink{};
 }
 
+std::map<std::string, std::vector<std::string>> Uplinks::dead_ports() const {
+    std::map<std::string, std::vector<std::string>> all;
+    for (const auto& [label, known] : links_) {
+        if (!known.uplink.dead_ports.empty()) all[label] = known.uplink.dead_ports;
+    }
+    return all;
+}
+
 }  // namespace inquest::guests

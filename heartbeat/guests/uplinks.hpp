@@ -9,6 +9,7 @@
 #include <cstdint>
 #include <map>
 #include <string>
+#include <vector>
 
 namespace inquest::guests {
 
@@ -29,6 +30,7 @@ struct Uplink {
     bool hears_probes = false;  ///< of another node; see vlan_evidence.hpp
     bool is_closed = false;     ///< it is lost, and no guest can be reached through it
     bool is_mending = false;    ///< it is unknown, because its bond may still change legs
+    std::vector<std::string> dead_ports{};  ///< of a loss, if it lies in ports of this host
 
     friend bool operator==(const Uplink&, const Uplink&) = default;
 };
@@ -39,6 +41,8 @@ class Uplinks {
     void update(const std::map<std::string, Uplink>& observed, Instant now);
     /// `unknown` unless its last observations have agreed for uplink_settle_time.
     Uplink of(const wire::GuestLink& link) const;
+    /// Returns the dead ports by link_label(), also of a loss that has not settled yet.
+    std::map<std::string, std::vector<std::string>> dead_ports() const;
 
  private:
     struct Known {

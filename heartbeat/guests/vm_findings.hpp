@@ -18,7 +18,8 @@ struct VmFinding {
     std::string node;
     std::string what;
     std::string remedy;
-    bool alerts = true;  ///< false: it comes and goes on an ordinary day
+    bool alerts = true;     ///< false: it comes and goes on an ordinary day
+    std::string subject{};  ///< the lost storage or link
 };
 
 std::vector<VmFinding> findings_of(const ClusterState& state, const VmView& view,

@@ -195,6 +195,7 @@ Assessment assess(const Replies& replies) {
         .report = report_of(status.node, own, add_onsets(replies.findings, all), now)};
     std::erase_if(all, [&](const Dated& one) { return now - one.since < one.row->settles; });
     result.report.ends = path_ends(replies.paths);
+    result.report.lost_uplinks = replies.findings.lost_uplinks;
     drop_gaps_of_lossy_paths(all, now);
     name_network_parts(replies, all);
     for (const api::Mute& mute : replies.findings.mutes) {

@@ -44,20 +44,19 @@ std::set<std::string> suspect_ports(const Finding& finding, const std::vector<ap
     return ports;
 }
 
-/// The report of a lost uplink is a sentence, which names the dead ports or the silent path.
-std::set<std::string> ports_of_lost_uplink(std::string cause,
-                                           const std::vector<api::PathEnd>& ends) {
-    for (const char mark : {'(', ')', ',', ':'}) std::ranges::replace(cause, mark, ' ');
-    const auto says = [&](const std::string& words) {
-        return cause.find(" " + words + " ") != std::string::npos;
-    };
-    std::set<std::string> ports;
-    for (const api::PathEnd& end : ends) {
-        for (const std::string& port : end.ports) {
-            if (says(port) || says(end.path + " is silent")) ports.insert(port);
-        }
+/// Empty if the VM's node blames none of its ports for the lost link.
+std::set<std::string> ports_of_lost_uplink(const Replies& replies, const Finding& finding) {
+    const auto vm = std::ranges::find(replies.vms.vms, finding.subject, &api::Vm::name);
+    if (vm == replies.vms.vms.end()) return {};
+    const std::vector<api::HostReport>& peers = replies.findings.peers;
+    const auto peer = std::ranges::find(peers, finding.node, &api::HostReport::node);
+    if (peer == peers.end() && finding.node != replies.status.node) return {};
+    for (const api::LostUplink& lost :
+         peer == peers.end() ? replies.findings.lost_uplinks : peer->lost_uplinks) {
+        if (std::ranges::count(vm->findings, lost.link, &api::VmFinding::subject) > 0)
+            return {lost.ports.begin(), lost.ports.end()};
     }
-    return ports;
+    return {};
 }
 
 /// "port eth0 of n2", or only the node if it has not reported its ports.
@@ -140,8 +139,7 @@ void name_network_parts(const Replies& replies, std::vector<Dated>& all) {
     for (Dated& one : all) {
         Finding& finding = one.finding;
         if (has_code(finding, "vm-no-uplink") && by_node.contains(finding.node))
-            one.place.ports[finding.node] =
-                ports_of_lost_uplink(finding.cause, *by_node.at(finding.node));
+            one.place.ports[finding.node] = ports_of_lost_uplink(replies, finding);
         if (!is_of_network_part(finding)) continue;
         for (const auto& [node, ends] : by_node) {
             if (!finding.node.empty() && finding.node != node) continue;

@@ -14,7 +14,9 @@ std::string report_text(api::HostReport report) {
     for (;;) {
         std::string text = api::to_json(report);
         if (text.size() <= wire::health_report_bytes_max) return text;
-        if (report.onsets.empty() && report.findings.empty())
+        if (!report.lost_uplinks.empty())
+            report.lost_uplinks.resize(report.lost_uplinks.size() / 2);
+        else if (report.onsets.empty() && report.findings.empty())
             report.ends.clear();
         else if (report.onsets.size() > onsets_min || report.findings.empty())
             report.onsets.resize(report.onsets.size() / 2);

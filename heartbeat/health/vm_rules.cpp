@@ -33,10 +33,11 @@ std::string resume_remedy(const api::BriefVm& vm) {
     return "If a person paused it, run " + resume + ". Never resume one that is migrating.";
 }
 
-/// Leaves the finding as it is if no other node can take the VM.
+/// Leaves the finding as it is if no other sound node can take the VM.
 void offer_move(const api::Vm& vm, const std::string& lead, Finding& finding) {
-    const auto target = std::ranges::find_if(
-        vm.fits, [&](const std::string& node) { return node != finding.node; });
+    const auto target = std::ranges::find_if(vm.fits, [&](const std::string& node) {
+        return node != finding.node && std::ranges::count(vm.unsound, node) == 0;
+    });
     if (target == vm.fits.end() || vm.moving_to) return;
     finding.command = fmt::format("inquest vm move {} {}", shell_word(vm.name), *target);
     if (has_code(finding, "vm-no-uplink")) finding.command += " --restart";

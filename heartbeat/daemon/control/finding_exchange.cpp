@@ -115,6 +115,8 @@ std::function<api::Findings()> FindingExchange::findings_of(const ReplyContext& 
             texts.push_back(is_current ? report.text : nullptr);
         }
     }
+    for (const auto& [link, ports] : k.uplinks.dead_ports())
+        head.lost_uplinks.push_back({link, ports});
     if (checked_at_) head.check_age = now - *checked_at_;
     return [head, texts, mutes, last = last_, checked = checked_] {
         api::Findings all = head;
@@ -124,6 +126,7 @@ std::function<api::Findings()> FindingExchange::findings_of(const ReplyContext& 
             all.peers[i].findings = std::move(report->findings);
             all.peers[i].onsets = std::move(report->onsets);
             all.peers[i].ends = std::move(report->ends);
+            all.peers[i].lost_uplinks = std::move(report->lost_uplinks);
         }
         all.machine = last->machine;
         all.onsets = last->onsets;

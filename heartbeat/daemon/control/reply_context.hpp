@@ -19,6 +19,7 @@
 #include "heartbeat/daemon/network/traffic.hpp"
 #include "heartbeat/daemon/supervisor/watchdog_control.hpp"
 #include "heartbeat/guests/outage_watch.hpp"
+#include "heartbeat/guests/uplinks.hpp"
 #include "heartbeat/wire/local/guard_line.hpp"
 
 #include <cstdint>
@@ -51,6 +52,7 @@ struct ReplyContext {
     const std::map<std::string, FinalLog>& final_log;  ///< by name of the peer
     const guests::OutageWatch& outages;
     const PanicReception& panics;
+    const guests::Uplinks& uplinks;
     bool kept = false;                           ///< inquest-keeper supervises this daemon
     const wire::Preflight* preflight = nullptr;  ///< of this node for guarded VMs; null: not known
     const wire::GuardStatus* guard = nullptr;    ///< null: none, or one of 0.1, which tests no hook

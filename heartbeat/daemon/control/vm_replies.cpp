@@ -72,7 +72,8 @@ std::vector<api::VmFinding> findings(const guests::VmOverview& picture, const Gu
                        .node = finding.node,
                        .what = finding.what,
                        .remedy = finding.remedy,
-                       .alert = finding.alerts});
+                       .alert = finding.alerts,
+                       .subject = finding.subject});
     return all;
 }
 
@@ -211,7 +212,10 @@ api::Vm full_vm(const VmSnapshot& known, const guests::VmOverview& picture,
     full.findings = findings(picture, vm);
     full.failures = history(state, vm, Listed::failures);
     full.actions = history(state, vm, Listed::actions);
-    full.fits = names_of(state, guests::fitting_members(picture, vm));
+    for (const MemberId member : guests::fitting_members(picture, vm)) {
+        full.fits.push_back(name_of(state, member));
+        if (!picture.scheduler.is_sound_for(vm, member)) full.unsound.push_back(full.fits.back());
+    }
     if (full.fits.size() < 2) full.obstacles = guests::obstacles_of_hosts(picture, vm);
     for (const std::uint64_t storage : uncovered_storages(state, vm)) {
         const auto named =

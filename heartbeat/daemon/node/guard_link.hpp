@@ -47,6 +47,7 @@ class GuardLink {
     GuardLink& operator=(const GuardLink&) = delete;
 
     GuardClient& client() { return client_; }
+    const guests::Uplinks& uplinks() const { return uplink_monitor_.uplinks(); }
     /// True for a trusted guard of version 0.3 or older, which enforces the lease even in a
     /// disarmed cluster.
     bool ignores_disarm() const { return client_.status() && client_.guard_protocol() < 2; }

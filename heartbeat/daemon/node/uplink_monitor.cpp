@@ -64,11 +64,13 @@ std::vector<UplinkMonitor::Observed> UplinkMonitor::follow_ports(const wire::Pre
         if (found.kind == Kind::good || found.kind == Kind::lost) had_ports_.insert(name);
         if (found.kind == Kind::opaque) had_ports_.erase(name);
         // A bridge that never had a port is meant for this host's guests alone.
-        const guests::Uplink uplink =
-            found.kind == Kind::good ? guests::Uplink{State::good}
-            : had_ports_.contains(name)
-                ? guests::Uplink{.state = State::lost, .why = found.why, .is_closed = true}
-                : guests::Uplink{};
+        const guests::Uplink uplink = found.kind == Kind::good ? guests::Uplink{State::good}
+                                      : had_ports_.contains(name)
+                                          ? guests::Uplink{.state = State::lost,
+                                                           .why = found.why,
+                                                           .is_closed = true,
+                                                           .dead_ports = found.dead_ports}
+                                          : guests::Uplink{};
         for (const std::uint16_t vlan : tags)
             all.push_back(
                 {guests::link_label({{}, name, vlan}), vlan, uplink, found.ports, found.cards});
@@ -180,7 +182,8 @@ std::map<netmon::LinkIndex, guests::Uplink> UplinkMonitor::judge_silent_cards(
             places.insert(place);
             SuspectCard& suspect = suspect_cards_.try_emplace(place, place).first->second;
             const PortListener::Heard heard = suspect.listener.take();
-            judged[card->index] = suspect.evidence.judge(
+            guests::Uplink& uplink = judged[card->index];
+            uplink = suspect.evidence.judge(
                 {roster.path_name(position), card->name, card->bond.has_value()},
                 {.is_listening = heard.is_listening,
                  .has_frames = heard.has_frames,
@@ -188,6 +191,8 @@ std::map<netmon::LinkIndex, guests::Uplink> UplinkMonitor::judge_silent_cards(
                  .has_answer = heard.has_answer,
                  .hears_peers = heard.has_request || silence == guests::OwnSilence::mute},
                 now);
+            if (uplink.state == guests::Uplink::State::lost)
+                uplink.dead_ports = netmon::port_names(parts_.links.table(), *card);
         }
     }
     std::erase_if(suspect_cards_, [&](const auto& one) { return !places.contains(one.first); });

@@ -67,6 +67,7 @@ TEST_CASE("health: a bad port or switch is one item that names it") {
                 REQUIRE(codes_of(items) == code);
                 CHECK(items[0].subject == "leg-a");
                 CHECK(items[0].node == node);
+                CHECK(items[0].command.empty());
                 CHECK(has(items[0].remedy,
                           node.empty() ? "switch of leg-a (sw-a)" : "port eth0 of n2"));
             }
@@ -157,15 +158,14 @@ TEST_CASE("health: a VM behind a dead port or switch is its effect, and keeps it
     view.paths.paths[0].local.interface = "br0";
     view.paths.paths[0].local.links = {{"br0", "bridge"}, {"eth0", "card"}};
     std::string node = "n3";
-    std::string why = "eth0 has no carrier";
     SUBCASE("a cable") {}
-    SUBCASE("a card") { why = "lan-a is silent, and bond0 sends nothing"; }
     SUBCASE("a switch") { node.clear(); }
     view.status.matrix.path_faults->push_back({"lan-a", node, "cut"});
     Mailbox mailbox;
     CHECK(mailbox.during(view, 1h).size() == 1);
-    view.vms.vms[0].findings = {{"no-uplink", "n3", "n3 has no uplink for br0 (" + why + ")",
-                                 "it stays, because no other node has that uplink either", true}};
+    view.vms.vms[0].findings = {{"no-uplink", "n3", "a cause", "it stays", true, "br0"}};
+    view.vms.vms[0].unsound = view.vms.vms[0].fits;
+    view.findings.lost_uplinks = {{"br0", {"eth0"}}, {"br1", {"eth01"}}};
     const auto items = view.after().list.findings;
     REQUIRE(codes_of(items) == "path-down");
     CHECK(has(items[0].remedy, node.empty() ? "switch of lan-a" : "port eth0 of n3"));
@@ -176,8 +176,9 @@ TEST_CASE("health: a VM behind a dead port or switch is its effect, and keeps it
 
     view.findings.mutes = {{.code = "path-down", .until = "2027-02-01T00:00:00Z"}};
     CHECK(codes_of(view.after().list.findings) == "vm-no-uplink");
+    CHECK(view.after().list.findings.at(0).command.empty());
     view.findings.mutes.clear();
-    view.vms.vms[0].findings[0].what = "n3 has no uplink for br1 (eth01 has no carrier)";
+    view.vms.vms[0].findings[0].subject = "br1";
     CHECK(codes_of(view.after().list.findings) == "path-down vm-no-uplink");
 }
 

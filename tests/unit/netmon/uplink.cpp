@@ -84,6 +84,15 @@ TEST_CASE("uplink: a VLAN over a bond is followed to the legs") {
           "lost: bond0: no carrier (eth0: no carrier)");
 }
 
+TEST_CASE("uplink: a lost one names its dead cards and legs") {
+    const Table table = table_of({br0,
+                                  dead_card,
+                                  {"bond0", "bond", "br0", "", Carrier::lost},
+                                  {"eth0", "", "bond0", "", Carrier::lost}});
+    CHECK(follow_uplink(table, "br0").dead_ports == std::vector<std::string>{"eth1", "eth0"});
+    CHECK(follow_uplink(table_of({br0, dead_card, card}), "br0").dead_ports.empty());
+}
+
 TEST_CASE("uplink: a VLAN of another bridge has the uplink of that bridge") {
     CHECK(state_of({br0,
                     {"vmbr0.20", "vlan", "br0", "vmbr0"},
