@@ -53,7 +53,10 @@ std::set<std::string> ports_of_lost_uplink(const Replies& replies, const Finding
     if (peer == peers.end() && finding.node != replies.status.node) return {};
     for (const api::LostUplink& lost :
          peer == peers.end() ? replies.findings.lost_uplinks : peer->lost_uplinks) {
-        if (std::ranges::count(vm->findings, lost.link, &api::VmFinding::subject) > 0)
+        const auto names_it = [&](const api::VmFinding& one) {
+            return one.kind == "no-uplink" && one.subject == lost.link;
+        };
+        if (std::ranges::any_of(vm->findings, names_it))
             return {lost.ports.begin(), lost.ports.end()};
     }
     return {};

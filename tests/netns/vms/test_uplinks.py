@@ -10,7 +10,7 @@ import proxmox
 import wires
 from check import ask, events, eventually, expect, needs, stays
 from guests import await_boot, expect_no_twins, hosts, start_guarded, ticks
-from lab_steps.health import await_items
+from lab_steps.health import health, items_of
 from laboratory import Lab
 from service_lab import (
     add_card, add_guest_network, bridge_first_card, on_switch, set_recovery, start_on_bridge,
@@ -99,7 +99,7 @@ def test_an_uplink_that_all_nodes_lose_moves_nothing(lab: Lab) -> None:
     stays(lab, 3.0, lambda: hosts(lab, "vm1") != ["n1"], "vm1 stays")
     said = alerts(lab)
     expect(len(said) == 1 and "no other node has that uplink" in said[0], f"one alert: {said}")
-    item = await_items(lab, NODES, "vm-no-uplink vm1")
+    item = items_of(health(lab, "n3"))["vm-no-uplink vm1"]
     expect(not item["command"], f"`health` offers no move: {item}")
     on_switch(lab, "link set to-n2 up")
     await_live_move(lab, "n2", nonce)
