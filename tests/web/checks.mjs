@@ -122,29 +122,32 @@ async function check_forecast(page, name, scene) {
     judge(`${name}: forecast`, found !== expected && `"${found}" instead of "${expected}"`);
 }
 
-async function health_faults(page, { head, items = [], says = [], lacks = [] }) {
-    const line = await page.locator('#health-line strong').textContent();
-    const shown = await page
-        .locator('#items > li')
-        .evaluateAll((all) => all.map((row) => row.dataset.item));
-    const text = await page.locator('main').innerText();
+function read_health(page) {
+    return page.locator('html').evaluate((root) => ({
+        line: root.querySelector('#health-line strong')?.textContent ?? '',
+        shown: [...root.querySelectorAll('#items > li')].map((row) => row.dataset.item),
+        text: root.querySelector('main').innerText,
+    }));
+}
+
+/// The page withdraws a list that is late, as on a busy machine, until the next one arrives.
+async function check_health(page, name, { head, items = [], says = [], lacks = [] }) {
+    const withdrawn = 'Health is not known';
+    let seen = await read_health(page);
+    for (let tries = 0; head !== withdrawn && tries < 30; tries += 1) {
+        if (!seen.line.startsWith(withdrawn)) break;
+        await page.waitForTimeout(1000);
+        seen = await read_health(page);
+    }
+    const { line, shown, text } = seen;
     const has = (one) => (one instanceof RegExp ? one.test(text) : text.includes(one));
-    return [
+    const faults = [
         !line.startsWith(head) && `"${line}" instead of "${head}"`,
         `${shown}` !== `${items}` && `the items are [${shown}]`,
         ...says.map((one) => !has(one) && `"${one}" is missing`),
         ...lacks.map((one) => text.includes(one) && `it says "${one}"`),
-    ].filter(Boolean);
-}
-
-/// The page withdraws a list that is late, as on a busy machine, until the next one arrives.
-async function check_health(page, name, scene) {
-    let faults = await health_faults(page, scene);
-    for (let tries = 0; faults.length > 0 && tries < 30; tries += 1) {
-        await page.waitForTimeout(1000);
-        faults = await health_faults(page, scene);
-    }
-    judge(`${name}: health`, faults);
+    ];
+    judge(`${name}: health`, faults.filter(Boolean));
 }
 
 async function visit(browser, daemon, name, scene) {

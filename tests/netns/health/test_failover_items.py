@@ -19,8 +19,8 @@ from laboratory import Lab
 ALL = ("n1", "n2", "n3")
 OTHERS = ("n1", "n2")
 BMC = f'\n[[fence.device]]\nname = "bmc-n3"\nagent = "{guarding.BMC_AGENT}"\ntimeout = "8s"\n'
-#: Seconds by which a countdown may miss the end of the wait.
-TOLERANCE = 20
+#: Seconds by which a countdown may miss the start of the VM.
+TOLERANCE = 10
 
 
 def fence_n3_by(lab: Lab, levels: str, device: str = "") -> None:
@@ -99,8 +99,8 @@ def the_watchdog_must_run_out(lab: Lab) -> None:
     cut_power_and_bmc(lab)
     promises = watch_countdown(lab)
     last_wait = promises[-1][0]
-    unwatched = time.time() - last_wait
     await_boot(lab, "vm1", 4)
+    unwatched = time.time() - last_wait
     misses = [round(start - last_wait) for _, start in promises]
     print("The promised starts, in seconds after the last countdown:", misses)
     # Until the BMC has failed to answer, the list counts on it.

@@ -32,6 +32,7 @@ def test_four_nodes_have_no_item_until_a_switch_takes_all_bmcs(lab: Lab) -> None
         set_up(lab, bmcs)
         open_surfaces(lab)
         expect_sound(lab, FOUR)
+        expect(not messages(lab), f"no message has come: {messages(lab)}")
 
         lab.cut_switch("sw-a")
         await_items(lab, FOUR, "path-down lan-a", saying="fence-device-failed")

@@ -70,7 +70,8 @@ def expect_sound(lab: Lab, nodes: Sequence[str]) -> None:
     await_no_item(lab, nodes)
     for node in nodes:
         lab.run(node, "inquest", "doctor", timeout=180)
-        await_no_item(lab, [node])
+        items = items_of(health(lab, node))
+        expect(not items, f"{node} has no item after `doctor`: {items}")
     print(lab.run(nodes[0], "inquest", "health").out)
     advice = [item for item in health(lab, nodes[0])["advice"] if item["code"] == "config-advice"]
     expect(not advice, f"nothing is wrong with the settings: {advice}")

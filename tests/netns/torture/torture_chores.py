@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import random
+import shlex
 import time
 from collections.abc import Callable
 from functools import partial
@@ -109,10 +110,17 @@ class Chores:
         if self.drained:
             words = ("inquest", "maintenance", "off", self.drained, "--live")
             off = self.lab.run("n1", *words, timeout=180)
-            # A VM that cannot migrate back runs on where it is.
-            assert off.code == 0 or (off.code == 3 and "stays on" in off.err), off
+            names = map(self.name, self.memory_mib)
+            stayers = [name for name in names if f"vm move {shlex.quote(name)} " in off.err]
+            assert off.code == (3 if stayers else 0), off
+            expect(all(map(self.cannot_return, stayers)), f"each VM that can returns: {off}")
             self.drained = ""
             self.await_settled()
+
+    def cannot_return(self, name: str) -> bool:
+        vm = chores.shown(self.lab, "n1", name)
+        cause = (vm["failed_move"] or {}).get("cause")
+        return self.drained not in {*vm["fits"]} - {*vm["unsound"]} or cause == "needs-restart"
 
     def await_settled(self) -> None:
         def shown() -> dict[str, dict[str, Any]]:
