@@ -46,6 +46,7 @@ def card_is_stuck(lab: Lab, stage: Stage) -> tuple[str, str]:
 
 def fourth_joins(lab: Lab, stage: Stage) -> tuple[str, str]:
     stage.invite_and_join("n2", "n4")
+    eventually(lambda: boots_told(lab, "n4") == 1, "the ledger knows the boot of n4")
     await_all(lab, "alive", [*ALL, "n4"])
     return f"n1 knows {' '.join(sorted(verdicts(lab, 'n1')))}", ""
 
