@@ -59,7 +59,7 @@ endif()
 if(INQUEST_SANITIZE)
     add_compile_options(-fsanitize=${INQUEST_SANITIZE} -fno-sanitize-recover=all
                         -fno-omit-frame-pointer)
-    add_link_options(-fsanitize=${INQUEST_SANITIZE} $<$<CXX_COMPILER_ID:GNU>:-fuse-ld=gold>)
+    add_link_options(-fsanitize=${INQUEST_SANITIZE} -fuse-ld=$<IF:$<CXX_COMPILER_ID:GNU>,gold,lld>)
 elseif(INQUEST_QUICK)
     # A program drops the header's functions that it does not call, and so needs not their modules.
     add_compile_options(-w -ffunction-sections -fdata-sections)
