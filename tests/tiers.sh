@@ -20,11 +20,12 @@ full, on the release build; it repeats nothing of quick:
   dashboards  the status page in a browser, alerts and dashboards; needs root
   package     the Debian packages: lintian, their contents, man pages and completion
   walls       module walls, purity of the core, clang-tidy
-  sim         300 drawn worlds of a minute each (SIM_SEEDS=N for more), and the large ones
+  sim         100 drawn worlds of a minute each (SIM_SEEDS=N for more), and the large ones
   fuzz        each fuzz target: its corpus, then 3 seconds from a fixed seed
   nodes       a Debian machine with systemd and a guest is restarted and shut down; needs root
   rack        three tests on whole machines with real bonds, watchdogs and BMCs
 deep, after a change of the deciding code:
+  worlds      200 more drawn worlds, and the table of redundancy for four nodes
   sanitizers  unit tests and simulator under the address and undefined behaviour sanitizers
   mutants     seeded bugs in a copy of core and ledger: the tests must find every one
   model       the small models of leases and fencing; each rule dropped must give a counterexample
@@ -52,7 +53,7 @@ END
 declare -A tiers_of=(
     [quick]="lint unit scenarios smoke"
     [full]="labs compat dashboards package walls sim fuzz nodes rack"
-    [deep]="sanitizers mutants model alone"
+    [deep]="worlds sanitizers mutants model alone"
     [netns]="smoke labs"
     [tidy]="lint walls alone"
 )
@@ -122,7 +123,7 @@ read_test_arguments() {
     done
     [[ $previous != --bin ]] || die_usage "test: --bin needs a folder"
     programs=quick
-    if has_tier labs compat dashboards sim rack nodes sanitizers mutants arm64; then
+    if has_tier labs compat dashboards sim worlds rack nodes sanitizers mutants arm64; then
         programs=programs
     fi
     [[ -z $binaries ]] || programs=
@@ -156,7 +157,8 @@ fetch_for_tiers() {
 
 presets_for_tiers() {
     if has_tier unit; then echo quick; fi
-    if has_tier scenarios smoke labs compat dashboards sim rack sanitizers mutants arm64; then
+    if has_tier scenarios smoke labs compat dashboards sim worlds rack sanitizers mutants arm64
+    then
         echo "$programs"
     fi
     if has_tier walls threads; then echo programs; fi

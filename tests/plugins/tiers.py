@@ -12,7 +12,7 @@ from tools import BUILD
 
 TIERS = (
     "lint unit scenarios smoke labs compat dashboards package walls sim fuzz nodes rack "
-    "sanitizers mutants model alone arm64"
+    "worlds sanitizers mutants model alone arm64"
 ).split()
 
 

@@ -9,16 +9,18 @@ import pytest
 
 from tools import ROOT, succeeds
 
-pytestmark = pytest.mark.sim
 
-
-@pytest.mark.parametrize("cluster", ["--nodes 3", "--nodes 4 --libvirt"])
+@pytest.mark.parametrize("cluster", [
+    pytest.param("--nodes 3", marks=pytest.mark.sim),
+    pytest.param("--nodes 4 --libvirt", marks=pytest.mark.worlds),
+])
 def test_each_cell_holds_as_the_manual_says(binaries: Path, cluster: str) -> None:
     page = (ROOT / "docs/guides/redundancy.md").read_text().splitlines()
     table = succeeds(binaries / "inquest-redundancy", *cluster.split())
     assert table.splitlines() == [line for line in page if line.startswith("|")]
 
 
+@pytest.mark.sim
 @pytest.mark.parametrize("way", ["deaf", "small MTU"])
 def test_a_cell_fails_without_mending(binaries: Path, way: str) -> None:
     command = [binaries / "inquest-redundancy", "--without-mending", f"--only=active port: {way}"]

@@ -42,8 +42,14 @@ def test_story(binaries, story):
 
 @pytest.mark.sim
 def test_swarm(binaries):
-    seeds = os.environ.get("SIM_SEEDS", 300)
+    seeds = os.environ.get("SIM_SEEDS", 100)
     print(succeeds(binaries / "inquest-sim", *SWARM, "--seeds", seeds, "--jobs", os.cpu_count()))
+
+
+@pytest.mark.worlds
+def test_more_worlds(binaries):
+    options = ("--from", 101, "--seeds", 200, "--jobs", os.cpu_count())
+    print(succeeds(binaries / "inquest-sim", *SWARM, *options))
 
 
 @pytest.mark.sim
@@ -52,8 +58,9 @@ def test_large_world(binaries, name):
     succeeds(binaries / "inquest-sim", *RUNS[name].split())
 
 
-@pytest.mark.sim
-@pytest.mark.parametrize("authentication", ["every", "sampled"])
+@pytest.mark.parametrize("authentication", [
+    pytest.param("every", marks=pytest.mark.worlds), pytest.param("sampled", marks=pytest.mark.sim),
+])
 def test_two_runs_of_a_seed_are_the_same(binaries, authentication):
     expect_same(trace(binaries), trace(binaries, authentication))
 
