@@ -100,7 +100,7 @@ std::optional<netmon::LegChange> BondMender::mend(const netmon::Link& bond, Watc
                              reading.paths};
 }
 
-/// Each round reads the tables anew, so it never announces a guest that has migrated away.
+/// The announcer rereads the bridges' MAC tables each time, so it skips a guest that has left.
 void BondMender::announce(const netmon::Link& bond, Watched& watched, Instant now) {
     const netmon::LinkIndex active = bond.bond->active;
     if (std::exchange(watched.active, active).value_or(active) != active ||

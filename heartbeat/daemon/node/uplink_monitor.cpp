@@ -64,13 +64,14 @@ std::vector<UplinkMonitor::Observed> UplinkMonitor::follow_ports(const wire::Pre
         if (found.kind == Kind::good || found.kind == Kind::lost) had_ports_.insert(name);
         if (found.kind == Kind::opaque) had_ports_.erase(name);
         // A bridge that never had a port is meant for this host's guests alone.
-        const guests::Uplink uplink = found.kind == Kind::good ? guests::Uplink{State::good}
-                                      : had_ports_.contains(name)
-                                          ? guests::Uplink{.state = State::lost,
-                                                           .why = found.why,
-                                                           .is_closed = true,
-                                                           .dead_ports = found.dead_ports}
-                                          : guests::Uplink{};
+        guests::Uplink uplink;
+        if (found.kind == Kind::good)
+            uplink.state = State::good;
+        else if (had_ports_.contains(name))
+            uplink = {.state = State::lost,
+                      .why = found.why,
+                      .is_closed = true,
+                      .dead_ports = found.dead_ports};
         for (const std::uint16_t vlan : tags)
             all.push_back(
                 {guests::link_label({{}, name, vlan}), vlan, uplink, found.ports, found.cards});
