@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
 #include <string>
 
 namespace inquest::domain {
@@ -11,8 +12,18 @@ struct ProbedDisk {
     std::string name;     ///< a path, or `pool/image`
     bool is_rbd = false;
     bool is_on_san = false;  ///< multipath may lie below it
+    std::string target{};    ///< its name in the VM, such as `vda`; empty: its counts prove nothing
+    bool is_cached = false;  ///< a write of the guest may end before it has reached the storage
+    /// The kernel's ID of its mount. Reads that hang on a detached mount say nothing of the next.
+    std::uint32_t mount = 0;
 
     friend auto operator<=>(const ProbedDisk&, const ProbedDisk&) = default;
+};
+
+/// One read. Several of one disk may be open, and end in any order.
+struct DiskProbe {
+    ProbedDisk disk;
+    std::uint64_t number = 0;
 };
 
 struct DiskRead {
@@ -26,6 +37,16 @@ struct DiskRead {
     std::string why{};  ///< of `missing` and `failed`
     /// Of `failed`: the check of a dead QEMU's writes would get this error too, and prove nothing.
     bool hides_writes = false;
+    bool is_exempt = false;  ///< of `untested`: the disk is here, and no node reads its kind
 };
+
+/// The requests of a guest to one disk that have succeeded. QEMU counts failed ones apart, and open
+/// ones not at all (block/accounting.c). Reads prove nothing: a hole is read without the storage.
+struct WriteCount {
+    std::uint64_t writes = 0;
+    std::uint64_t flushes = 0;  ///< one that follows no write does not reach the storage
+};
+/// By ProbedDisk::target.
+using WriteCounts = std::map<std::string, WriteCount>;
 
 }  // namespace inquest::domain

@@ -10,6 +10,7 @@
 #include "heartbeat/base/time.hpp"
 #include "heartbeat/core/cluster/vm_state.hpp"
 #include "heartbeat/wire/local/guard_line.hpp"
+#include "vmguard/domain/disk_read.hpp"
 #include "vmguard/domain/disks.hpp"
 #include "vmguard/domain/identity.hpp"
 #include "vmguard/domain/rbd_image.hpp"
@@ -243,7 +244,11 @@ struct GuestState {
     Agent agent = Agent::absent;
     /// The sum of its disk requests and sent packets; nothing: not known.
     std::optional<std::uint64_t> activity{};
+    /// A disk request has been open for disk_wait_min, and none beside it has ended.
+    bool awaits_disk = false;
 };
+inline constexpr Duration disk_wait_min = std::chrono::seconds(1);
+
 /// The path of its file, or why there is none.
 using Screenshot = tl::expected<std::string, std::string>;
 
@@ -318,10 +323,15 @@ class Hypervisor {
     virtual void examine(const std::vector<Examined>& vms,
                          std::function<void(const PreflightResult&)> done) = 0;
 
-    /// These two call `done` once, and late if QEMU hangs. They delay no other kind of call.
+    /// These three call `done` once, and late if QEMU hangs. They delay no other kind of call.
     virtual void inspect_guest(const VmUuid& /*uuid*/,
                                std::function<void(const GuestState&)> done) {
         done({.error = Error{"this hypervisor cannot ask its guests"}});
+    }
+    /// The counts are empty if the hypervisor cannot tell.
+    virtual void count_writes(const VmUuid& /*uuid*/,
+                              std::function<void(const domain::WriteCounts&)> done) {
+        done({});
     }
     /// `stem`: the path of the file without its extension.
     virtual void take_screenshot(const VmUuid& /*uuid*/, const std::string& /*stem*/,
