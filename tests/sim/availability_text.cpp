@@ -26,4 +26,16 @@ std::string availability_text(const Availability& all) {
                               all.claims, all.unknown, all.alerts);
 }
 
+std::string twin_text(const TwinTable& table) {
+    const auto row = [](const ServiceLoss& loss, const char* label) {
+        return fmt::format("  {:>9} s down, {:>6} reboots  {}\n",
+                           loss.downtime / std::chrono::seconds(1), loss.reboots, label);
+    };
+    return fmt::format(
+               "twin: {} worlds; {} VMs were down for less time, {} for more; {} were unlucky\n",
+               table.worlds, table.better, table.worse, table.unlucky) +
+           row(table.with_remedies, "with recovery, health checks and wishes") +
+           row(table.without, "without them");
+}
+
 }  // namespace inquest::sim

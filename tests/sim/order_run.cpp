@@ -1,6 +1,6 @@
 // `inquest-sim run`: scenarios, one after the other.
 #include "tests/sim/judges/difference.hpp"
-#include "tests/sim/judges/run.hpp"
+#include "tests/sim/judges/twin.hpp"
 #include "tests/sim/orders.hpp"
 #include "tests/sim/picture/picture.hpp"
 #include "tests/sim/run_text.hpp"
@@ -111,7 +111,7 @@ void Runner::run(const Loaded& loaded) {
     Picture picture(loaded.scenario);
     std::vector<Watcher*> watchers;
     if (!order_.svg.empty()) watchers.push_back(&picture);
-    const Outcome outcome = sim::run(loaded.scenario, authentication_, watchers);
+    const Outcome outcome = run_with_twin(loaded.scenario, authentication_, watchers);
     totals_.add(outcome);
 
     std::string faults = violations_text(outcome);

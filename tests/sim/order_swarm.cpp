@@ -83,6 +83,7 @@ class Tally {
             fmt::print("{}", trace(scenario, outcome));
         }
         availability_.add(outcome.availability);
+        twin_.add(outcome.twin);
         for (const Violation& violation : outcome.violations) ++worlds_by_rule_[violation.rule];
         if (outcome.violations.empty()) return;
         ++broken_;
@@ -95,7 +96,7 @@ class Tally {
     int end(double wall_s) const {
         fmt::print(stderr, "{}", figures(simulated_s_, wall_s, steps_, datagrams_, authenticated_));
         if (!order_.trace) {
-            fmt::print("{}", availability_text(availability_));
+            fmt::print("{}{}", availability_text(availability_), twin_text(twin_));
             for (const auto& [rule, worlds] : worlds_by_rule_)
                 fmt::print("broken {}: {} worlds\n", rule, worlds);
             fmt::print("{}{} seeds from {}: {} broke an invariant\n", vacuous_text(), order_.seeds,
@@ -117,6 +118,7 @@ class Tally {
     std::uint64_t datagrams_ = 0;
     std::uint64_t authenticated_ = 0;
     Availability availability_;
+    TwinTable twin_;
     std::map<std::string, int> worlds_by_rule_;
     int broken_ = 0;
 };

@@ -144,6 +144,9 @@ const std::vector<Invariant> list{
      "not "
      "before the waits have passed",
      ""},
+    {"never-worse-off",
+     "no guest ends that the same faults let serve on without recovery, health checks and wishes",
+     ""},
     {"move-budget",
      "automatic moves need an armed cluster, keep their budget, and no wish undoes one within ten "
      "minutes",

@@ -3,6 +3,7 @@
 
 #include "heartbeat/core/node/transition.hpp"
 #include "tests/sim/judges/availability.hpp"
+#include "tests/sim/judges/twin_table.hpp"
 #include "tests/sim/world/moment.hpp"
 #include "tests/sim/world/post.hpp"
 #include "tests/sim/world/world.hpp"
@@ -35,6 +36,7 @@ struct Outcome {
     Post::Counts post;
     std::uint64_t acknowledged = 0;  ///< commands whose clients know that they are committed
     Moment ended;
+    TwinTable twin{};
 };
 
 }  // namespace inquest::sim

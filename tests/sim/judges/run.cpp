@@ -35,6 +35,17 @@ Nodes off_from_the_start(const Events& events) {
 
 }  // namespace
 
+World::Setup setup_of(const Scenario& scenario, Authentication authentication) {
+    return {.cluster = scenario.cluster,
+            .outside = scenario.outside,
+            .guests = scenario.furniture.vms,
+            .seed = scenario.seed,
+            .authentication = authentication,
+            .absent = off_from_the_start(scenario.events),
+            .level = scenario.level,
+            .bond = scenario.bond};
+}
+
 Outcome run(const Scenario& scenario, Authentication authentication,
             const std::vector<Watcher*>& more) {
     Log log;
@@ -64,15 +75,7 @@ Outcome run(const Scenario& scenario, Authentication authentication,
                                      &runs, &harm, &truth});
     watchers.insert(watchers.end(), more.begin(), more.end());
 
-    World world({.cluster = scenario.cluster,
-                 .outside = scenario.outside,
-                 .guests = scenario.furniture.vms,
-                 .seed = scenario.seed,
-                 .authentication = authentication,
-                 .absent = off_from_the_start(scenario.events),
-                 .level = scenario.level,
-                 .bond = scenario.bond},
-                std::move(watchers));
+    World world(setup_of(scenario, authentication), std::move(watchers));
     // What happens at the first instant comes before any node: one powered off then never ran.
     world.plan(scenario.events);
     world.power_on_all();

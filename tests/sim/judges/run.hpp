@@ -10,6 +10,8 @@
 
 namespace inquest::sim {
 
+World::Setup setup_of(const Scenario& scenario, Authentication authentication);
+
 /// Every node is on from the start. `more` look on as well.
 Outcome run(const Scenario& scenario, Authentication authentication,
             const std::vector<Watcher*>& more = {});

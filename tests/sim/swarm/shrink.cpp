@@ -4,7 +4,7 @@
 #include "tests/sim/swarm/shrink.hpp"
 
 #include "heartbeat/core/settings/config.hpp"
-#include "tests/sim/judges/run.hpp"
+#include "tests/sim/judges/twin.hpp"
 
 #include <algorithm>
 #include <string>
@@ -248,7 +248,9 @@ Scenario shrink(const Scenario& broken, const Outcome& outcome, int runs) {
     if (outcome.violations.empty()) return broken;
     const Violation& first = outcome.violations.front();
     const auto breaks = [&](const Scenario& scenario) {
-        const Outcome again = run(scenario, Authentication::sampled);
+        const Outcome again = first.rule == "never-worse-off"
+                                  ? run_with_twin(scenario, Authentication::sampled)
+                                  : run(scenario, Authentication::sampled);
         return std::any_of(
             again.violations.begin(), again.violations.end(),
             [&](const Violation& violation) { return violation.rule == first.rule; });

@@ -1,6 +1,6 @@
 #include "tests/sim/swarm/swarm.hpp"
 
-#include "tests/sim/judges/run.hpp"
+#include "tests/sim/judges/twin.hpp"
 
 #include <algorithm>
 #include <condition_variable>
@@ -20,7 +20,7 @@ struct Result {
 
 Result run_seed(const SwarmOrder& order, std::uint64_t number) {
     Result result{.scenario = draw(order.first + number, order.drawing), .outcome = {}};
-    result.outcome = run(result.scenario, order.authentication);
+    result.outcome = run_with_twin(result.scenario, order.authentication);
     return result;
 }
 

@@ -1,0 +1,31 @@
+// The twin of a world meets the same faults with recovery, health checks and wishes off. A guest
+// that serves without a break in the twin must not end in the world.
+#pragma once
+
+#include "tests/sim/judges/run.hpp"
+#include "tests/sim/judges/service_record.hpp"
+
+#include <cstdint>
+#include <optional>
+#include <vector>
+
+namespace inquest::sim {
+
+/// Nothing: the scenario has no remedy to switch off.
+std::optional<Scenario> without_remedies(Scenario scenario);
+
+enum class TwinVerdict : std::uint8_t { no_worse, unlucky, harmed };
+
+struct Twins {
+    std::size_t vm = 1;
+    ServiceHistory with_remedies;
+    ServiceHistory without;
+};
+
+TwinVerdict judge_twins(const Twins& twins, const Events& events, Moment end);
+
+/// As run(), and the outcome has the twin's table and its objection. `more` do not see the twin.
+Outcome run_with_twin(const Scenario& scenario, Authentication authentication,
+                      std::vector<Watcher*> more = {});
+
+}  // namespace inquest::sim

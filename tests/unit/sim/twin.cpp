@@ -1,0 +1,80 @@
+// The twin objects to a restart that only the remedies have caused, and tells it from bad luck.
+#include "tests/sim/judges/twin.hpp"
+
+#include "tests/unit/sim/timelines.hpp"
+
+#include <doctest/doctest.h>
+
+#include <string>
+
+namespace inquest::sim::twin_test {
+
+using namespace std::chrono_literals;
+
+constexpr Moment run_ends = dawn + 200s;
+
+/// The guest migrates from n1 to n2 at 60 s, and is restarted at 100 s. Its twin serves on n1.
+Twins restarted_after_a_move() {
+    return {.with_remedies = {.hosts = {{dawn, {0}}, {dawn + 60s, {0, 1}}, {dawn + 62s, {1}}},
+                              .first_served = dawn + 5s,
+                              .served_until = dawn + 100s,
+                              .lived_until = dawn + 100s,
+                              .has_rebooted = true},
+            .without = {.hosts = {{dawn, {0}}},
+                        .first_served = dawn + 5s,
+                        .served_until = run_ends,
+                        .lived_until = run_ends}};
+}
+
+TwinVerdict after(Duration when, Verb verb, std::size_t host) {
+    return judge_twins(restarted_after_a_move(), {{.when = when, .verb = verb, .nodes = {host}}},
+                       run_ends);
+}
+
+Outcome play(const std::string& events) {
+    const auto scenario = read("topology 3 lan-a:udp:sw-a\nvms 1\nfence bmc\n" + events);
+    REQUIRE(scenario);
+    return run_with_twin(*scenario, Authentication::sampled);
+}
+
+TEST_CASE("twin: only a later fault of the guest's new host is bad luck") {
+    CHECK(after(100s, Verb::power_off, 1) == TwinVerdict::unlucky);
+    CHECK(after(55s, Verb::storage_stall, 1) == TwinVerdict::unlucky);
+    CHECK(after(30s, Verb::storage_stall, 1) == TwinVerdict::harmed);
+    CHECK(after(120s, Verb::power_off, 1) == TwinVerdict::harmed);
+    CHECK(after(61s, Verb::libvirt_hang, 0) == TwinVerdict::harmed);
+    CHECK(after(90s, Verb::power_off, 2) == TwinVerdict::harmed);
+    CHECK(after(90s, Verb::plug, 1) == TwinVerdict::harmed);
+}
+
+TEST_CASE("twin: its own outage excuses a restart only if it comes at about that time, or before") {
+    Twins twins = restarted_after_a_move();
+    twins.without.served_until = dawn + 110s;
+    CHECK(judge_twins(twins, {}, run_ends) == TwinVerdict::no_worse);
+    twins.without.served_until = dawn + 150s;
+    CHECK(judge_twins(twins, {}, run_ends) == TwinVerdict::harmed);
+}
+
+TEST_CASE("twin: a guest that never comes back is harmed too") {
+    Twins twins = restarted_after_a_move();
+    twins.with_remedies.has_rebooted = false;
+    CHECK(judge_twins(twins, {}, run_ends) == TwinVerdict::harmed);
+}
+
+TEST_CASE("twin: a health check trades a hung guest's downtime for a reboot") {
+    const Outcome outcome = play(
+        "3s vm-guard vm1 --health agent --health-timeout 10s\n"
+        "30s guest-hang vm1\n"
+        "120s end\n");
+    CHECK(outcome.violations.empty());
+    CHECK(outcome.twin.with_remedies.reboots == 1);
+    CHECK(outcome.twin.without.reboots == 0);
+    CHECK(outcome.twin.without.downtime >= 90s);
+    CHECK(outcome.twin.better == 1);
+}
+
+TEST_CASE("twin: a world without remedies has none") {
+    CHECK(play("3s vm-guard vm1 --priority 5\n10s end\n").twin.worlds == 0);
+}
+
+}  // namespace inquest::sim::twin_test
