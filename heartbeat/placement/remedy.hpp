@@ -1,0 +1,25 @@
+// Decides whether a remedy can help a VM.
+//
+// The planner asks before it orders a remedy, and the node that carries it out asks again before
+// each step. Each `why_not` function returns the reason against its remedy, or an empty text.
+#pragma once
+
+#include "heartbeat/placement/scheduler.hpp"
+
+#include <string>
+#include <vector>
+
+namespace inquest::placement {
+
+/// That member's finding that a disk of the VM hangs or fails there; null if it reports neither.
+const Finding* lost_storage(const Scheduler& scheduler, const GuardedVm& vm, MemberId member);
+
+/// The nodes other than its owner that have just read all disks of the VM.
+std::vector<MemberId> readers_of(const ClusterState& state, const Scheduler& scheduler,
+                                 const GuardedVm& vm);
+
+/// Judges a live migration from the VM's owner to `to`.
+std::string why_not_migrate(const ClusterState& state, const Scheduler& scheduler,
+                            const GuardedVm& vm, MemberId to);
+
+}  // namespace inquest::placement
