@@ -118,6 +118,19 @@ wire::MoveParameters move_parameters(const ClusterState& state, const GuardedVm&
     return parameters;
 }
 
+/// Only a person's move may cost a VM its uplink, or one from a host that cannot keep the VM.
+void protect_uplink(const GuardedVm& vm, const placement::Scheduler& scheduler,
+                    wire::MoveParameters& move) {
+    const bool is_named = vm.move.cause == MoveCause::request && !vm.move.is_drain;
+    const auto loses = [&](MemberId node) { return scheduler.would_lose_uplink(vm, node); };
+    if (is_named || vm.move.cause == MoveCause::storage || !loses(vm.destination)) return;
+    const placement::Host* source = scheduler.host(vm.owner->member);
+    if (source == nullptr || source->resources.evacuates) return;
+    move.destination = wire::DestinationState::unfit;
+    move.obstacle = "has lost an uplink of the VM";
+    move.must_abort = true;
+}
+
 wire::MigratedIn migrated_in(const GuardedVm& vm, const ThisBoot& here) {
     if (!vm.last_migration || vm.last_migration->member != here.self ||
         vm.last_migration->epoch + 1 != vm.epoch)
@@ -246,6 +259,7 @@ wire::DesiredState desired_state_of(const ClusterState& state, const ThisBoot& h
         const AgreedMember* destination = state.member(vm.destination);
         one.to_node = destination == nullptr ? "" : destination->name;
         one.move = move_parameters(state, vm, *scheduler, hosts);
+        protect_uplink(vm, *scheduler, one.move);
     }
     for (const AgreedMember& member : state.members) {
         if (may_be_powered_on(member)) continue;

@@ -77,6 +77,12 @@ void show_switchover(Decision& decision, const LocalVm& vm, const phase::Migrati
     }
 }
 
+/// The guest may stand still for the last pages.
+bool may_be_switching_over(const LocalVm& vm) {
+    if (!vm.is_active() || vm.actual->is_halted || vm.actual->is_silent) return true;
+    return vm.actual->run_state == RunState::paused && !(vm.record && vm.record->is_paused);
+}
+
 std::optional<MoveError> reason_to_abort(const LocalVm& vm, const phase::Migrating& migrating,
                                          const HostContext& host) {
     const wire::DesiredVm& desired = *vm.desired;
@@ -88,6 +94,9 @@ std::optional<MoveError> reason_to_abort(const LocalVm& vm, const phase::Migrati
         !desired.move.request.is_external)
         return MoveError{Cause::error, fmt::format("its migration to {} did not finish within {}",
                                                    desired.to_node, text(desired.move.timeout))};
+    // After a late abort the guest would stay paused until its co-owner has released it.
+    if (desired.move.must_abort && !(vm.is_shared() && may_be_switching_over(vm)))
+        return MoveError{Cause::error, desired.to_node + " " + desired.move.obstacle};
     // Only inquestd reports on the destination, so its absence aborts nothing.
     if (desired.move.destination == Destination::silent &&
         desired.move.report_age >= destination_lost_after)
@@ -220,7 +229,8 @@ Decision after_failure(const LocalVm& vm, const phase::MoveFailed& failed,
             decision.event = event::TimedOut{};
         return decision;
     }
-    if (parameters.request.is_live_only || failed.error.cause == Cause::cancelled)
+    if (parameters.request.is_live_only || failed.error.cause == Cause::cancelled ||
+        parameters.must_abort)
         return give_up(vm, host, failed.error);
     const Duration delay =
         failed.tries < migration_tries ? retry_report_delay : restart_report_delay;

@@ -71,6 +71,8 @@ struct MoveParameters {
     bool can_report_failure = false;  ///< the ledger accepts the owner's report of a failed move
     bool can_share = false;           ///< the ledger and the destination's guard know co-owners
     MigrationPaths paths{};           ///< to the destination, the best first
+    /// The guest would be worse off on the unfit destination, so a running migration ends too.
+    bool must_abort = false;
 
     friend bool operator==(const MoveParameters&, const MoveParameters&) = default;
 };

@@ -106,6 +106,7 @@ void fields(Pack& pack, typename Pack::template Of<MoveParameters>& move) {
     pack.word(move.can_share, truth_values);
     pack.word(move.request.is_external, truth_values);
     fields(pack, move.paths);
+    if (pack.level() >= 3) pack.word(move.must_abort, truth_values);
     for (const Duration length : {move.report_age, move.timeout})
         pack.must(length >= Duration::zero() && length <= migration_timeout_max);
 }

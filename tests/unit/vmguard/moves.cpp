@@ -48,6 +48,21 @@ TEST_CASE("moves: a live move that fails leaves the guest running, and says why 
     CHECK(node.seen().state == wire::VmState::running);
 }
 
+TEST_CASE("moves: a migration ends when its target would harm the guest") {
+    Source node;
+    node.leave();
+    node.move.destination = Target::unfit;
+    node.move.obstacle = "has lost an uplink of the VM";
+    node.leave();
+    CHECK(node.done == Actions{VmAction::move});
+    node.move.must_abort = true;
+    node.leave();
+    node.finish(VmAction::abort_move);
+    node.fail_move();
+    CHECK(node.done == Actions{VmAction::move, VmAction::abort_move});
+    CHECK(node.result().why == "n3 has lost an uplink of the VM");
+}
+
 TEST_CASE("moves: a migration goes on when another path becomes the best") {
     Source node;
     node.leave();
