@@ -39,6 +39,13 @@ Or<Json> Drain::plan() const {
         [&](const api::Vms& vms) { return drain_by_fits(vms, node_); });
 }
 
+std::vector<Move> Drain::next_moves() const {
+    std::vector<Move> moves = planned(command_, plan().value_or(Json::object()), Way::away);
+    const Liveness liveness(command_);
+    std::erase_if(moves, [&](const Move& move) { return liveness.is_silent(move.to); });
+    return moves;
+}
+
 std::optional<wire::ErrorReply> Drain::confirm(Way way, const std::string& what) {
     if (auto refusal = mover_.check_flags(what)) return refusal;
     // The change of the maintenance mode reports an unknown node or a missing daemon.
@@ -49,8 +56,9 @@ std::optional<wire::ErrorReply> Drain::confirm(Way way, const std::string& what)
     return refusal;
 }
 
-std::optional<wire::ErrorReply> Drain::carry_out(std::vector<Move> moves, const std::string& what,
-                                                 Stayers& stayers, Waiting& waiting) {
+std::optional<wire::ErrorReply> Drain::carry_out(Way way, std::vector<Move> moves,
+                                                 const std::string& what, Stayers& stayers,
+                                                 Waiting& waiting) {
     if (!mover_.confirm_restarts(moves, waiting)) {
         for (const Move& move : moves) {
             if (!move.restart_reason.empty())
@@ -58,7 +66,9 @@ std::optional<wire::ErrorReply> Drain::carry_out(std::vector<Move> moves, const 
         }
         std::erase_if(moves, [&](const Move& move) { return stayers.contains(move.uuid); });
     }
-    const auto ended = mover_.run(moves, Mover::Yields::yes, what, waiting);
+    const Mover::Planner planner = [this] { return next_moves(); };
+    const auto ended = way == Way::back ? mover_.run(moves, Mover::Yields::yes, what, waiting)
+                                        : mover_.run(moves, planner, what, waiting);
     if (!ended) return ended.error();
     const auto vms = ask_or_empty<api::Vms>(command_);
     Liveness liveness(command_);
@@ -125,7 +135,7 @@ wire::Exit Drain::run(Way way, Waiting& waiting, FailedReturn failed) {
                 moves.push_back(move);
         }
         if (!moves.empty()) {
-            if (const auto refusal = carry_out(std::move(moves), what, stayers, waiting))
+            if (const auto refusal = carry_out(way, std::move(moves), what, stayers, waiting))
                 return refused(*refusal);
             has_moved = true;
             patience.renew();

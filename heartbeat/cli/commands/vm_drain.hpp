@@ -34,8 +34,11 @@ class Drain {
     using Stayers = std::map<std::string, std::string>;
 
     Or<Json> plan() const;
-    std::optional<wire::ErrorReply> carry_out(std::vector<Move> moves, const std::string& what,
-                                              Stayers& stayers, Waiting& waiting);
+    /// The moves away in a new plan, without those to silent nodes.
+    std::vector<Move> next_moves() const;
+    std::optional<wire::ErrorReply> carry_out(Way way, std::vector<Move> moves,
+                                              const std::string& what, Stayers& stayers,
+                                              Waiting& waiting);
     /// Reports where the VMs of `due` are. The plan cannot tell, because the cluster forgets a VM's
     /// home as soon as its return is requested.
     wire::Exit conclude_return(const std::set<std::string>& due, const Stayers& stayers,

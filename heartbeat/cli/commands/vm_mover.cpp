@@ -12,6 +12,7 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <utility>
 
 namespace inquest::cli {
@@ -41,7 +42,8 @@ std::optional<wire::ErrorReply> Mover::check_flags(const std::string& what) cons
 }
 
 bool Mover::may_restart(const Move& move) const {
-    return !has_terms_ || command_.vm.restart || restartable_.contains(move.uuid);
+    if (!has_terms_ || restartable_.contains(move.uuid)) return true;
+    return command_.vm.restart && !tried_.contains(move.uuid);
 }
 
 bool Mover::confirm_restarts(const std::vector<Move>& moves) {
@@ -145,7 +147,50 @@ Or<std::vector<EndedMove>> Mover::attempt(const std::vector<Move>& moves, Yields
 
 Or<std::vector<EndedMove>> Mover::run(const std::vector<Move>& moves, Yields yields,
                                       const std::string& what, Waiting& waiting) {
-    Or<std::vector<EndedMove>> ended = attempt(moves, yields, what, waiting);
+    return restart_rest(attempt(moves, yields, what, waiting), what, waiting);
+}
+
+std::optional<Move> Mover::next_migration(EndedMove& ended, const std::vector<Move>& plan) {
+    auto& [move, state] = ended;
+    const bool has_stayed = state.stage == Stage::failed || state.stage == Stage::needs_restart;
+    const auto planned = std::ranges::find(plan, move.uuid, &Move::uuid);
+    if (!has_stayed || move.is_under_way || planned == plan.end()) return std::nullopt;
+    const NextTry next = next_try(*planned, tried_[move.uuid]);
+    const bool is_new_restart = next == NextTry::restart_only && may_restart(move) &&
+                                !tried_[move.uuid].contains(planned->to);
+    if (next == NextTry::migration || is_new_restart) {
+        say(fmt::format("{} did not reach {} ({}); trying {}\n", move.label, move.to, state.text,
+                        planned->to));
+        return *planned;
+    }
+    if (next == NextTry::none || may_restart(move)) return std::nullopt;
+    if (command_.vm.restart) state.stage = Stage::needs_restart;
+    if (state.stage == Stage::needs_restart) move.to = planned->to;
+    return std::nullopt;
+}
+
+Or<std::vector<EndedMove>> Mover::run(std::vector<Move> moves, const Planner& plan,
+                                      const std::string& what, Waiting& waiting) {
+    std::vector<EndedMove> settled;
+    while (!moves.empty()) {
+        for (const Move& move : moves) tried_[move.uuid].insert(move.to);
+        auto ended = attempt(std::exchange(moves, {}), Yields::yes, what, waiting);
+        if (!ended) return ended;
+        const std::vector<Move> planned = plan();
+        for (EndedMove& one : *ended) {
+            if (const auto next = next_migration(one, planned))
+                moves.push_back(*next);
+            else
+                settled.push_back(std::move(one));
+        }
+        if (!moves.empty() && !command_.vm.has_timeout) waiting.renew();
+    }
+    tried_.clear();
+    return restart_rest(std::move(settled), what, waiting);
+}
+
+Or<std::vector<EndedMove>> Mover::restart_rest(Or<std::vector<EndedMove>> ended,
+                                               const std::string& what, Waiting& waiting) {
     if (!ended || command_.vm.live) return ended;
     const auto wants_restart = [](const EndedMove& one) {
         return one.state.stage == Stage::needs_restart && !one.move.is_under_way;

@@ -13,6 +13,8 @@
 
 #include <chrono>
 #include <cstdint>
+#include <functional>
+#include <map>
 #include <optional>
 #include <set>
 #include <string>
@@ -45,6 +47,13 @@ class Mover {
     Or<std::vector<EndedMove>> run(const std::vector<Move>& moves, Yields yields,
                                    const std::string& what, Waiting& waiting);
 
+    /// The moves of a new plan.
+    using Planner = std::function<std::vector<Move>()>;
+    /// The same for moves whose targets the cluster has chosen. Each VM tries a live migration to
+    /// each planned node before it stays or restarts.
+    Or<std::vector<EndedMove>> run(std::vector<Move> moves, const Planner& plan,
+                                   const std::string& what, Waiting& waiting);
+
  private:
     struct Watched {
         Move move;
@@ -56,6 +65,11 @@ class Mover {
     };
 
     bool may_restart(const Move& move) const;
+    /// Returns the VM's next migration. If there is none, it prepares `ended` for restart_rest().
+    std::optional<Move> next_migration(EndedMove& ended, const std::vector<Move>& plan);
+    /// Offers a restart for the moves that need one.
+    Or<std::vector<EndedMove>> restart_rest(Or<std::vector<EndedMove>> ended,
+                                            const std::string& what, Waiting& waiting);
     Or<std::vector<EndedMove>> attempt(const std::vector<Move>& moves, Yields yields,
                                        const std::string& what, Waiting& waiting) const;
     MoveState follow(Watched& watched, const api::Vms& vms, Waiting& waiting) const;
@@ -63,6 +77,8 @@ class Mover {
     const Command& command_;
     bool has_terms_;                     ///< the cluster's level knows live-only moves
     std::set<std::string> restartable_;  ///< uuids
+    /// By uuid, the targets so far of each VM that still looks for a live migration.
+    std::map<std::string, std::set<std::string>> tried_;
 };
 
 /// The refusal after the person has said no to a restart.

@@ -49,7 +49,8 @@ std::vector<Move> moves_of(const Json& list) {
     for (const Json& one : list)
         moves.push_back({text_of(one, "uuid"), text_of(one, "vm"), text_of(one, "from"),
                          text_of(one, "to"), text_of(one, "restart_reason"),
-                         flag_of(one, "under_way"), flag_of(one, "stays_for_uplink")});
+                         flag_of(one, "under_way"), flag_of(one, "stays_for_uplink"),
+                         flag_of(one, "was_cancelled")});
     return moves;
 }
 
@@ -87,6 +88,12 @@ MoveState move_state(const api::Vm& vm, const Move& move) {
         if (has_ended) return {Stage::failed, "the move was withdrawn, or its target was lost"};
     }
     return {Stage::waiting, vm_blocker(vm, {Awaited::State::runs, move.to}).value_or(move.vm)};
+}
+
+NextTry next_try(const Move& planned, const std::set<std::string>& tried) {
+    if (planned.to.empty() || planned.is_under_way || planned.was_cancelled) return NextTry::none;
+    return planned.restart_reason.empty() && !tried.contains(planned.to) ? NextTry::migration
+                                                                         : NextTry::restart_only;
 }
 
 std::string vote_warning(const Json& ledger, const std::string& node) {

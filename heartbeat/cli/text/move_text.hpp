@@ -6,6 +6,7 @@
 #include "heartbeat/cli/text/reply.hpp"
 
 #include <cstdint>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -20,7 +21,8 @@ struct Move {
     std::string restart_reason{};
     bool is_under_way = false;  ///< another command has asked for it
     bool stays_for_uplink = false;
-    std::string label{};  ///< of the VM, for people
+    bool was_cancelled = false;  ///< a person has ended its last move
+    std::string label{};         ///< of the VM, for people
 
     friend bool operator==(const Move&, const Move&) = default;
 };
@@ -47,6 +49,12 @@ struct MoveState {
 
 /// `vm`: of a reply to `vms` that is younger than the request for the move.
 MoveState move_state(const api::Vm& vm, const Move& move);
+
+enum class NextTry : std::uint8_t { migration, restart_only, none };
+
+/// What can follow the failed migrations of a drain to the nodes `tried`. `planned` is the VM's
+/// move in a new plan, which names those nodes last.
+NextTry next_try(const Move& planned, const std::set<std::string>& tried);
 
 /// Why the cluster cannot spare the vote of that node; empty: it can. Of the reply to `ledger`.
 std::string vote_warning(const Json& ledger, const std::string& node);
