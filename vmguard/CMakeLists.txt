@@ -2,6 +2,7 @@ add_subdirectory(lanes)
 add_subdirectory(libvirt)
 add_subdirectory(migration)
 add_subdirectory(proxmox)
+add_subdirectory(qemu)
 add_subdirectory(writes)
 
 inquest_module(inquest_vmguard COLD

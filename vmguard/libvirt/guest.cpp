@@ -1,5 +1,9 @@
 #include "vmguard/libvirt/guest.hpp"
 
+#include "vmguard/qemu/disk_queues.hpp"
+
+#include <fmt/format.h>
+
 #include <array>
 #include <cstdio>
 #include <cstdlib>
@@ -8,6 +12,7 @@
 #include <libvirt/virterror.h>
 #include <memory>
 #include <string_view>
+#include <thread>
 
 namespace inquest::vmguard {
 namespace {
@@ -68,7 +73,51 @@ std::optional<std::uint64_t> activity_of(virDomainPtr domain) {
     return has_disks ? std::optional(sum) : std::nullopt;
 }
 
+/// libvirt has no call of its own for this.
+bool awaits_disk(virDomainPtr domain) {
+    const auto monitor = [&](const std::string& command, const std::string& arguments) {
+        const std::string line =
+            fmt::format(R"({{"execute":"{}","arguments":{}}})", command, arguments);
+        char* reply = nullptr;
+        virDomainQemuMonitorCommand(domain, line.c_str(), &reply, 0);
+        const OwnedText owned(reply, std::free);
+        return std::string(owned ? owned.get() : "");
+    };
+    return qemu::awaits_disk(monitor, [] { std::this_thread::sleep_for(disk_wait_min); });
+}
+
+/// The bulk statistics would also ask for the image's size, which waits for its storage.
+std::optional<domain::WriteCount> write_count_of(virDomainPtr domain, const std::string& target) {
+    constexpr int counters_max = 16;
+    std::array<virTypedParameter, counters_max> counters{};
+    int count = counters_max;
+    if (virDomainBlockStatsFlags(domain, target.c_str(), counters.data(), &count, 0) != 0)
+        return std::nullopt;
+    const auto value_of = [&](const char* name) {
+        long long value = 0;
+        virTypedParamsGetLLong(counters.data(), count, name, &value);
+        return static_cast<std::uint64_t>(value);
+    };
+    return domain::WriteCount{value_of(VIR_DOMAIN_BLOCK_STATS_WRITE_REQ),
+                              value_of(VIR_DOMAIN_BLOCK_STATS_FLUSH_REQ)};
+}
+
 }  // namespace
+
+domain::WriteCounts libvirt_write_counts(const Connection& connection, const VmUuid& uuid) {
+    const Domain guest = domain_of(connection, uuid);
+    virDomainControlInfo control{};
+    if (!guest || virDomainGetControlInfo(guest.get(), &control, 0) != 0 ||
+        control.state != VIR_DOMAIN_CONTROL_OK)
+        return {};
+    domain::WriteCounts counts;
+    for (const domain::Disk& disk : domain::disks_of(xml_of(guest.get(), 0))) {
+        if (!disk.is_written()) continue;
+        if (const auto count = write_count_of(guest.get(), disk.target))
+            counts[disk.target] = *count;
+    }
+    return counts;
+}
 
 GuestState libvirt_guest_state(const Connection& connection, const VmUuid& uuid) {
     const Domain domain = domain_of(connection, uuid);
@@ -76,6 +125,7 @@ GuestState libvirt_guest_state(const Connection& connection, const VmUuid& uuid)
     GuestState state{.is_busy = has_job(domain.get())};
     if (state.is_busy) return state;
     ask_agent(domain.get(), state);
+    state.awaits_disk = awaits_disk(domain.get());
     state.activity = activity_of(domain.get());
     return state;
 }

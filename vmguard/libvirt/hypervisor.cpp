@@ -387,6 +387,16 @@ void LibvirtHypervisor::inspect_guest(const VmUuid& uuid,
     });
 }
 
+void LibvirtHypervisor::count_writes(const VmUuid& uuid,
+                                     std::function<void(const domain::WriteCounts&)> done) {
+    inspecting_.take(
+        [dispatcher = dispatcher_, uuid, done](const Connection& connection, const std::string&) {
+            const auto counts =
+                connection ? libvirt_write_counts(connection, uuid) : domain::WriteCounts();
+            dispatcher->post([done, counts] { done(counts); });
+        });
+}
+
 void LibvirtHypervisor::take_screenshot(const VmUuid& uuid, const std::string& stem,
                                         std::function<void(const Screenshot&)> done) {
     screenshots_.take([dispatcher = dispatcher_, uuid, stem, done](const Connection& connection,

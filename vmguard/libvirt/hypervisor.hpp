@@ -46,6 +46,8 @@ class LibvirtHypervisor : public Hypervisor {
     void examine(const std::vector<Examined>& vms,
                  std::function<void(const PreflightResult&)> done) override;
     void inspect_guest(const VmUuid& uuid, std::function<void(const GuestState&)> done) override;
+    void count_writes(const VmUuid& uuid,
+                      std::function<void(const domain::WriteCounts&)> done) override;
     void take_screenshot(const VmUuid& uuid, const std::string& stem,
                          std::function<void(const Screenshot&)> done) override;
     StorageJob connection_test(const wire::MigrationPeer& peer) const override;

@@ -17,6 +17,7 @@
 #include <sstream>
 #include <sys/socket.h>
 #include <sys/un.h>
+#include <thread>
 #include <unistd.h>
 #include <vector>
 
@@ -110,6 +111,15 @@ std::uint64_t Container::used_memory_mib() const { return used_mib_in(read("memo
 
 std::uint64_t Container::disk_requests() const { return disk_requests_in(read("io.stat")); }
 
+bool Container::awaits_disk(Duration time) const {
+    const std::uint64_t requests = disk_requests();
+    const std::uint64_t before = stalled_microseconds_in(read("io.pressure"));
+    if (before == 0) return false;
+    std::this_thread::sleep_for(time);
+    // The kernel averages over the busy processors, so a waiting task may show as a small share.
+    return stalled_microseconds_in(read("io.pressure")) > before && disk_requests() == requests;
+}
+
 std::string Container::read(const char* file) const {
     return files::read_start(container_groups() / id_ / file).value_or("");
 }
@@ -121,6 +131,14 @@ std::optional<Error> Container::write(const char* file, const std::string& text)
         return std::nullopt;
     const int error = errno;
     return Error{path + " cannot be written: " + std::generic_category().message(error)};
+}
+
+std::uint64_t stalled_microseconds_in(const std::string& io_pressure) {
+    const std::string key = "total=";
+    std::uint64_t total = 0;
+    if (const std::size_t place = io_pressure.find(key); place != std::string::npos)
+        std::istringstream(io_pressure.substr(place + key.size())) >> total;
+    return total;
 }
 
 std::string start_time_in(const std::string& stat) {

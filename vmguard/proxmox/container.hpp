@@ -42,6 +42,8 @@ class Container {
     /// Without its page cache, which the host counts as available.
     std::uint64_t used_memory_mib() const;
     std::uint64_t disk_requests() const;
+    /// True if a task waits for I/O during that time, and none begins a request. It blocks.
+    bool awaits_disk(Duration time) const;
 
  private:
     std::string read(const char* file) const;
@@ -63,5 +65,7 @@ std::string start_time_in(const std::string& stat);
 /// From the text of a control group's files. Pure.
 std::uint64_t used_mib_in(const std::string& memory_stat);
 std::uint64_t disk_requests_in(const std::string& io_stat);
+/// The time so far in which some task has waited (Linux, accounting/psi.rst).
+std::uint64_t stalled_microseconds_in(const std::string& io_pressure);
 
 }  // namespace inquest::proxmox

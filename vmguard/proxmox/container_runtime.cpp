@@ -109,7 +109,8 @@ class ContainerRuntime final : public Runtime {
     vmguard::GuestState inspect(Id id) const override {
         // Its monitor may wait most of a minute to mount a volume that was not unmounted.
         if (!has_started(id)) return {.is_busy = true};
-        return {.activity = Container(id).disk_requests() + sent_packets("veth" + id)};
+        return {.activity = Container(id).disk_requests() + sent_packets("veth" + id),
+                .awaits_disk = Container(id).awaits_disk(vmguard::disk_wait_min)};
     }
 
     vmguard::Screenshot screenshot(Id, const std::string&) const override {

@@ -6,6 +6,7 @@
 #include "heartbeat/service/shortage_watch.hpp"
 #include "vmguard/domain/summary.hpp"
 #include "vmguard/proxmox/qmp_message.hpp"
+#include "vmguard/qemu/disk_queues.hpp"
 
 #include <fmt/format.h>
 #include <nlohmann/json.hpp>
@@ -20,6 +21,7 @@
 #include <poll.h>
 #include <sys/socket.h>
 #include <sys/syscall.h>
+#include <thread>
 #include <unistd.h>
 
 namespace inquest::proxmox {
@@ -181,6 +183,20 @@ std::optional<std::uint64_t> disk_requests(const std::string& id) {
     const auto disks = execute(id, "query-blockstats", std::chrono::seconds(3));
     if (!disks) return std::nullopt;
     return disks->disk_requests;
+}
+
+domain::WriteCounts write_counts(const std::string& id) {
+    return execute(id, "query-blockstats", std::chrono::seconds(1))
+        .value_or(QmpMessage())
+        .write_counts;
+}
+
+bool awaits_disk(const std::string& id) {
+    const auto monitor = [&](const std::string& command, const std::string& arguments) {
+        const auto reply = execute(id, command, std::chrono::seconds(3), json::parse(arguments));
+        return reply ? reply->line : "";
+    };
+    return qemu::awaits_disk(monitor, [] { std::this_thread::sleep_for(vmguard::disk_wait_min); });
 }
 
 vmguard::Screenshot screendump(const std::string& id, const std::string& stem) {

@@ -57,6 +57,10 @@ std::optional<Migration> migration_of(const std::string& id,
 vmguard::DiskErrors disk_errors(const std::string& id, Duration patience);
 /// The reads and writes of the guest so far. Nothing: QEMU does not answer.
 std::optional<std::uint64_t> disk_requests(const std::string& id);
+/// Empty if no QEMU answers, as for a container.
+domain::WriteCounts write_counts(const std::string& id);
+/// As GuestState::awaits_disk.
+bool awaits_disk(const std::string& id);
 /// QEMU writes the file `stem`.ppm.
 vmguard::Screenshot screendump(const std::string& id, const std::string& stem);
 

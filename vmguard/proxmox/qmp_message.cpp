@@ -63,11 +63,15 @@ QmpMessage parse_qmp(std::string_view line) {
     QmpMessage read{.kind = Kind::result,
                     .status = qmp_text(result, "status"),
                     .progress = {qmp_count(ram, "transferred"), qmp_count(ram, "remaining"),
-                                 qmp_count(ram, "mbps", bytes_per_megabit)}};
+                                 qmp_count(ram, "mbps", bytes_per_megabit)},
+                    .line = std::string(line)};
     for (const nlohmann::json& disk : result) {
         add_disk_error(disk, read.disk_errors);
-        for (const char* counter : {"rd_operations", "wr_operations"})
-            read.disk_requests += qmp_count(qmp_field(disk, "stats"), counter);
+        const nlohmann::json& stats = qmp_field(disk, "stats");
+        if (!stats.is_object()) continue;
+        const std::uint64_t writes = qmp_count(stats, "wr_operations");
+        read.disk_requests += qmp_count(stats, "rd_operations") + writes;
+        read.write_counts[qmp_disk_name(disk)] = {writes, qmp_count(stats, "flush_operations")};
     }
     return read;
 }

@@ -21,7 +21,9 @@ struct QmpMessage {
     std::string status{};
     vmguard::MigrationProgress progress{};  ///< of `query-migrate`
     std::uint64_t disk_requests = 0;  ///< of `query-blockstats`: the reads and writes of all disks
-    vmguard::DiskErrors disk_errors{};  ///< of `query-block`
+    vmguard::DiskErrors disk_errors{};   ///< of `query-block`
+    domain::WriteCounts write_counts{};  ///< of `query-blockstats`
+    std::string line{};                  ///< of a result, as QEMU has sent it
 };
 
 QmpMessage parse_qmp(std::string_view line);

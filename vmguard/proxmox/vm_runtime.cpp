@@ -72,7 +72,9 @@ class VmRuntime final : public Runtime {
         const auto agent = ask_agent(qemu_folder + id + ".qga", 5s);
         const std::optional<std::uint64_t> requests = disk_requests(id);
         if (!requests) return {.is_busy = true};
-        return {.agent = agent, .activity = *requests + sent_packets("tap" + id)};
+        return {.agent = agent,
+                .activity = *requests + sent_packets("tap" + id),
+                .awaits_disk = awaits_disk(id)};
     }
 
     vmguard::Screenshot screenshot(Id id, const std::string& stem) const override {

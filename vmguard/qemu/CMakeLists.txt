@@ -1,0 +1,1 @@
+inquest_module(inquest_qemu LIBS nlohmann_json::nlohmann_json)

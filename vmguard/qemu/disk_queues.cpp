@@ -1,0 +1,62 @@
+#include "vmguard/qemu/disk_queues.hpp"
+
+#include <nlohmann/json.hpp>
+
+#include <algorithm>
+#include <optional>
+#include <utility>
+#include <vector>
+
+namespace inquest::qemu {
+namespace {
+
+using nlohmann::json;
+
+/// VIRTIO_QUEUE_MAX.
+constexpr int queues_max = 1024;
+/// The first two queues of a SCSI controller carry control messages and events.
+constexpr int first_scsi_queue = 2;
+
+/// Throws a json::exception if QEMU refuses or does not answer.
+json ask(const Monitor& monitor, const std::string& command, const json& arguments) {
+    return json::parse(monitor(command, arguments.dump())).at("return");
+}
+
+/// Each as the arguments that name it.
+std::vector<json> disk_queues(const Monitor& monitor) {
+    std::vector<json> queues;
+    for (const json& device : ask(monitor, "x-query-virtio", json::object())) {
+        const bool is_scsi = device.at("name") == "virtio-scsi";
+        if (!is_scsi && device.at("name") != "virtio-blk") continue;
+        const json status = ask(monitor, "x-query-virtio-status", {{"path", device.at("path")}});
+        // QEMU would stop the queue of a vhost device to read its state.
+        if (status.at("vhost-started") != false || status.at("started") != true) continue;
+        const int count = std::min(status.at("num-vqs").get<int>(), queues_max);
+        for (int queue = is_scsi ? first_scsi_queue : 0; queue < count; ++queue)
+            queues.push_back({{"path", device.at("path")}, {"queue", queue}});
+    }
+    return queues;
+}
+
+/// The count of the requests that the queue has ended. Nothing: it holds none.
+std::optional<int> progress_of(const Monitor& monitor, const json& queue) {
+    const json status = ask(monitor, "x-query-virtio-queue-status", queue);
+    if (status.at("inuse") == 0) return std::nullopt;
+    return status.at("used-idx").get<int>();
+}
+
+}  // namespace
+
+bool awaits_disk(const Monitor& monitor, const std::function<void()>& pause) try {
+    std::vector<std::pair<json, int>> busy;
+    for (const json& queue : disk_queues(monitor)) {
+        if (const auto ended = progress_of(monitor, queue)) busy.emplace_back(queue, *ended);
+    }
+    if (!busy.empty()) pause();
+    return std::ranges::any_of(
+        busy, [&](const auto& one) { return progress_of(monitor, one.first) == one.second; });
+} catch (const json::exception&) {
+    return false;
+}
+
+}  // namespace inquest::qemu

@@ -1,0 +1,18 @@
+// Tells whether a guest waits for a disk. QEMU's block statistics count only requests that have
+// ended. From QEMU 7.2 on, the queues of virtio devices show the open ones (qapi/virtio.json).
+#pragma once
+
+#include <functional>
+#include <string>
+
+namespace inquest::qemu {
+
+/// Runs a command whose arguments are a JSON object. Returns QEMU's whole reply, or "" without one.
+using Monitor =
+    std::function<std::string(const std::string& command, const std::string& arguments)>;
+
+/// True if a queue of a virtio disk or SCSI controller holds a request, and ends none during
+/// `pause`. Calls `pause` at most once.
+bool awaits_disk(const Monitor& monitor, const std::function<void()>& pause);
+
+}  // namespace inquest::qemu
