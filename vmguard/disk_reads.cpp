@@ -15,6 +15,30 @@
 namespace inquest::vmguard {
 namespace {
 
+/// A storage that loses a read now and then must not take all threads in the end.
+constexpr std::size_t open_reads_of_disk_max = 64;
+
+/// Adds the name under which QEMU counts the guest's requests. Proxmox VE describes a disk twice,
+/// and only one of the two shows librbd's cache.
+domain::ProbedDisk with_target(domain::ProbedDisk probed, const std::string& target,
+                               const std::vector<domain::Disk>& disks) {
+    std::set<std::string> modes;
+    for (const domain::Disk& disk : disks) {
+        if (disk.target == target && !disk.cache.empty()) modes.insert(disk.cache);
+    }
+    // That mode ignores the guest's flushes.
+    if (!modes.contains("unsafe")) probed.target = target;
+    probed.is_cached = modes.empty() || modes.contains("writeback") || modes.contains("default");
+    return probed;
+}
+
+std::string target_of(const domain::RbdImage& image, const std::vector<domain::Disk>& disks) {
+    const auto found = std::ranges::find_if(disks, [&](const domain::Disk& disk) {
+        return ("/" + image.name).ends_with("/" + disk.source.name);
+    });
+    return found == disks.end() ? "" : found->target;
+}
+
 /// A disk that QEMU reaches by another protocol than RBD is left out.
 std::vector<domain::ProbedDisk> probed_disks(const std::vector<domain::Disk>& disks,
                                              const std::vector<domain::RbdImage>& images) {
@@ -31,18 +55,28 @@ std::vector<domain::ProbedDisk> probed_disks(const std::vector<domain::Disk>& di
         std::ifstream mounts("/proc/self/mountinfo");
         if (!mounts.is_open()) note_shortage(errno);
         const storage::NamedStorage named = storage::name_storage(source.path, mounts);
-        all.insert({.storage = named.name, .name = source.path, .is_on_san = named.is_on_san});
+        const domain::ProbedDisk probed{.storage = named.name,
+                                        .name = source.path,
+                                        .is_on_san = named.is_on_san,
+                                        .mount = named.mount};
+        all.insert(with_target(probed, disk.target, disks));
     }
-    for (const domain::RbdImage& image : images)
-        all.insert({"pool " + image.name.substr(0, image.name.find('/')), image.name, true});
+    for (const domain::RbdImage& image : images) {
+        const std::string pool = "pool " + image.name.substr(0, image.name.find('/'));
+        all.insert(with_target({pool, image.name, true}, target_of(image, disks), disks));
+    }
     return {all.begin(), all.end()};
 }
 
 }  // namespace
 
-void DiskReads::carry_out(const Tasks& tasks, const Hypervisor& hypervisor) {
+void DiskReads::carry_out(const Tasks& tasks, Hypervisor& hypervisor) {
     for (const auto& [vm, definition] : tasks.disk_searches) search(vm, definition, hypervisor);
-    for (const domain::ProbedDisk& disk : tasks.disk_reads) read(disk);
+    for (const domain::DiskProbe& probe : tasks.disk_reads) read(probe);
+    for (const VmUuid& vm : tasks.write_counts)
+        hypervisor.count_writes(vm, [this, vm](const domain::WriteCounts& counts) {
+            reconciler_.counted_writes(vm, counts);
+        });
     forget_unused_disks();
 }
 
@@ -95,17 +129,20 @@ void DiskReads::list_groups() {
     });
 }
 
-void DiskReads::read(const domain::ProbedDisk& disk) {
-    const auto done = [this, disk](const domain::DiskRead& result) {
-        reconciler_.read_disk(disk, result, read_clocks());
+void DiskReads::read(const domain::DiskProbe& probe) {
+    const domain::ProbedDisk& disk = probe.disk;
+    const auto done = [this, probe, place = open_.insert(disk)](const domain::DiskRead& result) {
+        open_.erase(place);
+        reconciler_.read_disk(probe, result, read_clocks());
     };
+    if (open_.count(disk) > open_reads_of_disk_max) return done({});
     if (disk.is_rbd) {
         if (!image_reader_) image_reader_ = std::make_shared<ImageReader>(io_);
-        return image_reader_->read(images_.at(disk.name), done);
+        return image_reader_->read(images_.at(disk.name), probe.number, done);
     }
     const auto groups = activated_paths_.contains(disk.name) ? groups_ : nullptr;
     if (groups && !volume_group_of(disk.name).empty()) list_groups();
-    lanes_.take("read " + disk.name, [done, groups, path = disk.name] {
+    lanes_.take("read " + std::to_string(probe.number), [done, groups, path = disk.name] {
         const service::ShortageWatch watch;
         auto result = groups ? groups->read(path) : storage::read_disk(path);
         // To wait for descriptors would look like a storage that hangs.

@@ -24,11 +24,11 @@ class DiskReads {
               Reconciler& reconciler)
         : io_(io), lanes_(lanes), driver_(driver), reconciler_(reconciler) {}
 
-    void carry_out(const Tasks& tasks, const Hypervisor& hypervisor);
+    void carry_out(const Tasks& tasks, Hypervisor& hypervisor);
 
  private:
     void search(const VmUuid& vm, const std::string& definition, const Hypervisor& hypervisor);
-    void read(const domain::ProbedDisk& disk);
+    void read(const domain::DiskProbe& probe);
     void list_groups();
     void forget_unused_disks();
 
@@ -41,6 +41,7 @@ class DiskReads {
     std::set<std::string> activated_paths_;           ///< that exist only where their VM runs
     /// The VMs that have had each of those images and paths.
     std::map<std::string, std::set<VmUuid>> users_;
+    std::multiset<domain::ProbedDisk> open_;  ///< with the reads that a later one has outdated
     Instant next_sweep_;
     std::shared_ptr<VolumeGroups> groups_ = std::make_shared<VolumeGroups>(storage::read_disk);
     Instant next_listing_;  ///< of the physical volumes; `never` while one runs

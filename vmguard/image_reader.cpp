@@ -19,10 +19,10 @@ constexpr auto reader_restart_pause = std::chrono::seconds(30);
 
 }  // namespace
 
-void ImageReader::read(const domain::RbdImage& image, Done done) {
+void ImageReader::read(const domain::RbdImage& image, std::uint64_t number, Done done) {
     if (child_ == 0 && !start()) return done({});
-    open_.emplace(image.name, std::move(done));
-    const std::string line = ceph::read_request(image);
+    open_.emplace(number, std::move(done));
+    const std::string line = ceph::read_request(image, number);
     const ssize_t sent =
         ::send(socket_.native_handle(), line.data(), line.size(), MSG_DONTWAIT | MSG_NOSIGNAL);
     if (std::cmp_not_equal(sent, line.size())) give_up();
@@ -67,8 +67,8 @@ void ImageReader::receive() {
 }
 
 void ImageReader::answer(const std::string& line) {
-    const auto [name, result] = ceph::read_result(line);
-    if (const auto found = open_.find(name); found != open_.end())
+    const auto [number, result] = ceph::read_result(line);
+    if (const auto found = open_.find(number); found != open_.end())
         open_.extract(found).mapped()(result);
 }
 
@@ -84,7 +84,7 @@ void ImageReader::stop() {
 
 void ImageReader::give_up() {
     stop();
-    for (const auto& [name, done] : std::exchange(open_, {})) done({});
+    for (const auto& [number, done] : std::exchange(open_, {})) done({});
 }
 
 }  // namespace inquest::vmguard

@@ -27,7 +27,7 @@ class ImageReader : public std::enable_shared_from_this<ImageReader> {
     ImageReader& operator=(const ImageReader&) = delete;
 
     /// Calls `done` once, unless the reader is destroyed first. Pre: a shared_ptr owns the reader.
-    void read(const domain::RbdImage& image, Done done);
+    void read(const domain::RbdImage& image, std::uint64_t number, Done done);
 
  private:
     bool start();
@@ -40,7 +40,7 @@ class ImageReader : public std::enable_shared_from_this<ImageReader> {
     boost::asio::local::stream_protocol::socket socket_;
     pid_t child_ = 0;
     std::string received_;
-    std::multimap<std::string, Done> open_;  ///< by the image's name
+    std::map<std::uint64_t, Done> open_;  ///< by their numbers, which differ
     std::chrono::steady_clock::time_point next_start_;
 };
 

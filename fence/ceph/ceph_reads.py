@@ -1,7 +1,7 @@
 """The storage probes of inquest-guardd for RBD images.
 
-Each line on standard input names an image and a login. Each gets one line of answer when its read
-has ended, which may be never: a Ceph that does not answer is the finding.
+Each line on standard input names a number, an image and a login. Each gets one line of answer when
+its read has ended, which may be never: a Ceph that does not answer is the finding.
 """
 
 from __future__ import annotations
@@ -69,15 +69,16 @@ def serve() -> None:
     logins: dict[str, Login] = {}
     writing = threading.Lock()
 
-    def answer(login: Login, name: str) -> None:
+    def answer(login: Login, name: str, number: int) -> None:
         try:
             result = login.read(name)
         except Exception as error:  # without an answer the read would count as hung
             result = {"state": "unknown", "why": str(error)}
         with writing:
-            print(json.dumps({"image": name, **result}), flush=True)
+            print(json.dumps({"image": name, "number": number, **result}), flush=True)
 
     for line in sys.stdin:
         request = json.loads(line)
         login = logins.setdefault(json.dumps(request["login"]), Login(request["login"]))
-        threading.Thread(target=answer, args=(login, request["image"]), daemon=True).start()
+        read = (login, request["image"], request.get("number", 0))
+        threading.Thread(target=answer, args=read, daemon=True).start()

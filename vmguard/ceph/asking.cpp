@@ -95,12 +95,12 @@ tl::expected<std::vector<Timer>, Failure> shorten_timers(Duration patience) {
     return result_of<std::vector<Timer>>({{"ask", "shorten"}}, {}, patience);
 }
 
-std::string read_request(const domain::RbdImage& image) {
-    const json request{{"image", image.name}, {"login", image.login}};
+std::string read_request(const domain::RbdImage& image, std::uint64_t number) {
+    const json request{{"number", number}, {"image", image.name}, {"login", image.login}};
     return request.dump(-1, ' ', false, json::error_handler_t::replace) + "\n";
 }
 
-std::pair<std::string, domain::DiskRead> read_result(const std::string& line) try {
+std::pair<std::uint64_t, domain::DiskRead> read_result(const std::string& line) try {
     using Outcome = domain::DiskRead::Outcome;
     const json answer = json::parse(line);
     const Is is = state_of(answer);
@@ -108,7 +108,7 @@ std::pair<std::string, domain::DiskRead> read_result(const std::string& line) tr
                             : is == Is::missing ? Outcome::missing
                             : is == Is::blocked ? Outcome::failed
                                                 : Outcome::untested;
-    return {answer.at("image").get<std::string>(), {outcome, answer.value("why", "")}};
+    return {answer.at("number").get<std::uint64_t>(), {outcome, answer.value("why", "")}};
 } catch (const json::exception&) {
     return {};
 }

@@ -36,9 +36,9 @@ tl::expected<std::string, Failure> fence_key(const std::string& user, Duration p
 /// Sets Cluster::long_timers to their proposed values, as client.admin, and returns them.
 tl::expected<std::vector<Timer>, Failure> shorten_timers(Duration patience);
 
-/// A line for `inquest-ceph --reads`, and the image and result of a line of its answer. These two
+/// A line for `inquest-ceph --reads`, and the number and result of a line of its answer. These two
 /// do not block.
-std::string read_request(const domain::RbdImage& image);
-std::pair<std::string, domain::DiskRead> read_result(const std::string& line);
+std::string read_request(const domain::RbdImage& image, std::uint64_t number);
+std::pair<std::uint64_t, domain::DiskRead> read_result(const std::string& line);
 
 }  // namespace inquest::ceph

@@ -3,6 +3,7 @@
 #include "heartbeat/wire/local/fault_effect.hpp"
 
 #include <algorithm>
+#include <array>
 #include <functional>
 #include <utility>
 
@@ -21,6 +22,9 @@ constexpr Duration deadline = 10s;
 constexpr Duration deadline_for_each_vm = 50ms;
 /// inquestd's `doctor` takes the result for unknown when it has missed it three times.
 constexpr Duration reported_each = 10s;
+
+/// The pauses after the examinations of a group that have not ended, before the next one.
+constexpr std::array<Duration, 3> pauses_after_hangs{10s, 1min, 10min};
 
 bool fails_a_start(const wire::VmFault& fault) {
     return effect_of(fault.what) != FaultEffect::none;
@@ -68,13 +72,28 @@ bool Examinations::is_due(const LocalVm& vm, Instant now) {
     return is_outdated || now >= after(record.ended, is_awaited ? examined_often : examined_each);
 }
 
+/// Repetitions leave some of the examinations_max to the groups that answer.
+bool Examinations::awaits_group(const VmUuid& uuid, Instant now) {
+    const Record& record = records_[uuid];
+    const Running* newest = nullptr;
+    std::size_t open = 0;
+    for (const auto& [number, running] : running_) {
+        if (running.is_of_all || number < record.number || !running.vms.contains(uuid)) continue;
+        newest = &running;
+        ++open;
+    }
+    if (newest == nullptr) return false;
+    if (newest->began < record.storage_returned)
+        return now < newest->deadline || running_.size() >= examinations_max - 2;
+    return open > pauses_after_hangs.size() || running_.size() >= examinations_max / 2 ||
+           now < after(newest->deadline, pauses_after_hangs.at(open - 1));
+}
+
 /// The VMs on the same storages as the first one that is due and in no examination of a group.
 std::vector<const LocalVm*> Examinations::next_group(const std::vector<const LocalVm*>& vms,
                                                      Instant now) {
     const auto is_free = [&](const LocalVm* vm) {
-        return can_be_examined(vm) && std::ranges::none_of(running_, [&](const auto& one) {
-                   return !one.second.is_of_all && one.second.vms.contains(vm->uuid);
-               });
+        return can_be_examined(vm) && !awaits_group(vm->uuid, now);
     };
     const auto first = std::ranges::find_if(
         vms, [&](const LocalVm* vm) { return is_free(vm) && is_due(*vm, now); });

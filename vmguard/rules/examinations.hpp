@@ -2,7 +2,8 @@
 // place VMs by the result (wire::Preflight).
 //
 // One examination covers all VMs. While one hangs, the VMs are examined in groups by their storage,
-// so that a dead LUN keeps only its own VMs from this node.
+// so that a dead LUN keeps only its own VMs from this node. A group that hangs is examined again
+// when its storage answers again, and a few times without that.
 #pragma once
 
 #include "vmguard/rules/local_vm.hpp"
@@ -25,6 +26,8 @@ class Examinations {
     /// due.
     void step(const std::vector<const LocalVm*>& vms, Instant now, Tasks& tasks);
     void take(std::uint64_t number, const PreflightResult& found, Instant now);
+    /// A storage of the VM has ended its silence. An examination from before may still never end.
+    void note_return(const VmUuid& uuid, Instant now) { records_[uuid].storage_returned = now; }
     /// The next step sets `tasks.preflight`.
     void repeat() { reported_.reset(), checks_at_ = {}; }
 
@@ -51,6 +54,7 @@ class Examinations {
         Instant began;
         Instant ended;
         Instant outdated;  ///< an examination from before does not count as a new one
+        Instant storage_returned;
         std::string failed_start;
         Instant rests_until;
         unsigned foreseen_failures = 0;
@@ -64,6 +68,7 @@ class Examinations {
     };
 
     bool is_due(const LocalVm& vm, Instant now);
+    bool awaits_group(const VmUuid& uuid, Instant now);
     std::vector<const LocalVm*> next_group(const std::vector<const LocalVm*>& vms, Instant now);
     void begin(const std::vector<const LocalVm*>& vms, Instant now, Tasks& tasks);
     bool hangs_on(const VmUuid& uuid, const Record& record, Instant now) const;

@@ -60,9 +60,10 @@ class Reconciler {
                         const Clocks& now);
     /// Takes the faults of the RBD images of all guarded VMs.
     void examined_images(const std::vector<wire::VmFault>& faults);
-    /// These two need no step at once.
+    /// These three need no step at once.
     void located(const VmUuid& uuid, std::vector<domain::ProbedDisk> disks);
-    void read_disk(const domain::ProbedDisk& disk, const domain::DiskRead& result,
+    void counted_writes(const VmUuid& uuid, const domain::WriteCounts& counts);
+    void read_disk(const domain::DiskProbe& probe, const domain::DiskRead& result,
                    const Clocks& now);
     /// `error`: why its firmware state is not saved; nothing if it is.
     void saved(const VmUuid& uuid, const std::optional<Error>& error, const Clocks& now);

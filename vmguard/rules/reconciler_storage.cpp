@@ -39,9 +39,14 @@ void Reconciler::located(const VmUuid& uuid, std::vector<domain::ProbedDisk> dis
     storage_probes_.located(uuid, std::move(disks));
 }
 
-void Reconciler::read_disk(const domain::ProbedDisk& disk, const domain::DiskRead& result,
+void Reconciler::read_disk(const domain::DiskProbe& probe, const domain::DiskRead& result,
                            const Clocks& now) {
-    storage_probes_.take(disk, result, now.now);
+    for (const VmUuid& uuid : storage_probes_.take(probe, result, now.now))
+        examinations_.note_return(uuid, now.now);
+}
+
+void Reconciler::counted_writes(const VmUuid& uuid, const domain::WriteCounts& counts) {
+    storage_probes_.counted(uuid, counts);
 }
 
 void Reconciler::examined_images(const std::vector<wire::VmFault>& faults) {
@@ -57,7 +62,7 @@ void Reconciler::probe_storages(Instant now, Tasks& tasks) {
     for (const auto& [uuid, entry] : entries_) {
         if (entry.vm.desired) guarded.push_back(&entry.vm);
     }
-    storage_probes_.step(guarded, now, tasks);
+    storage_probes_.step(guarded, desired_->storage_timeout, now, tasks);
     for (auto& [uuid, entry] : entries_) {
         LocalVm& vm = entry.vm;
         vm.disk_fault = vm.desired && is_ours(*vm.desired)

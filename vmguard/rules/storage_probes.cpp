@@ -24,8 +24,9 @@ constexpr Duration probe_step_gap_max = std::chrono::seconds(4);
 constexpr Duration good_read_lifetime = 2 * storage_probe_interval + std::chrono::seconds(1);
 /// TCP doubles the pause between its retransmissions up to this time (TCP_RTO_MAX).
 constexpr Duration retransmission_pause_max = std::chrono::minutes(2);
-/// A disk's slowest read no longer counts after this time without a similar one.
-constexpr Duration late_read_lifetime = std::chrono::minutes(2);
+/// Each open read holds a thread. These bound the fresh ones of one disk, and of one storage.
+constexpr std::size_t disk_rereads_max = 7;
+constexpr std::size_t storage_rereads_max = 64;
 
 /// Evidence that begins later is not affected.
 void interrupt_evidence(std::optional<Instant>& good_since, Instant now) {
@@ -37,20 +38,62 @@ bool has_io_error(const LocalVm& vm) {
     return vm.actual && vm.actual->run_state == ListedVm::RunState::io_error;
 }
 
+bool executes_here(const LocalVm& vm) {
+    return is_ours(*vm.desired) && vm.actual && vm.actual->run_state == ListedVm::RunState::running;
+}
+
+bool has_written(const domain::ProbedDisk& disk, const domain::WriteCounts& before,
+                 const domain::WriteCounts& later) {
+    if (disk.target.empty() || !before.contains(disk.target) || !later.contains(disk.target))
+        return false;
+    const domain::WriteCount& first = before.at(disk.target);
+    const domain::WriteCount& second = later.at(disk.target);
+    return second.writes > first.writes && (!disk.is_cached || second.flushes > first.flushes);
+}
+
 }  // namespace
 
-bool StorageProbes::Disk::is_silent(Instant failure, Duration timeout, Instant now) const {
-    if (bad_since && last.hides_writes) return true;
-    if (!asked || now - *asked < storage_probe_interval) return false;
-    if (*asked + storage_probe_interval <= after(failure, timeout)) return true;
-    // After the timeout a slow disk may take its usual time, or each read would cancel the move.
-    return answered_late <= failure || now - *asked > 2 * slowest;
+Duration StorageProbes::Disk::silence(Instant now) const {
+    return open.empty() ? Duration::zero() : now - open.begin()->second;
+}
+
+bool StorageProbes::Disk::is_in_doubt(Instant now) const {
+    return is_late(now) || last.outcome == ReadOutcome::failed;
+}
+
+/// The first comes in time to prevent the verdict. Then the pauses double.
+bool StorageProbes::Disk::needs_fresh_read(Duration timeout, Instant now) const {
+    if (open.empty() || open.size() > disk_rereads_max) return false;
+    const Instant newest = open.rbegin()->second;
+    return now - newest >= std::max(timeout / 2, newest - open.begin()->second);
+}
+
+bool StorageProbes::Disk::answers_since(Instant since, Instant now) const {
+    if (began < since || (bad_since && last.hides_writes)) return false;
+    // A disk that is steadily slow has an open read nearly all the time.
+    return !is_late(now) || silence(now) <= 2 * (answered - began);
 }
 
 bool StorageProbes::Storage::has_late_read(Instant now) const {
-    return std::ranges::any_of(disks, [&](const auto& one) {
-        return one.second.asked && now - *one.second.asked >= storage_probe_interval;
-    });
+    return std::ranges::any_of(disks, [&](const auto& one) { return one.second.is_late(now); });
+}
+
+bool StorageProbes::Storage::take(const domain::DiskRead& result, Instant asked, Instant now) {
+    const bool is_late = now - asked >= storage_probe_interval;
+    if (is_late || result.outcome == ReadOutcome::failed) interrupt_evidence(good_since, now);
+    // A soft mount reports a silent server by an error.
+    if (is_late || result.hides_writes)
+        silent_since = std::min(silent_since.value_or(asked), asked);
+    if (result.outcome != ReadOutcome::good) return false;
+    // When a server returns, another node's next retransmission may be as far off as the outage
+    // was long. That node must not be fenced for it.
+    const auto since = std::exchange(silent_since, std::nullopt);
+    if (since)
+        good_since = std::max(good_since.value_or(now),
+                              after(now, std::min(now - *since, retransmission_pause_max)));
+    else if (!good_since)
+        good_since = asked;
+    return since.has_value();
 }
 
 bool StorageProbes::Storage::has_failed_read() const {
@@ -58,14 +101,17 @@ bool StorageProbes::Storage::has_failed_read() const {
     return last != disks.end() && last->second.last.outcome == ReadOutcome::failed;
 }
 
-void StorageProbes::step(const std::vector<const LocalVm*>& vms, Instant now, Tasks& tasks) {
+void StorageProbes::step(const std::vector<const LocalVm*>& vms, Duration timeout, Instant now,
+                         Tasks& tasks) {
     if (stepped_ && now - *stepped_ > probe_step_gap_max) forget_evidence(now);
     stepped_ = now;
     search(vms, now, tasks);
     if (now < next_round_) return;
     next_round_ = after(now, storage_probe_interval);
-    if (std::exchange(has_new_disks_, false)) follow_disks();
-    read_round(vms, now, tasks);
+    if (std::exchange(has_new_disks_, false)) follow_disks(now);
+    read_suspects(vms, now, tasks);
+    read_storages(timeout, now, tasks);
+    for (const LocalVm* vm : vms) count_writes(*vm, now, tasks);
 }
 
 void StorageProbes::search(const std::vector<const LocalVm*>& vms, Instant now, Tasks& tasks) {
@@ -94,11 +140,14 @@ void StorageProbes::located(const VmUuid& vm, std::vector<domain::ProbedDisk> di
     known->second.disks = std::move(disks);
 }
 
-void StorageProbes::follow_disks() {
+void StorageProbes::follow_disks(Instant now) {
     std::set<domain::ProbedDisk> used;
     for (const auto& [uuid, vm] : vms_) used.insert(vm.disks.begin(), vm.disks.end());
-    for (auto& [name, storage] : storages_)
+    for (auto& [name, storage] : storages_) {
+        // The late read may lie on a mount that has been replaced, and never end.
+        if (storage.has_late_read(now) && !storage.silent_since) storage.silent_since = now;
         std::erase_if(storage.disks, [&](const auto& one) { return !used.contains(one.first); });
+    }
     for (const domain::ProbedDisk& disk : used) storages_[disk.storage].disks.try_emplace(disk);
     std::erase_if(storages_, [](const auto& one) { return one.second.disks.empty(); });
 }
@@ -107,76 +156,119 @@ void StorageProbes::forget_evidence(Instant now) {
     for (auto& [name, storage] : storages_) {
         interrupt_evidence(storage.good_since, now);
         for (auto& [place, disk] : storage.disks) {
-            if (disk.asked) disk.asked = now;
+            for (auto& [number, began] : disk.open) began = now;
             if (disk.bad_since) disk.bad_since = now;
         }
     }
 }
 
+void StorageProbes::begin_read(const domain::ProbedDisk& place, Instant now, Tasks& tasks) {
+    storages_.at(place.storage).disks.at(place).open[++last_read_] = now;
+    tasks.disk_reads.push_back({place, last_read_});
+}
+
 void StorageProbes::read_in_turn(Storage& storage, Instant now, Tasks& tasks) {
     const auto last = storage.disks.find(storage.turn);
-    if (last != storage.disks.end() && last->second.asked) return;
+    if (last != storage.disks.end() && last->second.silence(now) > Duration::zero()) return;
     auto next = storage.disks.upper_bound(storage.turn);
     if (next == storage.disks.end()) next = storage.disks.begin();
     storage.turn = next->first;
-    if (next->second.asked) return;
-    next->second.asked = now;
-    tasks.disk_reads.push_back(next->first);
+    if (next->second.open.empty()) begin_read(next->first, now, tasks);
 }
 
-void StorageProbes::read_round(const std::vector<const LocalVm*>& vms, Instant now, Tasks& tasks) {
-    std::set<std::string> failing;
+void StorageProbes::read_afresh(Storage& storage, Duration timeout, Instant now, Tasks& tasks) {
+    std::size_t fresh = 0;
+    for (const auto& [place, disk] : storage.disks)
+        fresh += disk.open.empty() ? 0 : disk.open.size() - 1;
+    for (const auto& [place, disk] : storage.disks) {
+        if (disk.needs_fresh_read(timeout, now) && fresh++ < storage_rereads_max)
+            begin_read(place, now, tasks);
+    }
+}
+
+void StorageProbes::read_storages(Duration timeout, Instant now, Tasks& tasks) {
+    const auto is_in_doubt = [&](const auto& one) { return one.second.is_in_doubt(now); };
     for (auto& [name, storage] : storages_) {
-        const bool is_late = storage.has_late_read(now);
-        if (is_late) interrupt_evidence(storage.good_since, now);
-        if (is_late || storage.has_failed_read()) failing.insert(name);
+        if (std::ranges::none_of(storage.disks, is_in_doubt)) storage.written.reset();
+        if (storage.has_late_read(now)) interrupt_evidence(storage.good_since, now);
+        read_afresh(storage, timeout, now, tasks);
         read_in_turn(storage, now, tasks);
     }
+}
+
+void StorageProbes::read_suspects(const std::vector<const LocalVm*>& vms, Instant now,
+                                  Tasks& tasks) {
+    std::set<std::string> failing;
+    for (const auto& [name, storage] : storages_) {
+        if (storage.has_late_read(now) || storage.has_failed_read()) failing.insert(name);
+    }
+    const auto is_suspect = [&](const domain::ProbedDisk& place) {
+        return failing.contains(place.storage) || find(place)->bad_since;
+    };
     for (const LocalVm* vm : vms) {
-        for (const domain::ProbedDisk& place : vms_.at(vm->uuid).disks) {
-            Disk& disk = storages_.at(place.storage).disks.at(place);
-            const bool is_suspect =
-                failing.contains(place.storage) || disk.bad_since || has_io_error(*vm);
-            const bool is_due = is_ours(*vm->desired) ? is_suspect : vm->desired->is_disk_doubted;
-            if (!is_due || disk.asked) continue;
-            disk.asked = now;
-            tasks.disk_reads.push_back(place);
+        const std::vector<domain::ProbedDisk>& disks = vms_.at(vm->uuid).disks;
+        const bool is_due = is_ours(*vm->desired)
+                                ? has_io_error(*vm) || std::ranges::any_of(disks, is_suspect)
+                                : vm->desired->is_disk_doubted;
+        for (const domain::ProbedDisk& place : disks) {
+            if (is_due && find(place)->open.empty()) begin_read(place, now, tasks);
         }
     }
 }
 
-void StorageProbes::take(const domain::ProbedDisk& place, const domain::DiskRead& result,
-                         Instant now) {
-    if (find(place) == nullptr) return;
-    Storage& storage = storages_.at(place.storage);
-    Disk& disk = storage.disks.at(place);
-    const Instant asked = std::exchange(disk.asked, std::nullopt).value_or(now);
+std::vector<VmUuid> StorageProbes::take(const domain::DiskProbe& probe,
+                                        const domain::DiskRead& result, Instant now) {
+    if (find(probe.disk) == nullptr) return {};
+    Storage& storage = storages_.at(probe.disk.storage);
+    Disk& disk = storage.disks.at(probe.disk);
+    const Instant asked = now - disk.silence(now);
+    const auto read = disk.open.extract(probe.number);
+    const auto newer = disk.open.upper_bound(probe.number);
+    // Only a success outdates the reads that it has overtaken.
+    if (!read || (newer != disk.open.begin() && result.outcome != ReadOutcome::good)) return {};
+    disk.open.erase(disk.open.begin(), newer);
     const bool is_bad =
         result.outcome == ReadOutcome::failed || result.outcome == ReadOutcome::missing;
     // An old failure says nothing about the time in which the disk was not read.
     const bool goes_on = disk.bad_since && asked - disk.answered < good_read_lifetime;
     disk.bad_since = !is_bad ? std::nullopt : goes_on ? disk.bad_since : asked;
     disk.last = result;
+    disk.began = read.mapped();
     disk.answered = now;
-    const bool is_late = now - asked >= storage_probe_interval;
-    if (asked - disk.slowest_seen > late_read_lifetime) disk.slowest = Duration::zero();
-    if (is_late) {
-        disk.answered_late = now;
-        disk.slowest = std::max(disk.slowest, now - asked);
-        if (2 * (now - asked) >= disk.slowest) disk.slowest_seen = now;
+    if (!storage.take(result, asked, now)) return {};
+    std::vector<VmUuid> users;
+    for (const auto& [uuid, vm] : vms_) {
+        if (std::ranges::count(vm.disks, probe.disk.storage, &domain::ProbedDisk::storage) > 0)
+            users.push_back(uuid);
     }
-    if (is_late || result.outcome == ReadOutcome::failed)
-        interrupt_evidence(storage.good_since, now);
-    // A soft mount reports a silent server by an error.
-    if ((is_late || result.hides_writes) && !storage.silent_since) storage.silent_since = asked;
-    if (result.outcome != ReadOutcome::good) return;
-    // When a server returns, another node's next retransmission may be as far off as the outage
-    // was long. That node must not be fenced for it.
-    if (const auto since = std::exchange(storage.silent_since, std::nullopt))
-        storage.good_since = std::max(storage.good_since.value_or(now),
-                                      after(now, std::min(now - *since, retransmission_pause_max)));
-    else if (!storage.good_since)
-        storage.good_since = asked;
+    return users;
+}
+
+void StorageProbes::count_writes(const LocalVm& vm, Instant now, Tasks& tasks) {
+    Vm& known = vms_.at(vm.uuid);
+    const auto is_in_doubt = [&](const auto& place) { return find(place)->is_in_doubt(now); };
+    if (!executes_here(vm) || std::ranges::none_of(known.disks, is_in_doubt))
+        return known.counts.clear();
+    if (known.counting) return;
+    known.counting = now;
+    tasks.write_counts.push_back(vm.uuid);
+}
+
+void StorageProbes::counted(const VmUuid& vm, const domain::WriteCounts& counts) {
+    if (!vms_.contains(vm)) return;
+    Vm& known = vms_.at(vm);
+    const std::optional<Instant> asked = std::exchange(known.counting, std::nullopt);
+    if (!asked || counts.empty()) return;
+    for (const domain::ProbedDisk& place : known.disks) {
+        const Disk* disk = find(place);
+        if (disk == nullptr || !disk->is_in_doubt(known.counted) ||
+            disk->bad_since > known.counted || !has_written(place, known.counts, counts))
+            continue;
+        std::optional<Instant>& written = storages_.at(place.storage).written;
+        written = std::max(written.value_or(known.counted), known.counted);
+    }
+    known.counts = counts;
+    known.counted = *asked;
 }
 
 const StorageProbes::Disk* StorageProbes::find(const domain::ProbedDisk& place) const {
@@ -184,6 +276,34 @@ const StorageProbes::Disk* StorageProbes::find(const domain::ProbedDisk& place) 
     if (storage == storages_.end()) return nullptr;
     const auto disk = storage->second.disks.find(place);
     return disk == storage->second.disks.end() ? nullptr : &disk->second;
+}
+
+/// A guest that has yet to open its disks would fare like the reads.
+bool StorageProbes::is_refuted(const LocalVm& vm, const std::string& name, Duration timeout,
+                               Instant now) const {
+    const auto storage = storages_.find(name);
+    return storage != storages_.end() && storage->second.written > now - timeout &&
+           executes_here(vm);
+}
+
+std::optional<StorageProbes::Verdict> StorageProbes::judge(const LocalVm& vm,
+                                                           const domain::ProbedDisk& place,
+                                                           Duration timeout, Instant now) const {
+    using Fault = wire::DiskFault::State;
+    const Disk* disk = find(place);
+    if (disk == nullptr) return std::nullopt;
+    const Duration silence = disk->silence(now);
+    const bool counts = disk->last.outcome == ReadOutcome::failed || has_io_error(vm);
+    const bool fails =
+        disk->bad_since && counts && now - silence - disk->answered < good_read_lifetime;
+    if (!fails && !disk->is_late(now)) return std::nullopt;
+    if (is_refuted(vm, place.storage, timeout, now)) return std::nullopt;
+    if (silence >= (place.is_on_san ? timeout + path_failover_allowance : timeout))
+        return Verdict{Fault::hung, "reads hang"};
+    if (!fails) return Verdict{Fault::doubtful, "reads hang"};
+    if (disk->answered - *disk->bad_since < timeout)
+        return Verdict{Fault::doubtful, disk->last.why};
+    return Verdict{disk->last.hides_writes ? Fault::hung : Fault::failed, disk->last.why};
 }
 
 std::optional<wire::DiskFault> StorageProbes::fault_of(const LocalVm& vm, Duration timeout,
@@ -194,33 +314,23 @@ std::optional<wire::DiskFault> StorageProbes::fault_of(const LocalVm& vm, Durati
     std::optional<wire::DiskFault> worst;
     Instant first_failure = never;
     for (const domain::ProbedDisk& place : known->second.disks) {
-        const Disk* disk = find(place);
-        if (disk == nullptr) continue;
-        const Duration open = disk->asked ? now - *disk->asked : Duration::zero();
-        const bool counts = disk->last.outcome == ReadOutcome::failed || has_io_error(vm);
-        const bool fails = disk->bad_since && counts &&
-                           disk->asked.value_or(now) - disk->answered < good_read_lifetime;
-        if (!fails && open < storage_probe_interval) continue;
-        const bool has_failed = fails && disk->answered - *disk->bad_since >= timeout;
-        if (has_failed) first_failure = std::min(first_failure, *disk->bad_since);
-        const bool hangs = open >= (place.is_on_san ? timeout + path_failover_allowance : timeout);
-        // A power-off that cannot free the VM would only cost the guest its memory.
-        const bool needs_fence = hangs || (has_failed && disk->last.hides_writes);
-        const Fault state = needs_fence  ? Fault::hung
-                            : has_failed ? Fault::failed
-                                         : Fault::doubtful;
-        if (worst && worst->state >= state) continue;
-        const std::string why = fails && !hangs ? disk->last.why : "reads hang";
-        worst = {vm.uuid, state, wire::sanitize(place.storage, wire::storage_name_bytes_max),
-                 wire::sanitize(why, wire::guard_why_bytes_max)};
+        const std::optional<Verdict> verdict = judge(vm, place, timeout, now);
+        if (!verdict) continue;
+        if (verdict->state == Fault::failed)
+            first_failure = std::min(first_failure, find(place)->bad_since.value_or(never));
+        if (worst && worst->state >= verdict->state) continue;
+        worst = {vm.uuid, verdict->state,
+                 wire::sanitize(place.storage, wire::storage_name_bytes_max),
+                 wire::sanitize(verdict->why, wire::guard_why_bytes_max)};
     }
     if (!worst || worst->state != Fault::failed) return worst;
-    // A silent disk answers or counts as hung before the VM is powered off.
-    for (const domain::ProbedDisk& place : known->second.disks) {
+    // A power-off that cannot free the VM would only cost the guest its memory.
+    const auto answers = [&](const domain::ProbedDisk& place) {
         const Disk* disk = find(place);
-        if (disk != nullptr && disk->is_silent(first_failure, timeout, now))
-            worst->state = Fault::doubtful;
-    }
+        return is_refuted(vm, place.storage, timeout, now) ||
+               (disk != nullptr && disk->answers_since(after(first_failure, timeout), now));
+    };
+    if (!std::ranges::all_of(known->second.disks, answers)) worst->state = Fault::doubtful;
     return worst;
 }
 
@@ -237,10 +347,14 @@ std::string StorageProbes::storage_of(const VmUuid& vm) const {
 
 bool StorageProbes::is_readable(const VmUuid& vm, Duration timeout, Instant now) const {
     const auto known = vms_.find(vm);
-    if (known == vms_.end() || known->second.disks.empty()) return false;
+    const auto is_exempt = [&](const domain::ProbedDisk& place) {
+        return find(place) != nullptr && find(place)->last.is_exempt;
+    };
+    if (known == vms_.end() || std::ranges::all_of(known->second.disks, is_exempt)) return false;
     return std::ranges::all_of(known->second.disks, [&](const domain::ProbedDisk& place) {
         const Disk* disk = find(place);
         if (disk == nullptr) return false;
+        if (disk->last.is_exempt) return !disk->is_late(now);
         const Storage& storage = storages_.at(place.storage);
         return disk->last.outcome == ReadOutcome::good &&
                now - disk->answered < good_read_lifetime && !storage.has_late_read(now) &&

@@ -2,7 +2,8 @@
 //
 // Each storage gets one read in each round, of its disks in turn. While a storage fails, the disks
 // of this node's own VMs on it are read in each round too; so are the disks that their owner
-// doubts. A disk has at most one open read, so a storage that hangs holds a bounded number.
+// doubts. A read that hangs is followed by a few fresh ones, and the first that succeeds ends the
+// hang. While a guest completes writes to a disk that this node cannot read, the guest is right.
 #pragma once
 
 #include "heartbeat/wire/local/guard_line.hpp"
@@ -25,17 +26,22 @@ inline constexpr Duration storage_probe_interval = std::chrono::seconds(2);
 
 class StorageProbes {
  public:
-    /// `vms`: all that have a desired state. Sets Tasks::disk_searches and Tasks::disk_reads.
-    void step(const std::vector<const LocalVm*>& vms, Instant now, Tasks& tasks);
+    /// `vms`: all that have a desired state. Sets Tasks::disk_searches, disk_reads and
+    /// write_counts.
+    void step(const std::vector<const LocalVm*>& vms, Duration timeout, Instant now, Tasks& tasks);
     /// The written disks of a VM of Tasks::disk_searches.
     void located(const VmUuid& vm, std::vector<domain::ProbedDisk> disks);
-    void take(const domain::ProbedDisk& disk, const domain::DiskRead& result, Instant now);
+    /// Returns the VMs on the storage, if this read has ended its silence.
+    std::vector<VmUuid> take(const domain::DiskProbe& probe, const domain::DiskRead& result,
+                             Instant now);
+    void counted(const VmUuid& vm, const domain::WriteCounts& counts);
 
     /// The worst fault among the VM's disks.
     std::optional<wire::DiskFault> fault_of(const LocalVm& vm, Duration timeout, Instant now) const;
     /// The names of the storages of its disks, for a person.
     std::string storage_of(const VmUuid& vm) const;
-    /// True if each of its disks has just been read, and their storages throughout `timeout`.
+    /// True if each of its disks has just been read, and their storages throughout `timeout`. The
+    /// disks that no node reads do not count.
     bool is_readable(const VmUuid& vm, Duration timeout, Instant now) const;
 
  private:
@@ -43,38 +49,61 @@ class StorageProbes {
         std::uint64_t digest = 0;
         Instant search_due{};  ///< never: a search is open
         std::vector<domain::ProbedDisk> disks{};
+        std::optional<Instant> counting{};  ///< when the open question about its writes was asked
+        domain::WriteCounts counts{};       ///< the last answer, while one of its disks is in doubt
+        Instant counted{};                  ///< when that was asked for
     };
     struct Disk {
-        std::optional<Instant> asked{};      ///< of the open read
+        std::map<std::uint64_t, Instant>
+            open{};                          ///< the open reads by number, and their beginnings
         std::optional<Instant> bad_since{};  ///< of the first read since the last good one
         domain::DiskRead last{};
+        Instant began{};  ///< the read that gave `last`
         Instant answered{};
-        Instant answered_late{};  ///< the last answer to a late read
-        Duration slowest{};       ///< among the recent late reads
-        Instant slowest_seen{};   ///< the last read that took at least half as long
 
-        /// True if writes to it may outlast a power-off for a failure that began at `failure`.
-        bool is_silent(Instant failure, Duration timeout, Instant now) const;
+        /// The age of the oldest open read; zero without one.
+        Duration silence(Instant now) const;
+        bool is_late(Instant now) const { return silence(now) >= storage_probe_interval; }
+        bool is_in_doubt(Instant now) const;
+        bool needs_fresh_read(Duration timeout, Instant now) const;
+        /// True if it has answered a read that began at `since` or later, and still answers.
+        bool answers_since(Instant since, Instant now) const;
+    };
+    struct Verdict {
+        wire::DiskFault::State state = wire::DiskFault::State::doubtful;
+        std::string why;
     };
     struct Storage {
         std::map<domain::ProbedDisk, Disk> disks;
         domain::ProbedDisk turn{};              ///< the disk that was read for it last
         std::optional<Instant> good_since{};    ///< no read has failed or been late since
         std::optional<Instant> silent_since{};  ///< its server, until the next good read
+        std::optional<Instant> written{};  ///< a guest has since written to a disk that is in doubt
 
         bool has_late_read(Instant now) const;
         bool has_failed_read() const;
+        /// Takes an answer that was owed since `asked`. True: it has ended a silence.
+        bool take(const domain::DiskRead& result, Instant asked, Instant now);
     };
 
     void search(const std::vector<const LocalVm*>& vms, Instant now, Tasks& tasks);
-    void follow_disks();
+    void follow_disks(Instant now);
     void forget_evidence(Instant now);
-    void read_round(const std::vector<const LocalVm*>& vms, Instant now, Tasks& tasks);
-    static void read_in_turn(Storage& storage, Instant now, Tasks& tasks);
+    void read_storages(Duration timeout, Instant now, Tasks& tasks);
+    void read_in_turn(Storage& storage, Instant now, Tasks& tasks);
+    void read_afresh(Storage& storage, Duration timeout, Instant now, Tasks& tasks);
+    void read_suspects(const std::vector<const LocalVm*>& vms, Instant now, Tasks& tasks);
+    void begin_read(const domain::ProbedDisk& place, Instant now, Tasks& tasks);
+    void count_writes(const LocalVm& vm, Instant now, Tasks& tasks);
+    std::optional<Verdict> judge(const LocalVm& vm, const domain::ProbedDisk& place,
+                                 Duration timeout, Instant now) const;
+    bool is_refuted(const LocalVm& vm, const std::string& name, Duration timeout,
+                    Instant now) const;
     const Disk* find(const domain::ProbedDisk& disk) const;
 
     std::map<VmUuid, Vm> vms_;
     std::map<std::string, Storage> storages_;
+    std::uint64_t last_read_ = 0;
     bool has_new_disks_ = false;
     std::optional<Instant> stepped_;
     Instant next_round_;

@@ -50,8 +50,9 @@ struct Tasks {
     std::map<VmUuid, std::vector<domain::Disk>> write_checks;
     /// The definition of VMs whose disks are to be found; answered by `located`.
     std::map<VmUuid, std::string> disk_searches;
-    std::vector<domain::ProbedDisk> disk_reads;  ///< answered by `read_disk`
-    std::vector<HealthProbe> health_checks;      ///< answered by `checked_health`
+    std::vector<domain::DiskProbe> disk_reads;  ///< answered by `read_disk`
+    std::vector<VmUuid> write_counts;           ///< answered by `counted_writes`
+    std::vector<HealthProbe> health_checks;     ///< answered by `checked_health`
     /// The names of VMs that are about to be restarted; answered by `took_screenshot`.
     std::map<VmUuid, std::string> screenshots;
     std::vector<VmUuid> flushed;       ///< the VMs whose writes have ended without a check

@@ -68,7 +68,9 @@ domain::DiskRead read_disk(const std::string& path) {
     struct stat found {};
     const auto error = read_first_block({.kind = domain::Source::Kind::file, .path = path}, found);
     if (error == 0) return {Outcome::good};
-    if (!error || (*error != ENOENT && !is_storage_failure(*error))) return {};
+    // A local file may lie where the storage is not mounted.
+    if (!error) return {.is_exempt = S_ISBLK(found.st_mode)};
+    if (*error != ENOENT && !is_storage_failure(*error)) return {};
     return {*error == ENOENT ? Outcome::missing : Outcome::failed,
             std::generic_category().message(*error),
             !S_ISBLK(found.st_mode) && !is_refusal(*error)};

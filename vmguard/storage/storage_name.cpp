@@ -15,16 +15,22 @@ namespace fs = std::filesystem;
 
 constexpr int links_followed_max = 8;
 
-/// The type of the topmost file system at each mount point.
-std::map<fs::path, std::string> mount_types(std::istream& mounts) {
-    std::map<fs::path, std::string> types;
+struct MountedSystem {
+    std::uint32_t id = 0;
+    std::string type;
+};
+
+/// The topmost file system at each mount point.
+std::map<fs::path, MountedSystem> mount_types(std::istream& mounts) {
+    std::map<fs::path, MountedSystem> types;
     for (std::string line; std::getline(mounts, line);) {
         std::string skipped, point, type;
-        std::istringstream(line) >> skipped >> skipped >> skipped >> skipped >> point;
+        std::uint32_t id = 0;
+        std::istringstream(line) >> id >> skipped >> skipped >> skipped >> point;
         const std::size_t dash = line.find(" - ");
         if (dash == std::string::npos) continue;
         std::istringstream(line.substr(dash)) >> skipped >> type;
-        types[unescaped(point)] = type;
+        types[unescaped(point)] = {id, type};
     }
     return types;
 }
@@ -40,7 +46,7 @@ std::string device_storage(const fs::path& device) {
     return is_volume ? folder : device;
 }
 
-NamedStorage name_in(const std::map<fs::path, std::string>& types, const fs::path& path,
+NamedStorage name_in(const std::map<fs::path, MountedSystem>& types, const fs::path& path,
                      int links) {
     if (path.string().starts_with("/dev/")) return {device_storage(path), true};
     fs::path walked, point = "/";
@@ -49,7 +55,7 @@ NamedStorage name_in(const std::map<fs::path, std::string>& types, const fs::pat
         walked /= part;
         if (const auto mount = types.find(walked); mount != types.end()) {
             point = walked;
-            is_local = walked == "/" || is_local_type(mount->second);
+            is_local = walked == "/" || is_local_type(mount->second.type);
         }
         std::error_code error;
         const fs::path target = is_local && links > 0 ? fs::read_symlink(walked, error) : "";
@@ -60,7 +66,8 @@ NamedStorage name_in(const std::map<fs::path, std::string>& types, const fs::pat
     }
     // The storage is not mounted here, or the file is local.
     if (point == "/") return {path.parent_path()};
-    return {point, types.at(point) == "gfs2" || types.at(point) == "ocfs2"};
+    const MountedSystem& system = types.at(point);
+    return {point, system.type == "gfs2" || system.type == "ocfs2", system.id};
 }
 
 }  // namespace
