@@ -211,6 +211,13 @@ class ProxmoxHypervisor final : public vmguard::Hypervisor {
             "guest " + id, [id](Context& context) { return guest_state(context, id); }, done);
     }
 
+    void count_writes(const VmUuid& uuid,
+                      std::function<void(const domain::WriteCounts&)> done) override {
+        const std::string id = id_of(uuid);
+        run(
+            "writes " + id, [id](Context&) { return write_counts(id); }, done);
+    }
+
     void take_screenshot(const VmUuid& uuid, const std::string& stem,
                          std::function<void(const vmguard::Screenshot&)> done) override {
         const std::string id = id_of(uuid);
