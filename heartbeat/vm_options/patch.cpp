@@ -39,6 +39,13 @@ std::string rival_of(const Chosen& chosen, const ClusterState& state, const Guar
     return "";
 }
 
+/// Below level 4 the ledger applies a new restart limit to the failures that it has.
+bool would_give_up(const ClusterState& state, GuardedVm vm, RestartLimit limit) {
+    if (state.level >= 4 || vm.target_role != TargetRole::running || has_given_up(vm)) return false;
+    vm.settings.restarts = limit;
+    return has_given_up(vm);
+}
+
 }  // namespace
 
 tl::expected<VmSettings, Objection> patched(const ClusterState& state, const GuardedVm* known,
@@ -55,6 +62,10 @@ tl::expected<VmSettings, Objection> patched(const ClusterState& state, const Gua
         if (const Accepted set = set_typed(option, typed->second, state, settings); !set)
             return tl::unexpected(set.error());
     }
+    if (known != nullptr && would_give_up(state, *known, settings.restarts))
+        return tl::unexpected(
+            Objection{"max_restarts", "would stop the VM for its earlier failures",
+                      "finish the upgrade first: `inquest status` shows the versions"});
     const Chosen chosen = chosen_in(state, settings);
     for (const Objection& objection :
          conflicts_in(chosen, rival_of(chosen, state, known), Spelling::flags)) {

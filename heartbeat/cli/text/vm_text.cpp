@@ -124,9 +124,10 @@ std::string history(const std::vector<api::VmRecord>& list, const std::string& h
     for (const api::VmRecord& failure : list) {
         const std::string& why = failure.why;
         const auto what = failure.what.known().value_or(VmFailure::What::start_failed);
+        const bool is_free =
+            is_failure(what) && !failure.uses_restart && what != VmFailure::What::unhealthy;
         text += "  " + failure.time + "  " + std::string(predicate(what)) + " on " + failure.node +
-                (why.empty() ? "" : ": " + why) +
-                (is_failure(what) && !failure.uses_restart ? " (used no restart)\n" : "\n");
+                (why.empty() ? "" : ": " + why) + (is_free ? " (used no restart)\n" : "\n");
     }
     return text.empty() ? "" : "\n" + heading + " since the last manual start:\n" + text;
 }

@@ -211,6 +211,9 @@ Refusal make(ClusterState& state, const VmReleased& payload) { return release(st
 Refusal make(ClusterState& state, const VmFailed& payload) {
     return record_failure(state, payload);
 }
+Refusal make(ClusterState& state, const VmProgressed& payload) {
+    return record_progress(state, payload);
+}
 Refusal make(ClusterState& state, const VmRedefined& payload) { return redefine(state, payload); }
 Refusal make(ClusterState& state, const VmDrifted& payload) { return record_drift(state, payload); }
 Refusal make(ClusterState& state, const VmMoveFailed& payload) { return fail_move(state, payload); }
@@ -294,6 +297,8 @@ bool speaks_for_another(const ClusterEntry& entry) {
     if (const auto* payload = std::get_if<VmUnguarded>(&entry.body))
         return payload->owner != no_member_id && payload->owner != entry.asked_by;
     if (const auto* payload = std::get_if<VmRedefined>(&entry.body))
+        return payload->member != entry.asked_by;
+    if (const auto* payload = std::get_if<VmProgressed>(&entry.body))
         return payload->member != entry.asked_by;
     if (const auto* payload = std::get_if<VmDrifted>(&entry.body))
         return payload->member != entry.asked_by;

@@ -372,6 +372,14 @@ class Teller {
         return fmt::format("updated the definition of {} from {}", name(followed.uuid),
                            name(followed.member));
     }
+    std::string operator()(const VmProgressed& report) const {
+        const std::optional<StartProgress>& progress = report.progress;
+        if (!progress) return fmt::format("{} starts again", name(report.uuid));
+        const Duration ran = std::chrono::seconds(progress->seconds);
+        return fmt::format("{} {}{}", name(report.uuid),
+                           ran == Duration::zero() ? "has started" : "has run for " + text(ran),
+                           progress->is_healthy ? ", and has passed its health check" : "");
+    }
     std::string operator()(const VmDrifted& drifted) const {
         switch (drifted.what) {
             case VmDrift::What::none:

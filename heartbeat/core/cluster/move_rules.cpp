@@ -46,6 +46,8 @@ void forget_migrations_to(ClusterState& state, MemberId member) {
     for (GuardedVm& vm : state.vms.list) {
         if (vm.last_migration && vm.last_migration->member == member && !vm.owner)
             vm.last_migration.reset();
+        // The move has become an ordinary start, which keeps the order of `--after`.
+        if (state.level >= 4 && vm.destination == member && !vm.owner) vm.move = {};
     }
 }
 

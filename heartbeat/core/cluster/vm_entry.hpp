@@ -197,6 +197,18 @@ struct VmDrifted {
     friend bool operator==(const VmDrifted&, const VmDrifted&) = default;
 };
 
+/// The owner reports how far the guest has come, or that it starts again. The ledger keeps that
+/// through a migration, a hung hypervisor and a restart of the owner's programs.
+struct VmProgressed {
+    VmUuid uuid{};
+    MemberId member;
+    Incarnation incarnation;
+    std::uint64_t epoch = 0;
+    std::optional<StartProgress> progress{};
+
+    friend bool operator==(const VmProgressed&, const VmProgressed&) = default;
+};
+
 /// Covers the VM's name, definition and options; 0 for a VM that is not guarded. All members must
 /// compute the same digest, so a change of this function needs a level.
 std::uint64_t settings_digest(const GuardedVm* vm);

@@ -39,17 +39,34 @@ bool is_owner_condemned(const ClusterState& state, const GuardedVm& vm) {
     return owner != nullptr && owner->condemnation;
 }
 
+bool uses_health_budget(const VmFailure& failure) {
+    return failure.what == VmFailure::What::unhealthy && !failure.uses_restart;
+}
+
 /// Only the newest report of a kind that uses no restart is kept, so that such reports push no
-/// failure out of the list.
-void record(std::vector<VmFailure>& failures, VmFailure failure) {
+/// failure out of the list. Neither budget pushes out the records of the other.
+void make_room(std::vector<VmFailure>& failures, const VmFailure& failure) {
+    const auto for_health =
+        static_cast<std::size_t>(std::ranges::count_if(failures, uses_health_budget));
+    if (uses_health_budget(failure)) {
+        if (for_health >= health_restarts_max)
+            failures.erase(std::ranges::find_if(failures, uses_health_budget));
+        return;
+    }
     std::erase_if(failures, [&](const VmFailure& old) {
         const bool is_elsewhere = is_failed_start(old.what) && old.member != failure.member;
         return !old.uses_restart && old.what == failure.what && !is_elsewhere;
     });
-    if (failures.size() >= vm_failures_max) {
-        const auto spare = std::ranges::find(failures, false, &VmFailure::uses_restart);
-        failures.erase(spare == failures.end() ? failures.begin() : spare);
-    }
+    if (failures.size() - for_health < vm_failures_max) return;
+    const auto spare = std::ranges::find_if(failures, [](const VmFailure& old) {
+        return !old.uses_restart && !uses_health_budget(old);
+    });
+    failures.erase(spare == failures.end() ? std::ranges::find_if_not(failures, uses_health_budget)
+                                           : spare);
+}
+
+void record(std::vector<VmFailure>& failures, VmFailure failure) {
+    make_room(failures, failure);
     failures.push_back(std::move(failure));
     if (failures.size() > vm_failure_reasons_kept)
         failures[failures.size() - vm_failure_reasons_kept - 1].why.clear();
@@ -182,6 +199,7 @@ EntryRefusal adopt(ClusterState& state, GuardedVm& vm, const VmGuarded::Running&
     const Refusal refusal = set_owner(state, vm, running.member, running.incarnation);
     if (refusal == Refusal::none) vm.target_role = TargetRole::running;
     vm.last_migration.reset();
+    vm.progress.reset();
     return refusal;
 }
 
@@ -244,6 +262,7 @@ EntryRefusal assign_owner(ClusterState& state, const VmAssigned& entry) {
     const Refusal refusal = set_owner(state, *vm, entry.member, entry.incarnation,
                                       entry.has_copy ? HasCopy::yes : HasCopy::no);
     vm->is_started_early = entry.is_early;
+    if (!vm->last_migration) vm->progress.reset();
     return refusal;
 }
 
@@ -270,7 +289,10 @@ EntryRefusal record_failure(ClusterState& state, const VmFailed& entry) {
     if (entry.why.size() > vm_failure_why_bytes_max) return Refusal::malformed;
     using What = VmFailure::What;
     const bool uses_restart = state.level < 3 || entry.what == What::start_failed ||
-                              entry.what == What::crashed || entry.what == What::unhealthy;
+                              entry.what == What::crashed ||
+                              (entry.what == What::unhealthy && state.level < 4);
+    if (entry.what != What::saved && entry.what != What::undefined && entry.what != What::started)
+        vm->progress.reset();
     record(vm->failures,
            {entry.what, entry.member, entry.epoch, entry.wall_seconds, entry.why, uses_restart});
     const bool is_switched_off = entry.what == What::shut_down || entry.what == What::destroyed;
@@ -279,6 +301,15 @@ EntryRefusal record_failure(ClusterState& state, const VmFailed& entry) {
         vm->target_role = TargetRole::stopped;
         vm->destination = no_member_id;
     }
+    return Refusal::none;
+}
+
+EntryRefusal record_progress(ClusterState& state, const VmProgressed& entry) {
+    GuardedVm* vm = state.vms.vm(entry.uuid);
+    if (vm == nullptr) return Refusal::no_vm;
+    if (!is_from_owner(*vm, entry)) return Refusal::not_owner;
+    if (vm->progress == entry.progress) return Refusal::already;
+    vm->progress = entry.progress;
     return Refusal::none;
 }
 

@@ -75,5 +75,6 @@ EntryRefusal assign_owner(ClusterState& state, const VmAssigned& entry);
 /// Also accepted from a condemned or an earlier boot: its report about itself is still true.
 EntryRefusal release(ClusterState& state, const VmReleased& entry);
 EntryRefusal record_failure(ClusterState& state, const VmFailed& entry);
+EntryRefusal record_progress(ClusterState& state, const VmProgressed& entry);
 
 }  // namespace inquest

@@ -107,12 +107,20 @@ Refusal rename(const GuardedVms& vms, GuardedVm& vm, const std::string& name) {
     return Refusal::none;
 }
 
+/// Only a failure gives a VM up. So the oldest failures that exceed a stricter limit count no more.
+void forgive_excess_failures(GuardedVm& vm) {
+    while (has_given_up(vm))
+        std::ranges::find(vm.failures, true, &VmFailure::uses_restart)->uses_restart = false;
+}
+
 /// A new wish for placement counts, wherever an earlier request has moved the VM.
-void replace_settings(GuardedVm& vm, VmSettings settings) {
+void replace_settings(GuardedVm& vm, VmSettings settings, Level level) {
     const ServiceOptions before = service_options(vm.settings), now = service_options(settings);
     if (before.prefer != now.prefer || before.failback != now.failback)
         vm.is_placed_by_hand = false;
+    const bool was_given_up = has_given_up(vm);
     vm.settings = std::move(settings);
+    if (level >= 4 && !was_given_up) forgive_excess_failures(vm);
 }
 
 Refusal set_options(ClusterState& state, const VmUuid& uuid, VmSettings settings) {
@@ -126,7 +134,7 @@ Refusal set_options(ClusterState& state, const VmUuid& uuid, VmSettings settings
     if (vm->settings == settings) return Refusal::already;
     if (vm->settings.on_isolation != settings.on_isolation && is_owned(state, *vm))
         return Refusal::owned;
-    replace_settings(*vm, std::move(settings));
+    replace_settings(*vm, std::move(settings), state.level);
     return are_definitions_too_long(state) ? Refusal::no_room : Refusal::none;
 }
 
@@ -190,7 +198,7 @@ EntryRefusal guard(ClusterState& state, const VmGuarded& entry) {
         return Refusal::owned;
     if (vm->settings.disks != settings.disks && vm->settings.definition != settings.definition)
         vm->drift = {};
-    replace_settings(*vm, std::move(settings));
+    replace_settings(*vm, std::move(settings), state.level);
     if (are_definitions_too_long(state)) return Refusal::no_room;
     if (are_too_many_disks(state, *vm)) return Refusal::too_many_disks;
     consume(vms, entry.settings.definition);

@@ -28,6 +28,8 @@ inline constexpr std::size_t last_stop_bytes_max = 120;
 inline constexpr std::size_t probe_addresses_max = 8;
 /// The newest failures are kept. Every restart limit is lower than this.
 inline constexpr std::size_t vm_failures_max = 16;
+/// From level 4 on a VM keeps this many restarts for its health check beside them.
+inline constexpr std::size_t health_restarts_max = vm_failures_max - 1;
 /// Disks that one VM writes, and that all guarded VMs write together.
 inline constexpr std::size_t written_disks_max = limits_at(supported_level).disks_of_vm;
 inline constexpr std::size_t all_disks_max = 20'480;
@@ -71,7 +73,8 @@ constexpr std::string_view word(TargetRole role) {
     return "?";
 }
 
-/// A VM that fails more often than this stays stopped until an administrator starts it.
+/// A VM that fails more often than this stays stopped until an administrator starts it. Its
+/// health check has a budget of the same size, beyond which the guest runs on.
 struct RestartLimit {
     std::uint8_t most = 3;
     Duration window{std::chrono::hours(1)};
@@ -160,7 +163,7 @@ struct VmFailure {
         saved,  ///< the hypervisor has saved its memory and ended it
         undefined,
         watchdog_reset,  ///< its own watchdog has reset it, and its process goes on
-        unhealthy,       ///< the guard has powered it off for its failed health check
+        unhealthy,       ///< the guard has ended it for its failed health check
         stopped,         ///< a user of the hypervisor has stopped it, so it stays off
         started,         ///< a user of the hypervisor has started it
     };
@@ -339,6 +342,14 @@ struct CompletedMigration {
                                      const CompletedMigration&) = default;
 };
 
+/// How far a guest has come since its last start. The VMs that start after it wait for this.
+struct StartProgress {
+    std::uint32_t seconds = 0;  ///< the longest `--after-delay` that it has run for
+    bool is_healthy = false;    ///< it has passed its health check
+
+    friend constexpr bool operator==(const StartProgress&, const StartProgress&) = default;
+};
+
 struct GuardedVm {
     VmUuid uuid{};
     std::string name;
@@ -363,6 +374,8 @@ struct GuardedVm {
     bool is_placed_by_hand = false;
     bool is_started_early = false;      ///< as in VmAssigned, for this ownership
     std::optional<CoOwner> co_owner{};  ///< only beside an owner; neither is fenced
+    /// From level 4 on. Nothing: it has not run since its last start, or no VM starts after it.
+    std::optional<StartProgress> progress{};
 
     friend bool operator==(const GuardedVm&, const GuardedVm&) = default;
 };

@@ -24,6 +24,8 @@
 //                  storage cut outlives its member;
 //                  a heartbeat says that its sender is stranded, which can condemn it;
 //                  the recovery policy can mend bonds, and restart a VM for a lost uplink;
+//                  a health check has its own restarts; a stricter restart limit stops no VM;
+//                  an owner reports how far a start has come;
 //                  a change of a VM names the settings that it is based on
 #pragma once
 

@@ -122,6 +122,18 @@ void fields(Pack& pack, typename Pack::template Of<AutomaticMove>& move) {
     pack.number(move.wall_seconds);
 }
 
+constexpr std::size_t failures_max_at(Level level) {
+    return vm_failures_max + (level < 4 ? 0 : health_restarts_max);
+}
+
+template <typename Pack>
+void progress_field(Pack& pack, typename Pack::template Of<std::optional<StartProgress>>& known) {
+    pack.optional(known, [&](auto& progress) {
+        pack.number(progress.seconds);
+        pack.word(progress.is_healthy, truth_values);
+    });
+}
+
 template <typename Pack>
 void fields(Pack& pack, typename Pack::template Of<VmOwner>& owner) {
     pack.number(owner.member);
@@ -145,7 +157,7 @@ void fields(Pack& pack, typename Pack::template Of<GuardedVm>& vm) {
     pack.number(vm.home);
     pack.optional(vm.owner, [&](auto& owner) { fields(pack, owner); });
     pack.number(vm.epoch);
-    pack.list(vm.failures, vm_failures_max, [&](auto& failure) {
+    pack.list(vm.failures, failures_max_at(pack.level()), [&](auto& failure) {
         pack.word(failure.what, vm_failure_kinds(pack.level()));
         pack.number(failure.member);
         pack.number(failure.epoch);
@@ -189,6 +201,7 @@ void fields(Pack& pack, typename Pack::template Of<GuardedVm>& vm) {
         fields(pack, co_owner.boot);
         pack.word(co_owner.is_recalled, truth_values);
     });
+    if (pack.level() >= 4) progress_field(pack, vm.progress);
 }
 
 template <typename Pack>
@@ -354,6 +367,15 @@ void fields(Pack& pack, typename Pack::template Of<VmDrifted>& drifted) {
     pack.number(drifted.epoch);
     pack.word(drifted.what, vm_drifts);
     pack.text(drifted.about, drift_bytes_max);
+}
+
+template <typename Pack>
+void fields(Pack& pack, typename Pack::template Of<VmProgressed>& report) {
+    pack.fixed(report.uuid);
+    pack.number(report.member);
+    pack.number(report.incarnation);
+    pack.number(report.epoch);
+    progress_field(pack, report.progress);
 }
 
 }  // namespace inquest::wire

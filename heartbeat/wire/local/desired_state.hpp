@@ -110,10 +110,12 @@ struct DesiredVm {
     bool is_saved = false;      ///< its memory was saved here by hand, with no start request since
     bool is_stopped = false;    ///< an administrator has stopped it
     std::string health{};       ///< as in core/cluster/health_check.hpp; empty: no check
-    Duration health_timeout{};  ///< zero: no restart is left, so the guard only reports
+    Duration health_timeout{};  ///< zero: the guard only reports a failed check
     bool lacks_uplink = false;  ///< on this node, so a check over the network proves nothing
     bool is_disk_doubted = false;  ///< by its owner, so this node reads each of its disks
     Sharing sharing = Sharing::none;
+    /// For a person: why `health_timeout` is zero. Empty: no restart is left.
+    std::string health_excuse{};
 
     friend bool operator==(const DesiredVm&, const DesiredVm&) = default;
 };

@@ -143,6 +143,7 @@ void fields(Pack& pack, typename Pack::template Of<DesiredVm>& vm) {
     pack.word(vm.lacks_uplink, truth_values);
     pack.word(vm.is_disk_doubted, truth_values);
     pack.word(vm.sharing, sharing_stages);
+    if (pack.level() >= 3) pack.text(vm.health_excuse, guard_why_bytes_max);
 }
 
 template <typename Pack>

@@ -82,6 +82,7 @@ inline ClusterEntry asked(ClusterEntry::Body body) {
     if (const auto* failed = std::get_if<VmFailed>(&said.body)) said.asked_by = failed->member;
     if (const auto* as_it_is = std::get_if<VmRedefined>(&said.body))
         said.asked_by = as_it_is->member;
+    if (const auto* report = std::get_if<VmProgressed>(&said.body)) said.asked_by = report->member;
     if (const auto* drifted = std::get_if<VmDrifted>(&said.body)) said.asked_by = drifted->member;
     if (const auto* begun = std::get_if<UnfencingBegun>(&said.body)) said.asked_by = begun->member;
     if (const auto* ended = std::get_if<OrderEnded>(&said.body)) said.asked_by = ended->member;

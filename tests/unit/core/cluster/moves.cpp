@@ -80,6 +80,61 @@ TEST_CASE("restarts: a missing thing and a person's action use none, and push no
     CHECK(recent_failures(old.vm(1)) == 1);
 }
 
+TEST_CASE("restarts: from level 4 on a stricter limit counts at the next failure") {
+    for (const Level level : {Level{3}, Level{4}}) {
+        for (const RestartLimit limit : {RestartLimit{0, 1h}, RestartLimit{3, 24h}}) {
+            Owned cluster(level);
+            for (const std::int64_t second : {1, 2, 9000, 9001})
+                cluster.accept(failed(1, 1, second, What::crashed));
+            VmGuarded change{.uuid = uuid(1), .name = "vm1", .keeps_definition = true};
+            change.settings.restarts = limit;
+            cluster.accept(change);
+            CHECK(has_given_up(cluster.vm(1)) == (level == 3));
+            cluster.accept(failed(1, 1, 9002, What::crashed));
+            change.settings.priority = 1;
+            cluster.accept(change);
+            CHECK(has_given_up(cluster.vm(1)));
+        }
+    }
+}
+
+TEST_CASE("restarts: from level 4 on crashes and health checks keep their own records") {
+    Owned cluster(4);
+    for (std::int64_t second = 1; second <= 20; ++second) {
+        cluster.accept(failed(1, 1, second, What::unhealthy));
+        cluster.accept(failed(1, 1, second, What::crashed));
+        CHECK(has_given_up(cluster.vm(1)) == (second > 3));
+    }
+    CHECK(recent_failures(cluster.vm(1)) == vm_failures_max);
+    CHECK(cluster.vm(1).failures.size() == vm_failures_max + health_restarts_max);
+
+    Owned old(3);
+    old.accept(failed(1, 1, 1, What::unhealthy));
+    CHECK(recent_failures(old.vm(1)) == 1);
+}
+
+TEST_CASE("progress: it outlasts a migration, and no new start") {
+    const VmProgressed report{uuid(1), id(1), Incarnation(4), 1, StartProgress{20, true}};
+    CHECK(Owned(3).tell(report) == "old-level");
+    Owned cluster(4);
+    cluster.accept(report);
+    SUBCASE("a crash") {
+        cluster.accept(failed(1, 1, 1, What::crashed));
+        CHECK_FALSE(cluster.vm(1).progress);
+    }
+    SUBCASE("a start on another node") {
+        cluster.accept(released(1, 1, 1));
+        cluster.accept(given(1, 2, 2));
+        CHECK(cluster.tell(report) == "not-owner");
+        CHECK_FALSE(cluster.vm(1).progress);
+    }
+    SUBCASE("a migration") {
+        cluster.accept(VmReleased{uuid(1), id(1), Incarnation(4), 1, "", id(2)});
+        cluster.accept(given(1, 2, 2));
+        CHECK(cluster.vm(1).progress == report.progress);
+    }
+}
+
 TEST_CASE("restarts: a stop by a user of the hypervisor keeps the VM off, whatever its options") {
     Owned cluster;
     cluster.accept(failed(1, 1, 1, What::started));
