@@ -41,10 +41,6 @@ class OrderWaits {
 
     OrderWait wait_for(const GuardedVm& other, const std::string& name,
                        const ServiceOptions& options) {
-        if (!is_up(other))
-            return {options.after_timeout,
-                    fmt::format("{} waits {} for {}, which does not run", name,
-                                text(options.after_timeout), other.name)};
         if (!fails_over(other)) return {};
         const Duration started = of(other).length + start_time;
         if (options.after_delay)

@@ -8,6 +8,7 @@
 #include "heartbeat/guests/host_findings.hpp"
 #include "heartbeat/guests/service_report.hpp"
 #include "heartbeat/placement/scheduler.hpp"
+#include "heartbeat/placement/start_order.hpp"
 
 #include <algorithm>
 
@@ -169,6 +170,23 @@ wire::DesiredVm desired_vm_of(const ClusterState& state, const GuardedVm& vm,
             .sharing = sharing_of(vm, here)};
 }
 
+/// Lets a health check only report where the other nodes' reports show that a restart cannot help.
+void excuse_health_checks(const ClusterState& state, const placement::Hosts& hosts,
+                          wire::DesiredState& desired) {
+    std::optional<placement::Scheduler> scheduler;
+    for (wire::DesiredVm& one : desired.vms) {
+        if (one.goal != wire::VmGoal::run || one.health.empty()) continue;
+        const GuardedVm& vm = *state.vms.vm(one.uuid);
+        if (one.is_allowed && placement::dependencies_of(state, vm).empty()) continue;
+        if (!scheduler) scheduler.emplace(state, hosts);
+        if (const GuardedVm* needed = placement::down_dependency(state, *scheduler, vm))
+            one.health_excuse = "it is not restarted while " + needed->name + " is not up";
+        else if (!one.is_allowed && scheduler->destinations(vm).empty())
+            one.health_excuse = "none of its --nodes could start it again";
+        if (!one.health_excuse.empty()) one.health_timeout = {};
+    }
+}
+
 std::vector<wire::MigrationPeer> migration_peers(const ClusterState& state, MemberId self,
                                                  const placement::Hosts& hosts) {
     std::vector<wire::MigrationPeer> peers;
@@ -261,6 +279,7 @@ wire::DesiredState desired_state_of(const ClusterState& state, const ThisBoot& h
         one.move = move_parameters(state, vm, *scheduler, hosts);
         protect_uplink(vm, *scheduler, one.move);
     }
+    excuse_health_checks(state, hosts, desired);
     for (const AgreedMember& member : state.members) {
         if (may_be_powered_on(member)) continue;
         const Receipt receipt = member.condemnation ? member.condemnation->receipt : Receipt::none;

@@ -1,7 +1,7 @@
-// A failed health check must not power off a guest that the cluster would not start again.
+// The budget of the restarts for a failed health check.
 #pragma once
 
-#include "heartbeat/core/cluster/vm_state.hpp"
+#include "heartbeat/core/cluster/cluster_state.hpp"
 #include "heartbeat/wire/local/guard_line.hpp"
 
 #include <algorithm>
@@ -11,16 +11,18 @@
 
 namespace inquest::guests {
 
-/// Clears DesiredVm::health_timeout of each VM whose next failure would be its last. The guard
-/// then only reports.
-inline void mark_spent_restarts(const GuardedVms& vms, std::int64_t wall_seconds,
+/// Clears DesiredVm::health_timeout of each VM whose health check has no restart left. The guard
+/// then only reports. Below level 4 the check shares its budget with crashes and failed starts.
+inline void mark_spent_restarts(const ClusterState& state, std::int64_t wall_seconds,
                                 wire::DesiredState& desired) {
     for (wire::DesiredVm& one : desired.vms) {
-        const GuardedVm* vm = one.health.empty() ? nullptr : vms.vm(one.uuid);
+        const GuardedVm* vm = one.health.empty() ? nullptr : state.vms.vm(one.uuid);
         if (vm == nullptr) continue;
         const std::int64_t window = vm->settings.restarts.window / std::chrono::seconds(1);
         const auto used = std::ranges::count_if(vm->failures, [&](const VmFailure& failure) {
-            return failure.uses_restart && wall_seconds - failure.wall_seconds <= window;
+            const bool counts =
+                state.level < 4 ? failure.uses_restart : failure.what == VmFailure::What::unhealthy;
+            return counts && wall_seconds - failure.wall_seconds <= window;
         });
         if (std::cmp_greater_equal(used, vm->settings.restarts.most)) one.health_timeout = {};
     }

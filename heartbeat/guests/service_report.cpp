@@ -2,6 +2,7 @@
 
 #include "heartbeat/core/cluster/service_options.hpp"
 #include "heartbeat/core/cluster/vm_rules.hpp"
+#include "heartbeat/guests/start_progress.hpp"
 #include "heartbeat/guests/vlan_evidence.hpp"
 #include "heartbeat/placement/plans.hpp"
 #include "heartbeat/wire/bytes/sanitize.hpp"
@@ -113,23 +114,10 @@ void add_heard_probes(const ServiceFacts& facts, placement::Findings& findings) 
     for (const std::string& label : labels) findings.push_back(hears_probes_finding(label));
 }
 
-/// A finding names the longest delay that has passed, so that it changes seldom.
 void add_order_facts(const ClusterState& state, const ServiceFacts& facts, FactList& list) {
-    std::map<VmUuid, std::set<Duration>> delays;
-    for (const GuardedVm& vm : state.vms.list) {
-        const ServiceOptions order = service_options(vm.settings);
-        for (const VmUuid& awaited : order.after)
-            delays[awaited].insert(
-                {Duration::zero(), order.after_delay.value_or(Duration::zero())});
-    }
-    for (const wire::VmService& service : facts.status.services) {
-        const auto asked = delays.find(service.uuid);
-        if (asked == delays.end() || !service.running_since) continue;
-        const Duration ran = std::max(facts.now - *service.running_since, Duration::zero());
-        const Duration passed = *std::prev(asked->second.upper_bound(ran));
-        list.add(Fact::is_running, service.uuid, "",
-                 static_cast<std::uint32_t>(passed / std::chrono::seconds(1)));
-        if (service.is_healthy) list.add(Fact::is_healthy, service.uuid);
+    for (const auto& [vm, progress] : seen_progress(state.vms, facts.status, facts.now)) {
+        list.add(Fact::is_running, vm, "", progress.seconds);
+        if (progress.is_healthy) list.add(Fact::is_healthy, vm);
     }
 }
 

@@ -75,12 +75,12 @@ std::optional<VmFinding> of_early_start(const ClusterState& state,
                                         const placement::Scheduler& scheduler,
                                         const GuardedVm& vm) {
     if (!vm.is_started_early || !is_owned(state, vm)) return std::nullopt;
-    const auto awaited = placement::awaited_dependencies(state, scheduler, vm);
-    if (awaited.empty()) return std::nullopt;
+    const auto missing = placement::missing_dependencies(state, scheduler, vm);
+    if (missing.empty()) return std::nullopt;
     return VmFinding{
         "started-early", name_of(state, vm.owner->member),
-        fmt::format("it has started without {}, which is not up", awaited.front()->name),
-        "see `inquest explain " + shell_word(awaited.front()->name) + "`"};
+        fmt::format("it has started without {}, which is not up", missing.front()->name),
+        "see `inquest explain " + shell_word(missing.front()->name) + "`"};
 }
 
 std::optional<VmFinding> of_party(const ClusterState& state, const GuardedVm& vm) {

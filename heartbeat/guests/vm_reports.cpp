@@ -2,6 +2,7 @@
 
 #include "heartbeat/core/cluster/unguard_rules.hpp"
 #include "heartbeat/core/cluster/vm_rules.hpp"
+#include "heartbeat/guests/start_progress.hpp"
 #include "heartbeat/wire/bus/released_sentences.hpp"
 #include "heartbeat/wire/local/fence_line.hpp"
 
@@ -61,6 +62,15 @@ void VmReports::evacuate(const ClusterState& state, const placement::Hosts& host
     for (const VmTargetSet& entry : placement::plan_evacuation(state, hosts, here_.self)) {
         if (evacuating_.size() >= pending_requests_max) return;
         if (!evacuating_.contains(entry.uuid)) evacuating_[entry.uuid] = requests_.ask(entry);
+    }
+}
+
+void VmReports::submit_progress(const ClusterState& state, Instant now) {
+    if (state.level < 4 || !guard_status_) return;
+    std::erase_if(progressing_, [&](const auto& one) { return !is_waiting(one.second); });
+    for (const VmProgressed& report : progress_reports(state.vms, *guard_status_, here_, now)) {
+        if (progressing_.size() >= pending_requests_max) return;
+        if (!progressing_.contains(report.uuid)) progressing_[report.uuid] = requests_.ask(report);
     }
 }
 

@@ -32,6 +32,8 @@ class VmReports {
     /// Submits the entries that the state does not show yet. Call it whenever the state or the
     /// guard's status may have changed.
     void submit_pending(const ClusterState& state);
+    /// Proposes how far the guests have come since their starts. Call it after take().
+    void submit_progress(const ClusterState& state, Instant now);
 
     /// While the machine shuts down, requests a move for each of its VMs.
     void evacuate(const ClusterState& state, const placement::Hosts& hosts, Instant now);
@@ -58,10 +60,11 @@ class VmReports {
     Requests requests_;
     DefinitionProposals proposals_;
     std::optional<wire::GuardStatus> guard_status_;
-    std::map<VmUuid, RequestId> releasing_;  ///< the pending requests, as are the next four
+    std::map<VmUuid, RequestId> releasing_;  ///< the pending requests, as are the next five
     std::map<VmUuid, RequestId> evacuating_;
     std::map<VmUuid, RequestId> ending_moves_;
     std::map<VmUuid, RequestId> handing_over_;
+    std::map<VmUuid, RequestId> progressing_;
     std::map<std::uint64_t, RequestId> finishing_unguards_;  ///< by UnguardedVm::index
     std::optional<Instant> shuts_down_since_;
     struct Failure {

@@ -174,8 +174,8 @@ VmPlan plan_vms(const ClusterState& state, const Hosts& hosts, std::int64_t wall
         const MemberId holder = scheduler->holder_of_copy(*vm);
         const bool is_start = holder == no_member_id;
         const auto awaited = awaited_dependencies(state, *scheduler, *vm);
-        const bool is_early = is_start && !awaited.empty();
-        if (is_early && !overdue.contains(vm->uuid)) {
+        const bool is_early = is_start && !missing_dependencies(state, *scheduler, *vm).empty();
+        if (is_start && !awaited.empty() && !overdue.contains(vm->uuid)) {
             plan.waiting.push_back({vm->uuid, VmBlocker::awaits_order, awaited.front()->uuid});
             // It keeps its room from lower priorities, but not from the VMs that it waits for.
             const bool is_next = std::ranges::all_of(

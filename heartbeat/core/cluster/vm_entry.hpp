@@ -101,7 +101,7 @@ struct VmAssigned {
     std::uint64_t epoch = 0;  ///< the one after the last
     /// The VM is on that member already, so maintenance mode and `allowed` do not apply.
     bool has_copy = false;
-    /// It starts although a VM of its `--after` is not up, because that wait has timed out.
+    /// It starts although a VM of its `--after` is not up.
     bool is_early = false;
 
     friend bool operator==(const VmAssigned&, const VmAssigned&) = default;

@@ -40,6 +40,7 @@ void VmExchange::take(GuardReports guard) {
         status->moves = guests::move_ends_for_guard_0_3(port_.state().vms, *status);
     reports_.take(status);
     reports_.submit_pending(port_.state());
+    reports_.submit_progress(port_.state(), read_clocks().now);
     reports_.evacuate(port_.state(), port_.agreement().vm_hosts(), read_clocks().now);
     publish(status ? status->disk_report : wire::DiskReport());
 }

@@ -30,7 +30,7 @@ GuardClient::Callbacks GuardLink::callbacks() {
                 [this](auto& desired) {
                     membership_.runner()->acknowledge_failures(desired);
                     add_migration_paths(desired);
-                    guests::mark_spent_restarts(membership_.runner()->agreement().state().vms,
+                    guests::mark_spent_restarts(membership_.runner()->agreement().state(),
                                                 read_clocks().realtime / std::chrono::seconds(1),
                                                 desired);
                     if (const wire::Preflight* preflight = client_.newest_preflight())

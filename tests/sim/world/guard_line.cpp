@@ -118,7 +118,7 @@ void GuardLine::send_duty(Moment now, Guard& guard, const agreement::Agreement& 
     duty.disk_report = view_.disk_report_for(here_.self, lease.read.now);
     duty.vote_needed = view_.is_another_stopping(here_.self, lease.read.now);
     reports_.acknowledge_failures(duty);
-    guests::mark_spent_restarts(agreement.state().vms, realtime / 1s, duty);
+    guests::mark_spent_restarts(agreement.state(), realtime / 1s, duty);
     guests::mark_lost_uplinks(preflight_, uplinks_, duty);
     guard.hear(duty, now);
 }
@@ -156,6 +156,7 @@ void GuardLine::submit_pending(const agreement::Agreement& agreement, Instant no
     const ClusterState& state = agreement.state();
     if (std::exchange(pressed_index_, state.index) == state.index) return;
     reports_.submit_pending(state);
+    reports_.submit_progress(state, now);
     reports_.evacuate(state, agreement.vm_hosts(), now);
 }
 

@@ -393,8 +393,7 @@ TEST_SUITE("forecast") {
         state.vms.list[1].owner->member = n2;
         CHECK(after(Fault::power_off) == "2: its BMC reports it off");
         state.vms.list[1].target_role = TargetRole::stopped;
-        CHECK(after(Fault::power_off) ==
-              "62: its BMC reports it off; then web waits 1m for app, which does not run");
+        CHECK(after(Fault::power_off) == "2: its BMC reports it off");
     }
 
     TEST_CASE_FIXTURE(Rack, "a witness and an invited node have no forecast") {

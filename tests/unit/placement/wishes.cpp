@@ -1,4 +1,5 @@
 // The order of starts, and the wishes for placement.
+#include "heartbeat/placement/start_order.hpp"
 #include "tests/unit/placement/service.hpp"
 
 namespace inquest::test::wishes_test {
@@ -20,6 +21,64 @@ TEST_CASE("order: a VM waits for those of its --after") {
         CHECK(cluster.start({uuid(1)}) == "vm1 n1");
         CHECK(cluster.vm(1).is_started_early);
     }
+}
+
+TEST_CASE("order: a VM does not wait for one that is not on its way up") {
+    Service cluster;
+    cluster.add(2, 0);
+    cluster.add(1, 0, {.after = {uuid(2)}});
+    GuardedVm& needed = *cluster.told.state.vms.vm(uuid(2));
+    needed.settings.allowed = {id(3)};
+    cluster.host(3).resources.ready = false;
+    CHECK(cluster.start().empty());
+    SUBCASE("stopped") { needed.target_role = TargetRole::stopped; }
+    SUBCASE("given up") { needed.failures.resize(4); }
+    SUBCASE("too large") {
+        cluster.host(3).resources.ready = true;
+        needed.settings.memory_mib = 65'536;
+    }
+    CHECK(cluster.start() == "vm1 n1");
+    CHECK(cluster.vm(1).is_started_early);
+}
+
+TEST_CASE("order: a VM that has been up counts as up while its node is heard") {
+    Service cluster;
+    cluster.add(2, 3, {.health = "agent"});
+    cluster.add(1, 0, {.after = {uuid(2)}});
+    cluster.told.state.vms.vm(uuid(2))->progress = {0, true};
+    cluster.host(3).is_responsive = false;
+    CHECK(cluster.start().empty());
+    cluster.host(3).is_responsive = true;
+    CHECK(cluster.start() == "vm1 n1");
+    CHECK_FALSE(cluster.vm(1).is_started_early);
+}
+
+TEST_CASE("order: a move by restart does not wait") {
+    Service cluster;
+    cluster.add(2, 3);
+    cluster.add(1, 1, {.after = {uuid(2)}});
+    cluster.accept(VmTargetSet{uuid(1), TargetRole::running, id(2)});
+    cluster.accept(released(1, 1, 1));
+    CHECK(cluster.start() == "vm1 n2");
+}
+
+TEST_CASE("order: a needed VM is down without its health or its uplink, also behind another") {
+    Service cluster;
+    cluster.add(3, 3, {.health = "agent"});
+    cluster.add(2, 2, {.after = {uuid(3)}});
+    cluster.add(1, 1, {.after = {uuid(2)}});
+    const auto down = [&] {
+        const ClusterState& state = cluster.told.state;
+        return down_dependency(state, placement::Scheduler(state, cluster.hosts), cluster.vm(1));
+    };
+    CHECK(down() == &cluster.vm(2));
+    cluster.report(2, Fact::is_running, 2);
+    cluster.report(3, Fact::is_running, 3);
+    CHECK(down() == &cluster.vm(3));
+    cluster.report(3, Fact::is_healthy, 3);
+    CHECK(down() == nullptr);
+    cluster.report(3, Fact::no_uplink, 3);
+    CHECK(down() == &cluster.vm(3));
 }
 
 TEST_CASE("order: a VM that waits keeps its room from lower priorities") {
