@@ -7,6 +7,7 @@
 
 #include "heartbeat/base/error.hpp"
 #include "vmguard/rules/driver_traits.hpp"
+#include "vmguard/rules/health_watch.hpp"
 #include "vmguard/rules/local_vm.hpp"
 
 #include <chrono>
@@ -63,8 +64,8 @@ struct VmContext {
     bool awaits_ledger = false;         ///< a stop that may keep it off is not committed yet
     /// The ledger has yet to record a failed start of the VM.
     bool has_uncommitted_failure = false;
-    Duration lock_wait{};       ///< as wire::LockWait::wait, by the last preflight check
-    bool is_unhealthy = false;  ///< it is to be restarted for its failed health check
+    Duration lock_wait{};  ///< as wire::LockWait::wait, by the last preflight check
+    HealthRemedy health_remedy = HealthRemedy::none;
 };
 
 struct Decision {

@@ -152,6 +152,18 @@ Decision wait(const LocalVm& vm, const phase::Waiting& waiting, const HostContex
                                                             : wire::VmReason::other};
 }
 
+/// As after a crash the phase stays, so that the end counts as a failure.
+Decision with_health_remedy(Decision decision, HealthRemedy remedy) {
+    if (remedy == HealthRemedy::cut_power)
+        return {.state = State::stopping,
+                .why = "it has failed its health check",
+                .action = VmAction::destroy};
+    if (remedy == HealthRemedy::none || decision.state != State::running) return decision;
+    decision.why = "it has failed its health check, and was asked to shut down";
+    if (remedy == HealthRemedy::press_button) decision.action = VmAction::shut_down;
+    return decision;
+}
+
 }  // namespace
 
 bool awaits_resume(const LocalVm& vm) {
@@ -188,12 +200,7 @@ Decision keep_running(const LocalVm& vm, const HostContext& host) {
 Decision run(const LocalVm& vm, const HostContext& host, const VmContext& context) {
     if (!host.leased && vm.might_be_active())
         return host.may_keep_running ? no_action(vm, "") : on_lease_lost(vm);
-    // As after a crash the phase stays, so that the end counts as a failure.
-    if (vm.is_active() && context.is_unhealthy)
-        return {.state = State::stopping,
-                .why = "it has failed its health check",
-                .action = VmAction::destroy};
-    if (vm.is_active()) return keep_running(vm, host);
+    if (vm.is_active()) return with_health_remedy(keep_running(vm, host), context.health_remedy);
     if (vm.might_be_active()) return not_listed_yet(vm, host);
     // A condemned node starts nothing, so it releases a stopped VM for another node to start.
     if (host.condemned || has_migrated(vm)) return release(vm);

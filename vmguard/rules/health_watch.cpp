@@ -62,7 +62,7 @@ void HealthWatch::take(HealthResult result, Instant now) {
     else if (failure_)
         failure_->last = *began;
     else
-        failure_ = Failure{now, *began};
+        failure_ = Failure{now, *began, result.activity};
     last_ = std::move(result);
 }
 
@@ -83,6 +83,8 @@ std::string HealthWatch::remark(Duration timeout, Instant now) const {
         return "its health check cannot run: the last one has not returned";
     if (!not_passed_since_ || now < after(*not_passed_since_, timeout)) return "";
     if (last_.outcome == Outcome::unusable) return "its health check cannot run: " + last_.why;
+    if (last_.outcome == Outcome::awaits_disk)
+        return "it fails its health check while it waits for its disk: " + last_.why;
     if (!last_pass_) return "it has not passed its health check yet: " + last_.why;
     const bool is_active = last_.outcome == Outcome::silent && !failure_;
     return (is_active ? "it fails its health check, but may still be at work: "
@@ -106,6 +108,11 @@ std::string HealthWatch::restart_reason(Instant now) const {
         return "";
     const std::string path = failure_->screenshot.value_or("");
     return path.empty() ? last_.why : last_.why + "; screenshot in " + path;
+}
+
+bool HealthWatch::may_obey_button() const {
+    return last_.has_answered || !last_.activity ||
+           (failure_ && failure_->first_activity != last_.activity);
 }
 
 }  // namespace inquest::vmguard

@@ -2,6 +2,9 @@
 //
 // A guest is restarted only if it has passed once in this boot, and has then failed every check for
 // its timeout. Whatever may excuse a failure starts that time again.
+//
+// A guest that shows any life gets the power button first. Its power is cut only if the same rule
+// still holds after its shutdown timeout.
 #pragma once
 
 #include "heartbeat/base/time.hpp"
@@ -22,15 +25,19 @@ struct HealthResult {
     enum class Outcome : std::uint8_t {
         passed,
         failed,
-        silent,    ///< no answer, which counts only while the guest shows no activity
-        excused,   ///< a backup, a freeze or the like is under way
-        unusable,  ///< this host cannot run the check, or cannot reach the guest
+        silent,       ///< no answer, which counts only while the guest shows no activity
+        excused,      ///< a backup, a freeze or the like is under way
+        unusable,     ///< this host cannot run the check, or cannot reach the guest
+        awaits_disk,  ///< it has not passed, and a request of the guest waits for the storage
     };
     Outcome outcome = Outcome::unusable;
     std::string why{};
     std::string source{};                     ///< the host's address on its route to the guest
     std::optional<std::uint64_t> activity{};  ///< as in GuestState
+    bool has_answered = false;  ///< the guest's kernel or its agent, although the check has failed
 };
+
+enum class HealthRemedy : std::uint8_t { none, press_button, await_shutdown, cut_power };
 
 class HealthWatch {
  public:
@@ -38,6 +45,8 @@ class HealthWatch {
     void reset();
     /// No check counts now, including the one under way.
     void excuse();
+    /// The failures so far call for no restart. The checks and the remark go on.
+    void restart_timeout() { failure_.reset(); }
 
     /// True: the caller runs a check, and passes its result to take().
     bool begin_check(Instant now);
@@ -57,12 +66,15 @@ class HealthWatch {
     void take_screenshot(std::string path);
     /// The text of the failure, once the screenshot is there or overdue; else empty.
     std::string restart_reason(Instant now) const;
+    /// False if the failing guest has neither answered nor used its disks or its network.
+    bool may_obey_button() const;
 
  private:
     bool is_overdue(Duration timeout, Instant now) const;
     struct Failure {
         Instant first;
         Instant last;  ///< when the newest failed check began
+        std::optional<std::uint64_t> first_activity;
         std::optional<Instant> screenshot_asked{};
         std::optional<std::string> screenshot{};
     };

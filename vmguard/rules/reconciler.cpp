@@ -37,6 +37,14 @@ bool is_same_goal(const wire::DesiredVm& a, const wire::DesiredVm& b) {
            a.move.request.index == b.move.request.index;
 }
 
+/// A shorter `--migration-timeout` counts from the next move: this one could end in a restart.
+wire::DesiredVm with_longest_timeout(wire::DesiredVm desired,
+                                     const std::optional<wire::DesiredVm>& before) {
+    if (before && is_same_goal(*before, desired))
+        desired.move.timeout = std::max(desired.move.timeout, before->move.timeout);
+    return desired;
+}
+
 std::string in_quotes(const std::string& why) {
     return why.empty() ? "" : fmt::format(" why=\"{}\"", why);
 }
@@ -146,6 +154,7 @@ void Reconciler::assign(const wire::DesiredVm& desired, const Clocks& now) {
     if (is_new) {
         vm.owned_since = now.now;
         entry.failures_in_a_row = 0;
+        entry.may_have_old_press = true;
         // The former owner completed the hand-over before it released the VM: list it again.
         const auto& handover = vm.actual ? vm.actual->handover : std::nullopt;
         // Proxmox VE sends no event, so the last listing may be older than the whole move.
@@ -165,7 +174,9 @@ void Reconciler::assign(const wire::DesiredVm& desired, const Clocks& now) {
     if (desired.move.destination == wire::DestinationState::ready)
         vm.destination_was_ready = now.now;
     vm.name = desired.name;
-    vm.desired = desired;
+    if (vm.desired && vm.desired->health_timeout != desired.health_timeout)
+        entry.health.restart_timeout();
+    vm.desired = with_longest_timeout(desired, vm.desired);
 }
 
 void Reconciler::receive(const wire::DefinitionPiece& piece, const Clocks& now) {
@@ -236,8 +247,7 @@ Decision Reconciler::decide_on(const Entry& entry, const HostContext& host) cons
                    .awaits_ledger = vm.desired && std::ranges::any_of(failures_, may_keep_it_off),
                    .has_uncommitted_failure = std::ranges::any_of(failures_, is_its_failed_start),
                    .lock_wait = examinations_.lock_wait(vm.uuid),
-                   .is_unhealthy = may_restart_unhealthy(entry, host) &&
-                                   !entry.health.restart_reason(host.now).empty()});
+                   .health_remedy = health_remedy(entry, host)});
 }
 
 Tasks Reconciler::step(const Clocks& now) {
@@ -374,7 +384,7 @@ bool Reconciler::submit(Entry& entry, VmAction action, const Clocks& now, Tasks&
         request.to = allowed.empty() ? "" : allowed.front().address;
         request.epoch = vm.desired->epoch;
     }
-    if (action == VmAction::destroy) entry.unhealthy_because = entry.health.restart_reason(now.now);
+    note_health_action(entry, action, now);
     if (action == VmAction::resume) vm.storage.resumed = now.now;
     vm.pending.begin(action, now.now);
     tasks.requests.push_back(std::move(request));

@@ -108,6 +108,11 @@ class Reconciler {
     std::optional<Error> answer(const HookRequest& request, const Clocks& now);
 
  private:
+    /// The guard has pressed the power button for a failed health check.
+    struct HealthShutdown {
+        Instant until;  ///< the end of the guest's shutdown timeout
+        std::string why;
+    };
     struct Entry {
         LocalVm vm;
         DefinitionTracker tracker;
@@ -123,7 +128,11 @@ class Reconciler {
         std::uint64_t unguards_done = 0;      ///< and of the last one that has succeeded
         std::optional<Instant> gone_since;    ///< from both the ledger and the hypervisor
         HealthWatch health;
-        std::string health_check;       ///< that `health` watches; empty: none
+        std::optional<HealthCheck> health_check;  ///< that `health` watches
+        std::optional<HealthShutdown> health_shutdown;
+        /// An earlier guard or owner may have pressed that button: this guard has neither started
+        /// the guest nor seen it pass.
+        bool may_have_old_press = true;
         std::string unhealthy_because;  ///< of the power-off that the guard has requested
         ListedVm::Fault fault = ListedVm::Fault::none;  ///< of its present or last process
     };
@@ -152,6 +161,11 @@ class Reconciler {
     // reconciler_health.cpp
     void watch_health(Entry& entry, const HostContext& host, Tasks& tasks);
     bool may_restart_unhealthy(const Entry& entry, const HostContext& host) const;
+    HealthRemedy health_remedy(const Entry& entry, const HostContext& host) const;
+    void note_health_action(Entry& entry, VmAction action, const Clocks& now);
+    /// The failed check for which the guard has ended the guest; empty: it has ended otherwise.
+    static std::string take_health_cause(Entry& entry, ListedVm::End end);
+    bool may_obey_old_press(const Entry& entry, const Clocks& now) const;
     void remark_on_guest(const Entry& entry, Instant now);
     // reconciler_unguard.cpp
     void finish_unguard(const Clocks& now, Tasks& tasks);

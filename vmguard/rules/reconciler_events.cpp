@@ -184,10 +184,11 @@ void Reconciler::observe_end(Entry& entry, End end, const Clocks& now) {
         report(vm, What::saved, "", now);
         return vm.apply(event::SeenSaved{});
     }
-    const bool is_witnessed = is_by_person(vm);
+    const bool is_witnessed =
+        is_by_person(vm) && !(end == End::shut_down && may_obey_old_press(entry, now));
     const bool shall_run = vm.desired && (vm.desired->goal == wire::VmGoal::run ||
                                           vm.desired->goal == wire::VmGoal::leave);
-    const std::string unhealthy = std::exchange(entry.unhealthy_because, "");
+    const std::string unhealthy = take_health_cause(entry, end);
     const ListedVm::Fault fault = std::exchange(entry.fault, ListedVm::Fault::none);
     const bool is_by_fault =
         fault != ListedVm::Fault::none && (end == End::unknown || end == End::shut_down);

@@ -25,12 +25,15 @@ using What = VmFailure::What;
 
 /// Runs web, whose check has a timeout of 20 s.
 struct Owner : GuardWorld {
-    Owner() {
+    explicit Owner(const VmRecords& before = {}) : GuardWorld(before) {
+        if (!before.empty()) run_state = RunState::running;
+        health.activity = 0;
         duty.is_armed = true;
         probes = {"192.0.2.80"};
         adjust = [this](wire::DesiredVm& vm) {
             vm.health = "tcp:80";
-            vm.health_timeout = 20s;
+            vm.health_timeout = timeout;
+            vm.stays_off = true;
             vm.lacks_uplink = lacks_uplink;
         };
         say(wire::VmGoal::run, 4, 1h);
@@ -38,8 +41,13 @@ struct Owner : GuardWorld {
         done.clear();
     }
     void checks(Outcome outcome, Duration time) {
-        health = {outcome, "no answer", health.source, health.activity};
+        health = {outcome, "no answer", health.source, health.activity, health.has_answered};
         wait(time);
+    }
+    void shut_down() {
+        run_state = RunState::off;
+        end = ListedVm::End::shut_down;
+        settle();
     }
     wire::GuardStatus status() const { return reconciler.status(now()); }
     std::string remark(wire::VmRemark::What what = wire::VmRemark::What::unhealthy) const {
@@ -50,6 +58,7 @@ struct Owner : GuardWorld {
     }
 
     bool lacks_uplink = false;
+    Duration timeout = 20s;
 };
 
 struct HealthyOwner : Owner {
@@ -96,6 +105,57 @@ TEST_CASE("health: a guest that fails for its timeout restarts once, with a scre
     CHECK(node.remark() == "it has not passed its health check yet: no answer");
 }
 
+TEST_CASE("health: a guest that still answers gets the power button first") {
+    HealthyOwner node;
+    node.health.has_answered = true;
+    node.checks(Outcome::failed, 75s);
+    REQUIRE(node.done == std::vector{VmAction::shut_down});
+    SUBCASE("it obeys, and starts in spite of stay-off") {
+        node.shut_down();
+        CHECK(node.done.back() == VmAction::start);
+        CHECK(node.status().failures.at(0).what == What::unhealthy);
+    }
+    SUBCASE("it ignores the button") {
+        node.wait(20s);
+        CHECK(node.done == std::vector{VmAction::shut_down, VmAction::destroy, VmAction::start});
+        CHECK(node.status().failures.at(0).what == What::unhealthy);
+    }
+    SUBCASE("it waits for its disk") {
+        node.checks(Outcome::awaits_disk, 60s);
+        CHECK(node.done.size() == 1);
+        CHECK(node.remark().ends_with("waits for its disk: no answer"));
+    }
+    SUBCASE("it recovers, and a later shutdown is a person's") {
+        node.checks(Outcome::passed, 60s);
+        node.shut_down();
+        CHECK(node.done.size() == 1);
+        CHECK(node.status().failures.at(0).what == What::shut_down);
+    }
+}
+
+TEST_CASE("health: a guest that obeys the button of an earlier guard starts again") {
+    Owner node(VmRecords{{web, {4, RecordedState::started}}});
+    node.checks(Outcome::failed, 10s);
+    node.shut_down();
+    CHECK(node.done == std::vector{VmAction::start});
+    CHECK(node.status().failures.empty());
+}
+
+TEST_CASE("health: a changed option restarts no guest") {
+    HealthyOwner node;
+    node.checks(Outcome::failed, 18s);
+    SUBCASE("a shorter timeout counts from its change") {
+        node.timeout = 10s;
+        node.wait(8s);
+    }
+    SUBCASE("the guest must pass at a new address first") {
+        node.probes = {"192.0.2.81"};
+        node.wait(60s);
+        CHECK(node.checked.target == "192.0.2.81");
+    }
+    CHECK(node.done.empty());
+}
+
 TEST_CASE("health: a screenshot that hangs does not hold the restart up") {
     HealthyOwner node;
     node.screenshot.reset();
@@ -106,6 +166,8 @@ TEST_CASE("health: a screenshot that hangs does not hold the restart up") {
 TEST_CASE("health: whatever excuses a failure starts the timeout again") {
     const std::vector<std::function<void(Owner&)>> excuses{
         [](Owner& node) { node.health.outcome = Outcome::excused; },
+        [](Owner& node) { node.health.outcome = Outcome::awaits_disk; },
+        [](Owner& node) { node.timeout = 0s; },
         [](Owner& node) { node.health.outcome = Outcome::unusable; },
         [](Owner& node) { node.health.source = "198.51.100.1"; },
         [](Owner& node) { node.lacks_uplink = true; },
@@ -121,6 +183,7 @@ TEST_CASE("health: whatever excuses a failure starts the timeout again") {
         node.lacks_uplink = node.is_silent = false;
         node.run_state = RunState::running;
         node.migration.reset();
+        node.timeout = 20s;
         node.health.source.clear();
         node.checks(Outcome::failed, 18s);
         CHECK(node.done.empty());
@@ -190,6 +253,8 @@ TEST_CASE("health: a crash names the panic, and the next one does not") {
 
 TEST_CASE("health: a freeze or a job excuses every kind of check") {
     const HealthResult failed{Outcome::failed};
+    CHECK(with_guest_state(failed, Kind::tcp, {.awaits_disk = true}).outcome ==
+          Outcome::awaits_disk);
     CHECK(with_guest_state(failed, Kind::tcp, {.agent = Agent::frozen}).outcome ==
           Outcome::excused);
     CHECK(with_guest_state(failed, Kind::http, {.is_busy = true}).outcome == Outcome::excused);
