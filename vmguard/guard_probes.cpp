@@ -4,6 +4,7 @@
 #include "heartbeat/service/shortage_watch.hpp"
 #include "heartbeat/wire/bus/released_sentences.hpp"
 #include "vmguard/ceph/asking.hpp"
+#include "vmguard/ceph/rules/image_faults.hpp"
 #include "vmguard/guard.hpp"
 #include "vmguard/life_probe.hpp"
 #include "vmguard/writes/foreign_locks.hpp"
@@ -13,19 +14,6 @@
 namespace inquest::vmguard {
 namespace {
 
-using namespace std::chrono_literals;
-
-/// Ceph's monitors need up to 15 s to elect a leader.
-constexpr Duration ceph_patience = 20s;
-constexpr Duration sound_images_examined_each = 1min;
-constexpr Duration faulty_images_examined_each = 10s;
-
-wire::VmFault::What image_fault_kind(const ceph::ImageState& state) {
-    using Kind = wire::VmFault::What;
-    if (state.is == ceph::ImageState::Is::full) return Kind::full_pool;
-    return ceph::fails_start(state) ? Kind::unusable : Kind::unfit;
-}
-
 std::vector<wire::VmFault> image_faults(const std::vector<Examined>& vms,
                                         const domain::ImageFinder& find, ceph::CapsSchedule& caps) {
     std::vector<domain::RbdImage> images;
@@ -34,16 +22,11 @@ std::vector<wire::VmFault> image_faults(const std::vector<Examined>& vms,
         for (domain::RbdImage& image : find(vm.definition)) images.push_back(std::move(image));
         owners.resize(images.size(), vm.uuid);
     }
-    std::set<wire::VmFault> faults;
     const Instant now = read_clocks().now;
     const std::vector<ceph::ImageState> states =
-        ceph::ask_images(images, ceph_patience, caps.due(images, now));
+        ceph::ask_images(images, ceph::answer_timeout, caps.due(images, now));
     caps.take(states, now);
-    for (std::size_t i = 0; i < states.size(); ++i) {
-        if (const domain::Defect found = ceph::finding_of(states[i]); !found.what.empty())
-            faults.insert({image_fault_kind(states[i]), found.what, owners[i], found.remedy});
-    }
-    return {faults.begin(), faults.end()};
+    return ceph::image_faults(states, owners);
 }
 
 std::optional<SignOfLife> as_sign(const std::optional<std::string>& text) {
@@ -53,7 +36,7 @@ std::optional<SignOfLife> as_sign(const std::optional<std::string>& text) {
 std::optional<SignOfLife> storage_veto(const Tasks::Probe& probe, const domain::ImageFinder& find) {
     if (probe.tests_locks && writes::has_locked_image(domain::disks_of(probe.definition)))
         return SignOfLife{std::string(wire::disk_is_locked), wire::VmReason::disk_locked};
-    return as_sign(ceph::veto_of(ceph::ask_images(find(probe.definition), ceph_patience)));
+    return as_sign(ceph::veto_of(ceph::ask_images(find(probe.definition), ceph::answer_timeout)));
 }
 
 }  // namespace
@@ -81,17 +64,17 @@ void Guard::probe(const Tasks::Probe& probe) {
 }
 
 void Guard::check_images(const VmUuid& uuid, const std::string& definition) {
-    lanes_.take("images " + uuid_text(uuid),
-                [this, uuid, definition, find = hypervisor_->image_finder()] {
-                    const bool is_out = service::without_shortage([&] {
-                        return ceph::is_shut_out(ceph::ask_images(find(definition), ceph_patience));
-                    });
-                    return [this, uuid, is_out] {
-                        reconciler_.checked_images(
-                            uuid, is_out ? Blocklisted::yes : Blocklisted::no, read_clocks());
-                        act_soon();
-                    };
-                });
+    lanes_.take(
+        "images " + uuid_text(uuid), [this, uuid, definition, find = hypervisor_->image_finder()] {
+            const bool is_out = service::without_shortage([&] {
+                return ceph::is_shut_out(ceph::ask_images(find(definition), ceph::answer_timeout));
+            });
+            return [this, uuid, is_out] {
+                reconciler_.checked_images(uuid, is_out ? Blocklisted::yes : Blocklisted::no,
+                                           read_clocks());
+                act_soon();
+            };
+        });
 }
 
 /// Runs apart from the hypervisor's examination, which an unresponsive Ceph must not delay.
@@ -100,22 +83,22 @@ void Guard::examine_images() {
     auto vms = reconciler_.to_examine();
     if (!vms || (vms->empty() && image_faults_.empty())) return;
     images_due_ = never;
-    lanes_.take("images", [this, vms = std::move(*vms), find = hypervisor_->image_finder(),
-                           before = caps_] {
-        ceph::CapsSchedule caps = before;
-        const std::vector<wire::VmFault> faults = service::without_shortage([&] {
-            caps = before;
-            return image_faults(vms, find, caps);
-        });
-        return [this, faults, caps] {
-            caps_ = caps;
-            reconciler_.examined_images(faults);
-            images_due_ = after(read_clocks().now, faults.empty() ? sound_images_examined_each
-                                                                  : faulty_images_examined_each);
-            if (std::exchange(image_faults_, faults) != faults) reconciler_.repeat_preflight();
-            act_soon();
-        };
-    });
+    lanes_.take("images",
+                [this, vms = std::move(*vms), find = hypervisor_->image_finder(), before = caps_] {
+                    ceph::CapsSchedule caps = before;
+                    const std::vector<wire::VmFault> faults = service::without_shortage([&] {
+                        caps = before;
+                        return image_faults(vms, find, caps);
+                    });
+                    return [this, faults, caps] {
+                        caps_ = caps;
+                        reconciler_.examined_images(faults);
+                        images_due_ = after(read_clocks().now, ceph::examination_pause(faults));
+                        if (std::exchange(image_faults_, faults) != faults)
+                            reconciler_.repeat_preflight();
+                        act_soon();
+                    };
+                });
 }
 
 /// Each peer has its own lane, so one that hangs holds up no other.

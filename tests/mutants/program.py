@@ -15,6 +15,7 @@ import entries
 FOLDERS = (
     "heartbeat/base", "heartbeat/core", "heartbeat/ledger", "heartbeat/placement", "heartbeat/wire",
     "heartbeat/agreement", "heartbeat/config", "heartbeat/fencing", "heartbeat/guests",
+    "vmguard/ceph/rules",
     "heartbeat/vm_options", "vmguard/domain", "vmguard/rules", "vmguard/libvirt/xml", "tests/sim",
 )
 # Header and source of each: the pure part of a module, and the worlds of the unit tests.

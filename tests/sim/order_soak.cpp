@@ -92,7 +92,8 @@ int soak(const Scenario& scenario, const SoakOrder& order, Authentication authen
                  .authentication = authentication,
                  .level = scenario.level,
                  .with_clients = false,
-                 .bond = scenario.bond},
+                 .bond = scenario.bond,
+                 .ceph = scenario.ceph},
                 {&expectations, &owners, &vms});
     world.power_on_all();
     for (unsigned day = 1; day <= order.days; ++day) {

@@ -1,3 +1,5 @@
+add_subdirectory(rules)
+
 inquest_module(inquest_ceph COLD
-               USES inquest_domain inquest_service
+               USES inquest_ceph_rules inquest_service
                LIBS nlohmann_json::nlohmann_json fmt::fmt)

@@ -3,7 +3,7 @@
 
 #include "heartbeat/base/time.hpp"
 #include "vmguard/ceph/cluster_state.hpp"
-#include "vmguard/ceph/image_state.hpp"
+#include "vmguard/ceph/rules/image_state.hpp"
 #include "vmguard/domain/disk_read.hpp"
 
 #include <tl/expected.hpp>

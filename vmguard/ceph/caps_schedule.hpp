@@ -4,7 +4,7 @@
 #pragma once
 
 #include "heartbeat/base/time.hpp"
-#include "vmguard/ceph/image_state.hpp"
+#include "vmguard/ceph/rules/image_state.hpp"
 
 #include <chrono>
 #include <map>

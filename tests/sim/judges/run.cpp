@@ -43,7 +43,8 @@ World::Setup setup_of(const Scenario& scenario, Authentication authentication) {
             .authentication = authentication,
             .absent = off_from_the_start(scenario.events),
             .level = scenario.level,
-            .bond = scenario.bond};
+            .bond = scenario.bond,
+            .ceph = scenario.ceph};
 }
 
 Outcome run(const Scenario& scenario, Authentication authentication,

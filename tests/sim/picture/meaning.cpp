@@ -49,6 +49,11 @@ std::string span(Duration length) {
     return fmt::format("{} ms", milliseconds);
 }
 
+std::string storage_fault(const std::string& who, std::string_view does, const Event& event) {
+    return fmt::format("{}'s storage{}{} {} for {}", who, event.word.empty() ? "" : " ", event.word,
+                       does, span(event.length));
+}
+
 std::string vms_of(const Event& event) {
     std::vector<std::string> names;
     for (const std::size_t vm : event.vms) names.push_back(fmt::format("vm{}", vm));
@@ -77,15 +82,22 @@ std::string meaning(const Event& event, const ClusterConfig& cluster) {
         case Verb::pause: return who + "'s software stands still for " + span(event.length);
         case Verb::crash: return who + "'s daemon dies and is started again";
         case Verb::guard_crash: return who + "'s guard dies and is started again";
-        case Verb::storage_stall: return who + "'s storage holds writes for " + span(event.length);
-        case Verb::corosync_cut:
+        case Verb::storage_stall: return storage_fault(who, "hangs", event);
+        case Verb::storage_holds_writes: return storage_fault(who, "holds writes", event);
+        case Verb::stuck_read: return storage_fault(who, "holds one read", event);
+        case Verb::ceph_stop: return who + "'s monitor and OSDs stop for " + span(event.length);
+        case Verb::corosync_cut: return who + "'s corosync is cut off for " + span(event.length);
+        case Verb::qm_start: return "a person presses Start in Proxmox VE";
+        case Verb::qm_lock: return "a task locks the VM for " + span(event.length);
+        case Verb::qm_unlock: return "a person unlocks the VM";
+        case Verb::container: return "the guest is a container";
         case Verb::libvirt_hang:
             return who + "'s hypervisor answers nothing for " + span(event.length);
         case Verb::shutdown: return who + " shuts down, and hands its VMs over";
         case Verb::reboot: return who + " hands its VMs over, and reboots";
         case Verb::upgrade: return who + " gets a new release";
         case Verb::memory: return fmt::format("{} has {} MiB for guests", who, event.bytes);
-        case Verb::storage_errors: return who + "'s storage fails for " + span(event.length);
+        case Verb::storage_errors: return storage_fault(who, "fails", event);
         case Verb::uplink: return "the uplink of the guests on " + who + " is " + event.word;
         case Verb::bridge: return "the bridge of " + who + " is " + event.word;
         case Verb::stop: return who + "'s daemon says goodbye and ends";

@@ -58,6 +58,8 @@ bool mends(const Event& event) {
         case Verb::libvirt_hang:
         case Verb::storage_stall:
         case Verb::storage_errors:
+        case Verb::storage_holds_writes:
+        case Verb::stuck_read:
         case Verb::uplink:
         case Verb::migration_slow:
         case Verb::multipath:
@@ -106,6 +108,11 @@ bool mends(const Event& event) {
         case Verb::virsh_suspend:
         case Verb::qm_migrate:
         case Verb::qm_stop:
+        case Verb::qm_start:
+        case Verb::qm_lock:
+        case Verb::qm_unlock:
+        case Verb::container:
+        case Verb::ceph_stop:
         case Verb::virsh_start:
         case Verb::snapshot:
         case Verb::pivot:
@@ -202,6 +209,8 @@ bool undoes(const Event& later, const Effect& effect) {
         case Verb::libvirt_hang:
         case Verb::storage_stall:
         case Verb::storage_errors:
+        case Verb::storage_holds_writes:
+        case Verb::stuck_read:
         case Verb::uplink:
         case Verb::migration_slow:
         case Verb::multipath:
@@ -250,6 +259,11 @@ bool undoes(const Event& later, const Effect& effect) {
         case Verb::virsh_suspend:
         case Verb::qm_migrate:
         case Verb::qm_stop:
+        case Verb::qm_start:
+        case Verb::qm_lock:
+        case Verb::qm_unlock:
+        case Verb::container:
+        case Verb::ceph_stop:
         case Verb::virsh_start:
         case Verb::snapshot:
         case Verb::pivot:
@@ -279,19 +293,18 @@ bool undoes(const Event& later, const Effect& effect) {
 
 Trouble::Kind kind_of(const Event& event) {
     if (mends(event)) return Trouble::Kind::mending;
-    const bool instant = event.verb == Verb::clock_step || event.verb == Verb::lose_disk ||
-                         event.verb == Verb::damage_disk || event.verb == Verb::reset ||
-                         event.verb == Verb::fence_fails || event.verb == Verb::fence_lies ||
-                         event.verb == Verb::fence_swap || event.verb == Verb::fence_mend ||
-                         event.verb == Verb::bmc_identity || event.verb == Verb::disk_copy ||
-                         event.verb == Verb::fence_slow || event.verb == Verb::fence_refuses ||
-                         event.verb == Verb::storage_cut || event.verb == Verb::storage_restore ||
-                         event.verb == Verb::upgrade || event.verb == Verb::memory ||
-                         event.verb == Verb::bridge || event.verb == Verb::uplink ||
-                         event.verb == Verb::migration_slow || event.verb == Verb::proxmox ||
-                         event.verb == Verb::multipath || is_of_guests(event.verb) ||
-                         is_errand(event.verb) || is_of_virsh(event.verb) ||
-                         is_of_clones(event.verb) || event.verb == Verb::active_leg;
+    const bool instant =
+        event.verb == Verb::clock_step || event.verb == Verb::lose_disk ||
+        event.verb == Verb::damage_disk || event.verb == Verb::reset ||
+        event.verb == Verb::fence_fails || event.verb == Verb::fence_lies ||
+        event.verb == Verb::fence_swap || event.verb == Verb::fence_mend ||
+        event.verb == Verb::bmc_identity || event.verb == Verb::disk_copy ||
+        event.verb == Verb::fence_slow || event.verb == Verb::fence_refuses ||
+        event.verb == Verb::storage_cut || event.verb == Verb::storage_restore ||
+        event.verb == Verb::upgrade || event.verb == Verb::memory || event.verb == Verb::bridge ||
+        event.verb == Verb::uplink || event.verb == Verb::migration_slow ||
+        event.verb == Verb::proxmox || event.verb == Verb::multipath || !event.vms.empty() ||
+        is_errand(event.verb) || is_of_clones(event.verb) || event.verb == Verb::active_leg;
     return instant ? Trouble::Kind::instant : Trouble::Kind::lasting;
 }
 
@@ -319,7 +332,8 @@ void Troubles::happened(const ClusterConfig& cluster, const Event& event, Durati
     Trouble trouble{.kind = kind, .event = event, .from = now};
     trouble.text = fmt::format("{}: {}", text(event, cluster), meaning(event, cluster));
     if (event.verb == Verb::pause || event.verb == Verb::disk_stall ||
-        event.verb == Verb::disk_fail)
+        event.verb == Verb::disk_fail || event.verb == Verb::ceph_stop ||
+        event.verb == Verb::corosync_cut || is_of_storage(event.verb))
         trouble.to = now + event.length;
     else if (kind == Trouble::Kind::lasting)
         open_.push_back({all_.size(), effects_of(event, cluster)});

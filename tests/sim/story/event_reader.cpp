@@ -6,6 +6,7 @@
 #include "tests/sim/story/quantity.hpp"
 #include "tests/sim/story/question_reader.hpp"
 #include "tests/sim/story/verbs.hpp"
+#include "tests/sim/world/images.hpp"
 
 #include <fmt/format.h>
 
@@ -36,6 +37,7 @@ class Arguments {
                 if (has(1)) names_.nodes(rest_, event_.nodes);
                 break;
             case Shape::nodes_length: nodes_with(parse_length, event_.length); break;
+            case Shape::nodes_storage_length: nodes_storage_length(); break;
             case Shape::nodes_step: nodes_with(parse_step, event_.length); break;
             case Shape::nodes_rate: nodes_with(parse_ppm, event_.millionths); break;
             case Shape::nodes_mib: nodes_with(parse_mib, event_.bytes); break;
@@ -156,6 +158,17 @@ class Arguments {
         names_.nodes(rest_, event_.nodes);
     }
 
+    void nodes_storage_length() {
+        if (!has(2)) return;
+        take(parse_length, event_.length);
+        if (rest_.size() > 1 &&
+            std::ranges::count(shared_storages, rest_.back(), &SharedStorage::word) > 0) {
+            event_.word = rest_.back();
+            rest_ = rest_.first(rest_.size() - 1);
+        }
+        names_.nodes(rest_, event_.nodes);
+    }
+
     void nodes_switch() {
         event_.word = rest_.back();
         if (event_.word != "on" && event_.word != "off" && event_.word != "keep-vms")
@@ -182,11 +195,25 @@ class Arguments {
 
     /// The cluster judges the values when it gets the request, but for the two numbers.
     void option(std::string_view name, std::string_view value) {
-        const Names::List known{"--health",         "--health-timeout", "--max-restarts",
-                                "--after",          "--after-delay",    "--after-timeout",
-                                "--priority",       "--prefer",         "--failback",
-                                "--spread",         "--together",       "--on-storage-loss",
-                                "--on-network-loss"};
+        const Names::List known{"--health",
+                                "--health-timeout",
+                                "--max-restarts",
+                                "--after",
+                                "--after-delay",
+                                "--after-timeout",
+                                "--priority",
+                                "--prefer",
+                                "--failback",
+                                "--spread",
+                                "--together",
+                                "--on-storage-loss",
+                                "--on-network-loss",
+                                "--nodes",
+                                "--group",
+                                "--on-shutdown",
+                                "--shutdown-timeout",
+                                "--migration-timeout",
+                                "--on-isolation"};
         if (std::ranges::count(known, name) == 0)
             return names_.note("no option " + shown(name), config::suggestion(name, known));
         if (name == "--priority" || name == "--max-restarts") {

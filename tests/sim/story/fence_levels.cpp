@@ -11,9 +11,9 @@ namespace {
 FenceDevice device_of(const std::string& means, const std::string& node) {
     FenceDevice device{.name = means + "-" + node, .agent = "fence_" + means};
     device.options.push_back({"ip", means == "bmc" ? node : device.name});
-    if (means == "san") {
+    if (means == "san" || means == "ceph") {
         device.proves = FenceProof::storage;
-        device.covers = {san_storage};
+        device.covers = {means == "san" ? san_storage : ceph_storage};
     }
     return device;
 }
@@ -27,7 +27,9 @@ void give_fences(ClusterConfig& cluster, const std::vector<std::string>& levels)
             auto level = parse_level(written);
             if (!level) continue;
             for (FenceMethod& part : *level) {
-                if (part.device != "bmc" && part.device != "pdu" && part.device != "san") continue;
+                if (part.device != "bmc" && part.device != "pdu" && part.device != "san" &&
+                    part.device != "ceph")
+                    continue;
                 const FenceDevice device = device_of(part.device, member.name);
                 part.device = device.name;
                 if (std::find(devices.begin(), devices.end(), device) == devices.end())

@@ -35,6 +35,7 @@ struct Scenario {
     Duration overtime{};
     Level level = supported_level;  ///< of the ledger, and of each program until its `upgrade`
     std::optional<Bond> bond{};
+    std::optional<PathId> ceph{};  ///< the path of a Ceph on the machines
 };
 
 }  // namespace inquest::sim

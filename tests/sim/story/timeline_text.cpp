@@ -81,6 +81,9 @@ std::string arguments_text(const Event& event, const ClusterConfig& cluster) {
         case Shape::nodes: return nodes();
         case Shape::nodes_length:
         case Shape::nodes_step: return nodes() + " " + length_text(event.length);
+        case Shape::nodes_storage_length:
+            return nodes() + (event.word.empty() ? "" : " " + event.word) + " " +
+                   length_text(event.length);
         case Shape::nodes_rate: return fmt::format("{} {}", nodes(), event.millionths);
         case Shape::nodes_mib: return fmt::format("{} {}", nodes(), event.bytes);
         case Shape::nodes_switch: return nodes() + " " + event.word;
@@ -207,6 +210,7 @@ std::string text(const Scenario& scenario) {
         text += fmt::format("bond {} {} {}\n", name(bond->ip), name(bond->legs[0]),
                             name(bond->legs[1]));
     }
+    if (scenario.ceph) text += fmt::format("ceph {}\n", cluster.paths[scenario.ceph->value].name);
     if (scenario.level != supported_level) text += fmt::format("level {}\n", scenario.level);
     if (scenario.overtime > Duration::zero())
         text += fmt::format("overtime {}\n", length_text(scenario.overtime));

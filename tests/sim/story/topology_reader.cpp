@@ -47,6 +47,7 @@ class TopologyReader {
         if (understood_) read_roles(lines_, cluster());
         if (understood_) read_outside();
         if (understood_) read_bond();
+        if (understood_) read_ceph();
         read_furniture();
         read_level();
         read_overtime();
@@ -94,6 +95,16 @@ class TopologyReader {
             return lines_.note(*found, "takes one udp path and two l2 paths",
                                "name the path over the bond, then the path on each leg");
         scenario_.bond = Bond{paths[0], {paths[1], paths[2]}};
+    }
+
+    void read_ceph() {
+        const Line* found = lines_.find("ceph");
+        if (!found) return;
+        const auto& paths = cluster().paths;
+        const auto path = std::ranges::find(paths, found->words[1], &PathConfig::name);
+        if (found->words.size() > 2 || path == paths.end() || !is_ip(path->kind))
+            return lines_.note(*found, "takes one IP path", "name the path of Ceph's network");
+        scenario_.ceph = PathId(static_cast<std::uint8_t>(path - paths.begin()));
     }
 
     void read_seed() {
@@ -231,7 +242,7 @@ class TopologyReader {
     }
 
     void check_means(const Line& line, std::string_view means) {
-        const Names::List known{"bmc", "pdu", "san", "self", "operator"};
+        const Names::List known{"bmc", "pdu", "san", "ceph", "self", "operator"};
         if (std::find(known.begin(), known.end(), means) == known.end())
             lines_.note(line, "no means \"" + shown(means) + "\" to fence with",
                         config::suggestion(means, known));
@@ -276,7 +287,7 @@ void read_beginning(const std::vector<Line>& header, Understood cluster, Scenari
     for (const Line& line : header) {
         const std::string_view word = line.words.front();
         if (word == "seed" || word == "outside" || word == "vms" || word == "level" ||
-            word == "bond")
+            word == "bond" || word == "ceph")
             said.push_back(line);
         else
             margin.note(line.number, line.words.front(), "cluster.toml says it", "remove the line");
@@ -288,6 +299,7 @@ void read_beginning(const std::vector<Line>& header, Understood cluster, Scenari
     if (cluster == Understood::no) return;
     reader.read_outside();
     reader.read_bond();
+    reader.read_ceph();
 }
 
 }  // namespace inquest::sim

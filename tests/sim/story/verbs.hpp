@@ -13,10 +13,11 @@ namespace inquest::sim {
 /// What stands after a verb.
 enum class Shape : std::uint8_t {
     nodes,
-    nodes_length,  ///< a length of time at the end
-    nodes_step,    ///< a length of time that may be negative
-    nodes_rate,    ///< millionths, which may be negative
-    nodes_mib,     ///< a number of MiB at the end
+    nodes_length,          ///< a length of time at the end
+    nodes_storage_length,  ///< the same, after one storage unless all are meant
+    nodes_step,            ///< a length of time that may be negative
+    nodes_rate,            ///< millionths, which may be negative
+    nodes_mib,             ///< a number of MiB at the end
     nodes_paths,
     link,                ///< two sides and, if not all, paths
     link_or_all,         ///< the same, or `all` alone

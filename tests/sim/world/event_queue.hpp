@@ -27,6 +27,7 @@ struct Due {
         parcel,        ///< copy `what` on the bus reaches host `host` on path `path`
         ledger,        ///< the agreement of host `host` wakes, if `what` still is its latest alarm
         written,       ///< the disk of host `host` may be done, if `what` still is its life
+        platform,      ///< corosync and Ceph look at their timers
         command,       ///< somebody asks for something
         errands,       ///< who waits for an answer looks whether it may still come
         fence,         ///< a fence device does its work `what`

@@ -7,6 +7,7 @@
 
 #include "heartbeat/agreement/fencing.hpp"
 #include "heartbeat/fencing/steps.hpp"
+#include "tests/sim/world/mesh.hpp"
 #include "tests/sim/world/moment.hpp"
 #include "tests/sim/world/timeline.hpp"
 
@@ -77,7 +78,13 @@ class FenceYard {
     const FenceWork& work(std::uint32_t number) const { return works_.at(number); }
     FenceWork& work(std::uint32_t number) { return works_.at(number); }
 
+    /// A device whose name begins with `ceph` is silent for an asker that reaches no monitor.
+    void set_ceph_reached(std::size_t asker, bool is_reached) {
+        without_ceph_[asker] = !is_reached;
+    }
+
  private:
+    HostSet without_ceph_;
     struct Faulty {
         std::size_t target;
         std::string device;

@@ -36,6 +36,7 @@ void Guard::power_off() {
     hypervisor_.power_off();
     reconciler_.reset();
     health_probes_ = {};
+    image_questions_ = {};
     notes_.clear();
     writers_.clear();
     idle_ = true;
@@ -49,6 +50,7 @@ void Guard::crash(Moment now) {
     hypervisor_.lose_client();
     reconciler_.reset();
     health_probes_ = {};
+    image_questions_ = {};
     reports_.clear();
     reported_.reset();
     acts_at_ = shuts_down_ ? end_of_time : now + guard_restart_delay;
@@ -94,7 +96,9 @@ void Guard::look_soon(Moment now) {
     if (reconciler_) acts_at_ = std::min(acts_at_, looks_at_);
 }
 
-Moment Guard::due() const { return std::min({acts_at_, hypervisor_.due(), health_probes_.due()}); }
+Moment Guard::due() const {
+    return std::min({acts_at_, hypervisor_.due(), health_probes_.due(), image_questions_.due()});
+}
 
 void Guard::turn(Moment now, const Hypervisor::Peers& peers) {
     for (const vmguard::ActionResult& outcome : hypervisor_.work(now, peers)) {
@@ -110,6 +114,8 @@ void Guard::turn(Moment now, const Hypervisor::Peers& peers) {
         reconciler_.value().checked_health(uuid, result, clocks(now));
         acts_at_ = now;
     }
+    if (reconciler_ && image_questions_.work(hypervisor_, *reconciler_, now, clocks(now)))
+        acts_at_ = now;
     if (now < acts_at_) return;
     if (!reconciler_) {
         reconciler_.emplace(vmguard::libvirt_xml(), notes_, vmguard::shutdown_grace_default,
@@ -145,14 +151,19 @@ void Guard::act(Moment now) {
     probe_storages(tasks, now);
     for (vmguard::ActionRequest& order : tasks.requests) hypervisor_.take(std::move(order), now);
     for (const domain::Source& source : tasks.sources)
-        reconciler_->identified(source, hypervisor_.identify(source.path), here);
+        reconciler_->identified(source, hypervisor_.identify(path_of(source)), here);
     if (tasks.examination) hypervisor_.examine(std::move(*tasks.examination), now);
+    image_questions_.begin(tasks, now);
+    if (hypervisor_.ceph().exists) image_questions_.examine(*reconciler_, now);
     store(tasks, here);
     check_writes(tasks, here);
     check_guests(tasks, now);
     if (tasks.needs_listing) list_vms();
     if (now < connects_at_) return;
-    if (tasks.preflight) reports_.emplace_back(std::move(*tasks.preflight));
+    if (tasks.preflight) {
+        std::ranges::copy(image_questions_.faults(), std::back_inserter(tasks.preflight->faults));
+        reports_.emplace_back(std::move(*tasks.preflight));
+    }
     reports_.insert(reports_.end(), tasks.piece_requests.begin(), tasks.piece_requests.end());
     reports_.insert(reports_.end(), tasks.proposals.begin(), tasks.proposals.end());
 }
@@ -164,11 +175,15 @@ void Guard::probe_storages(const vmguard::Tasks& tasks, Moment now) {
         for (const std::string& path : images_of(definition))
             disks.push_back({.storage = storage_of(path),
                              .name = path,
-                             .is_on_san = hypervisor_.has_multipath});
+                             .is_rbd = is_on_ceph(path),
+                             .is_on_san = hypervisor_.has_multipath && !is_on_ceph(path)});
         reconciler_->located(uuid, std::move(disks));
     }
-    open_reads_.insert(open_reads_.end(), tasks.disk_reads.begin(), tasks.disk_reads.end());
-    std::erase_if(open_reads_, [&](const domain::ProbedDisk& disk) {
+    for (const domain::ProbedDisk& disk : tasks.disk_reads)
+        open_reads_.emplace_back(disk, hypervisor_.storage().begin_read(disk.storage));
+    std::erase_if(open_reads_, [&](const auto& read) {
+        const auto& [disk, earliest_end] = read;
+        if (now < earliest_end) return false;
         const auto result = hypervisor_.read(disk.name, now);
         if (result) reconciler_->read_disk(disk, *result, clocks(now));
         return result.has_value();

@@ -7,6 +7,7 @@
 #include "tests/sim/world/health_probes.hpp"
 #include "tests/sim/world/host_clock.hpp"
 #include "tests/sim/world/hypervisor.hpp"
+#include "tests/sim/world/image_questions.hpp"
 #include "vmguard/rules/reconciler.hpp"
 
 #include <optional>
@@ -70,7 +71,8 @@ class Guard {
     vmguard::VmRecords notes_;
     std::set<VmUuid> writers_;  ///< the VMs that have a record of open disks
     vmguard::Definitions definitions_;
-    std::vector<domain::ProbedDisk> open_reads_;
+    std::vector<std::pair<domain::ProbedDisk, Moment>> open_reads_;  ///< with their earliest ends
+    ImageQuestions image_questions_;
     HealthProbes health_probes_;
     Moment acts_at_ = end_of_time;  ///< or starts, while it does not run
     Moment looks_at_{};

@@ -18,7 +18,8 @@ constexpr Duration order_time = 10ms;
 /// For a guest to shut down, or a migration to connect.
 constexpr Duration slow_order_time = 100ms;
 constexpr Duration migration_time = 300ms;
-constexpr Duration pmxcfs_notices = 8s;
+/// Proxmox VE gives a QEMU so long to open its disks.
+constexpr Duration start_timeout = 30s;
 constexpr const char* no_quorum = "corosync has no quorum";
 constexpr Duration block_job_time = 5s;
 /// More than all VMs of a world can take.
@@ -56,7 +57,11 @@ void Hypervisor::lose_client() {
 }
 
 void Hypervisor::examine(vmguard::Tasks::Examination examination, Moment now) {
-    examinations_.emplace_back(std::move(examination), now + order_time);
+    OpenExamination open{std::move(examination), now + order_time};
+    for (const vmguard::Examined& vm : open.task.vms)
+        std::ranges::remove_copy_if(images_of(vm.definition), std::back_inserter(open.files),
+                                    is_on_ceph);
+    examinations_.push_back(std::move(open));
 }
 
 wire::Preflight Hypervisor::faults_of(const vmguard::Tasks::Examination& examination,
@@ -67,9 +72,10 @@ wire::Preflight Hypervisor::faults_of(const vmguard::Tasks::Examination& examina
         if (!has_bridge) preflight.faults.push_back({What::no_link, "br0", vm.uuid});
         if (has_bridge)
             preflight.links.push_back({.vm = vm.uuid, .name = "br0", .are_all_listed = true});
-        if (cut_.empty() && !storage_fails(now)) continue;
+        if (cut_.empty() && !storage_outage().has(now)) continue;
         for (const std::string& path : images_of(vm.definition)) {
-            if (are_disks_fenced(cut_, path) || storage_fails(now))
+            if (is_on_ceph(path)) continue;
+            if (are_disks_fenced(cut_, path) || storage_fails(storage_of(path), now))
                 preflight.faults.push_back({What::no_file, path, vm.uuid});
         }
     }
@@ -79,28 +85,34 @@ wire::Preflight Hypervisor::faults_of(const vmguard::Tasks::Examination& examina
 Moment Hypervisor::due() const {
     Moment first = end_of_time;
     for (const Job& job : jobs_) first = std::min(first, job.due);
-    for (const auto& [uuid, domain] : domains_)
+    for (const auto& [uuid, domain] : domains_) {
         first = std::min({first, domain.pivots_at, domain.guest.resumes_at});
-    for (const auto& [examination, ends] : examinations_)
-        first = std::min(first, std::max(ends, stalls_until_));
+        if (domain.opens_disks_until)
+            first = std::min({first, *domain.opens_disks_until, storage_.reads_at(domain.images)});
+    }
+    for (const OpenExamination& open : examinations_)
+        first = std::min(first, std::max(open.ends, storage_.reads_at(open.files)));
     first = std::max(first, hangs_until_);
-    return late_writers_.empty() ? first : std::min(first, stalls_until_);
+    for (const auto& [uuid, images] : late_writers_)
+        first = std::min(first, storage_.writes_at(images));
+    return first;
 }
 
 std::vector<vmguard::ActionResult> Hypervisor::work(Moment now, const Peers& peers) {
     std::vector<vmguard::ActionResult> outcomes;
-    if (now >= stalls_until_) late_writers_.clear();
+    std::erase_if(late_writers_, [&](const auto& one) { return !disks_stall(one.second, now); });
     if (hangs(now)) return outcomes;
     for (auto& [uuid, domain] : domains_) {
-        if (now >= domain.guest.resumes_at) run(domain, storage_fails(now));
+        if (now >= domain.guest.resumes_at) run(domain, now);
+        open_disks(domain, now);
         if (now < domain.pivots_at) continue;
         if (domain.seen.run_state == RunState::running && reaches(domain.mirror))
             switch_image(domain, domain.mirror);
         end_block_job(domain);
     }
     std::erase_if(examinations_, [&](const auto& one) {
-        if (now < std::max(one.second, stalls_until_)) return false;
-        examined_.emplace_back(one.first.number, faults_of(one.first, now));
+        if (now < std::max(one.ends, storage_.reads_at(one.files))) return false;
+        examined_.emplace_back(one.task.number, faults_of(one.task, now));
         return true;
     });
     for (auto job = jobs_.begin(); job != jobs_.end();) {
@@ -120,10 +132,11 @@ std::vector<vmguard::ActionResult> Hypervisor::work(Moment now, const Peers& pee
 /// Nothing: the job goes on. Otherwise why it failed; empty: it is done.
 std::optional<std::string> Hypervisor::advance(Job& job, Moment now, const Peers& peers) {
     const vmguard::ActionRequest& order = job.order;
-    if (now < no_quorum_until_ && job.task == Task::none &&
+    if (!job.defined.empty()) return await_disks(job, now);
+    if (!has_corosync_quorum(now) && job.task == Task::none &&
         (order.action == VmAction::start || order.action == VmAction::move)) {
-        job.due = std::min(no_quorum_known_, no_quorum_until_);
-        if (now < job.due) return std::nullopt;
+        job.due = now + slow_order_time;
+        if (!knows_of_lost_quorum(now)) return std::nullopt;
         if (order.action == VmAction::start) job.error_kind = ErrorKind::unanswered;
         // As vmguard/proxmox/move.cpp: only a lock forbids the restart.
         const Domain* domain = active_domain(order.uuid);
@@ -140,8 +153,10 @@ std::optional<std::string> Hypervisor::advance(Job& job, Moment now, const Peers
         case VmAction::abort_move:
         case VmAction::start: break;
         case VmAction::destroy:
-            if (now < stalls_until_ && domain.seen.run_state == RunState::running)
-                late_writers_.insert(order.uuid);
+            // librbd's requests end with its process.
+            if (disks_stall(domain.images, now) && executes(order.uuid) &&
+                !all_lie_on({ceph_storage}, domain.images))
+                late_writers_[order.uuid] = domain.images;
             note_harm(job, domain);
             end(domain);
             domain.seen.end = vmguard::ListedVm::End::destroyed;
@@ -157,7 +172,9 @@ std::optional<std::string> Hypervisor::advance(Job& job, Moment now, const Peers
             if (!domain.button_pressed ||
                 job.ordered - *domain.button_pressed > vmguard::shutdown_grace_default)
                 domain.button_pressed = job.ordered;
-            if (now < stalls_until_ || domain.guest.hung_since || domain.qemu_hang.has(now)) break;
+            if (disks_stall(domain.images, now) || domain.guest.hung_since ||
+                domain.qemu_hang.has(now))
+                break;
             note_harm(job, domain);
             end(domain);
             domain.seen.end = vmguard::ListedVm::End::shut_down;
@@ -169,7 +186,7 @@ std::optional<std::string> Hypervisor::advance(Job& job, Moment now, const Peers
             break;
         case VmAction::resume:
             if (!is_active(domain.seen.run_state)) return "domain is not running";
-            run(domain, storage_fails(now));
+            run(domain, now);
             break;
     }
     return "";
@@ -185,7 +202,7 @@ void Hypervisor::note_harm(const Job& job, const Domain& domain) {
 }
 
 /// As vmguard/libvirt/start.cpp: it overwrites no definition that the guard has not seen.
-std::string Hypervisor::start(Job& job, Moment now) {
+std::optional<std::string> Hypervisor::start(Job& job, Moment now) {
     const vmguard::ActionRequest& request = job.order;
     if (const auto known = domains_.find(request.uuid); known != domains_.end()) {
         if (is_active(known->second.seen.run_state)) return "";
@@ -194,10 +211,30 @@ std::string Hypervisor::start(Job& job, Moment now) {
             return "its definition has changed";
         }
     }
-    const auto find = [this](const domain::Source& source) { return identify(source.path); };
+    const auto find = [this](const domain::Source& source) { return identify(path_of(source)); };
     if (const auto error = wrong_disk(request, find)) return error->message;
     job.defined = request.definition;
-    return start(request.uuid, request.definition, now);
+    if (std::string error = start(request.uuid, request.definition, now); !error.empty())
+        return error;
+    return await_disks(job, now);
+}
+
+std::optional<std::string> Hypervisor::await_disks(Job& job, Moment now) const {
+    const Domain* domain = active_domain(job.order.uuid);
+    if (domain == nullptr) return "start failed: got timeout";
+    job.due = now + slow_order_time;
+    return domain->opens_disks_until ? std::nullopt : std::optional<std::string>("");
+}
+
+void Hypervisor::open_disks(Domain& domain, Moment now) const {
+    if (!domain.opens_disks_until) return;
+    if (now >= storage_.reads_at(domain.images)) {
+        domain.opens_disks_until.reset();
+        domain.guest.booted = now;
+        run(domain, now);
+    } else if (now >= *domain.opens_disks_until) {
+        end(domain);
+    }
 }
 
 std::string Hypervisor::start(const VmUuid& uuid, const std::string& xml, Moment now) {
@@ -208,9 +245,10 @@ std::string Hypervisor::start(const VmUuid& uuid, const std::string& xml, Moment
     if (const auto refusal = admit(Operation::prepare, domain, now)) return refusal->message;
     if (std::string error = lack(uuid); !error.empty()) return error;
     domain.seen.live = xml;
-    domain.guest.booted = now;
+    domain.seen.run_state = RunState::paused;
+    domain.opens_disks_until = now + start_timeout;
     launch(domain, now);
-    run(domain);
+    open_disks(domain, now);
     return "";
 }
 
@@ -223,6 +261,8 @@ void Hypervisor::end(Domain& domain, RunState as) {
     domain.has_migrated = false;
     domain.guest = {};
     domain.qemu_hang = {};
+    domain.is_blocklisted = false;
+    domain.opens_disks_until.reset();
     end_block_job(domain);
 }
 
@@ -236,7 +276,8 @@ std::optional<Error> Hypervisor::admit(Operation operation, const Domain& domain
                                        const Job* migration) {
     const std::uint64_t migration_epoch = migration == nullptr ? 0 : migration->order.epoch;
     for (const std::string& path : domain.images) {
-        if (!reaches(path) || storage_fails(now)) return Error{"cannot access " + path};
+        if (!reaches(path) || storage_fails(storage_of(path), now))
+            return Error{"cannot access " + path};
     }
     return hook_({.operation = operation,
                   .uuid = domain.seen.uuid,
@@ -247,8 +288,10 @@ std::optional<Error> Hypervisor::admit(Operation operation, const Domain& domain
                  now);
 }
 
-void Hypervisor::run(Domain& domain, bool storage_fails) const {
-    const bool is_stuck = storage_fails || all_lie_on(cut_, domain.images);
+void Hypervisor::run(Domain& domain, Moment now) const {
+    if (domain.opens_disks_until) return;
+    const bool is_stuck =
+        disks_fail(domain.images, now) || domain.is_blocklisted || all_lie_on(cut_, domain.images);
     domain.seen.run_state = is_stuck ? RunState::io_error : RunState::running;
     domain.has_migrated = false;
     domain.guest.resumes_at = end_of_time;
@@ -286,7 +329,7 @@ std::optional<std::string> Hypervisor::migrate(Job& job, Domain& domain, Moment 
     if (copy == peer->domains_.end() ||
         copy->second.seen.handover != vmguard::Handover{job.order.epoch, false})
         return "the copy is gone";
-    if (job.is_aborted || now < stalls_until_) {
+    if (job.is_aborted || disks_stall(domain.images, now)) {
         end(copy->second);
         return job.is_aborted ? "operation aborted" : "its disks cannot be flushed";
     }
@@ -321,6 +364,7 @@ std::string Hypervisor::receive(const Domain& source, const Job& job, Moment now
         if (const auto refusal = admit(operation, source, now, &job)) return refusal->message;
     }
     if (std::string error = lack(source.seen.uuid); !error.empty()) return error;
+    if (now < storage_.reads_at(source.images)) return "start failed: got timeout";
     Domain& copy = domains_[source.seen.uuid] = source;
     copy.seen.run_state = RunState::paused;
     copy.has_partial_memory = true;
@@ -377,39 +421,40 @@ domain::Identity Hypervisor::identify(const std::string& path) const {
     return {storage == local_storage ? Kind::local_file : Kind::shared, path, storage};
 }
 
-void Hypervisor::cut_off(const std::vector<std::string>& storages) {
+void Hypervisor::cut_off(const std::vector<std::string>& storages, Moment now) {
     cut_.insert(cut_.end(), storages.begin(), storages.end());
     for (auto& [uuid, domain] : domains_) {
-        if (domain.seen.run_state == RunState::running) run(domain);
+        for (const std::string& path : domain.images) {
+            if (is_active(domain.seen.run_state) && is_on_ceph(path) && !reaches(path))
+                domain.is_blocklisted = true;
+        }
+        if (domain.seen.run_state == RunState::running) run(domain, now);
     }
 }
 
-void Hypervisor::stall_storage(Moment now, Duration length) {
-    stalls_until_ = now + length;
-    note_storage_outage(now);
-}
-
-void Hypervisor::fail_storage(Moment now, Duration length) {
-    fails_until_ = now + length;
-    note_storage_outage(now);
+void Hypervisor::befall_storage(const Event& event, Moment now) {
+    storage_.befall(event, now);
     for (auto& [uuid, domain] : domains_) {
-        if (domain.seen.run_state == RunState::running) run(domain, true);
+        if (executes(uuid) && disks_fail(domain.images, now)) run(domain, now);
     }
 }
 
-/// No probe need notice a break that is shorter than a round.
-void Hypervisor::note_storage_outage(Moment now) {
-    const bool goes_on = storage_outage_.end != Moment{} &&
-                         now <= storage_outage_.end + 2 * vmguard::storage_probe_interval;
-    storage_outage_ = {goes_on ? storage_outage_.begin : now,
-                       std::max(stalls_until_, fails_until_)};
+bool Hypervisor::disks_fail(const Images& images, Moment now) const {
+    return std::ranges::any_of(
+        images, [&](const std::string& path) { return storage_fails(storage_of(path), now); });
+}
+
+bool Hypervisor::has_disks(const Images& images, Moment now) const {
+    return !disks_stall(images, now) && !disks_fail(images, now) &&
+           std::ranges::all_of(images, [this](const std::string& path) { return reaches(path); });
 }
 
 std::optional<domain::DiskRead> Hypervisor::read(const std::string& path, Moment now) const {
     using Outcome = domain::DiskRead::Outcome;
     if (storage_of(path) == local_storage || !reaches(path)) return domain::DiskRead{};
-    if (now < stalls_until_) return std::nullopt;
-    if (storage_fails(now)) return domain::DiskRead{Outcome::failed, "Input/output error"};
+    if (storage_.holds_reads(storage_of(path), now)) return std::nullopt;
+    if (storage_fails(storage_of(path), now))
+        return domain::DiskRead{Outcome::failed, "Input/output error"};
     return domain::DiskRead{Outcome::good};
 }
 
@@ -429,8 +474,12 @@ void Hypervisor::power_off() {
 }
 
 void Hypervisor::lose_quorum(Moment now, Duration length) {
-    no_quorum_known_ = now + pmxcfs_notices;
+    no_quorum_known_ = now + corosync_drop_time;
     no_quorum_until_ = now + length;
+}
+
+bool Hypervisor::knows_of_lost_quorum(Moment now) const {
+    return !corosync_.is_quorate || (is_corosync_cut(now) && now >= no_quorum_known_);
 }
 
 vmguard::Listing Hypervisor::list(Instant asked, Moment now) const {
@@ -441,12 +490,14 @@ vmguard::Listing Hypervisor::list(Instant asked, Moment now) const {
         listing.vms.emplace_back(domain.seen).is_silent = is_qemu_silent(uuid, now);
     // As vmguard/proxmox/lister.cpp: only the end of the task tells a departure from a crash.
     for (vmguard::ListedVm& vm : listing.vms) {
+        // libvirt's lister counts a domain that starts up as running.
+        if (domains_.at(vm.uuid).opens_disks_until) vm.run_state = RunState::running;
         vm.has_job = domains_.at(vm.uuid).guest.backup.has(now);
         vm.needs_co_owner = has_task(vm.uuid);
         if (vm.needs_co_owner)
             vm.is_halted = std::exchange(vm.run_state, RunState::running) != RunState::running;
     }
-    if (now >= no_quorum_known_ && now < no_quorum_until_) listing.start_blocker = no_quorum;
+    if (knows_of_lost_quorum(now)) listing.start_blocker = no_quorum;
     return listing;
 }
 

@@ -4,6 +4,9 @@
 // ask the hook first. No lock protects an image, so only Inquest keeps a VM from running twice.
 #pragma once
 
+#include "tests/sim/world/ceph_cluster.hpp"
+#include "tests/sim/world/corosync.hpp"
+#include "tests/sim/world/host_storage.hpp"
 #include "tests/sim/world/images.hpp"
 #include "tests/sim/world/moment.hpp"
 #include "tests/sim/world/timeline.hpp"
@@ -27,13 +30,6 @@ struct Harm {
     bool had_migrated = false;  ///< the guest had migrated in, and was not resumed yet
     Moment first_ordered{};     ///< of a power button that the guest could not obey; else `ordered`
     std::uint64_t migration_epoch = 0;  ///< with had_migrated: the epoch of its source
-};
-
-struct Period {
-    Moment begin{};
-    Moment end{};
-
-    bool has(Moment when) const { return when >= begin && when < end; }
 };
 
 /// The operating system in a domain. It migrates with the domain, and a start makes a new one.
@@ -70,6 +66,9 @@ class Hypervisor {
         Moment launched{};  ///< its process, by a start or a migration
         Period qemu_hang{};
         CheckRecord checks{};
+        bool is_blocklisted = false;  ///< Ceph has shut its process out for good
+        /// Its start waits for a storage that hangs, and fails then. It is paused meanwhile.
+        std::optional<Moment> opens_disks_until{};
     };
     /// Returns why the operation is refused; empty: it may go on.
     using Hook = std::function<std::optional<Error>(const vmguard::HookRequest&, Moment)>;
@@ -105,17 +104,20 @@ class Hypervisor {
     // Faults. Definitions, local images and storage cuts outlive the power.
     void power_off();
     void hang(Moment until) { hangs_until_ = until; }
-    /// As with io_uring: a guest that is destroyed meanwhile is gone at once, and its writes land
-    /// when the storage answers again.
-    void stall_storage(Moment now, Duration length);
-    /// Its guests pause at their next write, and none starts.
-    void fail_storage(Moment now, Duration length);
+    /// Takes a verb of is_of_storage(). Errors pause a guest. As with io_uring, a guest whose
+    /// writes are held is gone at once when it is destroyed, and they land when the storage answers
+    /// again.
+    void befall_storage(const Event& event, Moment now);
+    HostStorage& storage() { return storage_; }
+    const HostStorage& storage() const { return storage_; }
+    void see(CorosyncView view) { corosync_ = std::move(view); }
+    void see(CephView view) { ceph_ = std::move(view); }
     void set_uplink(bool is_up, Moment now);
     /// As Proxmox VE when corosync is cut: a start waits until pmxcfs notices, and then none
     /// begins.
     void lose_quorum(Moment now, Duration length);
     /// A guest that reaches none of its disks is paused; one that reaches any may run on.
-    void cut_off(const std::vector<std::string>& storages);
+    void cut_off(const std::vector<std::string>& storages, Moment now);
     void unfence() { cut_.clear(); }
     const std::vector<std::string>& cut() const { return cut_; }
 
@@ -157,15 +159,27 @@ class Hypervisor {
     bool reaches(const std::string& path) const;
     /// Does it hang, lack its quorum, or hold or fail writes?
     bool is_blocked(Moment now) const {
-        return hangs(now) || now < no_quorum_until_ || now < stalls_until_ || storage_fails(now);
+        return hangs(now) || !has_corosync_quorum(now) || storage_outage().has(now);
     }
-    /// The newest time in which its storage has stalled or failed without a break.
-    const Period& storage_outage() const { return storage_outage_; }
+    const Period& storage_outage() const { return storage_.outage(); }
     const Period& uplink_outage() const { return uplink_outage_; }
-    bool storage_fails(Moment now) const { return now < fails_until_; }
-    bool has_only_storage_errors(Moment now) const {
-        return storage_fails(now) && !hangs(now) && now >= no_quorum_until_ &&
-               now >= stalls_until_ && cut_.empty();
+    bool storage_stalls(std::string_view name, Moment now) const {
+        return storage_.holds_writes(name, now);
+    }
+    bool storage_fails(std::string_view name, Moment now) const {
+        return storage_.fails(name, now);
+    }
+    bool disks_stall(const Images& images, Moment now) const {
+        return now < storage_.writes_at(images);
+    }
+    bool disks_fail(const Images& images, Moment now) const;
+    /// Could a new process write all these images?
+    bool has_disks(const Images& images, Moment now) const;
+    const CephView& ceph() const { return ceph_; }
+    const CorosyncView& corosync() const { return corosync_; }
+    bool is_corosync_cut(Moment now) const { return now < no_quorum_until_; }
+    bool has_corosync_quorum(Moment now) const {
+        return !is_corosync_cut(now) && corosync_.can_write;
     }
     std::uint32_t memory_free_mib() const;
     /// Why it could not take that VM for want of memory or a bridge; empty: it could.
@@ -188,7 +202,16 @@ class Hypervisor {
         Task task = Task::none;
     };
 
-    std::string start(Job& job, Moment now);
+    struct OpenExamination {
+        vmguard::Tasks::Examination task;
+        Moment ends;
+        Images files{};  ///< it waits for them
+    };
+
+    std::optional<std::string> start(Job& job, Moment now);
+    std::optional<std::string> await_disks(Job& job, Moment now) const;
+    void open_disks(Domain& domain, Moment now) const;
+    bool knows_of_lost_quorum(Moment now) const;
     std::optional<std::string> advance(Job& job, Moment now, const Peers& peers);
     std::optional<std::string> migrate(Job& job, Domain& domain, Moment now, Hypervisor* peer);
     // hypervisor_proxmox.cpp
@@ -208,8 +231,7 @@ class Hypervisor {
                                Moment now, const Job* migration = nullptr);
     std::string why_busy(const VmUuid& uuid) const;
     void note_harm(const Job& job, const Domain& domain);
-    void run(Domain& domain, bool storage_fails = false) const;
-    void note_storage_outage(Moment now);
+    void run(Domain& domain, Moment now) const;
     void launch(Domain& domain, Moment now);
     bool is_responsive(const Domain& domain, Moment now) const;
 
@@ -218,17 +240,17 @@ class Hypervisor {
     std::vector<Job> jobs_;
     Images local_images_;
     std::vector<std::string> cut_;  ///< fence devices keep the machine from these storages
-    std::set<VmUuid> late_writers_;
+    std::map<VmUuid, Images> late_writers_;
     std::vector<Harm> harms_;
-    std::vector<std::pair<vmguard::Tasks::Examination, Moment>> examinations_;  ///< with their ends
+    std::vector<OpenExamination> examinations_;
     std::vector<std::pair<std::uint64_t, wire::Preflight>> examined_;
     std::optional<std::uint32_t> memory_mib_;
     std::map<VmUuid, Moment> service_fails_until_;
     int last_pid_ = 0;
     Duration migration_delay_{};
-    Moment stalls_until_{};
-    Moment fails_until_{};
-    Period storage_outage_;
+    HostStorage storage_;
+    CorosyncView corosync_;
+    CephView ceph_;
     Period uplink_outage_;
     Moment hangs_until_{};
     Moment no_quorum_known_{};

@@ -55,7 +55,7 @@ bool Hypervisor::service_fails(const VmUuid& uuid, Moment now) const {
 /// A guest whose storage stalls blocks on its next disk request.
 bool Hypervisor::is_responsive(const Domain& domain, Moment now) const {
     return executes(domain.seen.uuid) && !domain.qemu_hang.has(now) && !domain.guest.hung_since &&
-           !domain.guest.overload.has(now) && now >= stalls_until_;
+           !domain.guest.overload.has(now) && !disks_stall(domain.images, now);
 }
 
 /// The service needs its uplink, and file systems that are not frozen.
@@ -77,7 +77,11 @@ vmguard::GuestState Hypervisor::inspect(const VmUuid& uuid, Moment now) const {
         return {.is_busy = true};
     // The counters rise while the guest works, so the last moment of its work stands for them.
     Moment worked = guest.hung_since.value_or(now);
-    if (storage_outage_.has(now)) worked = std::min(worked, storage_outage_.begin);
+    for (const std::string& path : domain->images) {
+        const std::string name = storage_of(path);
+        if (storage_stalls(name, now) || storage_fails(name, now))
+            worked = std::min(worked, storage_.stalled_since(name));
+    }
     if (guest.is_paused_by_hand()) worked = guest.booted;
     return {.agent = !answers                ? Agent::silent
                      : guest.backup.has(now) ? Agent::frozen

@@ -57,11 +57,11 @@ std::optional<std::string> Hypervisor::run_task(Job& job, Domain& domain, Moment
         return "";
     }
     if (job.task == Task::has_moved_file) {
-        if (copy != nullptr) peer->run(*copy, peer->storage_fails(now));
+        if (copy != nullptr) peer->run(*copy, now);
         job.task = Task::ends;
         return std::nullopt;
     }
-    if (job.is_aborted || now < no_quorum_until_) {
+    if (job.is_aborted || !has_corosync_quorum(now)) {
         domain.seen.interrupted = job.task == Task::has_halted && is_active(domain.seen.run_state);
         job.cause = FailedMove::Cause::cancelled;
         return "migration aborted";
@@ -74,7 +74,7 @@ std::optional<std::string> Hypervisor::run_task(Job& job, Domain& domain, Moment
     if (!is_reached) return "cannot connect to " + job.order.to;
     if (job.task == Task::asks_hook) return start_copy(job, domain, now, *peer);
     if (copy == nullptr) return "the copy is gone";
-    if (!executes(job.order.uuid) || domain.qemu_hang.has(now) || now < stalls_until_) {
+    if (!executes(job.order.uuid) || domain.qemu_hang.has(now) || disks_stall(domain.images, now)) {
         end(*copy);
         return "online migrate failure";
     }

@@ -13,8 +13,10 @@ namespace inquest::sim {
 namespace {
 
 std::string_view folder_of(std::string_view storage) {
-    if (storage == san_storage) return "/san/";
-    return storage == nas_storage ? "/nas/" : "/local/";
+    for (const SharedStorage& shared : shared_storages) {
+        if (storage == shared.name) return shared.folder;
+    }
+    return "/local/";
 }
 
 std::string disk_text(std::size_t number, std::string_view path, std::string_view mirror) {
@@ -22,9 +24,11 @@ std::string disk_text(std::size_t number, std::string_view path, std::string_vie
         mirror.empty()
             ? ""
             : fmt::format("<mirror type='file' job='copy'><source file='{}'/></mirror>", mirror);
+    const bool is_rbd = is_on_ceph(path);
     return fmt::format(
-        "<disk type='file' device='disk'><source file='{}'/>{}<target dev='vd{}'/></disk>", path,
-        job, static_cast<char>('a' + number));
+        "<disk type='{}' device='disk'><source {}='{}'/>{}<target dev='vd{}'/></disk>",
+        is_rbd ? "network" : "file", is_rbd ? "protocol='rbd' name" : "file", path, job,
+        static_cast<char>('a' + number));
 }
 
 }  // namespace
@@ -34,10 +38,16 @@ std::string image_path(std::string_view storage, std::string_view name) {
 }
 
 std::string storage_of(std::string_view path) {
-    for (const char* storage : {san_storage, nas_storage}) {
-        if (path.starts_with(folder_of(storage))) return storage;
+    for (const SharedStorage& shared : shared_storages) {
+        if (path.starts_with(shared.folder)) return shared.name;
     }
     return local_storage;
+}
+
+bool is_on_ceph(std::string_view path) { return storage_of(path) == ceph_storage; }
+
+const std::string& path_of(const domain::Source& source) {
+    return source.kind == domain::Source::Kind::network ? source.name : source.path;
 }
 
 bool are_disks_fenced(const std::vector<std::string>& storages, std::string_view path) {
@@ -64,7 +74,7 @@ std::string domain_text(const VmUuid& uuid, std::string_view name, const Images&
 
 Images images_of(std::string_view xml) {
     Images images;
-    for (const domain::Disk& disk : domain::disks_of(xml)) images.push_back(disk.source.path);
+    for (const domain::Disk& disk : domain::disks_of(xml)) images.push_back(path_of(disk.source));
     return images;
 }
 

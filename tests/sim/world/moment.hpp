@@ -22,4 +22,11 @@ using Moment = WorldClock::time_point;
 inline constexpr Moment dawn{};
 inline constexpr Moment end_of_time = Moment::max();
 
+struct Period {
+    Moment begin{};
+    Moment end{};
+
+    bool has(Moment when) const { return when >= begin && when < end; }
+};
+
 }  // namespace inquest::sim

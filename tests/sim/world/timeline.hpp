@@ -31,18 +31,21 @@ enum class Verb : std::uint8_t {
     corosync_cut,  ///< its hypervisor has no quorum for a while: guests run on and end, none starts
     libvirt_hang,  ///< its hypervisor answers nothing for a while: guests run on, none starts or
                    ///< ends
-    storage_stall,   ///< its storage holds writes for a while, also those of a QEMU that ends
-    storage_errors,  ///< its storage fails each read and write for a while
-    uplink,          ///< whether the bridge of its guests leads out of the machine
-    migration_slow,  ///< each live migration from it takes so much longer
-    multipath,       ///< its disks are multipath devices
-    proxmox,         ///< its hypervisor migrates as Proxmox VE does
-    invite,          ///< a machine is known as a member that may join
-    join,            ///< a machine is made bare, invited where it is not, and begins to take part
-    leave,           ///< a member asks for its own removal
-    remove,          ///< a member is one no more
-    reset,           ///< all that a machine knows of its cluster is gone: it is a bare one
-    rekey,           ///< a new key for all
+    storage_stall,         ///< its storage holds writes for a while, also those of a QEMU that ends
+    storage_errors,        ///< its storage fails each read and write for a while
+    storage_holds_writes,  ///< its storage answers reads, and holds writes for a while
+    stuck_read,            ///< one read of its probes hangs for a while, and all others pass
+    ceph_stop,             ///< its monitor and its OSDs are stopped for a while
+    uplink,                ///< whether the bridge of its guests leads out of the machine
+    migration_slow,        ///< each live migration from it takes so much longer
+    multipath,             ///< its disks are multipath devices
+    proxmox,               ///< its hypervisor migrates as Proxmox VE does
+    invite,                ///< a machine is known as a member that may join
+    join,    ///< a machine is made bare, invited where it is not, and begins to take part
+    leave,   ///< a member asks for its own removal
+    remove,  ///< a member is one no more
+    reset,   ///< all that a machine knows of its cluster is gone: it is a bare one
+    rekey,   ///< a new key for all
     maintenance,
     arm,
     disarm,
@@ -67,6 +70,10 @@ enum class Verb : std::uint8_t {
     backup,                ///< a backup freezes its file systems for a while
     virsh_suspend,         ///< a person pauses it for a while
     qm_stop,               ///< a person presses Stop in Proxmox VE
+    qm_start,              ///< ... or Start
+    qm_lock,               ///< a task of Proxmox VE locks the VM for a while
+    qm_unlock,             ///< a person runs `qm unlock`
+    container,             ///< the guest is a container
     virsh_start,           ///< a person starts a VM on a node, past Inquest
     snapshot,              ///< a running VM goes on in an overlay
     pivot,                 ///< a block job moves a disk of a running VM
@@ -140,7 +147,8 @@ struct Event {
     std::vector<std::size_t>
         vms{};         ///< guarded VMs, counted from 1: of a question or a person's wish
     std::string word;  ///< of expect and never: what is said; of maintenance: on, off; of a fence:
-                       ///< the device, empty: all; of pivot: shared, local
+                       ///< the device, empty: all; of pivot: shared, local; of a storage fault: the
+                       ///< storage, empty: all
     std::optional<std::size_t> observer;  ///< of expect; nothing: everybody else
     /// Of vm-guard: each value as a person types it, by the option's name without its dashes.
     std::map<std::string, std::string> options{};
@@ -157,6 +165,12 @@ constexpr bool is_of_link(Verb verb) {
     return verb == Verb::cut || verb == Verb::filter_beats || verb == Verb::filter_bus ||
            verb == Verb::loss || verb == Verb::delay || verb == Verb::duplicate ||
            verb == Verb::reorder || verb == Verb::corrupt || verb == Verb::mtu;
+}
+
+/// Is it a fault of a host's shared storages, or of one of them?
+constexpr bool is_of_storage(Verb verb) {
+    return verb == Verb::storage_stall || verb == Verb::storage_errors ||
+           verb == Verb::storage_holds_writes || verb == Verb::stuck_read;
 }
 
 constexpr bool is_of_vms(Verb verb) {

@@ -1,5 +1,6 @@
 // The guarded VMs of a world. vm1 has its disk on the storage `san`, vm2 on `nas`, vm3 one on each,
-// and so on in turn. Every host has room for all of them, until a timeline says otherwise.
+// and so on in turn. With Ceph four of five have their disk there; vm4 has a second one on `nas`,
+// and vm5 its only one. Every host has room for all of them, until a timeline says otherwise.
 #pragma once
 
 #include "heartbeat/core/cluster/vm_state.hpp"
@@ -8,6 +9,7 @@
 
 #include <cstddef>
 #include <string>
+#include <string_view>
 
 namespace inquest::sim {
 
@@ -27,6 +29,7 @@ constexpr std::uint32_t first_boot_tag(std::size_t place) {
 /// So many VMs, wanted running. Each belongs to the first boot of its machine, the first VM to that
 /// of the first machine and so on, all over again behind the last; those of machines that are
 /// `absent` belong to nobody.
-GuardedVms founded_vms(std::size_t count, const ClusterConfig& machines, const Nodes& absent);
+GuardedVms founded_vms(std::size_t count, const ClusterConfig& machines, const Nodes& absent,
+                       std::string_view main_storage);
 
 }  // namespace inquest::sim

@@ -51,6 +51,7 @@ World::World(Setup setup, std::vector<Watcher*> watchers)
     constexpr std::size_t actions_of_a_busy_step = 64;
     actions_.reserve(actions_of_a_busy_step);
     begin_hosts();
+    if (setup_.ceph) begin_ceph();
     if (setup_.with_clients) put(Due::Kind::command, dawn + clients_.pause());
 }
 
@@ -58,8 +59,9 @@ void World::begin_hosts() {
     const AgreedKey key = keys_.draw({});
     Nodes absent = setup_.outside;
     absent.insert(absent.end(), setup_.absent.begin(), setup_.absent.end());
-    founded_ =
-        founding(setup_.cluster, setup_.outside, key, founded_vms(vms(), setup_.cluster, absent));
+    founded_ = founding(
+        setup_.cluster, setup_.outside, key,
+        founded_vms(vms(), setup_.cluster, absent, setup_.ceph ? ceph_storage : san_storage));
     founded_.level = setup_.level;
     const ClusterState& state = founded_;
     const Papers papers{.cluster = configuration(state), .keys = {key}, .keys_index = state.index};
@@ -180,6 +182,7 @@ void World::take(const Due& due) {
         case Due::Kind::written:
             if (due.what == hosts_[due.host].scribe().disk().life()) look_at_disk(due.host);
             break;
+        case Due::Kind::platform: step_platform(); break;
         case Due::Kind::command: ask_for_something(); break;
         case Due::Kind::errands:
             errands_due_ = false;

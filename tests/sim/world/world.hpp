@@ -6,7 +6,9 @@
 
 #include "heartbeat/core/settings/config.hpp"
 #include "tests/sim/world/bus.hpp"
+#include "tests/sim/world/ceph_cluster.hpp"
 #include "tests/sim/world/clients.hpp"
+#include "tests/sim/world/corosync.hpp"
 #include "tests/sim/world/errand.hpp"
 #include "tests/sim/world/event_queue.hpp"
 #include "tests/sim/world/fence_yard.hpp"
@@ -42,6 +44,7 @@ class World {
         Level level = supported_level;  ///< of the ledger, and of each program until its `upgrade`
         bool with_clients = true;       ///< clients.hpp
         std::optional<Bond> bond{};
+        std::optional<PathId> ceph{};  ///< the path of a Ceph on the machines
     };
 
     struct Counts {
@@ -76,6 +79,10 @@ class World {
     const Post::Counts& post() const { return post_.counts(); }
     const Bus& bus() const { return bus_; }
     const FenceYard& fences() const { return fences_; }
+    /// Each is nullptr in a world that has none.
+    const Corosync* corosync() const { return corosync_ ? &*corosync_ : nullptr; }
+    const CephCluster* ceph() const { return ceph_ ? &*ceph_ : nullptr; }
+    bool has_stale_watch(const VmUuid& vm) const { return ceph_ && ceph_->has_stale_watch(vm); }
     /// What all ledgers begin with.
     const ClusterState& founded() const { return founded_; }
     /// Guarded VMs are vm1 to this one.
@@ -151,6 +158,15 @@ class World {
     void follow_bond(std::size_t place);
     void hold(const HeldBeat& beat);
     void release_held_beats();
+
+    // corosync and Ceph (world_platform.cpp).
+    void begin_ceph();
+    void befall_platform(const Event& event);
+    void leave_platform(std::size_t place);
+    void step_platform();
+    void follow_platform();
+    void follow_corosync(Corosync& rings, const HostSet& living);
+    void follow_ceph(CephCluster& servers, std::size_t place);
 
     // What is agreed (world_agreement.cpp).
     void deliver(std::size_t host, PathId path, Bus::Parcel parcel);
@@ -252,6 +268,8 @@ class World {
     std::vector<FormerMachine> formers_;
     std::size_t images_made_ = 0;
     FenceYard fences_;
+    std::optional<Corosync> corosync_;
+    std::optional<CephCluster> ceph_;
     std::vector<StorageWork> storage_works_;
     PoisonPills poison_pills_;
     std::vector<bool> stays_off_;  ///< [place]: a fence device took its power

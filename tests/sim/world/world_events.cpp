@@ -50,6 +50,7 @@ void World::carry_out(const Event& event) {
         network_.apply(event);
         for (const std::size_t host : event.nodes) apply_to(event, host);
         update_links();
+        befall_platform(event);
     }
     for (Watcher* watcher : watchers_) watcher->happened(*this, event);
     if (is_errand(event.verb)) begin_errand(event);
@@ -126,12 +127,12 @@ void World::apply_to(const Event& event, std::size_t place) {
             if (Guard* guard = host.guard()) guard->hypervisor().lose_quorum(now_, event.length);
             break;
         case Verb::storage_stall:
-            if (Guard* guard = host.guard()) guard->hypervisor().stall_storage(now_, event.length);
-            arm_guard(place);
-            break;
         case Verb::storage_errors:
-            if (Guard* guard = host.guard()) guard->hypervisor().fail_storage(now_, event.length);
+        case Verb::storage_holds_writes:
+        case Verb::stuck_read:
+            if (Guard* guard = host.guard()) guard->hypervisor().befall_storage(event, now_);
             tell_of_hypervisor(place);
+            arm_guard(place);
             break;
         case Verb::uplink:
             if (Guard* guard = host.guard())
@@ -211,6 +212,11 @@ void World::apply_to(const Event& event, std::size_t place) {
         case Verb::virsh_suspend:
         case Verb::qm_migrate:
         case Verb::qm_stop:
+        case Verb::qm_start:
+        case Verb::qm_lock:
+        case Verb::qm_unlock:
+        case Verb::container:
+        case Verb::ceph_stop:
         case Verb::virsh_start:
         case Verb::snapshot:
         case Verb::pivot:
@@ -315,6 +321,7 @@ void World::look_at_watchdog(std::size_t place) {
 void World::finish_shutdown(std::size_t place) {
     const Host::Shutdown then = hosts_[place].shutdown();
     if (then == Host::Shutdown::none) return;
+    if (hosts_[place].is_up(now_)) leave_platform(place);
     befall(place, Verb::power_off);
     if (then == Host::Shutdown::reboot)
         put(Due::Kind::boot, now_ + boot_delay, place, hosts_[place].run());

@@ -95,8 +95,8 @@ void World::mend_bond(std::size_t place) {
     put(Due::Kind::leg, now_ + std::chrono::milliseconds(1), place, 0, leg);
 }
 
-/// The storage is Ceph on the nodes' disks: it answers a host that exchanges full-size frames with
-/// a majority, and loss only slows it down. The guests need a way to any other host's port.
+/// The storages `san` and `nas` answer a host that exchanges full-size frames with
+/// a majority, and loss only slows them down. The guests need a way to any other host's port.
 void World::follow_bond(std::size_t place) {
     Guard* guard = hosts_[place].guard();
     if (!setup_.bond || guard == nullptr) return;
@@ -119,8 +119,8 @@ void World::follow_bond(std::size_t place) {
     const BondState was = hosts_[place].exchange_bond(is);
     if (was.has_uplink != is.has_uplink) guard->hypervisor().set_uplink(is.has_uplink, now_);
     if (was.has_storage == is.has_storage) return;
-    constexpr Duration beyond_any_run = std::chrono::hours(48);
-    guard->hypervisor().stall_storage(now_, is.has_storage ? Duration::zero() : beyond_any_run);
+    for (const char* storage : {san_storage, nas_storage})
+        guard->hypervisor().storage().set_served(storage, is.has_storage, now_);
     arm_guard(place);
 }
 

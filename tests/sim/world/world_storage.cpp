@@ -18,9 +18,9 @@ bool World::is_cut(std::size_t place, const FenceDevice& device) const {
 
 /// The machine keeps its power, and every storage that the device does not cover.
 void World::cut_storage(std::size_t place, const FenceDevice& device) {
-    if (Guard* guard = hosts_[place].guard()) guard->hypervisor().cut_off(device.covers);
+    if (Guard* guard = hosts_[place].guard()) guard->hypervisor().cut_off(device.covers, now_);
     for (const FormerMachine& former : formers_) {
-        if (former.place == place) former.guard->hypervisor().cut_off(device.covers);
+        if (former.place == place) former.guard->hypervisor().cut_off(device.covers, now_);
     }
     tell_of_hypervisor(place);
 }

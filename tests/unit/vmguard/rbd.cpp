@@ -1,7 +1,7 @@
 // Guests on RBD: Ceph's vetoes, and guests that it has shut out.
 #include "tests/unit/vmguard/worlds.hpp"
 #include "vmguard/ceph/caps_schedule.hpp"
-#include "vmguard/ceph/image_state.hpp"
+#include "vmguard/ceph/rules/image_state.hpp"
 
 #include <doctest/doctest.h>
 

@@ -1,4 +1,4 @@
-#include "vmguard/ceph/image_state.hpp"
+#include "vmguard/ceph/rules/image_state.hpp"
 
 #include <algorithm>
 

@@ -1,0 +1,22 @@
+// What a guard reports of the RBD images of all guarded VMs, and how often it asks. Pure.
+#pragma once
+
+#include "heartbeat/wire/local/guard_line.hpp"
+#include "vmguard/ceph/rules/image_state.hpp"
+
+#include <chrono>
+#include <vector>
+
+namespace inquest::ceph {
+
+/// Ceph's monitors need up to 15 s to elect a leader.
+inline constexpr Duration answer_timeout = std::chrono::seconds(20);
+
+/// `owners` has the VM of each image.
+std::vector<wire::VmFault> image_faults(const std::vector<ImageState>& images,
+                                        const std::vector<VmUuid>& owners);
+
+/// The time from an examination that has found these faults to the next one.
+Duration examination_pause(const std::vector<wire::VmFault>& faults);
+
+}  // namespace inquest::ceph
