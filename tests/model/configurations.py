@@ -39,6 +39,7 @@ LEVELS = Model("levels.pml", "levels.pml", "goal of levels")
 POWER_ON = Model("power_on.pml", "power_on.pml", "goal of power-on")
 WRONG_DEVICE = Model("wrong_device.pml", "wrong_device.pml", "goal of wrong-device")
 SUCCESSOR = Model("successor.pml", "successor.pml", "goal of successor")
+UNBEGUN = Model("unbegun.pml", "unbegun.pml", "goal of unbegun")
 RESTORED = Model("restored.pml", "restored.pml", "goal of restored")
 HANDOVER = Model("handover.pml", "handover.pml", "goal of handover")
 REQUESTS = Model("requests.pml", "requests.pml", "goal of requests")
@@ -105,6 +106,12 @@ CONFIGURATIONS = (
         "a member that is only cut off is removed, and a successor unfences itself",
         (),
         model=SUCCESSOR,
+    ),
+    Configuration(
+        "unbegun",
+        "an owner that cannot start a guest releases it; its guard restarts",
+        (),
+        model=UNBEGUN,
     ),
     Configuration(
         "restored",
@@ -468,6 +475,12 @@ DROPPED = (
             "successor", "DROP_INVITATION_ENDS_POWER", ONE_GUEST),
     Dropped("successor-has-booted", "the same hardware is a proof without a reboot",
             "successor", "DROP_SUCCESSOR_HAS_BOOTED", ONE_GUEST),
+    Dropped("start-is-recorded", "only the running guard knows of its start",
+            "unbegun", "DROP_START_IS_RECORDED", ONE_GUEST),
+    Dropped("permit-is-a-beginning", "X releases a guest that may still migrate in",
+            "unbegun", "DROP_PERMIT_IS_A_BEGINNING", ONE_GUEST),
+    Dropped("doubt-is-a-beginning", "a new guard releases before its first listing",
+            "unbegun", "DROP_DOUBT_IS_A_BEGINNING", ONE_GUEST),
     Dropped("restored-hears-all", "a copy asks only a majority, itself included",
             "restored", "DROP_RESTORED_HEARS_ALL", ONE_GUEST),
     Dropped("restored-knows-log", "a copy votes by its own log",
