@@ -7,6 +7,7 @@
 #include "heartbeat/core/cluster/vm_options.hpp"
 #include "heartbeat/guests/host_findings.hpp"
 #include "heartbeat/guests/service_report.hpp"
+#include "heartbeat/placement/remedy.hpp"
 #include "heartbeat/placement/scheduler.hpp"
 #include "heartbeat/placement/start_order.hpp"
 
@@ -119,17 +120,35 @@ wire::MoveParameters move_parameters(const ClusterState& state, const GuardedVm&
     return parameters;
 }
 
-/// Only a person's move may cost a VM its uplink, or one from a host that cannot keep the VM.
-void protect_uplink(const GuardedVm& vm, const placement::Scheduler& scheduler,
-                    wire::MoveParameters& move) {
-    const bool is_named = vm.move.cause == MoveCause::request && !vm.move.is_drain;
-    const auto loses = [&](MemberId node) { return scheduler.would_lose_uplink(vm, node); };
-    if (is_named || vm.move.cause == MoveCause::storage || !loses(vm.destination)) return;
-    const placement::Host* source = scheduler.host(vm.owner->member);
-    if (source == nullptr || source->resources.evacuates) return;
-    move.destination = wire::DestinationState::unfit;
-    move.obstacle = "has lost an uplink of the VM";
-    move.must_abort = true;
+/// A destination may lose what the VM needs at any time before the switchover.
+void recheck_destination(const GuardedVm& vm, const placement::Scheduler& scheduler,
+                         wire::MoveParameters& move) {
+    if (std::string why = placement::why_not_arrive(scheduler, vm); !why.empty()) {
+        move.destination = wire::DestinationState::unfit;
+        move.obstacle = std::move(why);
+        move.must_abort = true;
+    } else if (move.destination == wire::DestinationState::ready &&
+               placement::is_destination_in_doubt(scheduler, vm)) {
+        move.destination = wire::DestinationState::unconfirmed;
+        move.obstacle = "gets no answer from a disk of the VM";
+    }
+}
+
+/// False if the owner's report shows that it runs all its VMs, this one too.
+bool may_await_start(const GuardedVm& vm, const placement::Hosts& hosts) {
+    const auto owner = std::ranges::find(hosts, vm.owner->member, &placement::Host::member);
+    return owner == hosts.end() || owner->resources.starting > 0 ||
+           owner->resources.as_of < vm.owner->index;
+}
+
+/// For a VM that leaves, only a node to which it can migrate counts.
+std::string next_node_name(const ClusterState& state, const GuardedVm& vm,
+                           const placement::Scheduler& scheduler) {
+    const AgreedMember* next = state.member(placement::next_node(scheduler, vm));
+    if (next == nullptr || state.level < 3) return "";
+    const bool restarts =
+        vm.destination != no_member_id && !scheduler.restart_reason(vm, next->id).empty();
+    return restarts ? "" : next->name;
 }
 
 wire::MigratedIn migrated_in(const GuardedVm& vm, const ThisBoot& here) {
@@ -267,17 +286,20 @@ wire::DesiredState desired_state_of(const ClusterState& state, const ThisBoot& h
         .storage_timeout = recovery_policy(state).storage_timeout,
         .is_armed = state.armed == Armed::yes};
     const std::set<VmUuid> doubted = doubted_vms(state, here.self, hosts);
-    std::optional<placement::Scheduler> scheduler;  // only a move needs it
+    std::optional<placement::Scheduler> scheduler;  // only a start or a move needs it
     for (const GuardedVm& vm : state.vms.list) {
         wire::DesiredVm& one = desired.vms.emplace_back(desired_vm_of(state, vm, here));
         one.digest = digests.of(vm);
         one.is_disk_doubted = doubted.contains(vm.uuid);
-        if (one.goal != wire::VmGoal::leave) continue;
+        const bool starts = one.goal == wire::VmGoal::run && may_await_start(vm, hosts);
+        if (one.goal != wire::VmGoal::leave && !starts) continue;
         if (!scheduler) scheduler.emplace(state, hosts);
+        one.next_node = next_node_name(state, vm, *scheduler);
+        if (starts) continue;
         const AgreedMember* destination = state.member(vm.destination);
         one.to_node = destination == nullptr ? "" : destination->name;
         one.move = move_parameters(state, vm, *scheduler, hosts);
-        protect_uplink(vm, *scheduler, one.move);
+        recheck_destination(vm, *scheduler, one.move);
     }
     excuse_health_checks(state, hosts, desired);
     for (const AgreedMember& member : state.members) {

@@ -77,6 +77,14 @@ void add_storage_facts(const ServiceFacts& facts, FactList& list) {
     for (const VmUuid& vm : facts.status.readable) list.add(Fact::storage_readable, vm);
 }
 
+void add_unreadable_disks(const ClusterState& state, const ServiceFacts& facts, FactList& list) {
+    for (const wire::DiskFault& fault : facts.status.unreadable) {
+        list.add_fault(Fact::storage_doubtful, fault.vm, fault.storage, fault.why);
+        if (state.level >= 4 && fault.state != wire::DiskFault::State::doubtful)
+            list.add_fault(Fact::storage_unreadable, fault.vm, fault.storage, fault.why);
+    }
+}
+
 /// The VMs of which every card is known to lead nowhere.
 std::set<VmUuid> unreachable_vms(const wire::Preflight& preflight, const Uplinks& uplinks) {
     std::set<VmUuid> all, reached;
@@ -145,6 +153,7 @@ void add_service_report(const ClusterState& state, MemberId self, const ServiceF
     add_starts(facts, report);
     FactList list;
     add_storage_facts(facts, list);
+    add_unreadable_disks(state, facts, list);
     add_uplink_facts(state, self, facts, list);
     add_order_facts(state, facts, list);
     placement::Findings findings = list.findings();

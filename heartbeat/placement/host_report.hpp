@@ -39,6 +39,8 @@ struct Finding {
         is_running,  ///< for at least `number` seconds
         is_healthy,
         unreachable,  ///< the VM runs here, and none of its cards leads out; from level 4 on
+        /// As storage_failed or storage_hung, of a VM that has not begun here; from level 4 on.
+        storage_unreadable,
     };
     Kind kind = Kind::missing;
     std::string text{};  ///< for display, without the names of the host and of the VMs
@@ -49,7 +51,7 @@ struct Finding {
 
     friend auto operator<=>(const Finding&, const Finding&) = default;
 };
-inline constexpr std::size_t finding_kinds = 17;
+inline constexpr std::size_t finding_kinds = 18;
 /// With these limits a finding fits one datagram. More VMs take several findings.
 inline constexpr std::size_t finding_text_bytes_max = 200;
 inline constexpr std::size_t finding_vms_max = 48;

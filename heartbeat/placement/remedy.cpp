@@ -1,5 +1,6 @@
 #include "heartbeat/placement/remedy.hpp"
 
+#include "heartbeat/core/cluster/move_rules.hpp"
 #include "heartbeat/core/cluster/vm_rules.hpp"
 
 #include <fmt/format.h>
@@ -34,6 +35,41 @@ std::string why_not_migrate(const ClusterState& state, const Scheduler& schedule
             return fmt::format("{} has lost {}", state.member(end)->name, lost->text);
     }
     return "";
+}
+
+bool is_destination_in_doubt(const Scheduler& scheduler, const GuardedVm& vm) {
+    return scheduler.finding(vm.destination, vm, Finding::Kind::storage_doubtful) != nullptr &&
+           scheduler.finding(vm.owner->member, vm, Finding::Kind::storage_doubtful) == nullptr;
+}
+
+std::string why_not_arrive(const Scheduler& scheduler, const GuardedVm& vm) {
+    const Finding* lost = scheduler.finding(vm.destination, vm, Finding::Kind::storage_unreadable);
+    if (lost != nullptr && is_destination_in_doubt(scheduler, vm)) return "has lost " + lost->text;
+    // A person may send a VM to a node without its uplink, and a VM needs its disks more.
+    const bool is_named = vm.move.cause == MoveCause::request && !vm.move.is_drain;
+    const bool lacks_uplink =
+        vm.move.cause == MoveCause::network
+            ? scheduler.finding(vm.destination, vm, Finding::Kind::no_uplink) != nullptr
+            : scheduler.would_lose_uplink(vm, vm.destination);
+    const Host* source = scheduler.host(vm.owner->member);
+    if (!lacks_uplink || is_named || vm.move.cause == MoveCause::storage || source == nullptr)
+        return "";
+    // A host that shuts down gives this destination up only for a better one.
+    if (source->resources.evacuates) {
+        const MemberId next = next_node(scheduler, vm);
+        if (next == no_member_id || !scheduler.is_sound_for(vm, next) || failure_rank(vm, next) > 0)
+            return "";
+    }
+    return "has lost an uplink of the VM";
+}
+
+MemberId next_node(const Scheduler& scheduler, const GuardedVm& vm) {
+    std::vector<MemberId> nodes = scheduler.destinations(vm);
+    std::erase_if(nodes, [&](MemberId node) {
+        return node == vm.destination ||
+               scheduler.finding(node, vm, Finding::Kind::storage_doubtful) != nullptr;
+    });
+    return scheduler.best(vm, nodes);
 }
 
 }  // namespace inquest::placement

@@ -22,4 +22,14 @@ std::vector<MemberId> readers_of(const ClusterState& state, const Scheduler& sch
 std::string why_not_migrate(const ClusterState& state, const Scheduler& scheduler,
                             const GuardedVm& vm, MemberId to);
 
+/// True if the VM's disks are late on its destination, and not on its owner too.
+bool is_destination_in_doubt(const Scheduler& scheduler, const GuardedVm& vm);
+
+/// Judges the destination of an owned VM's move. The text follows that node's name.
+std::string why_not_arrive(const Scheduler& scheduler, const GuardedVm& vm);
+
+/// The node that would get the VM if its owner gave up its start or its present move;
+/// `no_member_id` if no other node fits and has its disks.
+MemberId next_node(const Scheduler& scheduler, const GuardedVm& vm);
+
 }  // namespace inquest::placement

@@ -1,5 +1,6 @@
 #include "heartbeat/placement/scheduler.hpp"
 
+#include "heartbeat/core/cluster/move_rules.hpp"
 #include "heartbeat/core/cluster/service_options.hpp"
 #include "heartbeat/core/cluster/vm_rules.hpp"
 
@@ -24,6 +25,7 @@ std::optional<Kind> obstacle_of(Finding::Kind kind) {
         case Finding::Kind::storage_doubtful:
         case Finding::Kind::storage_failed:
         case Finding::Kind::storage_hung:
+        case Finding::Kind::storage_unreadable:
         case Finding::Kind::no_uplink:
         case Finding::Kind::storage_readable:
         case Finding::Kind::has_uplink:
@@ -38,6 +40,15 @@ bool has_failed_to_start(const GuardedVm& vm, MemberId member) {
     return std::ranges::any_of(vm.failures, [&](const VmFailure& failure) {
         return failure.member == member && is_failed_start(failure.what);
     });
+}
+
+/// After a failed move the nodes that could take the guest unharmed have their turns.
+std::tuple<bool, bool, std::ptrdiff_t> rank_after_failed_move(const Scheduler& scheduler,
+                                                              const GuardedVm& vm,
+                                                              MemberId member) {
+    if (!vm.owner || (!vm.failed_move && vm.failed_targets.empty())) return {};
+    return {!scheduler.would_lose_uplink(vm, member), scheduler.restart_reason(vm, member).empty(),
+            -failure_rank(vm, member)};
 }
 
 bool is_owner(const ClusterState& state, const GuardedVm& vm, MemberId member) {
@@ -270,6 +281,7 @@ Obstacles Scheduler::obstacles(const GuardedVm& vm, MemberId member) const {
 bool Scheduler::is_sound_for(const GuardedVm& vm, MemberId member) const {
     const auto load = loads_.find(member);
     return load != loads_.end() && !load->second.has_lost_storage &&
+           finding(member, vm, Finding::Kind::storage_unreadable) == nullptr &&
            finding(member, vm, Finding::Kind::no_uplink) == nullptr;
 }
 
@@ -303,9 +315,11 @@ std::pair<std::int64_t, bool> Scheduler::affinity(const GuardedVm& vm, MemberId 
 MemberId Scheduler::best(const GuardedVm& vm, const std::vector<MemberId>& candidates) const {
     const std::vector<MemberId> prefer = service_options(vm.settings).prefer;
     const auto rank = [&](MemberId member) {
-        return std::make_tuple(member == vm.destination, !has_failed_to_start(vm, member),
-                               is_sound_for(vm, member), restart_reason(vm, member).empty(),
-                               affinity(vm, member),
+        return std::make_tuple(member == vm.destination,
+                               finding(member, vm, Finding::Kind::storage_doubtful) == nullptr,
+                               rank_after_failed_move(*this, vm, member),
+                               !has_failed_to_start(vm, member), is_sound_for(vm, member),
+                               restart_reason(vm, member).empty(), affinity(vm, member),
                                -static_cast<std::int64_t>(spread_conflicts(vm, member)),
                                prefer.end() - std::ranges::find(prefer, member),
                                loads_.at(member).vcpus >= vm.settings.vcpus,

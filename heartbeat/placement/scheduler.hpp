@@ -67,8 +67,9 @@ class Scheduler {
     bool fits(const GuardedVm& vm, MemberId member, Purpose purpose) const {
         return first_block(obstacles(vm, member), purpose) == nullptr;
     }
-    /// Ranks by the requested node, no failed start, working storage and network, live migration,
-    /// the wishes --together, --spread and --prefer, free processors, and free memory.
+    /// Ranks by the requested node, disks that answer, no failed move, no failed start, working
+    /// storage and network, live migration, the wishes --together, --spread and --prefer, free
+    /// processors, and free memory.
     /// Returns `no_member_id` if there are no candidates.
     MemberId best(const GuardedVm& vm, const std::vector<MemberId>& candidates) const;
     /// The nodes other than its owner's that fit.

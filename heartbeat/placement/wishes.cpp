@@ -1,5 +1,6 @@
 #include "heartbeat/placement/wishes.hpp"
 
+#include "heartbeat/core/cluster/move_rules.hpp"
 #include "heartbeat/core/cluster/power_on_rules.hpp"
 #include "heartbeat/core/cluster/recovery_rules.hpp"
 #include "heartbeat/core/cluster/service_options.hpp"
@@ -19,6 +20,26 @@ using Party = std::vector<const GuardedVm*>;
 std::ptrdiff_t preference_of(const GuardedVm& vm, MemberId member) {
     const std::vector<MemberId> prefer = service_options(vm.settings).prefer;
     return std::ranges::find(prefer, member) - prefer.begin();
+}
+
+std::vector<MemberId> preferred_to(const GuardedVm& vm, MemberId owner) {
+    std::vector<MemberId> prefer = service_options(vm.settings).prefer;
+    prefer.erase(std::ranges::find(prefer, owner), prefer.end());
+    return prefer;
+}
+
+/// The targets that a VM of the party has failed to reach go to the end.
+std::vector<MemberId> failed_last(const std::vector<MemberId>& targets, const Party& party) {
+    std::multimap<std::ptrdiff_t, MemberId> ranked;
+    for (const MemberId target : targets) {
+        std::ptrdiff_t rank = 0;
+        for (const GuardedVm* vm : party) rank = std::max(rank, failure_rank(*vm, target));
+        ranked.emplace(rank, target);
+    }
+    std::vector<MemberId> ordered;
+    ordered.reserve(ranked.size());
+    for (const auto& [rank, target] : ranked) ordered.push_back(target);
+    return ordered;
 }
 
 bool fails_back(const GuardedVm& vm) {
@@ -56,9 +77,13 @@ class WishPlanner {
         const MemberId lead = party.front()->owner->member;
         if (std::ranges::all_of(party, [&](const auto* vm) { return vm->owner->member == lead; }))
             return failback(party, lead);
+        std::vector<MemberId> places;
         for (const GuardedVm* vm : party) {
-            if (auto move = gather(party, vm->owner->member, MoveCause::affinity)) return move;
+            places.push_back(vm->owner->member);
             if (vm->is_placed_by_hand) break;
+        }
+        for (const MemberId to : failed_last(places, party)) {
+            if (auto move = gather(party, to, MoveCause::affinity)) return move;
         }
         return std::nullopt;
     }
@@ -73,8 +98,7 @@ class WishPlanner {
         if (std::ranges::any_of(party, &GuardedVm::is_placed_by_hand)) return std::nullopt;
         for (const GuardedVm* vm : party) {
             if (!fails_back(*vm)) continue;
-            for (const MemberId to : service_options(vm->settings).prefer) {
-                if (to == owner) break;
+            for (const MemberId to : failed_last(preferred_to(*vm, owner), party)) {
                 const bool suits_all = std::ranges::all_of(party, [&](const GuardedVm* other) {
                     return !fails_back(*other) ||
                            preference_of(*other, to) <= preference_of(*other, owner);

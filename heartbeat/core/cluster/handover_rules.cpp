@@ -24,7 +24,7 @@ void renew_ownership(const ClusterState& state, GuardedVm& vm) {
 /// After a recall the owner's guard decides whether it tries the move again.
 void drop_co_owner(const ClusterState& state, GuardedVm& vm) {
     if (!vm.co_owner->is_recalled && is_co_owner(vm, vm.destination))
-        end_move(vm, FailedMove::Cause::error, "its destination was lost");
+        end_move(state, vm, FailedMove::Cause::error, "its destination was lost");
     renew_ownership(state, vm);
 }
 

@@ -3,11 +3,24 @@
 #include "heartbeat/core/cluster/unguard_rules.hpp"
 #include "heartbeat/core/cluster/vm_rules.hpp"
 
+#include <algorithm>
 #include <utility>
 
 namespace inquest {
 
-void end_move(GuardedVm& vm, FailedMove::Cause cause, std::string why) {
+std::ptrdiff_t failure_rank(const GuardedVm& vm, MemberId target) {
+    const auto found = std::ranges::find(vm.failed_targets, target);
+    if (found != vm.failed_targets.end()) return found - vm.failed_targets.begin() + 1;
+    const bool is_last = vm.failed_move && vm.failed_move->to == target &&
+                         vm.failed_move->cause != FailedMove::Cause::cancelled;
+    return is_last ? 1 : 0;
+}
+
+void end_move(const ClusterState& state, GuardedVm& vm, FailedMove::Cause cause, std::string why) {
+    std::erase_if(vm.failed_targets, [&](MemberId target) {
+        return target == vm.destination || state.member(target) == nullptr;
+    });
+    if (state.level >= 4 && !vm.move.is_cancelled) vm.failed_targets.push_back(vm.destination);
     vm.failed_move = FailedMove{std::exchange(vm.destination, no_member_id), cause, std::move(why)};
     vm.move = {};
     if (vm.home == vm.owner->member) vm.home = no_member_id;
@@ -38,7 +51,7 @@ EntryRefusal fail_move(ClusterState& state, const VmMoveFailed& entry) {
     if (entry.why.size() > vm_failure_why_bytes_max) return EntryRefusal::malformed;
     if (vm->destination == no_member_id || vm->move.index != entry.move)
         return EntryRefusal::already;
-    end_move(*vm, entry.cause, entry.why);
+    end_move(state, *vm, entry.cause, entry.why);
     return EntryRefusal::none;
 }
 
@@ -56,7 +69,7 @@ void end_moves_to(ClusterState& state, const AgreedMember& member) {
     for (GuardedVm& vm : state.vms.list) {
         if (vm.destination != member.id) continue;
         if (state.level >= 3 && vm.owner)
-            end_move(vm, FailedMove::Cause::error, member.name + " was lost");
+            end_move(state, vm, FailedMove::Cause::error, member.name + " was lost");
         vm.destination = no_member_id;
     }
 }

@@ -13,7 +13,11 @@ bool is_move_under_way(const ClusterState& state, const GuardedVm& vm);
 /// Applies a new request to the running move. Pre: is_move_under_way().
 EntryRefusal change_move(GuardedVm& vm, const VmTargetSet& entry);
 /// The VM stays where it is. Pre: it has an owner.
-void end_move(GuardedVm& vm, FailedMove::Cause cause, std::string why);
+void end_move(const ClusterState& state, GuardedVm& vm, FailedMove::Cause cause, std::string why);
+
+/// 0 if no move from the VM's owner has failed to reach that node; otherwise higher for a later
+/// failure. Below level 4 the ledger knows only the last one.
+std::ptrdiff_t failure_rank(const GuardedVm& vm, MemberId target);
 EntryRefusal fail_move(ClusterState& state, const VmMoveFailed& entry);
 /// The member has lost the copies that had migrated to it, so no VM waits for it.
 void forget_migrations_to(ClusterState& state, MemberId member);

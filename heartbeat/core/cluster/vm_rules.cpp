@@ -192,6 +192,7 @@ void begin_ownership(const ClusterState& state, GuardedVm& vm, const VmOwner& bo
     vm.destination = no_member_id;
     vm.move = {};
     vm.failed_move.reset();
+    vm.failed_targets.clear();
     if (vm.home == id) vm.home = no_member_id;
 }
 

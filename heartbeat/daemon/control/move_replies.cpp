@@ -1,6 +1,7 @@
 #include "heartbeat/daemon/control/move_replies.hpp"
 
 #include "heartbeat/core/cluster/handover_rules.hpp"
+#include "heartbeat/core/cluster/move_rules.hpp"
 #include "heartbeat/core/cluster/unguard_rules.hpp"
 #include "heartbeat/core/settings/text_format.hpp"
 #include "heartbeat/daemon/control/vm_replies.hpp"
@@ -48,13 +49,15 @@ ordered_json moves(const ClusterState& state, const std::vector<placement::Move>
         const GuardedVm& vm = *state.vms.vm(move.vm);
         const bool is_under_way = may_be_migrating(state, vm);
         const MemberId to = is_under_way ? vm.destination : move.to;
-        all.push_back({{"uuid", wire::uuid_text(vm.uuid)},
-                       {"vm", vm.name},
-                       {"from", guests::name_of(state, move.from)},
-                       {"to", to == no_member_id ? "" : guests::name_of(state, to)},
-                       {"restart_reason", is_under_way ? "" : move.restart_reason},
-                       {"under_way", is_under_way},
-                       {"stays_for_uplink", move.stays_for_uplink}});
+        all.push_back(
+            {{"uuid", wire::uuid_text(vm.uuid)},
+             {"vm", vm.name},
+             {"from", guests::name_of(state, move.from)},
+             {"to", to == no_member_id ? "" : guests::name_of(state, to)},
+             {"restart_reason", is_under_way ? "" : move.restart_reason},
+             {"under_way", is_under_way},
+             {"stays_for_uplink", move.stays_for_uplink},
+             {"was_cancelled", vm.failed_move && failure_rank(vm, vm.failed_move->to) == 0}});
     }
     return all;
 }

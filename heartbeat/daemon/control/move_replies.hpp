@@ -17,7 +17,7 @@ LongReply fit_reply(const ReplyContext& context, const std::string& vm, const st
 ///
 ///     {"drain":[MOVE],"return":[MOVE],"arriving":["db"]}
 ///     MOVE: {"uuid":..,"vm":"web","from":"n1","to":"n2","restart_reason":"","under_way":false,
-///            "stays_for_uplink":false}
+///            "stays_for_uplink":false,"was_cancelled":false}
 LongReply drain_reply(const ReplyContext& context, const std::string& node);
 
 }  // namespace inquest::daemon

@@ -201,6 +201,8 @@ void fields(Pack& pack, typename Pack::template Of<GuardedVm>& vm) {
         fields(pack, co_owner.boot);
         pack.word(co_owner.is_recalled, truth_values);
     });
+    if (pack.level() >= 4)
+        pack.list(vm.failed_targets, members_max, [&](auto& member) { pack.number(member); });
     if (pack.level() >= 4) progress_field(pack, vm.progress);
 }
 

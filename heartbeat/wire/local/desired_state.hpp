@@ -114,6 +114,8 @@ struct DesiredVm {
     bool lacks_uplink = false;  ///< on this node, so a check over the network proves nothing
     bool is_disk_doubted = false;  ///< by its owner, so this node reads each of its disks
     Sharing sharing = Sharing::none;
+    /// The node that would get it if this one gave up its start or its move; empty: none.
+    std::string next_node{};
     /// For a person: why `health_timeout` is zero. Empty: no restart is left.
     std::string health_excuse{};
 

@@ -143,6 +143,7 @@ void fields(Pack& pack, typename Pack::template Of<DesiredVm>& vm) {
     pack.word(vm.lacks_uplink, truth_values);
     pack.word(vm.is_disk_doubted, truth_values);
     pack.word(vm.sharing, sharing_stages);
+    if (pack.level() >= 3) pack.text(vm.next_node, name_bytes_max);
     if (pack.level() >= 3) pack.text(vm.health_excuse, guard_why_bytes_max);
 }
 
@@ -274,7 +275,9 @@ void fields(Pack& pack, typename Pack::template Of<GuardStatus>& status) {
         pack.number(report.move);
         pack.text(report.task, vm_failure_why_bytes_max);
     });
-    if (pack.level() >= 3) pack.word(status.error_kind, word_count<HostError>());
+    if (pack.level() < 3) return;
+    pack.word(status.error_kind, word_count<HostError>());
+    pack.list(status.unreadable, guarded_vms_max, [&](auto& fault) { fields(pack, fault); });
 }
 
 template <typename Pack>

@@ -60,9 +60,11 @@ GuardStatus fitting(GuardStatus status, std::uint8_t level) {
     }
     for (MoveEnd& end : status.moves) fit(end.why, vm_failure_why_bytes_max);
     for (HandoverReport& report : status.handovers) fit(report.task, vm_failure_why_bytes_max);
-    for (DiskFault& fault : status.disk_faults) {
-        fit(fault.storage, storage_name_bytes_max);
-        fit(fault.why, guard_why_bytes_max);
+    for (auto* faults : {&status.disk_faults, &status.unreadable}) {
+        for (DiskFault& fault : *faults) {
+            fit(fault.storage, storage_name_bytes_max);
+            fit(fault.why, guard_why_bytes_max);
+        }
     }
     if (level < 2) {
         std::erase_if(status.failures,

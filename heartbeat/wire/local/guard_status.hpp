@@ -109,6 +109,8 @@ struct GuardStatus {  // NOLINT(clang-analyzer-optin.performance.Padding): one f
     std::uint16_t unguarded_vms = 0;  ///< that run here
     std::vector<HandoverReport> handovers{};
     HostError error_kind = HostError::none;
+    /// As `disk_faults`, for the VMs that have not begun on this node. They call for no recovery.
+    std::vector<DiskFault> unreadable{};
 
     friend bool operator==(const GuardStatus&, const GuardStatus&) = default;
 };
