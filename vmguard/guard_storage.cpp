@@ -35,7 +35,8 @@ wire::VmLookupResult answer_to(const DriverTraits& format, const Enrollment& enr
 void Guard::ask_storage(const Tasks& tasks) {
     for (const domain::Source& source : tasks.sources) {
         const std::string name = domain::text_of(source);
-        lanes_.take(name.substr(0, name.rfind('/')), [this, source] {
+        const std::string folder = name.substr(0, name.rfind('/'));
+        lanes_.take(fmt::format("{} {}", folder, tasks.source_generation), [this, source] {
             return [this, source, identity = sure_identity(source)] {
                 reconciler_.identified(source, identity, read_clocks());
                 act_soon();

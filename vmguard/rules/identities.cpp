@@ -33,6 +33,16 @@ std::vector<domain::Source> Identities::due(Instant now) {
     return std::exchange(due_, {});
 }
 
+void Identities::repeat_questions(const domain::ProbedDisk& disk) {
+    const std::string folder = disk.name.substr(0, disk.name.rfind('/') + 1);
+    for (auto& [source, entry] : entries_) {
+        const bool is_there =
+            source.path.starts_with(disk.storage + "/") ||
+            (disk.is_on_san ? source.path == disk.name : source.path.starts_with(folder));
+        if (is_there && std::exchange(entry.is_asked, false)) ++generation_;
+    }
+}
+
 void Identities::take(const domain::Source& source, const domain::Identity& identity, Instant now) {
     entries_[source] = {.identity = identity, .answered = now, .needed = now};
 }

@@ -3,6 +3,7 @@
 #pragma once
 
 #include "heartbeat/base/time.hpp"
+#include "vmguard/domain/disk_read.hpp"
 #include "vmguard/domain/identity.hpp"
 
 #include <chrono>
@@ -29,6 +30,10 @@ class Identities {
     /// The sources to identify now. Each is asked for once at a time.
     std::vector<domain::Source> due(Instant now);
     void take(const domain::Source& source, const domain::Identity& identity, Instant now);
+    /// The storage of that disk has ended its silence, and the open questions about it may still
+    /// never end. They become due again, in a new generation.
+    void repeat_questions(const domain::ProbedDisk& disk);
+    unsigned generation() const { return generation_; }
 
  private:
     struct Entry {
@@ -39,6 +44,7 @@ class Identities {
     };
     std::map<domain::Source, Entry> entries_;
     std::vector<domain::Source> due_;
+    unsigned generation_ = 0;
 };
 
 }  // namespace inquest::vmguard

@@ -96,6 +96,7 @@ void Reconciler::follow_disks(Instant now, Tasks& tasks) {
             disk_report_.reached.push_back(question.key());
     }
     tasks.sources = identities_.due(now);
+    tasks.source_generation = identities_.generation();
 }
 
 void Reconciler::claim_disks(Instant now, Tasks& tasks) {

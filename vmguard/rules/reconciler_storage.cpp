@@ -41,8 +41,9 @@ void Reconciler::located(const VmUuid& uuid, std::vector<domain::ProbedDisk> dis
 
 void Reconciler::read_disk(const domain::DiskProbe& probe, const domain::DiskRead& result,
                            const Clocks& now) {
-    for (const VmUuid& uuid : storage_probes_.take(probe, result, now.now))
-        examinations_.note_return(uuid, now.now);
+    const std::vector<VmUuid> returned = storage_probes_.take(probe, result, now.now);
+    if (!returned.empty()) identities_.repeat_questions(probe.disk);
+    for (const VmUuid& uuid : returned) examinations_.note_return(uuid, now.now);
 }
 
 void Reconciler::counted_writes(const VmUuid& uuid, const domain::WriteCounts& counts) {

@@ -96,9 +96,14 @@ bool StorageProbes::Storage::take(const domain::DiskRead& result, Instant asked,
     return since.has_value();
 }
 
-bool StorageProbes::Storage::has_failed_read() const {
-    const auto last = disks.find(turn);
-    return last != disks.end() && last->second.last.outcome == ReadOutcome::failed;
+Instant StorageProbes::Storage::doubted_since(Instant now) const {
+    Instant since = never;
+    for (const auto& [place, disk] : disks) {
+        if (disk.is_in_doubt(now))
+            since = std::min(
+                since, disk.is_late(now) ? now - disk.silence(now) : disk.bad_since.value_or(now));
+    }
+    return since;
 }
 
 void StorageProbes::step(const std::vector<const LocalVm*>& vms, Duration timeout, Instant now,
@@ -187,9 +192,8 @@ void StorageProbes::read_afresh(Storage& storage, Duration timeout, Instant now,
 }
 
 void StorageProbes::read_storages(Duration timeout, Instant now, Tasks& tasks) {
-    const auto is_in_doubt = [&](const auto& one) { return one.second.is_in_doubt(now); };
     for (auto& [name, storage] : storages_) {
-        if (std::ranges::none_of(storage.disks, is_in_doubt)) storage.written.reset();
+        if (storage.doubted_since(now) == never) storage.written.reset();
         if (storage.has_late_read(now)) interrupt_evidence(storage.good_since, now);
         read_afresh(storage, timeout, now, tasks);
         read_in_turn(storage, now, tasks);
@@ -198,20 +202,25 @@ void StorageProbes::read_storages(Duration timeout, Instant now, Tasks& tasks) {
 
 void StorageProbes::read_suspects(const std::vector<const LocalVm*>& vms, Instant now,
                                   Tasks& tasks) {
-    std::set<std::string> failing;
-    for (const auto& [name, storage] : storages_) {
-        if (storage.has_late_read(now) || storage.has_failed_read()) failing.insert(name);
-    }
+    std::map<std::string, Instant> doubted;
+    for (const auto& [name, storage] : storages_) doubted[name] = storage.doubted_since(now);
+    // One good read clears a disk of its storage's trouble.
+    const auto is_unclear = [&](const domain::ProbedDisk& place) {
+        const Instant since = doubted.at(place.storage);
+        return since != never && (find(place)->began < since || find(place)->is_in_doubt(now));
+    };
     const auto is_suspect = [&](const domain::ProbedDisk& place) {
-        return failing.contains(place.storage) || find(place)->bad_since;
+        return doubted.at(place.storage) != never || find(place)->bad_since;
     };
     for (const LocalVm* vm : vms) {
         const std::vector<domain::ProbedDisk>& disks = vms_.at(vm->uuid).disks;
-        const bool is_due = is_ours(*vm->desired)
-                                ? has_io_error(*vm) || std::ranges::any_of(disks, is_suspect)
-                                : vm->desired->is_disk_doubted;
+        const bool are_due =
+            is_ours(*vm->desired)
+                ? has_io_error(*vm) || std::ranges::any_of(disks, is_suspect)
+                : vm->desired->is_disk_doubted || std::ranges::any_of(disks, is_unclear);
+        if (!are_due) continue;
         for (const domain::ProbedDisk& place : disks) {
-            if (is_due && find(place)->open.empty()) begin_read(place, now, tasks);
+            if (find(place)->open.empty()) begin_read(place, now, tasks);
         }
     }
 }

@@ -2,7 +2,9 @@
 //
 // Each storage gets one read in each round, of its disks in turn. While a storage fails, the disks
 // of this node's own VMs on it are read in each round too; so are the disks that their owner
-// doubts. A read that hangs is followed by a few fresh ones, and the first that succeeds ends the
+// doubts. Its other disks are read until they answer.
+//
+// A read that hangs is followed by a few fresh ones, and the first that succeeds ends the
 // hang. While a guest completes writes to a disk that this node cannot read, the guest is right.
 #pragma once
 
@@ -36,7 +38,7 @@ class StorageProbes {
                              Instant now);
     void counted(const VmUuid& vm, const domain::WriteCounts& counts);
 
-    /// The worst fault among the VM's disks.
+    /// The worst fault among the VM's disks, whoever owns it.
     std::optional<wire::DiskFault> fault_of(const LocalVm& vm, Duration timeout, Instant now) const;
     /// The names of the storages of its disks, for a person.
     std::string storage_of(const VmUuid& vm) const;
@@ -81,7 +83,8 @@ class StorageProbes {
         std::optional<Instant> written{};  ///< a guest has since written to a disk that is in doubt
 
         bool has_late_read(Instant now) const;
-        bool has_failed_read() const;
+        /// The beginning of the oldest read that is late or has failed; `never` without one.
+        Instant doubted_since(Instant now) const;
         /// Takes an answer that was owed since `asked`. True: it has ended a silence.
         bool take(const domain::DiskRead& result, Instant asked, Instant now);
     };

@@ -42,6 +42,7 @@ struct Tasks {
     std::vector<wire::DefinitionProposal> proposals;           ///< for inquestd
     std::vector<Probe> probes;                                 ///< answered by `probed`
     std::vector<domain::Source> sources;                       ///< answered by `identified`
+    unsigned source_generation = 0;  ///< `sources` must not wait behind those of an earlier one
     /// The definition of VMs whose firmware state is to be saved; answered by `saved`.
     std::map<VmUuid, std::string> saves;
     /// The definition of VMs that Ceph may have shut out; answered by `checked_images`.
