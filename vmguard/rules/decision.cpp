@@ -187,7 +187,7 @@ Duration shutdown_timeout(const LocalVm& vm, const HostContext& host) {
 
 std::optional<Instant> evicted_since(const LocalVm& vm, const HostContext& host) {
     if (!host.shutdown_began) return std::nullopt;
-    return std::max(*host.shutdown_began, vm.owned_since);
+    return std::max({*host.shutdown_began, vm.owned_since, vm.last_try_ended});
 }
 
 Decision decide(const LocalVm& vm, const HostContext& host, const VmContext& context) {

@@ -83,6 +83,8 @@ struct Decision {
     bool check_images = false;             ///< check whether Ceph has blocklisted it
     Instant recheck_at = never;            ///< the guard decides again then, even without an event
     wire::VmReason reason = wire::VmReason::other;
+    /// It has not begun, `why` keeps this node from starting it, and another node can run it.
+    bool is_obstructed = false;
 };
 
 Decision decide(const LocalVm& vm, const HostContext& host, const VmContext& context = {});

@@ -28,6 +28,8 @@ constexpr Duration restart_report_age_max = std::chrono::milliseconds(2500);
 constexpr Duration destination_lost_after = std::chrono::seconds(8);
 /// The switchover pause normally takes under a second. After this time the VM shows as paused.
 constexpr Duration switchover_time_max = std::chrono::seconds(3);
+/// A guest with nothing to flush can migrate from a lost storage. It gets this long for that.
+constexpr Duration diskless_migration_max = std::chrono::seconds(10);
 /// Below cluster level 3 the ledger cannot record a failed move, so the guard retries it.
 constexpr Duration move_retry_interval = std::chrono::seconds(30);
 
@@ -97,6 +99,10 @@ std::optional<MoveError> reason_to_abort(const LocalVm& vm, const phase::Migrati
     // After a late abort the guest would stay paused until its co-owner has released it.
     if (desired.move.must_abort && !(vm.is_shared() && may_be_switching_over(vm)))
         return MoveError{Cause::error, desired.to_node + " " + desired.move.obstacle};
+    // QEMU 7.2 crashes on an abort while its switchover waits for a disk.
+    if (vm.disk_fault && vm.disk_fault->state != wire::DiskFault::State::doubtful &&
+        host.now >= after(migrating.began, diskless_migration_max) && !may_be_switching_over(vm))
+        return MoveError{Cause::cancelled, "its node has lost " + vm.disk_fault->storage};
     // Only inquestd reports on the destination, so its absence aborts nothing.
     if (desired.move.destination == Destination::silent &&
         desired.move.report_age >= destination_lost_after)
@@ -105,9 +111,20 @@ std::optional<MoveError> reason_to_abort(const LocalVm& vm, const phase::Migrati
     return std::nullopt;
 }
 
-/// A machine that shuts down cannot keep the VM, and stops it.
+/// True if a machine that shuts down has another node to try. inquestd plans that move as soon as
+/// the ledger has the failure of this one.
+bool has_next_destination(const LocalVm& vm, const HostContext& host) {
+    const wire::DesiredVm& desired = *vm.desired;
+    const auto is_new = [&](const std::string& node) {
+        return std::ranges::count(vm.tried_nodes, node) == 0;
+    };
+    return host.shutdown_began && is_new(desired.to_node) && is_new(desired.next_node) &&
+           std::ranges::count(host.ready_peers, desired.next_node, &wire::MigrationPeer::node) > 0;
+}
+
+/// A machine that shuts down cannot keep the VM, and stops it after the last destination.
 Decision give_up(const LocalVm& vm, const HostContext& host, MoveError error) {
-    if (host.shutdown_began) return stop(vm, host, error.why);
+    if (host.shutdown_began && !has_next_destination(vm, host)) return stop(vm, host, error.why);
     Decision decision = no_action(vm, "its move has failed: " + error.why);
     decision.event = event::MoveGivenUp{std::move(error), host.now};
     return decision;
@@ -222,7 +239,10 @@ Decision begin_move(const LocalVm& vm, const HostContext& host, const VmContext&
 Decision after_failure(const LocalVm& vm, const phase::MoveFailed& failed,
                        const HostContext& host) {
     const wire::MoveParameters& parameters = vm.desired->move;
-    if (failed.is_final && host.shutdown_began) return stop(vm, host, failed.error.why);
+    const bool awaits_next =
+        has_next_destination(vm, host) && host.now < after(failed.when, evacuation_timeout_max);
+    if (failed.is_final && host.shutdown_began && !awaits_next)
+        return stop(vm, host, failed.error.why);
     if (failed.is_final) {
         Decision decision = report(vm, host, failed.error);
         if (!parameters.can_report_failure && host.now >= after(failed.when, move_retry_interval))
@@ -237,7 +257,8 @@ Decision after_failure(const LocalVm& vm, const phase::MoveFailed& failed,
     if (auto waits =
             await_destination(vm, host, failed.when, after(failed.when, delay), failed.error.why))
         return *waits;
-    return failed.tries < migration_tries ? migrate(vm, host)
+    if (failed.tries < migration_tries) return migrate(vm, host);
+    return has_next_destination(vm, host) ? give_up(vm, host, failed.error)
                                           : restart(vm, host, failed.when, failed.error);
 }
 

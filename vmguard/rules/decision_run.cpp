@@ -82,6 +82,20 @@ std::string veto_reason(const SignOfLife& found, const LocalVm& vm, const HostCo
     return lock_reason(context.lock_wait, host.now - vm.owned_since);
 }
 
+bool may_pass_on(const LocalVm& vm) {
+    return !vm.desired->next_node.empty() && !may_have_begun(vm);
+}
+
+/// Holds back a first start that could hang, since only a fence might then free the VM.
+std::optional<Decision> avoid_hanging_start(const LocalVm& vm, const HostContext& host) {
+    if (may_have_begun(vm) || (host.is_responsive && !vm.disk_fault)) return std::nullopt;
+    const bool hangs = vm.disk_fault && vm.disk_fault->state == wire::DiskFault::State::hung;
+    if (!hangs && !may_pass_on(vm)) return std::nullopt;
+    return Decision{.why = vm.disk_fault ? vm.disk_fault->storage + " does not answer here"
+                                         : "the hypervisor is silent",
+                    .is_obstructed = may_pass_on(vm)};
+}
+
 /// Delays or vetoes the start until a probe finds no sign that the VM runs elsewhere. Returns
 /// nullopt if the start may proceed.
 std::optional<Decision> probe_first(const LocalVm& vm, const HostContext& host,
@@ -104,9 +118,13 @@ std::optional<Decision> probe_first(const LocalVm& vm, const HostContext& host,
                         .why = veto_reason(*probe.life, vm, host, context),
                         .probe = is_due,
                         .recheck_at = counts_until,
-                        .reason = probe.life->reason};
+                        .reason = probe.life->reason,
+                        .is_obstructed = probe.life->is_local && may_pass_on(vm)};
     if (is_due)
-        return Decision{.state = State::absent, .why = "it is about to start", .probe = true};
+        return Decision{.state = State::absent,
+                        .why = "it is about to start",
+                        .probe = true,
+                        .is_obstructed = may_pass_on(vm)};
     return std::nullopt;
 }
 
@@ -122,6 +140,7 @@ Decision start(const LocalVm& vm, const HostContext& host, const VmContext& cont
         return {.state = State::vetoed, .why = vm.blockers.second_writer};
     if (!vm.blockers.start.empty()) return {.state = State::absent, .why = vm.blockers.start};
     if (auto probing = probe_first(vm, host, context)) return *probing;
+    if (auto waits = avoid_hanging_start(vm, host)) return *waits;
     Decision decision{
         .state = State::absent, .why = "it is about to start", .fetch = !vm.has_definition()};
     if (!vm.is_recorded(RecordedState::started))
@@ -212,7 +231,8 @@ Decision run(const LocalVm& vm, const HostContext& host, const VmContext& contex
                 .why = "its memory was saved by hand; `inquest vm start` restores it"};
     if (host.hook == HookState::Status::failed || host.is_start_blocked) return release(vm);
     if (host.hook == HookState::Status::untested)
-        return {.state = State::absent, .why = wire::hook_unproven};
+        return {
+            .state = State::absent, .why = wire::hook_unproven, .is_obstructed = may_pass_on(vm)};
     const auto* waiting = vm.in<phase::Waiting>();
     const bool is_reverting =
         waiting != nullptr && waiting->reason == phase::Waiting::Reason::revert;

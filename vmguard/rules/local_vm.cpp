@@ -43,4 +43,12 @@ std::optional<VmAction> PendingActions::overdue(Instant now) const {
     return std::nullopt;
 }
 
+bool may_have_begun(const LocalVm& vm) {
+    const auto is_current = [&](const std::optional<VmRecord>& record) {
+        return record && record->ownership_index >= vm.desired->ownership_index;
+    };
+    return vm.might_be_active() || is_current(vm.record) || is_current(vm.pending_record) ||
+           vm.has_permitted_copy || vm.desired->migrated_in != wire::MigratedIn::no;
+}
+
 }  // namespace inquest::vmguard

@@ -82,6 +82,10 @@ struct LocalVm {
     Instant desired_since;                   ///< and of this goal, or of this move
     /// The last DesiredState that said so of its move's destination.
     Instant destination_was_ready;
+    /// The destinations that it has failed to reach since the machine began to shut down.
+    std::vector<std::string> tried_nodes;
+    Instant last_try_ended;
+    bool has_permitted_copy = false;  ///< a migration to this node may have created a process
     StartDefinition text;
     Blockers blockers;
 
@@ -159,6 +163,10 @@ constexpr bool is_ours(const wire::DesiredVm& desired) {
     return desired.goal == wire::VmGoal::run || desired.goal == wire::VmGoal::stop ||
            desired.goal == wire::VmGoal::leave;
 }
+
+/// False only if this node knows that no start, permit or incoming copy of the VM has existed under
+/// its ownership (tests/model/unbegun.pml). Pre: it has a desired state.
+bool may_have_begun(const LocalVm& vm);
 
 /// This boot is the VM's co-owner, and the guest may have arrived.
 constexpr bool may_inherit(const wire::DesiredVm& desired) {

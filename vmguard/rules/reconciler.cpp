@@ -45,6 +45,17 @@ wire::DesiredVm with_longest_timeout(wire::DesiredVm desired,
     return desired;
 }
 
+/// Notes what ends with the VM's present goal. `next` follows it.
+void end_goal(LocalVm& vm, const wire::DesiredVm& next,
+              const std::optional<Instant>& shutdown_began, Instant now) {
+    if (!vm.desired) return;
+    if (next.goal == wire::VmGoal::foreign || (is_ours(*vm.desired) && !is_ours(next)))
+        vm.has_permitted_copy = false;
+    if (!shutdown_began || vm.desired->goal != wire::VmGoal::leave) return;
+    vm.tried_nodes.push_back(vm.desired->to_node);
+    vm.last_try_ended = now;
+}
+
 std::string in_quotes(const std::string& why) {
     return why.empty() ? "" : fmt::format(" why=\"{}\"", why);
 }
@@ -162,6 +173,7 @@ void Reconciler::assign(const wire::DesiredVm& desired, const Clocks& now) {
         if (handover ? !handover->complete : was_awaited) vm.changed = now.now;
     }
     if (!vm.desired || !is_same_goal(*vm.desired, desired)) {
+        end_goal(vm, desired, shutdown_began_, now.now);
         vm.desired_since = now.now;
         // A move overrides a stop, as a start does.
         const bool overrides_stop = vm.desired && vm.desired->goal == wire::VmGoal::stop &&
@@ -271,6 +283,7 @@ Tasks Reconciler::step(const Clocks& now) {
         const bool was_migrating = entry.vm.pending.has(VmAction::move);
         const Decision decision = decide_on(entry, host);
         carry_out(entry, decision, now, tasks);
+        pass_on_if_obstructed(entry, decision, now);
         if (!was_migrating && entry.vm.pending.has(VmAction::move)) ++host.migrations;
         if (decision.recheck_at > now.now) next_ = std::min(next_, decision.recheck_at);
         log_state(entry, decision, tasks);

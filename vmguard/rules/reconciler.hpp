@@ -123,10 +123,11 @@ class Reconciler {
         Instant refused;  ///< when an action last failed; delays the retry
         Instant fetched;  ///< when a piece was asked for last
         Permit permit;
-        std::optional<Instant> forgotten;     ///< when the DesiredState stopped listing it
-        std::uint64_t finishing_unguard = 0;  ///< Unguarding::index of the pending request
-        std::uint64_t unguards_done = 0;      ///< and of the last one that has succeeded
-        std::optional<Instant> gone_since;    ///< from both the ledger and the hypervisor
+        std::optional<Instant> obstructed_since;  ///< as Decision::is_obstructed
+        std::optional<Instant> forgotten;         ///< when the DesiredState stopped listing it
+        std::uint64_t finishing_unguard = 0;      ///< Unguarding::index of the pending request
+        std::uint64_t unguards_done = 0;          ///< and of the last one that has succeeded
+        std::optional<Instant> gone_since;        ///< from both the ledger and the hypervisor
         HealthWatch health;
         std::optional<HealthCheck> health_check;  ///< that `health` watches
         std::optional<HealthShutdown> health_shutdown;
@@ -154,6 +155,7 @@ class Reconciler {
     void observe_end(Entry& entry, ListedVm::End end, const Clocks& now);
     void finish_start(Entry& entry, const ActionResult& result, const Clocks& now);
     void finish_move(Entry& entry, const ActionResult& result, const Clocks& now);
+    void pass_on_if_obstructed(Entry& entry, const Decision& decision, const Clocks& now);
     /// Reports the failure, and returns the wait before the next start.
     phase::Waiting fail(Entry& entry, VmFailure::What what, const std::string& why,
                         const Clocks& now);

@@ -24,6 +24,8 @@ constexpr Duration retry_last = 60s;
 constexpr Duration lock_asked_again = 5s;
 /// The ledger takes a VM away that lacks something here. This paces the tries until it does.
 constexpr Duration lack_tried_again = 10s;
+/// Within this time the other nodes notice a fault that they share with this one.
+constexpr Duration obstacle_patience = 8s;
 /// From the end of the old QEMU to the hook's question about the new one.
 constexpr Duration revert_takes = 5s;
 /// The same for a reboot. After that the guard starts the VM by itself.
@@ -242,6 +244,20 @@ phase::Waiting Reconciler::fail(Entry& entry, What what, const std::string& why,
     const std::string shown = what == What::crashed && why.empty() ? "it ended by itself" : why;
     return {Reason::failure, driver_->cause_in(shown, wire::guard_why_bytes_max),
             after(now.now, pause)};
+}
+
+/// The VM leaves as after a start that lacked something: the ledger's record of that makes the
+/// guard release it, and sends it to another node.
+void Reconciler::pass_on_if_obstructed(Entry& entry, const Decision& decision, const Clocks& now) {
+    LocalVm& vm = entry.vm;
+    if (!decision.is_obstructed || !vm.in<phase::Stopped>()) return entry.obstructed_since.reset();
+    if (!entry.obstructed_since) entry.obstructed_since = now.now;
+    if (now.now < after(*entry.obstructed_since, obstacle_patience)) return;
+    const bool is_unanswered = decision.probe && decision.state != wire::VmState::vetoed;
+    const std::string why = is_unanswered ? "its storage does not answer here" : decision.why;
+    examinations_.rest(vm.uuid, why, now.now);
+    vm.apply(event::StartRequested{});
+    vm.apply(event::StartFailed{fail(entry, What::missing_prerequisite, why, now)});
 }
 
 // ---- Results ------------------------------------------------------------------------------------

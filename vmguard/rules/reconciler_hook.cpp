@@ -82,6 +82,7 @@ std::optional<Error> Reconciler::answer(const HookRequest& request, const Clocks
             if (!has_daemon_) return Error{"inquestd does not run here"};
             if (!is_desired || !is_awaited_migration(request, *found->second.vm.desired))
                 return Error{"only inquest vm move migrates it"};
+            found->second.vm.has_permitted_copy = true;
             found->second.permit =
                 Permit(Permit::Operation::incoming_migration,
                        found->second.vm.desired->ownership_index, now.now, request.nonce);

@@ -19,6 +19,7 @@ namespace inquest::vmguard {
 struct SignOfLife {
     std::string text;
     wire::VmReason reason = wire::VmReason::other;
+    bool is_local = false;  ///< this node cannot ask the storage, and another one may
 };
 
 /// The probe before a start, which checks whether the guest answers elsewhere.
