@@ -194,6 +194,16 @@ TEST_CASE("no crash: an examination that hangs is a finding, until a later one h
     CHECK_FALSE(node.finds(Fault::no_answer));
 }
 
+TEST_CASE("no crash: an examination that never ends is followed by another") {
+    Owner node;
+    node.faults.reset();
+    node.wait(25s);
+    REQUIRE(node.finds(Fault::no_answer));
+    node.faults.emplace();
+    node.wait(25s);
+    CHECK_FALSE(node.finds(Fault::no_answer));
+}
+
 TEST_CASE("no crash: a call that overruns makes the VM unknown, and holds its release") {
     Owner node;
     node.holds = true;

@@ -26,6 +26,7 @@ struct Node {
             vms[i].desired->digest = 1;
             vms[i].text = {.digest = 1, .definition = i == 0 ? "own" : "other", .complete = true};
         }
+        vms.front().actual = ListedVm{.run_state = ListedVm::RunState::running};
         run(30s);
     }
 
@@ -33,31 +34,44 @@ struct Node {
         for (const Instant end = now + length; now < end;) {
             now += 1s;
             Tasks tasks;
-            probes.step({&vms.front(), &vms.back()}, now, tasks);
+            probes.step({&vms.front(), &vms.back()}, 20s, now, tasks);
             for (const auto& [vm, name] : tasks.disk_searches) {
                 if (name == "own" && !own_disks.empty())
                     probes.located(vm, own_disks);
                 else
-                    probes.located(vm, {{.storage = "/srv", .name = name, .is_on_san = is_on_san}});
+                    probes.located(vm, {{.storage = "/srv",
+                                         .name = name,
+                                         .is_on_san = is_on_san,
+                                         .target = "vda",
+                                         .is_cached = is_cached,
+                                         .mount = mount}});
             }
-            reads += tasks.disk_reads.size();
-            for (const auto& disk : tasks.disk_reads)
-                open.emplace_back(disk, now + latencies[disk.name]);
-            std::erase_if(open, [&](const auto& read) {
-                const auto& [disk, due] = read;
-                const std::optional<Outcome> outcome = answers.at(disk.name);
-                if (!outcome || now < due) return false;
-                const bool hides = hides_writes || disk.name == soft_mounted;
-                probes.take(disk, {*outcome, "an error", hides}, now);
-                return true;
-            });
+            count.writes += guest_work.writes;
+            count.flushes += guest_work.flushes;
+            for (const VmUuid& vm : tasks.write_counts) probes.counted(vm, {{"vda", count}});
+            read(tasks.disk_reads);
         }
+    }
+
+    void read(const std::vector<domain::DiskProbe>& begun) {
+        reads += begun.size();
+        for (const auto& probe : begun) open.emplace_back(probe, now + latencies[probe.disk.name]);
+        std::erase_if(open, [&](const auto& one) {
+            const auto& [probe, due] = one;
+            const std::string& name = probe.disk.name;
+            const std::optional<Outcome> outcome = answers.at(name);
+            if (!outcome || now < due) return false;
+            const bool hides = hides_writes || name == soft_mounted;
+            relieved +=
+                probes.take(probe, {*outcome, "an error", hides, name == exempt}, now).size();
+            return true;
+        });
     }
 
     /// Gives this node's VM the disks "own" and "data", each on a LUN of its own.
     void add_data_disk() {
         answers["data"] = Outcome::good;
-        own_disks = {{.storage = "/dev/sdb", .name = "own", .is_on_san = true},
+        own_disks = {{.storage = "/dev/sdb", .name = "own", .is_on_san = true, .target = "vda"},
                      {.storage = "/dev/sdc", .name = "data", .is_on_san = true}};
         probes.located(vms.front().uuid, own_disks);
         run(4s);
@@ -96,7 +110,13 @@ struct Node {
     std::map<std::string, Duration> latencies;
     std::vector<domain::ProbedDisk> own_disks;
     StorageProbes probes;
-    std::vector<std::pair<domain::ProbedDisk, Instant>> open;
+    std::vector<std::pair<domain::DiskProbe, Instant>> open;
+    std::string exempt;
+    bool is_cached = false;
+    std::uint32_t mount = 1;
+    domain::WriteCount guest_work;  ///< on "own", in each second
+    domain::WriteCount count;
+    std::size_t relieved = 0;  ///< the VMs whose storage has ended a silence
     std::size_t reads = 0;
     Instant now = Instant() + 1h;
 };
@@ -120,11 +140,85 @@ TEST_CASE("storage probes: a disk is lost after the timeout, and not before") {
         node.run(4s);
         CHECK(node.fault() == (hangs ? "hung" : "failed"));
         node.run(1h);
-        CHECK(node.open.size() <= 2);
+        CHECK(node.open.size() <= 16);
         node.set_all(Outcome::good);
         node.run(2s);
         CHECK(node.fault().empty());
     }
+}
+
+TEST_CASE("storage probes: only a fresh read that succeeds ends a hang") {
+    for (const Outcome outcome :
+         {Outcome::good, Outcome::untested, Outcome::missing, Outcome::failed}) {
+        Node node;
+        node.latencies["own"] = 24h;
+        node.run(6s);
+        node.latencies.clear();
+        node.answers["own"] = outcome;
+        CHECK(node.faults_during(1min) ==
+              (outcome == Outcome::good ? "doubtful " : "doubtful hung"));
+    }
+}
+
+TEST_CASE("storage probes: a new mount ends a hang that has used up its fresh reads") {
+    Node node;
+    node.latencies = {{"own", 24h}, {"other", 24h}};
+    node.run(1h);
+    node.latencies.clear();
+    CHECK(node.faults_during(10min) == "hung");
+    ++node.mount;
+    node.run(64s);
+    CHECK(node.fault().empty());
+    CHECK(node.relieved == 2);
+}
+
+TEST_CASE("storage probes: the writes of a guest refute the reads, as long as they go on") {
+    struct Row {
+        const char* why;
+        bool is_cached;
+        domain::WriteCount work;
+        const char* fault;
+    };
+    for (const Row& row :
+         {Row{"direct writes", false, {1, 0}, ""}, Row{"flushed writes", true, {1, 1}, ""},
+          Row{"writes into a cache", true, {1, 0}, "hung"},
+          Row{"flushes of nothing", false, {0, 1}, "hung"}}) {
+        CAPTURE(row.why);
+        Node node;
+        node.is_cached = row.is_cached;
+        node.guest_work = row.work;
+        node.run(1min);
+        node.set_all(std::nullopt);
+        node.run(24s);
+        CHECK(node.faults_during(5min) == row.fault);
+        CHECK(node.probes.fault_of(node.vms.back(), 20s, node.now).has_value());
+        node.guest_work = {};
+        node.run(20s);
+        CHECK(node.fault() == "hung");
+    }
+}
+
+TEST_CASE("storage probes: writes to one storage say nothing about another") {
+    Node node(true);
+    node.add_data_disk();
+    node.guest_work = {1, 1};
+    node.set_all(std::nullopt);
+    node.run(44s);
+    REQUIRE(node.fault() == "hung");
+    CHECK(node.probes.fault_of(node.vms.front(), 20s, node.now)->storage == "/dev/sdc");
+}
+
+TEST_CASE("storage probes: a disk that cannot be probed blocks no recovery") {
+    Node node(true);
+    node.add_data_disk();
+    node.answers["data"] = Outcome::untested;
+    node.run(30s);
+    CHECK_FALSE(node.probes.is_readable(node.vms.front().uuid, 20s, node.now));
+    node.exempt = "data";
+    node.run(2s);
+    CHECK(node.probes.is_readable(node.vms.front().uuid, 20s, node.now));
+    node.answers["own"] = Outcome::failed;
+    CHECK(node.faults_during(24s) == "doubtful failed");
 }
 
 TEST_CASE("storage probes: on a SAN a hang gets the time of a path failover, and errors do not") {
@@ -164,7 +258,7 @@ TEST_CASE("storage probes: a disk that fails stays failed beside a slow one") {
             node.answers["own"] = Outcome::failed;
             node.answers["data"] = outcome;
             node.latencies["data"] = latency;
-            CHECK(node.faults_during(1min) == "doubtful failed");
+            CHECK(node.faults_during(90s) == "doubtful failed");
             CHECK(node.faults_during(5min) == "failed");
         }
     }
@@ -192,6 +286,12 @@ TEST_CASE("storage probes: a disk that fails waits for another one that falls si
         node.latencies["data"] = 5s;
         node.run(14s);
         node.answers["data"] = std::nullopt;
+    }
+    SUBCASE("after one read that ends just before the timeout") {
+        node.run(4s);
+        node.latencies["data"] = 15s;
+        node.run(4s);
+        node.latencies["data"] = 1h;
     }
     SUBCASE("on a soft mount") {
         node.run(10s);
