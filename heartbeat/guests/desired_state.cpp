@@ -9,7 +9,6 @@
 #include "heartbeat/guests/service_report.hpp"
 #include "heartbeat/placement/remedy.hpp"
 #include "heartbeat/placement/scheduler.hpp"
-#include "heartbeat/placement/start_order.hpp"
 
 #include <algorithm>
 
@@ -189,19 +188,14 @@ wire::DesiredVm desired_vm_of(const ClusterState& state, const GuardedVm& vm,
             .sharing = sharing_of(vm, here)};
 }
 
-/// Lets a health check only report where the other nodes' reports show that a restart cannot help.
+/// Lets a health check only report where a restart cannot help.
 void excuse_health_checks(const ClusterState& state, const placement::Hosts& hosts,
                           wire::DesiredState& desired) {
     std::optional<placement::Scheduler> scheduler;
     for (wire::DesiredVm& one : desired.vms) {
         if (one.goal != wire::VmGoal::run || one.health.empty()) continue;
-        const GuardedVm& vm = *state.vms.vm(one.uuid);
-        if (one.is_allowed && placement::dependencies_of(state, vm).empty()) continue;
         if (!scheduler) scheduler.emplace(state, hosts);
-        if (const GuardedVm* needed = placement::down_dependency(state, *scheduler, vm))
-            one.health_excuse = "it is not restarted while " + needed->name + " is not up";
-        else if (!one.is_allowed && scheduler->destinations(vm).empty())
-            one.health_excuse = "none of its --nodes could start it again";
+        one.health_excuse = placement::why_not_restart(state, *scheduler, *state.vms.vm(one.uuid));
         if (!one.health_excuse.empty()) one.health_timeout = {};
     }
 }

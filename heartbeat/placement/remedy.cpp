@@ -2,6 +2,7 @@
 
 #include "heartbeat/core/cluster/move_rules.hpp"
 #include "heartbeat/core/cluster/vm_rules.hpp"
+#include "heartbeat/placement/start_order.hpp"
 
 #include <fmt/format.h>
 
@@ -70,6 +71,17 @@ MemberId next_node(const Scheduler& scheduler, const GuardedVm& vm) {
                scheduler.finding(node, vm, Finding::Kind::storage_doubtful) != nullptr;
     });
     return scheduler.best(vm, nodes);
+}
+
+std::string why_not_restart(const ClusterState& state, const Scheduler& scheduler,
+                            const GuardedVm& vm) {
+    // A co-owner inherits a guest that ends, even if that node is dead.
+    if (vm.co_owner) return "it cannot restart until its failed migration is settled";
+    if (const GuardedVm* needed = down_dependency(state, scheduler, vm))
+        return fmt::format("it is not restarted while {} is not up", needed->name);
+    if (!is_allowed_on(vm, vm.owner->member) && next_node(scheduler, vm) == no_member_id)
+        return "none of its --nodes could start it again";
+    return "";
 }
 
 }  // namespace inquest::placement

@@ -32,4 +32,8 @@ std::string why_not_arrive(const Scheduler& scheduler, const GuardedVm& vm);
 /// `no_member_id` if no other node fits and has its disks.
 MemberId next_node(const Scheduler& scheduler, const GuardedVm& vm);
 
+/// Judges a restart for a failed health check. The guard adds what only the VM's node knows.
+std::string why_not_restart(const ClusterState& state, const Scheduler& scheduler,
+                            const GuardedVm& vm);
+
 }  // namespace inquest::placement

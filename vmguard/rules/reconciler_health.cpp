@@ -9,16 +9,10 @@ constexpr Duration unhealthy_report_delay = std::chrono::minutes(1);
 
 bool is_restart_allowed(const LocalVm& vm) { return vm.desired->health_timeout > Duration::zero(); }
 
-/// The co-owner would inherit a guest that ends, even if that node is dead.
-bool may_have_co_owner(const LocalVm& vm) {
-    return vm.is_shared() || vm.desired->sharing != wire::Sharing::none;
-}
-
 /// Why a guest that fails its check runs on, for the end of a remark.
 std::string why_not_restarted(const LocalVm& vm, const wire::DesiredState& desired) {
     if (!vm.desired->health_excuse.empty()) return "; " + vm.desired->health_excuse;
     if (!is_restart_allowed(vm)) return "; its check has used up its restarts";
-    if (may_have_co_owner(vm)) return "; it cannot restart until its failed migration is settled";
     return desired.is_armed ? "" : "; an armed cluster would restart it";
 }
 
@@ -64,7 +58,7 @@ bool Reconciler::may_restart_unhealthy(const Entry& entry, const HostContext& ho
                              !host.shutdown_began && !host.is_start_blocked &&
                              host.hook == HookState::Status::proven;
     return could_start && vm.desired && desired_->is_armed && is_restart_allowed(vm) &&
-           !may_have_co_owner(vm) && entry.health.has_failed(vm.desired->health_timeout);
+           !vm.is_shared() && entry.health.has_failed(vm.desired->health_timeout);
 }
 
 HealthRemedy Reconciler::health_remedy(const Entry& entry, const HostContext& host) const {
