@@ -176,16 +176,19 @@ void Guard::probe_storages(const vmguard::Tasks& tasks, Moment now) {
             disks.push_back({.storage = storage_of(path),
                              .name = path,
                              .is_rbd = is_on_ceph(path),
-                             .is_on_san = hypervisor_.has_multipath && !is_on_ceph(path)});
+                             .is_on_san = hypervisor_.has_multipath && !is_on_ceph(path),
+                             .target = path});
         reconciler_->located(uuid, std::move(disks));
     }
-    for (const domain::ProbedDisk& disk : tasks.disk_reads)
-        open_reads_.emplace_back(disk, hypervisor_.storage().begin_read(disk.storage));
+    for (const VmUuid& uuid : tasks.write_counts)
+        reconciler_->counted_writes(uuid, hypervisor_.count_writes(uuid, now));
+    for (const domain::DiskProbe& probe : tasks.disk_reads)
+        open_reads_.emplace_back(probe, hypervisor_.storage().begin_read(probe.disk.storage));
     std::erase_if(open_reads_, [&](const auto& read) {
-        const auto& [disk, earliest_end] = read;
+        const auto& [probe, earliest_end] = read;
         if (now < earliest_end) return false;
-        const auto result = hypervisor_.read(disk.name, now);
-        if (result) reconciler_->read_disk(disk, *result, clocks(now));
+        const auto result = hypervisor_.read(probe.disk.name, now);
+        if (result) reconciler_->read_disk(probe, *result, clocks(now));
         return result.has_value();
     });
 }

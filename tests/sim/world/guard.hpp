@@ -71,7 +71,7 @@ class Guard {
     vmguard::VmRecords notes_;
     std::set<VmUuid> writers_;  ///< the VMs that have a record of open disks
     vmguard::Definitions definitions_;
-    std::vector<std::pair<domain::ProbedDisk, Moment>> open_reads_;  ///< with their earliest ends
+    std::vector<std::pair<domain::DiskProbe, Moment>> open_reads_;  ///< with their earliest ends
     ImageQuestions image_questions_;
     HealthProbes health_probes_;
     Moment acts_at_ = end_of_time;  ///< or starts, while it does not run

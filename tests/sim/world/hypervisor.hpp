@@ -90,6 +90,8 @@ class Hypervisor {
     ServiceAnswer ask_service(const VmUuid& uuid, Moment now) const;
     /// As vmguard/libvirt/guest.cpp.
     vmguard::GuestState inspect(const VmUuid& uuid, Moment now) const;
+    /// By the paths of its images. Empty for a container, and while nothing answers.
+    domain::WriteCounts count_writes(const VmUuid& uuid, Moment now) const;
     void note_pass(const VmUuid& uuid, Moment now);
     /// False: the hypervisor or the QEMU does not answer.
     bool take_screenshot(const VmUuid& uuid, Moment now);

@@ -86,7 +86,19 @@ vmguard::GuestState Hypervisor::inspect(const VmUuid& uuid, Moment now) const {
     return {.agent = !answers                ? Agent::silent
                      : guest.backup.has(now) ? Agent::frozen
                                              : Agent::answers,
-            .activity = static_cast<std::uint64_t>(worked.time_since_epoch().count())};
+            .activity = static_cast<std::uint64_t>(worked.time_since_epoch().count()),
+            .awaits_disk = executes(uuid) && !guest.hung_since && disks_stall(domain->images, now)};
+}
+
+/// A guest stops all its work when one disk stalls.
+domain::WriteCounts Hypervisor::count_writes(const VmUuid& uuid, Moment now) const {
+    const std::optional<std::uint64_t> activity = inspect(uuid, now).activity;
+    if (!activity || hangs(now) || is_container(uuid)) return {};
+    domain::WriteCounts counts;
+    for (const std::string& path : domains_.at(uuid).images) {
+        if (reaches(path)) counts[path] = {*activity, *activity};
+    }
+    return counts;
 }
 
 void Hypervisor::note_pass(const VmUuid& uuid, Moment now) {
