@@ -271,6 +271,9 @@ Decision leave_failed_storage(const LocalVm& vm, const HostContext& host) {
     };
     if (vm.in<phase::PoweringOff>()) return cut_power();
     if (const auto* failed = vm.in<phase::MoveFailed>()) return report(vm, host, failed->error);
+    if (vm.disk_fault && vm.disk_fault->state == wire::DiskFault::State::doubtful &&
+        !vm.desired->move.request.is_cancelled)
+        return no_action(vm, "it waits until each of its disks has answered");
     if (!vm.disk_fault || vm.disk_fault->state != wire::DiskFault::State::failed)
         return give_up(vm, host,
                        {Cause::cancelled, vm.disk_fault ? "its storage does not answer"
