@@ -208,8 +208,10 @@ std::string vm_text(const Screen& screen, const api::Vm& vm) {
         {"group", or_none(vm.group, "none")},
         {"nodes", or_none(comma_list(vm.nodes), "all")},
         {"when isolated", vm.on_isolation.text()},
-        {"restarts", "at most " + std::to_string(vm.restarts) + " in " + window +
-                         (vm.service.health.empty() ? "" : ", and as many for its health check")},
+        {"restarts",
+         "at most " + std::to_string(vm.restarts) + " in " + window +
+             (!vm.service || vm.service->health.empty() ? ""
+                                                        : ", and as many for its health check")},
         {"on shutdown", vm.on_shutdown.text()},
         {"shutdown timeout", timeout_text(vm.shutdown_timeout)},
         {"migration timeout", timeout_text(vm.migration_timeout.value_or(Duration::zero()))},
