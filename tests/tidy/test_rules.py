@@ -16,6 +16,7 @@ SCRIPTS = {
     "style_holds": "style.py ROOT",
     "style_is_checked": "style.py --self-test",
     "names_keep_their_meaning": "hiding.py ROOT",
+    "judges_ask_no_rule": "judges.py ROOT",
     "docs_name_real_files": "references.py ROOT",
     "limits_are_true": "limits.py g++",
     "units_start_in_one_order": "units.py ROOT",

@@ -10,7 +10,7 @@
 
 namespace inquest::sim {
 
-/// What a second of downtime is booked as. The middle six are the closed list of causes.
+/// What a second of downtime is booked as. All but the first and the last are causes.
 enum class Downtime : std::uint8_t {
     within_bound,
     no_quorum,
@@ -19,6 +19,14 @@ enum class Downtime : std::uint8_t {
     disarmed,
     persons_turn,
     start_order,
+    boot,
+    guest_fault,
+    not_asked,
+    host_needed,
+    migration,
+    held_writes,
+    stale_watch,
+    move_limit,
     no_cause,
 };
 
@@ -31,6 +39,14 @@ constexpr std::string_view word(Downtime downtime) {
         case Downtime::disarmed: return "disarmed";
         case Downtime::persons_turn: return "a person's turn";
         case Downtime::start_order: return "it starts after another VM";
+        case Downtime::boot: return "the guest boots";
+        case Downtime::guest_fault: return "a fault in the guest";
+        case Downtime::not_asked: return "nobody has allowed the remedy";
+        case Downtime::host_needed: return "its host cannot be spared";
+        case Downtime::migration: return "a migration takes its time";
+        case Downtime::held_writes: return "the storage holds writes and answers reads";
+        case Downtime::stale_watch: return "Ceph still counts a dead client";
+        case Downtime::move_limit: return "three moves within an hour";
         case Downtime::no_cause: return "NO CAUSE";
     }
     return "?";

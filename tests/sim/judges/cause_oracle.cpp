@@ -3,7 +3,6 @@
 #include "heartbeat/core/cluster/vm_rules.hpp"
 #include "heartbeat/wire/bus/cluster_codec.hpp"
 #include "tests/sim/judges/circumstances.hpp"
-#include "tests/sim/judges/lost_service.hpp"
 #include "tests/sim/world/world.hpp"
 
 namespace inquest::sim {
@@ -36,8 +35,6 @@ void CauseOracle::agreed(const World& world, std::size_t host, const agreement::
             judge(world, agreement.state(), *said);
         if (const auto* said = std::get_if<FenceBegun>(&entry->body))
             judge(world, agreement.state(), *said);
-        if (const auto* said = std::get_if<VmMoveOrdered>(&entry->body))
-            judge(world, agreement.state(), said->move);
     }
 }
 
@@ -52,15 +49,6 @@ void CauseOracle::judge(const World& world, const ClusterState& state, const Con
         if (announced == panic_announced_.end() || world.now() - announced->second > oldest)
             violations_.push_back({world.now(), "panic-is-current",
                                    name + " is condemned for a panic, and was heard after it"});
-    }
-    if (said.cause == Cause::lost_storage) {
-        bool has_better_host = false;
-        for (std::size_t other = 0; other < world.size(); ++other)
-            has_better_host |= other != place && has_had_storage(world, state, other);
-        if (!has_better_host || !has_lost_storage(world, state, place, world.now()))
-            violations_.push_back(
-                {world.now(), "acts-where-it-helps",
-                 name + " is condemned for a storage that is no better elsewhere"});
     }
     if (machine.power() == Host::Power::off ||
         machine.boot_tag() != state.member(said.member)->boot_tag)
@@ -82,20 +70,6 @@ void CauseOracle::judge(const World& world, const ClusterState& state, const Fen
         !owns_any(state, member.id))
         violations_.push_back({world.now(), "idle-is-not-fenced",
                                member.name + " owns no VM, and is being switched off"});
-}
-
-void CauseOracle::judge(const World& world, const ClusterState& state, const AutomaticMove& move) {
-    if (move.cause == MoveCause::failback || move.cause == MoveCause::affinity) return;
-    const std::size_t from = world.place(move.from).value(), to = world.place(move.to).value();
-    const bool helps =
-        move.cause == MoveCause::network
-            ? has_lost_uplink(world, from) && has_had_uplink(world, to)
-            : has_lost_storage(world, state, from, world.now()) &&
-                  (move.cause == MoveCause::evacuation || has_had_storage(world, state, to));
-    if (!helps)
-        violations_.push_back({world.now(), "acts-where-it-helps",
-                               "a VM is to leave " + host_name(world, from) + " for " +
-                                   host_name(world, to) + ", where it is no better off"});
 }
 
 }  // namespace inquest::sim

@@ -1,5 +1,4 @@
-// The judge of the causes of condemnations and automatic moves: it compares each one with the true
-// state of the machines.
+// The judge of the causes of condemnations: it compares each with the true state of the machines.
 #pragma once
 
 #include "tests/sim/judges/outcome.hpp"
@@ -16,8 +15,8 @@ class CauseOracle : public Watcher {
     void woke(const World& world, std::size_t host) override;
     void agreed(const World& world, std::size_t host, const agreement::Action& action) override;
 
-    /// The first break of `leased-is-not-condemned`, `powered-is-awaited`, `panic-is-current`,
-    /// `idle-is-not-fenced` or `acts-where-it-helps`.
+    /// The first break of `leased-is-not-condemned`, `powered-is-awaited`, `panic-is-current` or
+    /// `idle-is-not-fenced`.
     const std::vector<Violation>& violations() const { return violations_; }
 
  private:
@@ -28,7 +27,6 @@ class CauseOracle : public Watcher {
 
     void judge(const World& world, const ClusterState& state, const Condemned& said);
     void judge(const World& world, const ClusterState& state, const FenceBegun& said);
-    void judge(const World& world, const ClusterState& state, const AutomaticMove& move);
 
     std::map<std::size_t, Leased> leased_;
     std::map<std::size_t, Moment> panic_announced_;  ///< by the newest message, true or forged

@@ -90,6 +90,16 @@ bool device_works(const World& world, std::size_t asker, std::size_t target,
            !yard.fails(asker, target, device.name) && !yard.refuses(asker, target, device.name);
 }
 
+bool is_wanted_on(const ClusterState& state, const GuardedVm& vm, MemberId member) {
+    const VmSettings& asked = vm.settings;
+    if (!asked.allowed.empty() && std::ranges::count(asked.allowed, member) == 0) return false;
+    return asked.group.empty() || std::ranges::none_of(state.vms.list, [&](const GuardedVm& other) {
+               return other.uuid != vm.uuid && other.settings.group == asked.group &&
+                      (other.destination == member ||
+                       (is_owned(state, other) && other.owner->member == member));
+           });
+}
+
 std::optional<std::size_t> owner_of(const World& world, const ClusterState& state,
                                     const GuardedVm& vm) {
     return is_owned(state, vm) ? world.place(vm.owner->member) : std::nullopt;

@@ -149,6 +149,9 @@ Duration deafness_borne(const Timing& timing);
 bool device_works(const World& world, std::size_t asker, std::size_t target,
                   const FenceDevice& device);
 
+/// Do the `--nodes` and the `--group` that a person has set let the VM go to that member?
+bool is_wanted_on(const ClusterState& state, const GuardedVm& vm, MemberId member);
+
 /// The host that owns the VM by that state; nothing: none does.
 std::optional<std::size_t> owner_of(const World& world, const ClusterState& state,
                                     const GuardedVm& vm);

@@ -35,7 +35,8 @@ void FenceOracle::agreed(const World& world, std::size_t host, const agreement::
         condemned_.push_back({.member = said->member,
                               .boot_tag = boot_of(world, host, said->member),
                               .index = told->index,
-                              .is_manual = !said->user.empty()});
+                              .is_manual = !said->user.empty(),
+                              .is_for_storage = said->cause == Cause::lost_storage});
     if (const auto* said = std::get_if<Acquitted>(&body))
         std::erase_if(condemned_,
                       [&](const Standing& each) { return each.index == said->condemnation; });
@@ -75,23 +76,20 @@ void FenceOracle::judge_answer(const World& world, const FenceResultRecorded& an
 
 FenceOracle::Cut FenceOracle::cut_now(const World& world, std::uint64_t condemnation) {
     Cut cut{.condemnation = condemnation, .when = world.now()};
-    if (const auto coordinator = world.coordinator())
-        cut.time_of_day = world.host(*coordinator).clock().realtime(world.now());
     for (std::size_t host = 0; host < world.size(); ++host)
         cut.runs.push_back(world.host(host).run());
     return cut;
 }
 
-/// A coordinator that has started after a fencing knows only its time of day, as the manual says.
-bool FenceOracle::is_in_window(const World& world, const Cut& cut) {
-    const Duration window = world.cluster().storm.window;
-    if (world.now() - cut.when >= window) return false;
+/// A fast clock shortens the window. A daemon that has started after a fencing has only the clocks
+/// of day to tell its age, so their steps shorten the window too.
+bool FenceOracle::is_in_window(const World& world, const Cut& cut) const {
     const auto coordinator = world.coordinator();
-    if (!coordinator || !cut.time_of_day) return true;
-    const Host& machine = world.host(*coordinator);
     const bool has_seen_it =
-        *coordinator < cut.runs.size() && cut.runs[*coordinator] == machine.run();
-    return has_seen_it || machine.clock().realtime(world.now()) - *cut.time_of_day < window;
+        !coordinator || cut.runs[*coordinator] == world.host(*coordinator).run();
+    const Duration age = world.now() - cut.when;
+    const Duration error = age / 1'000'000 * fastest_ppm_ + (has_seen_it ? Duration{} : stepped_);
+    return age + error < world.cluster().storm.window;
 }
 
 void FenceOracle::fencing(const World& world, const FenceWork& work) {
@@ -125,15 +123,17 @@ void FenceOracle::fencing(const World& world, const FenceWork& work) {
             std::find(lately.begin(), lately.end(), cut.condemnation) == lately.end();
         if (counted) lately.push_back(cut.condemnation);
     }
-    if (lately.size() > world.cluster().storm.limit && !hold_lifted && !clocks_err_)
+    if (lately.size() > world.cluster().storm.limit && !hold_lifted)
         broken(world, "fence-storm",
                fmt::format("{} is the {}th to lose its power within the window",
                            host_name(world, work.target), lately.size()));
+    // A fence for lost storage obeys the limit, and uses none of it: a dead host must not wait.
+    if (known != condemned_.end() && known->is_for_storage) cuts_.pop_back();
 }
 
-/// The rate limit goes by the coordinator's time since boot.
 void FenceOracle::happened(const World&, const Event& event) {
-    if (event.verb == Verb::drift) clocks_err_ = true;
+    if (event.verb == Verb::drift) fastest_ppm_ = std::max(fastest_ppm_, event.millionths);
+    if (event.verb == Verb::clock_step) stepped_ += std::chrono::abs(event.length);
 }
 
 void FenceOracle::broken(const World& world, std::string rule, std::string what) {

@@ -8,7 +8,6 @@
 
 #include <cstdint>
 #include <map>
-#include <optional>
 #include <string>
 #include <vector>
 
@@ -32,26 +31,27 @@ class FenceOracle : public Watcher {
         std::uint32_t boot_tag = 0;
         std::uint64_t index = 0;
         bool hold_lifted = false;
-        bool is_manual = false;                       ///< by a person: no part of any storm
+        bool is_manual = false;  ///< by a person: no part of any storm
+        bool is_for_storage = false;
         std::uint64_t attempt = 0;                    ///< the last that has begun; 0: none
         std::map<std::uint64_t, FenceBegun> begun{};  ///< all its attempts, by their index
     };
     struct Cut {
         std::uint64_t condemnation = 0;
         Moment when{};
-        std::optional<Duration> time_of_day{};  ///< on the coordinator's clock
-        std::vector<std::uint64_t> runs{};      ///< of each host's daemon
+        std::vector<std::uint64_t> runs{};  ///< of each host's daemon
     };
 
     static Cut cut_now(const World& world, std::uint64_t condemnation);
-    static bool is_in_window(const World& world, const Cut& cut);
+    bool is_in_window(const World& world, const Cut& cut) const;
     Standing* standing(std::uint64_t condemnation);
     void judge_answer(const World& world, const FenceResultRecorded& answered);
     void broken(const World& world, std::string rule, std::string what);
 
     std::vector<Standing> condemned_;
     std::vector<Cut> cuts_;
-    bool clocks_err_ = false;
+    std::int64_t fastest_ppm_ = 0;
+    Duration stepped_{};         ///< the sum of all steps of the clocks of day, in either direction
     std::uint64_t told_of_ = 0;  ///< the newest entry that was looked at
     std::vector<Violation> violations_;
     std::vector<Violation> breaches_;

@@ -1,6 +1,7 @@
 #include "tests/sim/judges/harm_judge.hpp"
 
 #include "heartbeat/core/cluster/service_options.hpp"
+#include "heartbeat/core/cluster/vm_options.hpp"
 #include "heartbeat/core/cluster/vm_rules.hpp"
 #include "tests/sim/judges/lost_service.hpp"
 #include "tests/sim/world/guard.hpp"
@@ -9,6 +10,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <numeric>
 
 namespace inquest::sim {
 namespace {
@@ -26,6 +28,9 @@ constexpr Duration reporting_takes = 3s;
 /// A source knows by then that its target has lost touch with the coordinator.
 constexpr Duration noticing_takes = 11s;
 
+/// The cluster knows by then that a host has changed for the better.
+constexpr Duration settling_takes = 16s;
+
 /// Does its move allow a restart, and could the target run it?
 bool may_restart(const World& world, const GuardedVm& vm) {
     const auto target = vm.destination == no_member_id ? std::nullopt : world.place(vm.destination);
@@ -37,7 +42,7 @@ bool may_restart(const World& world, const GuardedVm& vm) {
 }
 
 /// `acts-where-it-helps` judges a condemnation for lost storage.
-HarmReason reason_of(const Condemnation& condemnation) {
+HarmReason harm_under(const Condemnation& condemnation) {
     if (condemnation.cause == Cause::lost_storage) return HarmReason::lost_storage;
     return condemnation.requested_by.empty() ? HarmReason::condemned : HarmReason::person_asked;
 }
@@ -64,6 +69,7 @@ void HarmJudge::sampled(const World& world) {
         if (truth_.lease_lapsed(host) == world.now() && !truth_.is_disarmed(host))
             known.lease_enforced = world.now();
         watch_arrivals(world, host);
+        watch_shutdown(world, host);
         if (!machine.runs()) continue;
         applied(world, host);
     }
@@ -94,6 +100,39 @@ void HarmJudge::watch_arrivals(const World& world, std::size_t host) {
     }
 }
 
+void HarmJudge::watch_shutdown(const World& world, std::size_t host) {
+    const Host& machine = world.host(host);
+    const Moment now = world.now();
+    OfHost& known = hosts_[host];
+    if (machine.shutdown() == Host::Shutdown::none || machine.guard() == nullptr) {
+        known.stayed = now;
+        return;
+    }
+    const ClusterState& state = truth_.state();
+    const AgreedMember* member = state.member(machine.self());
+    const bool can_hand_over =
+        state.level >= 4 && member != nullptr && !member->keeps_vms &&
+        truth_.last_ready(host) == now &&
+        now - std::max({truth_.in_quorum_since(host).value(), truth_.lease_lapsed(host),
+                        steady_.coordinator_since()}) >
+            settling_takes;
+    for (const GuardedVm& vm : state.vms.list) {
+        Nodes& refuges = guests_[{host, vm.uuid}].refuges;
+        if (now - known.stayed <= sample_interval) {
+            refuges.resize(world.size());
+            std::iota(refuges.begin(), refuges.end(), std::size_t{0});
+        }
+        const bool can_leave = can_hand_over && vm.drift.what == VmDrift::What::none &&
+                               history_.of(vm.uuid).at[host].disks == Disks::answer &&
+                               now - known.stayed < migration_timeout(vm.settings) * 9 / 10;
+        std::erase_if(refuges, [&](std::size_t other) {
+            return !can_leave || steady_.hospitable_for(world, other) < settling_takes ||
+                   !is_wanted_on(state, vm, world.host(other).self()) ||
+                   !can_migrate(world, vm.uuid, host, other);
+        });
+    }
+}
+
 /// By the host's own ledger: a committed wish remains a reason until the host hears of the next.
 void HarmJudge::applied(const World& world, std::size_t host) {
     const Host& machine = world.host(host);
@@ -118,6 +157,23 @@ void HarmJudge::book(const World& world, HarmReason reason, const std::string& f
 
 // ---- Guests -------------------------------------------------------------------------------------
 
+/// A host that works with the quorum, and has the guest's disks, must be acquitted as soon as no
+/// order can hit it any more.
+bool HarmJudge::condemnation_explains(const World& world, std::size_t host,
+                                      const Harm& harm) const {
+    const ClusterState& state = truth_.state();
+    const Condemnation& condemnation = state.member(world.host(host).self())->condemnation.value();
+    const auto back = truth_.in_quorum_since(host);
+    if (!back || harm_under(condemnation) == HarmReason::person_asked ||
+        condemnation.receipt != Receipt::none || !hypervisor_at(world, host).cut().empty())
+        return true;
+    Duration order_lasts{};
+    for (const FenceDevice& device : state.devices)
+        order_lasts = std::max(order_lasts, device.timeout);
+    const Moment well_since = std::max(*back, history_.of(harm.vm).at[host].outage.end);
+    return harm.ordered - well_since < order_lasts + settling_takes;
+}
+
 HarmReason HarmJudge::reason_for(const World& world, std::size_t host, const Harm& harm) {
     const Host& machine = world.host(host);
     const auto was_true = [&](Moment last) {
@@ -128,19 +184,23 @@ HarmReason HarmJudge::reason_for(const World& world, std::size_t host, const Har
     const Moment allowed = guests_[{host, harm.vm}].restart_allowed;
     if (allowed != Moment{} && harm.first_ordered - allowed <= reporting_takes + ordering_takes) {
         const MoveCause cause = guests_[{host, harm.vm}].move_cause;
-        if (cause == MoveCause::request) return HarmReason::person_asked;
+        if (cause == MoveCause::request && machine.shutdown() == Host::Shutdown::none)
+            return HarmReason::person_asked;
         if (cause == MoveCause::storage &&
-            has_lost_storage(world, truth_.state(), host, harm.ordered))
+            has_lost_storage(world, truth_.state(), history_.of(harm.vm), host, harm.ordered))
             return HarmReason::lost_storage;
         if (cause == MoveCause::network && has_long_lost_uplink(world, host, harm.first_ordered) &&
             on_network_loss(truth_.state(), *truth_.state().vms.vm(harm.vm)) ==
                 OnNetworkLoss::recover)
             return HarmReason::unreachable;
     }
-    if (machine.shutdown() != Host::Shutdown::none) return HarmReason::shutdown;
+    if (machine.shutdown() != Host::Shutdown::none && guests_[{host, harm.vm}].refuges.empty())
+        return HarmReason::shutdown;
     const ClusterState& state = truth_.state();
     const AgreedMember* member = state.member(machine.self());
-    if (member != nullptr && member->condemnation) return reason_of(*member->condemnation);
+    if (member != nullptr && member->condemnation)
+        return condemnation_explains(world, host, harm) ? harm_under(*member->condemnation)
+                                                        : HarmReason::no_reason;
     if (was_true(hosts_[host].lease_enforced)) return HarmReason::lease_ended;
     // A guest that has migrated in is in the right place, whichever node the planner prefers.
     const GuardedVm& vm = *state.vms.vm(harm.vm);
@@ -157,7 +217,7 @@ HarmReason HarmJudge::reason_for(const World& world, std::size_t host, const Har
     const bool is_superseded = is_taken || !world.executing(harm.vm).empty();
     if (harm.had_migrated ? is_superseded : !is_its_own) return HarmReason::misplaced;
     // The guard starts a crashed guest at once, before the ledger has counted that crash.
-    if (health_.has_panicked_too_often(vm) || health_.judge_restart(world, host, harm))
+    if (history_.of(vm.uuid).has_crashed_too_often || health_.judge_restart(world, host, harm))
         return HarmReason::guest_failed;
     return HarmReason::no_reason;
 }
@@ -198,7 +258,7 @@ HarmJudge::Order HarmJudge::judge_order(const World& world, std::size_t by,
     const AgreedMember* member = state.member(order.target);
     if (member == nullptr || !member->condemnation)
         return {.fault = order.node + " is fenced, and is not condemned"};
-    if (!member->condemnation->requested_by.empty()) return {reason_of(*member->condemnation), ""};
+    if (!member->condemnation->requested_by.empty()) return {harm_under(*member->condemnation), ""};
     const std::size_t target = world.place(order.target).value();
     const Host& machine = world.host(target);
     const bool has_booted =

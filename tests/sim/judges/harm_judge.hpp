@@ -19,8 +19,13 @@ namespace inquest::sim {
 class HarmJudge : public Watcher {
  public:
     /// All must outlive it.
-    HarmJudge(const Circumstances& circumstances, HealthJudge& health, Findings& findings)
-        : truth_(circumstances), health_(health), findings_(findings) {}
+    HarmJudge(const Circumstances& circumstances, const GuestHistory& history,
+              const SteadyHosts& steady, HealthJudge& health, Findings& findings)
+        : truth_(circumstances),
+          history_(history),
+          steady_(steady),
+          health_(health),
+          findings_(findings) {}
 
     void sampled(const World& world) override;
     void applied(const World& world, std::size_t host) override;
@@ -35,6 +40,7 @@ class HarmJudge : public Watcher {
         Moment had_vm{};              ///< it owned one, or ran one
         Moment lease_enforced{};      ///< its lease may have been over, and was in force
         Moment seemed_in_touch{};     ///< it reached the coordinator, or the others could not tell
+        Moment stayed{};              ///< it was not shutting down
         bool has_lost_guard = false;  ///< and no new guard has heard from a daemon
     };
     struct OfGuest {
@@ -44,6 +50,8 @@ class HarmJudge : public Watcher {
         bool is_to_stop = false;          ///< by the last current ledger that its guard can know
         bool lacks_confirmation = false;  ///< its source has not marked the copy as complete
         bool is_sent_astray = false;  ///< it migrated in while the host had long been out of touch
+        /// The hosts that could have taken it live ever since its own began to shut down.
+        Nodes refuges;
     };
     struct Order {
         HarmReason reason = HarmReason::no_reason;
@@ -51,12 +59,16 @@ class HarmJudge : public Watcher {
     };
 
     void watch_arrivals(const World& world, std::size_t host);
+    void watch_shutdown(const World& world, std::size_t host);
+    bool condemnation_explains(const World& world, std::size_t host, const Harm& harm) const;
     HarmReason reason_for(const World& world, std::size_t host, const Harm& harm);
     Order judge_order(const World& world, std::size_t by,
                       const agreement::FenceRequest& order) const;
     void book(const World& world, HarmReason reason, const std::string& fault);
 
     const Circumstances& truth_;
+    const GuestHistory& history_;
+    const SteadyHosts& steady_;
     HealthJudge& health_;
     Findings& findings_;
     std::optional<std::size_t> coordinator_;  ///< at the last sample

@@ -20,7 +20,9 @@ constexpr Duration uplink_noticed_within = 8s;
 /// Beyond its timeout: the first failure, a second one to compare the activity, and the last one.
 constexpr Duration health_restart_takes = 5s + 4 * check_round;
 /// A guest may still obey its power button for this long, and is left alone meanwhile.
-constexpr Duration button_awaited = 2 * vmguard::shutdown_grace_default;
+constexpr Duration button_awaited = 2min;
+/// The reports about a VM on another host have expired by then.
+constexpr Duration dependency_noticed_within = 16s;
 
 }  // namespace
 
@@ -28,7 +30,8 @@ constexpr Duration button_awaited = 2 * vmguard::shutdown_grace_default;
 
 void HealthJudge::happened(const World&, const Event& event) {
     has_clock_stepped_ = has_clock_stepped_ || event.verb == Verb::clock_step;
-    if (event.verb != Verb::guest_panic) return;
+    // Below level 4 crashes and health checks use the same restarts.
+    if (event.verb != Verb::guest_panic || truth_.state().level >= 4) return;
     for (const std::size_t vm : event.vms) ++restarts_[vm_uuid(vm)].possible;
 }
 
@@ -39,7 +42,8 @@ void HealthJudge::agreed(const World&, std::size_t, const agreement::Action& act
     if (const auto* wanted = std::get_if<VmTargetSet>(&applied->entry.body))
         restarts_[wanted->uuid].for_health = 0;
     const auto* failed = std::get_if<VmFailed>(&applied->entry.body);
-    if (failed != nullptr && failed->what == VmFailure::What::start_failed)
+    if (failed != nullptr && failed->what == VmFailure::What::start_failed &&
+        truth_.state().level < 4)
         ++restarts_[failed->uuid].possible;
 }
 
@@ -63,7 +67,7 @@ void HealthJudge::sampled(const World& world) {
 void HealthJudge::watch(const World& world, std::size_t host, const GuardedVm& vm,
                         const Hypervisor::Domain& domain) {
     const Moment now = world.now();
-    const ServiceOptions options = service_options(vm.settings);
+    const ServiceOptions& options = guests_.of(vm.uuid).asked;
     Watched& watched = watched_[{host, vm.uuid}];
     if (watched.pid != domain.seen.pid || watched.check != options.health)
         watched = {.pid = domain.seen.pid,
@@ -81,7 +85,8 @@ void HealthJudge::watch(const World& world, std::size_t host, const GuardedVm& v
         watched.failed_for += sample_interval;
         watched.last_failing = now;
     }
-    const bool is_excused = follow_excuses(world, host, domain, watched);
+    if (guests_.of(vm.uuid).service.lack < Lack::service) watched.last_deaf = now;
+    const bool is_excused = follow_excuses(world, host, vm, domain, watched);
     watched.objection = objection(world, vm, domain, watched);
     if (!truth_.is_disarmed(host)) watched.last_armed = now;
     if (watched.objection.empty()) watched.last_justified = now;
@@ -94,18 +99,35 @@ void HealthJudge::watch(const World& world, std::size_t host, const GuardedVm& v
                                     bound / 1s, host_name(world, host))});
 }
 
+bool HealthJudge::may_lack_dependency(const World& world, const VmUuid& vm) const {
+    return std::ranges::any_of(guests_.of(vm).asked.after, [&](const VmUuid& other) {
+        const Service& service = guests_.of(other).service;
+        return service.lack != Lack::nothing ||
+               steady_.steady_for(world, service.host.value()) < dependency_noticed_within;
+    });
+}
+
 /// True if anything excuses a failed check now.
-bool HealthJudge::follow_excuses(const World& world, std::size_t host,
+bool HealthJudge::follow_excuses(const World& world, std::size_t host, const GuardedVm& vm,
                                  const Hypervisor::Domain& domain, Watched& watched) const {
     const Moment now = world.now();
     const Hypervisor& hypervisor = hypervisor_at(world, host);
     const bool needs_uplink = watched.check != "agent";
+    const GuestHistory::OfVm& guest = guests_.of(vm.uuid);
+    const bool lacks_dependency = std::ranges::any_of(guest.asked.after, [&](const VmUuid& other) {
+        return guests_.of(other).service.lack <= Lack::disks;
+    });
     const Excuse excuses[] = {
+        {"a VM of its --after that is down", lacks_dependency, dependency_noticed_within},
+        {"another host's claim to it", vm.co_owner.has_value(), 2s},
+        {"a host that can start nothing", !takes_orders(world, host), check_round},
         {"a migration", hypervisor.is_migrating(domain.seen.uuid), 0s},
         {"a pause", !hypervisor.executes(domain.seen.uuid), 2s},
         {"a lost uplink", needs_uplink && hypervisor.uplink_outage().has(now),
          uplink_noticed_within},
-        {"trouble with its storage", hypervisor.storage_outage().has(now), 7s},
+        {"trouble with its storage", guest.at[host].disks >= Disks::fail, 7s},
+        {"a write that waits",
+         guest.at[host].disks == Disks::hold_writes && !domain.guest.hung_since, check_round},
         {"a backup", domain.guest.backup.has(now), check_round},
         {"a silent QEMU", domain.qemu_hang.has(now), check_round}};
     for (const Excuse& excuse : excuses) {
@@ -128,7 +150,7 @@ bool HealthJudge::follow_excuses(const World& world, std::size_t host,
 std::string HealthJudge::objection(const World& world, const GuardedVm& vm,
                                    const Hypervisor::Domain& domain, const Watched& watched) const {
     const Moment now = world.now();
-    const Duration timeout = service_options(vm.settings).health_timeout * 9 / 10;
+    const Duration timeout = guests_.of(vm.uuid).asked.health_timeout * 9 / 10;
     if (domain.checks.passes == 0) return "it has not passed its check in this boot";
     if (now - domain.checks.last_pass < timeout) return "it has passed within its timeout";
     if (watched.last_excused != Moment{} && now - watched.last_excused < timeout - 1s)
@@ -139,15 +161,10 @@ std::string HealthJudge::objection(const World& world, const GuardedVm& vm,
     return "";
 }
 
-bool HealthJudge::has_panicked_too_often(const GuardedVm& vm) {
-    return has_given_up(vm) && last_counted_failure(vm)->what == VmFailure::What::crashed &&
-           restarts_[vm.uuid].possible > vm.settings.restarts.most;
-}
-
 bool HealthJudge::judge_restart(const World& world, std::size_t host, const Harm& harm) {
     const auto found = watched_.find({host, harm.vm});
     if (found == watched_.end() || found->second.check.empty() || harm.had_migrated ||
-        harm.action != vmguard::VmAction::destroy)
+        harm.action == vmguard::VmAction::pause)
         return false;
     const Watched& watched = found->second;
     const GuardedVm& vm = *truth_.state().vms.vm(harm.vm);
@@ -159,6 +176,9 @@ bool HealthJudge::judge_restart(const World& world, std::size_t host, const Harm
         why = "the cluster is disarmed";
     if (why.empty() && checks.passes > 0 && checks.last_screenshot <= checks.last_pass)
         why = "nobody has asked for a screenshot";
+    if (why.empty() && harm.action == vmguard::VmAction::destroy &&
+        harm.first_ordered == harm.ordered && harm.ordered - watched.last_deaf > 2 * check_round)
+        why = "it would have obeyed its power button";
     // No run lasts the hour after which a restart is available again, unless a clock steps.
     if (++restarts_[harm.vm].for_health > vm.settings.restarts.most && !has_clock_stepped_ &&
         world.now() - dawn < vm.settings.restarts.window)
@@ -183,7 +203,8 @@ bool HealthJudge::must_count(const World& world, std::size_t host, const Guarded
            state.armed == Armed::yes && owner_of(world, state, vm) == host &&
            vm.target_role == TargetRole::running && vm.destination == no_member_id &&
            restarts_[vm.uuid].possible < vm.settings.restarts.most &&
-           steady_.steady_for(world, host) > 5s;
+           steady_.steady_for(world, host) > 5s && !may_lack_dependency(world, vm.uuid) &&
+           is_wanted_on(state, vm, world.host(host).self()) && !is_locked_by_person(world, vm.uuid);
 }
 
 }  // namespace inquest::sim

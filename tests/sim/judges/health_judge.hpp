@@ -1,8 +1,10 @@
-// The judge `health-restarts`: a guest is restarted for its health when, and only when, the manual
-// says so. It goes by the guest's true faults, and by the checks that have truly reached it.
+// The judge `health-restarts`: a guest is restarted for its health when, and only when, the fault
+// is its own and a restart can follow. It goes by the true faults, and by the checks that have
+// reached the guest.
 #pragma once
 
 #include "tests/sim/judges/findings.hpp"
+#include "tests/sim/judges/guest_history.hpp"
 #include "tests/sim/judges/steady_hosts.hpp"
 #include "tests/sim/world/hypervisor.hpp"
 
@@ -16,8 +18,9 @@ namespace inquest::sim {
 class HealthJudge : public Watcher {
  public:
     /// All must outlive it.
-    HealthJudge(const Circumstances& circumstances, const SteadyHosts& steady, Findings& findings)
-        : truth_(circumstances), steady_(steady), findings_(findings) {}
+    HealthJudge(const Circumstances& circumstances, const GuestHistory& guests,
+                const SteadyHosts& steady, Findings& findings)
+        : truth_(circumstances), guests_(guests), steady_(steady), findings_(findings) {}
 
     void sampled(const World& world) override;
     void happened(const World& world, const Event& event) override;
@@ -27,10 +30,10 @@ class HealthJudge : public Watcher {
     /// For a harm that has no other reason. True: it has ended a guest that has a health check, and
     /// this judge has judged it.
     bool judge_restart(const World& world, std::size_t host, const Harm& harm);
-    /// Has the ledger given the VM up after a panic, and has it truly failed that often?
-    bool has_panicked_too_often(const GuardedVm& vm);
 
  private:
+    /// A fault outside the guest, or an act of a person, that a restart would not end or would
+    /// spoil.
     struct Excuse {
         const char* name;
         bool is_true;
@@ -44,6 +47,7 @@ class HealthJudge : public Watcher {
         Moment last_pass{};
         Duration failed_for{};  ///< by its own fault, since that pass
         Moment last_failing{};
+        Moment last_deaf{};  ///< it could not have obeyed its power button
         std::map<std::string, Moment> excused_since{};
         Moment last_excused{};  ///< by something that the host had the time to notice
         std::string last_excuse{};
@@ -59,14 +63,16 @@ class HealthJudge : public Watcher {
 
     void watch(const World& world, std::size_t host, const GuardedVm& vm,
                const Hypervisor::Domain& domain);
-    bool follow_excuses(const World& world, std::size_t host, const Hypervisor::Domain& domain,
-                        Watched& watched) const;
+    bool may_lack_dependency(const World& world, const VmUuid& vm) const;
+    bool follow_excuses(const World& world, std::size_t host, const GuardedVm& vm,
+                        const Hypervisor::Domain& domain, Watched& watched) const;
     std::string objection(const World& world, const GuardedVm& vm, const Hypervisor::Domain& domain,
                           const Watched& watched) const;
     bool must_count(const World& world, std::size_t host, const GuardedVm& vm,
                     const Hypervisor::Domain& domain, const Watched& watched);
 
     const Circumstances& truth_;
+    const GuestHistory& guests_;
     const SteadyHosts& steady_;
     Findings& findings_;
     std::map<std::pair<std::size_t, VmUuid>, Watched> watched_;

@@ -74,14 +74,15 @@ const std::vector<Invariant> list{
     {"acquitted-knows-its-losses",
      "a node that a storage cut has hit hears of it before its acquittal", ""},
     {"runs",
-     "a wanted VM runs within a bound that follows from the settings, or there is no quorum, no "
-     "level can fence, no node fits, the cluster is disarmed, or it is a person's turn",
+     "a wanted VM serves within a bound that follows from the settings, unless a fault or a "
+     "person's choice stands in the way",
      ""},
     {"no-harm",
      "a guest is ended or paused, and a host is reset or switched off, only for a listed reason",
      ""},
     {"truth",
-     "`vm list` agrees with the hypervisors within 10 s or says `unknown`, and a VM that stays "
+     "`vm list` agrees with the hypervisors within 10 s or says `unknown` during a fault, and a VM "
+     "that stays "
      "down raises an alert",
      ""},
     {"leased-is-not-reset", "no watchdog resets a machine that holds its lease and wakes in time",
@@ -129,14 +130,16 @@ const std::vector<Invariant> list{
      "they are to be, and no key waits",
      ""},
     {"acts-where-it-helps",
-     "a VM leaves a living host for lost storage or a lost uplink only if another host has had it",
+     "a VM leaves a living host for lost storage or a lost uplink only if another host has had it; "
+     "no migration goes on without its storage; no fence outlives its reason, or takes a host that "
+     "is needed",
      ""},
     {"health-restarts",
      "an armed cluster restarts a guest for its health when, and only when, it has passed in this "
      "boot, has then failed by its own fault for the timeout, and has a restart left",
      ""},
     {"start-order",
-     "a VM starts only when those of its --after are up or its timeout has passed, and not before "
+     "a VM waits until its timeout for those of its --after that are on their way up, and for "
      "one of a higher priority",
      ""},
     {"wishes",

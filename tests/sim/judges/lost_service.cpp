@@ -10,7 +10,8 @@ namespace {
 
 /// A round of probes, the guard's report, and the age that the coordinator accepts of a report.
 constexpr Duration evidence_travels = std::chrono::seconds(7);
-/// The manual's time.
+/// The manual's times.
+constexpr Duration two_reads = std::chrono::seconds(4) + sample_interval;
 constexpr Duration uplink_lost_after = std::chrono::seconds(5);
 
 /// A tenth is for clocks that drift. A host that has stood still sends its last report again.
@@ -22,40 +23,35 @@ bool has_lasted(const Period& outage, Duration length, const Host& machine, Mome
 
 bool was_spared(const Period& outage, Duration length, Moment now) {
     const Moment last = std::min(outage.end, now - evidence_travels);
-    return last - std::max(outage.begin, now - length * 9 / 10) <
-           2 * vmguard::storage_probe_interval;
-}
-
-const Hypervisor& hypervisor_of(const World& world, std::size_t host) {
-    return world.host(host).guard()->hypervisor();
+    return last - std::max(outage.begin, now - length * 9 / 10) < two_reads;
 }
 
 }  // namespace
 
-bool has_lost_storage(const World& world, const ClusterState& state, std::size_t host,
-                      Moment when) {
-    return has_lasted(hypervisor_of(world, host).storage_outage(),
-                      recovery_policy(state).storage_timeout, world.host(host), when);
+bool has_lost_storage(const World& world, const ClusterState& state, const GuestHistory::OfVm& vm,
+                      std::size_t host, Moment when) {
+    return has_lasted(vm.at[host].outage, recovery_policy(state).storage_timeout, world.host(host),
+                      when);
 }
 
-bool has_had_storage(const World& world, const ClusterState& state, std::size_t host) {
+bool has_had_storage(const World& world, const ClusterState& state, const GuestHistory::OfVm& vm,
+                     std::size_t host) {
     return world.host(host).guard() != nullptr &&
-           was_spared(hypervisor_of(world, host).storage_outage(),
-                      recovery_policy(state).storage_timeout, world.now());
+           was_spared(vm.at[host].unreadable, recovery_policy(state).storage_timeout, world.now());
 }
 
 bool has_lost_uplink(const World& world, std::size_t host) {
-    return has_lasted(hypervisor_of(world, host).uplink_outage(), uplink_lost_after,
+    return has_lasted(hypervisor_at(world, host).uplink_outage(), uplink_lost_after,
                       world.host(host), world.now());
 }
 
 bool has_long_lost_uplink(const World& world, std::size_t host, Moment when) {
-    return has_lasted(hypervisor_of(world, host).uplink_outage(),
+    return has_lasted(hypervisor_at(world, host).uplink_outage(),
                       uplink_lost_after + std::chrono::seconds(30), world.host(host), when);
 }
 
 bool has_had_uplink(const World& world, std::size_t host) {
-    const Period& outage = hypervisor_of(world, host).uplink_outage();
+    const Period& outage = hypervisor_at(world, host).uplink_outage();
     return !outage.has(world.now()) || world.now() - outage.begin < evidence_travels;
 }
 

@@ -57,7 +57,9 @@ std::string MoveBudgetJudge::objection(const std::vector<Move>& earlier, const M
         in_this_hour += is_within(old, 1h) ? 1 : 0;
         last = &old;
     }
-    if (in_this_hour >= 3) return "the VM has had three such moves within an hour";
+    // A VM without its disks has nothing to lose by another move.
+    if (in_this_hour >= 3 && cause != MoveCause::storage)
+        return "the VM has had three such moves within an hour";
     const bool repeats = last != nullptr && last->order.from == move.order.from;
     return repeats && is_within(*last, 30s) ? "the last such move was less than 30 s ago" : "";
 }

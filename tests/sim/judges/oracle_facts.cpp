@@ -52,8 +52,7 @@ void Facts::happened(const World& world, const Event& event) {
     Moment over = now;
     if (event.verb == Verb::crash) over += restart_delay;
     if (event.verb == Verb::libvirt_hang || event.verb == Verb::corosync_cut) over += event.length;
-    if (event.verb == Verb::storage_stall || event.verb == Verb::storage_errors)
-        over += event.length;
+    if (is_of_storage(event.verb) || event.verb == Verb::ceph_stop) over += event.length;
     disturbed_ = std::max(disturbed_, over);
     for (const std::size_t place : event.nodes) {
         HostFacts& host = hosts_[place];

@@ -21,9 +21,6 @@ constexpr Duration reservation_lasts = 20s + answering_takes;
 /// The manual's wait for a destination that cannot resume a migrated guest.
 constexpr Duration destination_awaited = 60s;
 
-/// The manual's pause between two automatic moves from one node.
-constexpr Duration failed_move_waits = 30s;
-
 /// The pause after so many rounds through all levels, as the manual states it.
 Duration pause_after(int rounds) {
     return rounds > 5 ? Duration(5min) : Duration(10s) * (1 << std::max(rounds - 1, 0));
@@ -32,9 +29,10 @@ Duration pause_after(int rounds) {
 /// The manual's time for which a start holds lower priorities back.
 constexpr Duration priority_holds_back = 10s;
 
-/// A failed health check must never use the last restart, so it is no reason to stay down.
-bool has_crashed_too_often(const GuardedVm& vm) {
-    return has_given_up(vm) && last_counted_failure(vm)->what == VmFailure::What::crashed;
+/// Has the member committed that a trusted watchdog enforces its lease?
+bool has_trusted_watchdog(const AgreedMember& member) {
+    return member.enforcement == Enforcement::on && member.self_fencing &&
+           member.self_fencing->watchdog.trusted == Trusted::yes;
 }
 
 Images agreed_images(const GuardedVm& vm) { return images_of(vm.settings.definition.text()); }
@@ -47,8 +45,14 @@ std::optional<Downtime> OutageCauses::cause(const GuardedVm& vm) const {
     if (!truth_.has_quorum()) return Downtime::no_quorum;
     // Only a person can tell which disks are whole after an interrupted block job.
     if (vm.drift.what == VmDrift::What::changing) return Downtime::persons_turn;
-    if (has_crashed_too_often(vm)) return Downtime::persons_turn;
+    if (guests_.of(vm.uuid).has_crashed_too_often ||
+        (guests_.of(vm.uuid).service.lack == Lack::execution &&
+         is_locked_by_person(world_, vm.uuid)))
+        return Downtime::persons_turn;
     const auto owner = owner_of(world_, state_, vm);
+    if ((!owner || truth_.is_in_quorum(*owner)) &&
+        guests_.of(vm.uuid).service.lack == Lack::execution && world_.has_stale_watch(vm.uuid))
+        return Downtime::stale_watch;
     if (!owner) return cause_without_owner(vm);
     if (truth_.is_in_quorum(*owner)) return cause_at_owner(vm, *owner);
     // Enough voters grant it a lease, so none can condemn it; but it cannot follow the ledger.
@@ -67,8 +71,8 @@ std::optional<Downtime> OutageCauses::cause_at_owner(const GuardedVm& vm, std::s
     const Guard& guard = *world_.host(owner).guard();
     const Hypervisor::Domain* domain = guard.hypervisor().active_domain(vm.uuid);
     if (domain != nullptr && domain->guest.is_paused_by_hand()) return Downtime::persons_turn;
-    if (is_recoverable(vm, owner)) return std::nullopt;
-    if (guard.hypervisor().is_blocked(world_.now())) return Downtime::persons_turn;
+    // Nobody can tell whether a QEMU exists behind a hypervisor that does not answer.
+    if (guard.hypervisor().hangs(world_.now())) return Downtime::persons_turn;
     const AgreedMember& member = *state_.member(vm.owner->member);
     if (!member.condemnation && stays_cut_off(owner)) return Downtime::persons_turn;
     // A person has had it cut off while it did not enforce its lease, and no level powers it off.
@@ -77,19 +81,16 @@ std::optional<Downtime> OutageCauses::cause_at_owner(const GuardedVm& vm, std::s
     if (is_cut_by_hand && member.enforcement != Enforcement::on &&
         !devices_time(vm, owner, world_.now()))
         return Downtime::no_level;
+    const GuestHistory::OfVm& guest = guests_.of(vm.uuid);
+    if (guest.at[owner].disks == Disks::hold_writes) return Downtime::held_writes;
+    if (guests_.may_have_begun(world_, vm.uuid, owner)) {
+        if (guest.at[owner].disks != Disks::answer) return cause_without_disks(vm, owner);
+        if (guest.service.lack == Lack::uplink) return cause_without_uplink(vm, owner);
+        if (!takes_orders(world_, owner)) return Downtime::persons_turn;
+    }
     if (fits(vm, owner)) return std::nullopt;
     return cause_without_owner(vm) == Downtime::no_node_fits ? std::optional(Downtime::no_node_fits)
                                                              : std::nullopt;
-}
-
-/// Its storage fails at its owner alone, and the policy and the budget allow a restart elsewhere.
-bool OutageCauses::is_recoverable(const GuardedVm& vm, std::size_t owner) const {
-    const Hypervisor& hypervisor = world_.host(owner).guard()->hypervisor();
-    const auto moves =
-        std::ranges::count(vm.automatic_moves, MoveCause::storage, &AutomaticMove::cause);
-    return hypervisor.has_only_storage_errors(world_.now()) && state_.armed == Armed::yes &&
-           on_storage_loss(state_, vm) == OnStorageLoss::recover && moves < 3 &&
-           !state_.member(vm.owner->member)->condemnation && !cause_without_owner(vm);
 }
 
 std::optional<Downtime> OutageCauses::cause_without_owner(const GuardedVm& vm) const {
@@ -122,13 +123,16 @@ bool OutageCauses::fits(const GuardedVm& vm, std::size_t host) const {
     if (!truth_.is_in_quorum(host) || machine.guard() == nullptr) return false;
     const AgreedMember* member = state_.member(machine.self());
     const Hypervisor& hypervisor = machine.guard()->hypervisor();
-    if (member == nullptr || truth_.is_in_maintenance(*member)) return false;
+    if (member == nullptr || truth_.is_in_maintenance(*member) ||
+        !is_wanted_on(state_, vm, member->id))
+        return false;
     if (member->condemnation && !member->condemnation->requested_by.empty() &&
         member->condemnation->attempt)
         return false;
     // A fenced node stays condemned until it boots.
     if (member->condemnation && !hypervisor.cut().empty()) return false;
-    return machine.shutdown() == Host::Shutdown::none && !hypervisor.is_blocked(world_.now()) &&
+    return machine.shutdown() == Host::Shutdown::none && takes_orders(world_, host) &&
+           guests_.of(vm.uuid).at[host].disks == Disks::answer &&
            hypervisor.lack(vm.uuid).empty() && !stays_cut_off(host) &&
            (vm.drift.what == VmDrift::What::none || vm.drift.member == member->id);
 }
@@ -194,15 +198,17 @@ bool OutageCauses::is_missing(const AgreedMember& member) const {
            !truth_.is_reported_off(world_, member);
 }
 
+std::ptrdiff_t OutageCauses::fences_lately(std::uint64_t but_for) const {
+    return std::ranges::count_if(fences_, [&](const auto& fence) {
+        return fence.first != but_for && world_.now() - fence.second <= state_.storm.window;
+    });
+}
+
 /// `inquest release` ends a hold, so it is a person's turn while its reason is true.
 bool OutageCauses::is_rightly_held(const AgreedMember& member) const {
     if (!member.condemnation || member.condemnation->hold_lifted) return false;
     if (truth_.is_reported_off(world_, member)) return false;
-    const auto lately = std::ranges::count_if(fences_, [&](const auto& fence) {
-        return fence.first != member.condemnation->index &&
-               world_.now() - fence.second <= state_.storm.window;
-    });
-    if (lately >= state_.storm.limit) return true;
+    if (fences_lately(member.condemnation->index) >= state_.storm.limit) return true;
     if (member.condemnation->hold == Hold::none) return false;
     std::size_t missing = 1;
     for (const AgreedMember& other : state_.members) {
@@ -226,7 +232,7 @@ OutageCauses::LevelOutlook OutageCauses::outlook(const GuardedVm& vm, std::size_
     for (const FenceMethod& part : level) {
         seen.needs_person = seen.needs_person || part.kind == FenceMethod::Kind::operator_confirmed;
         if (part.kind == FenceMethod::Kind::self_fencing) {
-            seen.can_prove = seen.can_prove && can_self_fence(member);
+            seen.can_prove = seen.can_prove && has_trusted_watchdog(member);
             seen.own_reset = state_.timing.lease + state_.timing.watchdog + state_.timing.margin;
         }
         const FenceDevice* device = state_.device(part.device);
@@ -260,7 +266,7 @@ std::optional<Duration> OutageCauses::own_reset_time(const AgreedMember& member)
     const bool is_enough = levels.empty() || std::ranges::any_of(levels, [](const auto& level) {
                                return level.size() == 1 && has_self_fencing(level);
                            });
-    if (!is_enough || !can_self_fence(member)) return std::nullopt;
+    if (!is_enough || !has_trusted_watchdog(member)) return std::nullopt;
     return state_.timing.lease + state_.timing.watchdog + state_.timing.margin;
 }
 
@@ -355,7 +361,7 @@ Duration OutageCauses::destination_time(const GuardedVm& vm, Moment since) const
 
 /// The manual's delay of the next start, from the second failure on. A migration is no start.
 Duration OutageCauses::restart_delay_time(const GuardedVm& vm) const {
-    const auto failures = std::ranges::count(vm.failures, true, &VmFailure::uses_restart);
+    const std::size_t failures = std::min<std::size_t>(guests_.of(vm.uuid).restarts, 6);
     if (failures < 2) return Duration::zero();
     const auto host = vm.last_migration && vm.last_migration->epoch == vm.epoch
                           ? world_.place(vm.last_migration->member)
@@ -371,7 +377,7 @@ Duration OutageCauses::priority_time(const GuardedVm& vm) const {
            std::ranges::count_if(state_.vms.list, [&](const GuardedVm& other) {
                return other.settings.priority > vm.settings.priority &&
                       other.target_role == TargetRole::running &&
-                      world_.executing(other.uuid).empty();
+                      guests_.of(other.uuid).service.lack == Lack::execution;
            });
 }
 
@@ -387,15 +393,17 @@ Duration OutageCauses::bound(const GuardedVm& vm, Moment since) const {
     const auto owner = owner_of(world_, state_, vm);
     if (!owner) return starting + destination_time(vm, since) + restart_delay_time(vm);
     const AgreedMember& member = *state_.member(vm.owner->member);
-    if (truth_.is_in_quorum(*owner) && is_recoverable(vm, *owner))
-        return recovery_policy(state_).storage_timeout + starting +
-               (vm.automatic_moves.empty() ? 0s : failed_move_waits);
-    if (truth_.is_in_quorum(*owner) && !member.condemnation) return starting;
+    if (truth_.is_in_quorum(*owner) && !member.condemnation)
+        return remedy_time(vm, *owner, since) + starting;
+    return detection_time(*owner, since) + proof_time(vm, *owner, since) + starting;
+}
+
+Duration OutageCauses::proof_time(const GuardedVm& vm, std::size_t owner, Moment since) const {
+    const AgreedMember& member = *state_.member(vm.owner->member);
     const auto own = own_reset_time(member);
-    const auto devices = is_rightly_held(member) ? std::nullopt : devices_time(vm, *owner, since);
-    const Duration proof = own && devices ? std::min(*own, *devices)
-                                          : own.value_or(devices.value_or(Duration::zero()));
-    return detection_time(*owner, since) + proof + starting;
+    const auto devices = is_rightly_held(member) ? std::nullopt : devices_time(vm, owner, since);
+    return own && devices ? std::min(*own, *devices)
+                          : own.value_or(devices.value_or(Duration::zero()));
 }
 
 }  // namespace inquest::sim

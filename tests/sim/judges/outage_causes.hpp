@@ -5,7 +5,8 @@
 #pragma once
 
 #include "tests/sim/judges/availability.hpp"
-#include "tests/sim/judges/circumstances.hpp"
+#include "tests/sim/judges/guest_history.hpp"
+#include "tests/sim/judges/move_budget_judge.hpp"
 
 #include <map>
 #include <optional>
@@ -18,10 +19,17 @@ using FencesBegun = std::map<std::uint64_t, Moment>;
 class OutageCauses {
  public:
     /// All of them must outlive it. It answers for the present moment.
-    OutageCauses(const World& world, const Circumstances& circumstances, const FencesBegun& fences)
-        : world_(world), truth_(circumstances), state_(circumstances.state()), fences_(fences) {}
+    OutageCauses(const World& world, const Circumstances& circumstances, const GuestHistory& guests,
+                 MoveBudgetJudge& moves, const FencesBegun& fences)
+        : world_(world),
+          truth_(circumstances),
+          state_(circumstances.state()),
+          guests_(guests),
+          moves_(moves),
+          fences_(fences) {}
 
-    /// A cause of the closed list that is true now. Pre: the VM is wanted, and down.
+    /// A cause of the closed list that is true now. Pre: the VM is wanted, and lacks something
+    /// that a host gives.
     std::optional<Downtime> cause(const GuardedVm& vm) const;
     /// From `since` until the VM must run, if no cause and no further fault comes up.
     Duration bound(const GuardedVm& vm, Moment since) const;
@@ -37,7 +45,6 @@ class OutageCauses {
     };
 
     std::optional<Downtime> cause_at_owner(const GuardedVm& vm, std::size_t owner) const;
-    bool is_recoverable(const GuardedVm& vm, std::size_t owner) const;
     std::optional<Downtime> cause_without_owner(const GuardedVm& vm) const;
     std::optional<Downtime> cause_of_proof(const GuardedVm& vm, std::size_t owner) const;
     bool fits(const GuardedVm& vm, std::size_t host) const;
@@ -58,10 +65,28 @@ class OutageCauses {
     Duration restart_delay_time(const GuardedVm& vm) const;
     Duration priority_time(const GuardedVm& vm) const;
     Duration longest_timeout() const;
+    Duration proof_time(const GuardedVm& vm, std::size_t owner, Moment since) const;
+    std::ptrdiff_t fences_lately(std::uint64_t but_for) const;
+
+    // The owner lives, and lacks the VM's disks or uplink (outage_remedies.cpp).
+    std::optional<Downtime> cause_of_staying(const GuardedVm& vm, std::size_t owner,
+                                             MoveCause cause) const;
+    std::optional<Downtime> cause_without_disks(const GuardedVm& vm, std::size_t owner) const;
+    std::optional<Downtime> cause_without_fence(const GuardedVm& vm, std::size_t owner) const;
+    std::optional<Downtime> cause_without_uplink(const GuardedVm& vm, std::size_t owner) const;
+    bool has_refuge(const GuardedVm& vm, std::size_t owner) const;
+    bool can_leave_live(const GuardedVm& vm, std::size_t owner) const;
+    bool can_be_spared(std::size_t host) const;
+    bool has_room_for_guests_of(std::size_t host) const;
+    bool has_moved_thrice(const GuardedVm& vm, MoveCause cause) const;
+    Duration remedy_time(const GuardedVm& vm, std::size_t owner, Moment since) const;
+    Duration reconnection_time(const GuardedVm& vm, std::size_t owner, Moment since) const;
 
     const World& world_;
     const Circumstances& truth_;
     const ClusterState& state_;
+    const GuestHistory& guests_;
+    MoveBudgetJudge& moves_;
     const FencesBegun& fences_;
 };
 

@@ -11,6 +11,7 @@
 #include "tests/sim/judges/log.hpp"
 #include "tests/sim/judges/order_oracle.hpp"
 #include "tests/sim/judges/owner_oracle.hpp"
+#include "tests/sim/judges/remedy_judge.hpp"
 #include "tests/sim/judges/runs_judge.hpp"
 #include "tests/sim/judges/truth_judge.hpp"
 #include "tests/sim/judges/vm_oracle.hpp"
@@ -65,15 +66,17 @@ Outcome run(const Scenario& scenario, Authentication authentication,
     Circumstances circumstances;
     Findings findings;
     SteadyHosts steady(circumstances);
-    HealthJudge health(circumstances, steady, findings);
-    StartOrderJudge order(circumstances, steady, findings);
+    GuestHistory history(circumstances);
+    RemedyJudge remedies(circumstances, history, findings);
+    HealthJudge health(circumstances, history, steady, findings);
+    StartOrderJudge order(circumstances, history, steady, findings);
     MoveBudgetJudge moves(findings);
     WishJudge wishes(circumstances, steady, moves, findings);
-    RunsJudge runs(circumstances, order, findings);
-    HarmJudge harm(circumstances, health, findings);
-    TruthJudge truth(circumstances, findings);
-    watchers.insert(watchers.end(), {&circumstances, &steady, &health, &order, &moves, &wishes,
-                                     &runs, &harm, &truth});
+    RunsJudge runs(circumstances, history, moves, order, findings);
+    HarmJudge harm(circumstances, history, steady, health, findings);
+    TruthJudge truth(circumstances, steady, findings);
+    watchers.insert(watchers.end(), {&circumstances, &steady, &history, &remedies, &health, &order,
+                                     &moves, &wishes, &runs, &harm, &truth});
     watchers.insert(watchers.end(), more.begin(), more.end());
 
     World world(setup_of(scenario, authentication), std::move(watchers));

@@ -73,7 +73,8 @@ void RunsJudge::agreed(const World& world, std::size_t, const agreement::Action&
                                target->condemnation->tries[begun->fence_level] == 1;
     const bool may_count = !begun->reported_off && (is_early || is_next_level);
     if (truth_.is_reported_off(world, *target) && !may_count) return;
-    if (target->condemnation && target->condemnation->requested_by.empty())
+    if (target->condemnation && target->condemnation->requested_by.empty() &&
+        target->condemnation->cause != Cause::lost_storage)
         fences_.emplace(begun->condemnation, world.now());
 }
 
@@ -81,14 +82,22 @@ void RunsJudge::sampled(const World& world) {
     for (const GuardedVm& vm : truth_.state().vms.list) {
         if (has_fictitious_owner(truth_.state(), vm)) continue;
         if (vm.target_role == TargetRole::running) findings_.availability.wanted += sample_interval;
-        if (vm.target_role != TargetRole::running || !world.executing(vm.uuid).empty()) {
+        const Lack lack = guests_.of(vm.uuid).service.lack;
+        if (vm.target_role != TargetRole::running || lack == Lack::nothing) {
             outages_.erase(vm.uuid);
-            have_run_.insert(vm.uuid);
+            were_fine_.insert(vm.uuid);
             continue;
         }
-        const auto [outage, is_new] = outages_.try_emplace(vm.uuid, Outage{world.now()});
         // The first start of a world's VMs is judged, but it is no outage.
-        if (is_new && have_run_.contains(vm.uuid)) ++findings_.availability.outages;
+        findings_.availability.outages += were_fine_.erase(vm.uuid);
+        // `health-restarts` demands the remedy for a guest's own fault.
+        if (!is_of_host(lack)) {
+            outages_.erase(vm.uuid);
+            findings_.availability.of(
+                lack == Lack::boot ? Downtime::boot : Downtime::guest_fault) += sample_interval;
+            continue;
+        }
+        const auto outage = outages_.try_emplace(vm.uuid, Outage{world.now()}).first;
         judge(world, with_awaited_node(vm, world, truth_), outage->second);
         findings_.availability.of(outage->second.booked) += sample_interval;
     }
@@ -96,7 +105,7 @@ void RunsJudge::sampled(const World& world) {
 }
 
 void RunsJudge::judge(const World& world, const GuardedVm& vm, Outage& outage) {
-    const OutageCauses causes(world, truth_, fences_);
+    const OutageCauses causes(world, truth_, guests_, moves_, fences_);
     if (const auto cause = causes.cause(vm)) {
         outage = {.counts_from = world.now(), .booked = *cause};
         return;
@@ -120,7 +129,7 @@ bool RunsJudge::awaits_order(const World& world, const GuardedVm& vm, Outage& ou
     if (!order_.may_wait(world, vm)) return false;
     const Moment since =
         std::max(std::min(outage.awaits_order_since, world.now()), order_.timeout_restarted());
-    if (world.now() - since > service_options(vm.settings).after_timeout * 11 / 10) return false;
+    if (world.now() - since > guests_.of(vm.uuid).asked.after_timeout * 11 / 10) return false;
     outage = {
         .counts_from = world.now(), .booked = Downtime::start_order, .awaits_order_since = since};
     return true;
@@ -129,7 +138,8 @@ bool RunsJudge::awaits_order(const World& world, const GuardedVm& vm, Outage& ou
 /// A fault that changes none of this is no reason for a recovery to begin anew.
 std::vector<std::uint32_t> RunsJudge::situation_of(const World& world, const GuardedVm& vm) const {
     const auto owner = owner_of(world, truth_.state(), vm);
-    std::vector<std::uint32_t> facts;
+    const GuestHistory::OfVm& guest = guests_.of(vm.uuid);
+    std::vector<std::uint32_t> facts{static_cast<std::uint32_t>(guest.service.lack)};
     for (std::size_t host = 0; host < world.size(); ++host) {
         const Host& machine = world.host(host);
         facts.push_back(truth_.is_in_quorum(host));
@@ -138,7 +148,9 @@ std::vector<std::uint32_t> RunsJudge::situation_of(const World& world, const Gua
         facts.push_back(machine.shutdown() != Host::Shutdown::none);
         if (const Guard* guard = machine.guard()) {
             facts.push_back(guard->runs());
-            facts.push_back(guard->hypervisor().is_blocked(world.now()));
+            facts.push_back(takes_orders(world, host));
+            facts.push_back(static_cast<std::uint32_t>(guest.at[host].disks));
+            facts.push_back(guest.service.lack == Lack::uplink && has_uplink(world, host));
             facts.push_back(guard->hypervisor().cut().empty());
             facts.push_back(guard->hypervisor().lack(vm.uuid).empty());
         }
@@ -160,8 +172,19 @@ std::string RunsJudge::describe(const World& world, const GuardedVm& vm) const {
         : condemnation->hold != Hold::none
             ? "is held"
             : fmt::format("has had {} fence attempts", condemnation->attempts);
-    return fmt::format("its owner {} is {} the quorum, and {}", member.name,
+    const GuestHistory::OfVm& guest = guests_.of(vm.uuid);
+    const char* lacks = guest.at[*owner].disks != Disks::answer ? "lacks its disks, "
+                        : guest.service.lack == Lack::uplink    ? "lacks its uplink, "
+                                                                : "";
+    return fmt::format("its owner {} {}is {} the quorum, and {}", member.name, lacks,
                        truth_.is_in_quorum(*owner) ? "in" : "outside", standing);
+}
+
+bool RunsJudge::is_any_down() const {
+    return std::ranges::any_of(outages_, [&](const auto& outage) {
+        return outage.second.booked == Downtime::within_bound ||
+               guests_.of(outage.first).service.lack == Lack::execution;
+    });
 }
 
 void RunsJudge::conclude() {

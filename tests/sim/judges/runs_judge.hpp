@@ -1,4 +1,4 @@
-// The judge `runs`: a wanted VM runs within its bound, or a cause of the closed list is true.
+// The judge `runs`: a wanted VM serves within its bound, or a cause of the closed list is true.
 //
 // The bound counts from the latest of: the start of the outage, the end of a cause, a person's
 // command, and a fault of the timeline that changes the quorum or the VM's owner. What Inquest does
@@ -19,14 +19,20 @@ namespace inquest::sim {
 class RunsJudge : public Watcher {
  public:
     /// All must outlive it.
-    RunsJudge(const Circumstances& circumstances, const StartOrderJudge& order, Findings& findings)
-        : truth_(circumstances), order_(order), findings_(findings) {}
+    RunsJudge(const Circumstances& circumstances, const GuestHistory& guests,
+              MoveBudgetJudge& moves, const StartOrderJudge& order, Findings& findings)
+        : truth_(circumstances),
+          guests_(guests),
+          moves_(moves),
+          order_(order),
+          findings_(findings) {}
 
     void sampled(const World& world) override;
     void planned(const World&, const Event& event) override;
     void agreed(const World& world, std::size_t host, const agreement::Action& action) override;
 
-    bool is_any_down() const { return !outages_.empty(); }
+    /// Does a wanted VM not execute, or is its remedy due?
+    bool is_any_down() const;
     /// Counts the outages that the end of the run leaves without a verdict.
     void conclude();
 
@@ -45,10 +51,12 @@ class RunsJudge : public Watcher {
     std::string describe(const World& world, const GuardedVm& vm) const;
 
     const Circumstances& truth_;
+    const GuestHistory& guests_;
+    MoveBudgetJudge& moves_;
     const StartOrderJudge& order_;
     Findings& findings_;
     std::map<VmUuid, Outage> outages_;
-    std::set<VmUuid> have_run_;
+    std::set<VmUuid> were_fine_;  ///< they served at the last sample, or were not wanted
     FencesBegun fences_;
     bool was_disturbed_ = false;  ///< since the last sample
     std::uint64_t entry_seen_ = 0;

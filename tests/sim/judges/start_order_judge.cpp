@@ -20,14 +20,10 @@ constexpr Duration health_known_for = running_known_for + 10s;
 /// The manual's 10 s, less a margin.
 constexpr Duration priority_holds_for = 8s;
 
-bool would_pass(const Hypervisor& hypervisor, const GuardedVm& vm, Moment now) {
-    if (service_options(vm.settings).health != "agent")
-        return hypervisor.ask_service(vm.uuid, now) == ServiceAnswer::accepts;
-    return hypervisor.inspect(vm.uuid, now).agent == vmguard::GuestState::Agent::answers;
-}
-
-bool goes_by_health(const GuardedVm& vm, std::optional<Duration> delay) {
-    return !delay && !service_options(vm.settings).health.empty();
+bool would_pass(const Hypervisor& hypervisor, const VmUuid& vm, const std::string& check,
+                Moment now) {
+    if (check != "agent") return hypervisor.ask_service(vm, now) == ServiceAnswer::accepts;
+    return hypervisor.inspect(vm, now).agent == vmguard::GuestState::Agent::answers;
 }
 
 }  // namespace
@@ -51,58 +47,79 @@ void StartOrderJudge::hypervisor_worked(const World& world, std::size_t host) {
 void StartOrderJudge::sampled(const World& world) {
     const ClusterState& state = truth_.state();
     for (const GuardedVm& vm : state.vms.list) {
+        OfVm& known = vms_[vm.uuid];
         if (is_owned(state, vm) || vm.target_role != TargetRole::running)
-            vms_[vm.uuid].needed_no_owner = world.now();
-        follow(world, vm, Duration::zero());
-        const ServiceOptions order = service_options(vm.settings);
-        for (const VmUuid& uuid : order.after) {
-            if (const GuardedVm* other = state.vms.vm(uuid))
-                follow(world, *other, order.after_delay);
-        }
+            known.needed_no_owner = world.now();
+        if (guests_.of(vm.uuid).service.host || vm.destination == no_member_id)
+            known.is_moving = vm.destination != no_member_id;
+        for (const VmUuid& other : guests_.of(vm.uuid).asked.after)
+            follow(world, other, measure_of(vm.uuid, other));
     }
 }
 
-void StartOrderJudge::follow(const World& world, const GuardedVm& vm,
-                             std::optional<Duration> delay) {
+StartOrderJudge::Measure StartOrderJudge::measure_of(const VmUuid& vm,
+                                                     const VmUuid& dependency) const {
+    const Measure delay = guests_.of(vm).asked.after_delay;
+    return delay || !guests_.of(dependency).asked.health.empty() ? delay : Duration::zero();
+}
+
+void StartOrderJudge::follow(const World& world, const VmUuid& vm, Measure measure) {
     const Moment now = world.now();
-    OfVm& known = vms_[vm.uuid];
+    Ascent& ascent = vms_[vm].ascents[measure];
     for (std::size_t host = 0; host < world.size(); ++host) {
-        if (!world.host(host).executes(vm.uuid, now)) continue;
+        if (world.host(host).guard() == nullptr) continue;
         const Hypervisor& hypervisor = hypervisor_at(world, host);
-        const Duration needed = delay.value_or(Duration::zero());
-        if (now - hypervisor.active_domain(vm.uuid)->guest.booted >=
-            needed * 9 / 10 - sample_interval)
-            known.had_run_for[needed] = now;
-        if (!goes_by_health(vm, delay)) continue;
-        known.was_healthy =
-            std::max(known.was_healthy, hypervisor.active_domain(vm.uuid)->checks.last_pass);
-        if (would_pass(hypervisor, vm, now)) known.was_healthy = now;
+        const Hypervisor::Domain* domain = hypervisor.active_domain(vm);
+        if (domain == nullptr) continue;
+        const Moment guest = domain->guest.booted;
+        if (ascent.guest_up != guest &&
+            (measure ? now - guest >= *measure * 9 / 10 - sample_interval
+                     : domain->checks.passes > 0 ||
+                           would_pass(hypervisor, vm, guests_.of(vm).asked.health, now)))
+            ascent.guest_up = guest;
+        if (ascent.guest_up == guest) ascent.last_up = now;
+        if (ascent.guest_seen_up == guest || !hypervisor.executes(vm) || domain->qemu_hang.has(now))
+            continue;
+        const Duration watched = std::min(now - domain->launched, steady_.steady_for(world, host));
+        if (watched > measure.value_or(0s) * 11 / 10 + 2s && (measure || domain->checks.passes > 1))
+            ascent.guest_seen_up = guest;
     }
 }
 
-/// The delay counts again after a migration, and after a restart of the guard.
-bool StartOrderJudge::is_surely_up(const World& world, const GuardedVm& vm,
-                                   std::optional<Duration> delay) const {
-    const Moment now = world.now();
+/// A guest that has been up stays so for as long as it lives on a host that the quorum hears.
+bool StartOrderJudge::may_be_rising(const World& world, const GuardedVm& vm,
+                                    Measure measure) const {
+    if (vm.target_role != TargetRole::running || guests_.of(vm.uuid).has_crashed_too_often)
+        return false;
     const auto owner = owner_of(world, truth_.state(), vm);
-    if (!owner || !world.host(*owner).executes(vm.uuid, now) ||
-        vm.target_role != TargetRole::running || vm.destination != no_member_id)
+    if (!owner || !truth_.is_in_quorum(*owner)) return true;
+    const Hypervisor::Domain* domain = hypervisor_at(world, *owner).active_domain(vm.uuid);
+    return domain == nullptr ||
+           domain->guest.booted != vms_.at(vm.uuid).ascents.at(measure).guest_seen_up;
+}
+
+/// Is it wanted, with no fault in the way of its start?
+bool StartOrderJudge::is_surely_coming(const World& world, const ClusterState& state,
+                                       const GuardedVm& vm) const {
+    const GuestHistory::OfVm& guest = guests_.of(vm.uuid);
+    if (vm.target_role != TargetRole::running || guest.has_crashed_too_often ||
+        vm.drift.what != VmDrift::What::none)
         return false;
-    const Hypervisor& hypervisor = hypervisor_at(world, *owner);
-    const Hypervisor::Domain& domain = *hypervisor.active_domain(vm.uuid);
-    const Duration ran = std::min(now - domain.launched, steady_.steady_for(world, *owner));
-    if (ran <= delay.value_or(Duration::zero()) * 11 / 10 || domain.qemu_hang.has(now) ||
-        domain.button_pressed)
-        return false;
-    return !goes_by_health(vm, delay) ||
-           (domain.checks.passes > 0 && now - domain.checks.last_pass < 7s &&
-            would_pass(hypervisor, vm, now));
+    if (const auto owner = owner_of(world, state, vm))
+        return steady_.steady_for(world, *owner) > running_known_for;
+    for (std::size_t host = 0; host < world.size(); ++host) {
+        if (steady_.hospitable_for(world, host) > running_known_for &&
+            is_wanted_on(state, vm, world.host(host).self()))
+            return state.armed == Armed::yes && guest.restarts == 0;
+    }
+    return false;
 }
 
 bool StartOrderJudge::may_wait(const World& world, const GuardedVm& vm) const {
     const ClusterState& state = truth_.state();
-    const ServiceOptions order = service_options(vm.settings);
-    if (is_owned(state, vm)) return false;
+    const ServiceOptions& order = guests_.of(vm.uuid).asked;
+    if (is_owned(state, vm) || (vms_.at(vm.uuid).is_moving && truth_.was_released(vm)))
+        return false;
     if (vm.last_migration && vm.last_migration->epoch == vm.epoch) {
         const std::size_t target = world.place(vm.last_migration->member).value();
         if (steady_.steady_for(world, target) > Duration::zero() &&
@@ -111,7 +128,7 @@ bool StartOrderJudge::may_wait(const World& world, const GuardedVm& vm) const {
     }
     return std::ranges::any_of(order.after, [&](const VmUuid& uuid) {
         const GuardedVm* other = state.vms.vm(uuid);
-        return other != nullptr && !is_surely_up(world, *other, order.after_delay);
+        return other != nullptr && may_be_rising(world, *other, measure_of(vm.uuid, uuid));
     });
 }
 
@@ -136,20 +153,18 @@ void StartOrderJudge::judge_dependencies(const World& world, const ClusterState&
                                          const GuardedVm& vm) {
     const Moment now = world.now();
     const ServiceOptions order = service_options(vm.settings);
-    if (order.after.empty()) return;
+    if (order.after.empty() || (vm.destination != no_member_id && truth_.was_released(vm))) return;
     ++findings_.availability.ordered_starts;
     if (now - vms_[vm.uuid].needed_no_owner >= order.after_timeout * 9 / 10) return;
     for (const VmUuid& uuid : order.after) {
         const GuardedVm* other = state.vms.vm(uuid);
-        if (other == nullptr) continue;
-        follow(world, *other, order.after_delay);
-        const bool by_health = goes_by_health(*other, order.after_delay);
-        const Moment was_up =
-            by_health ? vms_[uuid].was_healthy
-                      : vms_[uuid].had_run_for[order.after_delay.value_or(Duration::zero())];
+        if (other == nullptr || !is_surely_coming(world, state, *other)) continue;
+        const Measure measure = measure_of(vm.uuid, uuid);
+        follow(world, uuid, measure);
+        const Moment was_up = vms_[uuid].ascents[measure].last_up;
         // A report about an earlier ownership says nothing about this one.
         const Moment counts_from =
-            std::max(vms_[uuid].assigned, now - (by_health ? health_known_for : running_known_for));
+            std::max(vms_[uuid].assigned, now - (measure ? running_known_for : health_known_for));
         const auto owner = owner_of(world, state, *other);
         // A host that has stood still sends its last report again.
         if (owner && world.host(*owner).paused_until() > counts_from) continue;
@@ -176,6 +191,7 @@ void StartOrderJudge::judge_priority(const World& world, const ClusterState& sta
                         steady_.hospitable_for(world, *owner) > 2 * priority_holds_for
                   : service_options(other.settings).after.empty() && state.armed == Armed::yes &&
                         !vm.is_started_by_hand &&
+                        is_wanted_on(state, other, world.host(target).self()) &&
                         steady_.hospitable_for(world, target) > 2 * priority_holds_for;
         if (goes_first)
             findings_.note({world.now(), "start-order",

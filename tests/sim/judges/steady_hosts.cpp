@@ -8,10 +8,6 @@
 
 namespace inquest::sim {
 
-const Hypervisor& hypervisor_at(const World& world, std::size_t host) {
-    return world.host(host).guard()->hypervisor();
-}
-
 std::vector<ClusterEntry> decided_entries(const World& world, std::size_t host,
                                           const agreement::Action& action) {
     std::vector<ClusterEntry> entries;

@@ -3,6 +3,7 @@
 #pragma once
 
 #include "tests/sim/judges/circumstances.hpp"
+#include "tests/sim/judges/host_facts.hpp"
 
 #include <map>
 #include <optional>
@@ -40,9 +41,6 @@ class SteadyHosts : public Watcher {
     std::optional<ledger::Term> term_;
     Moment coordinator_since_{};
 };
-
-/// Pre: the host has a guard.
-const Hypervisor& hypervisor_at(const World& world, std::size_t host);
 
 /// The entries that the coordinator at `host` appends with this action. Their commit may come much
 /// later.

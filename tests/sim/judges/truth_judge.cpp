@@ -97,6 +97,7 @@ void TruthJudge::judge_list(const World& world, std::size_t host) {
         // A guest that is stopping may or may not execute.
         if (shown.state == "unknown" || shown.state == "stopping") {
             ++findings_.availability.unknown;
+            judge_vagueness(world, host, vm, shown.state);
             continue;
         }
         ++findings_.availability.claims;
@@ -124,6 +125,31 @@ void TruthJudge::judge_list(const World& world, std::size_t host) {
              fmt::format("{} has shown {} as {} ({}) for over {} s, and it is not",
                          host_name(world, host), vm.name, shown.state, shown.why, may_lag / 1s)});
     }
+}
+
+void TruthJudge::judge_vagueness(const World& world, std::size_t host, const GuardedVm& vm,
+                                 const std::string& shown) {
+    const Moment now = world.now();
+    const auto is_in_sight = [&](std::size_t other) {
+        if (steady_.steady_for(world, other) < asked_every ||
+            (other != host && !truth_.reports_to(world, other, host)))
+            return false;
+        const Hypervisor::Domain* domain = hypervisor_at(world, other).active_domain(vm.uuid);
+        return domain == nullptr || !domain->qemu_hang.has(now);
+    };
+    const auto owner = owner_of(world, truth_.state(), *truth_.state().vms.vm(vm.uuid));
+    if (!is_in_sight(host) || !is_in_sight(owner.value_or(host)) ||
+        (vm.co_owner && !is_in_sight(world.place(vm.co_owner->boot.member).value())))
+        return;
+    Period& vague = vms_[vm.uuid].vague[host];
+    vague = {now - vague.end > asked_every ? now : vague.begin, now};
+    // A guest has a minute to obey its power button, unless a person has set another time.
+    const Duration button = std::max<Duration>(1min, vm.settings.shutdown_timeout) * 11 / 10;
+    const Duration bound = 2 * may_lag + (shown == "stopping" ? 2 * button : 0s);
+    if (now - vague.begin > bound)
+        findings_.note({now, "truth",
+                        fmt::format("{} has shown {} as {} for {} s, and no fault hides its state",
+                                    host_name(world, host), vm.name, shown, bound / 1s)});
 }
 
 /// A daemon measures from its own start, and goes by its own ledger.

@@ -1,10 +1,10 @@
 // The judge `truth`: the state that `inquest vm list` shows on each node agrees with the
-// hypervisors within a bound, or is `unknown`; and each node raises an alert for a VM that stays
-// down.
+// hypervisors within a bound, or is `unknown` while a fault hides it; and each node raises an alert
+// for a VM that stays down.
 #pragma once
 
-#include "tests/sim/judges/circumstances.hpp"
 #include "tests/sim/judges/findings.hpp"
+#include "tests/sim/judges/steady_hosts.hpp"
 
 #include <map>
 #include <set>
@@ -15,9 +15,9 @@ namespace inquest::sim {
 
 class TruthJudge : public Watcher {
  public:
-    /// Both must outlive it.
-    TruthJudge(const Circumstances& circumstances, Findings& findings)
-        : truth_(circumstances), findings_(findings) {}
+    /// All must outlive it.
+    TruthJudge(const Circumstances& circumstances, const SteadyHosts& steady, Findings& findings)
+        : truth_(circumstances), steady_(steady), findings_(findings) {}
 
     void sampled(const World& world) override;
     void hypervisor_worked(const World& world, std::size_t) override { follow_vms(world); }
@@ -30,6 +30,7 @@ class TruthJudge : public Watcher {
         std::map<std::size_t, Moment> paused;       ///< by host
         std::map<std::size_t, Moment> absent;       ///< by host: it did not execute there
         std::map<std::size_t, Moment> shown_wrong;  ///< by host
+        std::map<std::size_t, Period> vague;  ///< by host: it claimed nothing, and could have known
         Moment was_down{};
         Moment was_fine{};                       ///< it ran, or was not wanted
         std::map<std::size_t, Moment> unwanted;  ///< by the ledger of each host
@@ -38,9 +39,12 @@ class TruthJudge : public Watcher {
 
     void follow_vms(const World& world);
     void judge_list(const World& world, std::size_t host);
+    void judge_vagueness(const World& world, std::size_t host, const GuardedVm& vm,
+                         const std::string& shown);
     void judge_alerts(const World& world, std::size_t host);
 
     const Circumstances& truth_;
+    const SteadyHosts& steady_;
     Findings& findings_;
     std::map<VmUuid, History> vms_;
 };

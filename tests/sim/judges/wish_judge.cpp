@@ -72,7 +72,8 @@ void WishJudge::agreed(const World& world, std::size_t host, const agreement::Ac
 void WishJudge::take(const World& world, const ClusterEntry& entry) {
     if (const auto* wanted = std::get_if<VmTargetSet>(&entry.body)) {
         OfVm& known = vms_[wanted->uuid];
-        known.sent_to = wanted->from == no_member_id ? wanted->destination : no_member_id;
+        known.sent_to = wanted->from == no_member_id || wanted->is_external ? wanted->destination
+                                                                            : no_member_id;
         known.was_ever_sent = known.was_ever_sent || known.sent_to != no_member_id;
     }
     if (const auto* failed = std::get_if<VmMoveFailed>(&entry.body))
@@ -107,7 +108,8 @@ void WishJudge::sampled(const World& world) {
     }
     for (const GuardedVm& vm : truth_.state().vms.list) {
         Moment& not_due = vms_[vm.uuid].move_not_due;
-        const std::optional<Duration> wait = wait_for_move(world, vm);
+        const std::optional<Duration> wait =
+            vm.settings.options.empty() ? std::nullopt : wait_for_move(world, vm);
         if (!wait) not_due = now;
         if (!wait || now - not_due <= *wait * 11 / 10 + wish_move_takes) continue;
         findings_.note(
@@ -148,7 +150,7 @@ void WishJudge::judge_start(const World& world, const ClusterState& state,
     };
     for (const AgreedMember& member : state.members) {
         const auto host = world.place(member.id);
-        if (!host || member.maintenance == Maintenance::on ||
+        if (!host || member.maintenance == Maintenance::on || !is_wanted_on(state, vm, member.id) ||
             steady_.hospitable_for(world, *host) < change_known_within ||
             rank(member.id) >= rank(assigned.member))
             continue;
@@ -210,7 +212,10 @@ std::optional<Duration> WishJudge::wait_for_move(const World& world, const Guard
     const auto group = group_of(state, vm, &ServiceOptions::together);
     if (!group.empty()) {
         const auto can_gather = [&](const GuardedVm* one) {
-            return is_free_to_move(world, *one) && moves_.moves_of(one->uuid).empty();
+            if (!is_free_to_move(world, *one) || !moves_.moves_of(one->uuid).empty()) return false;
+            return one->settings.allowed.empty() && one->settings.group.empty() &&
+                   !hypervisor_at(world, world.place(one->owner->member).value())
+                        .is_container(one->uuid);
         };
         const bool is_due = count_on(state, group, vm.owner->member) < std::ssize(group) &&
                             can_gather(&vm) && std::ranges::all_of(group, can_gather);
@@ -221,7 +226,9 @@ std::optional<Duration> WishJudge::wait_for_move(const World& world, const Guard
     const auto host = world.place(wishes.prefer.front());
     if (!host || state.member(wishes.prefer.front()) == nullptr ||
         world.host(*host).self() != wishes.prefer.front() ||
-        steady_.hospitable_for(world, *host) == Duration::zero())
+        !is_wanted_on(state, vm, wishes.prefer.front()) ||
+        steady_.hospitable_for(world, *host) == Duration::zero() ||
+        !can_migrate(world, vm.uuid, world.place(vm.owner->member).value(), *host))
         return std::nullopt;
     const bool has_left_it = std::ranges::any_of(moves_.moves_of(vm.uuid), [&](const auto& move) {
         return move.order.from == wishes.prefer.front();

@@ -44,6 +44,7 @@ void switch_image(Hypervisor::Domain& domain, const std::string& path) {
 // ---- Orders -------------------------------------------------------------------------------------
 
 void Hypervisor::take(vmguard::ActionRequest order, Moment now) {
+    if (order.action == VmAction::start) starts_ordered_[order.uuid] = now;
     const bool is_slow = order.action == VmAction::shut_down || order.action == VmAction::move;
     const Duration takes = is_slow ? slow_order_time : order_time;
 

@@ -149,6 +149,10 @@ class Hypervisor {
     /// A QEMU that stands still counts, since it may go on at any moment.
     bool executes(const VmUuid& uuid) const;
     bool is_migrating(const VmUuid& uuid) const;
+    /// When the guard last ordered a start of the VM.
+    Moment start_ordered(const VmUuid& uuid) const {
+        return starts_ordered_.contains(uuid) ? starts_ordered_.at(uuid) : Moment{};
+    }
     /// Has its QEMU stood still for so long that the back end reports it?
     bool is_qemu_silent(const VmUuid& uuid, Moment now) const;
     bool service_fails(const VmUuid& uuid, Moment now) const;
@@ -248,6 +252,7 @@ class Hypervisor {
     std::vector<std::pair<std::uint64_t, wire::Preflight>> examined_;
     std::optional<std::uint32_t> memory_mib_;
     std::map<VmUuid, Moment> service_fails_until_;
+    std::map<VmUuid, Moment> starts_ordered_;
     int last_pid_ = 0;
     Duration migration_delay_{};
     HostStorage storage_;

@@ -123,8 +123,14 @@ TEST_CASE("the judges book each second of downtime under its true cause") {
         {"fence bmc\n4s disarm\n5s power-off n3\n", Downtime::disarmed},
         {"fence operator\n5s power-off n3\n", Downtime::persons_turn},
         {"3s vm-guard vm1 --max-restarts 0\n5s guest-panic vm1\n", Downtime::persons_turn},
-        {"fence bmc\n3s vm-guard vm3 --after vm1\n4s vm-stop vm1\n5s power-off n3\n",
+        {"fence bmc\n3s vm-guard vm3 --after vm1 --after-delay 1m\n5s power-off n3\n",
          Downtime::start_order},
+        {"5s service-fail vm1 1m\n", Downtime::guest_fault},
+        {"5s uplink n1 off\n", Downtime::not_asked},
+        {"5s storage-stall n1 1m\n", Downtime::not_asked},
+        {"5s storage-stall all 1m\n", Downtime::no_node_fits},
+        {"5s storage-holds-writes n1 1m\n", Downtime::held_writes},
+        {"fence bmc\n3s recovery\n3s shutdown n2\n5s storage-stall n1 1m\n", Downtime::host_needed},
     };
     for (const Row& row : rows) {
         const std::string story = row.story;
@@ -133,7 +139,8 @@ TEST_CASE("the judges book each second of downtime under its true cause") {
             read_bare_timeline("topology 3 lan-a:udp:sw-a\nvms 3\n" + story + "30s end\n", "story");
         REQUIRE(scenario.has_value());
         const Outcome outcome = run(*scenario, Authentication::sampled);
-        const auto& downtime = outcome.availability.downtime;
+        auto downtime = outcome.availability.downtime;
+        downtime[static_cast<std::size_t>(Downtime::boot)] = {};
         CHECK(outcome.violations.empty());
         CHECK(outcome.availability.outages > 0);
         CHECK(std::ranges::max_element(downtime) - downtime.begin() ==

@@ -1,0 +1,186 @@
+// The causes and the bound for a VM whose owner lives, and lacks its disks or its uplink.
+#include "tests/sim/judges/outage_causes.hpp"
+#include "tests/sim/world/vms.hpp"
+
+#include <algorithm>
+
+namespace inquest::sim {
+namespace {
+
+using namespace std::chrono_literals;
+
+// The times of docs/guides/service.md.
+constexpr Duration failed_move_waits = 30s;
+constexpr Duration multipath_waits = 20s;
+constexpr Duration reconnection_waits = 2min;
+constexpr Duration uplink_waits = 5s;
+constexpr Duration bond_waits = 15s;
+constexpr Duration restart_for_uplink_waits = 30s;
+constexpr Duration power_button_waits = 60s;
+
+}  // namespace
+
+// ---- Where a VM could go ------------------------------------------------------------------------
+
+bool OutageCauses::has_refuge(const GuardedVm& vm, std::size_t owner) const {
+    const bool needs_uplink = guests_.of(vm.uuid).at[owner].disks == Disks::answer;
+    for (std::size_t host = 0; host < world_.size(); ++host) {
+        if (host != owner && fits(vm, host) && !is_reserved(vm, host) &&
+            (!needs_uplink || has_uplink(world_, host)))
+            return true;
+    }
+    return false;
+}
+
+bool OutageCauses::can_leave_live(const GuardedVm& vm, std::size_t owner) const {
+    for (std::size_t host = 0; host < world_.size(); ++host) {
+        if (host != owner && fits(vm, host) && has_uplink(world_, host) &&
+            can_migrate(world_, vm.uuid, owner, host))
+            return true;
+    }
+    return false;
+}
+
+bool OutageCauses::has_room_for_guests_of(std::size_t host) const {
+    std::map<std::size_t, std::size_t> places;
+    std::size_t needed = 0;
+    for (const GuardedVm& vm : state_.vms.list) {
+        if (vm.target_role != TargetRole::running || owner_of(world_, state_, vm) != host) continue;
+        ++needed;
+        for (std::size_t other = 0; other < world_.size(); ++other) {
+            if (other != host && fits(vm, other))
+                places[other] = hypervisor_at(world_, other).memory_free_mib() / vm_mib;
+        }
+    }
+    for (const auto& [other, count] : places) needed -= std::min(needed, count);
+    return needed == 0;
+}
+
+/// A person who sets maintenance mode has announced that the node may go at any moment.
+bool OutageCauses::can_be_spared(std::size_t host) const {
+    Nodes staying;
+    std::size_t votes = 0;
+    for (std::size_t other = 0; other < world_.size(); ++other) {
+        const AgreedMember* member = state_.member(world_.host(other).self());
+        if (other == host || member == nullptr || !truth_.is_in_quorum(other) ||
+            member->condemnation || truth_.is_in_maintenance(*member) ||
+            world_.host(other).shutdown() != Host::Shutdown::none)
+            continue;
+        staying.push_back(other);
+        if (member->votes == Vote::yes) ++votes;
+    }
+    return 2 * votes > state_.votes() && platform_survives_on(world_, staying);
+}
+
+bool OutageCauses::has_moved_thrice(const GuardedVm& vm, MoveCause cause) const {
+    if (cause == MoveCause::storage && state_.level >= 4) return false;
+    return std::ranges::count_if(moves_.moves_of(vm.uuid), [&](const auto& move) {
+               return move.order.cause == cause && world_.now() - move.when < 66min;
+           }) >= 3;
+}
+
+// ---- Causes -------------------------------------------------------------------------------------
+
+std::optional<Downtime> OutageCauses::cause_of_staying(const GuardedVm& vm, std::size_t owner,
+                                                       MoveCause cause) const {
+    if (!has_refuge(vm, owner)) return Downtime::no_node_fits;
+    const bool is_allowed = cause == MoveCause::storage
+                                ? on_storage_loss(state_, vm) == OnStorageLoss::recover
+                                : on_network_loss(state_, vm) != OnNetworkLoss::report;
+    if (!is_allowed || state_.member(vm.owner->member)->keeps_vms) return Downtime::not_asked;
+    if (state_.armed == Armed::no) return Downtime::disarmed;
+    if (has_moved_thrice(vm, cause)) return Downtime::move_limit;
+    return std::nullopt;
+}
+
+std::optional<Downtime> OutageCauses::cause_without_disks(const GuardedVm& vm,
+                                                          std::size_t owner) const {
+    if (const auto stays = cause_of_staying(vm, owner, MoveCause::storage)) return stays;
+    if (guests_.of(vm.uuid).at[owner].disks == Disks::fail) return std::nullopt;
+    return cause_without_fence(vm, owner);
+}
+
+/// A write that hangs may land at any time, so only a fence frees the VM. That fence must cost
+/// neither the cluster nor another guest anything.
+std::optional<Downtime> OutageCauses::cause_without_fence(const GuardedVm& vm,
+                                                          std::size_t owner) const {
+    if (const auto waits = cause_of_proof(vm, owner)) return waits;
+    const auto off_for_storage = std::ranges::count_if(state_.members, [](const AgreedMember& one) {
+        return one.condemnation && one.condemnation->cause == Cause::lost_storage;
+    });
+    if (!state_.member(vm.owner->member)->condemnation &&
+        fences_lately(0) + off_for_storage >= state_.storm.limit)
+        return Downtime::persons_turn;
+    if (!can_be_spared(owner) || !has_room_for_guests_of(owner)) return Downtime::host_needed;
+    for (const GuardedVm& other : state_.vms.list) {
+        const GuestHistory::OfVm& guest = guests_.of(other.uuid);
+        if (other.uuid == vm.uuid || guest.at[owner].had_process != world_.now()) continue;
+        const bool is_lost = guest.at[owner].disks >= Disks::fail;
+        if (!is_lost && guest.migrated == world_.now()) return Downtime::migration;
+        const bool stays =
+            is_lost ? other.owner && cause_of_staying(other, owner, MoveCause::storage)
+                    : guest.at[owner].disks != Disks::answer || !can_leave_live(other, owner) ||
+                          has_moved_thrice(other, MoveCause::evacuation);
+        if (stays) return Downtime::host_needed;
+    }
+    return std::nullopt;
+}
+
+std::optional<Downtime> OutageCauses::cause_without_uplink(const GuardedVm& vm,
+                                                           std::size_t owner) const {
+    if (const auto stays = cause_of_staying(vm, owner, MoveCause::network)) return stays;
+    const Hypervisor& hypervisor = hypervisor_at(world_, owner);
+    for (const auto& [uuid, domain] : hypervisor.domains()) {
+        if (hypervisor.is_migrating(uuid)) return Downtime::migration;
+        if (uuid == vm.uuid &&
+            (is_locked_by_person(world_, uuid) || domain.guest.backup.has(world_.now()) ||
+             domain.qemu_hang.has(world_.now())))
+            return Downtime::guest_fault;
+    }
+    if (can_leave_live(vm, owner) || on_network_loss(state_, vm) == OnNetworkLoss::recover)
+        return std::nullopt;
+    return Downtime::not_asked;
+}
+
+// ---- The bound ----------------------------------------------------------------------------------
+
+/// Hosts reconnect at different times after an outage of the storage or of the network.
+Duration OutageCauses::reconnection_time(const GuardedVm& vm, std::size_t owner,
+                                         Moment since) const {
+    const GuestHistory::OfVm& guest = guests_.of(vm.uuid);
+    Moment until = since;
+    for (std::size_t host = 0; host < world_.size(); ++host) {
+        const Period& outage = guest.at[host].outage;
+        if (host != owner && !outage.has(world_.now()))
+            until = std::max(until,
+                             outage.end + std::min(outage.end - outage.begin, reconnection_waits));
+    }
+    if (guest.at[owner].disks == Disks::hang && guests_.network_repaired() != Moment{})
+        until = std::max(
+            until, guests_.network_repaired() + reconnection_waits + state_.timing.boot_grace);
+    return until - since;
+}
+
+/// A host may get a VM just before it notices its own fault. Its time then counts from there.
+Duration OutageCauses::remedy_time(const GuardedVm& vm, std::size_t owner, Moment since) const {
+    const GuestHistory::OfVm& guest = guests_.of(vm.uuid);
+    const Disks disks = guest.at[owner].disks;
+    if (disks == Disks::answer && guest.service.lack != Lack::uplink && takes_orders(world_, owner))
+        return {};
+    const auto& moves = moves_.moves_of(vm.uuid);
+    const Moment begins = std::max({since, guest.owner_changed,
+                                    moves.empty() ? since : moves.back().when + failed_move_waits});
+    Duration time = begins - since;
+    if (guest.service.lack == Lack::uplink) {
+        time += uplink_waits + bond_waits;
+        if (can_leave_live(vm, owner)) return time;
+        return time + restart_for_uplink_waits +
+               std::max(power_button_waits, vm.settings.shutdown_timeout);
+    }
+    time += recovery_policy(state_).storage_timeout + reconnection_time(vm, owner, since);
+    if (disks != Disks::hang) return time;
+    return time + (hypervisor_at(world_, owner).has_multipath ? multipath_waits : 0s) +
+           proof_time(vm, owner, since);
+}
+
+}  // namespace inquest::sim
