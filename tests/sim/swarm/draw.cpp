@@ -12,16 +12,22 @@
 #include "tests/sim/swarm/draw_incidents.hpp"
 #include "tests/sim/swarm/draw_life.hpp"
 #include "tests/sim/swarm/draw_machines.hpp"
+#include "tests/sim/swarm/draw_options.hpp"
 #include "tests/sim/swarm/draw_panics.hpp"
+#include "tests/sim/swarm/draw_parts.hpp"
 #include "tests/sim/swarm/draw_proxmox.hpp"
 #include "tests/sim/swarm/draw_service.hpp"
+#include "tests/sim/swarm/draw_storage.hpp"
 #include "tests/sim/swarm/draw_vms.hpp"
 #include "tests/sim/swarm/draw_wanted.hpp"
+#include "tests/sim/swarm/insertion.hpp"
 
 #include <fmt/format.h>
 
 namespace inquest::sim {
 namespace {
+
+using namespace std::chrono_literals;
 
 constexpr std::uint64_t life_salt = 0x6c69666521212121;
 constexpr std::uint64_t vms_salt = 0x6775657374732121;
@@ -38,6 +44,10 @@ constexpr std::uint64_t service_salt = 0x7365727669636521;
 constexpr std::uint64_t guests_salt = 0x6865616c74682121;
 constexpr std::uint64_t proxmox_salt = 0x70726f786d6f7821;
 constexpr std::uint64_t machines_salt = 0x6d616368696e6573;
+constexpr std::uint64_t ceph_salt = 0x6365706821212121;
+constexpr std::uint64_t storage_salt = 0x73746f7261676521;
+constexpr std::uint64_t parts_salt = 0x7061727473212121;
+constexpr std::uint64_t options_salt = 0x6f7074696f6e7321;
 
 /// Each part has dice of its own, so that the others stay the same whatever it draws.
 using Part = void (*)(Dice&, Scenario&, Duration);
@@ -54,16 +64,30 @@ WorldKind draw_kind_of_world(Dice& dice) {
     return kind < 70 ? WorldKind::dense_faults : WorldKind::drawn_settings;
 }
 
-}  // namespace
+/// Ceph stops when a second host is gone, so many of these worlds lose none by an incident.
+Scenario draw_ceph_world(std::uint64_t seed, const Drawing& drawing) {
+    const Duration length = drawing.length;
+    Dice dice(seed);
+    Scenario scenario = draw_ceph_cluster(dice, drawing);
+    scenario.seed = seed;
+    scenario.events = {{.when = length + 15s, .verb = Verb::end}};
+    if (dice.chance(50)) scenario.events = draw_incidents(dice, scenario.cluster, length);
+    if (dice.chance(60)) draw_part(draw_administrator, administrator_salt, scenario, length);
+    draw_part(draw_equipment, equipment_salt, scenario, length);
+    draw_part(draw_panics, panics_salt, scenario, length);
+    draw_part(draw_network_parts, parts_salt, scenario, length);
+    insert_event(scenario.events, {.when = 3s, .verb = Verb::recovery});
+    draw_part(draw_service, service_salt, scenario, length);
+    draw_part(draw_storage, storage_salt, scenario, length);
+    return scenario;
+}
 
-Scenario draw(std::uint64_t seed, const Drawing& drawing) {
-    using namespace std::chrono_literals;
+Scenario draw_other_world(std::uint64_t seed, const Drawing& drawing) {
     Dice kinds(seed ^ kind_salt);
     const WorldKind kind = draw_kind_of_world(kinds);
     const Duration length = drawing.length;
     Dice dice(seed);
-    Scenario scenario{.name = fmt::format("seed-{}", seed),
-                      .cluster = kind == WorldKind::drawn_settings
+    Scenario scenario{.cluster = kind == WorldKind::drawn_settings
                                      ? draw_cluster(dice, drawing)
                                      : draw_cluster_as_set_up(dice, drawing),
                       .outside = {},
@@ -97,12 +121,26 @@ Scenario draw(std::uint64_t seed, const Drawing& drawing) {
     else if (kind == WorldKind::incidents && kinds.chance(10))
         begin_with_upgrade(scenario);
     draw_part(draw_service, service_salt, scenario, length);
+    if (kind == WorldKind::incidents) draw_part(draw_storage, storage_salt, scenario, length);
+    return scenario;
+}
+
+}  // namespace
+
+Scenario draw(std::uint64_t seed, const Drawing& drawing) {
+    Dice dice(seed ^ ceph_salt);
+    const bool has_ceph = dice.chance(50) && drawing.level == supported_level &&
+                          drawing.nodes_min <= 4 && drawing.nodes_max >= 3;
+    Scenario scenario = has_ceph ? draw_ceph_world(seed, drawing) : draw_other_world(seed, drawing);
+    scenario.name = fmt::format("seed-{}", seed);
+    const Duration length = drawing.length;
     draw_part(draw_guests, guests_salt, scenario, length);
+    draw_part(draw_option_changes, options_salt, scenario, length);
     if (scenario.level >= 3) draw_part(draw_proxmox, proxmox_salt, scenario, length);
     if (scenario.level >= 4) draw_part(draw_machines, machines_salt, scenario, length);
     scenario.length = scenario.events.back().when;
     // Most bounds are over within the shorter one; an alert needs the longer one.
-    if (scenario.furniture.vms > 0) scenario.overtime = kinds.chance(25) ? 6min : 2min;
+    if (scenario.furniture.vms > 0) scenario.overtime = dice.chance(8) ? 6min : 2min;
     return scenario;
 }
 

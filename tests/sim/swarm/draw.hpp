@@ -1,5 +1,6 @@
-// A scenario from a seed. Most worlds have VMs and the settings that `inquest setup` writes; they
-// get a few incidents or a dense spell of faults. The others have drawn settings and such a spell.
+// A scenario from a seed. Half of the worlds are Proxmox VE on Ceph. Most of the rest also have VMs
+// and the settings that `inquest setup` writes; they get a few incidents or a dense spell of
+// faults. The others have drawn settings and such a spell.
 #pragma once
 
 #include "heartbeat/base/time.hpp"

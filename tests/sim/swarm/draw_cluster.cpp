@@ -1,5 +1,7 @@
 #include "tests/sim/swarm/draw_cluster.hpp"
 
+#include "tests/sim/story/fence_levels.hpp"
+
 #include <algorithm>
 #include <string>
 
@@ -95,6 +97,27 @@ ClusterConfig draw_cluster_as_set_up(Dice& dice, const Drawing& drawing) {
         cluster.members[i].votes = i < voters_max;
     if (cluster.members.size() == 3 && dice.chance(25)) cluster.members.back().role = Role::witness;
     return cluster;
+}
+
+Scenario draw_ceph_cluster(Dice& dice, Drawing drawing) {
+    Scenario scenario{.cluster = {.name = "sim", .timing = Timing::founding()},
+                      .bond = Bond{PathId(0), {PathId(1), PathId(2)}},
+                      .ceph = PathId(0)};
+    ClusterConfig& cluster = scenario.cluster;
+    // Over IPoIB corosync has a second link.
+    cluster.paths = {{"lan", PathKind::udp, "bond-a"},
+                     {"leg-a", PathKind::l2, "sw-a"},
+                     {"leg-b", PathKind::l2, "sw-b"},
+                     {"ib", dice.chance(70) ? PathKind::rdma : PathKind::udp, "sw-ib"}};
+    drawing.nodes_min = std::max(drawing.nodes_min, 3);
+    drawing.nodes_max = std::min(drawing.nodes_max, 4);
+    draw_members(dice, drawing, cluster);
+    for (MemberConfig& member : cluster.members) member.votes = true;
+    scenario.furniture = {static_cast<int>(dice.between(2, 5)),
+                          {"bmc+ceph", "bmc", "ceph", "self"}};
+    if (dice.chance(30)) scenario.furniture.fence = {"bmc", "self"};
+    give_fences(cluster, scenario.furniture.fence);
+    return scenario;
 }
 
 }  // namespace inquest::sim

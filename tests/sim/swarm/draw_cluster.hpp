@@ -12,4 +12,8 @@ ClusterConfig draw_cluster(Dice& dice, const Drawing& drawing);
 /// With the timings and votes that `inquest setup` leaves, on one to three UDP paths.
 ClusterConfig draw_cluster_as_set_up(Dice& dice, const Drawing& drawing);
 
+/// Three or four nodes with Ceph, a bond of two ports, InfiniBand, BMCs and VMs, and no events yet.
+/// Pre: the drawing allows three or four nodes.
+Scenario draw_ceph_cluster(Dice& dice, Drawing drawing);
+
 }  // namespace inquest::sim

@@ -10,11 +10,13 @@ namespace {
 
 using namespace std::chrono_literals;
 
-/// The events of the first instant describe the world, and stay.
+/// The events of the first instant, `proxmox` and `container` describe the world, and stay.
 void delay_events(Events& events, Duration by) {
     for (Event& event : events) {
-        if (event.when > 0s) event.when += by;
+        if (event.when > 0s && event.verb != Verb::proxmox && event.verb != Verb::container)
+            event.when += by;
     }
+    std::ranges::stable_sort(events, {}, &Event::when);
 }
 
 void give_identities(Scenario& scenario) {
@@ -68,7 +70,7 @@ void draw_machines(Dice& dice, Scenario& scenario, Duration length) {
     const bool has_identities = std::ranges::count(levels, "bmc") > 0 && dice.chance(50);
     if (is_as_set_up && has_identities && dice.chance(25))
         draw_swapped_bmcs(dice, scenario, length);
-    else if (is_as_set_up && dice.chance(12))
+    else if (is_as_set_up && !scenario.ceph && dice.chance(12))
         draw_replacement(dice, scenario);
     if (has_identities) give_identities(scenario);
 }

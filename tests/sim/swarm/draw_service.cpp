@@ -43,7 +43,7 @@ void draw_hung_first_card(Dice& dice, Scenario& scenario, Duration length) {
 
 void draw_service(Dice& dice, Scenario& scenario, Duration length) {
     if (scenario.furniture.vms == 0 || scenario.level < 3 || !dice.chance(35)) return;
-    insert_event(scenario.events, {.when = 3s, .verb = Verb::recovery});
+    if (!scenario.ceph) insert_event(scenario.events, {.when = 3s, .verb = Verb::recovery});
     for (const Verb verb : {Verb::storage_errors, Verb::storage_stall}) {
         Event event = service_fault(dice, scenario, verb, length);
         event.length = dice.length(5s, 90s);

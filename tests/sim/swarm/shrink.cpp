@@ -25,6 +25,7 @@ class Shrinker {
         do {
             before = best_.events.size();
             drop_events();
+            drop_platform();
             drop_paths();
             drop_nodes();
         } while (best_.events.size() < before && runs_ > 0);
@@ -45,6 +46,7 @@ class Shrinker {
 
     void drop_events();
     void drop_parts();
+    void drop_platform();
     void drop_paths();
     void drop_nodes();
     void shorten_waits();
@@ -84,7 +86,8 @@ void Shrinker::drop_parts() {
     const auto try_each = [&](Nodes Event::*list) {
         for (std::size_t i = 0; i < best_.events.size(); ++i) {
             for (std::size_t k = (best_.events[i].*list).size(); k > 0 && runs_ > 0; --k) {
-                if ((best_.events[i].*list).size() < 2) break;
+                if ((best_.events[i].*list).size() < 2 || best_.events[i].verb == Verb::proxmox)
+                    break;
                 Scenario smaller = best_;
                 Nodes& nodes = smaller.events[i].*list;
                 nodes.erase(nodes.begin() + static_cast<std::ptrdiff_t>(k - 1));
@@ -99,8 +102,9 @@ void Shrinker::drop_parts() {
 /// Does it still say something after nodes or paths have gone?
 bool means_something(const Event& event, const ClusterConfig& cluster, bool heals_all,
                      bool had_paths) {
-    const bool of_all =
-        event.verb == Verb::arm || event.verb == Verb::disarm || event.verb == Verb::rekey;
+    const bool of_all = event.verb == Verb::arm || event.verb == Verb::disarm ||
+                        event.verb == Verb::rekey || event.verb == Verb::recovery ||
+                        event.verb == Verb::trunk_fault;
     if (event.verb == Verb::end || heals_all || of_all) return true;
     if (!event.vms.empty() && event.verb != Verb::vm_move && event.verb != Verb::vm_move_restart &&
         event.verb != Verb::virsh_start && event.verb != Verb::qm_migrate)
@@ -158,7 +162,7 @@ void without_path(std::vector<PathId>& paths, std::size_t place) {
 /// Names and ids go by the place, so that the cluster can be written as a bare timeline.
 void Shrinker::drop_nodes() {
     for (std::size_t place = best_.cluster.members.size(); place-- > 0;) {
-        if (best_.cluster.members.size() <= 2 || runs_ <= 0) return;
+        if (best_.cluster.members.size() <= (best_.ceph ? 3U : 2U) || runs_ <= 0) return;
         Scenario smaller = best_;
         auto& members = smaller.cluster.members;
         for (std::size_t i = members.size() - 1; i > place; --i) {
@@ -178,9 +182,25 @@ void Shrinker::drop_nodes() {
     }
 }
 
+void Shrinker::drop_platform() {
+    const auto try_without = [this](auto Scenario::*part) {
+        Scenario smaller = best_;
+        if (std::exchange(smaller.*part, std::nullopt)) keep(smaller);
+    };
+    try_without(&Scenario::bond);
+    try_without(&Scenario::ceph);
+}
+
+/// The bond and Ceph name their paths by number.
+bool keeps_number(const Scenario& scenario, std::size_t place) {
+    const auto& bond = scenario.bond;
+    return (scenario.ceph && place <= scenario.ceph->value) ||
+           (bond && place <= std::max({bond->ip, bond->legs[0], bond->legs[1]}).value);
+}
+
 void Shrinker::drop_paths() {
     for (std::size_t place = best_.cluster.paths.size(); place-- > 0;) {
-        if (best_.cluster.paths.size() <= 1 || runs_ <= 0) return;
+        if (best_.cluster.paths.size() <= 1 || keeps_number(best_, place) || runs_ <= 0) return;
         Scenario smaller = best_;
         auto& paths = smaller.cluster.paths;
         paths.erase(paths.begin() + static_cast<std::ptrdiff_t>(place));

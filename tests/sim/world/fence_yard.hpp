@@ -61,7 +61,8 @@ class FenceYard {
         return identities_.contains(machine) ? identities_.at(machine) : BmcIdentity{};
     }
     bool fails(std::size_t asker, std::size_t target, const std::string& device) const {
-        return is(asker, target, device, Fault::fails);
+        return is(asker, target, device, Fault::fails) ||
+               (without_ceph_[asker] && device.starts_with("ceph"));
     }
     bool lies(std::size_t target, const std::string& device) const {
         return is(target, target, device, Fault::lies);
@@ -84,7 +85,6 @@ class FenceYard {
     }
 
  private:
-    HostSet without_ceph_;
     struct Faulty {
         std::size_t target;
         std::string device;
@@ -99,6 +99,7 @@ class FenceYard {
 
     std::vector<Faulty> faulty_;
     std::vector<Slow> slow_;
+    HostSet without_ceph_;
     std::map<std::size_t, std::size_t> swapped_;
     std::map<std::size_t, BmcIdentity> identities_;
     std::map<std::uint32_t, FenceWork> works_;

@@ -38,7 +38,7 @@ std::vector<Event> without_lines(Events events) {
 TEST_CASE("drawn clusters are sound, and every verb of the world comes up") {
     std::set<Verb> verbs;
     std::set<std::size_t> sizes;
-    for (std::uint64_t seed = 1; seed <= 400; ++seed) {
+    for (std::uint64_t seed = 1; seed <= 800; ++seed) {
         CAPTURE(seed);
         const Scenario scenario = draw(seed, drawing);
         for (const Problem& problem : problems(scenario.cluster)) {
@@ -56,9 +56,22 @@ TEST_CASE("drawn clusters are sound, and every verb of the world comes up") {
     }
     CHECK(sizes == std::set<std::size_t>{3, 4, 5, 6, 7});
     // All but the two questions, and devices that lie: nothing can be kept with those.
-    // Drawn worlds have no bond; tests/redundancy tries each of its faults.
-    verbs.insert({Verb::port_fault, Verb::switch_fault, Verb::trunk_fault, Verb::active_leg});
     CHECK(verbs.size() == static_cast<std::size_t>(Verb::end) + 1 - 3);
+}
+
+TEST_CASE("half of the worlds are three or four nodes of Proxmox VE with Ceph and a bond") {
+    int count = 0;
+    for (std::uint64_t seed = 1; seed <= 200; ++seed) {
+        const Scenario scenario = draw(seed, drawing);
+        if (!scenario.ceph) continue;
+        ++count;
+        CHECK(scenario.bond.has_value());
+        CHECK(scenario.cluster.members.size() <= 4);
+        CHECK(scenario.cluster.timing == Timing::founding());
+        CHECK(has(scenario, Verb::proxmox, 2));
+    }
+    CHECK(count > 80);
+    CHECK(count < 120);
 }
 
 TEST_CASE("a seed is drawn the same each time, and another one differs") {
