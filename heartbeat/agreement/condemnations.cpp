@@ -3,6 +3,8 @@
 #include "heartbeat/core/cluster/fence_planning.hpp"
 #include "heartbeat/core/cluster/fence_rules.hpp"
 #include "heartbeat/core/cluster/vm_rules.hpp"
+#include "heartbeat/ledger/membership.hpp"
+#include "heartbeat/placement/remedy.hpp"
 
 #include <algorithm>
 
@@ -32,12 +34,53 @@ ClusterEntry acquittal(const Condemnations::Context& context, const AcquitPropos
     return replica.own_entry(acquitted);
 }
 
+bool is_condemned_for_storage(const ClusterState& state, MemberId id) {
+    const AgreedMember* member = state.member(id);
+    return member != nullptr && member->condemnation &&
+           member->condemnation->cause == Cause::lost_storage &&
+           member->condemnation->receipt == Receipt::none;
+}
+
+/// A member that is condemned for its storage is heard all along. Only the end of that reason
+/// speaks for it.
+bool does_storage_fence_help(const Condemnations::Context& context, MemberId member) {
+    const Replica& replica = context.fencing.step.replica();
+    if (!is_condemned_for_storage(replica.state, member)) return false;
+    const placement::Hosts hosts = context.vms.hosts(replica);
+    const auto host = std::ranges::find(hosts, member, &placement::Host::member);
+    return host != hosts.end() &&
+           placement::helps_to_fence(replica.state, hosts, *host, replica.wall_seconds());
+}
+
+/// A stranded member cannot report that its VMs have ended, so it is fenced as if it were silent.
+Proposals without_stranded(const Condemnations::Context& context) {
+    const auto& stranded = context.fencing.step.replica().reachability.stranded;
+    Proposals proposals = context.fencing.proposals;
+    proposals.acquit.clear();
+    for (const AcquitProposal& one : context.fencing.proposals.acquit) {
+        if (!ledger::contains(stranded, one.member) ||
+            !does_storage_fence_help(context, one.member))
+            proposals.acquit.push_back(one);
+    }
+    return proposals;
+}
+
+/// True if a member is to be fenced although it is heard.
+bool stays_condemned(const Condemnations::Context& context, MemberId member) {
+    const ClusterState& state = context.fencing.step.state();
+    if (is_condemned_for_storage(state, member)) {
+        if (!does_storage_fence_help(context, member)) return false;
+        if (state.member(member)->condemnation->requested_by.empty()) return true;
+    }
+    return context.attempts.has_manual_fence_due(context.fencing, member);
+}
+
 void acquit_heard_members(const Condemnations::Context& context) {
     Step& step = context.fencing.step;
     if (!step.replica().is_all_committed()) return;
     for (const AcquitProposal& proposal : context.fencing.proposals.acquit) {
         if (!has_applied_revocations(context, proposal.member)) continue;
-        if (context.attempts.has_manual_fence_due(context.fencing, proposal.member)) continue;
+        if (stays_condemned(context, proposal.member)) continue;
         step.propose_if_valid(acquittal(context, proposal));
     }
 }
@@ -59,7 +102,7 @@ void record_expired_watchdogs(const Condemnations::Context& context) {
 }
 
 /// True if the member is heard, and only an abandoned order or its next report delays the
-/// acquittal.
+/// acquittal. A fence for lost storage that no longer helps gets no new attempt either.
 bool awaits_acquittal(const Condemnations::Context& context, MemberId member,
                       const FenceWaits& waits) {
     const AcquitProposal* heard = heard_again(context, member);
@@ -67,6 +110,8 @@ bool awaits_acquittal(const Condemnations::Context& context, MemberId member,
     const Replica& replica = context.fencing.step.replica();
     if (!replica.state.member(member)->condemnation->freed_vms.empty())
         return waits.ended < self_report_grace;
+    if (is_condemned_for_storage(replica.state, member))
+        return !does_storage_fence_help(context, member);
     const EntryRefusal refusal = check(replica.state, acquittal(context, *heard));
     if (has_applied_revocations(context, member)) return refusal == EntryRefusal::too_soon;
     return (refusal == EntryRefusal::none || refusal == EntryRefusal::too_soon) &&
@@ -76,6 +121,18 @@ bool awaits_acquittal(const Condemnations::Context& context, MemberId member,
 }  // namespace
 
 void Condemnations::propose(const Context& context) const {
+    const FenceAttempts::Context& fencing = context.fencing;
+    if (fencing.step.replica().reachability.stranded.empty()) return propose_in_order(context);
+    const Proposals proposals = without_stranded(context);
+    propose_in_order({{fencing.step, proposals, fencing.power, fencing.orders},
+                      context.attempts,
+                      context.tail,
+                      context.vms,
+                      context.followers,
+                      context.grant_ages});
+}
+
+void Condemnations::propose_in_order(const Context& context) const {
     const Proposals& proposals = context.fencing.proposals;
     acquit_heard_members(context);
     record_expired_watchdogs(context);

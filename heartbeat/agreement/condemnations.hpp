@@ -43,6 +43,7 @@ class Condemnations {
         Instant announced{};
     };
 
+    void propose_in_order(const Context& context) const;
     bool has_panicked(const Replica& replica, const AgreedMember& member, Duration silence) const;
     bool is_boot_old_enough(const Replica& replica, MemberId member) const;
     bool has_evidence(const Context& context, const AgreedMember& member,

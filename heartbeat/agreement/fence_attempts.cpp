@@ -221,7 +221,8 @@ void FenceAttempts::advance(const Context& context, const AwaitsAcquittal& await
         }
         const auto entry = next_entry(context, *target, waits);
         if (!entry) continue;
-        const bool is_automatic = condemnation.requested_by.empty();
+        const bool is_automatic =
+            condemnation.requested_by.empty() || condemnation.cause == Cause::lost_storage;
         if (is_automatic && may_be_booting(context, *target)) continue;
         if (is_automatic && awaits_acquittal(target->id, waits)) continue;
         if (step.propose(*entry) == Blocker::none) context.orders.on_attempt_proposed(replica);

@@ -21,6 +21,7 @@ constexpr Duration dating_takes = std::chrono::seconds(3);
 /// and must not hold every later failover. In a cluster without fence devices a hold only informs.
 bool is_unexplained(const ClusterState& state, const AgreedMember& condemned) {
     const Condemnation& stands = *condemned.condemnation;
+    if (stands.cause == Cause::lost_storage) return false;
     const bool went_alone = stands.hold == Hold::none || stands.hold == Hold::storm;
     const bool is_exempt_from_fencing =
         went_alone && !state.devices.empty() && !is_receipt_needed(state, condemned);

@@ -7,6 +7,7 @@
 #include "heartbeat/ledger/membership.hpp"
 #include "heartbeat/placement/plans.hpp"
 #include "heartbeat/placement/recovery.hpp"
+#include "heartbeat/placement/remedy.hpp"
 #include "heartbeat/placement/stranded.hpp"
 #include "heartbeat/placement/wishes.hpp"
 
@@ -84,9 +85,10 @@ std::optional<Condemned> next_stranded(const Replica& replica, const placement::
         const Instant answered =
             std::max(replica.raft.heard(host.member), replica.coordinator_since);
         if (replica.now < after(answered, state.timing.condemn_after)) continue;
-        Condemned entry = stranded_condemnation(*state.member(host.member), replica.wall_seconds());
+        Condemned entry =
+            lost_storage_condemnation(state, *state.member(host.member), replica.wall_seconds());
         if (check_lost_storage(state, entry) == EntryRefusal::none &&
-            placement::helps_to_fence(state, hosts, host))
+            placement::helps_to_fence(state, hosts, host, entry.wall_seconds))
             return entry;
     }
     return std::nullopt;
@@ -97,11 +99,12 @@ std::vector<MemberId> steady_voters(const Replica& replica, const placement::Hos
     std::vector<MemberId> voters;
     for (const AgreedMember& member : replica.state.members) {
         const auto host = std::ranges::find(hosts, member.id, &placement::Host::member);
-        const bool shuts_down = host != hosts.end() && host->resources.evacuates;
+        const bool may_leave = member.maintenance == Maintenance::on ||
+                               (host != hosts.end() && host->resources.evacuates);
         const bool is_heard = member.id == replica.self() ||
                               (ledger::contains(replica.reachability.heard, member.id) &&
                                replica.is_responsive(member.id));
-        if (member.votes == Vote::yes && is_heard && !member.condemnation && !shuts_down)
+        if (member.votes == Vote::yes && is_heard && !member.condemnation && !may_leave)
             voters.push_back(member.id);
     }
     return voters;

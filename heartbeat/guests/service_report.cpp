@@ -2,6 +2,7 @@
 
 #include "heartbeat/core/cluster/service_options.hpp"
 #include "heartbeat/core/cluster/vm_rules.hpp"
+#include "heartbeat/guests/needed_members.hpp"
 #include "heartbeat/guests/start_progress.hpp"
 #include "heartbeat/guests/vlan_evidence.hpp"
 #include "heartbeat/placement/plans.hpp"
@@ -156,7 +157,9 @@ void add_service_report(const ClusterState& state, MemberId self, const ServiceF
     add_unreadable_disks(state, facts, list);
     add_uplink_facts(state, self, facts, list);
     add_order_facts(state, facts, list);
-    placement::Findings findings = list.findings();
+    // A report that is cut short must lose the evidence for a fence before the objections to it.
+    placement::Findings findings = needed_members(state, facts.hosts, facts.status.quorums);
+    std::ranges::move(list.findings(), std::back_inserter(findings));
     add_heard_probes(facts, findings);
     for (placement::Finding& finding : findings) {
         if (report.findings.size() < placement::findings_max)

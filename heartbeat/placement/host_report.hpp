@@ -41,6 +41,9 @@ struct Finding {
         unreachable,  ///< the VM runs here, and none of its cards leads out; from level 4 on
         /// As storage_failed or storage_hung, of a VM that has not begun here; from level 4 on.
         storage_unreadable,
+        /// Corosync or Ceph cannot spare the member `number`. With the number 0 this host cannot
+        /// tell. From level 4 on.
+        needs_member,
     };
     Kind kind = Kind::missing;
     std::string text{};  ///< for display, without the names of the host and of the VMs
@@ -51,7 +54,7 @@ struct Finding {
 
     friend auto operator<=>(const Finding&, const Finding&) = default;
 };
-inline constexpr std::size_t finding_kinds = 18;
+inline constexpr std::size_t finding_kinds = 19;
 /// With these limits a finding fits one datagram. More VMs take several findings.
 inline constexpr std::size_t finding_text_bytes_max = 200;
 inline constexpr std::size_t finding_vms_max = 48;
@@ -117,7 +120,7 @@ struct Host {
     Duration since_ready{};                  ///< since its last report that said `ready`
     Duration watched_for = Duration::max();  ///< since this daemon started
     Duration ready_for{};                    ///< without a break, as this daemon has seen it
-    bool is_vote_needed = true;              ///< the other voters that are heard are no quorum
+    bool is_vote_needed = true;              ///< the other voters that will stay are no quorum
     bool is_stranded = false;                ///< its heartbeats say so (stranded.hpp)
     bool is_storage_awaited = false;         ///< a network has just returned
 

@@ -1,12 +1,11 @@
 #include "heartbeat/placement/recovery.hpp"
 
-#include "heartbeat/core/cluster/handover_rules.hpp"
 #include "heartbeat/core/cluster/recovery_rules.hpp"
 #include "heartbeat/core/cluster/service_options.hpp"
 #include "heartbeat/core/cluster/vm_options.hpp"
 #include "heartbeat/core/cluster/vm_rules.hpp"
-#include "heartbeat/core/settings/duration_text.hpp"
 #include "heartbeat/placement/plans.hpp"
+#include "heartbeat/placement/remedy.hpp"
 
 #include <fmt/format.h>
 
@@ -38,24 +37,28 @@ std::string why_no_budget(MoveBudget budget) {
 /// Plans for one host. All hosts share the scheduler, so that no memory is promised twice.
 class HostRecovery {
  public:
-    HostRecovery(const ClusterState& state, Scheduler& scheduler, const Host& host,
-                 std::int64_t wall_seconds, RecoveryPlan& plan)
-        : state_(state), scheduler_(scheduler), host_(host), wall_(wall_seconds), plan_(plan) {}
+    HostRecovery(const ClusterState& state, const Hosts& hosts, Scheduler& scheduler,
+                 const Host& host, std::int64_t wall_seconds, RecoveryPlan& plan)
+        : state_(state),
+          hosts_(hosts),
+          scheduler_(scheduler),
+          host_(host),
+          wall_(wall_seconds),
+          plan_(plan) {}
 
     void run(const std::set<VmUuid>& overdue) {
         std::vector<const GuardedVm*> healthy;
         std::vector<std::size_t> lost;
         bool needs_fence = false;
         for (const GuardedVm* vm : vms_of(state_, host_.member)) {
-            const Finding* hung = scheduler_.finding(host_.member, *vm, Fact::storage_hung);
-            const Finding* failed = scheduler_.finding(host_.member, *vm, Fact::storage_failed);
-            if (hung == nullptr && failed == nullptr) {
+            const Finding* loss = lost_storage(scheduler_, *vm, host_.member);
+            if (loss == nullptr) {
                 healthy.push_back(vm);
                 continue;
             }
             if (vm->target_role != TargetRole::running) continue;
             lost.push_back(plan_.troubles.size());
-            plan_.troubles.push_back(for_storage(*vm, hung != nullptr ? *hung : *failed));
+            plan_.troubles.push_back(for_storage(*vm, *loss));
             needs_fence = needs_fence || plan_.troubles.back().outlook == Outlook::fences;
         }
         if (needs_fence) plan_fence(lost, healthy);
@@ -135,7 +138,7 @@ class HostRecovery {
         if (!is_enabled) return trouble;
         trouble.blocker = is_exempt_from_fencing(state_, member())
                               ? "maintenance mode keeps the VMs of " + member().name
-                              : why_no_budget(move_budget(vm, cause, wall_));
+                              : why_no_budget(move_budget(state_, vm, cause, wall_));
         if (trouble.blocker.empty()) trouble.blocker = place(vm, better, is_live, trouble.to);
         trouble.outlook = !trouble.blocker.empty()    ? Outlook::blocked
                           : state_.armed == Armed::no ? Outlook::disarmed
@@ -248,22 +251,6 @@ class HostRecovery {
 
     // ---- Fencing ----
 
-    std::string why_host_stays() const {
-        const std::string& name = member().name;
-        if (host_.is_storage_awaited)
-            return "a network has just returned, so " + name + " gets time to reconnect";
-        if (host_.is_vote_needed) return "the cluster needs the vote of " + name;
-        if (host_.resources.unguarded_vms > 0 && !recovery_policy(state_).fence_unguarded)
-            return "unguarded VMs run on " + name + ", and recovery.fence_unguarded is not set";
-        const EntryRefusal refusal =
-            check_lost_storage(state_, lost_storage_condemnation(member(), wall_));
-        if (refusal == EntryRefusal::no_fence_device) return name + " has no fence device";
-        if (refusal == EntryRefusal::storm) return "fence.limit is reached";
-        if (refusal == EntryRefusal::too_soon)
-            return name + " has had an order to be fenced within the last 10 minutes";
-        return refusal == EntryRefusal::none ? "" : "maintenance mode keeps the VMs of " + name;
-    }
-
     /// A power-off would cost such a guest its memory, and start it nowhere.
     std::string why_lost_vm_stays(const std::vector<std::size_t>& lost) const {
         for (const std::size_t position : lost) {
@@ -294,25 +281,16 @@ class HostRecovery {
         return "";
     }
 
-    /// No other guest is here, or on its way here.
-    bool has_only_hung_vms() const {
-        return std::ranges::none_of(state_.vms.list, [&](const GuardedVm& vm) {
-            if (vm.destination == host_.member || is_co_owner(vm, host_.member)) return true;
-            return is_owned(state_, vm) && vm.owner->member == host_.member &&
-                   scheduler_.finding(host_.member, vm, Fact::storage_hung) == nullptr;
-        });
-    }
-
     void plan_fence(const std::vector<std::size_t>& lost,
                     const std::vector<const GuardedVm*>& healthy) {
         if (member().condemnation) return;
         std::optional<std::pair<const GuardedVm*, MemberId>> first;
-        std::string why = state_.armed == Armed::no ? "the cluster is not armed" : why_host_stays();
+        std::string why = why_not_fence(state_, scheduler_, host_, wall_);
         if (why.empty()) why = why_lost_vm_stays(lost);
         if (why.empty()) why = evacuate(healthy, first);
         if (why.empty() && first) order_move(*first->first, first->second, MoveCause::evacuation);
-        if (why.empty() && has_only_hung_vms() && host_.resources.copies.empty())
-            order(lost_storage_condemnation(member(), wall_));
+        if (why.empty() && !host_.is_stranded && helps_to_fence(state_, hosts_, host_, wall_))
+            order(lost_storage_condemnation(state_, member(), wall_));
         for (const std::size_t position : lost) {
             Trouble& trouble = plan_.troubles[position];
             if (why.empty() || trouble.outlook != Outlook::fences) continue;
@@ -322,6 +300,7 @@ class HostRecovery {
     }
 
     const ClusterState& state_;
+    const Hosts& hosts_;
     Scheduler& scheduler_;
     const Host& host_;
     std::int64_t wall_;
@@ -346,38 +325,9 @@ RecoveryPlan plan_recovery(const ClusterState& state, const Hosts& hosts, std::i
     for (const Host& host : hosts) {
         if (!reports_trouble(host) || state.member(host.member) == nullptr) continue;
         if (!scheduler) scheduler.emplace(state, hosts);
-        HostRecovery(state, *scheduler, host, wall_seconds, plan).run(overdue);
+        HostRecovery(state, hosts, *scheduler, host, wall_seconds, plan).run(overdue);
     }
     return plan;
-}
-
-std::string describe(const ClusterState& state, const Trouble& trouble) {
-    const bool is_storage = trouble.kind == Trouble::Kind::storage;
-    const bool is_live = !is_storage && trouble.blocker.empty();
-    const AgreedMember* to = state.member(trouble.to);
-    const std::string there = to == nullptr ? "another node" : to->name;
-    switch (trouble.outlook) {
-        case Outlook::moves: return (is_storage ? "it restarts on " : "it migrates to ") + there;
-        case Outlook::awaits_restart:
-            return fmt::format("it cannot migrate live ({}), and restarts on {} if that lasts {}",
-                               trouble.blocker, there, text(network_restart_delay));
-        case Outlook::restarts: return "it restarts on " + there + ", unless it can still migrate";
-        case Outlook::fences:
-            return fmt::format(
-                "it restarts elsewhere once {} has handed over its healthy VMs and is fenced",
-                state.member(trouble.owner)->name);
-        case Outlook::no_better_node:
-            return is_storage ? "it stays, because no other node reads that storage either"
-                              : "it stays, because no other node has that uplink either";
-        case Outlook::only_reported:
-            return is_storage ? "it stays, because it lacks `--on-storage-loss recover`"
-                              : "it stays, because it lacks `--on-network-loss migrate`";
-        case Outlook::disarmed:
-            return fmt::format("an armed cluster would {} it {} {}",
-                               is_live ? "migrate" : "restart", is_live ? "to" : "on", there);
-        case Outlook::blocked: break;
-    }
-    return "it stays, because " + trouble.blocker;
 }
 
 }  // namespace inquest::placement

@@ -16,12 +16,12 @@ const Finding* lost_storage(const Scheduler& scheduler, const GuardedVm& vm, Mem
 }
 
 std::vector<MemberId> readers_of(const ClusterState& state, const Scheduler& scheduler,
-                                 const GuardedVm& vm) {
+                                 const GuardedVm& vm, Duration age_max) {
     std::vector<MemberId> readers;
     for (const AgreedMember& other : state.members) {
         const Host* there = scheduler.host(other.id);
         const bool is_owner = vm.owner && vm.owner->member == other.id;
-        if (!is_owner && there != nullptr && there->age <= evidence_age_max &&
+        if (!is_owner && there != nullptr && there->age <= age_max &&
             scheduler.finding(other.id, vm, Finding::Kind::storage_readable) != nullptr)
             readers.push_back(other.id);
     }

@@ -16,7 +16,7 @@ const Finding* lost_storage(const Scheduler& scheduler, const GuardedVm& vm, Mem
 
 /// The nodes other than its owner that have just read all disks of the VM.
 std::vector<MemberId> readers_of(const ClusterState& state, const Scheduler& scheduler,
-                                 const GuardedVm& vm);
+                                 const GuardedVm& vm, Duration age_max = evidence_age_max);
 
 /// Judges a live migration from the VM's owner to `to`.
 std::string why_not_migrate(const ClusterState& state, const Scheduler& scheduler,
@@ -35,5 +35,13 @@ MemberId next_node(const Scheduler& scheduler, const GuardedVm& vm);
 /// Judges a restart for a failed health check. The guard adds what only the VM's node knows.
 std::string why_not_restart(const ClusterState& state, const Scheduler& scheduler,
                             const GuardedVm& vm);
+
+/// Judges the fence of a host for lost storage, apart from its guarded VMs.
+std::string why_not_fence(const ClusterState& state, const Scheduler& scheduler, const Host& host,
+                          std::int64_t wall_seconds);
+/// True if nothing speaks against that fence, no guest loses by it, and one gains. The coordinator
+/// asks before it condemns the host, and for as long as it hears the condemned host.
+bool helps_to_fence(const ClusterState& state, const Hosts& hosts, const Host& host,
+                    std::int64_t wall_seconds);
 
 }  // namespace inquest::placement

@@ -30,6 +30,7 @@ std::optional<Kind> obstacle_of(Finding::Kind kind) {
         case Finding::Kind::storage_readable:
         case Finding::Kind::has_uplink:
         case Finding::Kind::unreachable:
+        case Finding::Kind::needs_member:
         case Finding::Kind::is_running:
         case Finding::Kind::is_healthy: break;
     }

@@ -3,7 +3,6 @@
 #include "heartbeat/core/cluster/service_options.hpp"
 #include "heartbeat/core/cluster/vm_rules.hpp"
 #include "heartbeat/placement/plans.hpp"
-#include "heartbeat/placement/scheduler.hpp"
 
 #include <algorithm>
 
@@ -31,25 +30,6 @@ bool is_stranded(const ClusterState& state, MemberId self, const HypervisorStatu
         is_one_lost = is_one_lost || is_lost;
     }
     return is_one_lost && (seen.unguarded_vms == 0 || recovery_policy(state).fence_unguarded);
-}
-
-bool helps_to_fence(const ClusterState& state, const Hosts& hosts, const Host& stranded) {
-    if (stranded.is_storage_awaited || stranded.is_vote_needed) return false;
-    const Scheduler scheduler(state, hosts);
-    bool can_one_start = false;
-    for (const GuardedVm* vm : vms_of(state, stranded.member)) {
-        if (vm->target_role != TargetRole::running) continue;
-        bool is_read = false;
-        for (const Host& other : hosts) {
-            if (other.age > evidence_age_max ||
-                scheduler.finding(other.member, *vm, Finding::Kind::storage_readable) == nullptr)
-                continue;
-            is_read = true;
-            can_one_start = can_one_start || scheduler.fits(*vm, other.member, Purpose::automatic);
-        }
-        if (!is_read) return false;
-    }
-    return can_one_start;
 }
 
 }  // namespace inquest::placement

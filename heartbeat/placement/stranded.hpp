@@ -2,7 +2,8 @@
 //
 // Heartbeats on a bond's leg or on a disk still renew its lease, but it can neither report nor
 // release a VM. So the decision has two halves. The owner finds that its guests lose nothing by a
-// fencing, and says so in its heartbeats. The coordinator finds that they are better off elsewhere.
+// fencing, and says so in its heartbeats. The coordinator finds that they are better off elsewhere
+// (remedy.hpp).
 #pragma once
 
 #include "heartbeat/placement/host_report.hpp"
@@ -11,9 +12,5 @@ namespace inquest::placement {
 
 /// The half of an owner that has no coordinator.
 bool is_stranded(const ClusterState& state, MemberId self, const HypervisorStatus& seen);
-
-/// The coordinator's half: other hosts read the disks of all its VMs, and at least one VM can
-/// start.
-bool helps_to_fence(const ClusterState& state, const Hosts& hosts, const Host& stranded);
 
 }  // namespace inquest::placement

@@ -106,7 +106,7 @@ class Teller {
             return fmt::format(
                 "condemned {}, incarnation {}: it has lost its storage, and cannot {}",
                 name(condemned.member), condemned.incarnation.value,
-                condemned.user.empty() ? "reach the ledger" : "end the writes of its VMs");
+                condemned.user.empty() ? "release its VMs" : "end the writes of its VMs");
         if (!condemned.user.empty())
             return fmt::format("condemned {}, incarnation {}: {} requested fencing",
                                name(condemned.member), condemned.incarnation.value, condemned.user);

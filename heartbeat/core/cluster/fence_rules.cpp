@@ -5,6 +5,7 @@
 #include "heartbeat/core/cluster/handover_rules.hpp"
 #include "heartbeat/core/cluster/host_failures.hpp"
 #include "heartbeat/core/cluster/lists.hpp"
+#include "heartbeat/core/cluster/recovery_rules.hpp"
 #include "heartbeat/core/cluster/storage_cover.hpp"
 #include "heartbeat/core/cluster/unfencing_rules.hpp"
 #include "heartbeat/core/cluster/vm_rules.hpp"
@@ -143,6 +144,13 @@ void make_room(const ClusterState& state, const FenceBegun& begun, Condemnation&
     condemnation.earlier = std::move(kept);
 }
 
+bool is_limited(const ClusterState& state, const FenceBegun& begun) {
+    const AgreedMember& member = *state.member(begun.member);
+    return is_storm_active(state, begun.condemnation, begun.wall_seconds, begun.last_fence_age) ||
+           (member.condemnation->cause == Cause::lost_storage &&
+            are_storage_fences_limited(state, member, begun.wall_seconds));
+}
+
 }  // namespace
 
 void abandon_orders(const ClusterState& state, Condemnation& condemnation) {
@@ -168,6 +176,7 @@ EntryRefusal expire_abandoned(const ClusterState& state, Condemnation& condemnat
 }
 
 void count_fence(ClusterState& state, AgreedMember& member, std::int64_t wall_seconds) {
+    if (state.level >= 4 && member.condemnation->cause == Cause::lost_storage) return;
     state.fences.push_back({member.condemnation->index, member.id, wall_seconds});
     keep_newest(state.fences, recent_fences_max);
 }
@@ -316,8 +325,7 @@ EntryRefusal begin_fence(ClusterState& state, const FenceBegun& begun) {
     if (current->hold != Hold::none && !begun.reported_off) return Refusal::storm;
     if (begun.number == 0 || begun.number != next_attempt_number(*current, state.level))
         return Refusal::no_attempt;
-    if (!current->hold_lifted && !is_manual && !begun.reported_off &&
-        is_storm_active(state, current->index, begun.wall_seconds, begun.last_fence_age))
+    if (!current->hold_lifted && !is_manual && !begun.reported_off && is_limited(state, begun))
         return Refusal::storm;
     const FenceTopology& plan = state.member(begun.member)->fence;
     if (begun.fence_level >= plan.levels.size()) return Refusal::malformed;

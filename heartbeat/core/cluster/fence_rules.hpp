@@ -52,7 +52,8 @@ std::optional<OpenOrder> abandoned_after_receipt(const Condemnation& condemnatio
 /// Ends that order, so that it holds up neither a power-on nor the member's next boot.
 EntryRefusal expire_abandoned(const ClusterState& state, Condemnation& condemnation,
                               const OrderEnded& ended);
-/// Records an automatic fencing for the limit on fencing storms.
+/// Records an automatic fencing for the limit on fencing storms. From cluster level 4 on, those for
+/// lost storage have a count of their own (recovery_rules.hpp).
 void count_fence(ClusterState& state, AgreedMember& member, std::int64_t wall_seconds);
 /// A new boot ends the member's condemnation, but not the agent calls that are still running.
 void keep_open_orders(const ClusterState& state, AgreedMember& member);

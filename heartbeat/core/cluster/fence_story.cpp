@@ -190,9 +190,9 @@ std::optional<Explanation> explain_fence(const ClusterState& state, const Agreed
     }
     if (stands.cause == Cause::lost_storage)
         told_of.because.push_back(
-            {.claim = fmt::format(
-                 "it has lost the storage of its VMs, and cannot {}",
-                 stands.requested_by.empty() ? "reach the ledger" : "end their writes")});
+            {.claim =
+                 fmt::format("it has lost the storage of its VMs, and cannot {}",
+                             stands.requested_by.empty() ? "release them" : "end their writes")});
     else if (!stands.requested_by.empty())
         told_of.because.push_back(
             Explanation{.claim = fmt::format("{} requested fencing", stands.requested_by)});

@@ -11,8 +11,18 @@
 namespace inquest {
 namespace {
 
-/// A fence device that fails gets the next such order after this time.
+/// Below cluster level 4, a fence device that fails gets the next such order after this time.
 constexpr Duration storage_fence_pause = std::chrono::minutes(10);
+
+MoveBudget pause_after_failure(const GuardedVm& vm, MoveCause cause, std::int64_t wall_seconds) {
+    bool pauses = false;
+    for (const AutomaticMove& move : vm.automatic_moves) {
+        if (move.cause != cause) continue;
+        pauses = vm.owner && vm.owner->member == move.from &&
+                 are_within(move.wall_seconds, wall_seconds, failed_move_pause);
+    }
+    return pauses ? MoveBudget::pausing : MoveBudget::available;
+}
 
 }  // namespace
 
@@ -24,15 +34,19 @@ bool are_within(std::int64_t wall_seconds, std::int64_t other, Duration window) 
 
 MoveBudget move_budget(const GuardedVm& vm, MoveCause cause, std::int64_t wall_seconds) {
     std::size_t used = 0;
-    bool pauses = false;
     for (const AutomaticMove& move : vm.automatic_moves) {
         if (move.cause != cause) continue;
         used += are_within(move.wall_seconds, wall_seconds, move_budget_window) ? 1U : 0U;
-        pauses = vm.owner && vm.owner->member == move.from &&
-                 are_within(move.wall_seconds, wall_seconds, failed_move_pause);
     }
     if (used >= automatic_moves_max) return MoveBudget::spent;
-    return pauses ? MoveBudget::pausing : MoveBudget::available;
+    return pause_after_failure(vm, cause, wall_seconds);
+}
+
+MoveBudget move_budget(const ClusterState& state, const GuardedVm& vm, MoveCause cause,
+                       std::int64_t wall_seconds) {
+    const bool is_unlimited = state.level >= 4 && cause == MoveCause::storage;
+    return is_unlimited ? pause_after_failure(vm, cause, wall_seconds)
+                        : move_budget(vm, cause, wall_seconds);
 }
 
 EntryRefusal set_recovery_policy(ClusterState& state, const RecoveryPolicySet& entry) {
@@ -66,7 +80,7 @@ EntryRefusal order_move(ClusterState& state, const VmMoveOrdered& entry) {
     if (owner == nullptr || owner->condemnation) return EntryRefusal::condemned;
     if (is_exempt_from_fencing(state, *owner)) return EntryRefusal::in_maintenance;
     if (vm->destination != no_member_id) return EntryRefusal::moving;
-    if (move_budget(*vm, move.cause, move.wall_seconds) != MoveBudget::available)
+    if (move_budget(state, *vm, move.cause, move.wall_seconds) != MoveBudget::available)
         return EntryRefusal::too_soon;
     if (const EntryRefusal refusal = check_owner(state, *vm, move.to);
         refusal != EntryRefusal::none)
@@ -85,31 +99,34 @@ EntryRefusal order_move(ClusterState& state, const VmMoveOrdered& entry) {
     return EntryRefusal::none;
 }
 
-Condemned lost_storage_condemnation(const AgreedMember& member, std::int64_t wall_seconds) {
+Condemned lost_storage_condemnation(const ClusterState& state, const AgreedMember& member,
+                                    std::int64_t wall_seconds) {
     return {.member = member.id,
             .incarnation = member.incarnation,
             .wall_seconds = wall_seconds,
-            .user = member.name,
+            .user = state.level >= 4 ? "" : member.name,
             .cause = Cause::lost_storage};
 }
 
-Condemned stranded_condemnation(const AgreedMember& member, std::int64_t wall_seconds) {
-    Condemned entry = lost_storage_condemnation(member, wall_seconds);
-    entry.user.clear();
-    return entry;
+bool are_storage_fences_limited(const ClusterState& state, const AgreedMember& member,
+                                std::int64_t wall_seconds) {
+    const auto is_earlier = [&](const AgreedMember& other) {
+        return other.condemnation && other.condemnation->cause == Cause::lost_storage &&
+               (!member.condemnation || other.condemnation->index < member.condemnation->index) &&
+               are_within(other.condemnation->wall_seconds, wall_seconds, state.storm.window);
+    };
+    return std::ranges::count_if(state.members, is_earlier) >= state.storm.limit;
 }
 
 EntryRefusal check_lost_storage(const ClusterState& state, const Condemned& entry) {
     const AgreedMember& member = *state.member(entry.member);
-    const bool is_stranded =
-        state.level >= 4 && entry == stranded_condemnation(member, entry.wall_seconds);
-    if (!is_stranded && entry != lost_storage_condemnation(member, entry.wall_seconds))
+    if (entry != lost_storage_condemnation(state, member, entry.wall_seconds))
         return EntryRefusal::malformed;
     if (state.armed == Armed::no) return EntryRefusal::not_armed;
     if (member.condemnation) return EntryRefusal::condemned;
     if (is_exempt_from_fencing(state, member)) return EntryRefusal::in_maintenance;
     if (!owns_any(state, member.id)) return EntryRefusal::not_owner;
-    if (is_stranded) return EntryRefusal::none;
+    if (state.level >= 4) return EntryRefusal::none;
     if (check_fence_devices(member) != EntryRefusal::none) return EntryRefusal::no_fence_device;
     if (!member.failures.empty() &&
         are_within(member.failures.back(), entry.wall_seconds, storage_fence_pause))

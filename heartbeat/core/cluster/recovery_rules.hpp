@@ -17,6 +17,10 @@ inline constexpr Duration failed_move_pause = std::chrono::seconds(30);
 enum class MoveBudget : std::uint8_t { available, pausing, spent };
 
 MoveBudget move_budget(const GuardedVm& vm, MoveCause cause, std::int64_t wall_seconds);
+/// The same, but from cluster level 4 on a VM may leave lost storage any number of times. It serves
+/// nobody where it is.
+MoveBudget move_budget(const ClusterState& state, const GuardedVm& vm, MoveCause cause,
+                       std::int64_t wall_seconds);
 
 /// True if two times of day are less than `window` apart. A clock may have stepped either way.
 bool are_within(std::int64_t wall_seconds, std::int64_t other, Duration window);
@@ -24,14 +28,15 @@ bool are_within(std::int64_t wall_seconds, std::int64_t other, Duration window);
 EntryRefusal set_recovery_policy(ClusterState& state, const RecoveryPolicySet& entry);
 EntryRefusal order_move(ClusterState& state, const VmMoveOrdered& entry);
 
-/// The condemnation of a member that asks to be fenced for its lost storage. Like a manual one it
-/// needs no testimony, and no heartbeat acquits the member while a device can still begin.
-Condemned lost_storage_condemnation(const AgreedMember& member, std::int64_t wall_seconds);
-/// Unlike a manual one it needs an armed cluster, and obeys the limit on fencing storms.
+/// The condemnation of a member for its lost storage, which needs no testimony. Below cluster level
+/// 4 it names the member as its user, so that the rules of `inquest fence off` apply.
+Condemned lost_storage_condemnation(const ClusterState& state, const AgreedMember& member,
+                                    std::int64_t wall_seconds);
 EntryRefusal check_lost_storage(const ClusterState& state, const Condemned& entry);
 
-/// Condemns a member whose heartbeats say that it is stranded. It is fenced like a silent one, so
-/// its watchdog counts too.
-Condemned stranded_condemnation(const AgreedMember& member, std::int64_t wall_seconds);
+/// True if `fence.limit` other members have lately been condemned for their storage before this
+/// one. Such fences limit only each other: none may delay the failover from a silent node.
+bool are_storage_fences_limited(const ClusterState& state, const AgreedMember& member,
+                                std::int64_t wall_seconds);
 
 }  // namespace inquest

@@ -117,9 +117,8 @@ bool Node::is_heard_itself(Instant now) const {
 }
 
 /// True if the cause of the condemnation has ended. Being heard is not enough after a lost lease,
-/// since a node that receives nothing can still send.
+/// since a node that receives nothing can still send. Only the coordinator can judge lost storage.
 bool Node::is_back(std::size_t index, const KnownCondemnation& known, Instant now) const {
-    if (known.cause == Cause::lost_storage && matrix_.view(index).stranded) return false;
     const bool is_heard = index == roster_.self()
                               ? known.incarnation == identity_.incarnation && is_heard_itself(now)
                               : heard_incarnation(index) == known.incarnation;

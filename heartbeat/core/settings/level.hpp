@@ -23,6 +23,8 @@
 //       4  0.5     a contradicted power device gets no order and gives no receipt; an unproven
 //                  storage cut outlives its member;
 //                  a heartbeat says that its sender is stranded, which can condemn it;
+//                  a fence for lost storage is automatic, and holds no other fence; moves for lost
+//                  storage have no hourly limit;
 //                  the recovery policy can mend bonds, and restart a VM for a lost uplink;
 //                  a health check has its own restarts; a stricter restart limit stops no VM;
 //                  an owner reports how far a start has come;

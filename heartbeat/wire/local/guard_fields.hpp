@@ -238,6 +238,18 @@ void fields(Pack& pack, typename Pack::template Of<DiskFault>& fault) {
 }
 
 template <typename Pack>
+void fields(Pack& pack, typename Pack::template Of<Quorum>& quorum) {
+    pack.text(quorum.name, guard_why_bytes_max);
+    pack.number(quorum.needed);
+    pack.list(quorum.voters, quorum_items_max, [&](auto& voter) {
+        pack.list(voter.names, quorum_items_max,
+                  [&](auto& name) { pack.text(name, name_bytes_max); });
+        pack.number(voter.votes);
+    });
+    pack.text(quorum.error, guard_why_bytes_max);
+}
+
+template <typename Pack>
 void fields(Pack& pack, typename Pack::template Of<GuardStatus>& status) {
     pack.word(status.guests, word_count<RunningVms>());
     pack.text(status.error, guard_why_bytes_max);
@@ -277,6 +289,8 @@ void fields(Pack& pack, typename Pack::template Of<GuardStatus>& status) {
     });
     if (pack.level() < 3) return;
     pack.word(status.error_kind, word_count<HostError>());
+    if (pack.level() >= 3)
+        pack.list(status.quorums, quorum_items_max, [&](auto& quorum) { fields(pack, quorum); });
     pack.list(status.unreadable, guarded_vms_max, [&](auto& fault) { fields(pack, fault); });
 }
 

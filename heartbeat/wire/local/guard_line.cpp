@@ -51,7 +51,19 @@ DesiredState fitting(DesiredState desired, std::uint8_t level) {
     return desired;
 }
 
+void fit(std::vector<Quorum>& quorums) {
+    shorten(quorums, quorum_items_max);
+    for (Quorum& quorum : quorums) {
+        fit(quorum.name, guard_why_bytes_max);
+        fit(quorum.error, guard_why_bytes_max);
+        shorten(quorum.voters, quorum_items_max);
+        for (Quorum::Voter& voter : quorum.voters)
+            fit(voter.names, quorum_items_max, name_bytes_max);
+    }
+}
+
 GuardStatus fitting(GuardStatus status, std::uint8_t level) {
+    fit(status.quorums);
     fit(status.error, guard_why_bytes_max);
     for (VmStatus& vm : status.vms) {
         fit(vm.why, guard_why_bytes_max);

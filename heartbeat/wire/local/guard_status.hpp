@@ -86,6 +86,25 @@ struct DiskFault {
 };
 inline constexpr std::size_t disk_fault_states = 3;
 
+/// A group of hosts outside Inquest that stops working with too few of them: corosync, Ceph's
+/// monitors, or the hosts of a Ceph pool.
+struct Quorum {
+    struct Voter {
+        std::vector<std::string> names;  ///< its host's names and addresses
+        std::uint16_t votes = 1;
+
+        friend bool operator==(const Voter&, const Voter&) = default;
+    };
+    std::string name;
+    std::uint16_t needed = 0;
+    std::vector<Voter> voters{};  ///< those that are up
+    std::string error{};          ///< why the votes are unknown
+
+    friend bool operator==(const Quorum&, const Quorum&) = default;
+};
+/// The bound of each list of quorums, voters or names.
+inline constexpr std::size_t quorum_items_max = 1024;
+
 struct GuardStatus {  // NOLINT(clang-analyzer-optin.performance.Padding): one for each guard
     RunningVms guests =
         RunningVms::unknown;  ///< for the watchdog; unknown while the hypervisor is silent
@@ -111,6 +130,8 @@ struct GuardStatus {  // NOLINT(clang-analyzer-optin.performance.Padding): one f
     HostError error_kind = HostError::none;
     /// As `disk_faults`, for the VMs that have not begun on this node. They call for no recovery.
     std::vector<DiskFault> unreadable{};
+    /// The guard counts them only while `readable` has a VM. From line level 3 on.
+    std::vector<Quorum> quorums{};
 
     friend bool operator==(const GuardStatus&, const GuardStatus&) = default;
 };

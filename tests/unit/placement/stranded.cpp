@@ -2,6 +2,7 @@
 #include "heartbeat/placement/stranded.hpp"
 
 #include "heartbeat/core/cluster/recovery_rules.hpp"
+#include "heartbeat/placement/remedy.hpp"
 #include "tests/unit/placement/service.hpp"
 
 namespace inquest::test::stranded_test {
@@ -14,6 +15,7 @@ struct Scene : Service {
         told.accept(RecoveryPolicySet{{.on_storage_loss = OnStorageLoss::recover,
                                        .on_network_loss = OnNetworkLoss::recover}});
         add(1, 3);
+        host(3).is_stranded = true;
         report(3, Fact::storage_hung, 1, "/srv");
         report(2, Fact::storage_readable, 1);
     }
@@ -24,7 +26,7 @@ struct Scene : Service {
                                        .findings = *host(3).findings,
                                        .unguarded_vms = unguarded});
     }
-    bool helps() { return placement::helps_to_fence(told.state, hosts, host(3)); }
+    bool helps() { return placement::helps_to_fence(told.state, hosts, host(3), wall); }
 };
 
 }  // namespace
@@ -74,7 +76,7 @@ TEST_CASE("stranded: the coordinator fences only where that helps") {
 TEST_CASE("stranded: the heartbeat and the entry need level 4") {
     Scene scene;
     ClusterState& state = scene.told.state;
-    const Condemned entry = stranded_condemnation(*state.member(id(3)), scene.wall);
+    const Condemned entry = lost_storage_condemnation(state, *state.member(id(3)), scene.wall);
     CHECK(check_lost_storage(state, entry) == EntryRefusal::none);
     state.level = 3;
     CHECK(check_lost_storage(state, entry) == EntryRefusal::malformed);

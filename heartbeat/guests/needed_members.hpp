@@ -1,0 +1,16 @@
+// Finds the members that corosync or Ceph cannot spare, from the votes that the guard has counted.
+#pragma once
+
+#include "heartbeat/placement/host_report.hpp"
+#include "heartbeat/wire/local/guard_status.hpp"
+
+#include <vector>
+
+namespace inquest::guests {
+
+/// Returns findings of the kind `needs_member`. A member counts as gone if it is in maintenance
+/// mode, shuts down, is condemned or has stopped reporting. One that has no vote now is not needed.
+placement::Findings needed_members(const ClusterState& state, const placement::Hosts& hosts,
+                                   const std::vector<wire::Quorum>& quorums);
+
+}  // namespace inquest::guests
