@@ -36,7 +36,10 @@ std::optional<SignOfLife> as_sign(const std::optional<std::string>& text) {
 std::optional<SignOfLife> storage_veto(const Tasks::Probe& probe, const domain::ImageFinder& find) {
     if (probe.tests_locks && writes::has_locked_image(domain::disks_of(probe.definition)))
         return SignOfLife{std::string(wire::disk_is_locked), wire::VmReason::disk_locked};
-    return as_sign(ceph::veto_of(ceph::ask_images(find(probe.definition), ceph::answer_timeout)));
+    const auto images = ceph::ask_images(find(probe.definition), ceph::answer_timeout);
+    std::optional<SignOfLife> veto = as_sign(ceph::veto_of(images));
+    if (veto) veto->is_local = ceph::is_veto_local(images);
+    return veto;
 }
 
 }  // namespace

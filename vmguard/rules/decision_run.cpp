@@ -90,7 +90,8 @@ bool may_pass_on(const LocalVm& vm) {
 std::optional<Decision> avoid_hanging_start(const LocalVm& vm, const HostContext& host) {
     if (may_have_begun(vm) || (host.is_responsive && !vm.disk_fault)) return std::nullopt;
     const bool hangs = vm.disk_fault && vm.disk_fault->state == wire::DiskFault::State::hung;
-    if (!hangs && !may_pass_on(vm)) return std::nullopt;
+    if ((!hangs && !may_pass_on(vm)) || vm.desired->vetoes != wire::Vetoes::enforced)
+        return std::nullopt;
     return Decision{.why = vm.disk_fault ? vm.disk_fault->storage + " does not answer here"
                                          : "the hypervisor is silent",
                     .is_obstructed = may_pass_on(vm)};

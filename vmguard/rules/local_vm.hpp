@@ -98,7 +98,8 @@ struct LocalVm {
     std::optional<Instant> running_since;
     LastWrites writes;
     StorageErrors storage;
-    std::optional<wire::DiskFault> disk_fault;  ///< by the storage probes, while this boot owns it
+    std::optional<wire::DiskFault> disk_fault;  ///< by the storage probes
+    Instant disks_were_sound;                   ///< the last step without one
 
     std::optional<VmRecord> record;          ///< on this node's disk
     std::optional<VmRecord> pending_record;  ///< being written

@@ -12,6 +12,21 @@ namespace {
 
 /// A power-off for failed storage and the check of its writes take a second or two.
 constexpr Duration storage_release_patience = std::chrono::seconds(10);
+/// A migration to this node ends after such a doubt. That costs little, so it needs no timeout.
+constexpr Duration arrival_doubt_max = std::chrono::seconds(5);
+
+/// Only such a VM can need a recovery.
+bool may_use_disks(const LocalVm& vm) {
+    return vm.desired && is_ours(*vm.desired) && may_have_begun(vm);
+}
+
+/// Pre: the VM has a fault.
+wire::DiskFault as_unreadable(const LocalVm& vm, Instant now) {
+    wire::DiskFault fault = *vm.disk_fault;
+    if (now >= after(vm.disks_were_sound, arrival_doubt_max))
+        fault.state = std::max(fault.state, wire::DiskFault::State::failed);
+    return fault;
+}
 
 /// The VM is to leave this node, is powered off, and cannot be released. A power-off that has not
 /// ended its process may have waited for the destination first.
@@ -66,9 +81,9 @@ void Reconciler::probe_storages(Instant now, Tasks& tasks) {
     storage_probes_.step(guarded, desired_->storage_timeout, now, tasks);
     for (auto& [uuid, entry] : entries_) {
         LocalVm& vm = entry.vm;
-        vm.disk_fault = vm.desired && is_ours(*vm.desired)
-                            ? storage_probes_.fault_of(vm, desired_->storage_timeout, now)
-                            : std::nullopt;
+        vm.disk_fault = vm.desired ? storage_probes_.fault_of(vm, desired_->storage_timeout, now)
+                                   : std::nullopt;
+        if (!vm.disk_fault) vm.disks_were_sound = now;
         const bool is_lost =
             vm.disk_fault && vm.disk_fault->state != wire::DiskFault::State::doubtful;
         if (!is_lost && has_hung_writes(vm, desired_->storage_timeout, now))
@@ -81,7 +96,7 @@ void Reconciler::add_storage_status(wire::GuardStatus& status, Instant now) cons
     using Fault = wire::DiskFault::State;
     for (wire::VmStatus& seen : status.vms) {
         const LocalVm& vm = entries_.at(seen.uuid).vm;
-        if (!vm.disk_fault || !vm.desired) continue;
+        if (!vm.disk_fault || !may_use_disks(vm)) continue;
         wire::DiskFault& fault = status.disk_faults.emplace_back(*vm.disk_fault);
         if (fault.state == Fault::failed && outlasts_power_off(vm, seen, now))
             fault.state = Fault::hung;
@@ -89,6 +104,8 @@ void Reconciler::add_storage_status(wire::GuardStatus& status, Instant now) cons
             seen.storage = wire::sanitize(fault.storage, wire::guard_storage_bytes_max);
     }
     for (const auto& [uuid, entry] : entries_) {
+        if (entry.vm.disk_fault && !may_use_disks(entry.vm))
+            status.unreadable.push_back(as_unreadable(entry.vm, now));
         if (entry.vm.desired && entry.vm.desired->is_disk_doubted &&
             storage_probes_.is_readable(uuid, desired_->storage_timeout, now))
             status.readable.push_back(uuid);

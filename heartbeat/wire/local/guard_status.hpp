@@ -128,7 +128,8 @@ struct GuardStatus {  // NOLINT(clang-analyzer-optin.performance.Padding): one f
     std::uint16_t unguarded_vms = 0;  ///< that run here
     std::vector<HandoverReport> handovers{};
     HostError error_kind = HostError::none;
-    /// As `disk_faults`, for the VMs that have not begun on this node. They call for no recovery.
+    /// As `disk_faults`, for the VMs that have not begun on this node. They call for no recovery,
+    /// and count as `failed` after a few seconds.
     std::vector<DiskFault> unreadable{};
     /// The guard counts them only while `readable` has a VM. From line level 3 on.
     std::vector<Quorum> quorums{};

@@ -73,6 +73,8 @@ TEST_CASE("rbd: the state of an image vetoes a start, or shows that its guest is
     for (const Row& row : rows) {
         CAPTURE(row.why);
         CHECK(ceph::veto_of({row.state}).has_value() == row.vetoes);
+        CHECK(ceph::is_veto_local({row.state, {plain, Is::silent}}) ==
+              (!row.vetoes || row.state.is == Is::silent));
         CHECK(ceph::is_shut_out({row.state}) == row.is_shut_out);
         CHECK(ceph::finding_of(row.state).what.empty() == (row.state.is == Is::ready));
     }

@@ -19,6 +19,11 @@ std::optional<std::string> veto_of(const std::vector<ImageState>& images) {
     return std::nullopt;
 }
 
+bool is_veto_local(std::vector<ImageState> images) {
+    const auto is_silent = [](const ImageState& state) { return state.is == Is::silent; };
+    return std::erase_if(images, is_silent) > 0 && !veto_of(images);
+}
+
 bool is_shut_out(const std::vector<ImageState>& images) {
     const auto answers = [](const ImageState& state) { return state.is == Is::ready; };
     const auto is_unwatched = [](const ImageState& state) {

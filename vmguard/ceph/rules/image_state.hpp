@@ -34,6 +34,8 @@ struct ImageState {
 /// Why the VM must not start now. The lack of a veto proves nothing. A start that is bound to fail
 /// has no veto, since its failure sends the VM to another node.
 std::optional<std::string> veto_of(const std::vector<ImageState>& images);
+/// True if the only cause of a veto is that Ceph does not answer this node.
+bool is_veto_local(std::vector<ImageState> images);
 
 /// For a VM whose QEMU runs: true if all images answer, and one has lost its watcher. A client that
 /// Ceph has blocked never watches or writes again.
