@@ -275,6 +275,14 @@ TEST_SUITE("cli vm") {
         }
     }
 
+    TEST_CASE("a drain tries each target once, unless a person has cancelled the move") {
+        CHECK(next_try({.to = "n3"}, {"n2"}) == NextTry::migration);
+        CHECK(next_try({.to = "n2"}, {"n2"}) == NextTry::restart_only);
+        CHECK(next_try({.to = "n3", .restart_reason = "no"}, {"n2"}) == NextTry::restart_only);
+        CHECK(next_try({.to = "n3", .was_cancelled = true}, {"n2"}) == NextTry::none);
+        CHECK(next_try({}, {"n2"}) == NextTry::none);
+    }
+
     TEST_CASE("maintenance warns when the cluster needs the node's vote") {
         Json ledger = Json::parse(R"({"members":[{"name":"n1","votes":true,"reached":true},
             {"name":"n2","votes":true,"reached":true},{"name":"w","votes":true,"reached":true},

@@ -15,6 +15,10 @@ struct Source : Service {
     void drain_to(int to) {
         accept(VmTargetSet{.uuid = uuid(1), .destination = id(to), .from = id(1)});
     }
+    void fail_move() {
+        accept(VmMoveFailed{uuid(1), id(1), Incarnation(4), 1, vm(1).move.index,
+                            FailedMove::Cause::error, "no"});
+    }
     wire::DesiredVm desired() const {
         DefinitionDigests digests;
         return desired_state_of(told.state, {id(1), Incarnation(4), 40}, digests, hosts).vms.at(0);
@@ -37,6 +41,56 @@ TEST_CASE("move targets: a drain gives up a target that loses the uplink") {
         node.report(3, Fact::no_uplink, 1, "br0");
     }
     CHECK_FALSE(node.desired().move.must_abort);
+}
+
+TEST_CASE("move targets: only the loss of its own storage on the target alone ends a move") {
+    Source node;
+    node.add(2, 1);
+    node.accept(VmTargetSet{uuid(1), TargetRole::running, id(2)});
+    node.report(2, Fact::storage_doubtful, 2, "nas");
+    node.report(2, Fact::storage_unreadable, 2, "nas");
+    CHECK(node.desired().move.destination == wire::DestinationState::ready);
+    node.report(2, Fact::storage_doubtful, 1, "san");
+    CHECK(node.desired().move.destination == wire::DestinationState::unconfirmed);
+    node.report(2, Fact::storage_unreadable, 1, "san");
+    CHECK(node.desired().move.must_abort);
+    CHECK(node.desired().move.obstacle == "has lost san");
+    node.report(1, Fact::storage_doubtful, 1, "san");
+    CHECK_FALSE(node.desired().move.must_abort);
+}
+
+TEST_CASE("move targets: a start passes only to a node whose disks answer") {
+    Source node;
+    node.host(1).resources.starting = 1;
+    CHECK(node.desired().next_node == "n2");
+    node.report(2, Fact::storage_doubtful, 1, "san");
+    CHECK(node.desired().next_node == "n3");
+    node.host(3).resources.ready = false;
+    CHECK(node.desired().next_node.empty());
+}
+
+TEST_CASE("move targets: they take turns after failed moves") {
+    Source node;
+    SUBCASE("at level 3") {}
+    SUBCASE("at level 4") { node.told.state.level = 4; }
+    for (const int to : {2, 3, 2}) {
+        CHECK(plan_drain(node.told.state, node.hosts, id(1)).at(0).to == id(to));
+        node.drain_to(to);
+        node.fail_move();
+    }
+    CHECK(node.vm(1).failed_targets.size() == (node.told.state.level < 4 ? 0U : 2U));
+    node.drain_to(3);
+    node.arrive(1);
+    CHECK(node.vm(1).failed_targets.empty());
+}
+
+TEST_CASE("move targets: a failback tries the next preferred node") {
+    Source node;
+    node.add(1, 0, {.prefer = {id(3), id(2)}, .failback = true});
+    CHECK(node.fulfil_wishes() == "vm1 n3 failback");
+    node.fail_move();
+    node.wall += 30;
+    CHECK(node.fulfil_wishes() == "vm1 n2 failback");
 }
 
 }  // namespace

@@ -96,6 +96,29 @@ TEST_CASE("shutdown: a guest waits only 8 s for a move that cannot come") {
     CHECK(node.was(VmAction::shut_down));
 }
 
+TEST_CASE("shutdown: a guest is shut down only after each node has had its try") {
+    Stopping node;
+    node.duty.peers = {{"n2", "192.0.2.2"}, {"n3", "192.0.2.3"}};
+    node.move = {.request = {.index = 9},
+                 .destination = wire::DestinationState::unfit,
+                 .can_report_failure = true};
+    node.adjust = [](wire::DesiredVm& vm) { vm.next_node = "n2"; };
+    node.report_for(25s, Goal::leave);
+    CHECK(node.reconciler.status(node.now()).moves.size() == 1);
+    CHECK(node.done.empty());
+    SUBCASE("the failure is never committed") {}
+    SUBCASE("the next node fails too") {
+        node.report_for(10s, Goal::run);
+        CHECK(node.done.empty());
+        node.adjust = [](wire::DesiredVm& vm) {
+            vm.to_node = "n2";
+            vm.next_node = "n3";
+        };
+    }
+    node.report_for(7s, Goal::leave);
+    CHECK(node.was(VmAction::shut_down));
+}
+
 TEST_CASE("shutdown: a VM that is given to the node meanwhile does not start") {
     GuardWorld node;
     node.reconciler.shut_down(node.now());
