@@ -91,6 +91,20 @@ TEST_CASE("patches: each option is set, read and unset through either form of th
     CHECK(now.texts().empty());
 }
 
+TEST_CASE("patches: a restart limit that an older ledger would stop the VM for is refused") {
+    for (const Level level : {Level{3}, Level{4}}) {
+        TwoVms cluster(level);
+        cluster.told.state.vms.vm(uuid(1))->failures.resize(2);
+        const auto accepts = [&](const char* limit) {
+            return vm_options::patched(cluster.told.state, &cluster.vm(1),
+                                       {{"max_restarts", limit}})
+                .has_value();
+        };
+        CHECK(accepts("2/1h"));
+        CHECK(accepts("1/1h") == (level == 4));
+    }
+}
+
 TEST_CASE("patches: a change of any option makes an entry stale, and its repetition keeps both") {
     for (const auto& option : every_option()) {
         CAPTURE(option.first);

@@ -156,6 +156,19 @@ TEST_CASE("health: a changed option restarts no guest") {
     CHECK(node.done.empty());
 }
 
+TEST_CASE("options: a shorter migration timeout aborts no migration that is under way") {
+    Owner node;
+    node.holds = true;
+    node.move.timeout = 60s;
+    node.say(wire::VmGoal::leave, 4, 1h);
+    node.wait(20s);
+    node.move.timeout = 10s;
+    node.wait(20s);
+    CHECK(node.done == std::vector{VmAction::move});
+    node.wait(30s);
+    CHECK(node.was(VmAction::abort_move));
+}
+
 TEST_CASE("health: a screenshot that hangs does not hold the restart up") {
     HealthyOwner node;
     node.screenshot.reset();
