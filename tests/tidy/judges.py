@@ -20,9 +20,10 @@ READERS = {
     "attempts_of", "awaits_device", "find_task", "has_failed", "is_owned", "owns_any", "word",
 }
 #: The audits of the ledger replay its entries, and judge no VM's service.
-OF_AUDITS = {"apply", "check", "expected_votes", "is_node_report", "order_lifetime"}
-AUDITS = {"client_history", "disk_oracle", "ledger_oracle", "order_oracle", "owner_oracle",
-          "state_audit"}
+OF_AUDITS = {"apply", "check", "expected_votes", "is_node_report", "order_lifetime",
+             "settles_request"}
+AUDITS = {"client_history", "disk_oracle", "ledger_audit", "ledger_oracle", "order_oracle",
+          "owner_oracle", "state_audit"}
 FORBIDDEN = re.compile(
     r"\bplacement::\w+|\bvmguard::(?:[a-z_]\w*|Reconciler)|\breconciler\(|"
     r"namespace (?:inquest::)?(?:placement|vmguard)"

@@ -78,7 +78,7 @@ void GuestHistory::agreed(const World& world, std::size_t, const agreement::Acti
     entry_seen_ = applied->index;
     if (applied->outcome != EntryRefusal::none) return;
     if (const auto* failed = std::get_if<VmFailed>(&applied->entry.body))
-        count_failure(world, *failed);
+        take_report(world, *failed);
     const auto* wanted = std::get_if<VmTargetSet>(&applied->entry.body);
     if (wanted == nullptr || wanted->target_role != TargetRole::running) return;
     Record& record = vms_.at(wanted->uuid);
@@ -89,7 +89,7 @@ void GuestHistory::agreed(const World& world, std::size_t, const agreement::Acti
 
 /// A report of a crash counts only if a fault stands behind it. Below level 4 the manual lets a
 /// health check use the same restarts.
-void GuestHistory::count_failure(const World& world, const VmFailed& failed) {
+void GuestHistory::take_report(const World& world, const VmFailed& failed) {
     using What = VmFailure::What;
     Record& record = vms_.at(failed.uuid);
     OfVm& known = record.known;

@@ -58,7 +58,7 @@ class GuestHistory : public Watcher {
     };
 
     void read_ledger(const World& world);
-    void count_failure(const World& world, const VmFailed& failed);
+    void take_report(const World& world, const VmFailed& failed);
     static void follow(const World& world, const VmUuid& vm, std::size_t host, Record& record);
 
     const Circumstances& truth_;

@@ -63,10 +63,10 @@ void RunsJudge::agreed(const World& world, std::size_t, const agreement::Action&
     if (target == nullptr) return;
     // An attempt can begin before a device has answered, or has even been asked.
     const std::size_t host = world.place(target->id).value();
-    const Duration answering_takes = power_query_pause + 2 * world.fences().takes(host);
+    const Duration answered_within = power_query_pause + 2 * world.fences().takes(host);
     const Duration off_for = world.now() - truth_.last_powered(host);
     const bool is_early =
-        (!truth_.has_answered_off(host) && off_for < answering_takes) ||
+        (!truth_.has_answered_off(host) && off_for < answered_within) ||
         std::max(truth_.state().timing.condemn_after, off_for) < next_query_within;
     // The level that reported it off has given no proof. Another one may reach a machine that runs.
     const bool is_next_level = begun->number > 1 && target->condemnation &&

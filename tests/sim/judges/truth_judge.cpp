@@ -128,7 +128,7 @@ void TruthJudge::judge_list(const World& world, std::size_t host) {
 }
 
 void TruthJudge::judge_vagueness(const World& world, std::size_t host, const GuardedVm& vm,
-                                 const std::string& shown) {
+                                 std::string_view shown) {
     const Moment now = world.now();
     const auto is_in_sight = [&](std::size_t other) {
         if (steady_.steady_for(world, other) < asked_every ||

@@ -40,7 +40,7 @@ class TruthJudge : public Watcher {
     void follow_vms(const World& world);
     void judge_list(const World& world, std::size_t host);
     void judge_vagueness(const World& world, std::size_t host, const GuardedVm& vm,
-                         const std::string& shown);
+                         std::string_view shown);
     void judge_alerts(const World& world, std::size_t host);
 
     const Circumstances& truth_;
