@@ -1,5 +1,6 @@
 #include "heartbeat/placement/recovery.hpp"
 
+#include "heartbeat/core/cluster/move_rules.hpp"
 #include "heartbeat/core/cluster/recovery_rules.hpp"
 #include "heartbeat/core/cluster/service_options.hpp"
 #include "heartbeat/core/cluster/vm_options.hpp"
@@ -109,9 +110,6 @@ class HostRecovery {
             if (!restart.empty()) why = fmt::format("it cannot migrate live ({})", restart);
             return !restart.empty();
         });
-        // The next try goes to another node, if there is one.
-        if (candidates.size() > 1 && !last_failure(vm).empty())
-            std::erase(candidates, vm.failed_move->to);
         to = scheduler_.best(vm, candidates);
         if (to == no_member_id) return why;
         scheduler_.reserve(vm, to);
@@ -173,6 +171,19 @@ class HostRecovery {
         return is_it ? vm.failed_move->why : "";
     }
 
+    /// The order for a restart tries one more node live, and needs the last move of the budget.
+    bool has_spare_try(const GuardedVm& vm, const std::vector<MemberId>& candidates) const {
+        const auto untried = std::ranges::count_if(candidates, [&](MemberId other) {
+            return failure_rank(vm, other) == 0 && scheduler_.fits(vm, other, Purpose::automatic) &&
+                   scheduler_.restart_reason(vm, other).empty();
+        });
+        const auto used = std::ranges::count_if(vm.automatic_moves, [&](const AutomaticMove& move) {
+            return move.cause == MoveCause::network &&
+                   are_within(move.wall_seconds, wall_, move_budget_window);
+        });
+        return untried > 1 && std::cmp_less(used + 1, automatic_moves_max);
+    }
+
     /// Empty if one of the candidates may take the VM live, even if only in its turn.
     std::string why_not_live(const GuardedVm& vm, const std::vector<MemberId>& candidates) const {
         if (!host_.resources.ready) return "the hypervisor of " + member().name + " is not ready";
@@ -181,7 +192,7 @@ class HostRecovery {
             if (first_block(scheduler_.obstacles(vm, other), Purpose::automatic) != nullptr)
                 continue;
             why = scheduler_.restart_reason(vm, other);
-            if (why.empty()) return last_failure(vm);
+            if (why.empty()) return has_spare_try(vm, candidates) ? "" : last_failure(vm);
         }
         return why;
     }

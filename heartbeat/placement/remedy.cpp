@@ -28,16 +28,6 @@ std::vector<MemberId> readers_of(const ClusterState& state, const Scheduler& sch
     return readers;
 }
 
-std::string why_not_migrate(const ClusterState& state, const Scheduler& scheduler,
-                            const GuardedVm& vm, MemberId to) {
-    for (const MemberId end : {vm.owner ? vm.owner->member : no_member_id, to}) {
-        const Finding* lost = lost_storage(scheduler, vm, end);
-        if (lost != nullptr && state.member(end) != nullptr)
-            return fmt::format("{} has lost {}", state.member(end)->name, lost->text);
-    }
-    return "";
-}
-
 bool is_destination_in_doubt(const Scheduler& scheduler, const GuardedVm& vm) {
     return scheduler.finding(vm.destination, vm, Finding::Kind::storage_doubtful) != nullptr &&
            scheduler.finding(vm.owner->member, vm, Finding::Kind::storage_doubtful) == nullptr;

@@ -18,10 +18,6 @@ const Finding* lost_storage(const Scheduler& scheduler, const GuardedVm& vm, Mem
 std::vector<MemberId> readers_of(const ClusterState& state, const Scheduler& scheduler,
                                  const GuardedVm& vm, Duration age_max = evidence_age_max);
 
-/// Judges a live migration from the VM's owner to `to`.
-std::string why_not_migrate(const ClusterState& state, const Scheduler& scheduler,
-                            const GuardedVm& vm, MemberId to);
-
 /// True if the VM's disks are late on its destination, and not on its owner too.
 bool is_destination_in_doubt(const Scheduler& scheduler, const GuardedVm& vm);
 

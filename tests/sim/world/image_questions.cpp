@@ -78,7 +78,10 @@ void ImageQuestions::answer(const Question& question, const Hypervisor& hypervis
     if (question.kind == Kind::veto) {
         const auto veto = ceph::veto_of(states);
         reconciler.probed(question.vm,
-                          veto ? std::optional(vmguard::SignOfLife{*veto}) : std::nullopt, here);
+                          veto ? std::optional(vmguard::SignOfLife{
+                                     .text = *veto, .is_local = ceph::is_veto_local(states)})
+                               : std::nullopt,
+                          here);
     } else if (question.kind == Kind::shut_out) {
         reconciler.checked_images(
             question.vm, ceph::is_shut_out(states) ? Blocklisted::yes : Blocklisted::no, here);
