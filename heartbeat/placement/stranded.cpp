@@ -20,9 +20,11 @@ bool is_stranded(const ClusterState& state, MemberId self, const HypervisorStatu
                 return finding.kind == kind && std::ranges::count(finding.vms, vm->uuid) > 0;
             });
         };
+        // Without the ledger it cannot even release a VM that has not begun.
         const bool is_lost =
             on_storage_loss(state, *vm) == OnStorageLoss::recover &&
-            (has(Finding::Kind::storage_failed) || has(Finding::Kind::storage_hung));
+            (has(Finding::Kind::storage_failed) || has(Finding::Kind::storage_hung) ||
+             has(Finding::Kind::storage_unreadable));
         if (!is_lost && std::ranges::count(seen.running, vm->uuid) == 0) continue;
         const bool is_cut_off = on_network_loss(state, *vm) == OnNetworkLoss::recover &&
                                 has(Finding::Kind::unreachable);
