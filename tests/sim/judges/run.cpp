@@ -34,6 +34,20 @@ Nodes off_from_the_start(const Events& events) {
     return nodes;
 }
 
+/// Causes that outlast a boot and Ceph's timers seldom end by themselves. Only an overtime that is
+/// long enough for the alert goes on under them.
+void run_overtime(World& world, Duration overtime, const RunsJudge& runs, Availability& figures) {
+    using namespace std::chrono_literals;
+    const Duration patience = overtime >= 5min ? overtime : 35s;
+    const Moment end = world.now() + overtime;
+    Moment last_due = world.now();
+    while (runs.is_any_down() && world.now() < std::min(end, last_due + patience)) {
+        const Duration before = figures.of(Downtime::within_bound);
+        world.run(world.now() + 1s);
+        if (figures.of(Downtime::within_bound) != before) last_due = world.now();
+    }
+}
+
 }  // namespace
 
 World::Setup setup_of(const Scenario& scenario, Authentication authentication) {
@@ -84,8 +98,7 @@ Outcome run(const Scenario& scenario, Authentication authentication,
     world.plan(scenario.events);
     world.power_on_all();
     world.run(dawn + scenario.length);
-    while (runs.is_any_down() && world.now() < dawn + scenario.length + scenario.overtime)
-        world.run(world.now() + std::chrono::seconds(1));
+    run_overtime(world, scenario.overtime, runs, findings.availability);
     runs.conclude();
 
     Outcome outcome{.violations = oracle.violations(),
