@@ -219,6 +219,8 @@ void Guard::report(wire::Preflight preflight) {
 void Guard::report() {
     const Clocks now = read_clocks();
     wire::GuardStatus status = reconciler_.status(now);
+    if (census_.is_due(status, now.now)) count_quorums(now.now);
+    census_.complete(status, now.now);
     if (reported_ == status && now.now < after(reported_at_, report_interval)) return;
     daemon_.send(status);
     reported_ = std::move(status);

@@ -14,6 +14,7 @@
 #include "vmguard/peer_tests.hpp"
 #include "vmguard/record_store.hpp"
 #include "vmguard/rules/hypervisor.hpp"
+#include "vmguard/rules/quorum_census.hpp"
 #include "vmguard/rules/reconciler.hpp"
 #include "vmguard/run.hpp"
 #include "vmguard/write_watch.hpp"
@@ -73,6 +74,7 @@ class Guard {
     void take_screenshot(const VmUuid& uuid, const std::string& name);
     void examine_images();
     void test_peers();
+    void count_quorums(Instant now);
     void mark_idle();
     void examine(const Tasks::Examination& examination);
     void report(wire::Preflight preflight);
@@ -102,6 +104,7 @@ class Guard {
     Instant images_due_;
     ceph::CapsSchedule caps_;
     std::vector<wire::VmFault> image_faults_;
+    QuorumCensus census_;
     PeerTests peers_;
     std::vector<wire::PeerConnection> connections_;  ///< as in the last Preflight
     bool acts_soon_ = false;

@@ -4,6 +4,13 @@
 
 #include <nlohmann/json.hpp>
 
+namespace inquest::wire {
+
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Quorum::Voter, names)
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Quorum, name, needed, voters)
+
+}  // namespace inquest::wire
+
 namespace inquest::ceph {
 
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Pool, name, is_rbd, is_full, size, min_size)
@@ -85,6 +92,11 @@ std::vector<ImageState> ask_images(const std::vector<domain::RbdImage>& images, 
 
 tl::expected<Cluster, Failure> ask_cluster(const domain::CephLogin& login, Duration patience) {
     return result_of<Cluster>({{"ask", "cluster"}}, login, patience);
+}
+
+tl::expected<std::vector<wire::Quorum>, Failure> ask_quorums(const domain::CephLogin& login,
+                                                             Duration patience) {
+    return result_of<std::vector<wire::Quorum>>({{"ask", "quorums"}}, login, patience);
 }
 
 tl::expected<std::string, Failure> fence_key(const std::string& user, Duration patience) {

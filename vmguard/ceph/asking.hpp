@@ -2,6 +2,7 @@
 #pragma once
 
 #include "heartbeat/base/time.hpp"
+#include "heartbeat/wire/local/guard_status.hpp"
 #include "vmguard/ceph/cluster_state.hpp"
 #include "vmguard/ceph/rules/image_state.hpp"
 #include "vmguard/domain/disk_read.hpp"
@@ -29,6 +30,10 @@ struct Failure {
 
 /// An empty login is the host's own: client.admin by ceph.conf.
 tl::expected<Cluster, Failure> ask_cluster(const domain::CephLogin& login, Duration patience);
+
+/// The votes of the monitors, and of the hosts of the pool that can lose the fewest.
+tl::expected<std::vector<wire::Quorum>, Failure> ask_quorums(const domain::CephLogin& login,
+                                                             Duration patience);
 
 /// Makes the user of fence_ceph unless it exists, and returns its key.
 tl::expected<std::string, Failure> fence_key(const std::string& user, Duration patience);

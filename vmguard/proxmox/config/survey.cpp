@@ -48,7 +48,9 @@ Survey read_all(const std::function<bool(const std::string&)>& wanted) {
         value_of(parse_options(value_of(datacenter, "migration"), "type"), "network");
     struct stat link {};
     found.is_quorate = ::lstat("/etc/pve/local", &link) == 0 && (link.st_mode & S_IWUSR) != 0;
-    found.nodes = parse_corosync_nodes(read_pve("/etc/pve/corosync.conf", Missing::is_empty));
+    const std::string corosync = read_pve("/etc/pve/corosync.conf", Missing::is_empty);
+    found.nodes = parse_corosync_nodes(corosync);
+    found.quorum = parse_corosync_quorum(corosync);
     found.nodes.try_emplace(found.self);
     found.storages = parse_sections(read_pve("/etc/pve/storage.cfg", Missing::is_empty));
     for (const auto& [id, resource] :

@@ -35,6 +35,7 @@ struct Survey {
     Keys folder_mappings;                       ///< the paths on this node, by their names
     Keys addresses{};                           ///< where ssh reaches each node
     std::string migration_network{};            ///< of datacenter.cfg; empty: it names none
+    Keys quorum{};                              ///< that section of corosync.conf
 
     /// An empty one where there is none.
     const Guest& guest(const std::string& id) const;

@@ -117,4 +117,21 @@ std::map<std::string, Keys> parse_corosync_nodes(const std::string& text) {
     return nodes;
 }
 
+Keys parse_corosync_quorum(const std::string& text) {
+    Keys keys;
+    int depth = 0;
+    std::istringstream lines(text);
+    for (std::string line; std::getline(lines, line);) {
+        const auto [key, value] = key_and_value(line);
+        if (depth == 0 && (key != "quorum" || value != "{")) continue;
+        if (value == "{")
+            ++depth;
+        else if (key == "}")
+            --depth;
+        else
+            keys[key] = value;
+    }
+    return keys;
+}
+
 }  // namespace inquest::proxmox

@@ -1,0 +1,72 @@
+"""Counts the hosts that Ceph's monitors and pools have, and how many they need.
+
+`osd ok-to-stop` needs a manager, and rights that a VM's user lacks. These maps need only the caps
+`profile rbd`. The count assumes that a pool keeps each copy on another host.
+"""
+
+from __future__ import annotations
+
+from ceph_client import Client, Json, public_addresses
+
+
+def voter(daemon: Json, host: str) -> Json:
+    return {"names": [*sorted(public_addresses(daemon)), host]}
+
+
+def monitors(client: Client) -> Json:
+    status = client.command("quorum_status")
+    hosts = {one["name"]: one.get("hostname", "") for one in client.command("mon metadata")}
+    listed = status["monmap"]["mons"]
+    return {
+        "name": "Ceph's monitor quorum",
+        "needed": len(listed) // 2 + 1,
+        "voters": [
+            voter(one, hosts.get(one["name"]) or one["name"])
+            for one in listed
+            if one["name"] in status["quorum_names"]
+        ],
+    }
+
+
+def osds_by_host(client: Client, osd_map: Json) -> dict[str, list[Json]]:
+    """The OSDs that are in, by their hosts in the CRUSH map."""
+    buckets = [one for one in client.command("osd tree")["nodes"] if one["type"] == "host"]
+    host_of = {child: one["name"] for one in buckets for child in one["children"]}
+    hosts: dict[str, list[Json]] = {}
+    for osd in osd_map["osds"]:
+        if osd["in"]:
+            hosts.setdefault(host_of.get(osd["osd"], f"osd-{osd['osd']}"), []).append(osd)
+    return hosts
+
+
+def tightest_pool(client: Client) -> list[Json]:
+    osd_map = client.command("osd dump")
+    hosts = osds_by_host(client, osd_map)
+    # No guest waits for the manager's own pool.
+    pools = [
+        one for one in osd_map["pools"]
+        if not any(use.startswith("mgr") for use in one["application_metadata"])
+    ]
+    if not pools:
+        return []
+    voters = [
+        voter(up[0], host)
+        for host, osds in hosts.items()
+        if (up := [osd for osd in osds if osd["up"]])
+    ]
+    # The copies of an OSD that is out are missing until Ceph has made them again.
+    states = client.command("status")["pgmap"].get("pgs_by_state", [])
+    is_undersized = any("undersized" in one["state_name"] for one in states)
+    impaired = sum(not all(osd["up"] for osd in osds) for osds in hosts.values())
+
+    def spare(pool: Json) -> int:
+        copies = min(min(pool["size"], len(hosts)) - impaired, pool["size"] - is_undersized)
+        return int(copies - pool["min_size"])
+
+    pool = min(pools, key=spare)
+    name = f"Ceph's pool {pool['pool_name']}"
+    return [{"name": name, "needed": len(voters) - spare(pool), "voters": voters}]
+
+
+def quorums(client: Client, _question: Json, answer: Json) -> None:
+    answer["quorums"] = [monitors(client), *tightest_pool(client)]
