@@ -27,6 +27,8 @@ constexpr Duration retransmission_pause_max = std::chrono::minutes(2);
 /// Each open read holds a thread. These bound the fresh ones of one disk, and of one storage.
 constexpr std::size_t disk_rereads_max = 7;
 constexpr std::size_t storage_rereads_max = 64;
+/// With so many open reads on a storage, the node begins none that only serves placement.
+constexpr std::size_t spare_reads_max = 128;
 
 /// Evidence that begins later is not affected.
 void interrupt_evidence(std::optional<Instant>& good_since, Instant now) {
@@ -38,8 +40,8 @@ bool has_io_error(const LocalVm& vm) {
     return vm.actual && vm.actual->run_state == ListedVm::RunState::io_error;
 }
 
-bool executes_here(const LocalVm& vm) {
-    return is_ours(*vm.desired) && vm.actual && vm.actual->run_state == ListedVm::RunState::running;
+bool has_working_guest(const LocalVm& vm) {
+    return is_ours(*vm.desired) && vm.is_active() && !has_io_error(vm);
 }
 
 bool has_written(const domain::ProbedDisk& disk, const domain::WriteCounts& before,
@@ -186,8 +188,9 @@ void StorageProbes::read_afresh(Storage& storage, Duration timeout, Instant now,
     for (const auto& [place, disk] : storage.disks)
         fresh += disk.open.empty() ? 0 : disk.open.size() - 1;
     for (const auto& [place, disk] : storage.disks) {
-        if (disk.needs_fresh_read(timeout, now) && fresh++ < storage_rereads_max)
-            begin_read(place, now, tasks);
+        if (!disk.needs_fresh_read(timeout, now)) continue;
+        // Each disk gets one before its verdict.
+        if (fresh++ < storage_rereads_max || disk.open.size() == 1) begin_read(place, now, tasks);
     }
 }
 
@@ -203,24 +206,32 @@ void StorageProbes::read_storages(Duration timeout, Instant now, Tasks& tasks) {
 void StorageProbes::read_suspects(const std::vector<const LocalVm*>& vms, Instant now,
                                   Tasks& tasks) {
     std::map<std::string, Instant> doubted;
-    for (const auto& [name, storage] : storages_) doubted[name] = storage.doubted_since(now);
+    std::map<std::string, std::size_t> open;
+    for (const auto& [name, storage] : storages_) {
+        doubted[name] = storage.doubted_since(now);
+        std::size_t& count = open[name];
+        for (const auto& [place, disk] : storage.disks) count += disk.open.size();
+    }
     // One good read clears a disk of its storage's trouble.
     const auto is_unclear = [&](const domain::ProbedDisk& place) {
         const Instant since = doubted.at(place.storage);
-        return since != never && (find(place)->began < since || find(place)->is_in_doubt(now));
+        return since != never && open.at(place.storage) < spare_reads_max &&
+               (find(place)->began < since || find(place)->is_in_doubt(now));
     };
     const auto is_suspect = [&](const domain::ProbedDisk& place) {
         return doubted.at(place.storage) != never || find(place)->bad_since;
     };
     for (const LocalVm* vm : vms) {
         const std::vector<domain::ProbedDisk>& disks = vms_.at(vm->uuid).disks;
-        const bool are_due =
-            is_ours(*vm->desired)
-                ? has_io_error(*vm) || std::ranges::any_of(disks, is_suspect)
-                : vm->desired->is_disk_doubted || std::ranges::any_of(disks, is_unclear);
+        const bool is_needed = is_ours(*vm->desired) || vm->desired->goal == wire::VmGoal::arrive;
+        const bool are_due = vm->desired->is_disk_doubted || has_io_error(*vm) ||
+                             (is_needed ? std::ranges::any_of(disks, is_suspect)
+                                        : std::ranges::any_of(disks, is_unclear));
         if (!are_due) continue;
         for (const domain::ProbedDisk& place : disks) {
-            if (find(place)->open.empty()) begin_read(place, now, tasks);
+            if (!find(place)->open.empty()) continue;
+            begin_read(place, now, tasks);
+            ++open.at(place.storage);
         }
     }
 }
@@ -256,7 +267,7 @@ std::vector<VmUuid> StorageProbes::take(const domain::DiskProbe& probe,
 void StorageProbes::count_writes(const LocalVm& vm, Instant now, Tasks& tasks) {
     Vm& known = vms_.at(vm.uuid);
     const auto is_in_doubt = [&](const auto& place) { return find(place)->is_in_doubt(now); };
-    if (!executes_here(vm) || std::ranges::none_of(known.disks, is_in_doubt))
+    if (!has_working_guest(vm) || std::ranges::none_of(known.disks, is_in_doubt))
         return known.counts.clear();
     if (known.counting) return;
     known.counting = now;
@@ -292,7 +303,7 @@ bool StorageProbes::is_refuted(const LocalVm& vm, const std::string& name, Durat
                                Instant now) const {
     const auto storage = storages_.find(name);
     return storage != storages_.end() && storage->second.written > now - timeout &&
-           executes_here(vm);
+           has_working_guest(vm);
 }
 
 std::optional<StorageProbes::Verdict> StorageProbes::judge(const LocalVm& vm,
