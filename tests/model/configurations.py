@@ -263,6 +263,11 @@ CONFIGURATIONS = (
         (*FROM_GRANT, "LEASE=2", "CRASHES=1", "LEADERS=2", "ENTRIES=2"),
     ),
     Configuration(
+        "storage-returns",
+        "the same wait for a living X that is condemned, acquitted and condemned again",
+        (*FROM_GRANT, "LEASE=2", "CRASHES=0", "ACQUITS", "LEADERS=2", "ENTRIES=4"),
+    ),
+    Configuration(
         "last-grant-terms",
         "as last-grant without the crash, and X makes its lease shorter or longer",
         (*FROM_GRANT, "LEASE=2", "CRASHES=0", "TWO_TERMS", "LEADERS=2", "ENTRIES=3"),

@@ -16,7 +16,12 @@
 #endif
 /* The wait from the last grant: the coordinator and a majority have stated it. The watchdog's part of the wait
  * still follows the commit, because X may have fed it by longer terms until then. */
-#define STATED(v, c) ((v) < NODES && ((NOW.stage -> NEW_VOTERS : OLD_VOTERS) & BIT(v)) && stated[(v) % NODES] == (c))
+#ifdef DROP_AGE_NAMES
+#define HAS_STATED(v, c) (stated[v] != 0)
+#else
+#define HAS_STATED(v, c) (stated[v] == (c))
+#endif
+#define STATED(v, c) ((v) < NODES && ((NOW.stage -> NEW_VOTERS : OLD_VOTERS) & BIT(v)) && HAS_STATED((v) % NODES, c))
 #define VOTES(v) (((NOW.stage -> NEW_VOTERS : OLD_VOTERS) & BIT(v)) != 0)
 #ifdef DROP_AGE_OF_A_MAJORITY
 #define ENOUGH_STATED(c) true
@@ -34,7 +39,7 @@
 /* T_wd from a look at the lease in the very tick of the commit. */
 #define RESET_WAITED(c) (watch_of[leader] == (c) && watch[leader] >= 1 + DOG_MAX + WAIT_DRIFT)
 #endif
-#define WAITED_FROM_GRANT(c) (stated[leader] == (c) && ENOUGH_STATED(c) && VOTERS_ARE_OLD && RESET_WAITED(c))
+#define WAITED_FROM_GRANT(c) (HAS_STATED(leader, c) && ENOUGH_STATED(c) && VOTERS_ARE_OLD && RESET_WAITED(c))
 #ifdef DROP_TIMEOUT_IS_UNKNOWN
 #define SAYS_OFF(i) (asked || seen_off >= (i))
 #elif defined(DROP_STATUS_IS_NO_RECEIPT)

@@ -193,3 +193,34 @@ class CephAgents(unittest.TestCase):
         self.assertEqual(self.act("on"), 0)
         del self.monitors.osd_map["range_blocklist"]  # early releases of Ceph 16 have none
         self.assertEqual(self.act("on"), 0)
+
+    def test_a_pool_spares_a_host_only_while_it_has_all_copies(self):
+        hosts = [{"name": f"n{one}", **at(f"192.0.2.{one}")} for one in range(1, 5)]
+        osds = [{"osd": number, "up": 1, "in": 1, **one} for number, one in enumerate(hosts)]
+        groups = {"state_name": "active+clean"}
+        manager = {**pool(3, ".mgr"), "size": 1, "application_metadata": {"mgr": {}}}
+        answers = {
+            "quorum_status": {"quorum_names": ["n1", "n2"], "monmap": {"mons": hosts[:3]}},
+            "mon metadata": [{"name": "n1", "hostname": "first"}],
+            "osd dump": {"osds": osds, "pools": [pool(1, "vms"), manager]},
+            "osd tree": {"nodes": [
+                {"type": "host", "name": one["name"], "children": [one["osd"]]} for one in osds
+            ]},
+            "status": {"pgmap": {"pgs_by_state": [groups]}},
+        }
+        self.enterContext(mock.patch.object(self.asker.Client, "command", answers.get))
+
+        def spare() -> list[int]:
+            return [len(one["voters"]) - one["needed"] for one in self.ask("quorums")["quorums"]]
+
+        first = self.ask("quorums")["quorums"][0]["voters"][0]
+        self.assertEqual(first["names"], ["192.0.2.1", "first"])
+        self.assertEqual(spare(), [0, 1])
+        osds[3]["up"] = 0
+        self.assertEqual(spare(), [0, 0])
+        osds[3]["in"], groups["state_name"] = 0, "active+undersized+degraded"
+        self.assertEqual(spare(), [0, 0])
+        groups["state_name"] = "active+clean"
+        self.assertEqual(spare(), [0, 1])
+        osds[2].update({"up": 0, "in": 0})
+        self.assertEqual(spare(), [0, 0])

@@ -1,5 +1,6 @@
 #include "tests/sim/world/guard.hpp"
 
+#include "tests/sim/world/quorums.hpp"
 #include "vmguard/libvirt/xml/format.hpp"
 #include "vmguard/rules/cluster_level.hpp"
 
@@ -228,6 +229,12 @@ void Guard::store(vmguard::Tasks& tasks, const Clocks& here) {
 void Guard::report(Moment now) {
     if (now < connects_at_) return;
     wire::GuardStatus presence = reconciler_->status(clocks(now));
+    const Instant here = clocks(now).now;
+    if (census_.is_due(presence, here)) {
+        census_.begin(here);
+        census_.take(quorums_of(hypervisor_.ceph(), hypervisor_.corosync()), here);
+    }
+    census_.complete(presence, here);
     if (reported_ == presence && now < reports_at_) return;
     reports_.emplace_back(presence);
     reported_ = std::move(presence);

@@ -8,6 +8,7 @@
 #include "tests/sim/world/host_clock.hpp"
 #include "tests/sim/world/hypervisor.hpp"
 #include "tests/sim/world/image_questions.hpp"
+#include "vmguard/rules/quorum_census.hpp"
 #include "vmguard/rules/reconciler.hpp"
 
 #include <optional>
@@ -74,6 +75,7 @@ class Guard {
     std::vector<std::pair<domain::DiskProbe, Moment>> open_reads_;  ///< with their earliest ends
     ImageQuestions image_questions_;
     HealthProbes health_probes_;
+    vmguard::QuorumCensus census_;
     Moment acts_at_ = end_of_time;  ///< or starts, while it does not run
     Moment looks_at_{};
     Moment connects_at_ = end_of_time;

@@ -1,0 +1,40 @@
+// The members that corosync or Ceph cannot spare.
+#include "heartbeat/guests/needed_members.hpp"
+
+#include "tests/unit/placement/service.hpp"
+
+namespace inquest::test::needed_members_test {
+
+TEST_CASE("a quorum of two in three needs a member once another is gone") {
+    Service cluster;
+    ClusterState& state = cluster.told.state;
+    state.level = 4;
+    state.member(id(2))->addresses = {{PathId(0), "198.51.100.2"}};
+    wire::Quorum quorum{"Ceph", 2};
+    for (const char* name : {"n1", "198.51.100.2", "N3.example.org"})
+        quorum.voters.push_back({{name}});
+    const auto needs = [&](std::uint32_t member) {
+        return std::ranges::count(guests::needed_members(state, cluster.hosts, {quorum}), member,
+                                  &placement::Finding::number) == 1;
+    };
+    CHECK_FALSE(needs(3));
+    SUBCASE("it is down, and so not needed itself") {
+        quorum.voters.erase(quorum.voters.begin() + 1);
+    }
+    SUBCASE("it is in maintenance mode") { state.member(id(2))->maintenance = Maintenance::on; }
+    SUBCASE("it shuts down") { cluster.host(2).resources.evacuates = true; }
+    SUBCASE("it has fallen silent") { cluster.host(2).age = 6s; }
+    SUBCASE("it is condemned") { state.member(id(2))->condemnation = Condemnation{}; }
+    CHECK(needs(3));
+    CHECK_FALSE(needs(2));
+    state.level = 3;
+    CHECK_FALSE(needs(3));
+    state.level = 4;
+    quorum.voters.push_back({{"outsider"}});
+    CHECK_FALSE(needs(3));
+    CHECK_FALSE(needs(0));
+    quorum.error = "it is silent";
+    CHECK(needs(0));
+}
+
+}  // namespace inquest::test::needed_members_test
