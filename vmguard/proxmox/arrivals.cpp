@@ -3,9 +3,10 @@
 #include "heartbeat/base/shortage.hpp"
 #include "heartbeat/service/clocks.hpp"
 #include "vmguard/proxmox/config/protection.hpp"
+#include "vmguard/proxmox/host_guest.hpp"
 #include "vmguard/proxmox/qemu.hpp"
+#include "vmguard/proxmox/rules/hook_answer.hpp"
 #include "vmguard/proxmox/task.hpp"
-#include "vmguard/rules/hook_question.hpp"
 
 #include <algorithm>
 #include <cerrno>
@@ -25,24 +26,13 @@ constexpr auto arrival_poll = std::chrono::milliseconds(50);
 /// later than that, the start fails and the VM stays on its source.
 constexpr auto lock_poll = std::chrono::milliseconds(2);
 
-/// A copy that is here already keeps the epoch under which it came.
-bool record_arrival(const std::string& id, std::uint64_t epoch) {
-    return !Qemu::of(id) && arrivals.set(id, std::to_string(epoch)) && admissions.set(id);
-}
-
-bool may_arrive(const Context& context, const std::string& id) {
-    const auto desired = context.desired_of(id);
-    return desired && context.has_goal(id, wire::VmGoal::arrive) && !context.desired()->condemned &&
-           (desired->sharing == wire::Sharing::shared || !context.is_cluster_upgraded());
-}
-
 std::map<std::string, std::uint64_t> awaited_without_hook(const Context& context) {
     std::map<std::string, std::uint64_t> epochs;
     const auto desired = context.desired();
     std::optional<Survey> cluster;
     for (const wire::DesiredVm& vm : desired->vms) {
         const std::string id = vm.goal == wire::VmGoal::arrive ? id_of(vm.uuid) : "";
-        if (id.empty() || !may_arrive(context, id)) continue;
+        if (id.empty() || !may_arrive(context.duty_of(id))) continue;
         if (!cluster) cluster = context.view({}, {}).cluster;
         if (!chained_script(value_of(cluster->guest(id).settings, "hookscript")))
             epochs[id] = vm.epoch;
@@ -86,49 +76,14 @@ void follow_lock(const Context& context, const std::string& id, std::uint64_t ep
     }
     if (permits.target(id) == lock) return;
     permits.clear_link(id);
+    HostGuest guest(context, id);
     // The listing that precedes a release must show the admission, so the goal is checked last.
-    if (!lock.empty() && !permits.has(id) && record_arrival(id, epoch) && may_arrive(context, id))
+    if (!lock.empty() && !permits.has(id) && record_arrival(guest, epoch) &&
+        may_arrive(context.duty_of(id)))
         permits.link(id, lock);
 }
 
 }  // namespace
-
-bool permit_arrival(const std::string& id, std::uint64_t epoch) {
-    return record_arrival(id, epoch) && permits.set(id, incoming_start);
-}
-
-std::optional<Error> await_offer(const Context& context, const std::string& id) {
-    const auto wait = [](const std::string& why) {
-        return Error{std::string(vmguard::wait_lead) + why};
-    };
-    if (!context.desired()) return wait("inquestd has not answered the guard yet");
-    const auto desired = context.desired_of(id);
-    if (!desired || !context.is_cluster_upgraded() || context.is_shutting_down) return std::nullopt;
-    if (!context.has_lease()) return Error{"this node has no lease: see `inquest status`"};
-    if (desired->is_stopped) return Error{"it is to stay stopped: see inquest vm start"};
-    // The hook waits under the VM's lock, which this node's own start needs.
-    if (desired->goal == wire::VmGoal::run || desired->goal == wire::VmGoal::unowned)
-        return Error{"it no longer runs on the source of this migration"};
-    if (desired->goal == wire::VmGoal::foreign)
-        return Error{std::string(vmguard::request_lead) + context.desired()->node};
-    // An offer is for one migration: its recall would end the copy of the next.
-    const bool is_used = desired->sharing == wire::Sharing::shared && !admissions.has(id) &&
-                         arrivals.text(id) == std::to_string(desired->epoch);
-    if (is_used || desired->goal != wire::VmGoal::arrive ||
-        desired->sharing == wire::Sharing::recalled)
-        return wait("its last migration is not settled yet");
-    if (desired->sharing == wire::Sharing::shared) return std::nullopt;
-    return wait("inquest-guardd on " + desired->owner + " has not agreed to the migration");
-}
-
-void add_admission(vmguard::ListedVm& vm, bool has_qemu) {
-    const std::string& id = vm.name;
-    if (!admissions.has(id)) return;
-    if (has_qemu || (lock_vm(id, {}).is_open() && !Qemu::of(id))) return admissions.clear(id);
-    vm.run_state = vmguard::ListedVm::RunState::paused;
-    vm.handover = {.epoch = std::strtoull(arrivals.text(id).c_str(), nullptr, 10),
-                   .has_never_run = true};
-}
 
 std::vector<int> receivers_of(const CommandLines& processes, const std::string& id) {
     std::vector<int> receivers;

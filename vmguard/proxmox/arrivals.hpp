@@ -10,19 +10,6 @@
 
 namespace inquest::proxmox {
 
-/// The text of the permit for an incoming migration.
-inline constexpr const char* incoming_start = "arrival";
-
-/// Records the epoch of the copy that comes in, and permits its scope. False: that has failed.
-bool permit_arrival(const std::string& id, std::uint64_t epoch);
-
-/// Keeps an incoming migration in the hook until this node is the VM's co-owner. Nothing: the rules
-/// decide now.
-std::optional<Error> await_offer(const Context& context, const std::string& id);
-
-/// Lists a QEMU that is admitted, and does not exist yet, as a copy that comes in.
-void add_admission(vmguard::ListedVm& vm, bool has_qemu);
-
 using CommandLines = std::map<int, std::vector<std::string>>;
 
 /// The processes that are a `qm start` which receives a migration of the VM.

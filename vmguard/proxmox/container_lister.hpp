@@ -3,6 +3,7 @@
 
 #include "vmguard/proxmox/container_exits.hpp"
 #include "vmguard/proxmox/context.hpp"
+#include "vmguard/proxmox/rules/container_states.hpp"
 #include "vmguard/storage/host_memory.hpp"
 
 #include <map>
@@ -27,14 +28,11 @@ class ContainerLister {
                 const std::set<std::string>& guarded);
 
  private:
-    struct Known {
-        int monitor = 0;
-        std::optional<Instant> had_processes;  ///< last, under that monitor
-        std::optional<Instant> backed_up;      ///< when a backup in stop mode last had its lock
+    struct Known : KnownContainer {
+        std::optional<Instant> backed_up;  ///< when a backup in stop mode last had its lock
     };
 
     vmguard::ListedVm listed(const Context& context, const Survey& cluster, const std::string& id);
-    void add_end(vmguard::ListedVm& vm);
     void forget_finished_backup(const Context::View& view, const std::string& id);
 
     std::map<std::string, Known> known_;

@@ -6,6 +6,8 @@
 #include "vmguard/domain/summary.hpp"
 #include "vmguard/rules/cluster_level.hpp"
 
+#include <algorithm>
+
 namespace inquest::proxmox {
 
 std::string mark_file(const std::string& id) { return "/etc/pve/inquest/" + id; }
@@ -33,13 +35,19 @@ std::shared_ptr<const wire::DesiredState> Context::desired() const {
     return desired_;
 }
 
+Duty Context::duty_of(const std::string& id) const {
+    Duty duty{.all = desired(), .has_lease = has_lease(), .is_shutting_down = is_shutting_down};
+    if (!duty.all) return duty;
+    const auto vm = std::ranges::find_if(duty.all->vms, [&](const wire::DesiredVm& one) {
+        return one.name == id && id_of(one.uuid) == id;
+    });
+    if (vm != duty.all->vms.end()) duty.vm = &*vm;
+    return duty;
+}
+
 std::optional<wire::DesiredVm> Context::desired_of(const std::string& id) const {
-    const auto all = desired();
-    if (!all) return std::nullopt;
-    for (const wire::DesiredVm& vm : all->vms) {
-        if (vm.name == id && id_of(vm.uuid) == id) return vm;
-    }
-    return std::nullopt;
+    const Duty duty = duty_of(id);
+    return duty.vm == nullptr ? std::nullopt : std::optional(*duty.vm);
 }
 
 bool Context::has_lease() const {
@@ -53,8 +61,7 @@ bool Context::is_cluster_upgraded() const {
 }
 
 bool Context::has_goal(const std::string& id, wire::VmGoal goal) const {
-    const auto vm = desired_of(id);
-    return vm && vm->goal == goal && has_lease();
+    return duty_of(id).has_goal(goal);
 }
 
 Surveyed Context::read() {

@@ -4,6 +4,7 @@
 #include "heartbeat/base/error.hpp"
 #include "vmguard/proxmox/config/survey.hpp"
 #include "vmguard/proxmox/refusals.hpp"
+#include "vmguard/proxmox/rules/local_guest.hpp"
 #include "vmguard/rules/hypervisor.hpp"
 
 #include <atomic>
@@ -17,27 +18,18 @@
 
 namespace inquest::proxmox {
 
-/// A move is under way; the text is its mark.
+/// The folders of the flags that rules/local_guest.hpp explains.
 inline constexpr Flags departures("/run/inquest/proxmox/departures/");
-/// The guest was paused before its move, and stays paused if that fails.
 inline constexpr Flags paused_departures("/run/inquest/proxmox/paused-departures/");
-/// Its move needs a co-owner; the text is the TaskRecord of that migration.
 inline constexpr Flags shared_departures("/run/inquest/proxmox/shared-departures/");
-/// The guest has moved away; the text is the mark of that move.
 inline constexpr Flags departed("/run/inquest/proxmox/departed/");
-/// The guard, or a move that failed, has left the guest paused here.
 inline constexpr Flags interruptions("/run/inquest/proxmox/interruptions/");
-/// A copy may come in, or has come in and not run yet; the text is the epoch of its source.
 inline constexpr Flags arrivals("/run/inquest/proxmox/arrivals/");
-/// An incoming migration is admitted, and its QEMU has not been seen yet.
 inline constexpr Flags admissions("/run/inquest/proxmox/admissions/");
-/// The last guard has left a permit, so a qm may still be starting it.
 inline constexpr Flags orphans("/run/inquest/proxmox/orphans/");
-/// It was started without a quorum, so its file has yet to follow.
 inline constexpr Flags unfiled("/run/inquest/proxmox/unfiled/");
-
-/// Its QEMU belongs to a backup in stop mode, which resumes the guest.
 inline constexpr Flags restarting_backups("/run/inquest/proxmox/restarting-backups/");
+inline constexpr Flags seen_unlocked("/run/inquest/proxmox/seen-unlocked/");
 
 /// The source of a move writes "EPOCH TARGET" there, once its own QEMU has ended.
 std::string mark_file(const std::string& id);
@@ -60,6 +52,7 @@ class Context {
     /// Null before the first.
     std::shared_ptr<const wire::DesiredState> desired() const;
     std::optional<wire::DesiredVm> desired_of(const std::string& id) const;
+    Duty duty_of(const std::string& id) const;
     /// How long this guard has known that the VM is guarded.
     Duration guarded_for(const VmUuid& uuid) const;
     bool has_lease() const;

@@ -9,8 +9,11 @@
 #include "vmguard/proxmox/departure.hpp"
 #include "vmguard/proxmox/examination.hpp"
 #include "vmguard/proxmox/guest.hpp"
+#include "vmguard/proxmox/host_guest.hpp"
 #include "vmguard/proxmox/lister.hpp"
 #include "vmguard/proxmox/move.hpp"
+#include "vmguard/proxmox/rules/hook_answer.hpp"
+#include "vmguard/proxmox/rules/starts.hpp"
 #include "vmguard/proxmox/runtime.hpp"
 #include "vmguard/proxmox/start.hpp"
 #include "vmguard/proxmox/task.hpp"
@@ -29,7 +32,6 @@ namespace {
 using namespace std::chrono_literals;
 using vmguard::VmAction;
 
-constexpr const char* backup_start = "backup";
 /// Between the hook and the scope qm activates the VM's volumes.
 constexpr Duration permit_lasts = 2min;
 
@@ -71,20 +73,13 @@ vmguard::ActionResult perform(Context& context, const vmguard::ActionRequest& re
     return start(context, request);
 }
 
-bool may_be_own_start(const std::string& id) {
+/// A permit that cannot be read may be that of the guard's own start.
+std::string permit_of(const std::string& id) {
     const service::NoWaiting on_event_loop;
     try {
-        return permits.text(id) == own_start;
+        return permits.text(id);
     } catch (const service::Failure&) {
-        return true;
-    }
-}
-
-/// No permit outlives the guard that gave it.
-void revoke_permits() {
-    for (const std::string& id : permits.ids()) {
-        if (may_be_own_start(id)) orphans.set(id);
-        permits.clear(id);
+        return own_start;
     }
 }
 
@@ -246,28 +241,18 @@ class ProxmoxHypervisor final : public vmguard::Hypervisor {
 
  private:
     std::optional<Error> judge_request(const vmguard::HookRequest& question, const Rules& rules) {
-        using Operation = vmguard::HookRequest::Operation;
         const std::string id = id_of(question.uuid);
-        vmguard::HookRequest asked = question;
-        if (permits.text(id) == own_start && question.operation != Operation::migrate) {
-            asked.operation = Operation::prepare;
-            std::optional<Error> why = rules(asked);
-            const auto is_backed_up = [&](const Survey& cluster) {
-                return value_of(cluster.guest(id).settings, "lock") == "backup";
-            };
-            if (!why &&
-                (question.operation == Operation::backup || context_->with_survey(is_backed_up)))
-                restarting_backups.set(id);
-            return why;
+        HostGuest guest(*context_, id);
+        const HookAnswer reply = answer_hook(guest, question, rules);
+        if (reply.permit != nullptr) revoke_after_start(id, reply.permit);
+        return reply.refusal;
+    }
+
+    void revoke_permits() const {
+        for (const std::string& id : permits.ids()) {
+            HostGuest guest(*context_, id);
+            revoke_permit(guest, permit_of(id));
         }
-        asked.precedes_own_start = true;
-        if (question.operation == Operation::migrate) return admit_migration(asked, rules);
-        std::optional<Error> why = rules(asked);
-        if (why) return defer(*context_, question, *why);
-        restarting_backups.clear(id);
-        if (question.operation == Operation::backup && permits.set(id, backup_start))
-            revoke_after_start(id, backup_start);
-        return std::nullopt;
     }
 
     template <typename Work, typename Callback>
@@ -288,24 +273,6 @@ class ProxmoxHypervisor final : public vmguard::Hypervisor {
                 return work(context), true;
             },
             [this, lane](bool) { --queued_[lane]; });
-    }
-
-    /// The hook has seen that this very start waits for the VM's memory.
-    std::optional<Error> admit_migration(vmguard::HookRequest question, const Rules& rules) {
-        const std::string id = id_of(question.uuid);
-        if (auto waits = await_offer(*context_, id)) return waits;
-        const auto desired = context_->desired_of(id);
-        question.migration_epoch = desired ? desired->epoch : 0;
-        question.nonce = 1;
-        question.needs_co_owner = context_->is_cluster_upgraded();
-        std::optional<Error> why = rules(question);
-        question.operation = vmguard::HookRequest::Operation::prepare;
-        if (!why) why = rules(question);
-        if (why || !desired) return why;
-        if (!permit_arrival(id, desired->epoch))
-            return Error{"a QEMU of it is here, or /run is not writable"};
-        revoke_after_start(id, incoming_start);
-        return std::nullopt;
     }
 
     /// qm holds the VM's lock from the hook to the scope, so no other start can use the permit. It

@@ -6,6 +6,7 @@
 #include "vmguard/proxmox/context.hpp"
 #include "vmguard/proxmox/end_watch.hpp"
 #include "vmguard/proxmox/qemu.hpp"
+#include "vmguard/proxmox/rules/vm_states.hpp"
 
 #include <map>
 #include <optional>
@@ -22,17 +23,9 @@ class VmLister {
     void excuse_silence();
 
  private:
-    struct Known {
+    struct Known : KnownVm {
         std::optional<Qemu> qemu;
-        std::string status;          ///< QEMU's last answer
-        vmguard::DiskErrors errors;  ///< with the status `io-error`
-        Instant unowned_at;  ///< of a copy that came in: last seen before it was this node's
-        bool may_have_migrated = false;      ///< if it is gone next, and its file is elsewhere
-        Instant found;                       ///< when its QEMU was first found
-        Instant answered;                    ///< when QEMU last answered, or had a reason not to
-        bool is_silent = false;              ///< in the last listing
-        std::optional<Instant> powered_off;  ///< since when QEMU has had the status `shutdown`
-        vmguard::ListedVm::End end = vmguard::ListedVm::End::unknown;  ///< of its last QEMU
+        Instant found;  ///< when its QEMU was first found
     };
 
     /// Returns the error, if any.

@@ -5,8 +5,10 @@
 #include "vmguard/proxmox/config/qm_output.hpp"
 #include "vmguard/proxmox/config/task_record.hpp"
 #include "vmguard/proxmox/departure.hpp"
+#include "vmguard/proxmox/host_guest.hpp"
 #include "vmguard/proxmox/migrate_calls.hpp"
 #include "vmguard/proxmox/qemu.hpp"
+#include "vmguard/proxmox/rules/handover.hpp"
 #include "vmguard/proxmox/task.hpp"
 #include "vmguard/proxmox/user_tasks.hpp"
 
@@ -28,25 +30,11 @@ using Failure = std::optional<MoveFailure>;
 
 /// qm gives up on its lock after 10 s.
 constexpr Duration standstill_max = 8s;
-/// After corosync has lost the target, Inquest may still hear it; ssh would wait for ever.
-constexpr Duration silence_max = 2min;
 /// ssh would wait two minutes for an address that drops its packets.
 constexpr Duration connecting_takes_max = 30s;
-/// TCP would wait a quarter of an hour on a path that fails during the migration. The guard
-/// checks at this pace whether memory still passes there.
-constexpr Duration broken_path_passes = 8s;
 /// qm prints this once ssh has worked, and before it changes anything.
 constexpr const char* migration_begins = "starting migration of VM";
-/// A move waits this long for a lock or for corosync.
-constexpr Duration hindrance_passes = 5s;
-/// The lock of an earlier migration lasts until the Sweeper has cleared it.
-constexpr Duration own_lock_passes = 15s;
-/// After a cancel qm unlocks the VM and ends the target's copy, unless the target is lost.
-constexpr Duration qm_cleans_up = 6s;
 constexpr Duration abort_takes_max = 30s;
-constexpr Duration offer_takes_max = 30s;
-/// After the file has moved, qm resumes the guest and ends the source. Otherwise the guards do.
-constexpr Duration switchover_takes_max = 5s;
 
 std::optional<Error> clear_mark(const std::string& id) {
     std::error_code error;
@@ -54,29 +42,6 @@ std::optional<Error> clear_mark(const std::string& id) {
     std::filesystem::remove(mark_file(id), error);
     if (error) return Error{mark_file(id) + ": " + error.message()};
     return std::nullopt;
-}
-
-/// What keeps Proxmox VE from migrating the VM now, if anything does.
-std::optional<Error> hindrance(const Surveyed& cluster, const std::string& id,
-                               const std::string& node) {
-    if (!cluster) return Error{cluster.error()};
-    const Guest& guest = cluster->guest(id);
-    if (!cluster->is_quorate) return Error{"corosync has no quorum; see `pvecm status`"};
-    if (!cluster->online.contains(cluster->node_named(node)))
-        return Error{"corosync does not reach " + node + "; see `pvecm status`"};
-    if (guest.node != cluster->self) return Error{"its file is not on this node"};
-    if (cluster->in_ha.contains(id)) return Error{ha_conflict(*cluster, id).line()};
-    if (guest.settings.contains("lock"))
-        return Error{"it is locked (" + guest.settings.at("lock") + "); wait for that task"};
-    return clear_mark(id);
-}
-
-/// A shutdown needs no quorum, and the target then moves the VM's file with its own. It also clears
-/// the lock of a task that has died, which this node cannot.
-bool may_restart_without_quorum(const Surveyed& cluster, const std::string& id) {
-    if (!cluster || cluster->is_quorate || cluster->in_ha.contains(id)) return false;
-    const bool is_own_lock = value_of(cluster->guest(id).settings, "lock") == "migrate";
-    return (is_own_lock || !is_locked_by_task(*cluster, id)) && lock_vm(id, 1s).is_open();
 }
 
 /// One migration.
@@ -87,36 +52,30 @@ class Move {
           desired_(desired),
           control_(control),
           id_(desired.name),
-          qemu_(Qemu::of(id_)) {}
+          qemu_(Qemu::of(id_)),
+          here_(context, id_, &qemu_) {}
 
     Failure run() {
         if (Failure failure = desired_.move.request.is_external ? find_task() : take_lock())
             return failure;
         // qm would wake the copy of a suspended guest before the hand-over.
         if (status() == "suspended") qmp(id_, "system_wakeup");
-        const std::string before = status();
-        is_paused_ = before == "paused";
-        if (before != "running" && !is_paused_)
-            return MoveFailure{.why = before.empty() ? "its QEMU does not answer"
-                                                     : "QEMU cannot migrate in the state " +
-                                                           before + "; resume the VM first"};
-        clear_departure(id_);
-        if ((is_paused_ && !paused_departures.set(id_)) ||
-            (is_shared() && !shared_departures.set(id_, to_text(task_record()))) ||
-            !departures.set(id_, std::to_string(desired_.epoch) + " " + target_))
-            return MoveFailure{Cause::cancelled, "/run is not writable"};
+        const auto shared_by = is_shared() ? std::optional(task_record()) : std::nullopt;
+        if (const auto error = begin_departure(here_, {desired_.epoch, target_, shared_by}))
+            return MoveFailure{error->cause, error->message};
+        is_paused_ = here_.has(Flag::paused_departure);
         Failure failure = users_task_   ? follow_users_task()
                           : is_shared() ? migrate_shared()
                                         : migrate_paused();
         // The user may have started the next task already.
-        if (failure && (!users_task_ || users_task_->runs())) stop_task(id_);
+        if (failure && (!users_task_ || users_task_->runs())) stop_task(context_, id_);
         if (failure && end_migration(context_, id_)) failure.reset();
-        clear_departure(id_);
+        clear_departure(here_);
         return failure;
     }
 
  private:
-    std::string status() const { return qmp(id_, "query-status").value_or(""); }
+    std::string status() const { return here_.status(); }
 
     bool is_shared() const { return users_task_ || desired_.move.can_share; }
 
@@ -125,10 +84,7 @@ class Move {
         return title ? TaskRecord{TaskRecord::Kind::by_user, to_text(*title)} : TaskRecord{};
     }
 
-    bool is_requested() const {
-        return context_.has_goal(id_, wire::VmGoal::leave) &&
-               context_.desired_of(id_).value_or(wire::DesiredVm{}).to_node == desired_.to_node;
-    }
+    bool is_requested() const { return is_move_requested(here_.duty(), desired_.to_node); }
     bool is_wanted() const {
         return is_requested() && !control_.is_aborted &&
                !context_.desired_of(id_).value_or(desired_).move.request.is_cancelled;
@@ -138,12 +94,21 @@ class Move {
     }
     static MoveFailure aborted() { return {Cause::cancelled, "the migration was aborted"}; }
 
+    std::optional<Error> hindrance(const Surveyed& cluster) const {
+        if (!cluster) return Error{cluster.error()};
+        const std::string& node = desired_.to_node;
+        const MoveTarget target{node, cluster->online.contains(cluster->node_named(node))};
+        if (auto why = move_hindrance(here_.file_in(*cluster), target)) return why;
+        if (cluster->in_ha.contains(id_)) return Error{ha_conflict(*cluster, id_).line()};
+        return clear_mark(id_);
+    }
+
     /// A restart would break a backup, or fail for the same cause. So a hindrance is `cancelled`,
     /// unless this node lacks only the quorum.
     Failure take_lock() {
         for (const Instant began = boot_now(); is_wanted(); std::this_thread::sleep_for(200ms)) {
             const Surveyed cluster = context_.fresh();
-            std::optional<Error> why = hindrance(cluster, id_, desired_.to_node);
+            std::optional<Error> why = hindrance(cluster);
             if (!why) {
                 target_ = cluster->node_named(desired_.to_node);
                 calls_ = migrate_calls(*cluster, id_, target_, current_paths());
@@ -153,12 +118,11 @@ class Move {
                 if (lock_.is_open()) return std::nullopt;
                 why = Error{"another task of Proxmox VE works on it"};
             }
-            const bool is_own =
-                cluster && value_of(cluster->guest(id_).settings, "lock") == "migrate";
-            if (boot_now() - began >= (is_own ? own_lock_passes : hindrance_passes))
-                return MoveFailure{
-                    may_restart_without_quorum(cluster, id_) ? Cause::error : Cause::cancelled,
-                    why->message};
+            const GuestFile file = cluster ? here_.file_in(*cluster) : GuestFile{};
+            if (boot_now() - began < hindrance_patience(file)) continue;
+            const bool may_restart =
+                cluster && may_restart_without_quorum(here_, file) && lock_vm(id_, 1s).is_open();
+            return MoveFailure{may_restart ? Cause::error : Cause::cancelled, why->message};
         }
         return aborted();
     }
@@ -212,7 +176,7 @@ class Move {
             Task task(call.words);
             const bool is_last_hope = &call == &calls_.back() && !call.is_broken;
             if (is_last_hope || !is_unreachable(task)) return follow(task, call.path);
-            stop_task(id_);
+            stop_task(context_, id_);
             // qm may have begun just before it was killed.
             task.goes_on(200ms);
             if (task.has_printed(migration_begins) || !is_wanted()) return follow(task, call.path);
@@ -233,11 +197,11 @@ class Move {
     using TaskWait = std::function<bool(Duration)>;
 
     bool has_left(const TaskWait& goes_on) const {
-        if (!has_file_left(id_)) return false;
+        if (!has_file_left(here_)) return false;
         const Instant end = boot_now() + switchover_takes_max;
         while (is_shared() && qemu_ && !qemu_->ends_within({}) && boot_now() < end && goes_on(50ms))
             continue;
-        return complete_departure(context_, id_, qemu_);
+        return complete_departure(here_);
     }
 
     /// A guest whose memory has left stands still, so it does not wait for qm.
@@ -324,7 +288,8 @@ class Move {
     const MoveControl& control_;
     const std::string id_;
     const std::optional<Qemu> qemu_;
-    std::string target_;  ///< as Proxmox VE spells it
+    mutable HostGuest here_;  ///< its state is the host's, not this object's
+    std::string target_;      ///< as Proxmox VE spells it
     std::vector<MigrateCall> calls_;
     Descriptor lock_;
     std::optional<MigrationTask> users_task_;

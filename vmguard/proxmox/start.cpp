@@ -1,18 +1,18 @@
 #include "vmguard/proxmox/start.hpp"
 
-#include "heartbeat/files/reading.hpp"
 #include "vmguard/proxmox/config/assessment.hpp"
 #include "vmguard/proxmox/departure.hpp"
 #include "vmguard/proxmox/format.hpp"
+#include "vmguard/proxmox/host_guest.hpp"
+#include "vmguard/proxmox/rules/locks.hpp"
+#include "vmguard/proxmox/rules/starts.hpp"
 #include "vmguard/proxmox/runtime.hpp"
 #include "vmguard/proxmox/task.hpp"
 #include "vmguard/proxmox/user_tasks.hpp"
 #include "vmguard/proxmox/without_quorum.hpp"
 #include "vmguard/storage/identify.hpp"
 
-#include <algorithm>
 #include <filesystem>
-#include <unistd.h>
 #include <vector>
 
 namespace inquest::proxmox {
@@ -44,44 +44,20 @@ std::optional<Error> obstacle(const Survey& cluster, const vmguard::ActionReques
     return Error{vm.ties.front().line()};
 }
 
-/// `qm start` resumes a hibernated VM in spite of its lock, and needs that lock to do so.
-bool is_locked(const Guest& guest) {
-    const std::string lock = value_of(guest.settings, "lock");
-    return !lock.empty() && lock != "suspended";
-}
-
-/// A task that holds a lock word may live as long as its node does. A migration has ended with its
-/// ownership. `pct mount` needs no owner, so only a node that is `off` has certainly unmounted.
-bool is_stale(const std::string& lock, const Survey& cluster, const Guest& guest,
-              const std::vector<std::string>& off) {
-    if (lock == "mounted")
-        return std::ranges::any_of(off, [&](const std::string& member) {
-            return cluster.node_named(member) == guest.node;
-        });
-    return lock == "migrate" || (lock != "create" && !cluster.online.contains(guest.node));
-}
-
 class Start {
  public:
     Start(Context& context, const vmguard::ActionRequest& request)
-        : context_(context), request_(request), id_(id_of(request.uuid)) {}
+        : context_(context), request_(request), id_(id_of(request.uuid)), here_(context, id_) {}
 
-    vmguard::ActionResult run() const {
+    vmguard::ActionResult run() {
         await_cleanup(id_);
         const Surveyed cluster = context_.fresh();
         if (!cluster) return later(cluster.error());
         if (const auto why = obstacle(*cluster, request_, id_)) return finished(why);
         const Guest& guest = cluster->guest(id_);
-        const std::string lock = value_of(guest.settings, "lock");
-        // Proxmox VE has judged the lock for a start that waits.
         const auto task = guest.node == cluster->self ? waiting_start(id_) : std::nullopt;
-        if (!task && is_locked(guest) && !is_stale(lock, *cluster, guest, context_.desired()->off))
-            return in_use("locked (" + lock + "); if no task runs, `" + guest.kind().tool +
-                          (lock == "mounted" ? " unmount " : " unlock ") + id_ + "` on " +
-                          guest.node);
-        if (!is_wanted()) return later("it is no longer this node's to start");
-        if (departures.has(id_) || !drops_mark(*cluster))
-            return later("its last move is not cleared up");
+        if (const auto why = prepare_start(here_, id_, here_.file_in(*cluster), task))
+            return failed(*why);
         const Runtime& runtime = runtime_of(guest);
         if (runtime.has_process(id_)) return later("a process of it is still there");
         if (departed.has(id_)) kill_migration(id_);
@@ -113,22 +89,11 @@ class Start {
     vmguard::ActionResult in_use(const std::string& why) const {
         return vmguard::result_of(request_, Error{why}, Kind::locked);
     }
-
-    bool is_wanted() const {
-        return context_.has_goal(id_, wire::VmGoal::run) && !context_.desired()->condemned;
+    vmguard::ActionResult failed(const vmguard::ActionError& error) const {
+        return {request_.action, request_.uuid, error};
     }
 
-    /// A copy that was handed over under this epoch is outdated from this start on.
-    bool drops_mark(const Survey& cluster) const {
-        const std::string epoch =
-            std::to_string(context_.desired_of(id_).value_or(wire::DesiredVm{}).epoch);
-        const auto mark = files::read_start(mark_file(id_));
-        if (!mark) return mark.error() == std::errc::no_such_file_or_directory;
-        return !mark->starts_with(epoch + " ") ||
-               (cluster.is_quorate && ::unlink(mark_file(id_).c_str()) == 0);
-    }
-
-    vmguard::ActionResult lower_votes(const Survey& cluster) const {
+    vmguard::ActionResult lower_votes(const Survey& cluster) {
         const std::string votes = std::to_string(votes_present(cluster));
         context_.log("corosync=expected votes=" + votes + " why=\"every missing node is fenced\"");
         const auto why = Task({"pvecm", "expected", votes}).finish();
@@ -139,7 +104,7 @@ class Start {
     }
 
     /// Without a quorum this node's copy of /etc/pve may be outdated. The ledger is not.
-    vmguard::ActionResult start_unfiled(const Survey& cluster) const {
+    vmguard::ActionResult start_unfiled(const Survey& cluster) {
         if (cluster.guest(id_).kind().needs_quorum)
             return finished(Error{container_needs_quorum().line()});
         if (!summary_format()
@@ -152,22 +117,8 @@ class Start {
         return permitted({"perl", "-e", start_in_perl, id_, cluster.guest(id_).node});
     }
 
-    bool give_permit() const {
-        if (!is_wanted()) return false;
-        for (const Flags& flags : {announced_stops, restarting_backups}) flags.clear(id_);
-        if (!permits.set(id_, own_start)) return false;
-        for (const Flags& flags : {interruptions, departed}) flags.clear(id_);
-        return true;
-    }
-
-    /// A failed start lets the ledger try another node.
-    vmguard::ActionResult without_permit() const {
-        return is_wanted() ? finished(Error{"its permit cannot be written to /run"})
-                           : later("it has no permit to start");
-    }
-
-    vmguard::ActionResult admit(const Runtime& runtime, const TaskRecord& task) const {
-        if (!give_permit()) return without_permit();
+    vmguard::ActionResult admit(const Runtime& runtime, const TaskRecord& task) {
+        if (const auto why = give_permit(here_)) return failed(*why);
         const bool has_started = runtime.await_start(id_);
         permits.clear(id_);
         vmguard::ActionResult result =
@@ -178,8 +129,8 @@ class Start {
         return result;
     }
 
-    vmguard::ActionResult permitted(std::vector<std::string> words) const {
-        if (!give_permit()) return without_permit();
+    vmguard::ActionResult permitted(std::vector<std::string> words) {
+        if (const auto why = give_permit(here_)) return failed(*why);
         words.insert(words.begin(), {"env", own_start_variable + ("=" + id_)});
         Task task(words);
         vmguard::ActionResult result = finished(task.finish());
@@ -187,19 +138,15 @@ class Start {
         // The rules then take a file that differs from the ledger for an edit.
         result.defined = request_.definition;
         if (!result.error) return result;
-        if (task.has_printed("\"write\" lock") || task.has_printed(" is locked (") ||
-            task.has_printed("can't lock file"))
-            result.error->kind = Kind::locked;
-        const Surveyed after = context_.fresh();
-        if (!after || task.has_printed("no quorum") || task.has_printed("inquest: ") ||
-            runtime_of(id_).has_started(id_))
-            result.error->kind = Kind::unanswered;
+        const bool is_open = !context_.fresh() || runtime_of(id_).has_started(id_);
+        result.error->kind = is_open ? Kind::unanswered : start_error_kind(task.output());
         return result;
     }
 
     Context& context_;
     const vmguard::ActionRequest& request_;
     const std::string id_;
+    HostGuest here_;
 };
 
 }  // namespace
@@ -218,7 +165,8 @@ std::optional<Error> fetch_file(const Context& context, const Survey& cluster,
         if (error) return Error{"cannot move its file from " + guest.node + ": " + error.message()};
         context.log("vm=" + id + " file=moved from=" + guest.node);
     }
-    if (is_locked(guest)) return Task({guest.kind().tool, "unlock", id}).finish();
+    if (is_locked(HostGuest(context, id).file_in(cluster)))
+        return Task({guest.kind().tool, "unlock", id}).finish();
     return std::nullopt;
 }
 

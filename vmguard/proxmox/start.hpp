@@ -9,9 +9,6 @@
 
 namespace inquest::proxmox {
 
-/// The text of the permit during the guard's own start.
-inline constexpr const char* own_start = "start";
-
 vmguard::ActionResult start(Context& context, const vmguard::ActionRequest& request);
 
 /// Moves the VM's file into this node's folder. Returns the error, if any.

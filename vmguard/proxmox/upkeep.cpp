@@ -8,15 +8,20 @@
 #include "vmguard/proxmox/container_leftovers.hpp"
 #include "vmguard/proxmox/container_mounts.hpp"
 #include "vmguard/proxmox/departure.hpp"
+#include "vmguard/proxmox/host_guest.hpp"
 #include "vmguard/proxmox/originals.hpp"
 #include "vmguard/proxmox/qemu.hpp"
+#include "vmguard/proxmox/rules/locks.hpp"
 #include "vmguard/proxmox/start.hpp"
 #include "vmguard/proxmox/tag_requests.hpp"
 #include "vmguard/proxmox/task.hpp"
 #include "vmguard/proxmox/user_tasks.hpp"
 
 #include <filesystem>
+#include <fstream>
 #include <set>
+#include <sstream>
+#include <unistd.h>
 #include <vector>
 
 namespace inquest::proxmox {
@@ -63,14 +68,31 @@ std::set<std::string> protected_ids(const Survey& cluster) {
     return ids;
 }
 
-bool runs_here(const Context& context, const std::string& id) {
-    return (context.has_goal(id, wire::VmGoal::run) || context.has_goal(id, wire::VmGoal::leave)) &&
-           Qemu::of(id);
+/// When the first process of this boot began, by the clock of day; 0: not known.
+std::int64_t booted_seconds() {
+    constexpr int fields_before_start = 19;  // after the name; see proc(5)
+    const std::string line = files::read_start("/proc/1/stat").value_or("");
+    std::istringstream fields(line.substr(line.rfind(')') + 1));
+    std::string skipped;
+    for (int field = 0; field < fields_before_start; ++field) fields >> skipped;
+    std::int64_t ticks = 0;
+    if (!(fields >> ticks)) return 0;
+    const Clocks now = read_clocks();
+    const Instant began(std::chrono::milliseconds(ticks * 1000 / ::sysconf(_SC_CLK_TCK)));
+    return (now.realtime - (now.now - began)) / std::chrono::seconds(1);
 }
 
-/// `inquest vm stop` may have ended its migration, whose lock would refuse the next Start.
-bool is_stopped_vm(const Context& context, const Survey& cluster, const std::string& id) {
-    return !cluster.guest(id).is_container && context.has_goal(id, wire::VmGoal::unowned);
+/// After a failure the next sweep tries again.
+void note_dead_lock(const Context& context, const Survey& cluster, const std::string& id) {
+    HostGuest guest(context, id);
+    const GuestFile file = guest.file_in(cluster);
+    const auto note = find_dead_lock(guest, file, is_locked(file) ? booted_seconds() : 0);
+    if (!note) return;
+    const std::filesystem::path path = dead_lock_file(id);
+    std::error_code ignored;
+    std::filesystem::create_directory(path.parent_path(), ignored);
+    if (std::ofstream(path) << *note << std::flush)
+        context.log("vm=" + id + " lock=stale why=\"an earlier boot has left it\"");
 }
 
 }  // namespace
@@ -131,6 +153,7 @@ std::optional<Error> unmark(Context& context, const std::string& id) {
     }
     if (guest.node == cluster->self || guest.node.empty()) {
         remove_original(id);
+        std::filesystem::remove(dead_lock_file(id), ignored);
         forget_tag_request(id);
     }
     std::filesystem::remove(mark_file(id), ignored);
@@ -203,18 +226,17 @@ void Sweeper::sweep(Context& context) {
             unmark(context, id);
         if (lasts("destroyed " + id, is_current && is_destroyed(context, cluster, id), 3s))
             unguard_destroyed(context, id);
-        if (is_current) follow_identity(context, cluster, id);
+        if (is_current) {
+            note_dead_lock(context, cluster, id);
+            follow_identity(context, cluster, id);
+        }
         if (is_current && cluster.guest(id).is_container) sweep_container(context, cluster, id);
         // qm's clean-up takes seconds. One that hangs would block a move back to this node.
         const bool has_left = departed.has(id) && cluster.guest(id).node != cluster.self;
         if (lasts("departed " + id, has_left && !departures.has(id), 2min)) kill_migration(id);
-        const bool is_locked = cluster.guest(id).node == cluster.self &&
-                               value_of(cluster.guest(id).settings, "lock") == "migrate";
-        const bool is_pending =
-            (is_locked || unfiled.has(id)) && cluster.is_quorate &&
-            (runs_here(context, id) || (is_locked && is_stopped_vm(context, cluster, id))) &&
-            !departures.has(id) && lock_vm(id, {}).is_open();
-        if (lasts("file " + id, is_pending, is_locked ? 5s : 1s) &&
+        const HostGuest guest(context, id);
+        const GuestFile file = guest.file_in(cluster);
+        if (lasts("file " + id, needs_repair(guest, file), repair_delay(file)) &&
             !fetch_file(context, cluster, id))
             unfiled.clear(id);
     }

@@ -1,7 +1,8 @@
 // The Runtime of a VM: QMP and signals.
-#include "vmguard/proxmox/departure.hpp"
 #include "vmguard/proxmox/guest.hpp"
+#include "vmguard/proxmox/host_guest.hpp"
 #include "vmguard/proxmox/qemu.hpp"
+#include "vmguard/proxmox/rules/handover.hpp"
 #include "vmguard/proxmox/runtime.hpp"
 #include "vmguard/proxmox/task.hpp"
 #include "vmguard/proxmox/user_tasks.hpp"
@@ -52,17 +53,12 @@ class VmRuntime final : public Runtime {
     std::optional<Error> pause(Id id) const override { return run_qmp(id, "stop"); }
 
     std::optional<Error> resume(const Context& context, Id id) const override {
-        const std::string status = qmp(id, "query-status").value_or("");
-        // The source has finished when its kernel has the last bytes. `cont` would succeed too
-        // early.
-        if (status == "inmigrate") return Error{"the last of its memory has not arrived yet"};
-        if (status == "postmigrate" && !has_stayed(context, id))
-            return Error{"it may have run on the target of its migration"};
+        HostGuest guest(context, id);
+        const std::string status = guest.status();
+        if (auto refusal = refusal_to_resume(guest, status)) return refusal;
         std::optional<Error> error = run_qmp(id, status == "suspended" ? "system_wakeup" : "cont");
-        if (error) return error;
-        arrivals.clear(id);
-        interruptions.clear(id);
-        return std::nullopt;
+        if (!error) note_resume(guest);
+        return error;
     }
 
     /// The host mounts none of a VM's disks.

@@ -8,16 +8,16 @@ namespace inquest::proxmox {
 
 StartWay way_to_start(const Survey& cluster, const std::vector<std::string>& off,
                       const config::ProxmoxConfig& allowed) {
-    if (cluster.is_quorate) return StartWay::ordinary;
     std::set<std::string> missing;
     for (const auto& [name, keys] : cluster.nodes) {
         if (!cluster.online.contains(name)) missing.insert(name);
     }
     const bool lacks_nodes = !missing.empty();
     for (const std::string& member : off) missing.erase(cluster.node_named(member));
-    if (allowed.lower_expected_votes && lacks_nodes && missing.empty())
-        return StartWay::lower_votes;
-    return allowed.start_without_quorum ? StartWay::in_place : StartWay::none;
+    return way_to_start({.is_quorate = cluster.is_quorate,
+                         .are_missing_nodes_off = lacks_nodes && missing.empty(),
+                         .may_lower_votes = allowed.lower_expected_votes,
+                         .may_start_in_place = allowed.start_without_quorum});
 }
 
 unsigned votes_present(const Survey& cluster) {

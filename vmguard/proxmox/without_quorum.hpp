@@ -1,11 +1,11 @@
-// Decides how a VM may start while corosync has no quorum. Pure, but for allowed_here().
+// The votes and settings that decide how a VM may start while corosync has no quorum.
 #pragma once
 
 #include "heartbeat/config/host_config.hpp"
 #include "vmguard/domain/defect.hpp"
 #include "vmguard/proxmox/config/survey.hpp"
+#include "vmguard/proxmox/rules/starts.hpp"
 
-#include <cstdint>
 #include <string>
 #include <vector>
 
@@ -14,13 +14,6 @@ namespace inquest::proxmox {
 inline domain::Defect container_needs_quorum() {
     return {"a container needs corosync's quorum to start", "see `pvecm status`"};
 }
-
-enum class StartWay : std::uint8_t {
-    none,
-    ordinary,
-    lower_votes,  ///< `pvecm expected` first
-    in_place,     ///< from the file where it is, without a change in /etc/pve
-};
 
 /// `off`: the members that a receipt proves to be off.
 StartWay way_to_start(const Survey& cluster, const std::vector<std::string>& off,

@@ -31,6 +31,16 @@ std::string read_pve(const std::string& file, Missing missing = Missing::fails) 
     throw Unreadable{file + ": " + text.error().message()};
 }
 
+/// The time is read after the lock, so a new lock never gets the time of an older one.
+void read_guest(const std::string& id, Guest& guest) {
+    const std::string file = vm_file(guest.node, id, guest.kind());
+    guest.settings = parse_vm_file(read_pve(file));
+    if (!guest.settings.contains("lock")) return;
+    struct stat facts {};
+    if (::stat(file.c_str(), &facts) == 0) guest.changed_seconds = facts.st_mtime;
+    guest.dead_lock = read_pve(dead_lock_file(id), Missing::is_empty);
+}
+
 /// A stopped pmxcfs leaves an empty folder. It lacks .members, so it never reads as "no VMs".
 Survey read_all(const std::function<bool(const std::string&)>& wanted) {
     using nlohmann::json;
@@ -65,8 +75,7 @@ Survey read_all(const std::function<bool(const std::string&)>& wanted) {
     for (const auto& [id, place] : places.items()) {
         if (!domain::is_vm_id(id)) continue;
         Guest& guest = found.guests[id] = {place.at("node"), place.at("type") != "qemu"};
-        if (guest.node == found.self || wanted(id))
-            guest.settings = parse_vm_file(read_pve(vm_file(guest.node, id, guest.kind())));
+        if (guest.node == found.self || wanted(id)) read_guest(id, guest);
     }
     return found;
 }
@@ -114,6 +123,10 @@ Surveyed survey_in_time() {
 
 std::string vm_file(const std::string& node, const std::string& id, const GuestKind& kind) {
     return "/etc/pve/nodes/" + node + "/" + kind.folder + "/" + id + ".conf";
+}
+
+std::string dead_lock_file(const std::string& id) {
+    return "/etc/pve/inquest/" + id + ".dead-lock";
 }
 
 }  // namespace inquest::proxmox

@@ -6,6 +6,7 @@
 
 #include <tl/expected.hpp>
 
+#include <cstdint>
 #include <functional>
 #include <map>
 #include <set>
@@ -16,7 +17,9 @@ namespace inquest::proxmox {
 struct Guest {
     std::string node;  ///< in whose folder its file is
     bool is_container = false;
-    Keys settings{};  ///< empty: not read
+    Keys settings{};                   ///< empty: not read
+    std::int64_t changed_seconds = 0;  ///< of a locked file, since 1970; 0: not known
+    std::string dead_lock{};           ///< of a locked file: the text of dead_lock_file()
 
     const GuestKind& kind() const { return is_container ? container_kind : vm_kind; }
     std::string name() const { return value_of(settings, kind().name_key); }
@@ -55,5 +58,8 @@ Surveyed survey_in_time();
 
 std::string vm_file(const std::string& node, const std::string& id,
                     const GuestKind& kind = vm_kind);
+
+/// There a guard notes a lock that an earlier boot of its node has left.
+std::string dead_lock_file(const std::string& id);
 
 }  // namespace inquest::proxmox
