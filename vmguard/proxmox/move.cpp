@@ -207,7 +207,7 @@ class Move {
     /// A guest whose memory has left stands still, so it does not wait for qm.
     MoveFailure cancel(const TaskWait& goes_on) const {
         for (const Instant end = boot_now() + qm_cleans_up;
-             (is_requested() || context_.has_goal(id_, wire::VmGoal::stop)) && boot_now() < end &&
+             may_await_cleanup(here_.duty(), desired_.to_node) && boot_now() < end &&
              cancel_migration(id_) && status() != "postmigrate" && goes_on(200ms);)
             continue;
         return aborted();

@@ -1,8 +1,8 @@
 #include "tests/sim/world/guard.hpp"
 
+#include "tests/sim/world/pve_node.hpp"
 #include "tests/sim/world/quorums.hpp"
 #include "vmguard/libvirt/xml/format.hpp"
-#include "vmguard/rules/cluster_level.hpp"
 
 #include <algorithm>
 
@@ -33,6 +33,13 @@ Clocks Guard::clocks(Moment now) const {
     return {clock_.since_boot(now), clock_.realtime(now), clock_.raw(now)};
 }
 
+void Guard::install_proxmox(const std::string& name, std::shared_ptr<PveFiles> files, Moment now) {
+    auto node =
+        std::make_unique<PveNode>(PveHost{hypervisor_, clock_, name, std::move(files), now, now});
+    if (runs()) node->guard_starts(now);
+    hypervisor_.install(std::move(node), now);
+}
+
 void Guard::power_off() {
     hypervisor_.power_off();
     reconciler_.reset();
@@ -59,6 +66,7 @@ void Guard::crash(Moment now) {
 
 void Guard::shut_down(Moment now) {
     shuts_down_ = true;
+    if (PveNode* node = hypervisor_.pve()) node->begin_shutdown();
     if (reconciler_) reconciler_->shut_down(clocks(now));
     acts_at_ = reconciler_ ? std::min(acts_at_, now + turn_time) : end_of_time;
 }
@@ -77,7 +85,7 @@ void Guard::daemon_ends() {
 
 void Guard::hear(const wire::DesiredState& duty, Moment now) {
     if (vmguard::admits_vms(duty)) idle_ = false;
-    hypervisor_.is_cluster_upgraded = vmguard::is_cluster_upgraded(duty);
+    if (PveNode* node = hypervisor_.pve()) node->hear(duty);
     reconciler_.value().receive(duty, clocks(now));
     acts_at_ = std::min(acts_at_, now + turn_time);
 }
@@ -121,6 +129,7 @@ void Guard::turn(Moment now, const Hypervisor::Peers& peers) {
     if (!reconciler_) {
         reconciler_.emplace(vmguard::libvirt_xml(), notes_, vmguard::shutdown_grace_default,
                             definitions_, std::vector(writers_.begin(), writers_.end()));
+        if (PveNode* node = hypervisor_.pve()) node->guard_starts(now);
         looks_at_ = now;
         open_reads_.clear();
     }

@@ -26,6 +26,7 @@ class Guard {
 
     Hypervisor& hypervisor() { return hypervisor_; }
     const Hypervisor& hypervisor() const { return hypervisor_; }
+    void install_proxmox(const std::string& name, std::shared_ptr<PveFiles> files, Moment now);
 
     /// The machine has booted, or its clock has changed.
     void set_clock(const HostClock& clock) { clock_ = clock; }

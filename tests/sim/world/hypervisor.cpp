@@ -1,6 +1,8 @@
 #include "tests/sim/world/hypervisor.hpp"
 
+#include "tests/sim/world/pve_node.hpp"
 #include "tests/sim/world/vms.hpp"
+#include "vmguard/domain/restart_reason.hpp"
 #include "vmguard/libvirt/xml/marking.hpp"
 
 #include <algorithm>
@@ -45,6 +47,7 @@ void switch_image(Hypervisor::Domain& domain, const std::string& path) {
 
 void Hypervisor::take(vmguard::ActionRequest order, Moment now) {
     if (order.action == VmAction::start) starts_ordered_[order.uuid] = now;
+    if (pve_ && pve_->take(order, now)) return;
     const bool is_slow = order.action == VmAction::shut_down || order.action == VmAction::move;
     const Duration takes = is_slow ? slow_order_time : order_time;
 
@@ -52,6 +55,7 @@ void Hypervisor::take(vmguard::ActionRequest order, Moment now) {
 }
 
 void Hypervisor::lose_client() {
+    if (pve_) pve_->guard_ends();
     for (Job& job : jobs_) job.has_client = false;
     for (auto& [uuid, domain] : domains_) domain.checks = {};
     examinations_.clear();
@@ -70,6 +74,9 @@ wire::Preflight Hypervisor::faults_of(const vmguard::Tasks::Examination& examina
     using What = wire::VmFault::What;
     wire::Preflight preflight;
     for (const vmguard::Examined& vm : examination.vms) {
+        if (is_container(vm.uuid) && !vm.live.empty())
+            preflight.faults.push_back(
+                {What::needs_restart, domain::container_restart_reason, vm.uuid});
         if (!has_bridge) preflight.faults.push_back({What::no_link, "br0", vm.uuid});
         if (has_bridge)
             preflight.links.push_back({.vm = vm.uuid, .name = "br0", .are_all_listed = true});
@@ -84,7 +91,7 @@ wire::Preflight Hypervisor::faults_of(const vmguard::Tasks::Examination& examina
 }
 
 Moment Hypervisor::due() const {
-    Moment first = end_of_time;
+    Moment first = pve_ ? pve_->due() : end_of_time;
     for (const Job& job : jobs_) first = std::min(first, job.due);
     for (const auto& [uuid, domain] : domains_) {
         first = std::min({first, domain.pivots_at, domain.guest.resumes_at});
@@ -127,6 +134,7 @@ std::vector<vmguard::ActionResult> Hypervisor::work(Moment now, const Peers& pee
         }
         job = error ? jobs_.erase(job) : job + 1;
     }
+    if (pve_) pve_->work(now, peers, outcomes);
     return outcomes;
 }
 
@@ -134,7 +142,9 @@ std::vector<vmguard::ActionResult> Hypervisor::work(Moment now, const Peers& pee
 std::optional<std::string> Hypervisor::advance(Job& job, Moment now, const Peers& peers) {
     const vmguard::ActionRequest& order = job.order;
     if (!job.defined.empty()) return await_disks(job, now);
-    if (!has_corosync_quorum(now) && job.task == Task::none &&
+    if (const auto refusal = pve_ ? pve_->prepare(order, now) : std::nullopt)
+        return refusal->message;
+    if (!has_corosync_quorum(now) &&
         (order.action == VmAction::start || order.action == VmAction::move)) {
         job.due = now + slow_order_time;
         if (!knows_of_lost_quorum(now)) return std::nullopt;
@@ -259,7 +269,7 @@ void Hypervisor::end(Domain& domain, RunState as) {
     domain.button_pressed.reset();
     domain.seen.handover.reset();
     domain.seen.interrupted = false;
-    domain.has_migrated = false;
+    domain.has_migrated = domain.has_sent_memory = false;
     domain.guest = {};
     domain.qemu_hang = {};
     domain.is_blocklisted = false;
@@ -280,21 +290,25 @@ std::optional<Error> Hypervisor::admit(Operation operation, const Domain& domain
         if (!reaches(path) || storage_fails(storage_of(path), now))
             return Error{"cannot access " + path};
     }
+    if (pve_)
+        return pve_->guest(domain.seen.uuid).may_launch()
+                   ? std::nullopt
+                   : std::optional(Error{"it has no permit"});
     return hook_({.operation = operation,
                   .uuid = domain.seen.uuid,
                   .marked = domain.seen.marked,
                   .migration_epoch = migration_epoch,
-                  .nonce = migration_epoch,
-                  .needs_co_owner = migration != nullptr && migration->task != Task::none},
+                  .nonce = migration_epoch},
                  now);
 }
 
 void Hypervisor::run(Domain& domain, Moment now) const {
     if (domain.opens_disks_until) return;
-    const bool is_stuck =
-        disks_fail(domain.images, now) || domain.is_blocklisted || all_lie_on(cut_, domain.images);
+    // A container gets the errors of its storage, and runs on.
+    const bool is_stuck = (disks_fail(domain.images, now) && !is_container(domain.seen.uuid)) ||
+                          domain.is_blocklisted || all_lie_on(cut_, domain.images);
     domain.seen.run_state = is_stuck ? RunState::io_error : RunState::running;
-    domain.has_migrated = false;
+    domain.has_migrated = domain.has_sent_memory = false;
     domain.guest.resumes_at = end_of_time;
     domain.seen.interrupted = false;
     if (domain.seen.handover && domain.seen.handover->has_never_run) domain.seen.handover.reset();
@@ -308,8 +322,6 @@ void Hypervisor::run(Domain& domain, Moment now) const {
 std::optional<std::string> Hypervisor::migrate(Job& job, Domain& domain, Moment now,
                                                Hypervisor* peer) {
     const VmUuid& uuid = job.order.uuid;
-    if (is_proxmox && is_cluster_upgraded && !job.is_copying) job.task = Task::asks_hook;
-    if (job.task != Task::none) return run_task(job, domain, now, peer);
     if (peer == nullptr || peer->hangs(now)) {
         if (!job.is_copying) job.cause = FailedMove::Cause::needs_restart;
         return "cannot connect to " + job.order.to;
@@ -370,8 +382,7 @@ std::string Hypervisor::receive(const Domain& source, const Job& job, Moment now
     copy.seen.run_state = RunState::paused;
     copy.has_partial_memory = true;
     launch(copy, now);
-    copy.seen.handover =
-        vmguard::Handover{.epoch = job.order.epoch, .has_never_run = job.task != Task::none};
+    copy.seen.handover = vmguard::Handover{.epoch = job.order.epoch};
     return "";
 }
 
@@ -385,6 +396,7 @@ std::string Hypervisor::why_busy(const VmUuid& uuid) const {
 }
 
 bool Hypervisor::is_migrating(const VmUuid& uuid) const {
+    if (pve_) return pve_->guest(uuid).has_migration_task() && active_domain(uuid) != nullptr;
     return std::ranges::any_of(
         jobs_, [&](const Job& job) { return job.order.uuid == uuid && job.is_copying; });
 }
@@ -467,6 +479,7 @@ void Hypervisor::set_uplink(bool is_up, Moment now) {
 // ---- State --------------------------------------------------------------------------------------
 
 void Hypervisor::power_off() {
+    if (pve_) pve_->power_off();
     for (auto& [uuid, domain] : domains_) end(domain);
     jobs_.clear();
     examinations_.clear();
@@ -487,16 +500,16 @@ vmguard::Listing Hypervisor::list(Instant asked, Moment now) const {
     vmguard::Listing listing{.asked = asked,
                              .memory = {memory_mib_.value_or(ample_mib), memory_free_mib()},
                              .vcpus = vcpus};
+    if (pve_) {
+        pve_->list(listing, now);
+        return listing;
+    }
     for (const auto& [uuid, domain] : domains_)
         listing.vms.emplace_back(domain.seen).is_silent = is_qemu_silent(uuid, now);
-    // As vmguard/proxmox/lister.cpp: only the end of the task tells a departure from a crash.
     for (vmguard::ListedVm& vm : listing.vms) {
         // libvirt's lister counts a domain that starts up as running.
         if (domains_.at(vm.uuid).opens_disks_until) vm.run_state = RunState::running;
         vm.has_job = domains_.at(vm.uuid).guest.backup.has(now);
-        vm.needs_co_owner = has_task(vm.uuid);
-        if (vm.needs_co_owner)
-            vm.is_halted = std::exchange(vm.run_state, RunState::running) != RunState::running;
     }
     if (knows_of_lost_quorum(now)) listing.start_blocker = no_quorum;
     return listing;

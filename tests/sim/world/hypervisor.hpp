@@ -9,11 +9,13 @@
 #include "tests/sim/world/host_storage.hpp"
 #include "tests/sim/world/images.hpp"
 #include "tests/sim/world/moment.hpp"
+#include "tests/sim/world/pve_files.hpp"
 #include "tests/sim/world/timeline.hpp"
 #include "vmguard/rules/reconciler.hpp"
 
 #include <functional>
 #include <map>
+#include <memory>
 #include <optional>
 #include <set>
 #include <string>
@@ -52,6 +54,8 @@ struct CheckRecord {
 
 enum class ServiceAnswer : std::uint8_t { accepts, refuses, none };
 
+class PveNode;
+
 class Hypervisor {
  public:
     struct Domain {
@@ -69,13 +73,22 @@ class Hypervisor {
         bool is_blocklisted = false;  ///< Ceph has shut its process out for good
         /// Its start waits for a storage that hangs, and fails then. It is paused meanwhile.
         std::optional<Moment> opens_disks_until{};
+        bool has_sent_memory = false;  ///< to the target of a migration, and has not run since
     };
     /// Returns why the operation is refused; empty: it may go on.
     using Hook = std::function<std::optional<Error>(const vmguard::HookRequest&, Moment)>;
     /// Returns the hypervisor at an address; nullptr: the network does not reach it now.
     using Peers = std::function<Hypervisor*(const std::string&)>;
 
-    explicit Hypervisor(Hook hook) : hook_(std::move(hook)) {}
+    explicit Hypervisor(Hook hook);
+    ~Hypervisor();
+
+    // Proxmox VE takes the place of libvirt (hypervisor_proxmox.cpp).
+    void install(std::unique_ptr<PveNode> node, Moment now);
+    /// nullptr: it is not installed.
+    PveNode* pve() const { return pve_.get(); }
+    bool is_container(const VmUuid& uuid) const;
+    std::optional<PveLock> proxmox_lock(const VmUuid& uuid) const;
 
     // The guard's side.
     void take(vmguard::ActionRequest order, Moment now);
@@ -132,9 +145,7 @@ class Hypervisor {
     /// So many MiB for guests. Until then every VM of a world fits.
     void set_memory(std::size_t mib) { memory_mib_ = static_cast<std::uint32_t>(mib); }
     bool has_bridge = true;
-    bool is_proxmox = false;
     bool has_multipath = false;
-    bool is_cluster_upgraded = false;  ///< as its guard has last heard
 
     // virsh. Each returns why it failed; empty: it is done.
     std::string start(const VmUuid& uuid, const std::string& xml, Moment now);
@@ -193,8 +204,8 @@ class Hypervisor {
     std::vector<Harm> take_harms() { return std::exchange(harms_, {}); }
 
  private:
-    /// How far the task of Proxmox VE has come with a migration.
-    enum class Task : std::uint8_t { none, asks_hook, copies, has_halted, has_moved_file, ends };
+    friend class PveGuest;
+
     struct Job {
         vmguard::ActionRequest order;
         Moment ordered;
@@ -205,7 +216,6 @@ class Hypervisor {
         bool is_copying = false;  ///< a migration has made its paused copy
         bool has_client = true;
         bool is_aborted = false;
-        Task task = Task::none;
     };
 
     struct OpenExamination {
@@ -220,13 +230,6 @@ class Hypervisor {
     bool knows_of_lost_quorum(Moment now) const;
     std::optional<std::string> advance(Job& job, Moment now, const Peers& peers);
     std::optional<std::string> migrate(Job& job, Domain& domain, Moment now, Hypervisor* peer);
-    // hypervisor_proxmox.cpp
-    std::optional<std::string> run_task(Job& job, Domain& domain, Moment now, Hypervisor* peer);
-    std::optional<std::string> start_copy(Job& job, const Domain& domain, Moment now,
-                                          Hypervisor& peer);
-    Domain* incoming_copy(const vmguard::ActionRequest& order);
-    bool has_task(const VmUuid& uuid) const;
-    void stop_by_button(Domain& domain, Moment now);
 
     static void end(Domain& domain,
                     vmguard::ListedVm::RunState as = vmguard::ListedVm::RunState::off);
@@ -242,6 +245,7 @@ class Hypervisor {
     bool is_responsive(const Domain& domain, Moment now) const;
 
     Hook hook_;
+    std::unique_ptr<PveNode> pve_;
     std::map<VmUuid, Domain> domains_;
     std::vector<Job> jobs_;
     Images local_images_;

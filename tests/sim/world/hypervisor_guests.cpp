@@ -1,5 +1,6 @@
 // The guests inside a hypervisor's domains: their faults, and their answers to health checks.
 #include "tests/sim/world/hypervisor.hpp"
+#include "tests/sim/world/pve_node.hpp"
 
 #include <algorithm>
 
@@ -19,6 +20,12 @@ void Hypervisor::befall_guest(const VmUuid& uuid, const Event& event, Moment now
     using Listed = vmguard::ListedVm;
     Domain& domain = domains_.at(uuid);
     GuestSystem& guest = domain.guest;
+    // A container has neither a QEMU nor a kernel of its own.
+    if (is_container(uuid) && (event.verb == Verb::qemu_hang || event.verb == Verb::guest_panic))
+        return;
+    if (pve_ && event.verb == Verb::backup &&
+        !pve_->guest(uuid, now).begin_locking("backup", event.length).empty())
+        return;
     if (event.verb == Verb::guest_hang) guest.hung_since = guest.hung_since.value_or(now);
     if (event.verb == Verb::guest_overload) prolong(guest.overload, now, event.length);
     if (event.verb == Verb::backup) prolong(guest.backup, now, event.length);
@@ -27,7 +34,6 @@ void Hypervisor::befall_guest(const VmUuid& uuid, const Event& event, Moment now
         domain.seen.run_state = Listed::RunState::paused;
         guest.resumes_at = now + event.length;
     }
-    if (event.verb == Verb::qm_stop) stop_by_button(domain, now);
     // libvirt keeps the domain, as with <on_crash>preserve</on_crash>.
     if (event.verb == Verb::guest_panic) {
         domain.seen.run_state = Listed::RunState::crashed;
@@ -71,6 +77,7 @@ vmguard::GuestState Hypervisor::inspect(const VmUuid& uuid, Moment now) const {
     using Agent = vmguard::GuestState::Agent;
     const Domain* domain = active_domain(uuid);
     if (domain == nullptr) return {.error = Error{"domain is not running"}};
+    if (proxmox_lock(uuid)) return {.is_busy = true};
     const GuestSystem& guest = domain->guest;
     const bool answers = is_responsive(*domain, now) && now >= guest.booted + guest_boot_time;
     if (domain->qemu_hang.has(now) || is_migrating(uuid) || (guest.backup.has(now) && !answers))

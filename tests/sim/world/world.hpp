@@ -18,6 +18,7 @@
 #include "tests/sim/world/network.hpp"
 #include "tests/sim/world/poison_pills.hpp"
 #include "tests/sim/world/post.hpp"
+#include "tests/sim/world/pve_files.hpp"
 #include "tests/sim/world/timeline.hpp"
 #include "tests/sim/world/watcher.hpp"
 
@@ -226,6 +227,12 @@ class World {
     void use_virsh(const Event& event);
     std::string use_virsh(const Event& event, std::size_t vm, std::size_t host);
 
+    // Proxmox VE (world_proxmox.cpp).
+    void install_proxmox(std::size_t place);
+    void use_proxmox(const Event& event);
+    std::string use_proxmox(const Event& event, const VmUuid& uuid);
+    void run_hook_requests(std::size_t place);
+
     // Clones (world_clones.cpp).
     void boot_clone(std::size_t host, Verb verb);
     void turn_former(std::uint32_t former);
@@ -268,6 +275,7 @@ class World {
     std::vector<FormerMachine> formers_;
     std::size_t images_made_ = 0;
     FenceYard fences_;
+    std::shared_ptr<PveFiles> pve_files_;  ///< null without Proxmox VE
     std::optional<Corosync> corosync_;
     std::optional<CephCluster> ceph_;
     std::vector<StorageWork> storage_works_;

@@ -31,6 +31,10 @@ void World::boot_clone(std::size_t place, Verb verb) {
     FormerMachine former = host.change_machine(now_, is_confirmed ? other : host.machine());
     if (former.guard) {
         former.place = place;
+        if (former.guard->hypervisor().pve() != nullptr) {
+            former.guard->hypervisor().see(CorosyncView{.is_quorate = false, .can_write = false});
+            install_proxmox(place);
+        }
         put(Due::Kind::former, std::max(now_, former.paused_until), place,
             static_cast<std::uint32_t>(formers_.size()));
         formers_.push_back(std::move(former));

@@ -14,6 +14,11 @@ constexpr Duration link_news_max = 3ms;
 /// A machine that its watchdog has reset comes up by itself after this.
 constexpr Duration boot_delay = 20s;
 
+bool uses_proxmox(Verb verb) {
+    return verb == Verb::qm_migrate || verb == Verb::qm_stop || verb == Verb::qm_start ||
+           verb == Verb::qm_lock || verb == Verb::qm_unlock || verb == Verb::container;
+}
+
 }  // namespace
 
 void World::apply(const Event& event) {
@@ -53,6 +58,7 @@ void World::carry_out(const Event& event) {
         befall_platform(event);
     }
     for (Watcher* watcher : watchers_) watcher->happened(*this, event);
+    if (uses_proxmox(event.verb)) return use_proxmox(event);
     if (is_errand(event.verb)) begin_errand(event);
     if (is_of_guests(event.verb)) befall_guests(event);
     if (is_of_virsh(event.verb)) use_virsh(event);
@@ -144,9 +150,7 @@ void World::apply_to(const Event& event, std::size_t place) {
         case Verb::multipath:
             if (Guard* guard = host.guard()) guard->hypervisor().has_multipath = true;
             break;
-        case Verb::proxmox:
-            if (Guard* guard = host.guard()) guard->hypervisor().is_proxmox = true;
-            break;
+        case Verb::proxmox: install_proxmox(place); break;
         case Verb::libvirt_hang:
             if (Guard* guard = host.guard()) guard->hypervisor().hang(now_ + event.length);
             break;

@@ -150,7 +150,7 @@ std::optional<ClusterEntry::Body> World::body_of(const Errand& errand, std::size
     if (verb == Verb::recovery) return RecoveryPolicySet{proposed_recovery(state.level)};
     if (verb == Verb::rekey) return KeyAdded{keys_.draw(state.keys)};
     if (verb == Verb::invite || verb == Verb::join) return invitation_of(errand, asked, why_not);
-    if (verb == Verb::vm_start || verb == Verb::vm_stop)
+    if ((verb == Verb::vm_start && errand.event.nodes.empty()) || verb == Verb::vm_stop)
         return VmTargetSet{vm_uuid(errand.event.vms.front()),
                            verb == Verb::vm_start ? TargetRole::running : TargetRole::stopped};
     if (verb == Verb::vm_guard) return options_entry(errand.event, state, why_not);
@@ -166,10 +166,10 @@ std::optional<ClusterEntry::Body> World::body_of(const Errand& errand, std::size
         why_not = "there is no node " + name;
         return std::nullopt;
     }
-    if (verb == Verb::vm_move || verb == Verb::vm_move_restart)
+    if (verb == Verb::vm_move || verb == Verb::vm_move_restart || verb == Verb::vm_start)
         return VmTargetSet{.uuid = vm_uuid(errand.event.vms.front()),
                            .destination = member->id,
-                           .is_live_only = verb == Verb::vm_move && state.level >= 3};
+                           .is_live_only = verb != Verb::vm_move_restart && state.level >= 3};
     if (verb == Verb::qm_migrate) return incoming_move(errand.event, state, member->id, why_not);
     if (verb == Verb::maintenance)
         return MaintenanceSet{member->id,

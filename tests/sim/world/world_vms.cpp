@@ -47,6 +47,7 @@ void World::turn_guard(std::size_t place) {
             for (Watcher* watcher : watchers_) watcher->harmed(*this, place, harm);
         }
         if (has_work) tell_of_hypervisor(place);
+        run_hook_requests(place);
     }
     arm_guard(place);
 }

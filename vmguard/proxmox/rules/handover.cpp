@@ -23,6 +23,10 @@ bool is_move_requested(const Duty& duty, const std::string& to_node) {
     return duty.has_goal(wire::VmGoal::leave) && duty.vm->to_node == to_node;
 }
 
+bool may_await_cleanup(const Duty& duty, const std::string& to_node) {
+    return is_move_requested(duty, to_node) || duty.has_goal(wire::VmGoal::stop);
+}
+
 std::optional<Error> move_hindrance(const GuestFile& file, const MoveTarget& target) {
     if (!file.is_quorate) return Error{"corosync has no quorum; see `pvecm status`"};
     if (!target.is_online)

@@ -26,6 +26,8 @@ inline constexpr Duration switchover_takes_max = std::chrono::seconds(5);
 
 /// True while the ledger asks for the move to that node.
 bool is_move_requested(const Duty& duty, const std::string& to_node);
+/// True if a cancelled move has the time to let qm clean up.
+bool may_await_cleanup(const Duty& duty, const std::string& to_node);
 
 struct MoveTarget {
     std::string node;
