@@ -340,6 +340,8 @@ DROPPED = (
             "last-grant", "DROP_AGE_OF_A_MAJORITY", "receipt_true"),
     Dropped("age-after-commit", "a voter states its age before it knows of the commit",
             "last-grant", "DROP_AGE_AFTER_COMMIT", "receipt_true"),
+    Dropped("age-names", "a stated age names no condemnation, and outlives an acquittal",
+            "storage-returns", "DROP_AGE_NAMES", "receipt_true"),
     Dropped("age-from-restart", "a restarted voter assumes that it has never granted",
             "last-grant", "DROP_AGE_FROM_RESTART", "receipt_true"),
     Dropped("reset-after-commit", "the watchdog's time may lie before the commit too",

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import json
 import os
 import signal
 import tomllib
@@ -304,3 +305,22 @@ def test_doctor_finds_what_a_failover_would_meet(lab):
     await_words(lab, "n1", "inquest doctor", "no image vms/vm2", "caps 'profile rbd'",
                 "no fence device covers it", "the loss of one replica blocks writes")
     await_words(lab, "n2", "inquest doctor", "qemu-block-extra", ceph_lab.SECRET)
+
+
+@needs(nodes=3, members="nobody", ceph="nodes", bound=420, slow=True)
+def test_the_user_of_a_vm_learns_what_ceph_can_spare(lab: Lab) -> None:
+    login = {"username": "libvirt", "key": ceph_lab.key_of(lab.name, "client.libvirt")}
+    lab.write("n1", "question", json.dumps({"ask": "quorums", "login": login, "seconds": 20}))
+
+    def counts(*hosts_up: str) -> bool:
+        answer = json.loads(lab.run("n1", "sh", "-c", "inquest-ceph </etc/inquest/question").out)
+        expect(answer["state"] != "unknown", f"Ceph answers that user: {answer}")
+        places = [ceph_lab.monitors(lab.record().plan)[node] for node in hosts_up]
+        return 2 * [(2, places)] == [
+            (quorum["needed"], sorted(voter["names"][0] for voter in quorum["voters"]))
+            for quorum in answer.get("quorums", [])
+        ]
+
+    eventually(lambda: counts("n1", "n2", "n3"), "monitors and pool need two of three", 60)
+    lab.kill("n3")
+    eventually(lambda: counts("n1", "n2"), "both need the two that are left", 120)

@@ -43,6 +43,7 @@ void Guard::install_proxmox(const std::string& name, std::shared_ptr<PveFiles> f
 void Guard::power_off() {
     hypervisor_.power_off();
     reconciler_.reset();
+    census_ = {};
     health_probes_ = {};
     image_questions_ = {};
     notes_.clear();
@@ -57,6 +58,7 @@ void Guard::crash(Moment now) {
     if (acts_at_ == end_of_time) return;
     hypervisor_.lose_client();
     reconciler_.reset();
+    census_ = {};
     health_probes_ = {};
     image_questions_ = {};
     reports_.clear();
