@@ -4,7 +4,7 @@ disk see two tickers, no boot may miss a write of the one before, and after each
 has to run again. Before the faults a guest is moved live, backed up, reverted, pivoted, edited or
 copied, or its node is drained; memory is tight. After each round the judges
 read the whole history. With --proxmox a week of its habits comes first (week.py), and the rounds
-draw those habits too.
+draw those habits too. --ceph adds a Ceph in the nodes, its faults, a container and disarming.
 
 Some faults are mended after seconds; the others stay until the cluster has recovered the guests, or
 must have raised its alert. The torture does what a person would have to do: it releases a held
@@ -14,7 +14,6 @@ node, boots a node, and starts a daemon that systemd would start.
 from __future__ import annotations
 
 import argparse
-import itertools
 import pickle
 import random
 import signal
@@ -24,15 +23,28 @@ from collections import Counter
 from collections.abc import Iterator
 from pathlib import Path
 
+import torture_ceph
 import week
 from check import Failed, eventually, expect, verdicts
-from guests import expect_no_twins, hosts, ticks
+from guests import hosts
 from laboratory import Lab
 from plan import Plan
 from power import BINARIES
 from shell import LabError
-from ticker import Tick, last_tick, last_ticks, lost_writes
-from torture_blows import BLOWS, Blow, Hits, mend, note_ended, strike, unless_off, wake_guests
+from ticker import Tick, last_ticks, lost_writes, twins
+from torture_blows import (
+    BLOWS,
+    Blow,
+    Hits,
+    arm,
+    disarm,
+    mend,
+    note_ended,
+    strike,
+    switch_off_blocked_nodes,
+    unless_off,
+    wake_guests,
+)
 from torture_bounds import CHECKING_TAKES, PRECISION, alert_bound
 from torture_chores import LibvirtChores, ProxmoxChores
 from torture_circumstances import Circumstances
@@ -42,8 +54,9 @@ from torture_history import NO_STORAGE, Kind
 from torture_judges import judge
 from torture_observer import Observer
 from torture_remedies import is_uplink_move_due
+from torture_report import Downtime
 from torture_runs import cause
-from torture_stage import guests_on_share, start_guests
+from torture_stage import guests_on_ceph, guests_on_share, start_guests
 from week_lab import set_up_week
 
 NAME = "torture"
@@ -51,11 +64,12 @@ RECOVERED_BOUND = 180.0
 #: From a hold until the person whom the torture plays types `inquest release`.
 PERSON_TAKES = 10.0
 #: These faults leave the host alive, and have timeouts of their own.
-OF_SERVICES = (*NO_STORAGE, Kind.NO_UPLINK, Kind.GUEST_HUNG, Kind.QEMU_STOPPED)
+OF_SERVICES = (*NO_STORAGE, Kind.NO_CEPH, Kind.NO_UPLINK, Kind.GUEST_HUNG, Kind.QEMU_STOPPED)
 
 
 def well(lab: Lab, guests: list[str], observer: Observer) -> bool:
     """Does everybody hear everybody, and each guest run on one node and tick?"""
+    switch_off_blocked_nodes(lab, observer)
     nodes = lab.record().nodes
     off = [node for node, entry in nodes.items() if not entry.running()]
     for node in off:
@@ -64,8 +78,17 @@ def well(lab: Lab, guests: list[str], observer: Observer) -> bool:
     if off:
         return False
     wake_guests(lab, observer)
+    arm(lab, observer)
     heard = all(word == "alive" for node in nodes for word in verdicts(lab, node).values())
-    return heard and all(len(hosts(lab, guest)) == 1 and ticks(lab, guest) for guest in guests)
+    if not heard:
+        return False
+    if observer.history.on_ceph:
+        for node in nodes:
+            torture_ceph.start_missing_daemons(lab, node)
+        if observer.standing_cuts() or not torture_ceph.is_whole(lab):
+            time.sleep(1)
+            return False
+    return all(len(hosts(lab, guest)) == 1 and observer.ticks(guest) for guest in guests)
 
 
 def recovered(lab: Lab, observer: Observer) -> None:
@@ -86,7 +109,7 @@ def recovered(lab: Lab, observer: Observer) -> None:
         look,
         "every node is heard, and every guest runs",
         RECOVERED_BOUND,
-        lambda: (trouble, {g: (hosts(lab, g), last_tick(lab.name, g)) for g in guests}),
+        lambda: (trouble, {g: observer.history.looks[g][-1] for g in guests}),
     )
 
 
@@ -94,8 +117,9 @@ class Dealer:
     """Draws the faults. A round's first one comes from a shuffled deck, so that a short run meets
     each; a second one can be any."""
 
-    def __init__(self, chance: random.Random, focus: list[str]) -> None:
+    def __init__(self, chance: random.Random, groups: list[str], focus: list[str]) -> None:
         self.chance = chance
+        self._all = [blow for name in groups for blow in BLOWS[name]]
         self.drawn: Counter[str] = Counter()
         self._deck = self._shuffled([blow for name in focus for blow in BLOWS[name]])
 
@@ -106,7 +130,7 @@ class Dealer:
     def draw(self) -> list[Blow]:
         """A chore without a fault must not cost a boot either."""
         count = self.chance.choice((0, 1, 1, 1, 2, 2))
-        second = self.chance.choice([*itertools.chain(*BLOWS.values())])
+        second = self.chance.choice(self._all)
         return [next(self._deck), second][:count] if count else []
 
     def subjects(self, lab: Lab, blow: Blow, guest: str) -> list[str]:
@@ -120,14 +144,19 @@ class Dealer:
         if blow.hits is Hits.GUEST:
             return [choice((guest, choice(plan.guest_names())))]
         # An idle node would hardly notice these.
-        if blow.kind in OF_SERVICES:
+        if blow in BLOWS["ceph"]:
+            nodes = hosts(lab, choice(guests_on_ceph(plan))) or nodes
+        elif blow.kind in OF_SERVICES:
             users = guests_on_share(plan) if blow.kind in NO_STORAGE else plan.guest_names()
             nodes = hosts(lab, choice(users)) or nodes
         return [choice((choice(hosts(lab, guest) or nodes), choice(nodes)))]
 
 
 def strike_all(lab: Lab, dealer: Dealer, blows: list[Blow], guest: str, observer: Observer) -> None:
-    """The faults overlap."""
+    """The faults overlap. With Ceph the cluster is sometimes disarmed, before or after them."""
+    disarms = dealer.chance.choice(("before", "after", *6 * [""])) if lab.record().plan.ceph else ""
+    if disarms == "before":
+        disarm(lab, observer)
     for blow in blows:
         # A guest that has never passed its check is not restarted.
         if blow.kind is Kind.GUEST_HUNG and blow is blows[0]:
@@ -139,20 +168,24 @@ def strike_all(lab: Lab, dealer: Dealer, blows: list[Blow], guest: str, observer
         dealer.drawn[f"{'each node' if is_everywhere else blow.hits.name.lower()} {blow.name}"] += 1
         strike(lab, blow, subjects, observer)
         time.sleep(dealer.chance.uniform(0, 8))
-        expect_no_twins(lab)
+    if disarms == "after":
+        disarm(lab, observer)
+    dealer.drawn.update([f"disarming {disarms} them"] if disarms else [])
 
 
 def is_cluster_at_work(lab: Lab, observer: Observer) -> bool:
     """A guest is down or has to migrate. Under a fault of a service, a guest for which the manual
-    has no remedy does not count: its finding is due long before its alert."""
+    has no remedy does not count: its finding is due long before its alert. Nor does it with Ceph,
+    where the watchdog delays the alert by minutes."""
     truth, now = Circumstances(observer.snapshot()), observer.now()
     is_of_service = any(f.kind in OF_SERVICES and f.end > now for f in truth.faults)
     for guest in truth.history.looks:
         claim = truth.ledger_claim(guest, now)
         owner = claim.owner if claim else ""
         why = cause(truth, guest, owner, now)
-        is_left_alone = is_of_service and why and not truth.is_rightly_held(owner, now)
-        if is_uplink_move_due(truth, guest, now) or not (is_left_alone or ticks(lab, guest)):
+        will_pass = why in (None, Downtime.CEPH_SETTLES) or truth.is_rightly_held(owner, now)
+        is_left_alone = not will_pass and (is_of_service or truth.history.on_ceph)
+        if is_uplink_move_due(truth, guest, now) or not (is_left_alone or observer.ticks(guest)):
             return True
     return False
 
@@ -165,7 +198,6 @@ def await_power_on(lab: Lab, observer: Observer) -> None:
         while due and observer.now() < due + PRECISION:
             if any(at > loss.time and n == loss.node for at, n in observer.snapshot().boots):
                 break
-            expect_no_twins(lab)
             time.sleep(1)
 
 
@@ -180,7 +212,6 @@ def leave_unrepaired(lab: Lab, seconds: float, observer: Observer) -> None:
         if observer.now() - begun > seconds and not is_cluster_at_work(lab, observer):
             return
         release_held_nodes(lab, held_since, observer)
-        expect_no_twins(lab)
         time.sleep(1)
 
 
@@ -210,10 +241,13 @@ def expect_bounded(growth: Growth) -> None:
     expect(not violations, "\n".join(violations))
 
 
-def expect_nothing_lost(lab: Lab, written: dict[str, list[Tick]]) -> None:
-    """`written` keeps the ticks that were seen, since later ones overwrite them."""
+def expect_whole_disks(lab: Lab, written: dict[str, list[Tick]], observer: Observer) -> None:
+    """`written` keeps the ticks that were seen, since later ones overwrite them. The note of a
+    second writer stays."""
     for guest, seen in written.items():
-        seen += set(last_ticks(lab.name, guest)) - set(seen)
+        expect(not twins(lab.name, guest), f"{guest} ran twice: {twins(lab.name, guest)}")
+        acknowledged = [*observer.acknowledged.get(guest, {}).values()]
+        seen += {*acknowledged, *last_ticks(lab.name, guest)} - {*seen}
         lost = lost_writes(seen)
         expect(not lost, f"{guest} has lost writes: {lost}")
 
@@ -229,6 +263,7 @@ def torture(lab: Lab, minutes: float, dealer: Dealer, observer: Observer) -> int
     rounds = 0
     chores = (ProxmoxChores if lab.record().plan.proxmox else LibvirtChores)(lab, chance, observer)
     written: dict[str, list[Tick]] = {guest: [] for guest in guests}
+    always_readable = {g: seen for g, seen in written.items() if g not in observer.history.on_ceph}
     while observer.now() < 60 * minutes:
         rounds += 1
         begun = observer.now()
@@ -239,15 +274,15 @@ def torture(lab: Lab, minutes: float, dealer: Dealer, observer: Observer) -> int
             strike_all(lab, dealer, blows, guest, observer)
             if stay := chance.choice(service_stays if blows[0].kind in OF_SERVICES else stays):
                 leave_unrepaired(lab, stay, observer)
-        expect_nothing_lost(lab, written)
+        expect_whole_disks(lab, always_readable, observer)
         print(f"; mended at {observer.now():.0f} s", end=" ", flush=True)
         mend(lab, observer)
         await_power_on(lab, observer)
         recovered(lab, observer)
         chores.finish_all()
         note_ended(observer, *Kind)
-        expect_no_twins(lab)
-        expect_nothing_lost(lab, written)
+        expect_whole_disks(lab, written, observer)
+        observer.history.ceph_whole.append(observer.now())
         expect_no_violation(observer)
         print(f"-> all is well after {observer.now() - begun:.0f} s", flush=True)
     return rounds
@@ -256,28 +291,34 @@ def torture(lab: Lab, minutes: float, dealer: Dealer, observer: Observer) -> int
 def parse_arguments() -> argparse.Namespace:
     parser = argparse.ArgumentParser(prog="./dev torture", description=__doc__)
     parser.add_argument("--minutes", type=float, default=30, metavar="M", help="how long (30)")
-    parser.add_argument("--nodes", type=int, default=5, metavar="N", help="nodes (5)")
+    parser.add_argument("--nodes", type=int, metavar="N", help="nodes (5; with --ceph 3)")
     parser.add_argument("--vms", type=int, default=4, metavar="N", help="guests (4)")
     parser.add_argument("--seed", type=int, default=int(time.time()), help="the same faults again")
     parser.add_argument("--bin", default="", metavar="DIR", help="binaries (default build/bin)")
     parser.add_argument("--keep", action="store_true", help="leave a lab that has failed")
     parser.add_argument("--proxmox", action="store_true", help="on the stand-in for Proxmox VE")
-    parser.add_argument(
-        "--focus", nargs="+", choices=BLOWS, default=[*BLOWS], help="each round's first fault"
-    )
+    parser.add_argument("--ceph", action="store_true", help="with a real Ceph in the nodes")
+    parser.add_argument("--focus", nargs="+", choices=BLOWS, help="each round's first fault")
     parser.add_argument(
         "--days", nargs="*", choices=week.DAYS, default=week.DAYS, help="of the week of --proxmox"
     )
     parser.add_argument("--name", default="", help="of the lab, for several runs at once")
     parser.add_argument("--history", type=Path, metavar="FILE", help="keep it there, as a pickle")
-    return parser.parse_args()
+    args = parser.parse_args()
+    args.nodes = args.nodes or (3 if args.ceph else 5)
+    if args.ceph and (not args.proxmox or args.vms < 3):
+        parser.error("--ceph needs --proxmox, and three guests or more")
+    if "ceph" in (args.focus or ()) and not args.ceph:
+        parser.error("--focus ceph needs --ceph")
+    return args
 
 
 def main() -> int:
     args = parse_arguments()
     signal.signal(signal.SIGTERM, lambda *_: sys.exit(143))
     lab = Lab(args.name or (f"{NAME}pve" if args.proxmox else NAME))
-    dealer = Dealer(random.Random(args.seed), args.focus)
+    groups = [name for name in BLOWS if args.ceph or name != "ceph"]
+    dealer = Dealer(random.Random(args.seed), groups, args.focus or groups)
     keep = False
     try:
         if args.proxmox and args.days:
@@ -290,6 +331,7 @@ def main() -> int:
         expect(library.exists(), f"{library} is missing: run './dev build'")
         shape = {"nodes": args.nodes, "vms": args.vms, "proxmox": args.proxmox}
         shape |= {"live_moves": not args.proxmox, "nas": True}
+        shape |= {"ceph": "nodes", "watchdog": "mux"} if args.ceph else {}
         lab.up(Plan(**shape, members="ledger", binaries=args.bin))
         print(f"seed {args.seed}: {args.nodes} nodes, {args.vms} guests, {args.minutes:g} minutes")
         start_guests(lab)

@@ -17,13 +17,16 @@ import guarding
 import hypervisor
 import power
 import proxmox
+import torture_ceph
 from check import eventually
-from guests import hosts, ticks
+from guests import hosts
 from laboratory import Lab
 from service_lab import fail_reads, mend_reads, on_switch
 from shell import LabError
-from torture_history import NO_STORAGE, By, Fault, Kind, PowerLoss
-from torture_observer import Observer, qemu_ids
+from torture_circumstances import Circumstances
+from torture_history import CLUSTER, NO_STORAGE, By, Fault, Kind, PowerLoss
+from torture_observer import Observer, process_ids
+from torture_stage import containers
 
 # The guest sleeps until its timer's interrupt, which the mask of the first controller holds back.
 MASK_INTERRUPTS = "o /b 0x21 0xff"
@@ -46,6 +49,7 @@ class Blow:
     kind: Kind
     begin: Callable[[Lab, str], object]
     hits: Hits = Hits.NODE
+    takes_bmc: bool = False
 
 
 def killed(program: str, sign: int = signal.SIGKILL) -> Callable[[Lab, str], None]:
@@ -55,8 +59,8 @@ def killed(program: str, sign: int = signal.SIGKILL) -> Callable[[Lab, str], Non
 
         victims = running()
         hypervisor.send(lab.record(), node, program, sign)
-        # `mend` would take a dying daemon for a live one. A stopped libvirtd reaps no guest.
-        if sign == signal.SIGKILL and program != hypervisor.QEMU:
+        # `mend` would take a dying daemon for a live one.
+        if sign == signal.SIGKILL:
             eventually(lambda: not victims & running(), f"{program} has ended")
 
     return begin
@@ -89,17 +93,31 @@ def tell_monitor(lab: Lab, guest: str, command: str) -> None:
             lab.run(node, *argv, text=command, timeout=MONITOR_LIMIT)
 
 
-def hang_guest(lab: Lab, guest: str) -> None:
-    tell_monitor(lab, guest, MASK_INTERRUPTS)
-
-
-def stop_qemu(lab: Lab, guest: str) -> None:
+def signal_guest(lab: Lab, guest: str, sign: int) -> None:
     for node in hosts(lab, guest):
-        for pid in qemu_ids(lab.record(), node, guest):
+        for pid in process_ids(lab.record(), node, guest):
             with contextlib.suppress(ProcessLookupError):
-                os.kill(pid, signal.SIGSTOP)
+                os.kill(pid, sign)
 
 
+def hang_guest(lab: Lab, guest: str) -> None:
+    if guest in containers(lab.record().plan):
+        signal_guest(lab, guest, signal.SIGSTOP)
+    else:
+        tell_monitor(lab, guest, MASK_INTERRUPTS)
+
+
+def kill_guests(lab: Lab, node: str) -> None:
+    for program in (hypervisor.QEMU, proxmox.CONTAINER_INIT):
+        hypervisor.send(lab.record(), node, program, signal.SIGKILL)
+
+
+def cut_off(lab: Lab, node: str) -> None:
+    lab.cut(node, "lan-*")
+
+
+stop_qemu = partial(signal_guest, sign=signal.SIGSTOP)
+cut_ceph = partial(torture_ceph.set_rules, rules=torture_ceph.CUT)
 hang_share = killed("bindfs", signal.SIGSTOP)
 refuse_share = partial(fail_reads, error="ESTALE")
 break_share = partial(fail_reads, error="EIO")
@@ -111,7 +129,7 @@ BLOWS = {
         Blow("stands still", Kind.PAUSED, Lab.pause),
     ),
     "network": (
-        Blow("is cut off", Kind.UNHEARD, lambda lab, node: lab.cut(node, "lan-*")),
+        Blow("is cut off", Kind.UNHEARD, cut_off),
         Blow("is deaf", Kind.DEAF, lambda lab, node: lab.cut(node, "lan-*", "in")),
         Blow("is mute", Kind.UNHEARD, lambda lab, node: lab.cut(node, "lan-*", "out")),
         Blow("loses half of what it sends", Kind.LOSSY, lose_half),
@@ -125,7 +143,7 @@ BLOWS = {
         Blow("loses its inquest-guardd", Kind.NO_GUARD, killed("inquest-guardd")),
         Blow("loses its libvirtd or pmxcfs", Kind.NO_HYPERVISOR, hypervisor_gets(signal.SIGKILL)),
         Blow("has a hung libvirtd or pmxcfs", Kind.NO_HYPERVISOR, hypervisor_gets(signal.SIGSTOP)),
-        Blow("loses its guests", Kind.GUESTS_KILLED, killed(hypervisor.QEMU)),
+        Blow("loses its guests", Kind.GUESTS_KILLED, kill_guests),
     ),
     "storage": (
         Blow("is refused by its storage", Kind.STORAGE_FAILS, refuse_share),
@@ -142,7 +160,32 @@ BLOWS = {
         Blow("hangs", Kind.GUEST_HUNG, hang_guest, Hits.GUEST),
         Blow("has a QEMU that stands still", Kind.QEMU_STOPPED, stop_qemu, Hits.GUEST),
     ),
+    "ceph": (
+        *3 * [Blow("loses Ceph", Kind.NO_CEPH, cut_ceph)],
+        Blow("loses Ceph", Kind.NO_CEPH, cut_ceph, Hits.ALL_NODES),
+        Blow("loses power, with its BMC", Kind.OFF, Lab.kill, takes_bmc=True),
+        Blow("is cut off, with its BMC", Kind.UNHEARD, cut_off, takes_bmc=True),
+        Blow("stands still, with its BMC", Kind.PAUSED, Lab.pause, takes_bmc=True),
+    ),
 }
+
+
+def disarm(lab: Lab, observer: Observer) -> None:
+    """A command that fails may still have been committed."""
+    quorum = Circumstances(observer.snapshot()).quorum(observer.now())
+    for node in quorum[:1]:
+        span = Fault(Kind.DISARMED, CLUSTER, observer.now())
+        observer.history.faults.append(span)
+        print(f"; disarmed at {span.begin:.0f} s", end="", flush=True)
+        with unless_off(lab, node):
+            if lab.run(node, "inquest", "disarm").code == 0:
+                span.victims = tuple(quorum)
+
+
+def arm(lab: Lab, observer: Observer) -> None:
+    if any(f.kind is Kind.DISARMED and f.end == math.inf for f in observer.history.faults):
+        lab.must("n1", "inquest", "arm", "--anyway")
+        note_ended(observer, Kind.DISARMED)
 
 
 def strike(lab: Lab, blow: Blow, subjects: list[str], observer: Observer) -> None:
@@ -154,9 +197,12 @@ def strike(lab: Lab, blow: Blow, subjects: list[str], observer: Observer) -> Non
         entry = lab.record().nodes.get(subject)
         is_idle = entry and (entry.paused or not entry.running())
         # A storage or a switch port fails also for a node that does not notice it now.
-        if is_idle and blow.kind is not Kind.NO_UPLINK:
+        if is_idle and blow.kind not in (Kind.NO_UPLINK, Kind.NO_CEPH):
             if blow.kind not in NO_STORAGE or not (entry and entry.running()):
                 continue
+        if blow.takes_bmc:
+            observer.history.faults.append(Fault(Kind.NO_BMC, subject, begin))
+            guarding.bmc_is_gone(lab.name, subject).touch()
         fault = Fault(blow.kind, subject, begin)
         if blow.kind is Kind.GUESTS_KILLED:
             copies = hypervisor.copies(lab.record())
@@ -174,15 +220,16 @@ def strike(lab: Lab, blow: Blow, subjects: list[str], observer: Observer) -> Non
 def strike_guest(lab: Lab, blow: Blow, guest: str, observer: Observer) -> None:
     """A monitor command may be refused, so the fault counts only if it has ended the ticks. It
     begins with the last of them."""
-    if not ticks(lab, guest):
+    if not observer.ticks(guest):
         return
     asked = observer.now()
     blow.begin(lab, guest)
     time.sleep(0.3)
-    if not ticks(lab, guest):
+    if not observer.ticks(guest):
         looks = observer.history.looks_between(guest, asked, math.inf)
         last = next(look for look in looks if look.count == looks[-1].count)
-        observer.history.faults.append(Fault(blow.kind, guest, last.time))
+        kind = Kind.GUEST_HUNG if guest in observer.history.containers else blow.kind
+        observer.history.faults.append(Fault(kind, guest, last.time))
 
 
 def note_ended(observer: Observer, *kinds: Kind) -> None:
@@ -213,7 +260,8 @@ def mend(lab: Lab, observer: Observer) -> None:
                 lab.resume(node)
             if lab.record().nodes[node].running():
                 start_all(lab, node)
-    note_ended(observer, *{*Kind} - {Kind.GUEST_HUNG, Kind.MOVE, Kind.DISK_WORK, Kind.MAINTENANCE})
+    of_chores = {Kind.MOVE, Kind.DISK_WORK, Kind.MAINTENANCE}
+    note_ended(observer, *{*Kind} - of_chores - {Kind.GUEST_HUNG, Kind.BLOCKLISTED, Kind.DISARMED})
 
 
 def mend_services(lab: Lab, observer: Observer) -> None:
@@ -221,9 +269,13 @@ def mend_services(lab: Lab, observer: Observer) -> None:
     record = lab.record()
     on_switch(lab, *(f"link set to-{node} up" for node in record.nodes))
     note_ended(observer, Kind.NO_UPLINK)
+    for node in record.nodes if record.plan.ceph else ():
+        torture_ceph.set_rules(lab, node, torture_ceph.MENDED)
+        guarding.bmc_is_gone(lab.name, node).unlink(missing_ok=True)
+    note_ended(observer, Kind.NO_CEPH, Kind.NO_BMC)
     stopped = [
         pid
-        for program in ("bindfs", hypervisor.QEMU)
+        for program in ("bindfs", hypervisor.QEMU, proxmox.CONTAINER_INIT)
         for node in record.nodes
         for pid in power.program_ids(record, node, program)
     ]
@@ -240,10 +292,22 @@ def wake_guests(lab: Lab, observer: Observer) -> None:
     """Needs the hypervisor, and may have to wait for a migration: call it until the guests tick."""
     for fault in observer.history.faults:
         if fault.kind is Kind.GUEST_HUNG and fault.end == math.inf:
-            if not ticks(lab, fault.subject):
+            if not observer.ticks(fault.subject):
                 tell_monitor(lab, fault.subject, UNMASK_INTERRUPTS)
-            if ticks(lab, fault.subject):
+            if observer.ticks(fault.subject):
                 fault.end = observer.now()
+
+
+def switch_off_blocked_nodes(lab: Lab, observer: Observer) -> None:
+    """Only its next boot takes a node off Ceph's blocklist. One that has booted since its fault
+    must do that without help."""
+    truth, now = Circumstances(observer.snapshot()), observer.now()
+    for cut in observer.standing_cuts():
+        node, since = cut.subject, max(truth.history.ceph_whole, default=0.0)
+        if not any(fault.kind is Kind.OFF for fault in truth.between([node], since, now)):
+            observer.history.power_losses.append(PowerLoss(now, node, By.TORTURE))
+            with unless_off(lab, node):
+                lab.kill(node)
 
 
 def start_all(lab: Lab, node: str) -> None:

@@ -30,13 +30,19 @@ PROBING_TAKES = 4.0
 #: A passed health check is repeated after 5 s, and a failed one after 2 s.
 CHECKING_TAKES = 7.0
 SCREENSHOT_TAKES = 5.0
+#: At its default timers Ceph elects for 15 s, misses an OSD after 26 s, and awaits its read lease
+#: for 16 s. A client leaves a dead monitor within 40 s, and a dead client's watch lasts up to 60 s.
+CEPH_SETTLES = 60.0
+CEPH_READ_LEASE = 16.0
+#: A container that Proxmox's Migrate has stopped in vain starts on its source after this time.
+CONTAINER_RETURNS = 30.0
 # The rest is from docs/guides/service.md.
 UPLINK_TIMEOUT = 5.0
+UPLINK_RESTART_AFTER = 30.0
 QEMU_SILENT_AFTER = 15.0
 MOVES_MAX = 3
 MOVE_WINDOW = 3600.0
 MOVE_PAUSE = 30.0
-STORAGE_FENCE_PAUSE = 600.0
 POWER_ON_PAUSE = 15.0
 # Storage may need time to reconnect after a network outage of at least this length.
 OUTAGE_MIN = 5.0
@@ -46,6 +52,7 @@ SWITCH_REBOOT_MIN = 10.0
 
 
 def alert_bound(settings: Settings) -> float:
-    """The manual's bound for one fence device, and the time in which a node learns of an outage."""
+    """The manual's bound for all fence levels, and the time in which a node learns of an outage."""
     detection = settings.condemn_after + max(settings.boot_grace, settings.lease + ANSWERING_TAKES)
-    return detection + settings.device_timeout + ANSWERING_TAKES + 60 + MAY_LAG + PRECISION
+    fencing = max(settings.device_timeout + settings.cut_timeout, settings.self_wait)
+    return detection + fencing + ANSWERING_TAKES + 60 + MAY_LAG + PRECISION

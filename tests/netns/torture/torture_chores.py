@@ -42,10 +42,11 @@ class Chores:
         self.lab, self.chance, self.observer = lab, chance, observer
         self.nodes = observer.history.nodes
         self.memory_mib = dict.fromkeys(observer.history.looks, SMALLEST_MIB)
+        self.containers = observer.history.containers
         self.drained = ""
         self.is_slow = False
 
-    def own_chores(self) -> list[Chore]:
+    def own_chores(self, guest: str) -> list[Chore]:
         raise NotImplementedError
 
     def name(self, guest: str) -> str:
@@ -58,7 +59,7 @@ class Chores:
 
     def do_one(self, guest: str) -> str:
         moves: list[Chore] = [self.move, self.move, self.cancel, self.drain]
-        return self.chance.choice(self.chance.choice((moves, self.own_chores())))(guest)
+        return self.chance.choice(self.chance.choice((moves, self.own_chores(guest))))(guest)
 
     def note(self, kind: Kind, subject: str) -> Fault:
         fault = Fault(kind, subject, self.observer.now())
@@ -85,7 +86,8 @@ class Chores:
         """A target that is full refuses it."""
         node, target = chores.host_of(self.lab, guest), self.other_node(guest)
         self.note(Kind.MOVE, guest).target = target
-        self.begin_migration(node, f"inquest vm move {self.name(guest)} {target}")
+        how = f"{'--restart' if guest in self.containers else '--live'} --timeout 5s"
+        self.begin_migration(node, f"inquest vm move {self.name(guest)} {target}", how)
         return f"{guest} moves from {node} to {target}"
 
     def cancel(self, guest: str) -> str:
@@ -143,7 +145,7 @@ def new_image(guest: str, kind: str) -> str:
 
 
 class LibvirtChores(Chores):
-    def own_chores(self) -> list[Chore]:
+    def own_chores(self, guest: str) -> list[Chore]:
         return [self.back_up, self.move_disk, self.edit, self.start_copy, self.revert, self.revert]
 
     def finish_all(self) -> None:
@@ -243,7 +245,9 @@ HABITS: list[tuple[Kind, Callable[..., None], list[str]]] = [
 
 
 class ProxmoxChores(Chores):
-    def own_chores(self) -> list[Chore]:
+    def own_chores(self, guest: str) -> list[Chore]:
+        if guest in self.containers:
+            return [self.migrate, self.draw_habit]
         return [self.edit, self.start_copy, self.migrate, self.migrate, *4 * [self.draw_habit]]
 
     def name(self, guest: str) -> str:
@@ -251,14 +255,16 @@ class ProxmoxChores(Chores):
 
     def play(self, guest: str, kind: Kind, habit: Callable[..., None], *arguments: object) -> str:
         """The judge of the week watches all guests meanwhile."""
-        habits = Habits(LabDriver(self.lab, [self.name(one) for one in self.memory_mib], []))
+        vms = [self.name(one) for one in self.memory_mib if one not in self.containers]
+        habits = Habits(LabDriver(self.lab, vms, [*map(self.name, self.containers)]))
         span = self.note(kind, guest)
         habit(habits, self.name(guest), *arguments)
         span.end = self.observer.now()
         return " ".join([f"{guest}:", habit.__name__.replace("_", " "), *map(str, arguments)])
 
     def draw_habit(self, guest: str) -> str:
-        kind, habit, arguments = self.chance.choice(HABITS)
+        lacking = (Habits.hibernate, Habits.pause_and_resume) if guest in self.containers else ()
+        kind, habit, arguments = self.chance.choice([h for h in HABITS if h[1] not in lacking])
         return self.play(guest, kind, habit, *arguments)
 
     def edit(self, guest: str) -> str:
@@ -269,7 +275,8 @@ class ProxmoxChores(Chores):
         """Proxmox's own Migrate, which the faults interrupt."""
         node, target = chores.host_of(self.lab, guest), self.other_node(guest)
         self.note(Kind.MOVE, guest).target = target
-        self.begin_migration(node, f"qm migrate {self.name(guest)} {target}", "--online 1")
+        tool, how = ("pct", "--restart 1") if guest in self.containers else ("qm", "--online 1")
+        self.begin_migration(node, f"{tool} migrate {self.name(guest)} {target}", how)
         return f"{guest}: Migrate from {node} to {target}"
 
     def start_copy(self, guest: str) -> str:
@@ -280,5 +287,6 @@ class ProxmoxChores(Chores):
         return f"{guest} is started on {node}"
 
     def is_settled(self, guest: str, vm: dict[str, Any]) -> bool:
-        file = self.lab.run(vm["owner"], "cat", f"/etc/pve/qemu-server/{vm['name']}.conf")
+        folder = "lxc" if guest in self.containers else "qemu-server"
+        file = self.lab.run(vm["owner"], "cat", f"/etc/pve/{folder}/{vm['name']}.conf")
         return file.code == 0 and "lock:" not in file.out and not vm["findings"]

@@ -5,10 +5,12 @@ from __future__ import annotations
 import bisect
 import itertools
 import math
-from collections.abc import Callable, Iterable
+from collections.abc import Callable, Iterable, Iterator
 from dataclasses import replace
 
+from torture_bounds import CEPH_SETTLES, ORDER_TAKES, RETRANSMISSION_MAX
 from torture_history import (
+    CLUSTER,
     ENDED_BY_NEXT_BOOT,
     NO_STORAGE,
     Answer,
@@ -34,6 +36,19 @@ class Circumstances:
             {(fault.kind, fault.subject) for fault in self.faults if fault.begin <= at < fault.end}
             for at in self._edges
         ]
+        self._ceph_pauses = [*self._find_ceph_pauses()] if history.on_ceph else []
+
+    def _find_ceph_pauses(self) -> Iterator[tuple[float, float]]:
+        """Each change of its members stalls Ceph. After a return TCP may wait as long again as the
+        outage has lasted."""
+        nodes, left = self.history.nodes, 0.0
+        for before, at in itertools.pairwise(self._edges[:-1]):
+            old, new = ({*self.ceph_members(time)} for time in (before, at))
+            left = at if len(old) == len(nodes) else left
+            if old != new:
+                backoff = min(at - left, RETRANSMISSION_MAX) if new - old else 0.0
+                whole = (time for time in self.history.ceph_whole if time > at)
+                yield at, min([at + CEPH_SETTLES + backoff, *whole])
 
     def _time_off(self, loss: PowerLoss) -> Fault:
         boots = (at for at, node in self.history.boots if node == loss.node and at > loss.time)
@@ -94,8 +109,46 @@ class Circumstances:
         others = [one for one in self.history.looks if one != guest]
         return sum(node in self.copies(one, time) for one in others) >= self.history.places
 
+    def ceph_members(self, time: float) -> list[str]:
+        """Empty while Ceph serves nobody: each write needs two of its three copies, and waits for
+        an OSD that loses packets."""
+        nodes = self.history.nodes
+        if self.has(self.history.switches[0], time, Kind.SWITCH_DEAD):
+            return []
+        away = (Kind.NO_CEPH, Kind.BLOCKLISTED)
+        members = [n for n in nodes if self.is_connected(n, time) and not self.has(n, time, *away)]
+        is_slow = any(self.has(node, time, Kind.LOSSY) for node in members)
+        return members if len(members) >= len(nodes) - 1 and not is_slow else []
+
+    def awaits_ceph(self, guest: str, time: float) -> bool:
+        return guest in self.history.on_ceph and any(a <= time < b for a, b in self._ceph_pauses)
+
     def lacks_disk(self, node: str, guest: str, time: float) -> bool:
+        if guest in self.history.on_ceph:
+            return node not in self.ceph_members(time)
         return self.has(node, time, *NO_STORAGE) and self.history.look_at(guest, time).uses_share
+
+    def may_lack_disk(self, node: str, guest: str, time: float) -> bool:
+        return self.lacks_disk(node, guest, time) or self.awaits_ceph(guest, time)
+
+    def is_disarmed_for(self, node: str, time: float) -> bool:
+        """The node knows of it, and the orders from before have ended."""
+        spans = self.between([CLUSTER], time, time)
+        return any(node in one.victims and one.begin + ORDER_TAKES <= time for one in spans)
+
+    def recent_fences(self, time: float) -> int:
+        """How many living nodes have lost their power or Ceph within `fence.window`."""
+        ends = [(one.time, one.node) for one in self.history.power_losses if one.by is By.FENCE]
+        ends += [
+            (cut.begin, cut.subject)
+            for cut in self.faults
+            if cut.kind is Kind.BLOCKLISTED and not self.is_seen_off(cut.subject, cut.begin)
+        ]
+        window = self.history.settings.fence_window
+        return len({node for at, node in ends if 0 <= time - at <= window})
+
+    def is_seen_off(self, node: str, time: float) -> bool:
+        return self.has(node, time, Kind.OFF) and not self.has(node, time, Kind.NO_BMC)
 
     def fits(self, guest: str, node: str, time: float) -> bool:
         is_closed = self.has(node, time, Kind.MAINTENANCE) or self.is_full(node, guest, time)
@@ -107,7 +160,7 @@ class Circumstances:
 
     def can_start_guests(self, node: str, time: float) -> bool:
         """Proxmox VE also needs corosync's quorum."""
-        if self.has(node, time, Kind.NO_GUARD, Kind.NO_HYPERVISOR):
+        if self.has(node, time, Kind.NO_GUARD, Kind.NO_HYPERVISOR, Kind.BLOCKLISTED):
             return False
         switch, nodes = self.history.corosync_switch, self.history.nodes
         if not switch:
@@ -146,16 +199,12 @@ class Circumstances:
         """The cluster shows a hold, and one of the manual's conditions is true. Nodes that the
         power strip sees off do not count."""
         answer, settings = self.last_answer(time), self.history.settings
-        if not answer or node not in answer.held or self.has(node, time, Kind.OFF):
+        if not answer or node not in answer.held or self.is_seen_off(node, time):
             return False
-        fenced = [
-            loss
-            for loss in self.history.power_losses
-            if loss.by is By.FENCE and 0 <= time - loss.time <= settings.fence_window
-        ]
         missing = [
             one
             for one in self.history.nodes
-            if not self.is_connected(one, time) and not self.has(one, time, Kind.OFF)
+            if not self.is_connected(one, time) and not self.is_seen_off(one, time)
         ]
-        return len(fenced) >= settings.fence_limit or len(missing) > settings.fence_limit
+        limit = settings.fence_limit
+        return self.recent_fences(time) >= limit or len(missing) > limit

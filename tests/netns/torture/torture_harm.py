@@ -3,16 +3,25 @@
 from __future__ import annotations
 
 from torture_bounds import (
+    CEPH_SETTLES,
+    MAY_LAG,
     MEMORY_AWAITED,
     ORDER_TAKES,
     PRECISION,
     STARTING_TAKES,
     STEP,
     TARGET_AWAITED,
+    UPLINK_RESTART_AFTER,
 )
 from torture_circumstances import Circumstances
-from torture_history import By, Gap, Kind, PowerLoss
-from torture_remedies import health_restarts, lost_storage_alone
+from torture_history import By, Fault, Gap, Kind, PowerLoss
+from torture_remedies import (
+    can_migrate,
+    health_restarts,
+    hung_guests,
+    is_needed,
+    lost_storage_alone,
+)
 from torture_report import Reason, Report
 
 
@@ -21,11 +30,16 @@ def judge_boots(truth: Circumstances, gap: Gap, report: Report) -> None:
     if not gap.after or gap.after.boot == gap.before.boot:
         return
     boots = gap.after.boot - gap.before.boot
-    hosts = [gap.host, *targets_reached(truth, gap)] if boots == 1 else truth.history.nodes
+    unseen = hosts_during(truth, gap) if boots > 1 else []
+    hosts = [*dict.fromkeys([gap.host, *targets_reached(truth, gap), *unseen])]
     reasons = [reason for host in hosts for reason in reasons_to_end(truth, host, gap)]
     reasons += [Reason.UNHEALTHY for _ in health_restarts(truth, gap.guest, gap.begin, gap.end)]
     habits = truth.between([gap.guest], gap.end, gap.end)
     reasons += [Reason.BUTTONS for habit in habits if habit.kind is Kind.BUTTONS]
+    if gap.guest in truth.history.containers:
+        reasons += [Reason.REQUESTED for habit in habits if habit.kind is Kind.MOVE]
+    if not reasons and was_cut_off(truth, gap):
+        reasons = [Reason.UPLINK_LOST]
     if not reasons and any(was_given_up(truth, node, gap) for node in targets_reached(truth, gap)):
         reasons = [Reason.TARGET_UNFIT]
     has_waited = gap.end - gap.begin >= MEMORY_AWAITED
@@ -37,6 +51,29 @@ def judge_boots(truth: Circumstances, gap: Gap, report: Report) -> None:
             f"no-harm: {gap.guest} ended on {gap.host} at {gap.begin:.0f} s, and its boot "
             f"{gap.after.boot} has no reason"
         )
+
+
+def hosts_during(truth: Circumstances, gap: Gap) -> list[str]:
+    """The nodes that have had a copy of the guest."""
+    looks = truth.history.looks_between(gap.guest, gap.begin, gap.end)
+    kills = truth.between(truth.history.nodes, gap.begin, gap.end)
+    seen = [node for look in looks for node in look.copies]
+    return seen + [kill.subject for kill in kills if gap.guest in kill.victims]
+
+
+def was_cut_off(truth: Circumstances, gap: Gap) -> bool:
+    """The guest had long served nobody and could not migrate, and another node had the uplink."""
+
+    def is_so(time: float) -> bool:
+        lacking = [node for node in truth.history.nodes if truth.has(node, time, Kind.NO_UPLINK)]
+        return gap.host in lacking and lacking != truth.history.nodes
+
+    begin = gap.begin - ORDER_TAKES
+    return (
+        truth.lasted(is_so, UPLINK_RESTART_AFTER - PRECISION, begin, gap.begin)
+        and not can_migrate(truth, gap.guest, gap.host, begin)
+        and not truth.is_disarmed_for(gap.host, gap.begin)
+    )
 
 
 def was_given_up(truth: Circumstances, target: str, gap: Gap) -> bool:
@@ -54,17 +91,24 @@ def reasons_to_end(truth: Circumstances, host: str, gap: Gap) -> list[Reason]:
         for fault in truth.between([host], begin, end)
         if fault.kind is Kind.GUESTS_KILLED
     ]
-    uses_share = gap.before.uses_share
     # judge_power_loss() judges the fence or the reset itself. A healthy guest leaves a host live
     # before that is fenced for its storage.
     reasons += [
         Reason.HOST_LOST_POWER if loss.by is By.TORTURE else Reason.HOST_ENDED
         for loss in truth.history.power_losses
         if loss.node == host and begin <= loss.time <= end
-        if uses_share or not is_fenced_for_storage(truth, loss)
+        if not is_fenced_for_storage(truth, loss)
+        or gap.guest in hung_guests(truth, host, loss.time - ORDER_TAKES, loss.time - STEP)
     ]
     if reasons:
         return reasons
+    is_cut = any(fault.kind is Kind.BLOCKLISTED for fault in truth.between([host], begin, end))
+    if is_cut and gap.guest in truth.history.on_ceph:
+        return [Reason.HOST_ENDED]
+    looks = truth.history.looks_between(gap.guest, gap.begin, gap.end)
+    if truth.is_disarmed_for(host, next((one.time for one in looks if one.host != host), gap.end)):
+        return []
+    uses_share = gap.before.uses_share
     # The QEMU of a failed disk may have ended long after its last tick.
     if uses_share and lost_storage_alone(truth, host, Kind.STORAGE_FAILS, gap.begin, gap.end):
         return [Reason.STORAGE_FAILED]
@@ -122,17 +166,36 @@ def judge_power_loss(truth: Circumstances, loss: PowerLoss, report: Report) -> N
         )
 
 
-def reason_to_fence(truth: Circumstances, loss: PowerLoss) -> Reason | None:
-    begin, end = loss.time - ORDER_TAKES, loss.time - STEP
+def judge_cut(truth: Circumstances, cut: Fault, report: Report) -> None:
+    """The monitors may have to elect before they block a node."""
+    reason = reason_to_fence(truth, PowerLoss(cut.begin, cut.subject, By.FENCE), CEPH_SETTLES)
+    report.cuts[reason or Reason.NONE] += 1
+    if not reason:
+        report.violations.append(
+            f"no-harm: {cut.subject} was blocklisted at {cut.begin:.0f} s without a reason"
+        )
+
+
+def reason_to_fence(
+    truth: Circumstances, loss: PowerLoss, takes: float = ORDER_TAKES
+) -> Reason | None:
+    node, begin, end = loss.node, loss.time - takes, loss.time - STEP
+    if truth.is_disarmed_for(node, begin + ORDER_TAKES) and truth.is_disarmed_for(node, end):
+        return None
     # The order against a boot that was seen off may hit the next boot before that is heard.
-    if any(fault.kind is Kind.OFF for fault in truth.between([loss.node], begin, end)):
-        return Reason.HOST_LOST_POWER
-    if reason := reason_to_lose_lease(truth, loss.node, begin, end):
+    if any(fault.kind is Kind.OFF for fault in truth.between([node], begin, end)):
+        losses = (one for one in truth.history.power_losses if one.node == node and one.time <= end)
+        is_cut = max(losses, key=lambda one: one.time).by is By.TORTURE
+        return Reason.HOST_LOST_POWER if is_cut else Reason.HOST_ENDED
+    if reason := reason_to_lose_lease(truth, node, begin, end):
         return reason
-    has_hung = lost_storage_alone(truth, loss.node, Kind.STORAGE_HANGS, begin, end)
-    guests = guests_of(truth, loss.node, begin, end)
-    needs_it = any(truth.history.look_at(guest, end).uses_share for guest in guests)
-    return Reason.STORAGE_HUNG if has_hung and needs_it else None
+    # judge_cut() judges the first level of this fence.
+    if truth.has(node, begin, Kind.BLOCKLISTED):
+        return Reason.HOST_ENDED
+    if all(is_needed(truth, node, time) for time in (begin, end - MAY_LAG, end)):
+        return None
+    has_hung = hung_guests(truth, node, begin, end) & guests_of(truth, node, begin, end)
+    return Reason.STORAGE_HUNG if has_hung else None
 
 
 def is_fenced_for_storage(truth: Circumstances, loss: PowerLoss) -> bool:
@@ -157,7 +220,7 @@ def reason_to_reset(truth: Circumstances, loss: PowerLoss) -> Reason | None:
     feed_limit = history.settings.feed_limit - PRECISION
     if truth.lasted(lambda time: truth.has(node, time, Kind.PAUSED), feed_limit, begin, end):
         return Reason.HOST_STOOD_STILL
-    had_vm = guests_of(truth, node, begin, end)
+    had_vm = guests_of(truth, node, begin, end) and not truth.is_disarmed_for(node, end)
     return reason_to_lose_lease(truth, node, begin, end) if had_vm else None
 
 

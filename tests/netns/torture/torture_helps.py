@@ -5,8 +5,6 @@ from __future__ import annotations
 
 from torture_bounds import (
     MAY_LAG,
-    MIGRATION_TAKES,
-    MOVE_PAUSE,
     MOVE_WINDOW,
     MOVES_MAX,
     ORDER_TAKES,
@@ -17,24 +15,24 @@ from torture_bounds import (
 )
 from torture_circumstances import Circumstances
 from torture_harm import is_fenced_for_storage, reason_to_fence
-from torture_history import By, Kind, Migration, PowerLoss
-from torture_remedies import is_uplink_move_due, lost_storage_alone
+from torture_history import CLUSTER, By, Kind, Migration, PowerLoss
+from torture_remedies import hung_guests
 from torture_report import Reason, Report
 
 JUDGE = "acts-where-it-helps"
 
 
 def judge_migrations(truth: Circumstances, guest: str, report: Report) -> None:
-    automatic: list[tuple[Reason, float]] = []
+    automatic: list[float] = []
     for move in truth.history.migrations(guest):
         reason = reason_to_migrate(truth, move)
         report.migrations[reason] += 1
         fact = f"{guest} migrated from {move.source} to {move.target} at {move.end:.0f} s"
         if reason is Reason.NONE:
             report.violations.append(f"{JUDGE}: {fact} without a reason")
-        elif reason is not Reason.REQUESTED:
-            automatic.append((reason, move.end))
-            recent = sum(why is reason and move.end - at < MOVE_WINDOW for why, at in automatic)
+        elif reason is Reason.UPLINK_LOST:
+            automatic.append(move.end)
+            recent = sum(move.end - at < MOVE_WINDOW for at in automatic)
             if recent > MOVES_MAX:
                 report.violations.append(f"{JUDGE}: {fact}, beyond its {MOVES_MAX} moves an hour")
 
@@ -46,6 +44,8 @@ def reason_to_migrate(truth: Circumstances, move: Migration) -> Reason:
     asked = truth.between([move.guest], end, end)
     if is_drained or any(one.kind is Kind.MOVE and one.target == move.target for one in asked):
         return Reason.REQUESTED
+    if truth.is_disarmed_for(move.source, move.begin):
+        return Reason.NONE
 
     def lacks_uplink(time: float) -> bool:
         return truth.has(move.source, time, Kind.NO_UPLINK)
@@ -56,28 +56,9 @@ def reason_to_migrate(truth: Circumstances, move: Migration) -> Reason:
     has_lasted = truth.lasted(lacks_uplink, UPLINK_TIMEOUT - PRECISION, begin, end)
     if has_lasted and truth.lasted(target_is_better, 0, begin, end):
         return Reason.UPLINK_LOST
-    if lost_storage_alone(truth, move.source, Kind.STORAGE_HANGS, begin, end):
+    if hung_guests(truth, move.source, begin, end):
         return Reason.STORAGE_HUNG
     return Reason.NONE
-
-
-def judge_lost_uplinks(truth: Circumstances, guest: str, report: Report) -> None:
-    """Another fault or a cancel can make the first try fail, and the second one waits."""
-    history = truth.history
-    for loss in (fault for fault in truth.faults if fault.kind is Kind.NO_UPLINK):
-        others = truth.between([*history.nodes, guest], loss.begin, loss.end)
-        bound = UPLINK_TIMEOUT + MAY_LAG + MIGRATION_TAKES
-        bound += MOVE_PAUSE if any(fault.kind is not Kind.NO_UPLINK for fault in others) else 0
-        since = loss.begin
-        for look in history.looks_between(guest, loss.begin, loss.end):
-            if look.host != loss.subject or not is_uplink_move_due(truth, guest, look.time):
-                since = look.time
-            elif look.time - since > bound:
-                report.violations.append(
-                    f"{JUDGE}: {guest} stayed on {look.host} without an uplink for over "
-                    f"{bound:.0f} s, from {since:.0f} s on"
-                )
-                break
 
 
 def judge_power_ons(truth: Circumstances, report: Report) -> None:
@@ -108,9 +89,13 @@ def power_on_due(truth: Circumstances, loss: PowerLoss) -> float | None:
     if not may_return(truth, loss) or reason_to_fence(truth, loss) is not Reason.CONDEMNED:
         return None
     due = loss.time + history.settings.restart_grace + POWER_ON_PAUSE + MAY_LAG + STARTING_TAKES
-    has_failed = any(p.node == loss.node and p.time < loss.time for p in history.power_losses)
+    due += history.settings.cut_timeout
+    has_failed = any(
+        fault.kind in (Kind.OFF, Kind.NO_BMC) and fault.begin < loss.time
+        for fault in truth.between([loss.node], 0, loss.time)
+    )
     others = [node for node in history.nodes if node != loss.node]
     begin = loss.time - history.settings.condemn_after
-    is_calm = not truth.between(others, begin, due) and truth.quorum(loss.time)
+    is_calm = not truth.between([*others, CLUSTER], begin, due) and truth.quorum(loss.time)
     is_closed = truth.has(loss.node, loss.time, Kind.MAINTENANCE)
     return due if is_calm and not has_failed and not is_closed else None

@@ -15,6 +15,7 @@ from enum import Enum, auto
 TICK_INTERVAL = 0.1
 #: A guest that misses its ticks for longer than this has a gap.
 GAP_MIN = 1.0
+CLUSTER = "the cluster"
 
 
 @dataclass(frozen=True)
@@ -34,6 +35,8 @@ class Settings:
     storage_timeout: float
     health_timeout: float  # of the guests' --health
     after_timeout: float  # of the guests' --after
+    cut_timeout: float = 0.0  # of the device for Ceph's blocklist
+    self_wait: float = 0.0  # of the level `self`; 0: the nodes have none
 
 
 class Kind(Enum):
@@ -52,6 +55,9 @@ class Kind(Enum):
     GUESTS_KILLED = auto()
     STORAGE_FAILS = auto()  # the shared folder refuses its reads
     STORAGE_HANGS = auto()  # or they end with I/O errors: only fencing ends the guests' writes
+    NO_CEPH = auto()  # its clients, its monitor and its OSDs reach no other node
+    BLOCKLISTED = auto()  # by the cluster; the observer reads that from Ceph
+    NO_BMC = auto()  # the power strip does not answer for it
     NO_UPLINK = auto()  # of the guests' bridge
     GUEST_HUNG = auto()  # a guest: its QEMU runs
     QEMU_STOPPED = auto()  # a guest
@@ -61,6 +67,7 @@ class Kind(Enum):
     BUTTONS = auto()  # a guest: Proxmox's buttons stop it, and start it once
     HALT = auto()  # a guest: Pause or a backup, after which the same boot goes on
     MAINTENANCE = auto()
+    DISARMED = auto()  # CLUSTER; its victims are the nodes that surely know of it
 
 
 NO_STORAGE = (Kind.STORAGE_FAILS, Kind.STORAGE_HANGS)
@@ -182,6 +189,10 @@ class History:
     corosync_switch: str = ""  # carries the only link of Proxmox VE; empty: the nodes run libvirt
     after: dict[str, str] = field(default_factory=dict)  # the guest that a guest starts after
     prefer: dict[str, str] = field(default_factory=dict)  # the node that a guest prefers
+    on_ceph: tuple[str, ...] = ()  # guests; Ceph runs in the nodes, over the first switch
+    containers: tuple[str, ...] = ()
+    ceph_whole: list[float] = field(default_factory=list)  # all its daemons and guests worked
+    passes: list[tuple[float, str, str]] = field(default_factory=list)  # a guest's check, on a node
 
     def is_reverted(self, guest: str, begin: float, end: float) -> bool:
         reverts = (f for f in self.faults if f.kind is Kind.REVERT and f.subject == guest)

@@ -10,11 +10,11 @@ import itertools
 
 from torture_bounds import PRECISION
 from torture_circumstances import Circumstances
-from torture_harm import judge_boots, judge_power_loss
-from torture_helps import judge_lost_uplinks, judge_migrations, judge_power_ons
-from torture_history import By, Gap, History
+from torture_harm import judge_boots, judge_cut, judge_power_loss
+from torture_helps import judge_migrations, judge_power_ons
+from torture_history import By, Gap, History, Kind
 from torture_report import Report
-from torture_runs import judge_gap
+from torture_runs import judge_gap, judge_lost_uplinks
 from torture_truth import is_alert_due, judge_alert, judge_claim, judge_findings, last_gap
 from torture_wishes import judge_wishes
 
@@ -33,6 +33,9 @@ def judge(history: History) -> Report:
     for loss in history.power_losses:
         if loss.by is not By.TORTURE:
             judge_power_loss(truth, loss, report)
+    for fault in history.faults:
+        if fault.kind is Kind.BLOCKLISTED:
+            judge_cut(truth, fault, report)
     alerts_due: set[tuple[str, Gap]] = set()
     for answer in history.answers:
         for claim in answer.claims:

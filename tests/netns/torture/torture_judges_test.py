@@ -103,6 +103,13 @@ class NoHarm(unittest.TestCase):
         history.power_losses = [PowerLoss(100, "n1", By.TORTURE)]
         self.assertEqual(broken(history), ["no-harm"])
 
+    def test_a_second_boot_needs_a_fault_of_a_node_that_had_the_guest(self):
+        history = history_of(("n1", 0, 100), ("n2", 102.2, 102.8), ("n3", 105, math.inf))
+        history.power_losses = [PowerLoss(100, "n1", By.TORTURE)]
+        kill = Fault(Kind.GUESTS_KILLED, "n2", 102.8, 102.9)
+        self.assertEqual(broken(with_faults(history, kill)), ["no-harm"])
+        self.assertEqual(broken(with_faults(history, replace(kill, victims=("vm1",)))), [])
+
     def test_a_lease_lasts_for_its_whole_length(self):
         def deaf_since(time: float) -> History:
             return with_faults(failover(5), Fault(Kind.DEAF, "n1", time, 103))
@@ -194,7 +201,13 @@ class Truth(unittest.TestCase):
         self.assertEqual(broken(answered(power_cut(25), 108, running)), [])
         self.assertEqual(broken(answered(power_cut(25), 112, running)), ["truth"])
         self.assertEqual(broken(answered(power_cut(25), 200, running)), ["truth"])
-        self.assertEqual(broken(answered(power_cut(25), 200, UNKNOWN)), [])
+
+    def test_unknown_and_stopping_need_a_cause(self):
+        for claim in (UNKNOWN, replace(UNKNOWN, state="stopping")):
+            self.assertEqual(broken(answered(power_cut(25), 115, claim)), [])
+            late = answered(power_cut(25), 200, claim)
+            self.assertEqual(broken(late), ["truth"])
+            self.assertEqual(broken(with_faults(late, Fault(Kind.NO_GUARD, "n2", 190))), [])
 
     def test_a_guest_runs_while_its_bios_starts(self):
         history, running = power_cut(25), Claim("vm1", "running", "n2")

@@ -1,5 +1,5 @@
 """Keeps the history of a torture: one thread reads the guests' disks, and keeps the nodes' memory
-figures and the results of the health checks; another asks the nodes."""
+figures and the results of the health checks; others ask the nodes and Ceph."""
 
 from __future__ import annotations
 
@@ -19,14 +19,28 @@ from typing import Any
 
 import guarding
 import hypervisor
-import power
+import torture_ceph
 import torture_stage as stage
+from guests import QUIET
 from laboratory import Lab
-from plan import WATCHDOG_CLIENT, seconds
+from plan import WATCHDOGS, seconds
 from record import Record
-from ticker import last_tick
+from shell import LabError
+from ticker import Tick, last_tick
 from torture_growth import SAMPLE_EVERY, Growth
-from torture_history import Answer, By, Claim, History, Look, PowerLoss, Settings, host_among
+from torture_history import (
+    Answer,
+    By,
+    Claim,
+    Fault,
+    History,
+    Kind,
+    Look,
+    PowerLoss,
+    Settings,
+    host_among,
+)
+from torture_memory import acknowledged_tick
 from torture_usage import sample_usage
 
 LOOK_EVERY = 0.4
@@ -43,33 +57,38 @@ SPARE_MIB = 5
 def agreed_settings(lab: Lab) -> Settings:
     config = tomllib.loads(lab.must("n1", "inquest", "config", "show").out)
     timing, fence = config["timing"], config["fence"]
-    (device,) = fence["device"]
+    timeouts = {device["name"]: seconds(device["timeout"]) for device in fence["device"]}
+    mux = WATCHDOGS[lab.record().plan.watchdog]
+    watchdog = max(seconds(timing["watchdog"]), mux.promise)
+    has_self = "self" in config["node"][0]["fence"]["levels"]
     return Settings(
         condemn_after=seconds(timing["condemn_after"]),
         boot_grace=seconds(timing["boot_grace"]),
         lease=seconds(timing["lease"]),
         restart_grace=seconds(timing["restart_grace"]),
-        watchdog=seconds(timing["watchdog"]),
-        device_timeout=seconds(device["timeout"]),
+        watchdog=watchdog,
+        device_timeout=timeouts["strip"],
         fence_limit=fence["limit"],
         fence_window=seconds(fence["window"]),
         restart_window=stage.RESTART_WINDOW,
-        feed_limit=WATCHDOG_CLIENT,
+        feed_limit=mux.client,
         storage_timeout=seconds(config["recovery"]["storage_timeout"]),
         health_timeout=stage.HEALTH_TIMEOUT,
         after_timeout=stage.AFTER_TIMEOUT,
+        cut_timeout=timeouts.get("ceph", 0.0),
+        self_wait=seconds(timing["lease"]) + watchdog if has_self else 0.0,
     )
 
 
-def qemu_ids(record: Record, node: str, guest: str) -> list[int]:
-    pids = power.program_ids(record, node, hypervisor.QEMU)
+def process_ids(record: Record, node: str, guest: str) -> list[int]:
+    pids = hypervisor.guest_processes(record, node)
     return [pid for pid in pids if f"guest={guest}," in hypervisor.words(pid)]
 
 
 def uses_share(record: Record, node: str, guest: str) -> bool | None:
     """None: its QEMU has no disk open."""
     files: list[str] = []
-    for pid in qemu_ids(record, node, guest):
+    for pid in process_ids(record, node, guest):
         with contextlib.suppress(OSError):
             files += [os.readlink(entry.path) for entry in os.scandir(f"/proc/{pid}/fd")]
     if any(file.startswith(f"{hypervisor.SHARED_INSIDE}/") for file in files):
@@ -90,12 +109,16 @@ class Observer:
         self.history.places = self._places
         self.history.corosync_switch = plan.switch_names()[0] if plan.proxmox else ""
         self.history.after, self.history.prefer = stage.start_order(plan), stage.preferences(plan)
+        self.history.on_ceph = tuple(stage.guests_on_ceph(plan))
+        self.history.containers = tuple(stage.containers(plan))
+        #: Of each guest on Ceph, the newest tick of each boot, by its nonce.
+        self.acknowledged: dict[str, dict[str, Tick]] = {g: {} for g in self.history.on_ceph}
         self._guests = {stage.vm_name(plan, guest): guest for guest in looks}
         self._turns = itertools.cycle(plan.node_names())
         self.origin = time.time()  # the machine room's notes go by the clock of day too
         self.growth = Growth()  # to be read after the context has ended
         self._ends = threading.Event()
-        self._threads = ThreadPoolExecutor(3)
+        self._threads = ThreadPoolExecutor(4)
         self._running: list[Future[None]] = []
 
     def __enter__(self) -> Observer:
@@ -106,6 +129,8 @@ class Observer:
         for work, pause in ((self._look, LOOK_EVERY), (self._ask_next, ASK_EVERY)):
             self._running.append(self._threads.submit(self._repeat, work, pause))
         self._running.append(self._threads.submit(self._repeat, self._sample, SAMPLE_EVERY))
+        if self.history.on_ceph:
+            self._running.append(self._threads.submit(self._repeat, self._ask_ceph, ASK_EVERY))
         return self
 
     def __exit__(self, *_: object) -> None:
@@ -127,7 +152,49 @@ class Observer:
             losses += [PowerLoss(at - self.origin, node, by) for at, node in noted(self.lab.name)]
         ons = [(at - self.origin, node) for at, node in guarding.powered_on(self.lab.name)]
         copy = replace(self.history, answers=answers, looks=looks, power_losses=losses)
+        copy.faults = list(self.history.faults)
+        copy.passes = [
+            (at - self.origin, guest, node)
+            for name, guest in self._guests.items()
+            for at, node in guarding.noted(self.lab.name, f"{name}.passed")
+        ]
         return replace(copy, power_ons=ons, boots=self.history.boots + ons)
+
+    def ticks(self, guest: str) -> bool:
+        """Do the next looks find new ticks? Unlike a read of its disk, this never hangs."""
+        asked = self.now()
+        while not any(thread.done() for thread in self._running):
+            looks = self.history.looks_between(guest, asked, math.inf)[1:]
+            if len({(look.boot, look.count) for look in looks}) > 1:
+                return True
+            if looks and looks[-1].time - looks[0].time >= QUIET:
+                break
+            time.sleep(0.1)
+        return False
+
+    def standing_cuts(self) -> list[Fault]:
+        return [f for f in self.history.faults if f.kind is Kind.BLOCKLISTED and f.end == math.inf]
+
+    def _ask_ceph(self) -> None:
+        try:
+            blocked = torture_ceph.blocked_nodes(self.lab)
+        except LabError:  # The monitors have no quorum, so the blocklist does not change.
+            return
+        for cut in self.standing_cuts():
+            if cut.subject not in blocked:
+                cut.end = self.now()
+            blocked.discard(cut.subject)
+        self.history.faults.extend([Fault(Kind.BLOCKLISTED, node, self.now()) for node in blocked])
+
+    def _newest_tick(self, record: Record, guest: str) -> Tick | None:
+        if guest not in self.acknowledged:
+            return last_tick(self.lab.name, guest)
+        boots, looks = self.acknowledged[guest], self.history.looks[guest]
+        for node in looks[-1].copies if looks else self.history.nodes:
+            for tick in filter(None, map(acknowledged_tick, process_ids(record, node, guest))):
+                if tick.count >= boots.get(tick.nonce, tick).count:
+                    boots[tick.nonce] = tick
+        return max(boots.values(), key=lambda tick: (tick.boot, tick.count), default=None)
 
     def _repeat(self, work: Callable[[], None], pause: float) -> None:
         while not self._ends.is_set():
@@ -139,7 +206,7 @@ class Observer:
 
     def _look(self) -> None:
         record = self.lab.record()
-        newest = {guest: last_tick(self.lab.name, guest) for guest in self.history.looks}
+        newest = {guest: self._newest_tick(record, guest) for guest in self.history.looks}
         at, copies = self.now(), hypervisor.copies(record)
         total = self._places * GUEST_MIB + SPARE_MIB
         for node in self.history.nodes:

@@ -1,16 +1,17 @@
-"""When docs/guides/service.md allows a remedy on a living host, when it promises one, and how soon.
+"""When the faults justify a remedy on a living host, when none can help, and how long one takes.
 
 Pure. The judges `runs`, `no-harm` and `acts-where-it-helps` share these answers.
 """
 
 from __future__ import annotations
 
+import itertools
+
 from torture_bounds import (
     ANSWERING_TAKES,
     CHECKING_TAKES,
     MAY_LAG,
     MIGRATION_TAKES,
-    MOVE_PAUSE,
     MOVE_WINDOW,
     MOVES_MAX,
     OUTAGE_MIN,
@@ -18,12 +19,10 @@ from torture_bounds import (
     PROBING_TAKES,
     RETRANSMISSION_MAX,
     SCREENSHOT_TAKES,
-    STORAGE_FENCE_PAUSE,
     SWITCHING_TAKES,
-    UPLINK_TIMEOUT,
 )
 from torture_circumstances import Circumstances
-from torture_history import NO_STORAGE, By, Kind
+from torture_history import CLUSTER, NO_STORAGE, Kind
 from torture_report import Downtime
 
 # -- What allows a remedy
@@ -46,6 +45,38 @@ def lost_storage_alone(
     return any(map(is_better, truth.history.nodes))
 
 
+def lost_ceph_alone(truth: Circumstances, host: str, begin: float, end: float) -> bool:
+    """Ceph may or may not drop a node that loses packets."""
+
+    def is_so(time: float) -> bool:
+        members = truth.ceph_members(time)
+        return truth.has(host, time, Kind.LOSSY) or (bool(members) and host not in members)
+
+    timeout = truth.history.settings.storage_timeout - PRECISION
+    return bool(truth.history.on_ceph) and truth.lasted(is_so, timeout, begin, end)
+
+
+def hung_guests(truth: Circumstances, host: str, begin: float, end: float) -> set[str]:
+    """All guests, on any node, of the storages that hung on this host alone."""
+    history = truth.history
+    guests = {*history.on_ceph} if lost_ceph_alone(truth, host, begin, end) else set()
+    if lost_storage_alone(truth, host, Kind.STORAGE_HANGS, begin, end):
+        guests |= {guest for guest in history.looks if history.look_at(guest, end).uses_share}
+    return guests
+
+
+def is_needed(truth: Circumstances, host: str, time: float) -> bool:
+    """Without this host the cluster, corosync or Ceph would stop. A node in maintenance mode may
+    be switched off at any time."""
+    history = truth.history
+    gone = (Kind.MAINTENANCE, *((Kind.NO_HYPERVISOR,) if history.corosync_switch else ()))
+    others = [n for n in truth.quorum(time) if n != host and not truth.has(n, time, *gone)]
+    if 2 * len(others) <= len(history.nodes):
+        return True
+    copies = {*truth.ceph_members(time)} & {*others}
+    return bool(history.on_ceph) and len(copies) < len(history.nodes) - 1
+
+
 def health_restarts(truth: Circumstances, guest: str, begin: float, end: float) -> list[float]:
     """The ends of the hangs that have outlasted the health timeout. Trouble with the guest's disk
     or uplink voids its check."""
@@ -55,6 +86,7 @@ def health_restarts(truth: Circumstances, guest: str, begin: float, end: float) 
         for hang in truth.between([guest], begin, end)
         if hang.kind is Kind.GUEST_HUNG and hang.begin + timeout <= hang.end <= end + PRECISION
         if not all(is_check_void(truth, guest, hang.end - ago) for ago in (PRECISION, MAY_LAG))
+        if not truth.is_disarmed_for(truth.history.look_at(guest, hang.begin).host, hang.end)
     ]
 
 
@@ -63,50 +95,67 @@ def is_check_void(truth: Circumstances, guest: str, time: float) -> bool:
     return truth.has(host, time, Kind.NO_UPLINK) or truth.lacks_disk(host, guest, time)
 
 
-# -- What the manual promises
-
-
-def has_move_left(truth: Circumstances, guest: str, kind: Kind, time: float) -> bool:
-    """Only the ledger knows the failed moves. So each earlier fault of this kind counts with all
-    the orders that it can have caused."""
-    history = truth.history
-    timeout = UPLINK_TIMEOUT if kind is Kind.NO_UPLINK else history.settings.storage_timeout
-    orders = 0
-    for fault in truth.between(history.nodes, time - MOVE_WINDOW, time):
-        if fault.kind is not kind or fault.end > time:
-            continue
-        could_leave = [
-            look.time
-            for look in history.looks_between(guest, fault.begin + timeout - PRECISION, fault.end)
-            if look.host == fault.subject and fault.end - fault.begin >= timeout - PRECISION
-            if not all(truth.has(node, look.time, kind) for node in history.nodes)
-            if fault.begin <= look.time < fault.end
-        ]
-        orders += 1 + int((could_leave[-1] - could_leave[0]) / MOVE_PAUSE) if could_leave else 0
-    return orders < MOVES_MAX
+# -- When no remedy can help
 
 
 def can_migrate(truth: Circumstances, guest: str, host: str, time: float) -> bool:
-    """Its memory travels over the first switch."""
     return (
-        truth.can_start_guests(host, time)
-        and not truth.has(truth.history.switches[0], time, Kind.SWITCH_DEAD)
+        guest not in truth.history.containers
+        and truth.can_start_guests(host, time)
         and not truth.has(guest, time, Kind.QEMU_STOPPED)
-        and not truth.lacks_disk(host, guest, time)
+        and not truth.may_lack_disk(host, guest, time)
         and not truth.has_unsettled_disks(guest, time)
     )
 
 
-def is_uplink_move_due(truth: Circumstances, guest: str, time: float) -> bool:
-    host, quorum = truth.history.look_at(guest, time).host, truth.quorum(time)
-    if host not in quorum or not truth.has(host, time, Kind.NO_UPLINK):
-        return False
-    better = [node for node in quorum if not truth.has(node, time, Kind.NO_UPLINK)]
-    return (
-        any(truth.fits(guest, node, time) for node in better)
-        and can_migrate(truth, guest, host, time)
-        and has_move_left(truth, guest, Kind.NO_UPLINK, time)
+def uplink_moves(truth: Circumstances, guest: str, time: float) -> int:
+    """How often the guest has left a host without an uplink in the last hour."""
+    history = truth.history
+    return sum(
+        before.host == loss.subject != after.host
+        for loss in truth.between(history.nodes, time - MOVE_WINDOW, time)
+        if loss.kind is Kind.NO_UPLINK
+        for before, after in itertools.pairwise(
+            history.looks_between(guest, loss.begin, min(loss.end + MIGRATION_TAKES, time))
+        )
     )
+
+
+def why_uplink_stays_lost(
+    truth: Circumstances, guest: str, host: str, time: float
+) -> Downtime | None:
+    quorum = truth.quorum(time)
+    better = [node for node in quorum if not truth.has(node, time, Kind.NO_UPLINK)]
+    is_stuck = (
+        truth.has(host, time, Kind.NO_GUARD, Kind.NO_HYPERVISOR)
+        or truth.has(guest, time, Kind.QEMU_STOPPED)
+        or truth.has_unsettled_disks(guest, time)
+    )
+    causes = {
+        Downtime.NO_QUORUM: host not in quorum,
+        Downtime.NO_BETTER_NODE: not better,
+        Downtime.DISARMED: truth.has(CLUSTER, time, Kind.DISARMED),
+        Downtime.NO_NODE_FITS: not any(truth.fits(guest, node, time) for node in better),
+        Downtime.PERSONS_TURN: is_stuck,
+        Downtime.LIMIT: uplink_moves(truth, guest, time) >= MOVES_MAX,
+    }
+    return next((cause for cause, is_true in causes.items() if is_true), None)
+
+
+def is_uplink_move_due(truth: Circumstances, guest: str, time: float) -> bool:
+    host = truth.history.look_at(guest, time).host
+    is_lost = truth.has(host, time, Kind.NO_UPLINK) and not truth.lacks_disk(host, guest, time)
+    return is_lost and not why_uplink_stays_lost(truth, guest, host, time)
+
+
+def may_have_begun(truth: Circumstances, guest: str, owner: str, time: float) -> bool:
+    """A node that got the guest only after its own fault, and has had no copy since, cannot write
+    to its disks. So it has no reason to keep it."""
+    subjects = [owner, *truth.history.switches]
+    begin = max((fault.begin for fault in truth.between(subjects, time, time)), default=time)
+    claim = truth.ledger_claim(guest, begin + PRECISION)
+    looks = truth.history.looks_between(guest, begin - PRECISION, time)
+    return bool(claim and claim.owner == owner) or any(owner in look.copies for look in looks)
 
 
 def why_no_remedy(truth: Circumstances, guest: str, owner: str, time: float) -> Downtime | None:
@@ -115,62 +164,60 @@ def why_no_remedy(truth: Circumstances, guest: str, owner: str, time: float) -> 
         return why_storage_stays_lost(truth, guest, owner, time)
     if truth.has(guest, time, Kind.QEMU_STOPPED):
         return Downtime.PERSONS_TURN
-    if truth.has(guest, time, Kind.GUEST_HUNG) and not is_watched(truth, guest, owner, time):
-        return Downtime.LIMIT
+    if truth.has(guest, time, Kind.GUEST_HUNG) and not can_restart_help(truth, guest, owner, time):
+        return Downtime.RESTART_USELESS
     return None
 
 
-def is_watched(truth: Circumstances, guest: str, owner: str, time: float) -> bool:
-    """The guest has passed its check on this node before it hung, and the check counts now."""
-    hang = next(f for f in truth.between([guest], time, time) if f.kind is Kind.GUEST_HUNG)
-    since = hang.begin - CHECKING_TAKES
-    looks = truth.history.looks_between(guest, since, time)
-    has_stayed = all((look.host, look.boot) == (owner, looks[0].boot) for look in looks)
-    could_pass = not is_check_void(truth, guest, since) and truth.can_start_guests(owner, since)
-    is_busy = len(looks[-1].copies) > 1 or truth.has_unsettled_disks(guest, time)
-    return has_stayed and could_pass and not is_busy and not is_check_void(truth, guest, time)
+def can_restart_help(truth: Circumstances, guest: str, host: str, time: float) -> bool:
+    """The guest has all that its service needs. Its check has passed on this host in this boot, so
+    the guest is not still booting, and the check works there."""
+    history = truth.history
+    if truth.has(host, time, Kind.NO_UPLINK) or truth.has_unsettled_disks(guest, time):
+        return False
+    if (needed := history.after.get(guest)) and not serves(truth, needed, time):
+        return False
+    passes = (one for one in reversed(history.passes) if one[1] == guest and one[0] <= time)
+    at, _, node = next(passes, (0.0, guest, ""))
+    return node == host and history.look_at(guest, at).boot == history.look_at(guest, time).boot
+
+
+def serves(truth: Circumstances, guest: str, time: float) -> bool:
+    """A tick shows that it executes and has its disk."""
+    before, now = (truth.history.look_at(guest, at) for at in (time - PRECISION, time))
+    ticks = (before.boot, before.count) != (now.boot, now.count)
+    return ticks and not truth.has(now.host, time, Kind.NO_UPLINK)
+
+
+def needs_fence(truth: Circumstances, guest: str, owner: str, time: float) -> bool:
+    """Of a guest without its disk: only a fence ends the writes that it may have begun."""
+    hangs = guest in truth.history.on_ceph or truth.has(owner, time, Kind.STORAGE_HANGS)
+    return hangs and may_have_begun(truth, guest, owner, time)
 
 
 def why_storage_stays_lost(
     truth: Circumstances, guest: str, owner: str, time: float
 ) -> Downtime | None:
-    if all(truth.has(node, time, *NO_STORAGE) for node in truth.quorum(time)):
-        return Downtime.NO_BETTER_NODE
-    if not has_move_left(truth, guest, Kind.STORAGE_FAILS, time):
+    if not needs_fence(truth, guest, owner, time):
+        return None
+    guests = truth.guests_on(owner, time)
+    healthy = [one for one in guests if not truth.lacks_disk(owner, one, time)]
+    is_tied = any(truth.has_unsettled_disks(one, time) for one in guests) or not all(
+        can_migrate(truth, one, owner, time) for one in healthy
+    )
+    if is_tied or is_needed(truth, owner, time):
+        return Downtime.HOST_NEEDED
+    if truth.recent_fences(time) >= truth.history.settings.fence_limit:
         return Downtime.LIMIT
-    if truth.has(owner, time, Kind.STORAGE_HANGS) and not must_be_fenced(truth, owner, time):
-        return Downtime.LIMIT
-    return None
-
-
-def must_be_fenced(truth: Circumstances, host: str, time: float) -> bool:
-    """Its storage hangs, and none of the manual's conditions for a mere alert is true."""
-    history, settings = truth.history, truth.history.settings
-    others = [node for node in truth.quorum(time) if node != host]
-    ago = [(loss, time - loss.time) for loss in history.power_losses if loss.time <= time]
-    fences = sum(loss.by is By.FENCE and age <= settings.fence_window for loss, age in ago)
-    # The order may come long after a power cut.
-    pause = STORAGE_FENCE_PAUSE + settings.condemn_after + settings.boot_grace
-    had_order = any(loss.node == host and age <= pause for loss, age in ago)
-    if 2 * len(others) <= len(history.nodes) or fences >= settings.fence_limit or had_order:
-        return False
-    guests = truth.guests_on(host, time)
-    if any(truth.has_unsettled_disks(guest, time) for guest in guests):
-        return False
-    healthy = [guest for guest in guests if not truth.lacks_disk(host, guest, time)]
-    closing = (Kind.MAINTENANCE, *NO_STORAGE, *((Kind.NO_UPLINK,) if healthy else ()))
     room = sum(
-        history.places - len({*truth.guests_on(node, time)} - {*guests})
-        for node in others
-        if truth.can_start_guests(node, time) and not truth.has(node, time, *closing)
+        truth.history.places - len({*truth.guests_on(node, time)} - {*guests})
+        for node in truth.quorum(time)
+        if truth.fits(guest, node, time) and not (healthy and truth.has(node, time, Kind.NO_UPLINK))
     )
-    return len(guests) <= room and all(
-        can_migrate(truth, guest, host, time)
-        and has_move_left(truth, guest, Kind.STORAGE_HANGS, time)
-        if guest in healthy
-        else has_move_left(truth, guest, Kind.STORAGE_FAILS, time)
-        for guest in guests
-    )
+    return Downtime.NO_NODE_FITS if room < len(guests) else None
+
+
+# -- How long a remedy takes
 
 
 def reconnected(truth: Circumstances, time: float) -> float:
@@ -188,14 +235,15 @@ def reconnected(truth: Circumstances, time: float) -> float:
 def remedy_takes(truth: Circumstances, guest: str, owner: str, since: float, time: float) -> float:
     """What a fault on a living host adds to the bound of a start."""
     settings = truth.history.settings
-    if truth.lacks_disk(owner, guest, time):
+    if truth.is_connected(owner, time) and truth.lacks_disk(owner, guest, time):
         takes = settings.storage_timeout + PROBING_TAKES
-        if truth.has(owner, time, Kind.STORAGE_FAILS):
+        if not needs_fence(truth, guest, owner, time):
             return takes
         takes = max(takes, reconnected(truth, time) - since)
         healthy = [g for g in truth.guests_on(owner, since) if not truth.lacks_disk(owner, g, time)]
         fencing = ANSWERING_TAKES + SWITCHING_TAKES + settings.restart_grace
         return takes + MIGRATION_TAKES * len(healthy) + fencing
     if truth.has(guest, time, Kind.GUEST_HUNG):
-        return settings.health_timeout + CHECKING_TAKES + SCREENSHOT_TAKES
+        moving = MIGRATION_TAKES if len(truth.copies(guest, time)) > 1 else 0.0
+        return moving + settings.health_timeout + CHECKING_TAKES + SCREENSHOT_TAKES
     return 0.0

@@ -11,8 +11,12 @@ class Downtime(Enum):
     WITHIN_BOUND = "within the bound"
     NO_QUORUM = "no quorum"
     NO_NODE_FITS = "no node fits"
-    NO_BETTER_NODE = "no other node has the storage"
-    LIMIT = "a limit of the manual forbids the recovery"
+    NO_BETTER_NODE = "no other node has the storage or the uplink"
+    CEPH_SETTLES = "Ceph recovers from the loss or the return of a node"
+    HOST_NEEDED = "a fence would cost a quorum, or a healthy guest"
+    RESTART_USELESS = "nothing shows that a restart would help"
+    LIMIT = "fence.limit is reached, or the guest has moved three times in an hour"
+    DISARMED = "the cluster is disarmed"
     PERSONS_TURN = "a person's turn"
     NO_CAUSE = "without a cause"
 
@@ -42,6 +46,7 @@ class Report:
     gaps: int = 0
     boots: Counter[Reason] = field(default_factory=Counter)
     hosts_ended: Counter[Reason] = field(default_factory=Counter)
+    cuts: Counter[Reason] = field(default_factory=Counter)
     migrations: Counter[Reason] = field(default_factory=Counter)
     power_ons: int = 0
     ordered_starts: int = 0
@@ -63,13 +68,15 @@ class Report:
                 *rows(self.boots),
                 f"no-harm: judged {self.hosts_ended.total()} hosts that were fenced or reset",
                 *rows(self.hosts_ended),
+                f"no-harm: judged {self.cuts.total()} hosts on Ceph's blocklist",
+                *rows(self.cuts),
                 f"acts-where-it-helps: judged {self.power_ons} power-ons and "
                 f"{self.migrations.total()} live migrations",
                 *rows(self.migrations),
                 f"wishes: judged {self.ordered_starts} failovers with --after and "
                 f"{self.preferred_starts} with --prefer",
                 f"truth: judged {self.claims} claims and {self.alerts_due} due alerts; "
-                f"{self.unknown} more said unknown or stopping",
+                f"{self.unknown} of the claims said unknown or stopping",
                 *(f"  {n:7}    were due to show {kind}" for kind, n in self.findings_due.items()),
             ]
         )

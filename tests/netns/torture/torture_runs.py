@@ -1,10 +1,19 @@
-"""The judge `runs`: a guest that does not tick has a true cause, or is within its bound."""
+"""The judge `runs`: a guest that does not serve has a true cause, or is within its bound.
+
+A guest serves while it ticks, which takes its processor and its disk, and its host has the uplink.
+"""
 
 from __future__ import annotations
 
+import itertools
+
 from torture_bounds import (
     ANSWERING_TAKES,
+    CONTAINER_RETURNS,
+    MAY_LAG,
     MEMORY_AWAITED,
+    MIGRATION_TAKES,
+    MOVE_PAUSE,
     PAUSE_AFTER_FAILED_FENCE,
     PRECISION,
     STARTING_TAKES,
@@ -12,11 +21,20 @@ from torture_bounds import (
     SWITCH_REBOOT_MIN,
     SWITCHING_TAKES,
     TARGET_AWAITED,
+    UPLINK_RESTART_AFTER,
+    UPLINK_TIMEOUT,
 )
 from torture_circumstances import Circumstances
 from torture_harm import is_memory_cut_off
-from torture_history import By, Gap, Kind
-from torture_remedies import health_restarts, remedy_takes, why_no_remedy
+from torture_history import CLUSTER, By, Gap, Kind
+from torture_remedies import (
+    can_migrate,
+    health_restarts,
+    may_have_begun,
+    remedy_takes,
+    why_no_remedy,
+    why_uplink_stays_lost,
+)
 from torture_report import Downtime, Report
 from torture_wishes import order_wait
 
@@ -36,6 +54,7 @@ def judge_gap(truth: Circumstances, gap: Gap, report: Report) -> None:
         pause = restart_pause(truth, gap, time) + target_wait(truth, gap.guest, owner, time)
         pause += MEMORY_AWAITED if is_memory_cut_off(truth, gap, owner) else 0.0
         pause += remedy_takes(truth, gap.guest, owner, since, time)
+        pause += fencing_wait(truth, gap.guest, owner, time)
         pause += order_wait(truth, gap.guest, since, time)
         bound = max(bound, pause + outage_bound(truth, owner, since, time))
         if not is_late and time - since > bound:
@@ -47,6 +66,42 @@ def judge_gap(truth: Circumstances, gap: Gap, report: Report) -> None:
         booked = booked or (Downtime.NO_CAUSE if is_late else Downtime.WITHIN_BOUND)
         report.downtime[booked] += min(STEP, gap.end - time)
         time += STEP
+
+
+def judge_lost_uplinks(truth: Circumstances, guest: str, report: Report) -> None:
+    """Books the time in which the guest ticks, and serves nobody."""
+    history = truth.history
+    for loss in (fault for fault in truth.faults if fault.kind is Kind.NO_UPLINK):
+        # Another fault or a cancel can make the first try fail, and the second one waits.
+        others = truth.between([*history.nodes, *history.switches, guest], loss.begin, loss.end)
+        live = UPLINK_TIMEOUT + MAY_LAG + MIGRATION_TAKES
+        live += MOVE_PAUSE if any(fault.kind is not Kind.NO_UPLINK for fault in others) else 0
+        since, bound, was_late = loss.begin, live, False
+        for look, after in itertools.pairwise(history.looks_between(guest, loss.begin, loss.end)):
+            if look.host != loss.subject or look.count == after.count or look.time < loss.begin:
+                since = after.time
+                continue
+            why = why_uplink_stays_lost(truth, guest, look.host, look.time)
+            since = after.time if why else since
+            if not can_migrate(truth, guest, look.host, look.time):
+                bound = live + UPLINK_RESTART_AFTER
+            is_late = look.time - since > bound
+            if is_late and not was_late:
+                was_late = True
+                report.violations.append(
+                    f"runs: {guest} stayed on {look.host} without an uplink for over "
+                    f"{bound:.0f} s, from {since:.0f} s on"
+                )
+            booked = why or (Downtime.NO_CAUSE if is_late else Downtime.WITHIN_BOUND)
+            report.downtime[booked] += after.time - look.time
+
+
+def fencing_wait(truth: Circumstances, guest: str, owner: str, time: float) -> float:
+    """Without a BMC, Ceph's blocklist frees only the guests on Ceph; the watchdog frees all."""
+    history = truth.history
+    if not truth.has(owner, time, Kind.NO_BMC):
+        return 0.0
+    return ANSWERING_TAKES if guest in history.on_ceph else history.settings.self_wait
 
 
 def deeds_during(truth: Circumstances, gap: Gap) -> list[float]:
@@ -83,14 +138,14 @@ def restart_pause(truth: Circumstances, gap: Gap, time: float) -> float:
 
 def target_wait(truth: Circumstances, guest: str, owner: str, time: float) -> float:
     """A guest that has migrated waits for its target, since a start elsewhere would boot it."""
+    if guest in truth.history.containers:
+        return CONTAINER_RETURNS if truth.has(guest, time, Kind.MOVE) else 0.0
     copies = truth.copies(guest, time)
     is_waiting = len(copies) == 1 and copies[0] != owner
     return TARGET_AWAITED if is_waiting and not truth.can_start_guests(copies[0], time) else 0.0
 
 
 def cause(truth: Circumstances, guest: str, owner: str, time: float) -> Downtime | None:
-    """The lab's power strip always works and its cluster stays armed, so the simulator's causes
-    "no level can fence" and "disarmed" are never true here."""
     # libvirt saves and loads the memory of a snapshot while the guest stands still.
     if truth.has(guest, time, Kind.REVERT):
         return Downtime.PERSONS_TURN
@@ -100,9 +155,17 @@ def cause(truth: Circumstances, guest: str, owner: str, time: float) -> Downtime
     quorum = truth.quorum(time)
     if not quorum:
         return Downtime.NO_QUORUM
-    unfit = [node for node in quorum if truth.has(node, time, Kind.NO_GUARD, Kind.NO_HYPERVISOR)]
+    if all(truth.lacks_disk(node, guest, time) for node in quorum):
+        return Downtime.NO_BETTER_NODE
+    if truth.has(CLUSTER, time, Kind.DISARMED) and needs_recovery(truth, guest, owner, time):
+        return Downtime.DISARMED
     # Only a release or a receipt takes a VM from an owner that has its lease.
-    is_stuck = owner in unfit or (owner not in quorum and truth.can_renew_lease(owner, time))
+    if owner not in quorum:
+        is_stuck = truth.can_renew_lease(owner, time)
+    else:
+        is_stuck = truth.has(owner, time, Kind.NO_GUARD) or (
+            truth.has(owner, time, Kind.NO_HYPERVISOR) and may_have_begun(truth, guest, owner, time)
+        )
     if is_stuck or truth.is_rightly_held(owner, time):
         return Downtime.PERSONS_TURN
     # Only the node of an interrupted block job, or a person, can tell which disks are whole.
@@ -110,8 +173,15 @@ def cause(truth: Circumstances, guest: str, owner: str, time: float) -> Downtime
         return Downtime.PERSONS_TURN
     if owner in quorum and (why := why_no_remedy(truth, guest, owner, time)):
         return why
-    has_place = any(truth.fits(guest, node, time) for node in quorum)
-    return None if has_place else Downtime.NO_NODE_FITS
+    if not any(truth.fits(guest, node, time) for node in quorum):
+        return Downtime.NO_NODE_FITS
+    return Downtime.CEPH_SETTLES if truth.awaits_ceph(guest, time) else None
+
+
+def needs_recovery(truth: Circumstances, guest: str, owner: str, time: float) -> bool:
+    """A disarmed cluster still restarts a guest that has crashed on a sound host."""
+    is_hung = truth.has(guest, time, Kind.GUEST_HUNG)
+    return is_hung or owner not in truth.quorum(time) or truth.lacks_disk(owner, guest, time)
 
 
 def outage_bound(truth: Circumstances, owner: str, since: float, time: float) -> float:
@@ -126,7 +196,7 @@ def outage_bound(truth: Circumstances, owner: str, since: float, time: float) ->
     others = [node for node in history.nodes if node != owner]
     started = max(daemon_started(truth, node, time) for node in others)
     # The strip's "off" ends the wait for a late port.
-    if not truth.has(owner, time, Kind.OFF):
+    if not truth.is_seen_off(owner, time):
         started = max(started, quorum_returned(truth, owner, time))
     bound += max(started + settings.boot_grace - since, 0)
     # A node that is heard may be asked to run the device, although it cannot follow the ledger.

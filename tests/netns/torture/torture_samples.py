@@ -6,7 +6,7 @@ import math
 from dataclasses import replace
 from typing import Any
 
-from torture_history import Answer, By, Claim, Fault, History, Look, PowerLoss, Settings
+from torture_history import Answer, By, Claim, Fault, History, Kind, Look, PowerLoss, Settings
 from torture_judges import judge
 
 SETTINGS = Settings(
@@ -25,6 +25,7 @@ SETTINGS = Settings(
     after_timeout=40,
 )
 LENGTH = 600
+NODES = ("n1", "n2", "n3")
 
 
 def history_of(*boots: tuple[str, float, float]) -> History:
@@ -36,7 +37,8 @@ def history_of(*boots: tuple[str, float, float]) -> History:
             if begin <= second <= end:
                 boot, count, host = number, 1 + int(10 * (second - begin)), node
         looks.append(Look(second, boot, count, host, (host,) if host else ()))
-    return History(SETTINGS, ["n1", "n2", "n3"], ["sw-a", "sw-b"], {"vm1": looks})
+    passes = [(begin + 1, "vm1", node) for node, begin, _ in boots]
+    return History(SETTINGS, [*NODES], ["sw-a", "sw-b"], {"vm1": looks}, passes=passes)
 
 
 def failover(took: float) -> History:
@@ -59,3 +61,47 @@ def with_faults(history: History, *faults: Fault) -> History:
 
 def broken(history: History) -> list[str]:
     return [violation.partition(":")[0] for violation in judge(history).violations]
+
+
+def on_share(history: History) -> History:
+    history.looks["vm1"] = [replace(look, uses_share=True) for look in history.looks["vm1"]]
+    return history
+
+
+def with_qemu(history: History, begin: int, end: int) -> History:
+    """The QEMU of vm1 stays on n1 in this time, although it does not tick."""
+    looks = history.looks["vm1"]
+    looks[begin:end] = [replace(look, host="n1", copies=("n1",)) for look in looks[begin:end]]
+    return history
+
+
+def restarted(took: int, *faults: Fault) -> History:
+    """vm1 stops ticking on n1 at 100 s. Its QEMU ends 2 s before its next boot."""
+    return with_faults(on_share(with_qemu(failover(took), 100, 98 + took)), *faults)
+
+
+def stalled(seconds: int, *faults: Fault) -> History:
+    """vm1 stops ticking on n1 at 100 s, and the same boot goes on there."""
+    history = history_of(("n1", 0, math.inf))
+    history.looks["vm1"] = [
+        replace(look, count=look.count - 10 * min(max(int(look.time) - 100, 0), seconds))
+        for look in history.looks["vm1"]
+    ]
+    return with_faults(on_share(history), *faults)
+
+
+def migrated(*moves: tuple[int, str]) -> History:
+    """One boot of vm1 begins on n1, and reaches each node at that second."""
+    history = history_of(("n1", 0, math.inf))
+    looks = history.looks["vm1"]
+    for time, node in moves:
+        looks[time:] = [replace(look, host=node, copies=(node,)) for look in looks[time:]]
+    return history
+
+
+def everywhere(kind: Kind, begin: float, end: float) -> list[Fault]:
+    return [Fault(kind, node, begin, end) for node in NODES]
+
+
+def fenced(history: History, *losses: tuple[float, str]) -> History:
+    return replace(history, power_losses=[PowerLoss(at, node, By.FENCE) for at, node in losses])

@@ -9,56 +9,22 @@ from dataclasses import replace
 from torture_history import By, Claim, Fault, History, Kind, PowerLoss
 from torture_judges import judge
 from torture_report import Downtime, Reason
-from torture_samples import answered, broken, failover, history_of, power_cut, with_faults
+from torture_samples import (
+    answered,
+    broken,
+    everywhere,
+    failover,
+    fenced,
+    history_of,
+    migrated,
+    on_share,
+    power_cut,
+    restarted,
+    stalled,
+    with_faults,
+)
 
-NODES = ("n1", "n2", "n3")
 HELPS = "acts-where-it-helps"
-
-
-def on_share(history: History) -> History:
-    history.looks["vm1"] = [replace(look, uses_share=True) for look in history.looks["vm1"]]
-    return history
-
-
-def with_qemu(history: History, begin: int, end: int) -> History:
-    """The QEMU of vm1 stays on n1 in this time, although it does not tick."""
-    looks = history.looks["vm1"]
-    looks[begin:end] = [replace(look, host="n1", copies=("n1",)) for look in looks[begin:end]]
-    return history
-
-
-def restarted(took: int, *faults: Fault) -> History:
-    """vm1 stops ticking on n1 at 100 s. Its QEMU ends 2 s before its next boot."""
-    return with_faults(on_share(with_qemu(failover(took), 100, 98 + took)), *faults)
-
-
-def stalled(seconds: int, *faults: Fault) -> History:
-    """vm1 stops ticking on n1 at 100 s, and the same boot goes on there."""
-    history = history_of(("n1", 0, math.inf))
-    history.looks["vm1"] = [
-        replace(look, count=look.count - 10 * min(max(int(look.time) - 100, 0), seconds))
-        for look in history.looks["vm1"]
-    ]
-    return with_faults(on_share(history), *faults)
-
-
-def migrated(*moves: tuple[int, str]) -> History:
-    """One boot of vm1 begins on n1, and reaches each node at that second."""
-    history = history_of(("n1", 0, math.inf))
-    looks = history.looks["vm1"]
-    for time, node in moves:
-        looks[time:] = [replace(look, host=node, copies=(node,)) for look in looks[time:]]
-    return history
-
-
-def everywhere(kind: Kind, begin: float, end: float) -> list[Fault]:
-    return [Fault(kind, node, begin, end) for node in NODES]
-
-
-def fenced(history: History, *losses: tuple[float, str]) -> History:
-    return replace(history, power_losses=[PowerLoss(at, node, By.FENCE) for at, node in losses])
-
-
 FAILS = Fault(Kind.STORAGE_FAILS, "n1", 100, 400)
 HANGS = Fault(Kind.STORAGE_HANGS, "n1", 100, 400)
 HUNG = Fault(Kind.GUEST_HUNG, "vm1", 100, 400)
@@ -121,14 +87,14 @@ class Storage(unittest.TestCase):
         self.assertEqual(broken(with_neighbour(booted)), ["no-harm"])
         self.assertEqual(broken(with_neighbour(migrated((110, "n3")))), [HELPS])
 
-    def test_a_hang_must_end_in_a_fence_unless_the_manual_forbids_it(self):
+    def test_a_hang_must_end_in_a_fence_unless_the_host_is_needed(self):
         history = stalled(300, HANGS)
         self.assertEqual(broken(history), ["runs"])
         vote_needed = with_faults(history, Fault(Kind.UNHEARD, "n3", 90, 400))
         self.assertEqual(broken(vote_needed), [])
-        self.assertEqual(judge(vote_needed).downtime[Downtime.LIMIT], 300)
+        self.assertEqual(judge(vote_needed).downtime[Downtime.HOST_NEEDED], 300)
         rebooted = replace(history, power_losses=[PowerLoss(10, "n1", By.TORTURE)])
-        self.assertEqual(broken(replace(rebooted, boots=[(20, "n1")])), [])
+        self.assertEqual(broken(replace(rebooted, boots=[(20, "n1")])), ["runs"])
 
     def test_the_limit_on_fencing_is_a_cause_only_within_its_window(self):
         def hung_until(end: int) -> History:
@@ -144,11 +110,39 @@ class Storage(unittest.TestCase):
         history.looks["vm2"] = migrated().looks["vm1"]
         self.assertEqual(broken(history), ["runs"])
         switch = Fault(Kind.SWITCH_DEAD, "sw-a", 100, 400)
-        self.assertEqual(broken(with_faults(history, switch)), [])
+        self.assertEqual(broken(with_faults(history, switch)), ["runs"], "a path is left")
+        self.assertEqual(broken(replace(history, containers=("vm2",))), [])
+
+    def test_no_fence_relies_on_the_vote_of_a_node_in_maintenance(self):
+        closed = Fault(Kind.MAINTENANCE, "n3", 50, 400)
+        self.assertEqual(broken(fenced(restarted(30, HANGS, closed), (125, "n1"))), ["no-harm"])
+        self.assertEqual(broken(stalled(300, HANGS, closed)), [])
+
+    def test_an_owner_that_has_never_had_the_guest_is_no_cause(self):
+        def given_to_n3(fault: Fault) -> list[str]:
+            history = with_faults(on_share(power_cut(200)), fault)
+            return broken(answered(history, 105, Claim("vm1", "starting", "n3")))
+
+        for kind in (Kind.STORAGE_HANGS, Kind.NO_HYPERVISOR):
+            self.assertEqual(given_to_n3(Fault(kind, "n3", 90, 295)), ["runs"], kind)
+            self.assertEqual(given_to_n3(Fault(kind, "n3", 106, 295)), [], "it may have begun")
 
 
 class Uplink(unittest.TestCase):
-    def test_it_is_never_a_reason_for_a_boot(self):
+    def test_a_guest_without_it_is_down(self):
+        report = judge(with_faults(migrated(), *everywhere(Kind.NO_UPLINK, 100, 200)))
+        self.assertEqual(report.downtime, {Downtime.NO_BETTER_NODE: 100})
+
+    def test_faults_without_a_move_use_up_none(self):
+        short = [Fault(Kind.NO_UPLINK, "n1", begin, begin + 10) for begin in (10, 30, 50)]
+        self.assertEqual(broken(with_faults(migrated(), *short, NO_UPLINK)), ["runs"])
+
+    def test_only_a_guest_that_cannot_migrate_is_restarted(self):
+        history = with_faults(failover(5), replace(NO_UPLINK, begin=68))
+        self.assertEqual(broken(history), ["no-harm"])
+        self.assertEqual(broken(replace(history, containers=("vm1",))), [])
+
+    def test_a_short_loss_is_no_reason_for_a_boot(self):
         lost = replace(NO_UPLINK, begin=90)
         self.assertEqual(broken(with_faults(failover(5), lost)), ["no-harm"])
 
@@ -171,7 +165,9 @@ class Uplink(unittest.TestCase):
 
     def test_the_guest_must_leave_if_it_can(self):
         history = with_faults(migrated(), NO_UPLINK)
-        self.assertEqual(broken(history), [HELPS])
+        self.assertEqual(broken(history), ["runs"])
+        switch = Fault(Kind.SWITCH_DEAD, "sw-a", 90, 400)
+        self.assertEqual(broken(with_faults(history, switch)), ["runs"])
         self.assertEqual(broken(with_faults(migrated(), replace(NO_UPLINK, end=125))), [])
         self.assertEqual(broken(with_faults(migrated(), *everywhere(Kind.NO_UPLINK, 100, 400))), [])
         closed = everywhere(Kind.MAINTENANCE, 90, 400)[1:]
@@ -181,7 +177,7 @@ class Uplink(unittest.TestCase):
         hosts = ("n1", "n2", "n1", "n2")
         faults = [Fault(Kind.NO_UPLINK, n, 100 * i, 100 * i + 80) for i, n in enumerate(hosts, 1)]
         moves = [(108, "n2"), (208, "n1"), (308, "n2"), (408, "n1")]
-        self.assertEqual(broken(with_faults(migrated(*moves[:2]), *faults[:3])), [HELPS])
+        self.assertEqual(broken(with_faults(migrated(*moves[:2]), *faults[:3])), ["runs"])
         self.assertEqual(broken(with_faults(migrated(*moves[:3]), *faults)), [])
         self.assertEqual(broken(with_faults(migrated(*moves), *faults)), [HELPS])
 
@@ -200,11 +196,15 @@ class Guest(unittest.TestCase):
 
     def test_a_hung_guest_must_be_restarted_if_it_has_passed_on_that_node(self):
         self.assertEqual(broken(restarted(50, HUNG)), ["runs"])
-        history = stalled(300, HUNG, Fault(Kind.MOVE, "vm1", 90, 400, "n1"))
+        history = stalled(300, HUNG)
+        self.assertEqual(broken(replace(history, passes=[(99, "vm1", "n1")])), ["runs"])
+        self.assertEqual(broken(replace(history, passes=[(99, "vm1", "n2")])), [])
+
+    def test_no_restart_is_due_while_the_guest_that_it_needs_is_down(self):
+        history = stalled(300, HUNG, replace(STOPPED, subject="vm2", end=400))
+        history.looks["vm2"] = history.looks["vm1"]
         self.assertEqual(broken(history), ["runs"])
-        looks = history.looks["vm1"]
-        looks[:99] = [replace(look, host="n2", copies=("n2",)) for look in looks[:99]]
-        self.assertEqual(broken(history), [])
+        self.assertEqual(broken(replace(history, after={"vm1": "vm2"})), [])
 
     def test_a_qemu_that_stands_still_is_a_cause_and_no_reason(self):
         report = judge(stalled(100, STOPPED))
@@ -245,7 +245,8 @@ class Truth(unittest.TestCase):
             ("no-uplink", with_faults(migrated(), *everywhere(Kind.NO_UPLINK, 100, 200))),
             ("qemu-silent", stalled(100, STOPPED)),
         ):
-            claim = Claim("vm1", "unknown", "n1", findings=frozenset())
+            state = "unknown" if finding == "qemu-silent" else "running"
+            claim = Claim("vm1", state, "n1", findings=frozenset())
             self.assertEqual(broken(answered(history, 110, claim)), [], finding)
             self.assertEqual(broken(answered(history, 140, claim)), ["truth"], finding)
             shown = replace(claim, findings=frozenset({finding}))

@@ -6,6 +6,7 @@ from pathlib import Path
 
 import guarding
 import proxmox
+import torture_ceph
 from check import await_all
 from guests import start_guarded
 from laboratory import Lab
@@ -19,7 +20,10 @@ AFTER_TIMEOUT = 40
 RECOVERY = 'on_storage_loss = "recover"\non_network_loss = "recover"\npower_on = true'
 CHECK = "/etc/inquest/check"
 #: It fails whenever the guest does not tick, so Inquest has to find out whose fault that is.
-CHECK_TEXT = f'#!/bin/sh\ntest ! -e "{guarding.STRIP_INSIDE}/$INQUEST_VM.still"\n'
+CHECK_TEXT = f"""#!/bin/sh
+test ! -e "{guarding.STRIP_INSIDE}/$INQUEST_VM.still" || exit 1
+echo "$(date +%s.%N) $(uname -n)" >>"{guarding.STRIP_INSIDE}/$INQUEST_VM.passed"
+"""
 
 
 def vm_name(plan: Plan, guest: str) -> str:
@@ -32,8 +36,17 @@ def stillness_file(lab: str, name: str) -> Path:
 
 
 def guests_on_share(plan: Plan) -> list[str]:
-    """The others have a device, and stay healthy when the shared folder is lost."""
-    return plan.guest_names()[::2]
+    """The others stay healthy when the shared folder is lost."""
+    return plan.guest_names()[-2:-1] if plan.ceph else plan.guest_names()[::2]
+
+
+def guests_on_ceph(plan: Plan) -> list[str]:
+    return plan.guest_names()[:-2] if plan.ceph else []
+
+
+def containers(plan: Plan) -> list[str]:
+    """A container has a device: the kernel would map an RBD image for all nodes at once."""
+    return plan.guest_names()[-1:] if plan.ceph else []
 
 
 def start_order(plan: Plan) -> dict[str, str]:
@@ -61,13 +74,23 @@ def start_guests(lab: Lab) -> None:
     nodes = plan.node_names()
     await_all(lab, "alive")
     add_guest_network(lab)
-    set_recovery(lab, RECOVERY)
+    if plan.ceph:
+        torture_ceph.set_up(lab)
+    else:
+        set_recovery(lab, RECOVERY)
     for node in nodes:
         lab.write(node, "check", CHECK_TEXT)
         lab.must(node, "chmod", "700", CHECK)
     for place, guest in enumerate(plan.guest_names()):
         node = nodes[place // 2 % len(nodes)]
+        if plan.ceph and guest not in guests_on_ceph(plan):
+            torture_ceph.take_off_pool(lab, guest)
         if guest in guests_on_share(plan):
             put_on_share(lab, node, guest)
-        add_card(lab, node, guest)
+        if guest in containers(plan):
+            proxmox.make_container(lab.name, guest)
+            with proxmox.file_of(lab.name, guest).open("a") as file:
+                file.write("net0: name=eth0,bridge=br0,type=veth\n")
+        else:
+            add_card(lab, node, guest)
         start_guarded(lab, node, guest, *options(plan, guest))

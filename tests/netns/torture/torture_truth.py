@@ -7,10 +7,12 @@ import itertools
 
 from torture_bounds import (
     BIOS_TAKES,
+    CEPH_READ_LEASE,
     MAY_LAG,
     PRECISION,
     PROBING_TAKES,
     QEMU_SILENT_AFTER,
+    STARTING_TAKES,
     UPLINK_TIMEOUT,
     alert_bound,
 )
@@ -28,10 +30,6 @@ def judge_claim(
     truth: Circumstances, answer: Answer, claim: Claim, gap: Gap | None, report: Report
 ) -> None:
     history = truth.history
-    # A guest that is stopping may or may not tick.
-    if claim.state in ("unknown", "stopping"):
-        report.unknown += 1
-        return
     since = answer.asked - MAY_LAG
     looks = history.looks_between(claim.guest, since, answer.time)
     if not looks or looks[0].time > since or looks[-1].time < answer.time:
@@ -43,7 +41,16 @@ def judge_claim(
         if (after.boot, after.count) > (before.boot, before.count)
     ]
     is_reverted = history.is_reverted(claim.guest, since, answer.time)
-    if claim.state == "running":
+    report.unknown += claim.state in ("unknown", "stopping")
+    if claim.state == "unknown":
+        is_true = may_not_know(truth, answer, claim, looks)
+    elif claim.state == "stopping":
+        # A guest ticks on while it shuts down, and these take no time for that.
+        around = history.looks_between(claim.guest, since, answer.time + MAY_LAG)
+        is_true = len({(look.boot, look.copies) for look in around}) > 1
+        is_true = is_true or around[-1].time < answer.time + MAY_LAG
+        is_true = is_true or may_not_know(truth, answer, claim, looks)
+    elif claim.state == "running":
         is_true = any(claim.owner in hosts or not claim.owner for hosts in ticked)
         is_true = is_true or (gap is not None and is_booting(claim, gap, looks[-1]))
         # The guard shows no pause that libvirt makes and ends by itself.
@@ -61,6 +68,23 @@ def judge_claim(
         )
 
 
+def may_not_know(truth: Circumstances, answer: Answer, claim: Claim, looks: list[Look]) -> bool:
+    """The guest has just changed, or a fault has stood between it and the node that answers."""
+    if len({(look.boot, look.copies) for look in looks}) > 1:
+        return True
+    since = answer.asked - MAY_LAG - STARTING_TAKES
+    subjects = {claim.guest, answer.node, *(looks[0].copies or [claim.owner])}
+    harmless = (Kind.NO_UPLINK, Kind.NO_BMC, Kind.GUEST_HUNG, Kind.MAINTENANCE, Kind.CARD_STUCK)
+    if any(fault.kind not in harmless for fault in truth.between(subjects, since, answer.time)):
+        return True
+    return any(
+        not {answer.node, *look.copies} <= {*truth.quorum(look.time)}
+        or not truth.can_start_guests(look.host, look.time)
+        or truth.may_lack_disk(look.host, claim.guest, look.time)
+        for look in truth.history.looks_between(claim.guest, since, answer.time)
+    )
+
+
 def runs_without_ticks(truth: Circumstances, answer: Answer, claim: Claim) -> bool:
     """A QEMU is `running` while its guest hangs or waits for its disk; judge_findings() asks for
     the finding. A QEMU that stands still is `running` only until it counts as silent."""
@@ -72,7 +96,7 @@ def runs_without_ticks(truth: Circumstances, answer: Answer, claim: Claim) -> bo
     is_silent = any(f.begin + QEMU_SILENT_AFTER < since and f.end > answer.time for f in stops)
     if is_silent and not is_monitor_busy(truth, claim.guest, since):
         return False
-    lacks_disk = any(truth.lacks_disk(n, claim.guest, look.time) for n in hosts for look in looks)
+    lacks_disk = any(truth.may_lack_disk(n, claim.guest, one.time) for n in hosts for one in looks)
     lacks_disk = lacks_disk and not is_paused_by_errors(truth, answer, claim)
     is_hung = any(fault.kind is Kind.GUEST_HUNG for fault in own)
     return bool(hosts) and (bool(stops) or is_hung or lacks_disk)
@@ -84,7 +108,7 @@ def is_monitor_busy(truth: Circumstances, guest: str, time: float) -> bool:
     moves = truth.between([guest], time, time)
     return (
         any(move.kind is Kind.MOVE and move.target != host for move in moves)
-        or truth.has(host, time, Kind.MAINTENANCE, Kind.NO_UPLINK, Kind.STORAGE_HANGS)
+        or truth.has(host, time, Kind.MAINTENANCE, Kind.NO_UPLINK, Kind.STORAGE_HANGS, Kind.NO_CEPH)
         or truth.has_unsettled_disks(guest, time)
     )
 
@@ -104,8 +128,12 @@ def is_paused_by_errors(truth: Circumstances, answer: Answer, claim: Claim) -> b
 def judge_findings(truth: Circumstances, answer: Answer, claim: Claim, report: Report) -> None:
     """Reports are always on: also a fault of all nodes has its finding."""
     storage_timeout = truth.history.settings.storage_timeout + PROBING_TAKES
+    is_on_ceph = claim.guest in truth.history.on_ceph
+    # The node's own OSDs answer reads until their leases end.
+    storage_timeout += CEPH_READ_LEASE if is_on_ceph else 0.0
+    losses = (Kind.NO_CEPH,) if is_on_ceph else NO_STORAGE
     for finding, subject, kinds, timeout in (
-        ("storage-lost", claim.owner, NO_STORAGE, storage_timeout),
+        ("storage-lost", claim.owner, losses, storage_timeout),
         ("no-uplink", claim.owner, (Kind.NO_UPLINK,), UPLINK_TIMEOUT),
         ("qemu-silent", claim.guest, (Kind.QEMU_STOPPED,), QEMU_SILENT_AFTER),
     ):
@@ -116,7 +144,7 @@ def judge_findings(truth: Circumstances, answer: Answer, claim: Claim, report: R
         if not lasts or claim.findings is None or not can_tell(truth, answer, claim, since):
             continue
         looks = truth.history.looks_between(claim.guest, since, answer.time)
-        if finding == "storage-lost" and not all(look.uses_share for look in looks):
+        if finding == "storage-lost" and not all(is_on_ceph or look.uses_share for look in looks):
             continue
         if finding == "qemu-silent" and is_monitor_busy(truth, claim.guest, answer.time):
             continue
@@ -135,9 +163,10 @@ def can_tell(truth: Circumstances, answer: Answer, claim: Claim, since: float) -
     looks = truth.history.looks_between(claim.guest, since, answer.time)
     nodes = {claim.owner, answer.node}
     faults = truth.between(nodes, since, answer.time)
+    harmless = (*NO_STORAGE, Kind.NO_CEPH, Kind.NO_UPLINK, Kind.MAINTENANCE)
     return (
         all(look.copies == (claim.owner,) and nodes <= {*truth.quorum(look.time)} for look in looks)
-        and all(fault.kind in (*NO_STORAGE, Kind.NO_UPLINK, Kind.MAINTENANCE) for fault in faults)
+        and all(fault.kind in harmless for fault in faults)
         and not claim.has_unsettled_disks
     )
 
@@ -170,7 +199,7 @@ def seems_to_run(truth: Circumstances, guest: str, look: Look) -> bool:
         is_new = not truth.has(guest, look.time - QEMU_SILENT_AFTER, Kind.QEMU_STOPPED)
         return is_new or is_monitor_busy(truth, guest, look.time)
     is_hung = truth.has(guest, look.time, Kind.GUEST_HUNG)
-    return is_hung or truth.lacks_disk(look.host, guest, look.time)
+    return is_hung or truth.may_lack_disk(look.host, guest, look.time)
 
 
 def judge_alert(answer: Answer, claim: Claim, gap: Gap, report: Report) -> None:

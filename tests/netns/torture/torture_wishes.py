@@ -42,6 +42,10 @@ def judge_order(truth: Circumstances, gap: Gap, report: Report) -> None:
     # The cluster may believe for that long that the other guest is still up.
     if not MAY_LAG + PRECISION <= took < history.settings.after_timeout:
         return
+    # Nothing is gained by a wait for a guest that no node can start.
+    asked = gap.end - PRECISION
+    if not any(truth.fits(needed, node, asked) for node in truth.quorum(asked)):
+        return
     first, last = (history.look_at(needed, at) for at in (gap.begin + PRECISION, gap.end))
     if (first.boot, first.count) == (last.boot, last.count) and first.host in ("", gap.host):
         report.violations.append(
