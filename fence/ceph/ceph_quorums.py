@@ -9,8 +9,8 @@ from __future__ import annotations
 from ceph_client import Client, Json, public_addresses
 
 
-def voter(daemon: Json, host: str) -> Json:
-    return {"names": [*sorted(public_addresses(daemon)), host]}
+def voter(daemon: Json, host: str, votes: int = 1) -> Json:
+    return {"names": [*sorted(public_addresses(daemon)), host], "votes": votes}
 
 
 def monitors(client: Client) -> Json:
@@ -49,8 +49,9 @@ def tightest_pool(client: Client) -> list[Json]:
     ]
     if not pools:
         return []
+    # A host with an OSD down lacks some copies already, so the pool cannot count on it.
     voters = [
-        voter(up[0], host)
+        voter(up[0], host, int(up == osds))
         for host, osds in hosts.items()
         if (up := [osd for osd in osds if osd["up"]])
     ]
@@ -65,7 +66,7 @@ def tightest_pool(client: Client) -> list[Json]:
 
     pool = min(pools, key=spare)
     name = f"Ceph's pool {pool['pool_name']}"
-    return [{"name": name, "needed": len(voters) - spare(pool), "voters": voters}]
+    return [{"name": name, "needed": len(hosts) - impaired - spare(pool), "voters": voters}]
 
 
 def quorums(client: Client, _question: Json, answer: Json) -> None:

@@ -43,7 +43,6 @@ std::vector<MemberId> needed_by(const ClusterState& state, const placement::Host
     std::map<MemberId, int> staying;
     int total = 0;
     for (const wire::Quorum::Voter& voter : quorum.voters) {
-        if (voter.votes == 0) continue;
         const MemberId id = member_of_voter(state, voter);
         const int votes = counts_as_gone(state, hosts, id) ? 0 : voter.votes;
         staying[id] += votes;

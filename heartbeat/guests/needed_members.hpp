@@ -9,7 +9,7 @@
 namespace inquest::guests {
 
 /// Returns findings of the kind `needs_member`. A member counts as gone if it is in maintenance
-/// mode, shuts down, is condemned or has stopped reporting. One that has no vote now is not needed.
+/// mode, shuts down, is condemned or has stopped reporting. One that is no voter now is not needed.
 placement::Findings needed_members(const ClusterState& state, const placement::Hosts& hosts,
                                    const std::vector<wire::Quorum>& quorums);
 

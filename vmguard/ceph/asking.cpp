@@ -6,7 +6,7 @@
 
 namespace inquest::wire {
 
-NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Quorum::Voter, names)
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Quorum::Voter, names, votes)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Quorum, name, needed, voters)
 
 }  // namespace inquest::wire

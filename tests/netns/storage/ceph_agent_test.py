@@ -199,7 +199,7 @@ class CephAgents(unittest.TestCase):
         osds = [{"osd": number, "up": 1, "in": 1, **one} for number, one in enumerate(hosts)]
         groups = {"state_name": "active+clean"}
         manager = {**pool(3, ".mgr"), "size": 1, "application_metadata": {"mgr": {}}}
-        answers = {
+        answers: dict[str, Any] = {
             "quorum_status": {"quorum_names": ["n1", "n2"], "monmap": {"mons": hosts[:3]}},
             "mon metadata": [{"name": "n1", "hostname": "first"}],
             "osd dump": {"osds": osds, "pools": [pool(1, "vms"), manager]},
@@ -224,3 +224,9 @@ class CephAgents(unittest.TestCase):
         self.assertEqual(spare(), [0, 1])
         osds[2].update({"up": 0, "in": 0})
         self.assertEqual(spare(), [0, 0])
+        osds[2].update({"up": 1, "in": 1})
+        osds[3]["in"] = 1
+        answers["osd tree"]["nodes"][2:] = [{"type": "host", "name": "n3", "children": [2, 3]}]
+        found = self.ask("quorums")["quorums"][1]
+        self.assertEqual([one["votes"] for one in found["voters"]], [1, 1, 0])
+        self.assertEqual(found["needed"], 2)

@@ -307,7 +307,7 @@ def test_doctor_finds_what_a_failover_would_meet(lab):
     await_words(lab, "n2", "inquest doctor", "qemu-block-extra", ceph_lab.SECRET)
 
 
-@needs(nodes=3, members="nobody", ceph="nodes", bound=420, slow=True)
+@needs(nodes=3, vms=1, members="nobody", ceph="nodes", bound=420, on_request=True)
 def test_the_user_of_a_vm_learns_what_ceph_can_spare(lab: Lab) -> None:
     login = {"username": "libvirt", "key": ceph_lab.key_of(lab.name, "client.libvirt")}
     lab.write("n1", "question", json.dumps({"ask": "quorums", "login": login, "seconds": 20}))

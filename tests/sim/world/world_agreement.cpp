@@ -16,6 +16,16 @@ constexpr Duration boot_told_again = 5s;
 /// How long a client waits.
 constexpr Duration client_time = 10s;
 
+/// Each moment of maintenance would call a fence for lost storage off, so clients begin none then.
+bool may_fence_for_storage(const agreement::Agreement& agreement) {
+    return std::ranges::any_of(agreement.vm_hosts(), [](const placement::Host& host) {
+        return host.is_stranded ||
+               (host.is_heard() && host.findings &&
+                std::ranges::count(*host.findings, placement::Finding::Kind::storage_hung,
+                                   &placement::Finding::kind) > 0);
+    });
+}
+
 std::int64_t seconds_of(Duration realtime) {
     return std::chrono::duration_cast<std::chrono::seconds>(realtime).count();
 }
@@ -261,11 +271,13 @@ void World::ask_for_something() {
         return answers(hosts_[place]);
     };
     if (!next()) return;
-    const Reachability& reachability =
-        hosts_[coordinator().value_or(place)].scribe().agreement().reachability();
-    const auto entry = clients_.request(hosts_[place].scribe().agreement().state(), reachability);
+    const auto& leading = hosts_[coordinator().value_or(place)].scribe().agreement();
+    auto entry =
+        clients_.request(hosts_[place].scribe().agreement().state(), leading.reachability());
     clients_ask_ = entry.has_value();
     if (!entry) return;
+    const MemberId member = std::get<MaintenanceSet>(entry->body).member;
+    if (may_fence_for_storage(leading)) entry->body = MaintenanceSet{member, Maintenance::off};
     ask(place, *entry, client_time);
     const std::size_t first = place;
     if (!clients_.asks_twice()) return;
