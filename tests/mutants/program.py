@@ -17,6 +17,7 @@ FOLDERS = (
     "heartbeat/agreement", "heartbeat/config", "heartbeat/fencing", "heartbeat/guests",
     "vmguard/ceph/rules",
     "heartbeat/vm_options", "vmguard/domain", "vmguard/rules", "vmguard/libvirt/xml", "tests/sim",
+    "vmguard/proxmox/rules",
 )
 # Header and source of each: the pure part of a module, and the worlds of the unit tests.
 PAIRS = (
@@ -24,7 +25,10 @@ PAIRS = (
     "tests/unit/agreement/world", "heartbeat/watchdog/drivers",
 )
 # Further sources of those worlds, and single headers.
-PARTS = ("tests/unit/agreement/world_invariants.cpp", "heartbeat/api/check.hpp")
+PARTS = (
+    "tests/unit/agreement/world_invariants.cpp", "heartbeat/api/check.hpp",
+    "vmguard/proxmox/config/guest_kind.hpp", "vmguard/proxmox/config/task_record.hpp",
+)
 # Unit tests of rules that no simulated world reaches: all its members run one release, and
 # propose only sound entries.
 UNITS = (
@@ -40,6 +44,7 @@ UNITS = (
     "core/cluster/holds", "core/cluster/enforcement", "core/cluster/overlapping_levels",
     "core/cluster/contradictions", "core/cluster/removed_machines", "agreement/device_checks",
     "agreement/restored_voter", "guests/option_patches",
+    "vmguard/proxmox_rules",
 )
 SWITCH_HEADER = "mutants/active.hpp"
 NAME = "inquest-sim-mutants"
