@@ -212,6 +212,19 @@ def test_a_guest_boots_again_if_its_memory_never_arrives(lab: Lab) -> None:
     settled(lab, 2)
 
 
+@needs(nodes=2, vms=1, proxmox=True, members="ledger")
+def test_a_lock_ends_with_its_boot(lab: Lab) -> None:
+    """n2 cannot fence alone, so n1 is online again before vm1 has a new owner."""
+    guard(lab, "n1")
+    lab.must("n1", "qm", "set", "101", "--lock", "snapshot")
+    note = proxmox.store(lab.name) / "inquest/101.dead-lock"
+    stays(lambda: not note.exists(), "the lock of a living boot is not stale", 2)
+    lab.kill("n1")
+    lab.start("n1")
+    settled(lab, 2)
+    expect(note.read_text().startswith("n1 snapshot "), "the new boot has reported the lock")
+
+
 def refused_move(lab: Lab, how: str, words: str) -> None:
     done = lab.run("n1", *f"inquest vm move 101 n2 {how}".split(), timeout=90)
     expect(done.code != 0 and words in " ".join((done.out + done.err).split()), f"{words}: {done}")

@@ -184,7 +184,7 @@ constexpr std::array entries{
     there("virsh-start", Verb::virsh_start, Shape::vms_node, "VM... NODE",
           "a person starts the VM on that node with virsh"),
     there("proxmox", Verb::proxmox, Shape::nodes, "NODE...",
-          "from level 3 on its hypervisor resumes a migrated guest itself, as Proxmox VE does"),
+          "it runs Proxmox VE in place of libvirt"),
     there("qm-migrate", Verb::qm_migrate, Shape::vms_node, "VM... NODE",
           "a person presses Migrate in Proxmox VE"),
     there("qm-stop", Verb::qm_stop, Shape::vms, "VM...", "a person presses Stop in Proxmox VE"),
