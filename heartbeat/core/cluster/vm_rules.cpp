@@ -183,6 +183,8 @@ void begin_ownership(const ClusterState& state, GuardedVm& vm, const VmOwner& bo
     const MemberId id = boot.member;
     if (vm.owner) vm.last_stop.clear();
     vm.owner = VmOwner{id, boot.incarnation, boot.boot_tag, state.index};
+    const auto& migration = vm.last_migration;
+    if (!migration || migration->member != id || migration->epoch != vm.epoch) vm.progress.reset();
     ++vm.epoch;
     vm.is_released = false;
     vm.is_started_by_hand = false;
@@ -200,7 +202,6 @@ EntryRefusal adopt(ClusterState& state, GuardedVm& vm, const VmGuarded::Running&
     const Refusal refusal = set_owner(state, vm, running.member, running.incarnation);
     if (refusal == Refusal::none) vm.target_role = TargetRole::running;
     vm.last_migration.reset();
-    vm.progress.reset();
     return refusal;
 }
 
@@ -263,7 +264,6 @@ EntryRefusal assign_owner(ClusterState& state, const VmAssigned& entry) {
     const Refusal refusal = set_owner(state, *vm, entry.member, entry.incarnation,
                                       entry.has_copy ? HasCopy::yes : HasCopy::no);
     vm->is_started_early = entry.is_early;
-    if (!vm->last_migration) vm->progress.reset();
     return refusal;
 }
 

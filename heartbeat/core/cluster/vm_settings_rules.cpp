@@ -109,8 +109,12 @@ Refusal rename(const GuardedVms& vms, GuardedVm& vm, const std::string& name) {
 
 /// Only a failure gives a VM up. So the oldest failures that exceed a stricter limit count no more.
 void forgive_excess_failures(GuardedVm& vm) {
-    while (has_given_up(vm))
-        std::ranges::find(vm.failures, true, &VmFailure::uses_restart)->uses_restart = false;
+    while (has_given_up(vm)) {
+        const auto oldest = std::ranges::find(vm.failures, true, &VmFailure::uses_restart);
+        oldest->uses_restart = false;
+        // Such a record is from level 3, and could overfill those of the health check.
+        if (oldest->what == VmFailure::What::unhealthy) vm.failures.erase(oldest);
+    }
 }
 
 /// A new wish for placement counts, wherever an earlier request has moved the VM.
