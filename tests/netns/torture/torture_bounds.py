@@ -54,5 +54,4 @@ SWITCH_REBOOT_MIN = 10.0
 def alert_bound(settings: Settings) -> float:
     """The manual's bound for all fence levels, and the time in which a node learns of an outage."""
     detection = settings.condemn_after + max(settings.boot_grace, settings.lease + ANSWERING_TAKES)
-    fencing = max(settings.device_timeout + settings.cut_timeout, settings.self_wait)
-    return detection + fencing + ANSWERING_TAKES + 60 + MAY_LAG + PRECISION
+    return detection + settings.levels_take + 60 + MAY_LAG + PRECISION

@@ -28,6 +28,7 @@ class Settings:
     restart_grace: float
     watchdog: float
     device_timeout: float
+    levels_take: float  # all fence levels of a node, if each runs into its timeout
     fence_limit: int
     fence_window: float
     restart_window: float  # of the guests' --max-restarts

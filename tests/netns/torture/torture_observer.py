@@ -15,6 +15,7 @@ import tomllib
 from collections.abc import Callable
 from concurrent.futures import Future, ThreadPoolExecutor
 from dataclasses import replace
+from operator import attrgetter
 from typing import Any
 
 import guarding
@@ -27,6 +28,7 @@ from plan import WATCHDOGS, seconds
 from record import Record
 from shell import LabError
 from ticker import Tick, last_tick
+from torture_bounds import ANSWERING_TAKES
 from torture_growth import SAMPLE_EVERY, Growth
 from torture_history import (
     Answer,
@@ -60,7 +62,9 @@ def agreed_settings(lab: Lab) -> Settings:
     timeouts = {device["name"]: seconds(device["timeout"]) for device in fence["device"]}
     mux = WATCHDOGS[lab.record().plan.watchdog]
     watchdog = max(seconds(timing["watchdog"]), mux.promise)
-    has_self = "self" in config["node"][0]["fence"]["levels"]
+    timeouts["self"] = seconds(timing["lease"]) + watchdog
+    levels = config["node"][0]["fence"]["levels"]
+    slowest = (max(timeouts[part] for part in level.split("+")) for level in levels)
     return Settings(
         condemn_after=seconds(timing["condemn_after"]),
         boot_grace=seconds(timing["boot_grace"]),
@@ -68,6 +72,7 @@ def agreed_settings(lab: Lab) -> Settings:
         restart_grace=seconds(timing["restart_grace"]),
         watchdog=watchdog,
         device_timeout=timeouts["strip"],
+        levels_take=sum(slowest) + ANSWERING_TAKES * len(levels),
         fence_limit=fence["limit"],
         fence_window=seconds(fence["window"]),
         restart_window=stage.RESTART_WINDOW,
@@ -76,7 +81,7 @@ def agreed_settings(lab: Lab) -> Settings:
         health_timeout=stage.HEALTH_TIMEOUT,
         after_timeout=stage.AFTER_TIMEOUT,
         cut_timeout=timeouts.get("ceph", 0.0),
-        self_wait=seconds(timing["lease"]) + watchdog if has_self else 0.0,
+        self_wait=timeouts["self"] if "self" in levels else 0.0,
     )
 
 
@@ -194,7 +199,7 @@ class Observer:
             for tick in filter(None, map(acknowledged_tick, process_ids(record, node, guest))):
                 if tick.count >= boots.get(tick.nonce, tick).count:
                     boots[tick.nonce] = tick
-        return max(boots.values(), key=lambda tick: (tick.boot, tick.count), default=None)
+        return max(boots.values(), key=attrgetter("boot", "count"), default=None)
 
     def _repeat(self, work: Callable[[], None], pause: float) -> None:
         while not self._ends.is_set():

@@ -16,6 +16,7 @@ SETTINGS = Settings(
     restart_grace=3,
     watchdog=60,
     device_timeout=60,
+    levels_take=65,
     fence_limit=1,
     fence_window=300,
     restart_window=60,
