@@ -92,6 +92,7 @@ void HarmJudge::watch_arrivals(const World& world, std::size_t host) {
     for (const auto& [uuid, copy] : guard->hypervisor().domains()) {
         guests_[{host, uuid}].lacks_confirmation =
             copy.seen.handover && !copy.seen.handover->complete;
+        guests_[{host, uuid}].is_blocklisted = copy.is_blocklisted;
         if (!copy.has_partial_memory || !is_active(copy.seen.run_state)) continue;
         const auto source = owner_of(world, truth_.state(), *truth_.state().vms.vm(uuid));
         const auto informed = source ? truth_.in_quorum_since(*source) : std::nullopt;
@@ -202,6 +203,7 @@ HarmReason HarmJudge::reason_for(const World& world, std::size_t host, const Har
         return condemnation_explains(world, host, harm) ? harm_under(*member->condemnation)
                                                         : HarmReason::no_reason;
     if (was_true(hosts_[host].lease_enforced)) return HarmReason::lease_ended;
+    if (guests_[{host, harm.vm}].is_blocklisted) return HarmReason::lost_storage;
     // A guest that has migrated in is in the right place, whichever node the planner prefers.
     const GuardedVm& vm = *state.vms.vm(harm.vm);
     const bool is_its_own = is_owned(state, vm) && vm.owner->member == machine.self() &&

@@ -48,6 +48,7 @@ class HarmJudge : public Watcher {
         Moment restart_allowed{};         ///< by its move, towards a living and fit target
         MoveCause move_cause{};           ///< of that move
         bool is_to_stop = false;          ///< by the last current ledger that its guard can know
+        bool is_blocklisted = false;      ///< Ceph has shut its process out for good
         bool lacks_confirmation = false;  ///< its source has not marked the copy as complete
         bool is_sent_astray = false;  ///< it migrated in while the host had long been out of touch
         /// The hosts that could have taken it live ever since its own began to shut down.

@@ -75,6 +75,8 @@ void HealthJudge::watch(const World& world, std::size_t host, const GuardedVm& v
                    .earlier_passes = domain.checks.passes,
                    .restart_not_due = now};
     if (options.health.empty()) return;
+    if (std::exchange(watched.timeout, options.health_timeout) != options.health_timeout)
+        watched.restart_not_due = now;
     watched.earlier_passes = std::min(watched.earlier_passes, domain.checks.passes);
     if (std::exchange(watched.last_pass, domain.checks.last_pass) != domain.checks.last_pass)
         watched.failed_for = {};
@@ -100,11 +102,21 @@ void HealthJudge::watch(const World& world, std::size_t host, const GuardedVm& v
 }
 
 bool HealthJudge::may_lack_dependency(const World& world, const VmUuid& vm) const {
-    return std::ranges::any_of(guests_.of(vm).asked.after, [&](const VmUuid& other) {
-        const Service& service = guests_.of(other).service;
-        return service.lack != Lack::nothing ||
-               steady_.steady_for(world, service.host.value()) < dependency_noticed_within;
-    });
+    std::vector<VmUuid> needed{vm};
+    for (std::size_t next = 0; next < needed.size(); ++next) {
+        const ServiceOptions& asked = guests_.of(needed[next]).asked;
+        for (const VmUuid& other : asked.after) {
+            const GuestHistory::OfVm& guest = guests_.of(other);
+            if (guest.service.lack != Lack::nothing || guest.migrated == world.now()) return true;
+            const std::size_t host = guest.service.host.value();
+            const Hypervisor::Domain* domain = hypervisor_at(world, host).active_domain(other);
+            if (domain == nullptr || steady_.steady_for(world, host) < dependency_noticed_within ||
+                world.now() - domain->guest.booted < asked.after_delay.value_or(0s))
+                return true;
+            if (std::ranges::count(needed, other) == 0) needed.push_back(other);
+        }
+    }
+    return false;
 }
 
 /// True if anything excuses a failed check now.

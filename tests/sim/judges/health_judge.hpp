@@ -44,6 +44,7 @@ class HealthJudge : public Watcher {
         int pid = 0;
         std::string check{};
         std::size_t earlier_passes = 0;  ///< under another check
+        Duration timeout{};
         Moment last_pass{};
         Duration failed_for{};  ///< by its own fault, since that pass
         Moment last_failing{};

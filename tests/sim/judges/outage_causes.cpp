@@ -82,11 +82,14 @@ std::optional<Downtime> OutageCauses::cause_at_owner(const GuardedVm& vm, std::s
         !devices_time(vm, owner, world_.now()))
         return Downtime::no_level;
     const GuestHistory::OfVm& guest = guests_.of(vm.uuid);
-    if (guest.at[owner].disks == Disks::hold_writes) return Downtime::held_writes;
+    const Disks disks = guest.at[owner].disks;
+    const bool has_process = guest.at[owner].had_process == world_.now();
+    if (disks == Disks::hold_writes && has_process) return Downtime::held_writes;
     if (guests_.may_have_begun(world_, vm.uuid, owner)) {
-        if (guest.at[owner].disks != Disks::answer) return cause_without_disks(vm, owner);
+        if (disks >= Disks::fail) return cause_without_disks(vm, owner);
         if (guest.service.lack == Lack::uplink) return cause_without_uplink(vm, owner);
-        if (!takes_orders(world_, owner)) return Downtime::persons_turn;
+        if (!takes_orders(world_, owner) && (has_process || vm.co_owner))
+            return Downtime::persons_turn;
     }
     if (fits(vm, owner)) return std::nullopt;
     return cause_without_owner(vm) == Downtime::no_node_fits ? std::optional(Downtime::no_node_fits)

@@ -122,7 +122,8 @@ void RemedyJudge::judge_move(const World& world, const ClusterState& state,
 /// Below level 4 the manual treats a fence for lost storage as a person's, once it has begun.
 std::string RemedyJudge::against_attempt(const World& world, const ClusterState& state,
                                          const AgreedMember& member) {
-    const Condemnation& condemnation = member.condemnation.value();
+    if (!member.condemnation) return "";
+    const Condemnation& condemnation = *member.condemnation;
     const bool is_for_storage = condemnation.cause == Cause::lost_storage && state.level >= 4;
     if (!is_for_storage && !condemnation.requested_by.empty()) return "";
     if (state.armed == Armed::no) return "the cluster is disarmed";

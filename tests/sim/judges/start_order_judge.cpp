@@ -51,7 +51,7 @@ void StartOrderJudge::sampled(const World& world) {
         if (is_owned(state, vm) || vm.target_role != TargetRole::running)
             known.needed_no_owner = world.now();
         if (guests_.of(vm.uuid).service.host || vm.destination == no_member_id)
-            known.is_moving = vm.destination != no_member_id;
+            known.is_moving = vm.destination != no_member_id && vm.move.cause != MoveCause::storage;
         for (const VmUuid& other : guests_.of(vm.uuid).asked.after)
             follow(world, other, measure_of(vm.uuid, other));
     }
@@ -118,7 +118,8 @@ bool StartOrderJudge::is_surely_coming(const World& world, const ClusterState& s
 bool StartOrderJudge::may_wait(const World& world, const GuardedVm& vm) const {
     const ClusterState& state = truth_.state();
     const ServiceOptions& order = guests_.of(vm.uuid).asked;
-    if (is_owned(state, vm) || (vms_.at(vm.uuid).is_moving && truth_.was_released(vm)))
+    if (is_owned(state, vm) || (vms_.at(vm.uuid).is_moving && truth_.was_released(vm) &&
+                                truth_.is_in_quorum(world.place(vm.destination).value())))
         return false;
     if (vm.last_migration && vm.last_migration->epoch == vm.epoch) {
         const std::size_t target = world.place(vm.last_migration->member).value();
@@ -153,7 +154,9 @@ void StartOrderJudge::judge_dependencies(const World& world, const ClusterState&
                                          const GuardedVm& vm) {
     const Moment now = world.now();
     const ServiceOptions order = service_options(vm.settings);
-    if (order.after.empty() || (vm.destination != no_member_id && truth_.was_released(vm))) return;
+    if (order.after.empty() ||
+        (vm.move.index != 0 && vm.move.cause != MoveCause::storage && truth_.was_released(vm)))
+        return;
     ++findings_.availability.ordered_starts;
     if (now - vms_[vm.uuid].needed_no_owner >= order.after_timeout * 9 / 10) return;
     for (const VmUuid& uuid : order.after) {

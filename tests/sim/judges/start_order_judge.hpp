@@ -43,7 +43,7 @@ class StartOrderJudge : public Watcher {
         Moment needed_no_owner{};  ///< the last sample at which it had one, or was not wanted
         Moment assigned{};
         Moment executed{};
-        bool is_moving = false;  ///< it still executed when it got its destination
+        bool is_moving = false;  ///< it executed, with its disks, when it got its destination
         std::map<Measure, Ascent> ascents{};
     };
 
