@@ -66,9 +66,11 @@ void draw_proxmox(Dice& dice, Scenario& scenario, Duration length) {
         when += dice.between(500, 2500) * 1ms;
         if (dice.chance(20))
             add({.when = when, .verb = Verb::vm_move, .nodes = {ends[0]}, .vms = {vm}});
-        const Verb fault =
-            dice.pick(std::vector{Verb::guard_crash, Verb::crash, Verb::power_off, Verb::reboot});
-        if (dice.chance(60)) add({.when = when, .verb = fault, .nodes = {dice.pick(ends)}});
+        const Verb fault = dice.pick(std::vector{Verb::guard_crash, Verb::crash, Verb::power_off,
+                                                 Verb::reboot, Verb::corosync_cut});
+        const Duration lasts = fault == Verb::corosync_cut ? dice.length(2s, 40s) : 0s;
+        if (dice.chance(60))
+            add({.when = when, .verb = fault, .nodes = {dice.pick(ends)}, .length = lasts});
     }
     if (!scenario.ceph) return;
     if (dice.chance(15)) draw_lock(dice, scenario, length);

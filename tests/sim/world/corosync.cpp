@@ -18,7 +18,10 @@ void Corosync::update(const Mesh& mesh, const HostSet& living, Moment now) {
     const std::vector<HostSet> groups = groups_in(mesh, living);
     for (std::size_t place = 0; place < rings_.size(); ++place) {
         Ring& ring = rings_[place];
-        if (std::exchange(ring.actual, groups[place]) != groups[place]) ring.changed = now;
+        // The token timeout counts from the first loss.
+        const bool awaits_token = ring.actual.any() && !is_within(ring.known, ring.actual);
+        if (std::exchange(ring.actual, groups[place]) != groups[place] && !awaits_token)
+            ring.changed = now;
         const Duration takes =
             is_within(ring.known, ring.actual) ? corosync_join_time : corosync_drop_time;
         if (living[place] && now - ring.changed >= takes) ring.known = ring.actual;
