@@ -7,6 +7,7 @@
 #include "vmguard/proxmox/user_tasks.hpp"
 
 #include <algorithm>
+#include <filesystem>
 #include <fstream>
 #include <thread>
 #include <unistd.h>
@@ -100,6 +101,16 @@ void HostGuest::write_mark(const std::string& content) {
     if (!file) context_.log("vm=" + id_ + " mark=missing why=\"/etc/pve is not writable\"");
     // The target's pmxcfs should have the mark before its guard has the VM.
     std::this_thread::sleep_for(std::chrono::milliseconds(50));
+}
+
+bool HostGuest::write_dead_lock(const std::string& note) const {
+    const std::filesystem::path path = dead_lock_file(id_);
+    std::error_code ignored;
+    std::filesystem::create_directory(path.parent_path(), ignored);
+    std::ofstream file(path);
+    file << note;
+    file.close();
+    return file.good();
 }
 
 bool HostGuest::remove_mark() { return ::unlink(mark_file(id_).c_str()) == 0; }

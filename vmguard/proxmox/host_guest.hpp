@@ -18,6 +18,8 @@ class HostGuest final : public LocalGuest {
         : context_(context), id_(std::move(id)), qemu_(qemu) {}
 
     GuestFile file_in(const Survey& cluster) const;
+    /// False: /etc/pve is not writable.
+    bool write_dead_lock(const std::string& note) const;
 
     Instant now() const override;
     Duty duty() const override;

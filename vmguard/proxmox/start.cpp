@@ -13,6 +13,7 @@
 #include "vmguard/storage/identify.hpp"
 
 #include <filesystem>
+#include <sys/stat.h>
 #include <vector>
 
 namespace inquest::proxmox {
@@ -165,9 +166,15 @@ std::optional<Error> fetch_file(const Context& context, const Survey& cluster,
         if (error) return Error{"cannot move its file from " + guest.node + ": " + error.message()};
         context.log("vm=" + id + " file=moved from=" + guest.node);
     }
-    if (is_locked(HostGuest(context, id).file_in(cluster)))
-        return Task({guest.kind().tool, "unlock", id}).finish();
-    return std::nullopt;
+    const HostGuest here(context, id);
+    const GuestFile file = here.file_in(cluster);
+    if (!is_locked(file)) return std::nullopt;
+    // If the unlock fails, the lock must not pass for one of this node's own tasks.
+    struct stat moved {};
+    if (!file.is_here && ::stat(vm_file(cluster.self, id, guest.kind()).c_str(), &moved) == 0)
+        here.write_dead_lock(lock_note(
+            {.node = cluster.self, .lock = file.lock, .changed_seconds = moved.st_mtime}));
+    return Task({guest.kind().tool, "unlock", id}).finish();
 }
 
 }  // namespace inquest::proxmox

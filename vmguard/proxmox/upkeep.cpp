@@ -18,7 +18,6 @@
 #include "vmguard/proxmox/user_tasks.hpp"
 
 #include <filesystem>
-#include <fstream>
 #include <set>
 #include <sstream>
 #include <unistd.h>
@@ -87,11 +86,7 @@ void note_dead_lock(const Context& context, const Survey& cluster, const std::st
     HostGuest guest(context, id);
     const GuestFile file = guest.file_in(cluster);
     const auto note = find_dead_lock(guest, file, is_locked(file) ? booted_seconds() : 0);
-    if (!note) return;
-    const std::filesystem::path path = dead_lock_file(id);
-    std::error_code ignored;
-    std::filesystem::create_directory(path.parent_path(), ignored);
-    if (std::ofstream(path) << *note << std::flush)
+    if (note && guest.write_dead_lock(*note))
         context.log("vm=" + id + " lock=stale why=\"an earlier boot has left it\"");
 }
 

@@ -3,13 +3,13 @@
 namespace inquest::proxmox {
 namespace {
 
-std::string lock_note(const GuestFile& file) {
-    return file.node + " " + file.lock + " " + std::to_string(file.changed_seconds);
-}
-
 bool has_migration_lock(const GuestFile& file) { return file.is_here && file.lock == "migrate"; }
 
 }  // namespace
+
+std::string lock_note(const GuestFile& file) {
+    return file.node + " " + file.lock + " " + std::to_string(file.changed_seconds);
+}
 
 bool is_locked(const GuestFile& file) { return !file.lock.empty() && file.lock != "suspended"; }
 

@@ -17,6 +17,9 @@ namespace inquest::proxmox {
 /// `qm start` resumes a hibernated VM in spite of its lock, and needs that lock to do so.
 bool is_locked(const GuestFile& file);
 
+/// The note that declares this very lock dead.
+std::string lock_note(const GuestFile& file);
+
 /// True if the guest's owner may remove the lock for a start.
 bool is_stale(const GuestFile& file);
 
