@@ -38,17 +38,17 @@ class Circumstances:
         ]
         self._ceph_pauses = [*self._find_ceph_pauses()] if history.on_ceph else []
 
-    def _find_ceph_pauses(self) -> Iterator[tuple[float, float]]:
-        """Each change of its members stalls Ceph. After a return TCP may wait as long again as the
-        outage has lasted."""
+    def _find_ceph_pauses(self) -> Iterator[tuple[str, float, float]]:
+        """Each change of its members stalls Ceph. On a node that returns, TCP may wait as long
+        again as the outage has lasted."""
         nodes, left = self.history.nodes, 0.0
         for before, at in itertools.pairwise(self._edges[:-1]):
             old, new = ({*self.ceph_members(time)} for time in (before, at))
             left = at if len(old) == len(nodes) else left
-            if old != new:
-                backoff = min(at - left, RETRANSMISSION_MAX) if new - old else 0.0
+            for node in (*nodes, "") if old != new else ():
+                backoff = min(at - left, RETRANSMISSION_MAX) if node in new - old else 0.0
                 whole = (time for time in self.history.ceph_whole if time > at)
-                yield at, min([at + CEPH_SETTLES + backoff, *whole])
+                yield node, at, min([at + CEPH_SETTLES + backoff, *whole])
 
     def _time_off(self, loss: PowerLoss) -> Fault:
         boots = (at for at, node in self.history.boots if node == loss.node and at > loss.time)
@@ -120,8 +120,10 @@ class Circumstances:
         is_slow = any(self.has(node, time, Kind.LOSSY) for node in members)
         return members if len(members) >= len(nodes) - 1 and not is_slow else []
 
-    def awaits_ceph(self, guest: str, time: float) -> bool:
-        return guest in self.history.on_ceph and any(a <= time < b for a, b in self._ceph_pauses)
+    def awaits_ceph(self, node: str, guest: str, time: float) -> bool:
+        """`node` is empty for a guest without one."""
+        pauses = self._ceph_pauses if guest in self.history.on_ceph else []
+        return any(one == node and begin <= time < end for one, begin, end in pauses)
 
     def lacks_disk(self, node: str, guest: str, time: float) -> bool:
         if guest in self.history.on_ceph:
@@ -129,7 +131,7 @@ class Circumstances:
         return self.has(node, time, *NO_STORAGE) and self.history.look_at(guest, time).uses_share
 
     def may_lack_disk(self, node: str, guest: str, time: float) -> bool:
-        return self.lacks_disk(node, guest, time) or self.awaits_ceph(guest, time)
+        return self.lacks_disk(node, guest, time) or self.awaits_ceph(node, guest, time)
 
     def is_disarmed_for(self, node: str, time: float) -> bool:
         """The node knows of it, and the orders from before have ended."""

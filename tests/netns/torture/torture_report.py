@@ -13,6 +13,7 @@ class Downtime(Enum):
     NO_NODE_FITS = "no node fits"
     NO_BETTER_NODE = "no other node has the storage or the uplink"
     CEPH_SETTLES = "Ceph recovers from the loss or the return of a node"
+    LAST_WRITES = "TCP still sends the requests of an ended QEMU to a lost OSD"
     HOST_NEEDED = "a fence would cost a quorum, or a healthy guest"
     RESTART_USELESS = "nothing shows that a restart would help"
     LIMIT = "fence.limit is reached, or the guest has moved three times in an hour"

@@ -14,6 +14,7 @@ from torture_bounds import (
     MEMORY_AWAITED,
     MIGRATION_TAKES,
     MOVE_PAUSE,
+    ORPHAN_LASTS,
     PAUSE_AFTER_FAILED_FENCE,
     PRECISION,
     STARTING_TAKES,
@@ -175,7 +176,22 @@ def cause(truth: Circumstances, guest: str, owner: str, time: float) -> Downtime
         return why
     if not any(truth.fits(guest, node, time) for node in quorum):
         return Downtime.NO_NODE_FITS
-    return Downtime.CEPH_SETTLES if truth.awaits_ceph(guest, time) else None
+    if truth.awaits_ceph(owner, guest, time):
+        return Downtime.CEPH_SETTLES
+    return Downtime.LAST_WRITES if may_still_send(truth, guest, owner, time) else None
+
+
+def may_still_send(truth: Circumstances, guest: str, owner: str, time: float) -> bool:
+    """A QEMU of the guest has ended on this living node while an OSD was out of reach."""
+    history = truth.history
+    if guest not in history.on_ceph or truth.copies(guest, time):
+        return False
+    looks = history.looks_between(guest, time - ORPHAN_LASTS, time)
+    ended = max((look.time for look in looks if owner in look.copies), default=None)
+    if ended is None or any(f.kind is Kind.OFF for f in truth.between([owner], ended, time)):
+        return False
+    is_silent = not truth.is_connected(owner, time)
+    return not is_silent and truth.ceph_members(ended) != history.nodes
 
 
 def needs_recovery(truth: Circumstances, guest: str, owner: str, time: float) -> bool:
