@@ -140,14 +140,11 @@ bool may_await_start(const GuardedVm& vm, const placement::Hosts& hosts) {
            owner->resources.as_of < vm.owner->index;
 }
 
-/// For a VM that leaves, only a node to which it can migrate counts.
+/// Below level 3 a start that is given up would use one of the VM's restarts.
 std::string next_node_name(const ClusterState& state, const GuardedVm& vm,
                            const placement::Scheduler& scheduler) {
     const AgreedMember* next = state.member(placement::next_node(scheduler, vm));
-    if (next == nullptr || state.level < 3) return "";
-    const bool restarts =
-        vm.destination != no_member_id && !scheduler.restart_reason(vm, next->id).empty();
-    return restarts ? "" : next->name;
+    return next == nullptr || state.level < 3 ? "" : next->name;
 }
 
 wire::MigratedIn migrated_in(const GuardedVm& vm, const ThisBoot& here) {

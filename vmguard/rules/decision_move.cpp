@@ -111,15 +111,19 @@ std::optional<MoveError> reason_to_abort(const LocalVm& vm, const phase::Migrati
     return std::nullopt;
 }
 
-/// True if a machine that shuts down has another node to try. inquestd plans that move as soon as
-/// the ledger has the failure of this one.
+/// True if a machine that shuts down lets inquestd plan again, which it does as soon as the ledger
+/// has the failure of this move. An unfit destination may fit a moment later.
 bool has_next_destination(const LocalVm& vm, const HostContext& host) {
     const wire::DesiredVm& desired = *vm.desired;
     const auto is_new = [&](const std::string& node) {
         return std::ranges::count(vm.tried_nodes, node) == 0;
     };
-    return host.shutdown_began && is_new(desired.to_node) && is_new(desired.next_node) &&
-           std::ranges::count(host.ready_peers, desired.next_node, &wire::MigrationPeer::node) > 0;
+    const auto is_worth_a_try = [&](const wire::MigrationPeer& peer) {
+        return desired.move.destination == Destination::unfit ||
+               (peer.node != desired.to_node && is_new(peer.node));
+    };
+    return host.shutdown_began && is_new(desired.to_node) && desired.move.can_report_failure &&
+           std::ranges::any_of(host.ready_peers, is_worth_a_try);
 }
 
 /// A machine that shuts down cannot keep the VM, and stops it after the last destination.
@@ -239,8 +243,8 @@ Decision begin_move(const LocalVm& vm, const HostContext& host, const VmContext&
 Decision after_failure(const LocalVm& vm, const phase::MoveFailed& failed,
                        const HostContext& host) {
     const wire::MoveParameters& parameters = vm.desired->move;
-    const bool awaits_next =
-        has_next_destination(vm, host) && host.now < after(failed.when, evacuation_timeout_max);
+    const bool awaits_next = parameters.can_report_failure && !host.ready_peers.empty() &&
+                             host.now < after(failed.when, evacuation_timeout_max);
     if (failed.is_final && host.shutdown_began && !awaits_next)
         return stop(vm, host, failed.error.why);
     if (failed.is_final) {

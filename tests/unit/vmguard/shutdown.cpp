@@ -102,7 +102,6 @@ TEST_CASE("shutdown: a guest is shut down only after each node has had its try")
     node.move = {.request = {.index = 9},
                  .destination = wire::DestinationState::unfit,
                  .can_report_failure = true};
-    node.adjust = [](wire::DesiredVm& vm) { vm.next_node = "n2"; };
     node.report_for(25s, Goal::leave);
     CHECK(node.reconciler.status(node.now()).moves.size() == 1);
     CHECK(node.done.empty());
@@ -110,10 +109,10 @@ TEST_CASE("shutdown: a guest is shut down only after each node has had its try")
     SUBCASE("the next node fails too") {
         node.report_for(10s, Goal::run);
         CHECK(node.done.empty());
-        node.adjust = [](wire::DesiredVm& vm) {
-            vm.to_node = "n2";
-            vm.next_node = "n3";
-        };
+        node.adjust = [](wire::DesiredVm& vm) { vm.to_node = "n2"; };
+        node.report_for(2s, Goal::leave);
+        CHECK(node.done.empty());
+        node.adjust = nullptr;
     }
     node.report_for(7s, Goal::leave);
     CHECK(node.was(VmAction::shut_down));
