@@ -88,7 +88,7 @@ void PveDriver::await_offer(Move& move) {
 void PveDriver::follow(Move& move) {
     const PveMigration& task = guest_.migration();
     if (proxmox::has_file_left(guest_)) {
-        if (task.stage == PveMigration::Stage::resumes &&
+        if (task.resumes_guest && guest_.has_qemu() && guest_.has_migration_task() &&
             host_.now - task.since < proxmox::switchover_takes_max)
             return;
         if (proxmox::complete_departure(guest_)) return become(move, Move::Stage::ends);
