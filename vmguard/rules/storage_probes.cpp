@@ -242,6 +242,7 @@ std::vector<VmUuid> StorageProbes::take(const domain::DiskProbe& probe,
     Storage& storage = storages_.at(probe.disk.storage);
     Disk& disk = storage.disks.at(probe.disk);
     const Instant asked = now - disk.silence(now);
+    const bool had_stopped = !disk.answers_since(Instant(), now);
     const auto read = disk.open.extract(probe.number);
     const auto newer = disk.open.upper_bound(probe.number);
     // Only a success outdates the reads that it has overtaken.
@@ -255,6 +256,7 @@ std::vector<VmUuid> StorageProbes::take(const domain::DiskProbe& probe,
     disk.last = result;
     disk.began = read.mapped();
     disk.answered = now;
+    if (had_stopped && result.outcome == ReadOutcome::good) disk.returned = now;
     if (!storage.take(result, asked, now)) return {};
     std::vector<VmUuid> users;
     for (const auto& [uuid, vm] : vms_) {
@@ -333,22 +335,27 @@ std::optional<wire::DiskFault> StorageProbes::fault_of(const LocalVm& vm, Durati
     if (known == vms_.end()) return std::nullopt;
     std::optional<wire::DiskFault> worst;
     Instant first_failure = never;
+    Instant last_failure;
     for (const domain::ProbedDisk& place : known->second.disks) {
         const std::optional<Verdict> verdict = judge(vm, place, timeout, now);
         if (!verdict) continue;
-        if (verdict->state == Fault::failed)
+        if (verdict->state == Fault::failed) {
             first_failure = std::min(first_failure, find(place)->bad_since.value_or(never));
+            last_failure = std::max(last_failure, find(place)->began);
+        }
         if (worst && worst->state >= verdict->state) continue;
         worst = {vm.uuid, verdict->state,
                  wire::sanitize(place.storage, wire::storage_name_bytes_max),
                  wire::sanitize(verdict->why, wire::guard_why_bytes_max)};
     }
     if (!worst || worst->state != Fault::failed) return worst;
-    // A power-off that cannot free the VM would only cost the guest its memory.
+    // A power-off that cannot free the VM would only cost the guest its memory. When one disk
+    // returns, the failed one may have returned with it.
     const auto answers = [&](const domain::ProbedDisk& place) {
         const Disk* disk = find(place);
         return is_refuted(vm, place.storage, timeout, now) ||
-               (disk != nullptr && disk->answers_since(after(first_failure, timeout), now));
+               (disk != nullptr && disk->returned <= last_failure &&
+                disk->answers_since(after(first_failure, timeout), now));
     };
     if (!std::ranges::all_of(known->second.disks, answers)) worst->state = Fault::doubtful;
     return worst;

@@ -62,6 +62,7 @@ class StorageProbes {
         domain::DiskRead last{};
         Instant began{};  ///< the read that gave `last`
         Instant answered{};
+        Instant returned{};  ///< the last good answer after it had stopped answering
 
         /// The age of the oldest open read; zero without one.
         Duration silence(Instant now) const;
