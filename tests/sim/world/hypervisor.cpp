@@ -305,8 +305,9 @@ std::optional<Error> Hypervisor::admit(Operation operation, const Domain& domain
 void Hypervisor::run(Domain& domain, Moment now) const {
     if (domain.opens_disks_until) return;
     // A container gets the errors of its storage, and runs on.
-    const bool is_stuck = (disks_fail(domain.images, now) && !is_container(domain.seen.uuid)) ||
-                          domain.is_blocklisted || all_lie_on(cut_, domain.images);
+    const bool is_stuck = !is_container(domain.seen.uuid) &&
+                          (disks_fail(domain.images, now) || domain.is_blocklisted ||
+                           all_lie_on(cut_, domain.images));
     domain.seen.run_state = is_stuck ? RunState::io_error : RunState::running;
     domain.has_migrated = domain.has_sent_memory = false;
     domain.guest.resumes_at = end_of_time;
