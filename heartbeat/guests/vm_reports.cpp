@@ -70,6 +70,8 @@ void VmReports::submit_progress(const ClusterState& state, Instant now) {
     std::erase_if(progressing_, [&](const auto& one) { return !is_waiting(one.second); });
     for (const VmProgressed& report : progress_reports(state.vms, *guard_status_, here_, now)) {
         if (progressing_.size() >= pending_requests_max) return;
+        // A failure takes the progress back by itself.
+        if (failing_ && failing_->entry.uuid == report.uuid) continue;
         if (!progressing_.contains(report.uuid)) progressing_[report.uuid] = requests_.ask(report);
     }
 }

@@ -290,8 +290,7 @@ class Teller {
     }
     std::string operator()(const VmAssigned& given) const {
         return fmt::format("{} belongs to {}, epoch {}{}", name(given.uuid), name(given.member),
-                           given.epoch,
-                           given.is_early ? "; its wait for --after has timed out" : "");
+                           given.epoch, given.is_early ? "; a VM of its --after is not up" : "");
     }
     std::string operator()(const VmReleased& released) const {
         if (released.migrated_to != no_member_id)
