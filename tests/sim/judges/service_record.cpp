@@ -15,7 +15,7 @@ constexpr Duration longest_switchover = std::chrono::seconds(2);
 
 }  // namespace
 
-Nodes ServiceHistory::hosts_at(Moment when) const {
+Nodes hosts_at(const HostsOverTime& hosts, Moment when) {
     const auto later = hosts.upper_bound(when);
     return later == hosts.begin() ? Nodes{} : std::prev(later)->second;
 }
@@ -33,6 +33,11 @@ void ServiceRecord::applied(const World& world, std::size_t host) {
 }
 
 void ServiceRecord::sampled(const World& world) {
+    Nodes down;
+    for (std::size_t host = 0; host < world.size(); ++host) {
+        if (world.host(host).power() != Host::Power::on) down.push_back(host);
+    }
+    if (down != hosts_at(hosts_down_, world.now())) hosts_down_[world.now()] = std::move(down);
     for (std::size_t vm = 1; vm <= world.vms(); ++vm) {
         follow_guest(world, vm);
         ServiceHistory& history = vms_[vm];
@@ -64,7 +69,8 @@ void ServiceRecord::follow_guest(const World& world, std::size_t vm) {
         }
         if (!history.has_rebooted) history.lived_until = world.now();
     }
-    if (hosts != history.hosts_at(world.now())) history.hosts[world.now()] = std::move(hosts);
+    if (hosts != hosts_at(history.hosts, world.now()))
+        history.hosts[world.now()] = std::move(hosts);
 }
 
 }  // namespace inquest::sim

@@ -11,18 +11,21 @@
 
 namespace inquest::sim {
 
+/// Each set of hosts holds from its moment on.
+using HostsOverTime = std::map<Moment, Nodes>;
+
+Nodes hosts_at(const HostsOverTime& hosts, Moment when);
+
 struct ServiceHistory {
     ServiceLoss loss;
-    /// From each moment on, these hosts have a process of the VM: two of them while it migrates.
-    std::map<Moment, Nodes> hosts;
+    /// These hosts have a process of the VM: two of them while it migrates.
+    HostsOverTime hosts;
     std::optional<Moment> first_served;
     /// It has served until then, with no longer break than a migration's switchover.
     Moment served_until{};
     /// The guest that served first has executed until then.
     Moment lived_until{};
     bool has_rebooted = false;  ///< since it first served
-
-    Nodes hosts_at(Moment when) const;
 };
 
 class ServiceRecord : public Watcher {
@@ -35,11 +38,13 @@ class ServiceRecord : public Watcher {
     const Events& events() const { return events_; }
     /// VMs count from 1.
     const std::map<std::size_t, ServiceHistory>& vms() const { return vms_; }
+    const HostsOverTime& hosts_down() const { return hosts_down_; }
 
  private:
     void follow_guest(const World& world, std::size_t vm);
 
     Events events_;
+    HostsOverTime hosts_down_;
     std::map<std::size_t, ServiceHistory> vms_;
     std::map<std::size_t, Moment> booted_;
     std::map<VmUuid, bool> is_stopped_;

@@ -36,7 +36,7 @@ bool may_end_guest(const Event& event) {
 /// Has the event struck the guest, or its host, at a place where its twin was not?
 bool spares_twin(const Event& event, const Twins& twins) {
     const Moment when = dawn + event.when;
-    const Nodes of_twin = twins.without.hosts_at(when);
+    const Nodes of_twin = hosts_at(twins.without.hosts, when);
     const auto strikes = [&](std::size_t host) {
         if (!event.vms.empty()) return std::ranges::count(event.vms, twins.vm) > 0;
         return !event.fate.empty() || std::ranges::count(event.nodes, host) > 0 ||
@@ -44,11 +44,34 @@ bool spares_twin(const Event& event, const Twins& twins) {
     };
     for (Moment then = when; then <= when + fault_hides_for; then += sample_interval) {
         if (then > twins.with_remedies.lived_until + sample_interval) break;
-        for (const std::size_t host : twins.with_remedies.hosts_at(then)) {
+        for (const std::size_t host : hosts_at(twins.with_remedies.hosts, then)) {
             if (strikes(host) && std::ranges::count(of_twin, host) == 0) return true;
         }
     }
     return false;
+}
+
+/// Has the event struck other hosts without notice, while one with a storage fault of its own was
+/// down in this world alone?
+bool meets_smaller_cluster(const Event& event, const Twins& twins, const Events& events) {
+    const Moment when = dawn + event.when;
+    if (when > twins.with_remedies.lived_until || !event.vms.empty()) return false;
+    const auto came_before = [&](std::size_t host, const auto& is_it) {
+        return std::ranges::any_of(events, [&](const Event& earlier) {
+            return earlier.when < event.when && is_it(earlier.verb) &&
+                   std::ranges::count(earlier.nodes, host) > 0;
+        });
+    };
+    const auto is_notice = [](Verb verb) { return verb == Verb::maintenance; };
+    if (event.nodes.size() == 1 && came_before(event.nodes.front(), is_notice)) return false;
+    const Nodes of_twin = hosts_at(twins.hosts_down_in_twin, when);
+    const auto is_missed = [&](std::size_t host) {
+        return std::ranges::count(of_twin, host) == 0 && came_before(host, is_of_storage) &&
+               std::ranges::count(
+                   hosts_at(twins.with_remedies.hosts, twins.with_remedies.lived_until), host) == 0;
+    };
+    return std::ranges::any_of(hosts_at(twins.hosts_down, when), is_missed) ||
+           std::ranges::any_of(hosts_at(twins.hosts_down, when + fault_hides_for), is_missed);
 }
 
 void book_twins(const Twins& twins, TwinVerdict verdict, Outcome& outcome) {
@@ -95,7 +118,8 @@ TwinVerdict judge_twins(const Twins& twins, const Events& events, Moment end) {
                                  twin.served_until >= std::min(settled, end - sample_interval);
     if (!has_ended || !has_twin_served) return TwinVerdict::no_worse;
     const bool is_luck = std::ranges::any_of(events, [&](const Event& event) {
-        return may_end_guest(event) && spares_twin(event, twins);
+        return may_end_guest(event) &&
+               (spares_twin(event, twins) || meets_smaller_cluster(event, twins, events));
     });
     return is_luck ? TwinVerdict::unlucky : TwinVerdict::harmed;
 }
@@ -117,7 +141,8 @@ Outcome run_with_twin(const Scenario& scenario, Authentication authentication,
     world.run(outcome.ended);
     outcome.twin.worlds = 1;
     for (const auto& [vm, history] : record.vms()) {
-        const Twins twins{vm, history, twin_record.vms().at(vm)};
+        const Twins twins{vm, history, twin_record.vms().at(vm), record.hosts_down(),
+                          twin_record.hosts_down()};
         book_twins(twins, judge_twins(twins, record.events(), outcome.ended), outcome);
     }
     return outcome;

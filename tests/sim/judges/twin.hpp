@@ -20,6 +20,8 @@ struct Twins {
     std::size_t vm = 1;
     ServiceHistory with_remedies;
     ServiceHistory without;
+    HostsOverTime hosts_down{};
+    HostsOverTime hosts_down_in_twin{};
 };
 
 TwinVerdict judge_twins(const Twins& twins, const Events& events, Moment end);

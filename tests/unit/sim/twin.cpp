@@ -55,6 +55,17 @@ TEST_CASE("twin: its own outage excuses a restart only if it comes at about that
     CHECK(judge_twins(twins, {}, run_ends) == TwinVerdict::harmed);
 }
 
+TEST_CASE("twin: a second fault while a host is off for its storage is bad luck, if unannounced") {
+    Twins twins = restarted_after_a_move();
+    twins.hosts_down = {{dawn + 70s, {2}}};
+    Events events{{.when = 80s, .verb = Verb::shutdown, .nodes = {0}}};
+    CHECK(judge_twins(twins, events, run_ends) == TwinVerdict::harmed);
+    events.push_back({.when = 40s, .verb = Verb::storage_stall, .nodes = {2}});
+    CHECK(judge_twins(twins, events, run_ends) == TwinVerdict::unlucky);
+    events.push_back({.when = 20s, .verb = Verb::maintenance, .nodes = {0}, .word = "on"});
+    CHECK(judge_twins(twins, events, run_ends) == TwinVerdict::harmed);
+}
+
 TEST_CASE("twin: a guest that never comes back is harmed too") {
     Twins twins = restarted_after_a_move();
     twins.with_remedies.has_rebooted = false;
