@@ -27,6 +27,7 @@ using What = VmFailure::What;
 struct Owner : GuardWorld {
     explicit Owner(const VmRecords& before = {}) : GuardWorld(before) {
         if (!before.empty()) run_state = RunState::running;
+        show();
         health.activity = 0;
         duty.is_armed = true;
         probes = {"192.0.2.80"};
