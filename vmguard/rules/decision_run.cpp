@@ -144,7 +144,8 @@ Decision start(const LocalVm& vm, const HostContext& host, const VmContext& cont
     if (auto waits = avoid_hanging_start(vm, host)) return *waits;
     Decision decision{
         .state = State::absent, .why = "it is about to start", .fetch = !vm.has_definition()};
-    if (!vm.is_recorded(RecordedState::started))
+    // The probes need the definition, and after the record the VM counts as begun.
+    if (!decision.fetch && !vm.is_recorded(RecordedState::started))
         decision.record = VmRecord{vm.desired->ownership_index, RecordedState::started};
     if (decision.fetch || decision.record) return decision;
     decision.action = VmAction::start;
