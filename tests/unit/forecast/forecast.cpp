@@ -355,6 +355,8 @@ TEST_SUITE("forecast") {
               "25: its VMs are powered off after 20s of errors, except mail (`--on-storage-loss "
               "report`); I/O errors of a shared file count as a hang");
         set_levels({"self"});
+        CHECK(after(ServiceFault::storage_hangs).starts_with("84: it is fenced after 40s"));
+        state.level = 3;
         CHECK(after(ServiceFault::storage_hangs) == "never: it has no fence device");
     }
 
