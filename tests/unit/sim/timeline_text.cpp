@@ -68,6 +68,9 @@ class Drawing {
         Event event{.when = length(), .verb = static_cast<Verb>(random_.next() % known)};
         switch (entry_of(event.verb).shape) {
             case Shape::nodes: event.nodes = nodes(); break;
+            case Shape::nodes_storage_length:
+                if (chance(2)) event.word = "nas";
+                [[fallthrough]];
             case Shape::nodes_length:
                 event.nodes = nodes();
                 event.length = length();
