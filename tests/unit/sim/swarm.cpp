@@ -129,14 +129,14 @@ TEST_CASE("the judges book each second of downtime under its true cause") {
         Downtime booked;
     };
     const Row rows[] = {
-        {"fence bmc\n5s power-off n3\n", Downtime::within_bound},
-        {"fence bmc\n5s power-off n2 n3\n", Downtime::no_quorum},
-        {"fence bmc\n4s fence-refuses n3\n5s hang n3\n", Downtime::no_level},
-        {"fence bmc\n4s memory n1 n2 1024\n5s power-off n3\n", Downtime::no_node_fits},
-        {"fence bmc\n4s disarm\n5s power-off n3\n", Downtime::disarmed},
-        {"fence operator\n5s power-off n3\n", Downtime::persons_turn},
+        {"fence bmc\n7s power-off n3\n", Downtime::within_bound},
+        {"fence bmc\n7s power-off n2 n3\n", Downtime::no_quorum},
+        {"fence bmc\n4s fence-refuses n3\n7s hang n3\n", Downtime::no_level},
+        {"fence bmc\n4s memory n1 n2 1024\n7s power-off n3\n", Downtime::no_node_fits},
+        {"fence bmc\n4s disarm\n7s power-off n3\n", Downtime::disarmed},
+        {"fence operator\n7s power-off n3\n", Downtime::persons_turn},
         {"3s vm-guard vm1 --max-restarts 0\n5s guest-panic vm1\n", Downtime::persons_turn},
-        {"fence bmc\n3s vm-guard vm3 --after vm1 --after-delay 1m\n5s power-off n3\n",
+        {"fence bmc\n3s vm-guard vm3 --after vm1 --after-delay 1m\n7s power-off n3\n",
          Downtime::start_order},
         {"5s service-fail vm1 1m\n", Downtime::guest_fault},
         {"5s uplink n1 off\n", Downtime::not_asked},
