@@ -53,6 +53,8 @@ STILL_LOOKS = 4
 #: Each QEMU takes this from its node. The guests ask for 16 to 19 MiB, so the last one that fits
 #: takes over half of what is free.
 GUEST_MIB = 20
+#: No control group counts the memory of a lab's container, so the cluster reserves its 16 MiB too.
+CONTAINER_MIB = GUEST_MIB - 16
 SPARE_MIB = 5
 
 
@@ -213,9 +215,10 @@ class Observer:
         record = self.lab.record()
         newest = {guest: self._newest_tick(record, guest) for guest in self.history.looks}
         at, copies = self.now(), hypervisor.copies(record)
-        total = self._places * GUEST_MIB + SPARE_MIB
+        total, containers = self._places * GUEST_MIB + SPARE_MIB, self.history.containers
         for node in self.history.nodes:
-            taken = GUEST_MIB * sum(node in found for found in copies.values())
+            guests = (guest for guest, found in copies.items() if node in found)
+            taken = sum(CONTAINER_MIB if g in containers else GUEST_MIB for g in guests)
             hypervisor.write_meminfo(record, node, total, max(total - taken, 0))
         for guest, looks in self.history.looks.items():
             tick, found = newest[guest], copies[guest]
