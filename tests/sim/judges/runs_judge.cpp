@@ -89,7 +89,10 @@ void RunsJudge::sampled(const World& world) {
             continue;
         }
         // The first start of a world's VMs is judged, but it is no outage.
-        findings_.availability.outages += were_fine_.erase(vm.uuid);
+        if (lack == Lack::boot)
+            were_fine_.insert(vm.uuid);
+        else
+            findings_.availability.outages += were_fine_.erase(vm.uuid);
         // `health-restarts` demands the remedy for a guest's own fault.
         if (!is_of_host(lack)) {
             outages_.erase(vm.uuid);

@@ -56,7 +56,7 @@ class RunsJudge : public Watcher {
     const StartOrderJudge& order_;
     Findings& findings_;
     std::map<VmUuid, Outage> outages_;
-    std::set<VmUuid> were_fine_;  ///< they served at the last sample, or were not wanted
+    std::set<VmUuid> were_fine_;  ///< they served or booted at the last sample, or were not wanted
     FencesBegun fences_;
     bool was_disturbed_ = false;  ///< since the last sample
     std::uint64_t entry_seen_ = 0;
