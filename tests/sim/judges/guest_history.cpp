@@ -71,6 +71,13 @@ void GuestHistory::planned(const World& world, const Event& event) {
     }
 }
 
+void GuestHistory::happened(const World& world, const Event& event) {
+    if (event.verb != Verb::stuck_read) return;
+    for (auto& [uuid, record] : vms_) {
+        for (const std::size_t host : event.nodes) record.known.at[host].read_stuck = world.now();
+    }
+}
+
 void GuestHistory::agreed(const World& world, std::size_t, const agreement::Action& action) {
     read_ledger(world);
     const auto* applied = std::get_if<agreement::Applied>(&action);

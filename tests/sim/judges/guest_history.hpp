@@ -19,6 +19,7 @@ class GuestHistory : public Watcher {
         Disks disks = Disks::answer;
         Period outage{};       ///< the newest of its disks; a short break does not end it
         Period unreadable{};   ///< the newest time in which reads have hung or failed throughout
+        Moment read_stuck{};   ///< a single read of the host has begun to hang then
         Moment had_process{};  ///< the host had a process or a write of the VM then
     };
     struct OfVm {
@@ -38,6 +39,7 @@ class GuestHistory : public Watcher {
 
     void sampled(const World& world) override;
     void planned(const World& world, const Event& event) override;
+    void happened(const World& world, const Event& event) override;
     void agreed(const World& world, std::size_t host, const agreement::Action& action) override;
 
     /// Pre: the world was founded with that VM.

@@ -144,12 +144,16 @@ std::optional<Downtime> OutageCauses::cause_without_uplink(const GuardedVm& vm,
 
 // ---- The bound ----------------------------------------------------------------------------------
 
-/// Hosts reconnect at different times after an outage of the storage or of the network.
+/// Hosts reconnect at different times after an outage of the storage or of the network. A host
+/// with a stuck read has not shown that it reads the storage.
 Duration OutageCauses::reconnection_time(const GuardedVm& vm, std::size_t owner,
                                          Moment since) const {
     const GuestHistory::OfVm& guest = guests_.of(vm.uuid);
     Moment until = since;
     for (std::size_t host = 0; host < world_.size(); ++host) {
+        if (host != owner && guest.at[host].read_stuck != Moment{})
+            until = std::max(until,
+                             guest.at[host].read_stuck + recovery_policy(state_).storage_timeout);
         const Period& outage = guest.at[host].outage;
         if (host != owner && !outage.has(world_.now()))
             until = std::max(until,
