@@ -58,7 +58,8 @@ std::string why_no_fence_follows(const ClusterState& state, const AgreedMember& 
 bool may_arrive(const ClusterState& state, const GuardedVm& vm, const Host& host) {
     if (is_co_owner(vm, host.member)) return !vm.co_owner->is_recalled;
     return vm.destination == host.member ||
-           (!is_owned(state, vm) && std::ranges::count(host.resources.copies, vm.uuid) > 0);
+           (vm.target_role == TargetRole::running && !is_owned(state, vm) &&
+            std::ranges::count(host.resources.copies, vm.uuid) > 0);
 }
 
 bool has_only_hung_vms(const ClusterState& state, const Scheduler& scheduler, const Host& host) {

@@ -43,11 +43,13 @@ bool has_failed_to_start(const GuardedVm& vm, MemberId member) {
     });
 }
 
-/// After a failed move the nodes that could take the guest unharmed have their turns.
-std::tuple<bool, bool, std::ptrdiff_t> rank_after_failed_move(const Scheduler& scheduler,
+/// After a failed move the nodes that could take the guest unharmed have their turns. A
+/// failover needs no migration, so failed moves do not count for it.
+std::tuple<bool, bool, std::ptrdiff_t> rank_after_failed_move(const ClusterState& state,
+                                                              const Scheduler& scheduler,
                                                               const GuardedVm& vm,
                                                               MemberId member) {
-    if (!vm.owner || (!vm.failed_move && vm.failed_targets.empty())) return {};
+    if (!is_owned(state, vm) || (!vm.failed_move && vm.failed_targets.empty())) return {};
     return {!scheduler.would_lose_uplink(vm, member), scheduler.restart_reason(vm, member).empty(),
             -failure_rank(vm, member)};
 }
@@ -318,7 +320,7 @@ MemberId Scheduler::best(const GuardedVm& vm, const std::vector<MemberId>& candi
     const auto rank = [&](MemberId member) {
         return std::make_tuple(member == vm.destination,
                                finding(member, vm, Finding::Kind::storage_doubtful) == nullptr,
-                               rank_after_failed_move(*this, vm, member),
+                               rank_after_failed_move(*state_, *this, vm, member),
                                !has_failed_to_start(vm, member), is_sound_for(vm, member),
                                restart_reason(vm, member).empty(), affinity(vm, member),
                                -static_cast<std::int64_t>(spread_conflicts(vm, member)),

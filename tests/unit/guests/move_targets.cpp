@@ -84,6 +84,18 @@ TEST_CASE("move targets: they take turns after failed moves") {
     CHECK(node.vm(1).failed_targets.empty());
 }
 
+TEST_CASE("move targets: a failed move sends no failover to a node without the uplink") {
+    Source node;
+    node.drain_to(2);
+    node.fail_move();
+    node.report(3, Fact::no_uplink, 1, "br0");
+    Condemnation& fenced = node.told.state.member(id(1))->condemnation.emplace(Condemnation{});
+    fenced.incarnation = Incarnation(4);
+    fenced.receipt = Receipt::power_off;
+    const auto next = plan_vms(node.told.state, node.hosts, node.wall, {}).next;
+    CHECK(next.value().member == id(2));
+}
+
 TEST_CASE("move targets: a failback tries the next preferred node") {
     Source node;
     node.add(1, 0, {.prefer = {id(3), id(2)}, .failback = true});

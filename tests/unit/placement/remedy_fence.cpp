@@ -57,6 +57,15 @@ TEST_CASE("storage fence: one node must have counted the votes, and none may obj
     CHECK(scene.recover().ends_with("corosync cannot spare n3"));
 }
 
+TEST_CASE("storage fence: the leftover copy of a stopped VM does not hold it back") {
+    Scene scene;
+    scene.add(2, 0);
+    scene.host(3).resources.copies = {uuid(2)};
+    CHECK_FALSE(scene.helps());
+    scene.accept(VmTargetSet{uuid(2), TargetRole::stopped});
+    CHECK(scene.helps());
+}
+
 TEST_CASE("storage fence: an acquitted host can be condemned again at once") {
     Scene scene;
     scene.owner().failures = {scene.wall};
