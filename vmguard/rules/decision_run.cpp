@@ -1,5 +1,6 @@
 // The rule for a VM that is to run on this node.
 #include "heartbeat/wire/bus/released_sentences.hpp"
+#include "vmguard/domain/restart_reason.hpp"
 #include "vmguard/rules/decision_parts.hpp"
 #include "vmguard/rules/lock_reason.hpp"
 
@@ -185,6 +186,13 @@ Decision with_health_remedy(Decision decision, HealthRemedy remedy) {
     return decision;
 }
 
+/// True if a container needs a new mapping of its images, and could start again at once.
+bool needs_new_mapping(const LocalVm& vm, const HostContext& host, const VmContext& context) {
+    return context.restart_reason == domain::container_restart_reason && vm.is_active() &&
+           vm.storage.blocklisted >= blocklist_checks && vm.actual->restart_blocker.empty() &&
+           host.has_daemon && !host.is_start_blocked && !vm.disk_fault;
+}
+
 }  // namespace
 
 bool awaits_resume(const LocalVm& vm) {
@@ -221,6 +229,8 @@ Decision keep_running(const LocalVm& vm, const HostContext& host) {
 Decision run(const LocalVm& vm, const HostContext& host, const VmContext& context) {
     if (!host.leased && vm.might_be_active())
         return host.may_keep_running ? no_action(vm, "") : on_lease_lost(vm);
+    if (needs_new_mapping(vm, host, context))
+        return power_off("Ceph has blocklisted its mapping, and its images answer again");
     if (vm.is_active()) return with_health_remedy(keep_running(vm, host), context.health_remedy);
     if (vm.might_be_active()) return not_listed_yet(vm, host);
     // A condemned node starts nothing, so it releases a stopped VM for another node to start.

@@ -1,6 +1,7 @@
 // Turns the hypervisor's listings and results into the events of a VM's state machine, and reports
 // the failures and the actions of people among them.
 #include "heartbeat/wire/bus/released_sentences.hpp"
+#include "vmguard/domain/restart_reason.hpp"
 #include "vmguard/rules/cluster_level.hpp"
 #include "vmguard/rules/lock_reason.hpp"
 #include "vmguard/rules/reconciler.hpp"
@@ -84,6 +85,12 @@ bool is_by_person(const LocalVm& vm) {
            (migrating == nullptr || !migrating->is_abandoned);
 }
 
+/// A VM that runs without an I/O error is not blocked. A container runs in either case.
+bool is_clear_of_blocklist(const LocalVm& vm, std::string_view restart_reason) {
+    return !vm.is_active() || (restart_reason != domain::container_restart_reason &&
+                               vm.listed_at >= after(vm.storage.seen, storage_recovery_time));
+}
+
 std::string fault_text(ListedVm::Fault fault) {
     return fault == ListedVm::Fault::panic ? "its guest panicked" : "its watchdog expired";
 }
@@ -159,7 +166,7 @@ void Reconciler::observe(Entry& entry, const Listing& listing, const Clocks& now
         }
         vm.storage.seen = listing.asked;
     }
-    if (!vm.is_active() || listing.asked >= after(vm.storage.seen, storage_recovery_time))
+    if (is_clear_of_blocklist(vm, examinations_.restart_reason(vm.uuid)))
         vm.storage.blocklisted = 0;
     if (vm.is_active()) {
         vm.writes.mark_in_flight();
@@ -281,6 +288,8 @@ void Reconciler::finish_start(Entry& entry, const ActionResult& result, const Cl
     if (starting == nullptr) return;
     // The VM itself may hold its disk on another node, so a different node would not help.
     if (result.has_error(ErrorKind::locked)) {
+        // A start that waits cuts the pause short.
+        if (vm.actual && vm.actual->is_start_waiting) entry.refused = now.now;
         const Duration wait = examinations_.lock_wait(vm.uuid);
         const std::string lead(wire::disk_is_in_use);
         const std::string why =

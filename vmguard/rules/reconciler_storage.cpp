@@ -1,6 +1,7 @@
 // Connects the storage probes with the VMs and with the status report.
 #include "heartbeat/core/settings/path_failover.hpp"
 #include "heartbeat/wire/bytes/sanitize.hpp"
+#include "vmguard/domain/restart_reason.hpp"
 #include "vmguard/rules/reconciler.hpp"
 
 #include <algorithm>
@@ -48,6 +49,17 @@ bool has_hung_writes(const LocalVm& vm, Duration timeout, Instant now) {
            vm.writes.stuck_for(now) >= timeout + path_failover_allowance;
 }
 
+/// A container runs on after Ceph has blocked its node, but Linux never renews a watch that Ceph
+/// has refused (rbd_reregister_watch). The refused read was the first check, and this is the
+/// second.
+void check_mapped_images(LocalVm& vm, Instant now, Tasks& tasks) {
+    const bool is_due = vm.storage.blocklisted == 1 && !vm.disk_fault && vm.is_active() &&
+                        !vm.pending.may_change_state() &&
+                        now >= after(vm.storage.resumed, storage_retry_interval);
+    if (is_due && !std::exchange(vm.storage.is_checking_images, true))
+        tasks.image_checks[vm.uuid] = vm.actual->live;
+}
+
 }  // namespace
 
 void Reconciler::located(const VmUuid& uuid, std::vector<domain::ProbedDisk> disks) {
@@ -59,6 +71,13 @@ void Reconciler::read_disk(const domain::DiskProbe& probe, const domain::DiskRea
     const std::vector<VmUuid> returned = storage_probes_.take(probe, result, now.now);
     if (!returned.empty()) identities_.repeat_questions(probe.disk);
     for (const VmUuid& uuid : returned) examinations_.note_return(uuid, now.now);
+    // Only the blocklist fails the read of an image.
+    if (!probe.disk.is_rbd || result.outcome != domain::DiskRead::Outcome::failed) return;
+    for (auto& [uuid, entry] : entries_) {
+        if (examinations_.restart_reason(uuid) != domain::container_restart_reason) continue;
+        entry.vm.storage.blocklisted = 1;
+        entry.vm.storage.resumed = now.now;
+    }
 }
 
 void Reconciler::counted_writes(const VmUuid& uuid, const domain::WriteCounts& counts) {
@@ -84,6 +103,8 @@ void Reconciler::probe_storages(Instant now, Tasks& tasks) {
         vm.disk_fault = vm.desired ? storage_probes_.fault_of(vm, desired_->storage_timeout, now)
                                    : std::nullopt;
         if (!vm.disk_fault) vm.disks_were_sound = now;
+        if (examinations_.restart_reason(uuid) == domain::container_restart_reason)
+            check_mapped_images(vm, now, tasks);
         const bool is_lost =
             vm.disk_fault && vm.disk_fault->state != wire::DiskFault::State::doubtful;
         if (!is_lost && has_hung_writes(vm, desired_->storage_timeout, now))

@@ -2,6 +2,7 @@
 #include "tests/unit/vmguard/worlds.hpp"
 #include "vmguard/ceph/caps_schedule.hpp"
 #include "vmguard/ceph/rules/image_state.hpp"
+#include "vmguard/domain/restart_reason.hpp"
 
 #include <doctest/doctest.h>
 
@@ -112,6 +113,25 @@ TEST_CASE("rbd: a stuck guest is ended only after two checks in a row have found
     world.done.clear();
     world.settle();
     CHECK(world.was(VmAction::start));
+}
+
+TEST_CASE("rbd: a container restarts only after a refused read and the loss of its watcher") {
+    GuardWorld world;
+    put_on_rbd(world);
+    world.faults = std::vector<wire::VmFault>{
+        {wire::VmFault::What::needs_restart, domain::container_restart_reason, web}};
+    world.say(wire::VmGoal::run, 4, 1h);
+    world.blocklisted = Blocklisted::yes;
+    world.wait(30s);
+    for (const Blocklisted found : {Blocklisted::no, Blocklisted::yes}) {
+        CHECK_FALSE(world.was(VmAction::destroy));
+        world.blocklisted = found;
+        world.reconciler.read_disk({{"pool vms", "vms/web", true}},
+                                   {domain::DiskRead::Outcome::failed}, world.now());
+        world.wait(30s);
+    }
+    CHECK(std::ranges::count(world.done, VmAction::destroy) == 1);
+    CHECK(world.seen().state == wire::VmState::running);
 }
 
 }  // namespace inquest::vmguard::rbd_test

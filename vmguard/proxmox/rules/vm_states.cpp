@@ -22,6 +22,8 @@ constexpr Duration memory_arrives = std::chrono::seconds(30);
 /// qmeventd ends the QEMU of a guest that has powered off, unless a backup still reads from it.
 constexpr Duration qmeventd_takes = std::chrono::seconds(3);
 
+constexpr const char* lost_start = "a start that was cut short with inquest-guardd";
+
 RunState run_state_of(const std::string& status) {
     if (status == "io-error") return RunState::io_error;
     if (status == "suspended") return RunState::suspended;
@@ -61,7 +63,7 @@ class VmLook {
 
     void take() {
         vm_.end = known_.end;
-        clear_after_start(Flag::orphan);
+        if (clear_after_start(Flag::orphan) && sight_.qemu.pid == 0) announce_lost_start(guest_);
         if (sight_.qemu.pid == 0)
             add_end();
         else if (!is_only_backed_up())
@@ -72,8 +74,10 @@ class VmLook {
 
  private:
     /// A start is over when its QEMU is listed, or its task has ended without one.
-    void clear_after_start(Flag flag) {
-        if (guest_.has(flag) && is_start_over()) guest_.clear(flag);
+    bool clear_after_start(Flag flag) {
+        const bool is_over = guest_.has(flag) && is_start_over();
+        if (is_over) guest_.clear(flag);
+        return is_over;
     }
     bool is_start_over() const {
         return sight_.qemu.pid != 0 || guest_.activity() == Activity::none;
@@ -84,11 +88,11 @@ class VmLook {
         if (!owns(duty_)) known_.may_have_migrated = false;
         if (is_guarded && !owns(duty_) && !vmguard::may_inherit(*duty_.vm))
             guest_.clear(Flag::announced_stop);
+        vm_.is_start_waiting = is_guarded && guest_.waiting_task();
         if (!add_announced_end(guest_, vm_) && is_hibernated(sight_.file)) {
             vm_.end = ListedVm::End::stopped;
             vm_.ended_by = "it is hibernated";
         }
-        vm_.is_start_waiting = is_guarded && guest_.waiting_task();
         if (known_.may_have_migrated && !sight_.file.is_here) vm_.run_state = RunState::migrated;
         // The survey may be older than the move, so only the move tells a hand-over from a crash.
         if (guest_.has(Flag::orphan) || guest_.has(Flag::departure))
@@ -213,12 +217,18 @@ void add_vm_state(LocalGuest& guest, const VmSight& sight, KnownVm& known, Liste
     VmLook(guest, sight, known, vm).take();
 }
 
+void announce_lost_start(LocalGuest& guest) {
+    if (!guest.has(Flag::announced_stop))
+        guest.write(Flag::announced_stop, to_text(TaskRecord{.text = lost_start}));
+}
+
 bool add_announced_end(const LocalGuest& guest, ListedVm& vm) {
     const auto stop = parse_task_record(guest.text(Flag::announced_stop));
     if (!stop) return false;
     const bool is_by_user = stop->kind == TaskRecord::Kind::by_user;
     vm.end = is_by_user ? ListedVm::End::stopped : ListedVm::End::rebooted;
     vm.ended_by = stop->text;
+    if (stop->text == lost_start) vm.is_start_waiting = true;
     return true;
 }
 
