@@ -8,6 +8,7 @@
 #include <cstdio>
 #include <cstdlib>
 #include <fstream>
+#include <functional>
 #include <libvirt/libvirt-qemu.h>
 #include <libvirt/virterror.h>
 #include <memory>
@@ -73,16 +74,19 @@ std::optional<std::uint64_t> activity_of(virDomainPtr domain) {
     return has_disks ? std::optional(sum) : std::nullopt;
 }
 
+std::string ask_monitor(virDomainPtr domain, const std::string& command,
+                        const std::string& arguments) {
+    const std::string line =
+        fmt::format(R"({{"execute":"{}","arguments":{}}})", command, arguments);
+    char* reply = nullptr;
+    virDomainQemuMonitorCommand(domain, line.c_str(), &reply, 0);
+    const OwnedText owned(reply, std::free);
+    return owned ? owned.get() : "";
+}
+
 /// libvirt has no call of its own for this.
 bool awaits_disk(virDomainPtr domain) {
-    const auto monitor = [&](const std::string& command, const std::string& arguments) {
-        const std::string line =
-            fmt::format(R"({{"execute":"{}","arguments":{}}})", command, arguments);
-        char* reply = nullptr;
-        virDomainQemuMonitorCommand(domain, line.c_str(), &reply, 0);
-        const OwnedText owned(reply, std::free);
-        return std::string(owned ? owned.get() : "");
-    };
+    const auto monitor = std::bind_front(ask_monitor, domain);
     return qemu::awaits_disk(monitor, [] { std::this_thread::sleep_for(disk_wait_min); });
 }
 
@@ -128,6 +132,12 @@ GuestState libvirt_guest_state(const Connection& connection, const VmUuid& uuid)
     state.awaits_disk = awaits_disk(domain.get());
     state.activity = activity_of(domain.get());
     return state;
+}
+
+/// virDomainSuspend drains too, but the resume after it could undo a pause for a lost lease.
+void libvirt_drain_disks(const Connection& connection, const VmUuid& uuid) {
+    if (const Domain domain = domain_of(connection, uuid))
+        ask_monitor(domain.get(), qemu::drain_command, qemu::drain_arguments);
 }
 
 Screenshot libvirt_screenshot(const Connection& connection, const VmUuid& uuid,

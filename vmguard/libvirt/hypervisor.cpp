@@ -28,6 +28,9 @@
 namespace inquest::vmguard {
 namespace {
 
+/// A drain that waits for its storage holds a thread of libvirtd.
+constexpr unsigned drains_max = 3;
+
 constexpr unsigned ended_at_once = 8;
 constexpr unsigned started_at_once = 4;
 constexpr unsigned inspected_at_once = 4;
@@ -213,7 +216,7 @@ LibvirtHypervisor::LibvirtHypervisor(boost::asio::io_context& io, const Settings
       aborting_(settings.uri, 2 * migrations_max),
       examining_(settings.uri, examinations_max),
       inspecting_(settings.uri, inspected_at_once),
-      screenshots_(settings.uri, 1) {
+      screenshots_(settings.uri, drains_max) {
     dispatcher_->look = [this] { look(); };
 }
 
@@ -379,10 +382,14 @@ void LibvirtHypervisor::examine(const std::vector<Examined>& vms,
 
 void LibvirtHypervisor::inspect_guest(const VmUuid& uuid,
                                       std::function<void(const GuestState&)> done) {
-    inspecting_.take([dispatcher = dispatcher_, uuid, done](const Connection& connection,
-                                                            const std::string& error) {
-        const GuestState state =
+    const bool is_draining = draining_->contains(uuid);
+    inspecting_.take([dispatcher = dispatcher_, uuid, is_draining, done](
+                         const Connection& connection, const std::string& error) {
+        GuestState state =
             connection ? libvirt_guest_state(connection, uuid) : GuestState{Error{error}};
+        // The drain itself keeps QEMU busy, which must not hide the finding.
+        if (is_draining && state.is_busy) state = {.agent = GuestState::Agent::silent};
+        if (is_draining) state.awaits_disk = true;
         dispatcher->post([done, state] { done(state); });
     });
 }
@@ -399,8 +406,11 @@ void LibvirtHypervisor::count_writes(const VmUuid& uuid,
 
 void LibvirtHypervisor::take_screenshot(const VmUuid& uuid, const std::string& stem,
                                         std::function<void(const Screenshot&)> done) {
-    screenshots_.take([dispatcher = dispatcher_, uuid, stem, done](const Connection& connection,
-                                                                   const std::string& error) {
+    draining_->insert(uuid);
+    screenshots_.take([dispatcher = dispatcher_, draining = draining_, uuid, stem, done](
+                          const Connection& connection, const std::string& error) {
+        if (connection) libvirt_drain_disks(connection, uuid);
+        dispatcher->post([draining, uuid] { draining->extract(uuid); });
         const Screenshot file =
             connection ? libvirt_screenshot(connection, uuid, stem) : tl::unexpected(error);
         dispatcher->post([done, file] { done(file); });

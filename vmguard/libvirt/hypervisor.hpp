@@ -21,6 +21,7 @@
 #include <functional>
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 
 namespace inquest::vmguard {
@@ -77,6 +78,8 @@ class LibvirtHypervisor : public Hypervisor {
     LibvirtWorker examining_;
     LibvirtWorker inspecting_;
     LibvirtWorker screenshots_;
+    /// The VMs whose drain runs, or waits for a thread. Only the guard's own thread uses the set.
+    std::shared_ptr<std::multiset<VmUuid>> draining_ = std::make_shared<std::multiset<VmUuid>>();
 };
 
 }  // namespace inquest::vmguard

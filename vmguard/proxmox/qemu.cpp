@@ -137,11 +137,13 @@ tl::expected<QmpMessage, std::string> execute(const std::string& id, const std::
     const Instant end = boot_now() + patience;
     const Descriptor line =
         service::connected_socket(qemu_folder + id + ".qmp", {.type = SOCK_STREAM});
+    // QEMU sends a late answer to its next client, who may have given another command.
+    const std::string command_id = fmt::format("{}-{}", qmp_id, command);
     std::string heard;
     // The command follows the greeting: one that waits in the backlog would run at any later time.
     while (line.is_open() && boot_now() < end && read_within(line, end - boot_now(), heard)) {
         for (auto stop = heard.find('\n'); stop != std::string::npos; stop = heard.find('\n')) {
-            QmpMessage message = parse_qmp(heard.substr(0, stop));
+            QmpMessage message = parse_qmp(heard.substr(0, stop), command_id);
             heard.erase(0, stop + 1);
             if (message.kind == QmpMessage::Kind::error) return tl::unexpected(message.error);
             if (message.kind == QmpMessage::Kind::result) return message;
@@ -149,7 +151,7 @@ tl::expected<QmpMessage, std::string> execute(const std::string& id, const std::
                 service::send(line.get(),
                               fmt::format(R"({{"execute":"qmp_capabilities"}})"
                                           R"({{"id":"{}","execute":"{}","arguments":{}}})",
-                                          qmp_id, command, arguments.dump()));
+                                          command_id, command, arguments.dump()));
         }
     }
     return tl::unexpected("QEMU does not answer to " + command);
@@ -197,6 +199,13 @@ bool awaits_disk(const std::string& id) {
         return reply ? reply->line : "";
     };
     return qemu::awaits_disk(monitor, [] { std::this_thread::sleep_for(vmguard::disk_wait_min); });
+}
+
+bool drain_disks(const std::string& id) {
+    // Behind another client, the drain keeps its place ahead of the next health check.
+    constexpr Duration patience = std::chrono::seconds(30);
+    return execute(id, qemu::drain_command, patience, json::parse(qemu::drain_arguments))
+        .has_value();
 }
 
 vmguard::Screenshot screendump(const std::string& id, const std::string& stem) {

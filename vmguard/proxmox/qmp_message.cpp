@@ -48,12 +48,12 @@ void add_disk_error(const nlohmann::json& disk, vmguard::DiskErrors& errors) {
 
 }  // namespace
 
-QmpMessage parse_qmp(std::string_view line) {
+QmpMessage parse_qmp(std::string_view line, std::string_view id) {
     constexpr double bytes_per_megabit = 1e6 / 8;
     using Kind = QmpMessage::Kind;
     const auto message = nlohmann::json::parse(line, nullptr, false);
     if (message.contains("QMP")) return {Kind::greeting};
-    if (qmp_text(message, "id") != qmp_id) return {};
+    if (qmp_text(message, "id") != id) return {};
     if (message.contains("error")) {
         const std::string why = qmp_text(message["error"], "desc");
         return {Kind::error, why.empty() ? "QEMU refuses" : why};

@@ -9,14 +9,14 @@
 
 namespace inquest::proxmox {
 
-/// The `id` of each command that the guard sends.
+/// The start of the `id` of each command that the guard sends.
 inline constexpr const char* qmp_id = "inquest";
 
 /// A field that is missing or has another type keeps its default.
 struct QmpMessage {
     enum class Kind : std::uint8_t { other, greeting, error, result };
 
-    Kind kind = Kind::other;  ///< `error` and `result` answer a command with qmp_id
+    Kind kind = Kind::other;  ///< `error` and `result` answer the command with the given id
     std::string error{};
     std::string status{};
     vmguard::MigrationProgress progress{};  ///< of `query-migrate`
@@ -26,6 +26,6 @@ struct QmpMessage {
     std::string line{};                  ///< of a result, as QEMU has sent it
 };
 
-QmpMessage parse_qmp(std::string_view line);
+QmpMessage parse_qmp(std::string_view line, std::string_view id = qmp_id);
 
 }  // namespace inquest::proxmox

@@ -74,6 +74,7 @@ class VmRuntime final : public Runtime {
     }
 
     vmguard::Screenshot screenshot(Id id, const std::string& stem) const override {
+        if (!drain_disks(id)) return tl::unexpected<std::string>("QEMU has not drained its disks");
         return screendump(id, stem);
     }
 };

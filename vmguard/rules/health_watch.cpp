@@ -107,6 +107,9 @@ std::string HealthWatch::restart_reason(Instant now) const {
     if (!failure_->screenshot && now < after(*failure_->screenshot_asked, screenshot_timeout))
         return "";
     const std::string path = failure_->screenshot.value_or("");
+    // The back ends drain the disks before the picture. Without one, a further check has to show
+    // that QEMU does not wait in that drain.
+    if (path.empty() && failure_->last <= *failure_->screenshot_asked) return "";
     return path.empty() ? last_.why : last_.why + "; screenshot in " + path;
 }
 

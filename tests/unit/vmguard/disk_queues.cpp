@@ -47,6 +47,13 @@ TEST_CASE("disk queues: a QEMU that lacks the commands shows no wait") {
         CHECK_FALSE(awaits_disk([&](const auto&, const auto&) { return reply; }, [] {}));
 }
 
+TEST_CASE("disk queues: the late answer to a drain does not confirm a pause") {
+    using Kind = proxmox::QmpMessage::Kind;
+    const char* late = R"({"return":{},"id":"inquest-transaction"})";
+    CHECK(proxmox::parse_qmp(late, "inquest-transaction").kind == Kind::result);
+    CHECK(proxmox::parse_qmp(late, "inquest-stop").kind == Kind::other);
+}
+
 TEST_CASE("disk queues: the counters of a VM and of a container on Proxmox VE") {
     const auto counts =
         proxmox::parse_qmp(

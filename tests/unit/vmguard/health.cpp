@@ -177,6 +177,26 @@ TEST_CASE("health: a screenshot that hangs does not hold the restart up") {
     CHECK(node.status().failures.at(0).why == "no answer");
 }
 
+TEST_CASE("health: without a screenshot, a check after the drain decides on the restart") {
+    HealthWatch watch;
+    Instant now{};
+    const auto check = [&](Outcome outcome) {
+        now = after(now, 10s);
+        REQUIRE(watch.begin_check(now));
+        watch.take({outcome, "no answer"}, now);
+    };
+    check(Outcome::passed);
+    for (const Outcome next : {Outcome::awaits_disk, Outcome::excused, Outcome::failed}) {
+        check(Outcome::failed);
+        REQUIRE(watch.begin_screenshot(now));
+        CHECK(watch.restart_reason(after(now, screenshot_timeout)).empty());
+        watch.take_screenshot("");
+        CHECK(watch.restart_reason(now).empty());
+        check(next);
+        CHECK(watch.restart_reason(now).empty() == (next != Outcome::failed));
+    }
+}
+
 TEST_CASE("health: whatever excuses a failure starts the timeout again") {
     const std::vector<std::function<void(Owner&)>> excuses{
         [](Owner& node) { node.health.outcome = Outcome::excused; },
