@@ -47,6 +47,10 @@ std::optional<SignOfLife> storage_veto(const Tasks::Probe& probe, const domain::
 /// The addresses come last, since storage may take long.
 void Guard::probe(const Tasks::Probe& probe) {
     const auto conclude = [this, uuid = probe.uuid](const std::optional<SignOfLife>& life) {
+        if (life && life->is_local && ceph::add_silence(image_faults_, uuid)) {
+            reconciler_.repeat_preflight();
+            if (images_due_ != never) images_due_ = {};
+        }
         reconciler_.probed(uuid, life, read_clocks());
         act_soon();
     };

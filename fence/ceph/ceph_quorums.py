@@ -8,6 +8,9 @@ from __future__ import annotations
 
 from ceph_client import Client, Json, public_addresses
 
+# `rbd pool init` and removed images leave a little metadata behind.
+EMPTY_POOL_BYTES = 64 * 1024
+
 
 def voter(daemon: Json, host: str, votes: int = 1) -> Json:
     return {"names": [*sorted(public_addresses(daemon)), host], "votes": votes}
@@ -39,6 +42,12 @@ def osds_by_host(client: Client, osd_map: Json) -> dict[str, list[Json]]:
     return hosts
 
 
+def empty_pools(client: Client) -> set[int]:
+    """Any other pool may serve an unguarded guest, CephFS, or an image as its data pool."""
+    listed = client.command("df")["pools"]
+    return {one["id"] for one in listed if one["stats"]["stored"] < EMPTY_POOL_BYTES}
+
+
 def tightest_pool(client: Client) -> list[Json]:
     osd_map = client.command("osd dump")
     hosts = osds_by_host(client, osd_map)
@@ -47,6 +56,9 @@ def tightest_pool(client: Client) -> list[Json]:
         one for one in osd_map["pools"]
         if not any(use.startswith("mgr") for use in one["application_metadata"])
     ]
+    if any(one["size"] <= one["min_size"] for one in pools):
+        empty = empty_pools(client)
+        pools = [one for one in pools if one["size"] > one["min_size"] or one["pool"] not in empty]
     if not pools:
         return []
     # A host with an OSD down lacks some copies already, so the pool cannot count on it.

@@ -13,6 +13,9 @@
 namespace inquest::forecast {
 namespace {
 
+/// At its default timers, Ceph lets all clients wait so long for OSDs that are cut off.
+constexpr Duration ceph_osd_stall = std::chrono::seconds(26);
+
 /// Takes the position of a VM in the model.
 using HasAction = std::function<bool(std::size_t)>;
 
@@ -53,11 +56,17 @@ Outage after_hung_storage(const NodeModel& model, const HasAction& recovers) {
     }
     const Outage fenced = outage_of(alive, Fault::hang);
     if (!fenced.length) return fenced;
-    Duration timeout = recovery_policy(model.state).storage_timeout;
-    if (std::ranges::any_of(model.vms, &VmInput::is_on_san)) timeout += path_failover_allowance;
+    Duration extra{};
+    if (std::ranges::any_of(model.vms, &VmInput::is_on_san)) extra = path_failover_allowance;
+    // The other nodes stall too, and then wait as long again before their reads count. The ledger
+    // does not say which nodes have OSDs.
+    const bool is_on_rbd = std::ranges::any_of(model.vms, &VmInput::is_on_rbd);
+    if (is_on_rbd) extra = std::max(extra, 2 * ceph_osd_stall);
+    const Duration timeout = recovery_policy(model.state).storage_timeout + extra;
     return {
         timeout + storage_noticed_within + *fenced.length,
-        "it is fenced after " + text(timeout) + ", and after its healthy VMs have migrated" +
+        "it is fenced after " + text(timeout) + (is_on_rbd ? " (sooner if it has no OSD)" : "") +
+            ", and after its healthy VMs have migrated" +
             exceptions(model, recovers, ", unless the storage also holds ", "--on-storage-loss")};
 }
 

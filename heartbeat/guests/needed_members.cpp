@@ -1,9 +1,12 @@
 #include "heartbeat/guests/needed_members.hpp"
 
+#include "heartbeat/config/ceph_device.hpp"
 #include "heartbeat/wire/bytes/sanitize.hpp"
 
 #include <algorithm>
+#include <functional>
 #include <map>
+#include <set>
 
 namespace inquest::guests {
 namespace {
@@ -17,11 +20,20 @@ std::string short_host_name(const std::string& name) {
     return label;
 }
 
-/// Returns `no_member_id` for a host outside the cluster.
+std::set<std::string> ceph_addresses(const ClusterState& state, MemberId member) {
+    std::set<std::string> all;
+    for (const FenceDevice& device : state.devices) {
+        if (device.agent == config::ceph_agent) all.merge(config::plug_addresses(device, member));
+    }
+    return all;
+}
+
+/// Returns `no_member_id` for a host that matches no member.
 MemberId member_of_voter(const ClusterState& state, const wire::Quorum::Voter& voter) {
     for (const std::string& name : voter.names) {
         for (const AgreedMember& member : state.members) {
             if (short_host_name(name) == short_host_name(member.name) ||
+                ceph_addresses(state, member.id).contains(name) ||
                 (!name.empty() &&
                  std::ranges::count(member.addresses, name, &PathAddress::address) > 0))
                 return member.id;
@@ -55,6 +67,40 @@ std::vector<MemberId> needed_by(const ClusterState& state, const placement::Host
     return needed;
 }
 
+/// Ceph may know a member by another name and address. So each member that matches no voter, and
+/// whose addresses no fence_ceph device lists, may be one of the voters that match no member.
+std::vector<MemberId> possibly_needed_by(const ClusterState& state, const placement::Hosts& hosts,
+                                         const wire::Quorum& quorum) {
+    // Corosync names its nodes as Inquest does.
+    if (quorum.name == "corosync") return {};
+    std::map<MemberId, int> matched;
+    std::multiset<int, std::greater<>> strangers;
+    int total = 0;
+    for (const wire::Quorum::Voter& voter : quorum.voters) {
+        const MemberId id = member_of_voter(state, voter);
+        matched[id] += voter.votes;
+        if (id == no_member_id) strangers.insert(voter.votes);
+        if (!counts_as_gone(state, hosts, id)) total += voter.votes;
+    }
+    if (strangers.empty()) return {};
+    std::vector<MemberId> suspects;
+    for (const AgreedMember& member : state.members) {
+        const bool is_off =
+            member.condemnation && member.condemnation->receipt == Receipt::power_off;
+        const bool is_matched = matched.contains(member.id);
+        if (is_off || (!is_matched && !ceph_addresses(state, member.id).empty())) continue;
+        suspects.push_back(member.id);
+        if (!is_matched && counts_as_gone(state, hosts, member.id) && !strangers.empty())
+            total -= strangers.extract(strangers.begin()).value();
+    }
+    const int largest = strangers.empty() ? 0 : *strangers.begin();
+    std::erase_if(suspects, [&](MemberId id) {
+        const int votes = matched.contains(id) ? matched.at(id) : largest;
+        return total - (counts_as_gone(state, hosts, id) ? 0 : votes) >= quorum.needed;
+    });
+    return suspects;
+}
+
 }  // namespace
 
 placement::Findings needed_members(const ClusterState& state, const placement::Hosts& hosts,
@@ -67,6 +113,9 @@ placement::Findings needed_members(const ClusterState& state, const placement::H
                                                   " can spare a node (" + quorum.error + ")");
         for (const MemberId id : needed_by(state, hosts, quorum))
             reasons.try_emplace(id, quorum.name + " cannot spare " + state.member(id)->name);
+        for (const MemberId id : possibly_needed_by(state, hosts, quorum))
+            reasons.try_emplace(
+                id, quorum.name + " cannot spare a host that may be " + state.member(id)->name);
     }
     placement::Findings findings;
     for (const auto& [id, reason] : reasons)

@@ -35,6 +35,15 @@ std::string why_no_budget(MoveBudget budget) {
     return fmt::format("it has had {} such moves within an hour", automatic_moves_max);
 }
 
+/// The scheduler has no clock, and counts each failed move that it is shown.
+GuardedVm without_old_failures(const GuardedVm& vm, std::int64_t wall_seconds) {
+    const auto is_old = [&](MemberId to) { return recent_failure_rank(vm, to, wall_seconds) == 0; };
+    GuardedVm copy = vm;
+    std::erase_if(copy.failed_targets, is_old);
+    if (copy.failed_move && is_old(copy.failed_move->to)) copy.failed_move.reset();
+    return copy;
+}
+
 /// Plans for one host. All hosts share the scheduler, so that no memory is promised twice.
 class HostRecovery {
  public:
@@ -110,7 +119,7 @@ class HostRecovery {
             if (!restart.empty()) why = fmt::format("it cannot migrate live ({})", restart);
             return !restart.empty();
         });
-        to = scheduler_.best(vm, candidates);
+        to = scheduler_.best(without_old_failures(vm, wall_), candidates);
         if (to == no_member_id) return why;
         scheduler_.reserve(vm, to);
         return "";
@@ -174,7 +183,8 @@ class HostRecovery {
     /// The order for a restart tries one more node live, and needs the last move of the budget.
     bool has_spare_try(const GuardedVm& vm, const std::vector<MemberId>& candidates) const {
         const auto untried = std::ranges::count_if(candidates, [&](MemberId other) {
-            return failure_rank(vm, other) == 0 && scheduler_.fits(vm, other, Purpose::automatic) &&
+            return recent_failure_rank(vm, other, wall_) == 0 &&
+                   scheduler_.fits(vm, other, Purpose::automatic) &&
                    scheduler_.restart_reason(vm, other).empty();
         });
         const auto used = std::ranges::count_if(vm.automatic_moves, [&](const AutomaticMove& move) {

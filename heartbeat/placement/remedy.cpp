@@ -1,6 +1,7 @@
 #include "heartbeat/placement/remedy.hpp"
 
 #include "heartbeat/core/cluster/move_rules.hpp"
+#include "heartbeat/core/cluster/recovery_rules.hpp"
 #include "heartbeat/core/cluster/vm_rules.hpp"
 #include "heartbeat/placement/start_order.hpp"
 
@@ -61,6 +62,15 @@ MemberId next_node(const Scheduler& scheduler, const GuardedVm& vm) {
                scheduler.finding(node, vm, Finding::Kind::storage_doubtful) != nullptr;
     });
     return scheduler.best(vm, nodes);
+}
+
+std::ptrdiff_t recent_failure_rank(const GuardedVm& vm, MemberId target,
+                                   std::int64_t wall_seconds) {
+    const bool is_recent = std::ranges::any_of(vm.automatic_moves, [&](const AutomaticMove& move) {
+        return move.to == target &&
+               are_within(move.wall_seconds, wall_seconds, std::chrono::days(1));
+    });
+    return is_recent ? failure_rank(vm, target) : 0;
 }
 
 std::string why_not_restart(const ClusterState& state, const Scheduler& scheduler,

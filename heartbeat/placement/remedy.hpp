@@ -28,6 +28,10 @@ std::string why_not_arrive(const Scheduler& scheduler, const GuardedVm& vm);
 /// `no_member_id` if no other node fits and has its disks.
 MemberId next_node(const Scheduler& scheduler, const GuardedVm& vm);
 
+/// As failure_rank(), but 0 unless the cluster has ordered a move to that node within a day. The
+/// ledger has no time for a person's move.
+std::ptrdiff_t recent_failure_rank(const GuardedVm& vm, MemberId target, std::int64_t wall_seconds);
+
 /// Judges a restart for a failed health check. The guard adds what only the VM's node knows.
 std::string why_not_restart(const ClusterState& state, const Scheduler& scheduler,
                             const GuardedVm& vm);

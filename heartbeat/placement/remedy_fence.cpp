@@ -62,10 +62,17 @@ bool may_arrive(const ClusterState& state, const GuardedVm& vm, const Host& host
             std::ranges::count(host.resources.copies, vm.uuid) > 0);
 }
 
+/// Such a VM has no guest to lose, and needs no fence to leave a host that reaches the ledger.
+bool cannot_begin(const Scheduler& scheduler, const GuardedVm& vm, MemberId member) {
+    return scheduler.finding(member, vm, Finding::Kind::storage_unreadable) != nullptr &&
+           !scheduler.host(member)->is_stranded;
+}
+
 bool has_only_hung_vms(const ClusterState& state, const Scheduler& scheduler, const Host& host) {
     return std::ranges::all_of(state.vms.list, [&](const GuardedVm& vm) {
         if (!is_owned(state, vm) || vm.owner->member != host.member)
             return !may_arrive(state, vm, host);
+        if (cannot_begin(scheduler, vm, host.member)) return true;
         const bool may_end = vm.target_role != TargetRole::running ||
                              vm.move.cause == MoveCause::storage ||
                              on_storage_loss(state, vm) == OnStorageLoss::recover;
@@ -80,7 +87,8 @@ bool is_better_elsewhere(const ClusterState& state, const Scheduler& scheduler, 
     const Duration age_max = state.member(member)->condemnation ? report_age_max : evidence_age_max;
     bool can_one_start = false;
     for (const GuardedVm* vm : vms_of(state, member)) {
-        if (vm->target_role != TargetRole::running) continue;
+        if (vm->target_role != TargetRole::running || cannot_begin(scheduler, *vm, member))
+            continue;
         const std::vector<MemberId> readers = readers_of(state, scheduler, *vm, age_max);
         if (readers.empty()) return false;
         for (const MemberId reader : readers)

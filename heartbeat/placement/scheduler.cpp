@@ -45,13 +45,13 @@ bool has_failed_to_start(const GuardedVm& vm, MemberId member) {
 
 /// After a failed move the nodes that could take the guest unharmed have their turns. A
 /// failover needs no migration, so failed moves do not count for it.
-std::tuple<bool, bool, std::ptrdiff_t> rank_after_failed_move(const ClusterState& state,
-                                                              const Scheduler& scheduler,
-                                                              const GuardedVm& vm,
-                                                              MemberId member) {
+std::tuple<bool, bool, bool, std::ptrdiff_t> rank_after_failed_move(const ClusterState& state,
+                                                                    const Scheduler& scheduler,
+                                                                    const GuardedVm& vm,
+                                                                    MemberId member) {
     if (!is_owned(state, vm) || (!vm.failed_move && vm.failed_targets.empty())) return {};
     return {!scheduler.would_lose_uplink(vm, member), scheduler.restart_reason(vm, member).empty(),
-            -failure_rank(vm, member)};
+            scheduler.is_sound_for(vm, member), -failure_rank(vm, member)};
 }
 
 bool is_owner(const ClusterState& state, const GuardedVm& vm, MemberId member) {

@@ -1,11 +1,11 @@
 #include "heartbeat/placement/wishes.hpp"
 
-#include "heartbeat/core/cluster/move_rules.hpp"
 #include "heartbeat/core/cluster/power_on_rules.hpp"
 #include "heartbeat/core/cluster/recovery_rules.hpp"
 #include "heartbeat/core/cluster/service_options.hpp"
 #include "heartbeat/core/cluster/vm_rules.hpp"
 #include "heartbeat/placement/recovery.hpp"
+#include "heartbeat/placement/remedy.hpp"
 
 #include <algorithm>
 #include <map>
@@ -29,11 +29,13 @@ std::vector<MemberId> preferred_to(const GuardedVm& vm, MemberId owner) {
 }
 
 /// The targets that a VM of the party has failed to reach go to the end.
-std::vector<MemberId> failed_last(const std::vector<MemberId>& targets, const Party& party) {
+std::vector<MemberId> failed_last(const std::vector<MemberId>& targets, const Party& party,
+                                  std::int64_t wall_seconds) {
     std::multimap<std::ptrdiff_t, MemberId> ranked;
     for (const MemberId target : targets) {
         std::ptrdiff_t rank = 0;
-        for (const GuardedVm* vm : party) rank = std::max(rank, failure_rank(*vm, target));
+        for (const GuardedVm* vm : party)
+            rank = std::max(rank, recent_failure_rank(*vm, target, wall_seconds));
         ranked.emplace(rank, target);
     }
     std::vector<MemberId> ordered;
@@ -82,7 +84,7 @@ class WishPlanner {
             places.push_back(vm->owner->member);
             if (vm->is_placed_by_hand) break;
         }
-        for (const MemberId to : failed_last(places, party)) {
+        for (const MemberId to : failed_last(places, party, wall_)) {
             if (auto move = gather(party, to, MoveCause::affinity)) return move;
         }
         return std::nullopt;
@@ -98,7 +100,7 @@ class WishPlanner {
         if (std::ranges::any_of(party, &GuardedVm::is_placed_by_hand)) return std::nullopt;
         for (const GuardedVm* vm : party) {
             if (!fails_back(*vm)) continue;
-            for (const MemberId to : failed_last(preferred_to(*vm, owner), party)) {
+            for (const MemberId to : failed_last(preferred_to(*vm, owner), party, wall_)) {
                 const bool suits_all = std::ranges::all_of(party, [&](const GuardedVm* other) {
                     return !fails_back(*other) ||
                            preference_of(*other, to) <= preference_of(*other, owner);

@@ -178,6 +178,10 @@ std::optional<GuardReport> decode_guard_report(std::span<const std::byte> bytes)
     const std::uint8_t level = guard_level_of(bytes);
     auto report = decode_tagged<GuardReport>(bytes, level);
     if (!report || level >= first_version_with_codes) return report;
+    // Without quorums, the status would say that neither corosync nor Ceph needs any node.
+    auto* status = std::get_if<GuardStatus>(&*report);
+    if (status != nullptr && !status->readable.empty())
+        status->quorums.push_back({.name = "corosync or Ceph", .error = "the guard is too old"});
     return with_codes(std::move(*report));
 }
 

@@ -77,6 +77,10 @@ void ImageQuestions::answer(const Question& question, const Hypervisor& hypervis
         states.push_back(image_state(hypervisor, question.owners[i], question.images[i], now));
     if (question.kind == Kind::veto) {
         const auto veto = ceph::veto_of(states);
+        if (ceph::is_veto_local(states) && ceph::add_silence(faults_, question.vm)) {
+            reconciler.repeat_preflight();
+            if (examines_at_ != end_of_time) examines_at_ = now;
+        }
         reconciler.probed(question.vm,
                           veto ? std::optional(vmguard::SignOfLife{
                                      .text = *veto, .is_local = ceph::is_veto_local(states)})

@@ -360,6 +360,13 @@ TEST_SUITE("forecast") {
         CHECK(after(ServiceFault::storage_hangs) == "never: it has no fence device");
     }
 
+    TEST_CASE_FIXTURE(Rack, "OSDs that are cut off with a node delay its fence for lost storage") {
+        state.recovery = {.on_storage_loss = OnStorageLoss::recover};
+        inputs.vms.front().is_on_rbd = true;
+        CHECK(after(ServiceFault::storage_hangs)
+                  .starts_with("107: it is fenced after 1m12s (sooner"));
+    }
+
     TEST_CASE_FIXTURE(Rack, "a lost uplink and a hung guest have one once a VM has the action") {
         CHECK(after(ServiceFault::uplink_lost).empty());
         CHECK(after(ServiceFault::guest_hangs).empty());

@@ -96,6 +96,32 @@ TEST_CASE("move targets: a failed move sends no failover to a node without the u
     CHECK(next.value().member == id(2));
 }
 
+TEST_CASE("move targets: a failed move sends no VM to a node that has lost a storage") {
+    Source node;
+    node.add(2, 3);
+    node.drain_to(2);
+    node.fail_move();
+    node.report(3, Fact::storage_hung, 2, "nas");
+    CHECK(plan_drain(node.told.state, node.hosts, id(1)).at(0).to == id(2));
+}
+
+TEST_CASE("move targets: after a day a failed move no longer outranks a wish") {
+    Source node;
+    node.told.state.level = 4;
+    ServiceOptions options{.prefer = {id(3), id(2)}, .failback = true};
+    options.on_storage_loss = OnStorageLoss::recover;
+    node.add(1, 0, options);
+    REQUIRE(node.fulfil_wishes() == "vm1 n3 failback");
+    node.fail_move();
+    node.wall += 86'400;
+    SUBCASE("in a failback") { CHECK(node.fulfil_wishes() == "vm1 n3 failback"); }
+    SUBCASE("in a recovery") {
+        node.report(1, Fact::storage_failed, 1, "san");
+        for (const int other : {2, 3}) node.report(other, Fact::storage_readable, 1);
+        CHECK(node.recover() == "vm1 n3 storage");
+    }
+}
+
 TEST_CASE("move targets: a failback tries the next preferred node") {
     Source node;
     node.add(1, 0, {.prefer = {id(3), id(2)}, .failback = true});

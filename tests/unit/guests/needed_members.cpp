@@ -37,4 +37,27 @@ TEST_CASE("a quorum of two in three needs a member once another is gone") {
     CHECK(needs(0));
 }
 
+TEST_CASE("a quorum may need a member under another name") {
+    Service cluster;
+    ClusterState& state = cluster.told.state;
+    state.level = 4;
+    wire::Quorum quorum{"Ceph", 2};
+    for (const char* name : {"203.0.113.3", "b", "c"}) quorum.voters.push_back({{name}});
+    const auto needs_n3 = [&] {
+        return std::ranges::count(guests::needed_members(state, cluster.hosts, {quorum}), 3U,
+                                  &placement::Finding::number) == 1;
+    };
+    CHECK_FALSE(needs_n3());
+    state.member(id(3))->condemnation = Condemnation{};
+    CHECK_FALSE(needs_n3());
+    SUBCASE("a voter is down") { quorum.voters.pop_back(); }
+    SUBCASE("a member shuts down") { cluster.host(2).resources.evacuates = true; }
+    CHECK(needs_n3());
+    state.devices.push_back(
+        {.name = "ceph", .agent = "fence_ceph", .plugs = {{id(3), "203.0.113.3"}}});
+    CHECK(needs_n3());
+    state.devices.back().plugs[0].plug = "203.0.113.9";
+    CHECK_FALSE(needs_n3());
+}
+
 }  // namespace inquest::test::needed_members_test

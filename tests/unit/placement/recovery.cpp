@@ -199,4 +199,35 @@ TEST_CASE("recovery: an uplink that is always better elsewhere moves a VM three 
     CHECK(lose_uplink() == "vm1 n1 network");
 }
 
+TEST_CASE("recovery: further nodes get a live try while the budget keeps a move for the restart") {
+    Service cluster;
+    cluster.told = VmsTold(5).told;
+    cluster.told.state.level = 4;
+    for (const int number : {4, 5}) {
+        cluster.hosts.push_back(cluster.host(1));
+        cluster.hosts.back().member = id(number);
+    }
+    cluster.add(1, 1, {.on_network_loss = OnNetworkLoss::recover});
+    cluster.report(1, Fact::no_uplink, 1, "br0");
+    cluster.report(1, Fact::unreachable, 1);
+    for (const int other : {2, 3, 4, 5}) cluster.report(other, Fact::has_uplink, 1, "br0");
+    const auto is_live_try = [&](const std::string& to) {
+        REQUIRE(cluster.recover({uuid(1)}) == "vm1 " + to + " network");
+        const GuardedVm vm = cluster.vm(1);
+        cluster.accept(VmMoveFailed{vm.uuid, id(1), vm.owner->incarnation, vm.epoch, vm.move.index,
+                                    FailedMove::Cause::error, "no route"});
+        cluster.wall += 30;
+        return vm.move.is_live_only;
+    };
+    CHECK(is_live_try("n2"));
+    SUBCASE("three nodes are left") {
+        CHECK(is_live_try("n3"));
+        CHECK_FALSE(is_live_try("n4"));
+    }
+    SUBCASE("only one of them fits") {
+        for (const int full : {4, 5}) cluster.host(full).resources.memory.available_mib = 0;
+        CHECK_FALSE(is_live_try("n3"));
+    }
+}
+
 }  // namespace inquest::test::recovery_test

@@ -96,4 +96,16 @@ TEST_CASE("storage fence: three earlier moves keep a VM down only below level 4"
     CHECK(scene.recover() == "fence");
 }
 
+TEST_CASE("storage fence: a VM that cannot begin neither holds it back nor justifies it") {
+    Scene scene;
+    scene.add(2, 3);
+    scene.report(3, Scene::Fact::storage_doubtful, 2, "/srv");
+    CHECK_FALSE(scene.helps());
+    scene.report(3, Scene::Fact::storage_unreadable, 2, "/srv");
+    CHECK(scene.recover() == "fence");
+    scene.report(2, Scene::Fact::storage_readable, 2);
+    scene.accept(VmTargetSet{uuid(1), TargetRole::stopped});
+    CHECK_FALSE(scene.helps());
+}
+
 }  // namespace inquest::test::remedy_fence_test

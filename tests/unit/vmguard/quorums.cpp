@@ -57,4 +57,16 @@ TEST_CASE("quorums: a count reaches inquestd, and expires while the next one han
     CHECK_FALSE(reported(15s).error.empty());
 }
 
+TEST_CASE("quorums: an older guard that reads a disk leaves them unknown") {
+    wire::GuardStatus status;
+    const auto at_level = [&](std::uint8_t level) {
+        const auto read = wire::decode_guard_report(wire::encode(wire::GuardReport(status), level));
+        return std::get<wire::GuardStatus>(read.value()).quorums;
+    };
+    CHECK(at_level(2).empty());
+    status.readable.emplace_back();
+    CHECK_FALSE(at_level(2).at(0).error.empty());
+    CHECK(at_level(3).empty());
+}
+
 }  // namespace inquest::vmguard::quorums_test

@@ -1,6 +1,7 @@
 // Guests on RBD: Ceph's vetoes, and guests that it has shut out.
 #include "tests/unit/vmguard/worlds.hpp"
 #include "vmguard/ceph/caps_schedule.hpp"
+#include "vmguard/ceph/rules/image_faults.hpp"
 #include "vmguard/ceph/rules/image_state.hpp"
 #include "vmguard/domain/restart_reason.hpp"
 
@@ -132,6 +133,13 @@ TEST_CASE("rbd: a container restarts only after a refused read and the loss of i
     }
     CHECK(std::ranges::count(world.done, VmAction::destroy) == 1);
     CHECK(world.seen().state == wire::VmState::running);
+}
+
+TEST_CASE("rbd: a probe that gets no answer makes its VM unusable on this node at once") {
+    std::vector<wire::VmFault> faults{{wire::VmFault::What::unfit, "it lacks caps", VmUuid{}}};
+    CHECK(ceph::add_silence(faults, VmUuid{}));
+    CHECK(faults.at(1).what == wire::VmFault::What::unusable);
+    CHECK_FALSE(ceph::add_silence(faults, VmUuid{}));
 }
 
 }  // namespace inquest::vmguard::rbd_test

@@ -1,5 +1,6 @@
 #include "vmguard/ceph/rules/image_faults.hpp"
 
+#include <algorithm>
 #include <set>
 
 namespace inquest::ceph {
@@ -25,6 +26,17 @@ std::vector<wire::VmFault> image_faults(const std::vector<ImageState>& images,
 
 Duration examination_pause(const std::vector<wire::VmFault>& faults) {
     return std::chrono::seconds(faults.empty() ? 60 : 10);
+}
+
+bool add_silence(std::vector<wire::VmFault>& faults, const VmUuid& vm) {
+    constexpr auto unusable = wire::VmFault::What::unusable;
+    const auto is_it = [&](const wire::VmFault& one) {
+        return one.vm == vm && one.what == unusable;
+    };
+    if (std::ranges::any_of(faults, is_it)) return false;
+    faults.push_back(
+        {unusable, "Ceph does not answer here, so starts wait", vm, "see `ceph status`"});
+    return true;
 }
 
 }  // namespace inquest::ceph

@@ -19,4 +19,8 @@ std::vector<wire::VmFault> image_faults(const std::vector<ImageState>& images,
 /// The time from an examination that has found these faults to the next one.
 Duration examination_pause(const std::vector<wire::VmFault>& faults);
 
+/// Notes that the probe before a VM's start got no answer, so that no node passes the VM back. The
+/// next examination replaces the note. False: the VM counts as unusable here already.
+bool add_silence(std::vector<wire::VmFault>& faults, const VmUuid& vm);
+
 }  // namespace inquest::ceph
