@@ -13,8 +13,11 @@ const Hypervisor& hypervisor_at(const World& world, std::size_t host) {
 Disks disks_at(const World& world, std::size_t host, const Images& images) {
     const Hypervisor& hypervisor = hypervisor_at(world, host);
     const Moment now = world.now();
+    const bool is_blocked = std::ranges::any_of(images, [&](const std::string& image) {
+        return is_on_ceph(image) && !hypervisor.reaches(image);
+    });
     if (!hypervisor.disks_stall(images, now))
-        return hypervisor.disks_fail(images, now) ? Disks::fail : Disks::answer;
+        return is_blocked || hypervisor.disks_fail(images, now) ? Disks::fail : Disks::answer;
     const bool holds_reads = std::ranges::any_of(images, [&](const std::string& image) {
         return hypervisor.storage().holds_reads(storage_of(image), now);
     });
