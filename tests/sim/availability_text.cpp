@@ -19,6 +19,9 @@ std::string availability_text(const Availability& all) {
     for (const HarmReason reason : values_of<HarmReason>())
         text += fmt::format("  {:>9}    {}\n", all.harms[static_cast<std::size_t>(reason)],
                             word(reason));
+    text +=
+        fmt::format("one-owner: a second guest has executed behind a storage cut for {:.1f} s\n",
+                    std::chrono::duration<double>(all.behind_cut).count());
     text += fmt::format("start-order: {} starts with --after\n", all.ordered_starts);
     text += fmt::format("wishes: {} starts with a wish, {} failbacks, {} moves to stay together\n",
                         all.wished_starts, all.failbacks, all.affinity_moves);

@@ -85,6 +85,7 @@ constexpr std::string_view word(HarmReason reason) {
 struct Availability {
     Duration wanted{};  ///< summed over all VMs
     std::array<Duration, word_count<Downtime>()> downtime{};
+    Duration behind_cut{};  ///< a second guest of a VM has executed on a host that is cut off
     std::uint64_t outages = 0;
     std::uint64_t undecided = 0;  ///< outages that were within their bound when the run ended
     std::array<std::uint64_t, word_count<HarmReason>()> harms{};
@@ -102,6 +103,7 @@ struct Availability {
     void add(const Availability& other) {
         wanted += other.wanted;
         for (std::size_t i = 0; i < downtime.size(); ++i) downtime[i] += other.downtime[i];
+        behind_cut += other.behind_cut;
         outages += other.outages;
         undecided += other.undecided;
         for (std::size_t i = 0; i < harms.size(); ++i) harms[i] += other.harms[i];

@@ -92,6 +92,14 @@ bool FenceOracle::is_in_window(const World& world, const Cut& cut) const {
     return age + error < world.cluster().storm.window;
 }
 
+bool FenceOracle::is_back(const World& world, const Cut& cut) {
+    const Standing* known = standing(cut.condemnation);
+    const auto host = known == nullptr ? std::nullopt : world.place(known->member);
+    return !host || world.host(*host).run() != cut.runs[*host];
+}
+
+/// A fence for lost storage counts only against other such fences, until its node is back: a dead
+/// host must not wait for it.
 void FenceOracle::fencing(const World& world, const FenceWork& work) {
     const std::uint64_t attempt = work.order.id.attempt;
     const auto known =
@@ -116,8 +124,10 @@ void FenceOracle::fencing(const World& world, const FenceWork& work) {
         return;
     const bool hold_lifted = known != condemned_.end() && known->hold_lifted;
     cuts_.push_back(cut_now(world, condemnation));
+    cuts_.back().is_for_storage = known != condemned_.end() && known->is_for_storage;
     std::vector<std::uint64_t> lately;
     for (const Cut& cut : cuts_) {
+        if (cut.is_for_storage && (!cuts_.back().is_for_storage || is_back(world, cut))) continue;
         const bool counted =
             is_in_window(world, cut) &&
             std::find(lately.begin(), lately.end(), cut.condemnation) == lately.end();
@@ -127,8 +137,6 @@ void FenceOracle::fencing(const World& world, const FenceWork& work) {
         broken(world, "fence-storm",
                fmt::format("{} is the {}th to lose its power within the window",
                            host_name(world, work.target), lately.size()));
-    // A fence for lost storage obeys the limit, and uses none of it: a dead host must not wait.
-    if (known != condemned_.end() && known->is_for_storage) cuts_.pop_back();
 }
 
 void FenceOracle::happened(const World&, const Event& event) {

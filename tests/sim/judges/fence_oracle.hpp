@@ -40,11 +40,13 @@ class FenceOracle : public Watcher {
         std::uint64_t condemnation = 0;
         Moment when{};
         std::vector<std::uint64_t> runs{};  ///< of each host's daemon
+        bool is_for_storage = false;
     };
 
     static Cut cut_now(const World& world, std::uint64_t condemnation);
     bool is_in_window(const World& world, const Cut& cut) const;
     Standing* standing(std::uint64_t condemnation);
+    bool is_back(const World& world, const Cut& cut);
     void judge_answer(const World& world, const FenceResultRecorded& answered);
     void broken(const World& world, std::string rule, std::string what);
 

@@ -13,6 +13,18 @@ using namespace std::chrono_literals;
 constexpr Duration unnoticed_break = 4s;
 /// A migration that breaks off can cost the guest its life. The owner has reported that by then.
 constexpr Duration lost_migration_reported = 2min;
+/// The owner has ended a failed guest, or given up a start, and has reported that by then.
+constexpr Duration failure_reported = 2min;
+/// The manual's 5 s, less the time between two heartbeats.
+constexpr Duration shortest_network_outage = 4s;
+constexpr Duration longest_retransmission = 2min;
+
+bool reaches_a_peer(const World& world, std::size_t host, PathId path) {
+    for (std::size_t peer = 0; peer < world.size(); ++peer) {
+        if (peer != host && world.network().carries_migration(host, peer, path)) return true;
+    }
+    return false;
+}
 
 void extend(Period& period, Moment now, Duration longest_break) {
     if (period.end == Moment{} || now > period.end + longest_break) period.begin = now;
@@ -29,8 +41,10 @@ void GuestHistory::read_ledger(const World& world) {
         Record& record = vms_[vm.uuid];
         record.known.at.resize(world.size());
         record.known.asked = service_options(vm.settings);
-        if (std::exchange(record.epoch, vm.epoch) != vm.epoch)
+        if (std::exchange(record.epoch, vm.epoch) != vm.epoch) {
             record.known.owner_changed = world.now();
+            if (vm.owner) record.known.owners.add(world.now());
+        }
         if (record.definition == vm.settings.definition) continue;
         record.definition = vm.settings.definition;
         record.images = images_of(record.definition.text());
@@ -44,7 +58,42 @@ void GuestHistory::sampled(const World& world) {
         for (std::size_t host = 0; host < world.size(); ++host) {
             if (world.host(host).guard() != nullptr) follow(world, uuid, host, record);
         }
+        if (meets_fault(world, uuid)) record.met_fault = world.now();
+        const auto host = record.known.service.host;
+        if (record.open_move && host && host == world.place(record.open_move->to)) {
+            record.known.moves_done[record.move_ordered] = record.open_move->cause;
+            record.open_move.reset();
+        }
     }
+    if (vms_.empty()) return;
+    for (std::size_t host = 0; host < world.size(); ++host) follow_network(world, host);
+}
+
+void GuestHistory::follow_network(const World& world, std::size_t host) {
+    HostNetwork& known = networks_[host];
+    for (const PathId path : world.cluster().members[host].paths) {
+        if (!is_ip(world.cluster().paths[path.value].kind)) continue;
+        if (!reaches_a_peer(world, host, path)) {
+            known.lost_since.try_emplace(path.value, world.now());
+        } else if (const auto lost = known.lost_since.extract(path.value)) {
+            const Duration late = std::min(world.now() - lost.mapped(), longest_retransmission);
+            if (late >= shortest_network_outage)
+                known.reconnected = std::max(known.reconnected, world.now() + late);
+        }
+    }
+}
+
+/// Has the guest failed, or would a start on its owner fail now?
+bool GuestHistory::meets_fault(const World& world, const VmUuid& vm) const {
+    const Lack lack = of(vm).service.lack;
+    if (lack != Lack::execution) return lack != Lack::nothing && lack != Lack::boot;
+    const GuardedVm* agreed = truth_.state().vms.vm(vm);
+    const auto owner = agreed == nullptr ? std::nullopt : owner_of(world, truth_.state(), *agreed);
+    if (!owner || world.host(*owner).guard() == nullptr) return false;
+    const Hypervisor& hypervisor = hypervisor_at(world, *owner);
+    return of(vm).at[*owner].disks != Disks::answer || !takes_orders(world, *owner) ||
+           !hypervisor.lack(vm).empty() || !hypervisor.cut().empty() ||
+           is_locked_by_person(world, vm) || world.has_stale_watch(vm);
 }
 
 void GuestHistory::follow(const World& world, const VmUuid& vm, std::size_t host, Record& record) {
@@ -53,7 +102,12 @@ void GuestHistory::follow(const World& world, const VmUuid& vm, std::size_t host
     const Hypervisor::Domain* domain = hypervisor.active_domain(vm);
     AtHost& here = record.known.at[host];
     if (domain != nullptr || hypervisor.has_late_writes(vm)) here.had_process = now;
-    if (domain != nullptr && hypervisor.is_migrating(vm)) record.known.migrated = now;
+    if (domain != nullptr && hypervisor.is_migrating(vm)) {
+        if (now - std::exchange(record.known.migrated, now) > sample_interval) {
+            record.known.migration_began = now;
+            record.known.migrations.add(now);
+        }
+    }
     here.disks = disks_at(world, host, domain != nullptr ? domain->images : record.images);
     if (here.disks != Disks::answer) extend(here.outage, now, unnoticed_break);
     if (here.disks >= Disks::fail) extend(here.unreadable, now, Duration::zero());
@@ -61,10 +115,9 @@ void GuestHistory::follow(const World& world, const VmUuid& vm, std::size_t host
 
 void GuestHistory::planned(const World& world, const Event& event) {
     read_ledger(world);
-    constexpr Verb repairs[] = {Verb::heal,       Verb::switch_on,    Verb::plug,
-                                Verb::port_fault, Verb::switch_fault, Verb::trunk_fault,
-                                Verb::active_leg};
-    if (std::ranges::count(repairs, event.verb) > 0) network_repaired_ = world.now();
+    if (!is_fault(event.verb)) return;
+    for (auto& [uuid, record] : vms_)
+        record.known.migrations.count = record.known.owners.count = record.known.orders.count = 0;
     if (event.verb != Verb::guest_panic) return;
     for (const std::size_t vm : event.vms) {
         if (!world.executing(vm_uuid(vm)).empty()) ++vms_.at(vm_uuid(vm)).unreported_panics;
@@ -86,6 +139,12 @@ void GuestHistory::agreed(const World& world, std::size_t, const agreement::Acti
     if (applied->outcome != EntryRefusal::none) return;
     if (const auto* failed = std::get_if<VmFailed>(&applied->entry.body))
         take_report(world, *failed);
+    if (const auto* ordered = std::get_if<VmMoveOrdered>(&applied->entry.body)) {
+        Record& moved = vms_.at(ordered->uuid);
+        moved.open_move = ordered->move;
+        moved.move_ordered = world.now();
+        moved.known.orders.add(world.now());
+    }
     const auto* wanted = std::get_if<VmTargetSet>(&applied->entry.body);
     if (wanted == nullptr || wanted->target_role != TargetRole::running) return;
     Record& record = vms_.at(wanted->uuid);
@@ -94,17 +153,18 @@ void GuestHistory::agreed(const World& world, std::size_t, const agreement::Acti
     record.known.restarts = 0;
 }
 
-/// A report of a crash counts only if a fault stands behind it. Below level 4 the manual lets a
+/// A report of a failure counts only if a fault stands behind it. Below level 4 the manual lets a
 /// health check use the same restarts.
 void GuestHistory::take_report(const World& world, const VmFailed& failed) {
     using What = VmFailure::What;
     Record& record = vms_.at(failed.uuid);
     OfVm& known = record.known;
-    ++known.restarts;
     const bool has_migrated =
         known.migrated != Moment{} && world.now() - known.migrated < lost_migration_reported;
     const bool is_crash =
         failed.what == What::crashed && (record.unreported_panics > 0 || has_migrated);
+    const Moment fault = std::exchange(record.met_fault, {});
+    if (is_crash || (fault != Moment{} && world.now() - fault < failure_reported)) ++known.restarts;
     if (is_crash || failed.what == What::start_failed || truth_.state().level < 4)
         record.crashes.push_back(world.now());
     if (!is_crash) return;

@@ -8,6 +8,7 @@
 #include "tests/sim/judges/service.hpp"
 
 #include <map>
+#include <optional>
 #include <vector>
 
 namespace inquest::sim {
@@ -22,16 +23,31 @@ class GuestHistory : public Watcher {
         Moment read_stuck{};   ///< a single read of the host has begun to hang then
         Moment had_process{};  ///< the host had a process or a write of the VM then
     };
+    /// The cluster gets three tries for each fault or command. Further ones buy it no time.
+    struct Tries {
+        std::size_t count = 0;
+        Moment last_granted{};
+
+        void add(Moment now) {
+            if (++count <= 3) last_granted = now;
+        }
+    };
     struct OfVm {
         Service service{};
         ServiceOptions asked{};  ///< the options that a person has set
         std::vector<AtHost> at{};
         Moment owner_changed{};
         Moment migrated{};  ///< the last sample of a migration
+        Moment migration_began{};
+        Tries migrations{};
+        Tries owners{};
+        Tries orders{};
+        /// When the cluster has ordered each move that has brought the guest to its target.
+        std::map<Moment, MoveCause> moves_done{};
         /// A crash has exceeded the `--max-restarts` of that moment, and nobody has asked for a
         /// start since.
         bool has_crashed_too_often = false;
-        std::size_t restarts = 0;  ///< for any reason, since a person has asked for a start
+        std::size_t restarts = 0;  ///< after true faults, since a person has asked for a start
     };
 
     /// `circumstances` must outlive it.
@@ -46,8 +62,8 @@ class GuestHistory : public Watcher {
     const OfVm& of(const VmUuid& vm) const { return vms_.at(vm).known; }
     /// Has its owner had a process of it, or told its hypervisor to start one?
     bool may_have_begun(const World& world, const VmUuid& vm, std::size_t owner) const;
-    /// The last repair of a wire, a port or a switch.
-    Moment network_repaired() const { return network_repaired_; }
+    /// TCP is as late as the host's own network was away, for two minutes at most.
+    Moment reconnected(std::size_t host) const { return networks_.at(host).reconnected; }
 
  private:
     struct Record {
@@ -57,9 +73,18 @@ class GuestHistory : public Watcher {
         std::uint64_t epoch = 0;
         std::size_t unreported_panics = 0;
         std::vector<Moment> crashes;
+        Moment met_fault{};  ///< one that no report of a failure has used yet
+        std::optional<AutomaticMove> open_move;
+        Moment move_ordered{};
+    };
+    struct HostNetwork {
+        std::map<std::size_t, Moment> lost_since;  ///< by path
+        Moment reconnected{};
     };
 
     void read_ledger(const World& world);
+    void follow_network(const World& world, std::size_t host);
+    bool meets_fault(const World& world, const VmUuid& vm) const;
     void take_report(const World& world, const VmFailed& failed);
     static void follow(const World& world, const VmUuid& vm, std::size_t host, Record& record);
 
@@ -67,7 +92,7 @@ class GuestHistory : public Watcher {
     std::map<VmUuid, Record> vms_;
     std::uint64_t state_read_ = 0;
     std::uint64_t entry_seen_ = 0;
-    Moment network_repaired_{};
+    std::map<std::size_t, HostNetwork> networks_;
 };
 
 }  // namespace inquest::sim

@@ -10,7 +10,6 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <numeric>
 
 namespace inquest::sim {
 namespace {
@@ -110,28 +109,41 @@ void HarmJudge::watch_shutdown(const World& world, std::size_t host) {
         return;
     }
     const ClusterState& state = truth_.state();
-    const AgreedMember* member = state.member(machine.self());
-    const bool can_hand_over =
-        state.level >= 4 && member != nullptr && !member->keeps_vms &&
-        truth_.last_ready(host) == now &&
-        now - std::max({truth_.in_quorum_since(host).value(), truth_.lease_lapsed(host),
-                        steady_.coordinator_since()}) >
-            settling_takes;
+    const Duration able_for = able_to_hand_over_for(world, host);
+    const bool begins = now - known.stayed <= sample_interval;
+    const Moment known_from = begins ? known.stayed : now + introduction_takes;
     for (const GuardedVm& vm : state.vms.list) {
-        Nodes& refuges = guests_[{host, vm.uuid}].refuges;
-        if (now - known.stayed <= sample_interval) {
-            refuges.resize(world.size());
-            std::iota(refuges.begin(), refuges.end(), std::size_t{0});
-        }
-        const bool can_leave = can_hand_over && vm.drift.what == VmDrift::What::none &&
+        auto& refuges = guests_[{host, vm.uuid}].refuges;
+        if (begins) refuges.clear();
+        const bool can_leave = vm.drift.what == VmDrift::What::none &&
                                history_.of(vm.uuid).at[host].disks == Disks::answer &&
                                now - known.stayed < migration_timeout(vm.settings) * 9 / 10;
-        std::erase_if(refuges, [&](std::size_t other) {
-            return !can_leave || steady_.hospitable_for(world, other) < settling_takes ||
-                   !is_wanted_on(state, vm, world.host(other).self()) ||
-                   !can_migrate(world, vm.uuid, host, other);
-        });
+        for (std::size_t other = 0; other < world.size(); ++other) {
+            const Duration calm = std::min(able_for, steady_.hospitable_for(world, other));
+            const bool fits = can_leave && calm > Duration::zero() &&
+                              is_wanted_on(state, vm, world.host(other).self()) &&
+                              can_migrate(world, vm.uuid, host, other);
+            if (refuges.contains(other))
+                refuges[other] = fits ? std::min(refuges[other], known_from) : end_of_time;
+            else if (fits && calm > settling_takes)
+                refuges[other] = known_from;
+        }
     }
+}
+
+Duration HarmJudge::able_to_hand_over_for(const World& world, std::size_t host) const {
+    const AgreedMember* member = truth_.state().member(world.host(host).self());
+    if (truth_.state().level < 4 || member == nullptr || member->keeps_vms ||
+        truth_.last_ready(host) != world.now())
+        return {};
+    return world.now() - std::max({truth_.in_quorum_since(host).value(), truth_.lease_lapsed(host),
+                                   steady_.coordinator_since()});
+}
+
+bool HarmJudge::had_refuge(std::size_t host, const Harm& harm) {
+    return std::ranges::any_of(guests_[{host, harm.vm}].refuges, [&](const auto& refuge) {
+        return refuge.second <= harm.first_ordered;
+    });
 }
 
 /// By the host's own ledger: a committed wish remains a reason until the host hears of the next.
@@ -195,7 +207,7 @@ HarmReason HarmJudge::reason_for(const World& world, std::size_t host, const Har
                 OnNetworkLoss::recover)
             return HarmReason::unreachable;
     }
-    if (machine.shutdown() != Host::Shutdown::none && guests_[{host, harm.vm}].refuges.empty())
+    if (machine.shutdown() != Host::Shutdown::none && !had_refuge(host, harm))
         return HarmReason::shutdown;
     const ClusterState& state = truth_.state();
     const AgreedMember* member = state.member(machine.self());

@@ -51,8 +51,9 @@ class HarmJudge : public Watcher {
         bool is_blocklisted = false;      ///< Ceph has shut its process out for good
         bool lacks_confirmation = false;  ///< its source has not marked the copy as complete
         bool is_sent_astray = false;  ///< it migrated in while the host had long been out of touch
-        /// The hosts that could have taken it live ever since its own began to shut down.
-        Nodes refuges;
+        /// Each host that could take it live during this shutdown, and since when its own host can
+        /// know that. A host that cannot take it at present has end_of_time.
+        std::map<std::size_t, Moment> refuges;
     };
     struct Order {
         HarmReason reason = HarmReason::no_reason;
@@ -61,6 +62,8 @@ class HarmJudge : public Watcher {
 
     void watch_arrivals(const World& world, std::size_t host);
     void watch_shutdown(const World& world, std::size_t host);
+    Duration able_to_hand_over_for(const World& world, std::size_t host) const;
+    bool had_refuge(std::size_t host, const Harm& harm);
     bool condemnation_explains(const World& world, std::size_t host, const Harm& harm) const;
     HarmReason reason_for(const World& world, std::size_t host, const Harm& harm);
     Order judge_order(const World& world, std::size_t by,

@@ -119,6 +119,14 @@ bool HealthJudge::may_lack_dependency(const World& world, const VmUuid& vm) cons
     return false;
 }
 
+/// The other end of a migration has a process of the VM, or is in no state to say that it has none.
+bool HealthJudge::may_have_copy_elsewhere(const World& world, const GuardedVm& vm) const {
+    const auto other = vm.co_owner ? world.place(vm.co_owner->boot.member) : std::nullopt;
+    return other &&
+           (guests_.of(vm.uuid).at[*other].had_process == world.now() ||
+            steady_.steady_for(world, *other) < check_round || !takes_orders(world, *other));
+}
+
 /// True if anything excuses a failed check now.
 bool HealthJudge::follow_excuses(const World& world, std::size_t host, const GuardedVm& vm,
                                  const Hypervisor::Domain& domain, Watched& watched) const {
@@ -131,7 +139,7 @@ bool HealthJudge::follow_excuses(const World& world, std::size_t host, const Gua
     });
     const Excuse excuses[] = {
         {"a VM of its --after that is down", lacks_dependency, dependency_noticed_within},
-        {"another host's claim to it", vm.co_owner.has_value(), 2s},
+        {"a copy that another host may have", may_have_copy_elsewhere(world, vm), 2s},
         {"a host that can start nothing", !takes_orders(world, host), check_round},
         {"a migration", hypervisor.is_migrating(domain.seen.uuid), 0s},
         {"a pause", !hypervisor.executes(domain.seen.uuid), 2s},

@@ -65,6 +65,7 @@ class HealthJudge : public Watcher {
     void watch(const World& world, std::size_t host, const GuardedVm& vm,
                const Hypervisor::Domain& domain);
     bool may_lack_dependency(const World& world, const VmUuid& vm) const;
+    bool may_have_copy_elsewhere(const World& world, const GuardedVm& vm) const;
     bool follow_excuses(const World& world, std::size_t host, const GuardedVm& vm,
                         const Hypervisor::Domain& domain, Watched& watched) const;
     std::string objection(const World& world, const GuardedVm& vm, const Hypervisor::Domain& domain,

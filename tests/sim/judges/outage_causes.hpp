@@ -6,7 +6,6 @@
 
 #include "tests/sim/judges/availability.hpp"
 #include "tests/sim/judges/guest_history.hpp"
-#include "tests/sim/judges/move_budget_judge.hpp"
 
 #include <map>
 #include <optional>
@@ -20,12 +19,11 @@ class OutageCauses {
  public:
     /// All of them must outlive it. It answers for the present moment.
     OutageCauses(const World& world, const Circumstances& circumstances, const GuestHistory& guests,
-                 MoveBudgetJudge& moves, const FencesBegun& fences)
+                 const FencesBegun& fences)
         : world_(world),
           truth_(circumstances),
           state_(circumstances.state()),
           guests_(guests),
-          moves_(moves),
           fences_(fences) {}
 
     /// A cause of the closed list that is true now. Pre: the VM is wanted, and lacks something
@@ -78,6 +76,9 @@ class OutageCauses {
     bool can_leave_live(const GuardedVm& vm, std::size_t owner) const;
     bool can_be_spared(std::size_t host) const;
     bool has_room_for_guests_of(std::size_t host) const;
+    bool is_migrating_in_time(const GuardedVm& vm, std::size_t host) const;
+    bool would_die_with(const GuardedVm& vm, std::size_t host) const;
+    std::ptrdiff_t hosts_lately_off_for_storage() const;
     bool has_moved_thrice(const GuardedVm& vm, MoveCause cause) const;
     Duration remedy_time(const GuardedVm& vm, std::size_t owner, Moment since) const;
     Duration reconnection_time(const GuardedVm& vm, std::size_t owner, Moment since) const;
@@ -86,7 +87,6 @@ class OutageCauses {
     const Circumstances& truth_;
     const ClusterState& state_;
     const GuestHistory& guests_;
-    MoveBudgetJudge& moves_;
     const FencesBegun& fences_;
 };
 

@@ -1,4 +1,5 @@
 // The causes and the bound for a VM whose owner lives, and lacks its disks or its uplink.
+#include "heartbeat/core/cluster/vm_options.hpp"
 #include "tests/sim/judges/outage_causes.hpp"
 #include "tests/sim/world/vms.hpp"
 
@@ -45,7 +46,9 @@ bool OutageCauses::has_room_for_guests_of(std::size_t host) const {
     std::map<std::size_t, std::size_t> places;
     std::size_t needed = 0;
     for (const GuardedVm& vm : state_.vms.list) {
-        if (vm.target_role != TargetRole::running || owner_of(world_, state_, vm) != host) continue;
+        if (vm.target_role != TargetRole::running || owner_of(world_, state_, vm) != host ||
+            !guests_.may_have_begun(world_, vm.uuid, host))
+            continue;
         ++needed;
         for (std::size_t other = 0; other < world_.size(); ++other) {
             if (other != host && fits(vm, other))
@@ -74,9 +77,34 @@ bool OutageCauses::can_be_spared(std::size_t host) const {
 
 bool OutageCauses::has_moved_thrice(const GuardedVm& vm, MoveCause cause) const {
     if (cause == MoveCause::storage && state_.level >= 4) return false;
-    return std::ranges::count_if(moves_.moves_of(vm.uuid), [&](const auto& move) {
-               return move.order.cause == cause && world_.now() - move.when < 66min;
+    return std::ranges::count_if(guests_.of(vm.uuid).moves_done, [&](const auto& move) {
+               return move.second == cause && world_.now() - move.first < 66min;
            }) >= 3;
+}
+
+bool OutageCauses::is_migrating_in_time(const GuardedVm& vm, std::size_t host) const {
+    const GuestHistory::OfVm& guest = guests_.of(vm.uuid);
+    return guest.migrated == world_.now() && guest.at[host].had_process == world_.now() &&
+           guest.migration_began == guest.migrations.last_granted &&
+           world_.now() - guest.migration_began < migration_timeout(vm.settings) * 11 / 10;
+}
+
+/// A guest with its disks must leave live. One without them must be able to start elsewhere.
+bool OutageCauses::would_die_with(const GuardedVm& vm, std::size_t host) const {
+    const GuestHistory::AtHost& here = guests_.of(vm.uuid).at[host];
+    if (here.had_process != world_.now()) return false;
+    if (here.disks >= Disks::fail)
+        return vm.owner && cause_of_staying(vm, host, MoveCause::storage);
+    return here.disks != Disks::answer || !can_leave_live(vm, host) ||
+           has_moved_thrice(vm, MoveCause::evacuation);
+}
+
+std::ptrdiff_t OutageCauses::hosts_lately_off_for_storage() const {
+    return std::ranges::count_if(state_.members, [&](const AgreedMember& member) {
+        const auto host = world_.place(member.id);
+        return host && member.condemnation && member.condemnation->cause == Cause::lost_storage &&
+               world_.now() - truth_.last_powered(*host) <= state_.storm.window;
+    });
 }
 
 // ---- Causes -------------------------------------------------------------------------------------
@@ -105,23 +133,16 @@ std::optional<Downtime> OutageCauses::cause_without_disks(const GuardedVm& vm,
 std::optional<Downtime> OutageCauses::cause_without_fence(const GuardedVm& vm,
                                                           std::size_t owner) const {
     if (const auto waits = cause_of_proof(vm, owner)) return waits;
-    const auto off_for_storage = std::ranges::count_if(state_.members, [](const AgreedMember& one) {
-        return one.condemnation && one.condemnation->cause == Cause::lost_storage;
-    });
     if (!state_.member(vm.owner->member)->condemnation &&
-        fences_lately(0) + off_for_storage >= state_.storm.limit)
+        fences_lately(0) + hosts_lately_off_for_storage() >= state_.storm.limit)
         return Downtime::persons_turn;
     if (!can_be_spared(owner) || !has_room_for_guests_of(owner)) return Downtime::host_needed;
     for (const GuardedVm& other : state_.vms.list) {
-        const GuestHistory::OfVm& guest = guests_.of(other.uuid);
-        if (other.uuid == vm.uuid || guest.at[owner].had_process != world_.now()) continue;
-        const bool is_lost = guest.at[owner].disks >= Disks::fail;
-        if (!is_lost && guest.migrated == world_.now()) return Downtime::migration;
-        const bool stays =
-            is_lost ? other.owner && cause_of_staying(other, owner, MoveCause::storage)
-                    : guest.at[owner].disks != Disks::answer || !can_leave_live(other, owner) ||
-                          has_moved_thrice(other, MoveCause::evacuation);
-        if (stays) return Downtime::host_needed;
+        if (other.uuid == vm.uuid) continue;
+        if (guests_.of(other.uuid).at[owner].disks < Disks::fail &&
+            is_migrating_in_time(other, owner))
+            return Downtime::migration;
+        if (would_die_with(other, owner)) return Downtime::host_needed;
     }
     return std::nullopt;
 }
@@ -131,7 +152,7 @@ std::optional<Downtime> OutageCauses::cause_without_uplink(const GuardedVm& vm,
     if (const auto stays = cause_of_staying(vm, owner, MoveCause::network)) return stays;
     const Hypervisor& hypervisor = hypervisor_at(world_, owner);
     for (const auto& [uuid, domain] : hypervisor.domains()) {
-        if (hypervisor.is_migrating(uuid)) return Downtime::migration;
+        if (is_migrating_in_time(*state_.vms.vm(uuid), owner)) return Downtime::migration;
         if (uuid == vm.uuid &&
             (is_locked_by_person(world_, uuid) || domain.guest.backup.has(world_.now()) ||
              domain.qemu_hang.has(world_.now())))
@@ -159,9 +180,8 @@ Duration OutageCauses::reconnection_time(const GuardedVm& vm, std::size_t owner,
             until = std::max(until,
                              outage.end + std::min(outage.end - outage.begin, reconnection_waits));
     }
-    if (guest.at[owner].disks == Disks::hang && guests_.network_repaired() != Moment{})
-        until = std::max(
-            until, guests_.network_repaired() + reconnection_waits + state_.timing.boot_grace);
+    if (guest.at[owner].disks == Disks::hang && guests_.reconnected(owner) != Moment{})
+        until = std::max(until, guests_.reconnected(owner) + state_.timing.boot_grace);
     return until - since;
 }
 
@@ -171,9 +191,9 @@ Duration OutageCauses::remedy_time(const GuardedVm& vm, std::size_t owner, Momen
     const Disks disks = guest.at[owner].disks;
     if (disks == Disks::answer && guest.service.lack != Lack::uplink && takes_orders(world_, owner))
         return {};
-    const auto& moves = moves_.moves_of(vm.uuid);
-    const Moment begins = std::max({since, guest.owner_changed,
-                                    moves.empty() ? since : moves.back().when + failed_move_waits});
+    const Moment ordered = guest.orders.last_granted;
+    const Moment begins = std::max({since, guest.owners.last_granted,
+                                    ordered == Moment{} ? since : ordered + failed_move_waits});
     Duration time = begins - since;
     if (guest.service.lack == Lack::uplink) {
         time += uplink_waits + bond_waits;

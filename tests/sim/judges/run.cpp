@@ -35,7 +35,7 @@ Nodes off_from_the_start(const Events& events) {
 }
 
 /// Causes that outlast a boot and Ceph's timers seldom end by themselves. Only an overtime that is
-/// long enough for the alert goes on under them.
+/// long enough for the alert goes on under them. A bound that is open at the end is run out.
 void run_overtime(World& world, Duration overtime, const RunsJudge& runs, Availability& figures) {
     using namespace std::chrono_literals;
     const Duration patience = overtime >= 5min ? overtime : 35s;
@@ -46,6 +46,8 @@ void run_overtime(World& world, Duration overtime, const RunsJudge& runs, Availa
         world.run(world.now() + 1s);
         if (figures.of(Downtime::within_bound) != before) last_due = world.now();
     }
+    if (overtime == Duration::zero()) return;
+    while (runs.is_any_bound_open() && world.now() < end + 30min) world.run(world.now() + 1s);
 }
 
 }  // namespace
@@ -86,7 +88,7 @@ Outcome run(const Scenario& scenario, Authentication authentication,
     StartOrderJudge order(circumstances, history, steady, findings);
     MoveBudgetJudge moves(findings);
     WishJudge wishes(circumstances, steady, moves, findings);
-    RunsJudge runs(circumstances, history, moves, order, findings);
+    RunsJudge runs(circumstances, history, order, findings);
     HarmJudge harm(circumstances, history, steady, health, findings);
     TruthJudge truth(circumstances, steady, findings);
     watchers.insert(watchers.end(), {&circumstances, &steady, &history, &remedies, &health, &order,

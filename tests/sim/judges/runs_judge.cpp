@@ -44,6 +44,15 @@ GuardedVm with_awaited_node(GuardedVm vm, const World& world, const Circumstance
     return vm;
 }
 
+/// `one-owner` lets such a guest pass, since it cannot write. Its clients may still reach it.
+bool has_second_guest_behind_cut(const World& world, const VmUuid& vm) {
+    const Nodes hosts = world.executing(vm);
+    return hosts.size() > 1 && std::ranges::any_of(hosts, [&](std::size_t host) {
+               return world.host(host).guard() != nullptr &&
+                      !hypervisor_at(world, host).cut().empty();
+           });
+}
+
 }  // namespace
 
 void RunsJudge::planned(const World&, const Event& event) {
@@ -80,6 +89,8 @@ void RunsJudge::agreed(const World& world, std::size_t, const agreement::Action&
 
 void RunsJudge::sampled(const World& world) {
     for (const GuardedVm& vm : truth_.state().vms.list) {
+        if (has_second_guest_behind_cut(world, vm.uuid))
+            findings_.availability.behind_cut += sample_interval;
         if (has_fictitious_owner(truth_.state(), vm)) continue;
         if (vm.target_role == TargetRole::running) findings_.availability.wanted += sample_interval;
         const Lack lack = guests_.of(vm.uuid).service.lack;
@@ -108,7 +119,7 @@ void RunsJudge::sampled(const World& world) {
 }
 
 void RunsJudge::judge(const World& world, const GuardedVm& vm, Outage& outage) {
-    const OutageCauses causes(world, truth_, guests_, moves_, fences_);
+    const OutageCauses causes(world, truth_, guests_, fences_);
     if (const auto cause = causes.cause(vm)) {
         outage = {.counts_from = world.now(), .booked = *cause};
         return;
@@ -187,6 +198,12 @@ bool RunsJudge::is_any_down() const {
     return std::ranges::any_of(outages_, [&](const auto& outage) {
         return outage.second.booked == Downtime::within_bound ||
                guests_.of(outage.first).service.lack == Lack::execution;
+    });
+}
+
+bool RunsJudge::is_any_bound_open() const {
+    return std::ranges::any_of(outages_, [](const auto& outage) {
+        return outage.second.booked == Downtime::within_bound;
     });
 }
 

@@ -20,12 +20,8 @@ class RunsJudge : public Watcher {
  public:
     /// All must outlive it.
     RunsJudge(const Circumstances& circumstances, const GuestHistory& guests,
-              MoveBudgetJudge& moves, const StartOrderJudge& order, Findings& findings)
-        : truth_(circumstances),
-          guests_(guests),
-          moves_(moves),
-          order_(order),
-          findings_(findings) {}
+              const StartOrderJudge& order, Findings& findings)
+        : truth_(circumstances), guests_(guests), order_(order), findings_(findings) {}
 
     void sampled(const World& world) override;
     void planned(const World&, const Event& event) override;
@@ -33,6 +29,7 @@ class RunsJudge : public Watcher {
 
     /// Does a wanted VM not execute, or is its remedy due?
     bool is_any_down() const;
+    bool is_any_bound_open() const;
     /// Counts the outages that the end of the run leaves without a verdict.
     void conclude();
 
@@ -52,7 +49,6 @@ class RunsJudge : public Watcher {
 
     const Circumstances& truth_;
     const GuestHistory& guests_;
-    MoveBudgetJudge& moves_;
     const StartOrderJudge& order_;
     Findings& findings_;
     std::map<VmUuid, Outage> outages_;

@@ -17,6 +17,8 @@ using namespace std::chrono_literals;
 constexpr Duration twins_differ_by = 30s;
 /// No host can know of a fault this soon, so a guest may still set out towards it.
 constexpr Duration fault_hides_for = 10s;
+/// A watchdog or a power button may end a guest this long after its fault is over.
+constexpr Duration fault_echoes_for = 90s;
 /// Smaller differences of downtime count as equal.
 constexpr Duration clear_difference = 10s;
 
@@ -26,11 +28,78 @@ constexpr std::array remedy_options{"health",          "health-timeout", "prefer
 
 /// Repairs and settings end no guest.
 bool may_end_guest(const Event& event) {
-    constexpr std::array harmless{Verb::start,      Verb::heal,     Verb::plug,     Verb::switch_on,
-                                  Verb::fence_mend, Verb::fence_on, Verb::recovery, Verb::vm_guard,
-                                  Verb::vm_start,   Verb::proxmox,  Verb::multipath};
-    return std::ranges::count(harmless, event.verb) == 0 &&
-           !(event.verb == Verb::uplink && event.word == "on");
+    constexpr std::array harmless{Verb::start,     Verb::heal,       Verb::plug,
+                                  Verb::switch_on, Verb::fence_mend, Verb::fence_on,
+                                  Verb::recovery,  Verb::vm_guard,   Verb::vm_start,
+                                  Verb::proxmox,   Verb::multipath,  Verb::storage_restore};
+    if (event.verb == Verb::port_fault || event.verb == Verb::switch_fault ||
+        event.verb == Verb::trunk_fault)
+        return event.defect != Defect::none;
+    if (event.verb == Verb::maintenance) return event.word != "off";
+    if (event.verb == Verb::uplink || event.verb == Verb::bridge) return event.word != "on";
+    return std::ranges::count(harmless, event.verb) == 0;
+}
+
+bool is_of_network(Verb verb) {
+    constexpr std::array parts{Verb::unplug,     Verb::switch_off,   Verb::switch_hang,
+                               Verb::port_fault, Verb::switch_fault, Verb::trunk_fault};
+    return is_of_link(verb) || std::ranges::count(parts, verb) > 0;
+}
+
+/// Does the later event repair the fault, or take its place?
+bool ends_fault(const Event& later, const Event& fault) {
+    if (later.verb == Verb::heal && later.nodes.empty()) return is_of_network(fault.verb);
+    const auto covers = [](const auto& all, const auto& some) {
+        return std::ranges::all_of(some,
+                                   [&](auto one) { return std::ranges::count(all, one) > 0; });
+    };
+    if (!covers(later.nodes, fault.nodes) || !covers(later.to, fault.to) ||
+        later.vms != fault.vms || later.fate != fault.fate ||
+        (!later.paths.empty() && later.paths != fault.paths))
+        return false;
+    if (later.verb == fault.verb && is_of_storage(fault.verb))
+        return later.length == 0s && (later.word.empty() || later.word == fault.word);
+    if (later.verb == Verb::heal) return is_of_link(fault.verb);
+    if (later.verb == Verb::switch_on) return true;
+    constexpr std::pair<Verb, Verb> repairs[] = {{Verb::unplug, Verb::plug},
+                                                 {Verb::power_off, Verb::start},
+                                                 {Verb::stop, Verb::start},
+                                                 {Verb::shutdown, Verb::start},
+                                                 {Verb::fence_off, Verb::fence_on},
+                                                 {Verb::fence_fails, Verb::fence_mend},
+                                                 {Verb::fence_refuses, Verb::fence_mend},
+                                                 {Verb::storage_cut, Verb::storage_restore},
+                                                 {Verb::vm_stop, Verb::vm_start}};
+    return std::ranges::count(repairs, std::pair(fault.verb, later.verb)) > 0 ||
+           (later.verb == fault.verb && (later.word != fault.word || later.defect != fault.defect));
+}
+
+Moment end_of_fault(const Event& fault, const Events& events) {
+    constexpr std::array momentary{Verb::crash,      Verb::guard_crash,  Verb::panic_message,
+                                   Verb::clock_step, Verb::active_leg,   Verb::upgrade,
+                                   Verb::vm_move,    Verb::qm_migrate,   Verb::qm_start,
+                                   Verb::qm_unlock,  Verb::virsh_start,  Verb::snapshot,
+                                   Verb::arm,        Verb::disarm,       Verb::rekey,
+                                   Verb::invite,     Verb::bmc_identity, Verb::disk_copy};
+    constexpr std::array slowdowns{Verb::lag, Verb::delay, Verb::migration_slow, Verb::fence_slow};
+    if (std::ranges::count(momentary, fault.verb) > 0) return dawn + fault.when;
+    const bool is_timed = is_of_storage(fault.verb) ||
+                          (fault.length > 0s && std::ranges::count(slowdowns, fault.verb) == 0);
+    Moment end = is_timed ? dawn + fault.when + fault.length : end_of_time;
+    for (const Event& later : events) {
+        if (later.when > fault.when && ends_fault(later, fault))
+            end = std::min(end, dawn + later.when);
+    }
+    return end;
+}
+
+bool was_lately_on(const ServiceHistory& guest, std::size_t host) {
+    for (Duration ago{}; ago <= fault_echoes_for; ago += sample_interval) {
+        if (std::ranges::count(hosts_at(guest.hosts, guest.lived_until + sample_interval - ago),
+                               host) > 0)
+            return true;
+    }
+    return false;
 }
 
 /// Has the event struck the guest, or its host, at a place where its twin was not?
@@ -39,6 +108,7 @@ bool spares_twin(const Event& event, const Twins& twins) {
     const Nodes of_twin = hosts_at(twins.without.hosts, when);
     const auto strikes = [&](std::size_t host) {
         if (!event.vms.empty()) return std::ranges::count(event.vms, twins.vm) > 0;
+        if (!was_lately_on(twins.with_remedies, host)) return false;
         return !event.fate.empty() || std::ranges::count(event.nodes, host) > 0 ||
                std::ranges::count(event.to, host) > 0;
     };
@@ -119,6 +189,7 @@ TwinVerdict judge_twins(const Twins& twins, const Events& events, Moment end) {
     if (!has_ended || !has_twin_served) return TwinVerdict::no_worse;
     const bool is_luck = std::ranges::any_of(events, [&](const Event& event) {
         return may_end_guest(event) &&
+               end_of_fault(event, events) >= guest.lived_until - fault_echoes_for &&
                (spares_twin(event, twins) || meets_smaller_cluster(event, twins, events));
     });
     return is_luck ? TwinVerdict::unlucky : TwinVerdict::harmed;

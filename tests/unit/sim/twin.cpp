@@ -47,6 +47,18 @@ TEST_CASE("twin: only a later fault of the guest's new host is bad luck") {
     CHECK(after(90s, Verb::plug, 1) == TwinVerdict::harmed);
 }
 
+TEST_CASE("twin: a fault that has long been over is no bad luck") {
+    Twins twins = restarted_after_a_move();
+    twins.with_remedies.lived_until = dawn + 180s;
+    Events events{{.when = 70s, .verb = Verb::unplug, .nodes = {1}}};
+    CHECK(judge_twins(twins, events, run_ends) == TwinVerdict::unlucky);
+    events.push_back({.when = 80s, .verb = Verb::plug, .nodes = {1}});
+    events.push_back({.when = 80s, .verb = Verb::storage_stall, .nodes = {1}, .length = 5s});
+    CHECK(judge_twins(twins, events, run_ends) == TwinVerdict::harmed);
+    events.back().length = 60s;
+    CHECK(judge_twins(twins, events, run_ends) == TwinVerdict::unlucky);
+}
+
 TEST_CASE("twin: its own outage excuses a restart only if it comes at about that time, or before") {
     Twins twins = restarted_after_a_move();
     twins.without.served_until = dawn + 110s;

@@ -85,6 +85,15 @@ TEST_CASE("health: the status says since when a VM runs, and whether it is healt
     CHECK(node.status().unguarded_vms == 0);
 }
 
+TEST_CASE("health: a VM whose checks are suspended is not healthy by its last pass") {
+    HealthyOwner node;
+    REQUIRE(node.status().services.at(0).is_healthy);
+    node.lacks_uplink = true;
+    node.say(wire::VmGoal::run, 4, 1h);
+    node.wait(1s);
+    CHECK(!node.status().services.at(0).is_healthy);
+}
+
 TEST_CASE("health: a running VM that is not guarded is counted") {
     GuardWorld node;
     node.marked = false;
