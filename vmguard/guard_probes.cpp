@@ -73,12 +73,13 @@ void Guard::probe(const Tasks::Probe& probe) {
 void Guard::check_images(const VmUuid& uuid, const std::string& definition) {
     lanes_.take(
         "images " + uuid_text(uuid), [this, uuid, definition, find = hypervisor_->image_finder()] {
-            const bool is_out = service::without_shortage([&] {
-                return ceph::is_shut_out(ceph::ask_images(find(definition), ceph::answer_timeout));
+            const Blocklisted found = service::without_shortage([&] {
+                const auto images = ceph::ask_images(find(definition), ceph::answer_timeout);
+                if (!ceph::are_ready(images)) return Blocklisted::unknown;
+                return ceph::is_shut_out(images) ? Blocklisted::yes : Blocklisted::no;
             });
-            return [this, uuid, is_out] {
-                reconciler_.checked_images(uuid, is_out ? Blocklisted::yes : Blocklisted::no,
-                                           read_clocks());
+            return [this, uuid, found] {
+                reconciler_.checked_images(uuid, found, read_clocks());
                 act_soon();
             };
         });

@@ -2,6 +2,7 @@
 
 #include "heartbeat/core/cluster/service_options.hpp"
 #include "heartbeat/core/cluster/vm_rules.hpp"
+#include "heartbeat/guests/lock_waits.hpp"
 #include "heartbeat/guests/needed_members.hpp"
 #include "heartbeat/guests/start_progress.hpp"
 #include "heartbeat/guests/vlan_evidence.hpp"
@@ -123,7 +124,22 @@ void add_heard_probes(const ServiceFacts& facts, placement::Findings& findings) 
     for (const std::string& label : labels) findings.push_back(hears_probes_finding(label));
 }
 
+/// True if a lock refuses the VM's start, and is not one that expires after a failover.
+bool stays_locked(const wire::VmStatus& vm, const ServiceFacts& facts) {
+    constexpr Duration lock_patience = std::chrono::seconds(20);
+    if (vm.reason != wire::VmReason::disk_locked || facts.preflight == nullptr) return false;
+    const auto service = std::ranges::find(facts.status.services, vm.uuid, &wire::VmService::uuid);
+    if (service == facts.status.services.end()) return false;
+    const Duration wait = lock_wait_of(*facts.preflight, vm.uuid).value_or(Duration());
+    const Duration expiry = wait == wire::LockWait::until_boot ? Duration() : wait;
+    // An NFS server may need two leases.
+    return (facts.now - service->owned_since - lock_patience) / 2 >= expiry;
+}
+
 void add_order_facts(const ClusterState& state, const ServiceFacts& facts, FactList& list) {
+    for (const wire::VmStatus& vm : facts.status.vms) {
+        if (stays_locked(vm, facts)) list.add(Fact::backing_off, vm.uuid, "it is locked");
+    }
     for (const auto& [vm, progress] : seen_progress(state.vms, facts.status, facts.now)) {
         list.add(Fact::is_running, vm, "", progress.seconds);
         if (progress.is_healthy) list.add(Fact::is_healthy, vm);

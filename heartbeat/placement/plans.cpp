@@ -173,7 +173,10 @@ VmPlan plan_vms(const ClusterState& state, const Hosts& hosts, std::int64_t wall
         // A guest that has migrated is paused until it has its owner, and waits for no other VM.
         const MemberId holder = scheduler->holder_of_copy(*vm);
         const bool is_start = holder == no_member_id;
-        const auto awaited = awaited_dependencies(state, *scheduler, *vm);
+        auto awaited = awaited_dependencies(state, *scheduler, *vm);
+        std::erase_if(awaited, [&](const GuardedVm* other) {
+            return stays_without_storage(state, hosts, *vm, *other, wall_seconds);
+        });
         const bool is_early = is_start && !missing_dependencies(state, *scheduler, *vm).empty();
         if (is_start && !awaited.empty() && !overdue.contains(vm->uuid)) {
             plan.waiting.push_back({vm->uuid, VmBlocker::awaits_order, awaited.front()->uuid});

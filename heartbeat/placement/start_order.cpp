@@ -2,6 +2,7 @@
 
 #include "heartbeat/core/cluster/service_options.hpp"
 #include "heartbeat/core/cluster/vm_rules.hpp"
+#include "heartbeat/placement/recovery.hpp"
 
 #include <algorithm>
 #include <deque>
@@ -65,10 +66,17 @@ bool will_start_or_free(const ClusterState& state, const Scheduler& scheduler,
     return state.armed == Armed::yes && !is_held && !is_exempt_from_fencing(state, owner);
 }
 
+/// Its owner keeps the VM, and repeats a start that a lock refuses.
+bool is_locked_out(const Scheduler& scheduler, const GuardedVm& vm) {
+    return shall_run_at(vm, vm.owner->member) &&
+           scheduler.finding(vm.owner->member, vm, Finding::Kind::backing_off) != nullptr;
+}
+
 bool is_on_its_way(const ClusterState& state, const Scheduler& scheduler, const GuardedVm& vm) {
     if (vm.target_role != TargetRole::running || has_given_up(vm)) return false;
     if (const AgreedMember* owner = is_owned(state, vm) ? state.member(vm.owner->member) : nullptr)
-        return will_start_or_free(state, scheduler, *owner);
+        return will_start_or_free(state, scheduler, *owner) &&
+               (owner->condemnation || !is_locked_out(scheduler, vm));
     const Purpose purpose = vm.is_started_by_hand ? Purpose::requested : Purpose::automatic;
     const auto may_take_it = [&](const AgreedMember& member) {
         const Obstacles obstacles = scheduler.obstacles(vm, member.id);
@@ -126,6 +134,22 @@ std::vector<const GuardedVm*> awaited_dependencies(const ClusterState& state,
     std::erase_if(all,
                   [&](const GuardedVm* other) { return !is_on_its_way(state, scheduler, *other); });
     return all;
+}
+
+bool stays_without_storage(const ClusterState& state, const Hosts& hosts, const GuardedVm& vm,
+                           const GuardedVm& needed, std::int64_t wall_seconds) {
+    using Outlook = Trouble::Outlook;
+    const auto stays = [&](const Trouble& trouble) {
+        if (trouble.vm != needed.uuid || trouble.kind != Trouble::Kind::storage ||
+            state.member(trouble.owner)->condemnation)
+            return false;
+        // A storage that both VMs lack returns for both, and then their order matters.
+        if (trouble.outlook == Outlook::no_better_node)
+            return Scheduler(state, hosts)
+                       .finding(trouble.owner, vm, Finding::Kind::storage_doubtful) == nullptr;
+        return trouble.outlook != Outlook::moves && trouble.outlook != Outlook::fences;
+    };
+    return std::ranges::any_of(plan_recovery(state, hosts, wall_seconds).troubles, stays);
 }
 
 const GuardedVm* down_dependency(const ClusterState& state, const Scheduler& scheduler,

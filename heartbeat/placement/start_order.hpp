@@ -19,6 +19,10 @@ std::vector<const GuardedVm*> missing_dependencies(const ClusterState& state,
 std::vector<const GuardedVm*> awaited_dependencies(const ClusterState& state,
                                                    const Scheduler& scheduler, const GuardedVm& vm);
 
+/// True if `needed` has lost its storage on its owner, and `vm` would wait for no recovery.
+bool stays_without_storage(const ClusterState& state, const Hosts& hosts, const GuardedVm& vm,
+                           const GuardedVm& needed, std::int64_t wall_seconds);
+
 /// A VM that it needs, also through others, and that is not known to serve now; nullptr: none.
 const GuardedVm* down_dependency(const ClusterState& state, const Scheduler& scheduler,
                                  const GuardedVm& vm);

@@ -118,14 +118,23 @@ class WishPlanner {
         const auto host = std::ranges::find(hosts_, id, &Host::member);
         const AgreedMember* member = state_.member(id);
         if (host == hosts_.end() || member == nullptr) return false;
-        const bool has_failed = !member->failures.empty() &&
-                                are_within(member->failures.back(), wall_, power_on_window);
+        const auto failures = std::ranges::count_if(member->failures, [&](std::int64_t when) {
+            return are_within(when, wall_, power_on_window);
+        });
+        // A watchdog boots its host again however often that fails.
+        if (failures >= 2) return false;
+        const bool has_failed = failures > 0;
         return host->ready_for >= (has_failed ? failback_wait_after_failure : failback_wait);
     }
 
     /// A link or a storage that comes and goes must not use up the moves that the VM needs, and a
     /// group of which one VM cannot follow must not move to and fro.
     bool may_return_to(const GuardedVm& vm, MemberId to) const {
+        const auto was_restart = [&](const AutomaticMove& move) {
+            return move.cause == MoveCause::storage && move.from == to &&
+                   are_within(move.wall_seconds, wall_, power_on_window);
+        };
+        if (std::ranges::count_if(vm.automatic_moves, was_restart) >= 2) return false;
         return std::ranges::none_of(vm.automatic_moves, [&](const AutomaticMove& move) {
             const Duration wait = move.cause == MoveCause::affinity ? move_budget_window
                                                                     : failback_wait_after_failure;

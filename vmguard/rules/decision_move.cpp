@@ -111,10 +111,18 @@ std::optional<MoveError> reason_to_abort(const LocalVm& vm, const phase::Migrati
     return std::nullopt;
 }
 
+/// True while a machine that shuts down may still hope for a live migration of the VM.
+bool has_evacuation_time(const LocalVm& vm, const HostContext& host) {
+    return host.shutdown_began && !host.ready_peers.empty() &&
+           host.now < after(*host.shutdown_began, vm.desired->move.timeout);
+}
+
 /// True if a machine that shuts down lets inquestd plan again, which it does as soon as the ledger
 /// has the failure of this move. An unfit destination may fit a moment later.
 bool has_next_destination(const LocalVm& vm, const HostContext& host) {
     const wire::DesiredVm& desired = *vm.desired;
+    if (desired.move.destination == Destination::unfit && has_evacuation_time(vm, host))
+        return desired.move.can_report_failure;
     const auto is_new = [&](const std::string& node) {
         return std::ranges::count(vm.tried_nodes, node) == 0;
     };
@@ -160,7 +168,10 @@ std::optional<Decision> await_destination(const LocalVm& vm, const HostContext& 
         return std::nullopt;
     const Instant until = after(waiting_since, destination_timeout(desired, host));
     const std::string after_failure = failure.empty() ? "" : "; " + failure;
-    if (desired.move.destination == Destination::unfit)
+    // inquestd may choose the same node at once, and each round costs entries in the ledger.
+    const bool is_too_soon = std::ranges::count(vm.tried_nodes, desired.to_node) > 0 &&
+                             host.now < after(waiting_since, retry_report_delay);
+    if (desired.move.destination == Destination::unfit && !is_too_soon)
         return give_up(
             vm, host,
             {Cause::error, desired.to_node + " " + desired.move.obstacle + after_failure});
@@ -179,7 +190,9 @@ std::optional<Decision> await_destination(const LocalVm& vm, const HostContext& 
 Decision migrate(const LocalVm& vm, const HostContext& host) {
     if (vm.is_shared()) {
         const Instant since = std::max(vm.desired_since, vm.changed);
-        if (host.now < after(since, evacuation_timeout)) return no_action(vm, unsettled_text(vm));
+        // The co-owner would inherit a guest that is shut down, and could not start it either.
+        if (host.now < after(since, evacuation_timeout) || has_evacuation_time(vm, host))
+            return no_action(vm, unsettled_text(vm));
         return give_up(vm, host, {Cause::error, unsettled_text(vm)});
     }
     if (host.migrations >= migrations_max && !vm.desired->move.request.is_external)

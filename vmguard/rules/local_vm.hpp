@@ -21,7 +21,7 @@ namespace inquest::vmguard {
 /// A VM that was resumed after an I/O error and runs for this long has disks that answer.
 inline constexpr Duration storage_recovery_time = std::chrono::seconds(5);
 
-enum class Blocklisted : std::uint8_t { no, yes };
+enum class Blocklisted : std::uint8_t { no, yes, unknown };
 
 /// The definition that a VM starts from, as far as its pieces have arrived.
 struct StartDefinition {
@@ -44,6 +44,8 @@ struct StorageErrors {
     std::string disks;  ///< that did not answer last
     Instant seen;       ///< when a listing showed that last
     Instant resumed;    ///< the last try
+    /// When to check the images of a container. A new guard does not know what the last one saw.
+    std::optional<Instant> mapping_check = Instant();
     bool is_checking_images = false;
     int blocklisted = 0;   ///< consecutive checks that found it blocklisted by Ceph
     bool is_full = false;  ///< one of `disks` had no space left

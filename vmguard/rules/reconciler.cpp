@@ -233,13 +233,6 @@ void Reconciler::probed(const VmUuid& uuid, const std::optional<SignOfLife>& lif
     next_ = now.now;
 }
 
-void Reconciler::checked_images(const VmUuid& uuid, Blocklisted found, const Clocks& now) {
-    StorageErrors& storage = entry(uuid).vm.storage;
-    storage.is_checking_images = false;
-    storage.blocklisted = found == Blocklisted::yes ? storage.blocklisted + 1 : 0;
-    next_ = now.now;
-}
-
 // ---- Steps --------------------------------------------------------------------------------------
 
 Decision Reconciler::decide_on(const Entry& entry, const HostContext& host) const {

@@ -166,6 +166,7 @@ void Reconciler::observe(Entry& entry, const Listing& listing, const Clocks& now
         }
         vm.storage.seen = listing.asked;
     }
+    if (!vm.is_active()) vm.storage.mapping_check.reset();
     if (is_clear_of_blocklist(vm, examinations_.restart_reason(vm.uuid)))
         vm.storage.blocklisted = 0;
     if (vm.is_active()) {

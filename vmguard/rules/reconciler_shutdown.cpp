@@ -27,6 +27,10 @@ bool is_on_its_way(const LocalVm& vm, const HostContext& host) {
     if (const auto* failed = vm.in<phase::MoveFailed>()) from = std::max(from, failed->when);
     if (vm.desired->move.destination != wire::DestinationState::ready)
         from = std::max(from, vm.destination_was_ready);
+    // The move may wait this long for a co-owner.
+    if (vm.is_shared() && vm.desired->goal == wire::VmGoal::leave && !host.ready_peers.empty() &&
+        !vm.in<phase::ShuttingDown>() && !vm.in<phase::PoweringOff>())
+        from = std::max(from, after(*host.shutdown_began, vm.desired->move.timeout));
     const Duration wait =
         vm.in<phase::ShuttingDown>() ? evacuation_timeout : evacuation_timeout_max;
     return host.now < after(from, wait + shutdown_timeout(vm, host));

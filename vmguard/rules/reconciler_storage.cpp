@@ -15,6 +15,8 @@ namespace {
 constexpr Duration storage_release_patience = std::chrono::seconds(10);
 /// A migration to this node ends after such a doubt. That costs little, so it needs no timeout.
 constexpr Duration arrival_doubt_max = std::chrono::seconds(5);
+/// An unanswered check of a container that nothing else speaks against is repeated this late.
+constexpr Duration mapping_check_interval = std::chrono::seconds(30);
 
 /// Only such a VM can need a recovery.
 bool may_use_disks(const LocalVm& vm) {
@@ -50,12 +52,10 @@ bool has_hung_writes(const LocalVm& vm, Duration timeout, Instant now) {
 }
 
 /// A container runs on after Ceph has blocked its node, but Linux never renews a watch that Ceph
-/// has refused (rbd_reregister_watch). The refused read was the first check, and this is the
-/// second.
+/// has refused (rbd_reregister_watch). A refused read counts as the first check.
 void check_mapped_images(LocalVm& vm, Instant now, Tasks& tasks) {
-    const bool is_due = vm.storage.blocklisted == 1 && !vm.disk_fault && vm.is_active() &&
-                        !vm.pending.may_change_state() &&
-                        now >= after(vm.storage.resumed, storage_retry_interval);
+    const bool is_due = vm.storage.mapping_check && !vm.disk_fault && vm.is_active() &&
+                        !vm.pending.may_change_state() && now >= *vm.storage.mapping_check;
     if (is_due && !std::exchange(vm.storage.is_checking_images, true))
         tasks.image_checks[vm.uuid] = vm.actual->live;
 }
@@ -76,8 +76,26 @@ void Reconciler::read_disk(const domain::DiskProbe& probe, const domain::DiskRea
     for (auto& [uuid, entry] : entries_) {
         if (examinations_.restart_reason(uuid) != domain::container_restart_reason) continue;
         entry.vm.storage.blocklisted = 1;
-        entry.vm.storage.resumed = now.now;
+        entry.vm.storage.mapping_check = after(now.now, storage_retry_interval);
     }
+}
+
+void Reconciler::checked_images(const VmUuid& uuid, Blocklisted found, const Clocks& now) {
+    StorageErrors& storage = entry(uuid).vm.storage;
+    const bool is_container =
+        examinations_.restart_reason(uuid) == domain::container_restart_reason;
+    storage.is_checking_images = false;
+    if (found == Blocklisted::yes)
+        ++storage.blocklisted;
+    else if (found == Blocklisted::no || !is_container)
+        storage.blocklisted = 0;
+    else
+        storage.blocklisted = std::min(storage.blocklisted, blocklist_checks - 1);
+    if (found == Blocklisted::no) storage.mapping_check.reset();
+    if (storage.mapping_check)
+        storage.mapping_check = after(
+            now.now, storage.blocklisted > 0 ? storage_retry_interval : mapping_check_interval);
+    next_ = now.now;
 }
 
 void Reconciler::counted_writes(const VmUuid& uuid, const domain::WriteCounts& counts) {

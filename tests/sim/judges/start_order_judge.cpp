@@ -106,7 +106,8 @@ bool StartOrderJudge::is_surely_coming(const World& world, const ClusterState& s
         vm.drift.what != VmDrift::What::none)
         return false;
     if (const auto owner = owner_of(world, state, vm))
-        return steady_.steady_for(world, *owner) > running_known_for;
+        return steady_.steady_for(world, *owner) > running_known_for &&
+               guest.at[*owner].disks == Disks::answer && !is_locked_by_person(world, vm.uuid);
     for (std::size_t host = 0; host < world.size(); ++host) {
         if (steady_.hospitable_for(world, host) > running_known_for &&
             is_wanted_on(state, vm, world.host(host).self()))

@@ -88,7 +88,7 @@ void WishJudge::take(const World& world, const ClusterEntry& entry) {
     if (const auto* guarded = std::get_if<VmGuarded>(&entry.body))
         vms_[guarded->uuid].is_placed_by_hand = false;
     if (const auto* condemned = std::get_if<Condemned>(&entry.body))
-        hosts_[world.place(condemned->member).value()].was_condemned = true;
+        ++hosts_[world.place(condemned->member).value()].condemnations;
     const auto* begun = std::get_if<FenceBegun>(&entry.body);
     const AgreedMember* member = begun == nullptr ? nullptr : truth_.state().member(begun->member);
     if (member != nullptr && member->condemnation && member->condemnation->requested_by.empty())
@@ -233,8 +233,9 @@ std::optional<Duration> WishJudge::wait_for_move(const World& world, const Guard
     const bool has_left_it = std::ranges::any_of(moves_.moves_of(vm.uuid), [&](const auto& move) {
         return move.order.from == wishes.prefer.front();
     });
+    if (hosts_[*host].condemnations >= 2) return std::nullopt;
     if (has_left_it && moves_.has_clock_stepped()) return std::nullopt;
-    return has_left_it || hosts_[*host].was_condemned ? Duration(10min) : Duration(1min);
+    return has_left_it || hosts_[*host].condemnations > 0 ? Duration(10min) : Duration(1min);
 }
 
 }  // namespace inquest::sim

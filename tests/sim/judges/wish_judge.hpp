@@ -28,7 +28,7 @@ class WishJudge : public Watcher {
     struct OfHost {
         Moment could_be_ready{};  ///< the last sample at which it could have reported that
         Moment ready_since{};     ///< without a break that the coordinator must have noticed
-        bool was_condemned = false;
+        int condemnations = 0;
         bool was_fenced = false;  ///< by the cluster's own decision
     };
     struct OfVm {

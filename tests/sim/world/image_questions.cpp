@@ -87,8 +87,9 @@ void ImageQuestions::answer(const Question& question, const Hypervisor& hypervis
                                : std::nullopt,
                           here);
     } else if (question.kind == Kind::shut_out) {
-        reconciler.checked_images(
-            question.vm, ceph::is_shut_out(states) ? Blocklisted::yes : Blocklisted::no, here);
+        const Blocklisted found = ceph::is_shut_out(states) ? Blocklisted::yes : Blocklisted::no;
+        reconciler.checked_images(question.vm,
+                                  ceph::are_ready(states) ? found : Blocklisted::unknown, here);
     } else {
         const std::vector<wire::VmFault> found = ceph::image_faults(states, question.owners);
         reconciler.examined_images(found);

@@ -124,13 +124,16 @@ TEST_CASE("rbd: a container restarts only after a refused read and the loss of i
     world.say(wire::VmGoal::run, 4, 1h);
     world.blocklisted = Blocklisted::yes;
     world.wait(30s);
-    for (const Blocklisted found : {Blocklisted::no, Blocklisted::yes}) {
+    for (const Blocklisted found : {Blocklisted::no, Blocklisted::unknown}) {
         CHECK_FALSE(world.was(VmAction::destroy));
         world.blocklisted = found;
         world.reconciler.read_disk({{"pool vms", "vms/web", true}},
                                    {domain::DiskRead::Outcome::failed}, world.now());
         world.wait(30s);
     }
+    CHECK_FALSE(world.was(VmAction::destroy));
+    world.blocklisted = Blocklisted::yes;
+    world.wait(30s);
     CHECK(std::ranges::count(world.done, VmAction::destroy) == 1);
     CHECK(world.seen().state == wire::VmState::running);
 }

@@ -102,6 +102,7 @@ TEST_CASE("shutdown: a guest is shut down only after each node has had its try")
     node.move = {.request = {.index = 9},
                  .destination = wire::DestinationState::unfit,
                  .can_report_failure = true};
+    node.move.timeout = 20s;
     node.report_for(25s, Goal::leave);
     CHECK(node.reconciler.status(node.now()).moves.size() == 1);
     CHECK(node.done.empty());
@@ -115,6 +116,20 @@ TEST_CASE("shutdown: a guest is shut down only after each node has had its try")
         node.adjust = nullptr;
     }
     node.report_for(7s, Goal::leave);
+    CHECK(node.was(VmAction::shut_down));
+}
+
+TEST_CASE("shutdown: a node that is unfit again and again gets tries until the time is over") {
+    Stopping node;
+    node.duty.peers = {{"n3", "192.0.2.3"}};
+    node.move = {.destination = wire::DestinationState::unfit, .can_report_failure = true};
+    node.move.timeout = 30s;
+    for (int round = 0; round < 5; ++round) {
+        CHECK(node.done.empty());
+        ++node.move.request.index;
+        node.report_for(1s, Goal::run);
+        node.report_for(6s, Goal::leave);
+    }
     CHECK(node.was(VmAction::shut_down));
 }
 

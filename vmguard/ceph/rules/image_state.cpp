@@ -24,13 +24,16 @@ bool is_veto_local(std::vector<ImageState> images) {
     return std::erase_if(images, is_silent) > 0 && !veto_of(images);
 }
 
+bool are_ready(const std::vector<ImageState>& images) {
+    return std::ranges::all_of(images,
+                               [](const ImageState& state) { return state.is == Is::ready; });
+}
+
 bool is_shut_out(const std::vector<ImageState>& images) {
-    const auto answers = [](const ImageState& state) { return state.is == Is::ready; };
     const auto is_unwatched = [](const ImageState& state) {
         return !state.is_open_here && (state.elsewhere.empty() || state.image.is_shareable);
     };
-    return std::all_of(images.begin(), images.end(), answers) &&
-           std::any_of(images.begin(), images.end(), is_unwatched);
+    return are_ready(images) && std::any_of(images.begin(), images.end(), is_unwatched);
 }
 
 domain::Defect finding_of(const ImageState& state) {

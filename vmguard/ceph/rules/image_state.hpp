@@ -40,6 +40,8 @@ bool is_veto_local(std::vector<ImageState> images);
 /// For a VM whose QEMU runs: true if all images answer, and one has lost its watcher. A client that
 /// Ceph has blocked never watches or writes again.
 bool is_shut_out(const std::vector<ImageState>& images);
+/// False if is_shut_out() cannot tell.
+bool are_ready(const std::vector<ImageState>& images);
 
 /// Empty if all is well.
 domain::Defect finding_of(const ImageState& state);
