@@ -77,7 +77,8 @@ Duration outage_bound(const ClusterState& state) {
     return detection + fencing + start_time_max;
 }
 
-/// A guest that is asked to shut down for a move still runs, until its shutdown timeout.
+/// A guest that is asked to shut down for a move still runs, until its shutdown timeout. One that
+/// stops without its storage has been down since the stop began.
 bool OutageWatch::is_up(const ClusterState& state, const VmView& view, const GuardedVm& vm,
                         Instant now) {
     const wire::VmStatus* seen =
@@ -85,6 +86,7 @@ bool OutageWatch::is_up(const ClusterState& state, const VmView& view, const Gua
     if (seen != nullptr && seen->state == wire::VmState::stopping) {
         const Duration own = vm.settings.shutdown_timeout;
         const Instant began = stopping_since_.try_emplace(vm.uuid, now).first->second;
+        if (!seen->storage.empty()) outages_.try_emplace(vm.uuid, Outage{vm.name, began});
         return !outages_.contains(vm.uuid) &&
                now - began < (own > Duration::zero() ? own : usual_shutdown_timeout);
     }

@@ -363,8 +363,11 @@ Decision leave(const LocalVm& vm, const HostContext& host, const VmContext& cont
     if (is_cancelled && !vm.pending.may_change_state())
         return host.shutdown_began ? stop(vm, host) : report(vm, host, cancelled);
     if (down != nullptr && !down->is_cancelled) return stop(vm, host);
-    if (vm.desired->move.request.cause == MoveCause::storage && down == nullptr && !is_cancelled)
-        return leave_failed_storage(vm, host);
+    if (vm.desired->move.request.cause == MoveCause::storage && !is_cancelled) {
+        // A guest without its disks cannot obey an earlier stop, so the power-off need not wait.
+        Decision decision = leave_failed_storage(vm, host);
+        if (down == nullptr || decision.action) return decision;
+    }
     const bool has_run_again =
         vm.is_recorded(RecordedState::arrived_paused) && vm.actual->run_state == RunState::running;
     const bool is_unsettled =

@@ -60,6 +60,13 @@ void check_mapped_images(LocalVm& vm, Instant now, Tasks& tasks) {
         tasks.image_checks[vm.uuid] = vm.actual->live;
 }
 
+/// Two checks of the blocklist keep their distance, in which a client can renew its watch.
+void resume_at_once(LocalVm& vm) {
+    if (vm.actual && vm.actual->run_state == ListedVm::RunState::io_error &&
+        vm.storage.blocklisted == 0)
+        vm.storage.resumed = Instant();
+}
+
 }  // namespace
 
 void Reconciler::located(const VmUuid& uuid, std::vector<domain::ProbedDisk> disks) {
@@ -118,9 +125,11 @@ void Reconciler::probe_storages(Instant now, Tasks& tasks) {
     storage_probes_.step(guarded, desired_->storage_timeout, now, tasks);
     for (auto& [uuid, entry] : entries_) {
         LocalVm& vm = entry.vm;
+        const bool had_fault = vm.disk_fault.has_value();
         vm.disk_fault = vm.desired ? storage_probes_.fault_of(vm, desired_->storage_timeout, now)
                                    : std::nullopt;
         if (!vm.disk_fault) vm.disks_were_sound = now;
+        if (had_fault && !vm.disk_fault) resume_at_once(vm);
         if (examinations_.restart_reason(uuid) == domain::container_restart_reason)
             check_mapped_images(vm, now, tasks);
         const bool is_lost =

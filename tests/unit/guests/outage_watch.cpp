@@ -116,6 +116,15 @@ TEST_CASE("outage: a shutdown counts only after its timeout") {
     CHECK(scene.pass(10min, State::stopping).empty());
 }
 
+TEST_CASE("outage: a stop without storage counts from its beginning") {
+    Scene scene;
+    wire::HypervisorReport sight{.incarnation = Incarnation(4), .ready = true, .error = ""};
+    sight.vms.push_back({.uuid = uuid(1), .epoch = 1, .state = State::stopping, .storage = "san"});
+    CHECK(scene.pass(20s, State::stopping).empty());
+    CHECK(scene.pass(scene.bound() - 20s, sight).empty());
+    CHECK(scene.pass(2s, sight).size() == 1);
+}
+
 TEST_CASE("outage: the report on an owner without a guard says what a person can do") {
     Scene scene;
     const Texts texts = scene.pass(10min, {.incarnation = Incarnation(4),
