@@ -195,7 +195,7 @@ class CephAgents(unittest.TestCase):
         self.assertEqual(self.act("on"), 0)
 
     def test_a_pool_spares_a_host_only_while_it_has_all_copies(self):
-        hosts = [{"name": f"n{one}", **at(f"192.0.2.{one}")} for one in range(1, 5)]
+        hosts: list[Any] = [{"name": f"n{one}", **at(f"192.0.2.{one}")} for one in range(1, 5)]
         osds = [{"osd": number, "up": 1, "in": 1, **one} for number, one in enumerate(hosts)]
         groups = {"state_name": "active+clean"}
         manager = {**pool(3, ".mgr"), "size": 1, "application_metadata": {"mgr": {}}}
