@@ -110,12 +110,19 @@ std::optional<domain::PendingWrite> check_disk(const OpenDisk& disk) {
     return !why && S_ISBLK(found.st_mode) ? check_device_queue(disk.path, found.st_rdev) : why;
 }
 
+/// Ceph serves on without a lost OSD, long before TCP gives that one up.
+std::optional<domain::PendingWrite> check_connections(const domain::Source& source) {
+    const std::optional<Error> unsent = unsent_data(source);
+    if (unsent && source.protocol == "rbd") reset_abandoned_connections(osd_ports);
+    return unsent;
+}
+
 std::optional<domain::PendingWrite> check_source(const domain::Source& named,
                                                  const OpenDisks& recorded) {
     using Kind = domain::Source::Kind;
     const domain::Source source =
         named.kind == Kind::volume ? storage::behind_volume("/", named) : named;
-    if (source.kind == Kind::network) return unsent_data(source);
+    if (source.kind == Kind::network) return check_connections(source);
     if ((source.kind != Kind::file && source.kind != Kind::block) || source.path.empty())
         return std::nullopt;
     std::error_code ignored;

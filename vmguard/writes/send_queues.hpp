@@ -26,4 +26,23 @@ inline constexpr Ports osd_ports{6800, 7568};
 /// now. Returns an error if they have not done so within `patience`.
 std::optional<Error> await_acknowledgements(Ports ports, std::chrono::milliseconds patience);
 
+/// How the kernel treats the unacknowledged data of one connection.
+struct Sending {
+    bool is_closed = false;  ///< no process has the socket
+    bool is_retransmitting = false;
+    bool has_local_packets = true;  ///< in a queue of this host or of its card
+    std::chrono::milliseconds since_last_try{};
+    std::chrono::milliseconds until_next_try{};
+};
+
+/// Nobody waits for the data, and none of it is on its way. So none can arrive after a reset.
+bool is_abandoned(const Sending& sending);
+
+/// Before Linux 6.11, `tcp_abort` may leave a closed socket in the kernel's table for ever.
+bool can_reset_closed_sockets(const std::string& kernel_release);
+
+/// Resets the abandoned connections to those ports, if the kernel lets it. That proves nothing: the
+/// caller still has to see that they are gone.
+void reset_abandoned_connections(Ports ports);
+
 }  // namespace inquest::writes

@@ -87,6 +87,29 @@ TEST_CASE("writes: a closed connection counts while it has data for the disk's s
     CHECK_FALSE(sends(nbd, "C001 04 00001001:00000000 01:00000190 00000003     0        0 0"));
 }
 
+TEST_CASE("writes: a connection is reset only if it is closed and has no packet on its way") {
+    using namespace std::chrono_literals;
+    Sending sending{.is_closed = true,
+                    .is_retransmitting = true,
+                    .has_local_packets = false,
+                    .since_last_try = 4s,
+                    .until_next_try = 2s};
+    REQUIRE(is_abandoned(sending));
+    SUBCASE("a process has it") { sending.is_closed = false; }
+    SUBCASE("its peer answers, with a full window") { sending.is_retransmitting = false; }
+    SUBCASE("the card holds a packet") { sending.has_local_packets = true; }
+    SUBCASE("a router may hold one") { sending.since_last_try = 3s; }
+    SUBCASE("the next one is about to leave") { sending.until_next_try = 900ms; }
+    CHECK_FALSE(is_abandoned(sending));
+}
+
+TEST_CASE("writes: no connection is reset on a kernel that might list it for ever") {
+    for (const char* release : {"6.11.0-1-pve", "6.12.38+deb13-amd64", "7.0.0"})
+        CHECK(can_reset_closed_sockets(release));
+    for (const char* release : {"6.8.12-4-pve", "6.1.0-28-amd64", "5.15.0", ""})
+        CHECK_FALSE(can_reset_closed_sockets(release));
+}
+
 TEST_CASE("writes: an SMB handle counts when it is open for writing and its process is gone") {
     const auto counts = [](const std::string& handle) {
         std::istringstream table(
