@@ -115,7 +115,12 @@ bool are_storage_fences_limited(const ClusterState& state, const AgreedMember& m
                (!member.condemnation || other.condemnation->index < member.condemnation->index) &&
                are_within(other.condemnation->wall_seconds, wall_seconds, state.storm.window);
     };
-    return std::ranges::count_if(state.members, is_earlier) >= state.storm.limit;
+    const auto is_recent = [&](const RecentFence& fence) {
+        return state.level >= 4 && are_within(fence.wall_seconds, wall_seconds, state.storm.window);
+    };
+    const auto for_storage = std::ranges::count_if(state.members, is_earlier);
+    return for_storage > 0 &&
+           for_storage + std::ranges::count_if(state.fences, is_recent) >= state.storm.limit;
 }
 
 EntryRefusal check_lost_storage(const ClusterState& state, const Condemned& entry) {

@@ -84,6 +84,10 @@ TEST_CASE("storage fence: it limits only other fences for lost storage") {
     CHECK_FALSE(are_storage_fences_limited(state, scene.owner(), scene.wall));
     CHECK(are_storage_fences_limited(state, *state.member(id(1)), scene.wall + 599));
     CHECK_FALSE(are_storage_fences_limited(state, *state.member(id(1)), scene.wall + 600));
+    state.storm.limit = 2;
+    CHECK_FALSE(are_storage_fences_limited(state, *state.member(id(1)), scene.wall));
+    state.fences.push_back({1, id(2), scene.wall});
+    CHECK(are_storage_fences_limited(state, *state.member(id(1)), scene.wall));
 }
 
 TEST_CASE("storage fence: three earlier moves keep a VM down only below level 4") {
