@@ -85,6 +85,21 @@ class Ceph(unittest.TestCase):
         report = judge(with_faults(history, Fault(Kind.UNHEARD, "n3", 100)))
         self.assertEqual((report.violations, report.cuts), ([], {Reason.CONDEMNED: 1}))
 
+    def test_the_blocklist_is_no_reason_against_a_later_boot_or_a_guest_that_serves(self):
+        faults = Fault(Kind.UNHEARD, "n3", 100, 120), Fault(Kind.BLOCKLISTED, "n3", 115)
+        idle = fenced(with_faults(migrated(), *faults), (300, "n3"))
+        self.assertEqual(broken(idle), [])
+        self.assertEqual(broken(replace(idle, boots=[(200, "n3")])), ["no-harm"])
+        self.assertEqual(broken(replace(idle, looks=migrated((0, "n3")).looks)), ["no-harm"])
+
+    def test_a_fence_is_due_if_one_of_two_hung_guests_finds_room(self):
+        history = replace(on_ceph(stalled(300, LOST)), on_ceph=("vm1", "vm2"), places=1)
+        history.looks["vm2"] = history.looks["vm1"]
+        history.looks["vm3"] = migrated((0, "n2")).looks["vm1"]
+        self.assertEqual(broken(history), ["runs", "runs"])
+        history.looks["vm4"] = migrated((0, "n3")).looks["vm1"]
+        self.assertEqual(broken(history), [])
+
     def test_without_a_bmc_only_other_disks_wait_for_the_watchdog(self):
         def down_for(seconds: int) -> History:
             history = with_faults(power_cut(seconds), Fault(Kind.NO_BMC, "n1", 100))

@@ -21,6 +21,7 @@ from torture_remedies import (
     hung_guests,
     is_needed,
     lost_storage_alone,
+    serves,
 )
 from torture_report import Reason, Report
 
@@ -189,13 +190,26 @@ def reason_to_fence(
         return Reason.HOST_LOST_POWER if is_cut else Reason.HOST_ENDED
     if reason := reason_to_lose_lease(truth, node, begin, end):
         return reason
-    # judge_cut() judges the first level of this fence.
-    if truth.has(node, begin, Kind.BLOCKLISTED):
+    if truth.has(node, begin, Kind.BLOCKLISTED) and is_cut_off_for_good(truth, node, end):
         return Reason.HOST_ENDED
     if all(is_needed(truth, node, time) for time in (begin, end - MAY_LAG, end)):
         return None
     has_hung = hung_guests(truth, node, begin, end) & guests_of(truth, node, begin, end)
     return Reason.STORAGE_HUNG if has_hung else None
+
+
+def is_cut_off_for_good(truth: Circumstances, node: str, time: float) -> bool:
+    """Ceph has blocked this very boot, no guest serves there, and the other nodes are a quorum.
+    judge_cut() judges the entry on the blocklist."""
+    history = truth.history
+    booted = max((at for at, one in history.boots if one == node and at <= time), default=0.0)
+    faults = truth.between([node], time, time)
+    guests = (guest for guest in history.looks if history.look_at(guest, time).host == node)
+    return (
+        any(fault.kind is Kind.BLOCKLISTED and fault.begin > booted for fault in faults)
+        and not any(serves(truth, guest, time) for guest in guests)
+        and 2 * len({*truth.quorum(time)} - {node}) > len(history.nodes)
+    )
 
 
 def is_fenced_for_storage(truth: Circumstances, loss: PowerLoss) -> bool:

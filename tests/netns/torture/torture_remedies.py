@@ -164,19 +164,22 @@ def why_no_remedy(truth: Circumstances, guest: str, owner: str, time: float) -> 
         return why_storage_stays_lost(truth, guest, owner, time)
     if truth.has(guest, time, Kind.QEMU_STOPPED):
         return Downtime.PERSONS_TURN
-    if truth.has(guest, time, Kind.GUEST_HUNG) and not can_restart_help(truth, guest, owner, time):
+    if not truth.has(guest, time, Kind.GUEST_HUNG):
+        return None
+    if not can_restart_help(truth, guest, owner, time):
         return Downtime.RESTART_USELESS
-    return None
+    return None if has_passed_on(truth, guest, owner, time) else Downtime.CHECK_UNPROVEN
 
 
 def can_restart_help(truth: Circumstances, guest: str, host: str, time: float) -> bool:
-    """The guest has all that its service needs. Its check has passed on this host in this boot, so
-    the guest is not still booting, and the check works there."""
+    """The next boot would serve: it would have its uplink, and the guest that it needs."""
+    needed = truth.history.after.get(guest)
+    return not truth.has(host, time, Kind.NO_UPLINK) and (not needed or serves(truth, needed, time))
+
+
+def has_passed_on(truth: Circumstances, guest: str, host: str, time: float) -> bool:
+    """Without a pass of this boot on this host, a hang looks like a slow boot or a broken check."""
     history = truth.history
-    if truth.has(host, time, Kind.NO_UPLINK) or truth.has_unsettled_disks(guest, time):
-        return False
-    if (needed := history.after.get(guest)) and not serves(truth, needed, time):
-        return False
     passes = (one for one in reversed(history.passes) if one[1] == guest and one[0] <= time)
     at, _, node = next(passes, (0.0, guest, ""))
     return node == host and history.look_at(guest, at).boot == history.look_at(guest, time).boot
@@ -198,23 +201,35 @@ def needs_fence(truth: Circumstances, guest: str, owner: str, time: float) -> bo
 def why_storage_stays_lost(
     truth: Circumstances, guest: str, owner: str, time: float
 ) -> Downtime | None:
+    """The fence would harm somebody, would bring no guest back, or is beyond the user's limit."""
     if not needs_fence(truth, guest, owner, time):
         return None
     guests = truth.guests_on(owner, time)
     healthy = [one for one in guests if not truth.lacks_disk(owner, one, time)]
-    is_tied = any(truth.has_unsettled_disks(one, time) for one in guests) or not all(
-        can_migrate(truth, one, owner, time) for one in healthy
-    )
-    if is_tied or is_needed(truth, owner, time):
+    ends_a_guest = not all(can_migrate(truth, one, owner, time) for one in healthy)
+    tears_disks = any(truth.has_unsettled_disks(one, time) for one in guests)
+    if ends_a_guest or tears_disks or is_needed(truth, owner, time):
         return Downtime.HOST_NEEDED
-    if truth.recent_fences(time) >= truth.history.settings.fence_limit:
-        return Downtime.LIMIT
-    room = sum(
-        truth.history.places - len({*truth.guests_on(node, time)} - {*guests})
-        for node in truth.quorum(time)
-        if truth.fits(guest, node, time) and not (healthy and truth.has(node, time, Kind.NO_UPLINK))
+    if not has_room_for(truth, guest, healthy, owner, time):
+        return Downtime.NO_NODE_FITS
+    is_limited = truth.recent_fences(time) >= truth.history.settings.fence_limit
+    return Downtime.LIMIT if is_limited else None
+
+
+def has_room_for(
+    truth: Circumstances, guest: str, healthy: list[str], owner: str, time: float
+) -> bool:
+    """The other nodes can take this guest, and the healthy ones without the loss of their uplink.
+    Guests that are down anyway lose nothing if they find no room."""
+    others = [node for node in truth.quorum(time) if node != owner]
+    linked = [node for node in others if not truth.has(node, time, Kind.NO_UPLINK)]
+    choices = [[node for node in others if truth.fits(guest, node, time)]]
+    choices += ([node for node in linked if truth.fits(one, node, time)] for one in healthy)
+    taken = {node: len({*truth.guests_on(node, time)} - {guest, *healthy}) for node in others}
+    return any(
+        all(taken[node] + chosen.count(node) <= truth.history.places for node in chosen)
+        for chosen in itertools.product(*choices)
     )
-    return Downtime.NO_NODE_FITS if room < len(guests) else None
 
 
 # -- How long a remedy takes
