@@ -30,6 +30,8 @@ constexpr Duration destination_lost_after = std::chrono::seconds(8);
 constexpr Duration switchover_time_max = std::chrono::seconds(3);
 /// A guest with nothing to flush can migrate from a lost storage. It gets this long for that.
 constexpr Duration diskless_migration_max = std::chrono::seconds(10);
+/// systemd forces a shutdown after 30 minutes, and the guest needs its share of them.
+constexpr Duration evacuation_tries_max = std::chrono::minutes(10);
 /// Below cluster level 3 the ledger cannot record a failed move, so the guard retries it.
 constexpr Duration move_retry_interval = std::chrono::seconds(30);
 
@@ -114,7 +116,8 @@ std::optional<MoveError> reason_to_abort(const LocalVm& vm, const phase::Migrati
 /// True while a machine that shuts down may still hope for a live migration of the VM.
 bool has_evacuation_time(const LocalVm& vm, const HostContext& host) {
     return host.shutdown_began && !host.ready_peers.empty() &&
-           host.now < after(*host.shutdown_began, vm.desired->move.timeout);
+           host.now < after(*host.shutdown_began,
+                            std::min(vm.desired->move.timeout, evacuation_tries_max));
 }
 
 /// True if a machine that shuts down lets inquestd plan again, which it does as soon as the ledger
