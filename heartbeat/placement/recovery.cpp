@@ -180,7 +180,8 @@ class HostRecovery {
         return is_it ? vm.failed_move->why : "";
     }
 
-    /// The order for a restart tries one more node live, and needs the last move of the budget.
+    /// The order for a restart tries one more node live, and is the third try at the latest.
+    /// Below cluster level 4 it also needs the last move of the budget.
     bool has_spare_try(const GuardedVm& vm, const std::vector<MemberId>& candidates) const {
         const auto untried = std::ranges::count_if(candidates, [&](MemberId other) {
             return recent_failure_rank(vm, other, wall_) == 0 &&
@@ -191,7 +192,8 @@ class HostRecovery {
             return move.cause == MoveCause::network &&
                    are_within(move.wall_seconds, wall_, move_budget_window);
         });
-        return untried > 1 && std::cmp_less(used + 1, automatic_moves_max);
+        const auto tries = state_.level >= 4 ? std::ssize(vm.failed_targets) : used;
+        return untried > 1 && std::cmp_less(tries + 1, automatic_moves_max);
     }
 
     /// Empty if one of the candidates may take the VM live, even if only in its turn.

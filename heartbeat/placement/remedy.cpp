@@ -67,7 +67,11 @@ MemberId next_node(const Scheduler& scheduler, const GuardedVm& vm) {
 std::ptrdiff_t recent_failure_rank(const GuardedVm& vm, MemberId target,
                                    std::int64_t wall_seconds) {
     const bool is_recent = std::ranges::any_of(vm.automatic_moves, [&](const AutomaticMove& move) {
-        return move.to == target &&
+        // Such an order has replaced the records of the failed ones before it.
+        const bool is_retried =
+            (move.cause == MoveCause::network || move.cause == MoveCause::evacuation) &&
+            std::ranges::count(vm.failed_targets, move.to) > 0;
+        return (move.to == target || is_retried) &&
                are_within(move.wall_seconds, wall_seconds, std::chrono::days(1));
     });
     return is_recent ? failure_rank(vm, target) : 0;

@@ -29,7 +29,7 @@ std::string why_not_arrive(const Scheduler& scheduler, const GuardedVm& vm);
 MemberId next_node(const Scheduler& scheduler, const GuardedVm& vm);
 
 /// As failure_rank(), but 0 unless the cluster has ordered a move to that node within a day. The
-/// ledger has no time for a person's move.
+/// ledger has no time for a person's move. A failed retry stands for the orders that it replaced.
 std::ptrdiff_t recent_failure_rank(const GuardedVm& vm, MemberId target, std::int64_t wall_seconds);
 
 /// Judges a restart for a failed health check. The guard adds what only the VM's node knows.

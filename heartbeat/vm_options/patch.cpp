@@ -39,7 +39,8 @@ std::string rival_of(const Chosen& chosen, const ClusterState& state, const Guar
     return "";
 }
 
-/// Below level 4 the ledger applies a new restart limit to the failures that it has.
+/// Below level 4 the ledger applies a new restart limit to the failures that it has. The VM then
+/// keeps its old limit, and the command warns.
 bool would_give_up(const ClusterState& state, GuardedVm vm, RestartLimit limit) {
     if (state.level >= 4 || vm.target_role != TargetRole::running || has_given_up(vm)) return false;
     vm.settings.restarts = limit;
@@ -63,9 +64,7 @@ tl::expected<VmSettings, Objection> patched(const ClusterState& state, const Gua
             return tl::unexpected(set.error());
     }
     if (known != nullptr && would_give_up(state, *known, settings.restarts))
-        return tl::unexpected(
-            Objection{"max_restarts", "would stop the VM for its earlier failures",
-                      "finish the upgrade first: `inquest status` shows the versions"});
+        settings.restarts = known->settings.restarts;
     const Chosen chosen = chosen_in(state, settings);
     for (const Objection& objection :
          conflicts_in(chosen, rival_of(chosen, state, known), Spelling::flags)) {

@@ -10,6 +10,7 @@
 #include "heartbeat/cli/commands/vm_steps.hpp"
 #include "heartbeat/cli/vm_file/diff.hpp"
 #include "heartbeat/core/settings/text_format.hpp"
+#include "heartbeat/vm_options/patch.hpp"
 
 #include <fmt/format.h>
 
@@ -90,13 +91,23 @@ Or<Agreed> submit_step(const Command& command, const vm_file::Step& step) {
     return unguard_vm(command);
 }
 
+/// Returns the step without what the cluster has held back, and warns about that.
+vm_file::Step as_taken(const Command& command, vm_file::Step step) {
+    if (step.action == vm_file::Action::change &&
+        warn_about_kept_limit(command,
+                              vm_options::patch_between(step.before.options, step.after.options)))
+        step.after.set("max_restarts", step.before.list("max_restarts"));
+    return step;
+}
+
 /// Stops at the first failure. Afterwards the plan has only the steps that changed something.
 std::optional<wire::ErrorReply> execute_plan(Command command, vm_file::Plan& plan, bool is_armed) {
     for (const vm_file::Step& step : std::exchange(plan.steps, {})) {
         command.vm.name = step.after.name;
         const Or<Agreed> agreed = submit_step(command, step);
         if (!agreed) return agreed.error();
-        if (agreed->news == Agreed::News::yes) plan.steps.push_back(step);
+        vm_file::Step taken = as_taken(command, step);
+        if (agreed->news == Agreed::News::yes) plan.steps.push_back(std::move(taken));
         if (step.action != vm_file::Action::stop) continue;
         if (const auto done = await_vm_state(command, Awaited::State::stopped); !done)
             return done.error();

@@ -17,6 +17,7 @@
 #include "heartbeat/cli/vm_file/cluster.hpp"
 #include "heartbeat/core/cluster/vm_entry.hpp"
 #include "heartbeat/vm_options/patch.hpp"
+#include "heartbeat/vm_options/values.hpp"
 #include "heartbeat/vm_options/whole_request.hpp"
 #include "heartbeat/wire/bus/released_sentences.hpp"
 #include "heartbeat/wire/local/vm_definitions.hpp"
@@ -232,6 +233,19 @@ Or<Agreed> set_vm_options(const Command& command, const vm_options::Chosen& befo
                         waiting);
 }
 
+bool warn_about_kept_limit(const Command& command, const vm_options::Texts& patch) {
+    const auto typed = patch.find("max_restarts");
+    if (typed == patch.end() || cluster_level(command) >= 4) return false;
+    const auto vms = ask<api::Vms>(command);
+    const api::Vm* vm = vms ? find_vm(*vms, command.vm.name) : nullptr;
+    const RestartLimit wanted = vm_options::restart_limit(typed->second).value_or(RestartLimit{});
+    if (vm == nullptr || (vm->restarts == wanted.most && vm->window == wanted.window)) return false;
+    say("warning: " + command.vm.name +
+        " keeps its restart limit, because the new one would stop it for its earlier failures; "
+        "repeat the command when all nodes are upgraded\n");
+    return true;
+}
+
 std::string guard_warnings(const std::string& names, const api::Vms& vms) {
     return untold(names, vms) + reserve_warning(vms);
 }
@@ -280,6 +294,7 @@ wire::Exit run_vm_guard(const Command& command) {
     if (!agreed) return refused(agreed.error());
     *turn = Descriptor();
     if (known == nullptr) await_proxmox_hook(name);
+    warn_about_kept_limit(command, command.vm.patch);
     const bool news = agreed->news == Agreed::News::yes;
     if (command.json) {
         print(line({{"guarded", name}, {"changed", news}, {"notes", notes}}) + "\n");

@@ -6,6 +6,7 @@
 #include "heartbeat/core/cluster/vm_rules.hpp"
 
 #include <algorithm>
+#include <iterator>
 #include <utility>
 
 namespace inquest {
@@ -24,6 +25,17 @@ MoveBudget pause_after_failure(const GuardedVm& vm, MoveCause cause, std::int64_
     return pauses ? MoveBudget::pausing : MoveBudget::available;
 }
 
+/// The last order of that cause, if it has failed and a guest stays down until one succeeds. It
+/// uses no budget, and the next order replaces it. Below cluster level 4 no target is listed.
+auto failed_try(const GuardedVm& vm, MoveCause cause) {
+    const std::vector<AutomaticMove>& moves = vm.automatic_moves;
+    if (cause != MoveCause::network && cause != MoveCause::evacuation) return moves.end();
+    const auto last = std::ranges::find(moves.rbegin(), moves.rend(), cause, &AutomaticMove::cause);
+    const bool has_failed = last != moves.rend() && vm.owner && vm.owner->member == last->from &&
+                            std::ranges::count(vm.failed_targets, last->to) > 0;
+    return has_failed ? std::prev(last.base()) : moves.end();
+}
+
 }  // namespace
 
 bool are_within(std::int64_t wall_seconds, std::int64_t other, Duration window) {
@@ -34,9 +46,10 @@ bool are_within(std::int64_t wall_seconds, std::int64_t other, Duration window) 
 
 MoveBudget move_budget(const GuardedVm& vm, MoveCause cause, std::int64_t wall_seconds) {
     std::size_t used = 0;
-    for (const AutomaticMove& move : vm.automatic_moves) {
-        if (move.cause != cause) continue;
-        used += are_within(move.wall_seconds, wall_seconds, move_budget_window) ? 1U : 0U;
+    const auto failed = failed_try(vm, cause);
+    for (auto move = vm.automatic_moves.begin(); move != vm.automatic_moves.end(); ++move) {
+        if (move->cause != cause || move == failed) continue;
+        used += are_within(move->wall_seconds, wall_seconds, move_budget_window) ? 1U : 0U;
     }
     if (used >= automatic_moves_max) return MoveBudget::spent;
     return pause_after_failure(vm, cause, wall_seconds);
@@ -92,6 +105,7 @@ EntryRefusal order_move(ClusterState& state, const VmMoveOrdered& entry) {
     vm->failed_move.reset();
     vm->last_stop.clear();
     std::vector<AutomaticMove>& moves = vm->automatic_moves;
+    if (const auto failed = failed_try(*vm, move.cause); failed != moves.end()) moves.erase(failed);
     if (std::cmp_greater_equal(std::ranges::count(moves, move.cause, &AutomaticMove::cause),
                                automatic_moves_max))
         moves.erase(std::ranges::find(moves, move.cause, &AutomaticMove::cause));

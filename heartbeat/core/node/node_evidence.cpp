@@ -21,6 +21,29 @@ std::string name_of(Incarnation incarnation, Session session) {
                                         : fmt::format("{}.{}", incarnation.value, session.value);
 }
 
+/// True if the view has that state on the path towards a member other than `self`.
+bool shows(const View& view, std::size_t self, std::size_t path, PathStatus status) {
+    return std::ranges::any_of(view.of, [&](const PeerObservation& peer) {
+        return &peer != &view.of[self] && peer.made && path < peer.cells.size() &&
+               peer.cells[path] == status;
+    });
+}
+
+constexpr PathStatus fresh_cell{PathState::fresh, BlindReason::none};
+
+/// True if the beat's sender hears a member on a path that its previous view had lost.
+bool tells_of_return(const Beat& beat, const View& before, const Roster& roster, std::size_t path) {
+    const std::size_t self = roster.self();
+    const auto is_heard = [&](const PeerRow& row) {
+        return row.peer != roster.id(self) && path < row.cells.size() &&
+               row.cells[path] == fresh_cell;
+    };
+    return beat.sequence > before.sequence && !shows(before, self, path, fresh_cell) &&
+           std::ranges::any_of(beat.row, is_heard) &&
+           (shows(before, self, path, {PathState::silent, BlindReason::none}) ||
+            shows(before, self, path, {PathState::blind, BlindReason::link_down}));
+}
+
 }  // namespace
 
 void Node::on(const BeatHeard& heard, Instant now, Actions& out) {
@@ -50,19 +73,31 @@ void Node::on(const BeatHeard& heard, Instant now, Actions& out) {
 }
 
 /// For how long an IP path has carried no beat of a daemon that ran all the time; otherwise zero.
-/// Only a path that was silent towards all peers begins a wait, and a late port prolongs it.
+/// Only a path that both this node and the sender had lost towards all peers begins a wait, and a
+/// late port prolongs it. The sender may tell of its return before this node's port is back.
 Duration Node::gap_before(std::size_t index, const BeatHeard& heard) const {
     const PeerEvidence& evidence = peers_[index].evidence;
     const Beat& beat = heard.beat;
-    const std::size_t path = heard.path.value;
-    if (beat.via != no_member_id || path >= roster_.path_count() || !roster_.carries_ip(path) ||
-        beat.incarnation != evidence.incarnation() || beat.session != evidence.session())
+    if (beat.incarnation != evidence.incarnation() || beat.session != evidence.session())
         return Duration::zero();
-    const auto& detector = evidence.path(path).detector;
-    if (!detector) return Duration::zero();
-    const bool is_late_port = reconnection_.is_awaited(heard.arrived);
-    return heard.arrived -
-           (is_late_port ? detector->last_arrival() : sides_[path].last_heard_anyone);
+    const View& view = matrix_.view(index);
+    const auto gap_on = [&](std::size_t path) -> Duration {
+        const auto& detector = evidence.path(path).detector;
+        if (!roster_.carries_ip(path) || !detector) return {};
+        const bool is_direct = beat.via == no_member_id && path == heard.path.value;
+        if (is_direct && reconnection_.is_awaited(heard.arrived))
+            return heard.arrived - detector->last_arrival();
+        const Duration silence = heard.arrived - sides_[path].last_heard_anyone;
+        if (silence < 2 * timing_.beat_interval) return {};
+        if (!is_direct) return tells_of_return(beat, view, roster_, path) ? silence : Duration{};
+        const bool was_only_here = heard.arrived - view.received < silence / 2 &&
+                                   shows(view, roster_.self(), path, fresh_cell);
+        return was_only_here ? Duration{} : silence;
+    };
+    Duration longest{};
+    for (std::size_t path = 0; path < roster_.path_count(); ++path)
+        longest = std::max(longest, gap_on(path));
+    return longest;
 }
 
 /// True if the beats that were accepted for a member came from another boot.

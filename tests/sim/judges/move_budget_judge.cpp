@@ -50,11 +50,14 @@ std::string MoveBudgetJudge::objection(const std::vector<Move>& earlier, const M
     const bool is_wish = cause == MoveCause::failback || cause == MoveCause::affinity;
     const Move* last = nullptr;
     int in_this_hour = 0;
-    for (const Move& old : earlier) {
+    for (std::size_t i = 0; i < earlier.size(); ++i) {
+        const Move& old = earlier[i];
+        const Move& next = i + 1 < earlier.size() ? earlier[i + 1] : move;
+        const bool has_stayed = next.order.from == old.order.from;
         if (is_wish && old.order.from == move.order.to && is_within(old, 10min))
             return "it has moved the VM away from that node within ten minutes";
         if (old.order.cause != cause) continue;
-        in_this_hour += is_within(old, 1h) ? 1 : 0;
+        in_this_hour += is_within(old, 1h) && (is_wish || !has_stayed) ? 1 : 0;
         last = &old;
     }
     // A VM without its disks has nothing to lose by another move.

@@ -91,17 +91,15 @@ TEST_CASE("patches: each option is set, read and unset through either form of th
     CHECK(now.texts().empty());
 }
 
-TEST_CASE("patches: a restart limit that an older ledger would stop the VM for is refused") {
+TEST_CASE("patches: a restart limit that an older ledger would stop the VM for is held back") {
     for (const Level level : {Level{3}, Level{4}}) {
         TwoVms cluster(level);
         cluster.told.state.vms.vm(uuid(1))->failures.resize(2);
-        const auto accepts = [&](const char* limit) {
-            return vm_options::patched(cluster.told.state, &cluster.vm(1),
-                                       {{"max_restarts", limit}})
-                .has_value();
-        };
-        CHECK(accepts("2/1h"));
-        CHECK(accepts("1/1h") == (level == 4));
+        cluster.set({{"max_restarts", "2/1h"}});
+        cluster.set({{"max_restarts", "1/1h"}, {"priority", "7"}});
+        CHECK(cluster.vm(1).settings.restarts.most == (level == 4 ? 1 : 2));
+        CHECK(cluster.vm(1).settings.priority == 7);
+        CHECK_FALSE(has_given_up(cluster.vm(1)));
     }
 }
 

@@ -199,7 +199,28 @@ TEST_CASE("recovery: an uplink that is always better elsewhere moves a VM three 
     CHECK(lose_uplink() == "vm1 n1 network");
 }
 
-TEST_CASE("recovery: further nodes get a live try while the budget keeps a move for the restart") {
+TEST_CASE("recovery: from level 4 on failed moves use no budget, and the targets take turns") {
+    for (const Level level : {Level{3}, Level{4}}) {
+        Service cluster;
+        cluster.told.state.level = level;
+        cluster.add(1, 1, {.on_network_loss = OnNetworkLoss::migrate});
+        cluster.report(1, Fact::no_uplink, 1, "br0");
+        for (const int other : {2, 3}) cluster.report(other, Fact::has_uplink, 1, "br0");
+        for (int turn = 0; turn < (level == 4 ? 8 : 3); ++turn) {
+            REQUIRE(cluster.recover() == (turn % 2 == 0 ? "vm1 n2 network" : "vm1 n3 network"));
+            const GuardedVm vm = cluster.vm(1);
+            cluster.accept(VmMoveFailed{vm.uuid, id(1), vm.owner->incarnation, vm.epoch,
+                                        vm.move.index, FailedMove::Cause::error, "no route"});
+            cluster.wall += 29;
+            CHECK(cluster.recover().starts_with("it stays"));
+            cluster.wall += 1;
+        }
+        CHECK(cluster.vm(1).automatic_moves.size() == (level == 4 ? 1U : 3U));
+        CHECK(cluster.recover().ends_with("3 such moves within an hour") == (level == 3));
+    }
+}
+
+TEST_CASE("recovery: further nodes get a live try, and the third order allows the restart") {
     Service cluster;
     cluster.told = VmsTold(5).told;
     cluster.told.state.level = 4;
