@@ -31,6 +31,8 @@ void check_guest(Input input) {
 void check_corosync(Input input) {
     INQUEST_ASSERT(proxmox::parse_corosync_nodes(std::string(input)) ==
                    proxmox::parse_corosync_nodes(with_crlf(input)));
+    INQUEST_ASSERT(proxmox::parse_corosync_quorum(std::string(input)) ==
+                   proxmox::parse_corosync_quorum(with_crlf(input)));
 }
 
 void check_mappings(Input input) {

@@ -113,6 +113,7 @@ void check_memory(Input input) {
 void check_pressure(Input input) {
     const std::string text(input);
     INQUEST_ASSERT(cli::host_checks({true, text, text}).size() == 1 || contains(input, "avg60="));
+    INQUEST_ASSERT(proxmox::stalled_microseconds_in(text) == 0 || contains(input, "total="));
 }
 
 /// No name that a process gives itself shifts the fields.
