@@ -122,7 +122,7 @@ void Reconciler::remark_on_guest(const Entry& entry, Instant now) {
     if (vm.desired && is_ours(*vm.desired) && full_pools_.contains(vm.uuid))
         disk_report_.remarks.push_back({vm.uuid, What::full_pool, full_pools_.at(vm.uuid)});
     if (!vm.desired || !vm.is_active()) return;
-    if (vm.actual->is_silent)
+    if (vm.actual->is_silent && !vm.pending.has(VmAction::start))
         disk_report_.remarks.push_back(
             {vm.uuid, What::silent_qemu,
              "check its storage and its process; Inquest does not restart it for that"});

@@ -195,8 +195,9 @@ class VmLook {
 
 }  // namespace
 
+/// It may have hung long before this guard started, so it counts as silent until its first answer.
 void KnownVm::meet_qemu(Instant now) {
-    answered = now;
+    answered = now - vmguard::qemu_silence_timeout;
     end = ListedVm::End::unknown;
     powered_off.reset();
     status.clear();
