@@ -182,6 +182,9 @@ def launch(record: Record, place: str, kind: str, name: object) -> None:
     log = f"{folder(record.name)}/{kind}.{name}.out"
     if place != SWITCH:
         socket = f"/run/ceph/ceph-{kind}.{name}.asok"
+        # A node's PIDs repeat in each boot. With its PID as the nonce, an OSD that was not marked
+        # down would return under its old address, and the monitors would not notice its restart.
+        command = f"env CEPH_USE_RANDOM_NONCE=1 {command}"
         power.launch(record, place, f"{command} --admin-socket {socket}", log)
         return
     assert record.switchboard

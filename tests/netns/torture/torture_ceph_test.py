@@ -64,12 +64,14 @@ class Ceph(unittest.TestCase):
         self.assertEqual(broken(replace(history, ceph_whole=[95])), ["runs"])
 
     def test_a_killed_guest_waits_for_tcp_only_if_an_osd_is_lost(self):
-        def killed(took: int, *faults: Fault) -> list[str]:
+        def killed(took: int, *faults: Fault, resets: bool = False) -> list[str]:
             kill = Fault(Kind.GUESTS_KILLED, "n1", 100, 100.1)
-            return broken(on_ceph(with_faults(failover(took), kill, *faults)))
+            history = replace(failover(took), settings=replace(SETTINGS, resets_sockets=resets))
+            return broken(on_ceph(with_faults(history, kill, *faults)))
 
         self.assertEqual(killed(110, replace(LOST, subject="n3")), [])
         self.assertEqual(killed(130, replace(LOST, subject="n3")), ["runs"])
+        self.assertEqual(killed(110, replace(LOST, subject="n3"), resets=True), ["runs"])
         self.assertEqual(killed(30), ["runs"])
 
     def test_its_loss_has_a_finding(self):

@@ -38,6 +38,7 @@ class Settings:
     after_timeout: float  # of the guests' --after
     cut_timeout: float = 0.0  # of the device for Ceph's blocklist
     self_wait: float = 0.0  # of the level `self`; 0: the nodes have none
+    resets_sockets: bool = False  # the kernel can reset a closed one
 
 
 class Kind(Enum):

@@ -8,6 +8,7 @@ import itertools
 import json
 import math
 import os
+import re
 import subprocess
 import threading
 import time
@@ -84,6 +85,7 @@ def agreed_settings(lab: Lab) -> Settings:
         after_timeout=stage.AFTER_TIMEOUT,
         cut_timeout=timeouts.get("ceph", 0.0),
         self_wait=timeouts["self"] if "self" in levels else 0.0,
+        resets_sockets=[*map(int, re.findall(r"\d+", os.uname().release))] >= [6, 11],
     )
 
 

@@ -184,7 +184,7 @@ def cause(truth: Circumstances, guest: str, owner: str, time: float) -> Downtime
 def may_still_send(truth: Circumstances, guest: str, owner: str, time: float) -> bool:
     """A QEMU of the guest has ended on this living node while an OSD was out of reach."""
     history = truth.history
-    if guest not in history.on_ceph or truth.copies(guest, time):
+    if history.settings.resets_sockets or guest not in history.on_ceph or truth.copies(guest, time):
         return False
     looks = history.looks_between(guest, time - ORPHAN_LASTS, time)
     ended = max((look.time for look in looks if owner in look.copies), default=None)
