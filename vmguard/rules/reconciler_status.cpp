@@ -85,6 +85,14 @@ void add_host_error(wire::GuardStatus& status, const HostContext& host, const Li
     }
 }
 
+/// inquestd reserves a VM's memory until its start begins, and the host counts it only once it has
+/// a process. Proxmox VE takes seconds from the one to the other.
+void reserve_for_start(HostMemory& memory, const LocalVm& vm, const DriverTraits& driver) {
+    if (!vm.pending.has(VmAction::start) || vm.is_active() || !vm.has_definition()) return;
+    const std::uint32_t needed_mib = driver.size_of(vm.text.definition).memory_mib;
+    memory.available_mib -= std::min(needed_mib, memory.available_mib);
+}
+
 }  // namespace
 
 bool Reconciler::is_guarded(const VmUuid& uuid) const {
@@ -100,6 +108,7 @@ wire::GuardStatus Reconciler::status(const Clocks& now) const {
                              .vcpus = listing_.vcpus};
     for (const auto& [uuid, entry] : entries_) {
         if (entry.vm.is_guarded() && entry.vm.might_be_active()) status.guests = RunningVms::some;
+        reserve_for_start(status.memory, entry.vm, *driver_);
         if (const auto step =
                 is_in_handover(entry.vm) ? decide_on(entry, host).handover : std::nullopt)
             status.handovers.push_back(handover_report(entry.vm, *step));

@@ -172,6 +172,25 @@ TEST_CASE("a guest that was just being started is ended with the lease") {
     CHECK(world.reconciler.answer({.uuid = web}, world.now()) == Error{"this node has no lease"});
 }
 
+TEST_CASE("a start takes its memory before the guest has a process") {
+    GuardWorld world;
+    world.xml.insert(world.xml.find("<devices>"), "<memory unit='MiB'>1024</memory>");
+    world.holds = true;
+    world.say(Goal::run, 4, 5s);
+    world.settle();
+    REQUIRE(world.done == std::vector{VmAction::start});
+    const auto reported_mib = [&](ListedVm::RunState state, std::uint32_t available_mib) {
+        world.clock += 1ms;
+        Listing listing{.asked = world.now().now, .memory = {8192, available_mib}};
+        listing.vms.push_back({.uuid = web, .name = "web", .run_state = state});
+        world.reconciler.receive_listing(listing, world.now());
+        return world.reconciler.status(world.now()).memory.available_mib;
+    };
+    CHECK(reported_mib(ListedVm::RunState::off, 3000) == 3000 - 1024);
+    CHECK(reported_mib(ListedVm::RunState::off, 1000) == 0);
+    CHECK(reported_mib(ListedVm::RunState::paused, 2000) == 2000);
+}
+
 TEST_CASE("what is to stop is asked, then made to, then given back for good") {
     GuardWorld world;
     world.say(Goal::run, 4, 1h);
