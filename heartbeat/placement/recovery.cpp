@@ -180,8 +180,9 @@ class HostRecovery {
         return is_it ? vm.failed_move->why : "";
     }
 
-    /// The order for a restart tries one more node live, and is the third try at the latest.
-    /// Below cluster level 4 it also needs the last move of the budget.
+    /// True if the planner can order another live migration before it allows a restart. A move
+    /// that allows a restart tries to migrate first, so the planner keeps one untried node and the
+    /// last of three tries for it. Below cluster level 4 each uplink move of the hour is a try.
     bool has_spare_try(const GuardedVm& vm, const std::vector<MemberId>& candidates) const {
         const auto untried = std::ranges::count_if(candidates, [&](MemberId other) {
             return recent_failure_rank(vm, other, wall_) == 0 &&

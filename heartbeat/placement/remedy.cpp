@@ -67,7 +67,7 @@ MemberId next_node(const Scheduler& scheduler, const GuardedVm& vm) {
 std::ptrdiff_t recent_failure_rank(const GuardedVm& vm, MemberId target,
                                    std::int64_t wall_seconds) {
     const bool is_recent = std::ranges::any_of(vm.automatic_moves, [&](const AutomaticMove& move) {
-        // Such an order has replaced the records of the failed ones before it.
+        // A retry replaces the records of earlier tries, so its time counts for their targets too.
         const bool is_retried =
             (move.cause == MoveCause::network || move.cause == MoveCause::evacuation) &&
             std::ranges::count(vm.failed_targets, move.to) > 0;

@@ -22,7 +22,7 @@ json ask(const Monitor& monitor, const std::string& command, const json& argumen
     return json::parse(monitor(command, arguments.dump())).at("return");
 }
 
-/// Each as the arguments that name it.
+/// Returns the arguments of `x-query-virtio-queue-status` for each queue of a disk.
 std::vector<json> disk_queues(const Monitor& monitor) {
     std::vector<json> queues;
     for (const json& device : ask(monitor, "x-query-virtio", json::object())) {

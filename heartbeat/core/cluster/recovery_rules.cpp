@@ -25,8 +25,9 @@ MoveBudget pause_after_failure(const GuardedVm& vm, MoveCause cause, std::int64_
     return pauses ? MoveBudget::pausing : MoveBudget::available;
 }
 
-/// The last order of that cause, if it has failed and a guest stays down until one succeeds. It
-/// uses no budget, and the next order replaces it. Below cluster level 4 no target is listed.
+/// Returns the last move for a lost uplink or an evacuation if it has failed, or else end().
+/// The guest needs a retry, so that move uses no budget, and the next one replaces its record.
+/// Below cluster level 4 the ledger lists no failed targets, and every move counts.
 auto failed_try(const GuardedVm& vm, MoveCause cause) {
     const std::vector<AutomaticMove>& moves = vm.automatic_moves;
     if (cause != MoveCause::network && cause != MoveCause::evacuation) return moves.end();

@@ -112,7 +112,7 @@ void forgive_excess_failures(GuardedVm& vm) {
     while (has_given_up(vm)) {
         const auto oldest = std::ranges::find(vm.failures, true, &VmFailure::uses_restart);
         oldest->uses_restart = false;
-        // Such a record is from level 3, and could overfill those of the health check.
+        // Level 3 counted a health restart here. If kept, it would now use the health budget.
         if (oldest->what == VmFailure::What::unhealthy) vm.failures.erase(oldest);
     }
 }

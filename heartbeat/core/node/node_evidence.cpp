@@ -73,8 +73,9 @@ void Node::on(const BeatHeard& heard, Instant now, Actions& out) {
 }
 
 /// For how long an IP path has carried no beat of a daemon that ran all the time; otherwise zero.
-/// Only a path that both this node and the sender had lost towards all peers begins a wait, and a
-/// late port prolongs it. The sender may tell of its return before this node's port is back.
+/// The wait for a reconnection begins only if neither this node nor the sender heard any peer on
+/// that path. Each port that returns later prolongs the wait. The sender may report the path's
+/// return over another path, before this node's port is back.
 Duration Node::gap_before(std::size_t index, const BeatHeard& heard) const {
     const PeerEvidence& evidence = peers_[index].evidence;
     const Beat& beat = heard.beat;
