@@ -44,7 +44,7 @@ UNITS = (
     "core/cluster/holds", "core/cluster/enforcement", "core/cluster/overlapping_levels",
     "core/cluster/contradictions", "core/cluster/removed_machines", "agreement/device_checks",
     "agreement/restored_voter", "guests/option_patches",
-    "vmguard/proxmox_rules",
+    "vmguard/proxmox_rules", "vmguard/health",
 )
 SWITCH_HEADER = "mutants/active.hpp"
 NAME = "inquest-sim-mutants"
