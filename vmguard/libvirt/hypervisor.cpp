@@ -14,6 +14,7 @@
 #include "vmguard/libvirt/start.hpp"
 #include "vmguard/libvirt/undefining.hpp"
 #include "vmguard/libvirt/xml/marking.hpp"
+#include "vmguard/rules/health_watch.hpp"
 #include "vmguard/rules/vm_record.hpp"
 
 #include <boost/asio/post.hpp>
@@ -388,8 +389,11 @@ void LibvirtHypervisor::inspect_guest(const VmUuid& uuid,
         GuestState state =
             connection ? libvirt_guest_state(connection, uuid) : GuestState{Error{error}};
         // The drain itself keeps QEMU busy, which must not hide the finding.
-        if (is_draining && state.is_busy) state = {.agent = GuestState::Agent::silent};
-        if (is_draining) state.awaits_disk = true;
+        if (is_draining && state.is_busy)
+            state = {.agent = GuestState::Agent::silent, .awaits_disk = true};
+        // If QEMU answers, the drain waits behind those of other guests. Virtio disks need none.
+        if (is_draining && !state.awaits_disk && !state.error)
+            state.awaits_disk = !libvirt_shows_all_requests(connection, uuid);
         dispatcher->post([done, state] { done(state); });
     });
 }
@@ -407,10 +411,17 @@ void LibvirtHypervisor::count_writes(const VmUuid& uuid,
 void LibvirtHypervisor::take_screenshot(const VmUuid& uuid, const std::string& stem,
                                         std::function<void(const Screenshot&)> done) {
     draining_->insert(uuid);
-    screenshots_.take([dispatcher = dispatcher_, draining = draining_, uuid, stem, done](
+    const Instant deadline = after(read_clocks().now, screenshot_timeout);
+    screenshots_.take([dispatcher = dispatcher_, draining = draining_, uuid, stem, deadline, done](
                           const Connection& connection, const std::string& error) {
-        if (connection) libvirt_drain_disks(connection, uuid);
+        // The guard may have restarted such a guest meanwhile, and a drain would halt the new one.
+        const bool is_outdated = connection && read_clocks().now >= deadline &&
+                                 libvirt_shows_all_requests(connection, uuid);
+        if (connection && !is_outdated) libvirt_drain_disks(connection, uuid);
         dispatcher->post([draining, uuid] { draining->extract(uuid); });
+        if (is_outdated)
+            return dispatcher->post(
+                [done] { done(tl::unexpected<std::string>("other guests have held it up")); });
         const Screenshot file =
             connection ? libvirt_screenshot(connection, uuid, stem) : tl::unexpected(error);
         dispatcher->post([done, file] { done(file); });
