@@ -15,6 +15,15 @@ void MoveBudgetJudge::happened(const World&, const Event& event) {
     has_clock_stepped_ = has_clock_stepped_ || event.verb == Verb::clock_step;
 }
 
+/// The ledger records a failure when the owner reports one, and when the target is lost.
+void MoveBudgetJudge::note_failures(const ClusterState& state) {
+    for (const GuardedVm& vm : state.vms.list) {
+        if (!vm.failed_move || moves_[vm.uuid].empty()) continue;
+        Move& last = moves_[vm.uuid].back();
+        if (last.epoch == vm.epoch && last.order.to == vm.failed_move->to) last.has_failed = true;
+    }
+}
+
 void MoveBudgetJudge::agreed(const World& world, std::size_t host,
                              const agreement::Action& action) {
     if (world.vms() == 0) return;
@@ -26,11 +35,12 @@ void MoveBudgetJudge::agreed(const World& world, std::size_t host,
     if (applied == nullptr || applied->index <= entry_seen_) return;
     entry_seen_ = applied->index;
     if (applied->outcome != EntryRefusal::none) return;
+    note_failures(world.host(host).scribe().agreement().state());
     if (const auto* set = std::get_if<ArmedSet>(&applied->entry.body))
         is_armed_ = set->armed == Armed::yes;
     const auto* ordered = std::get_if<VmMoveOrdered>(&applied->entry.body);
     if (ordered == nullptr) return;
-    const Move move{ordered->move, decided_[ordered->uuid]};
+    const Move move{ordered->move, decided_[ordered->uuid], ordered->epoch};
     const std::string why = objection(moves_[ordered->uuid], move);
     moves_[ordered->uuid].push_back(move);
     if (!why.empty())
@@ -50,14 +60,11 @@ std::string MoveBudgetJudge::objection(const std::vector<Move>& earlier, const M
     const bool is_wish = cause == MoveCause::failback || cause == MoveCause::affinity;
     const Move* last = nullptr;
     int in_this_hour = 0;
-    for (std::size_t i = 0; i < earlier.size(); ++i) {
-        const Move& old = earlier[i];
-        const Move& next = i + 1 < earlier.size() ? earlier[i + 1] : move;
-        const bool has_stayed = next.order.from == old.order.from;
+    for (const Move& old : earlier) {
         if (is_wish && old.order.from == move.order.to && is_within(old, 10min))
             return "it has moved the VM away from that node within ten minutes";
         if (old.order.cause != cause) continue;
-        in_this_hour += is_within(old, 1h) && (is_wish || !has_stayed) ? 1 : 0;
+        in_this_hour += is_within(old, 1h) && (is_wish || !old.has_failed) ? 1 : 0;
         last = &old;
     }
     // A VM without its disks has nothing to lose by another move.

@@ -16,6 +16,8 @@ class MoveBudgetJudge : public Watcher {
     struct Move {
         AutomaticMove order;
         Moment when;
+        std::uint64_t epoch = 0;
+        bool has_failed = false;
     };
 
     /// `findings` must outlive it.
@@ -30,6 +32,7 @@ class MoveBudgetJudge : public Watcher {
     bool has_clock_stepped() const { return has_clock_stepped_; }
 
  private:
+    void note_failures(const ClusterState& state);
     std::string objection(const std::vector<Move>& earlier, const Move& move) const;
 
     Findings& findings_;

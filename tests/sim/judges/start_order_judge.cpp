@@ -2,6 +2,7 @@
 
 #include "heartbeat/core/cluster/service_options.hpp"
 #include "heartbeat/core/cluster/vm_rules.hpp"
+#include "tests/sim/judges/outage_causes.hpp"
 #include "tests/sim/world/guard.hpp"
 
 #include <fmt/format.h>
@@ -98,7 +99,7 @@ bool StartOrderJudge::may_be_rising(const World& world, const GuardedVm& vm,
            domain->guest.booted != vms_.at(vm.uuid).ascents.at(measure).guest_seen_up;
 }
 
-/// Is it wanted, with no fault in the way of its start?
+/// Is it wanted, with no fault but that of its disks in the way of its start?
 bool StartOrderJudge::is_surely_coming(const World& world, const ClusterState& state,
                                        const GuardedVm& vm) const {
     const GuestHistory::OfVm& guest = guests_.of(vm.uuid);
@@ -107,13 +108,28 @@ bool StartOrderJudge::is_surely_coming(const World& world, const ClusterState& s
         return false;
     if (const auto owner = owner_of(world, state, vm))
         return steady_.steady_for(world, *owner) > running_known_for &&
-               guest.at[*owner].disks == Disks::answer && !is_locked_by_person(world, vm.uuid);
+               (!is_locked_by_person(world, vm.uuid) ||
+                hypervisor_at(world, *owner).executes(vm.uuid));
     for (std::size_t host = 0; host < world.size(); ++host) {
         if (steady_.hospitable_for(world, host) > running_known_for &&
             is_wanted_on(state, vm, world.host(host).self()))
             return state.armed == Armed::yes && guest.restarts == 0;
     }
     return false;
+}
+
+/// Does `needed` lack its disks on its owner, with nothing ahead for which `vm` must wait?
+bool StartOrderJudge::may_stay_without_disks(const World& world, const ClusterState& state,
+                                             const GuardedVm& vm, const GuardedVm& needed) const {
+    const auto owner = owner_of(world, state, needed);
+    const auto& at = guests_.of(needed.uuid).at;
+    if (!owner || at[*owner].disks == Disks::answer) return false;
+    // A storage that both VMs lack everywhere returns for both.
+    if (std::ranges::count(at, Disks::answer, &GuestHistory::AtHost::disks) == 0)
+        return guests_.of(vm.uuid).at[*owner].disks == Disks::answer;
+    const FencesBegun no_fences;
+    const auto cause = OutageCauses(world, truth_, guests_, no_fences).cause(needed);
+    return cause && cause != Downtime::migration;
 }
 
 bool StartOrderJudge::may_wait(const World& world, const GuardedVm& vm) const {
@@ -162,7 +178,9 @@ void StartOrderJudge::judge_dependencies(const World& world, const ClusterState&
     if (now - vms_[vm.uuid].needed_no_owner >= order.after_timeout * 9 / 10) return;
     for (const VmUuid& uuid : order.after) {
         const GuardedVm* other = state.vms.vm(uuid);
-        if (other == nullptr || !is_surely_coming(world, state, *other)) continue;
+        if (other == nullptr || !is_surely_coming(world, state, *other) ||
+            may_stay_without_disks(world, state, vm, *other))
+            continue;
         const Measure measure = measure_of(vm.uuid, uuid);
         follow(world, uuid, measure);
         const Moment was_up = vms_[uuid].ascents[measure].last_up;

@@ -51,6 +51,8 @@ class StartOrderJudge : public Watcher {
     void follow(const World& world, const VmUuid& vm, Measure measure);
     bool may_be_rising(const World& world, const GuardedVm& vm, Measure measure) const;
     bool is_surely_coming(const World& world, const ClusterState& state, const GuardedVm& vm) const;
+    bool may_stay_without_disks(const World& world, const ClusterState& state, const GuardedVm& vm,
+                                const GuardedVm& needed) const;
     void judge_dependencies(const World& world, const ClusterState& state, const GuardedVm& vm);
     void judge_priority(const World& world, const ClusterState& state, const GuardedVm& vm,
                         std::size_t target);

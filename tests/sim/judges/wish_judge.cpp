@@ -87,12 +87,26 @@ void WishJudge::take(const World& world, const ClusterEntry& entry) {
     }
     if (const auto* guarded = std::get_if<VmGuarded>(&entry.body))
         vms_[guarded->uuid].is_placed_by_hand = false;
-    if (const auto* condemned = std::get_if<Condemned>(&entry.body))
-        ++hosts_[world.place(condemned->member).value()].condemnations;
+    count_failures(world, entry);
     const auto* begun = std::get_if<FenceBegun>(&entry.body);
     const AgreedMember* member = begun == nullptr ? nullptr : truth_.state().member(begun->member);
     if (member != nullptr && member->condemnation && member->condemnation->requested_by.empty())
         hosts_[world.place(member->id).value()].was_fenced = true;
+}
+
+/// A host has failed when the cluster's own condemnation ends in a fence or a reboot.
+void WishJudge::count_failures(const World& world, const ClusterEntry& entry) {
+    const auto count = [&](MemberId member) {
+        if (accused_.erase(member) > 0) ++hosts_[world.place(member).value()].failures;
+    };
+    if (const auto* condemned = std::get_if<Condemned>(&entry.body)) {
+        if (condemned->user.empty() || condemned->cause == Cause::lost_storage)
+            accused_.insert(condemned->member);
+    }
+    if (const auto* freed = std::get_if<Acquitted>(&entry.body)) accused_.erase(freed->member);
+    if (const auto* fence = std::get_if<FenceBegun>(&entry.body)) count(fence->member);
+    if (const auto* reset = std::get_if<SelfFenceElapsed>(&entry.body)) count(reset->member);
+    if (const auto* boot = std::get_if<IncarnationBegun>(&entry.body)) count(boot->member);
 }
 
 void WishJudge::sampled(const World& world) {
@@ -233,9 +247,9 @@ std::optional<Duration> WishJudge::wait_for_move(const World& world, const Guard
     const bool has_left_it = std::ranges::any_of(moves_.moves_of(vm.uuid), [&](const auto& move) {
         return move.order.from == wishes.prefer.front();
     });
-    if (hosts_[*host].condemnations >= 2) return std::nullopt;
+    if (hosts_[*host].failures >= 2) return std::nullopt;
     if (has_left_it && moves_.has_clock_stepped()) return std::nullopt;
-    return has_left_it || hosts_[*host].condemnations > 0 ? Duration(10min) : Duration(1min);
+    return has_left_it || hosts_[*host].failures > 0 ? Duration(10min) : Duration(1min);
 }
 
 }  // namespace inquest::sim

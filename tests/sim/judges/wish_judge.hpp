@@ -10,6 +10,7 @@
 
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 
 namespace inquest::sim {
@@ -28,7 +29,7 @@ class WishJudge : public Watcher {
     struct OfHost {
         Moment could_be_ready{};  ///< the last sample at which it could have reported that
         Moment ready_since{};     ///< without a break that the coordinator must have noticed
-        int condemnations = 0;
+        int failures = 0;
         bool was_fenced = false;  ///< by the cluster's own decision
     };
     struct OfVm {
@@ -39,6 +40,7 @@ class WishJudge : public Watcher {
     };
 
     void take(const World& world, const ClusterEntry& entry);
+    void count_failures(const World& world, const ClusterEntry& entry);
     void judge_start(const World& world, const ClusterState& state, const VmAssigned& assigned);
     std::string objection(const World& world, const ClusterState& state, const VmMoveOrdered& move);
     std::string failback_objection(const World& world, const ClusterState& state,
@@ -53,6 +55,7 @@ class WishJudge : public Watcher {
     Findings& findings_;
     std::map<std::size_t, OfHost> hosts_;
     std::map<VmUuid, OfVm> vms_;
+    std::set<MemberId> accused_;  ///< condemned for a fault, and not yet counted
     std::uint64_t entry_seen_ = 0;
 };
 

@@ -134,8 +134,8 @@ class VmLook {
             add_departure();
         else
             add_stay();
-        // A backup, a snapshot or a migration may keep the monitor busy.
-        if (departs || vm_.handover || !sight_.file.lock.empty()) known_.answered = guest_.now();
+        // A task frees the monitor between its commands, but an incoming copy may stay busy.
+        if (vm_.handover) known_.answered = guest_.now();
         vm_.is_silent = known_.is_silent =
             guest_.now() - known_.answered >= vmguard::qemu_silence_timeout;
         known_.may_have_migrated =
