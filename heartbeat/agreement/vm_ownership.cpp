@@ -110,6 +110,18 @@ std::vector<MemberId> steady_voters(const Replica& replica, const placement::Hos
     return voters;
 }
 
+/// True if no card connects the guest, and another node has its network but cannot take it now.
+bool is_blocked_and_unreachable(const placement::Hosts& hosts, const placement::Trouble& trouble) {
+    using placement::Trouble;
+    if (trouble.kind != Trouble::Kind::network || trouble.outlook != Trouble::Outlook::blocked)
+        return false;
+    const auto owner = std::ranges::find(hosts, trouble.owner, &placement::Host::member);
+    return std::ranges::any_of(*owner->findings, [&](const placement::Finding& finding) {
+        return finding.kind == placement::Finding::Kind::unreachable &&
+               std::ranges::count(finding.vms, trouble.vm) > 0;
+    });
+}
+
 }  // namespace
 
 void VmOwnership::take(const placement::HypervisorStatus& seen, Instant now) {
@@ -230,8 +242,10 @@ std::optional<ClusterEntry::Body> VmOwnership::next_recovery(const Replica& repl
     }
     auto plan = placement::plan_recovery(state, all, replica.wall_seconds(), overdue);
     for (const placement::Trouble& trouble : plan.troubles) {
-        if (trouble.outlook != placement::Trouble::Outlook::awaits_restart) continue;
         const std::pair key{trouble.vm, state.vms.vm(trouble.vm)->epoch};
+        // A target that is unfit for a moment now and then must not put the restart off for ever.
+        const bool goes_on = waits.contains(key) && is_blocked_and_unreachable(all, trouble);
+        if (trouble.outlook != placement::Trouble::Outlook::awaits_restart && !goes_on) continue;
         restart_waits_[key] = waits.try_emplace(key, replica.now).first->second;
     }
     return std::move(plan.next);

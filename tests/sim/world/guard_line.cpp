@@ -70,11 +70,12 @@ void GuardLine::exchange(Moment now, Guard& guard, const agreement::Agreement& a
 void GuardLine::observe_uplink(const Hypervisor& hypervisor, Moment now, Instant local) {
     using State = guests::Uplink::State;
     // inquestd sees at once that a bridge has gone, long before the guard examines the node.
-    if (!hypervisor.has_bridge) return uplinks_.update({}, local);
-    if (links_.bond.has_carrier && !links_.bond.has_uplink)
+    // The world's guests keep their network then, until the uplink goes too.
+    const bool is_lost = hypervisor.uplink_outage().has(now);
+    if (!hypervisor.has_bridge && !is_lost) return uplinks_.update({}, local);
+    if (hypervisor.has_bridge && links_.bond.has_carrier && !links_.bond.has_uplink)
         return uplinks_.update({{"br0", judge_silent_bond(local)}}, local);
     port_evidence_ = {};
-    const bool is_lost = hypervisor.uplink_outage().has(now);
     uplinks_.update({{"br0",
                       {.state = is_lost ? State::lost : State::good,
                        .why = is_lost ? "no carrier" : "",

@@ -78,8 +78,7 @@ wire::Preflight Hypervisor::faults_of(const vmguard::Tasks::Examination& examina
             preflight.faults.push_back(
                 {What::needs_restart, domain::container_restart_reason, vm.uuid});
         if (!has_bridge) preflight.faults.push_back({What::no_link, "br0", vm.uuid});
-        if (has_bridge)
-            preflight.links.push_back({.vm = vm.uuid, .name = "br0", .are_all_listed = true});
+        preflight.links.push_back({.vm = vm.uuid, .name = "br0", .are_all_listed = true});
         if (cut_.empty() && !storage_outage().has(now)) continue;
         for (const std::string& path : images_of(vm.definition)) {
             if (is_on_ceph(path)) continue;
