@@ -301,7 +301,7 @@ void Reconciler::finish_start(Entry& entry, const ActionResult& result, const Cl
         return vm.apply(
             event::StartFailed{{Reason::locked_disk, why, after(now.now, lock_asked_again)}});
     }
-    const bool is_lacking = examinations_.predicts_failure(vm.uuid) ||
+    const bool is_lacking = vm.disk_fault || examinations_.predicts_failure(vm.uuid) ||
                             driver_->names_missing_thing(result.error->message);
     if (is_lacking)
         examinations_.rest(

@@ -84,7 +84,8 @@ bool would_grant(const Host& voter, const Host& to) {
 bool device_works(const World& world, std::size_t asker, std::size_t target,
                   const FenceDevice& device) {
     const FenceYard& yard = world.fences();
-    return asker != target && yard.takes(target) < device.timeout &&
+    return asker != target && yard.switched(target, device) == target &&
+           yard.takes(target) < device.timeout &&
            (device.run_by.empty() ||
             std::ranges::count(device.run_by, world.host(asker).self()) > 0) &&
            !yard.fails(asker, target, device.name) && !yard.refuses(asker, target, device.name);
