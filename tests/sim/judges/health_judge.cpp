@@ -140,7 +140,7 @@ bool HealthJudge::follow_excuses(const World& world, std::size_t host, const Gua
     const Excuse excuses[] = {
         {"a VM of its --after that is down", lacks_dependency, dependency_noticed_within},
         {"a copy that another host may have", may_have_copy_elsewhere(world, vm), 2s},
-        {"a host that can start nothing", !takes_orders(world, host), check_round},
+        {"a hypervisor that hangs", hypervisor.hangs(now), check_round},
         {"a migration", hypervisor.is_migrating(domain.seen.uuid), 0s},
         {"a pause", !hypervisor.executes(domain.seen.uuid), 2s},
         {"a lost uplink", needs_uplink && hypervisor.uplink_outage().has(now),
@@ -161,7 +161,10 @@ bool HealthJudge::follow_excuses(const World& world, std::size_t host, const Gua
         watched.last_excused = now;
         watched.last_excuse = excuse.name;
     }
-    return !watched.excused_since.empty();
+    // A host without corosync could not start the guest again, but that explains no failed check.
+    const bool has_corosync = hypervisor.has_corosync_quorum(now);
+    if (has_corosync || !world.host(host).is_up(now)) watched.had_corosync = now;
+    return !watched.excused_since.empty() || !has_corosync;
 }
 
 // ---- Only when ----------------------------------------------------------------------------------
@@ -194,6 +197,9 @@ bool HealthJudge::judge_restart(const World& world, std::size_t host, const Harm
     std::string why = is_justified ? "" : watched.objection;
     if (truth_.state().armed == Armed::no && watched.last_armed < harm.ordered - 1s)
         why = "the cluster is disarmed";
+    if (!hypervisor_at(world, host).has_corosync_quorum(world.now()) &&
+        harm.ordered - watched.had_corosync > check_round * 11 / 10)
+        why = "its host lacks corosync, and could not start it again";
     if (why.empty() && checks.passes > 0 && checks.last_screenshot <= checks.last_pass)
         why = "nobody has asked for a screenshot";
     if (why.empty() && harm.action == vmguard::VmAction::destroy &&

@@ -52,8 +52,9 @@ class HealthJudge : public Watcher {
         std::map<std::string, Moment> excused_since{};
         Moment last_excused{};  ///< by something that the host had the time to notice
         std::string last_excuse{};
-        std::string objection{};   ///< to a restart at the last sample
-        Moment last_justified{};   ///< there was none
+        std::string objection{};  ///< to a restart at the last sample
+        Moment last_justified{};  ///< there was none
+        Moment had_corosync{};
         Moment last_armed{};       ///< the host may have believed so
         Moment restart_not_due{};  ///< the last sample at which a restart could be left out
     };

@@ -69,6 +69,11 @@ void ServiceRecord::follow_guest(const World& world, std::size_t vm) {
         }
         if (!history.has_rebooted) history.lived_until = world.now();
     }
+    for (const FormerMachine& former : world.former_machines()) {
+        if (!history.has_rebooted && former.is_up(world.now()) &&
+            former.guard->hypervisor().executes(uuid))
+            history.lived_until = world.now();
+    }
     if (hosts != hosts_at(history.hosts, world.now()))
         history.hosts[world.now()] = std::move(hosts);
 }

@@ -141,6 +141,11 @@ void TruthJudge::judge_vagueness(const World& world, std::size_t host, const Gua
     if (!is_in_sight(host) || !is_in_sight(owner.value_or(host)) ||
         (vm.co_owner && !is_in_sight(world.place(vm.co_owner->boot.member).value())))
         return;
+    // A node that cannot ask the coordinator for the entries that it lacks learns of no new owner.
+    const auto coordinator = world.coordinator();
+    if (vm.epoch < truth_.state().vms.vm(vm.uuid)->epoch && coordinator && coordinator != host &&
+        !truth_.reports_to(world, host, *coordinator))
+        return;
     Period& vague = vms_[vm.uuid].vague[host];
     vague = {now - vague.end > asked_every ? now : vague.begin, now};
     // A guest has a minute to obey its power button, unless a person has set another time.
