@@ -128,6 +128,8 @@ std::string RemedyJudge::against_attempt(const World& world, const ClusterState&
     if (!is_for_storage && !condemnation.requested_by.empty()) return "";
     if (state.armed == Armed::no) return "the cluster is disarmed";
     const std::size_t host = world.place(member.id).value();
+    // The last sample may be older than the loss of its power.
+    if (world.host(host).power() == Host::Power::off) return "";
     const auto back = truth_.in_quorum_since(host);
     // Only a fence ends the guests of a host that is gone, or that a device has cut off.
     if (!back || world.now() - *back < news_acted_on || world.host(host).guard() == nullptr ||

@@ -30,6 +30,7 @@ void Disk::format() {
     writes_.clear();
     ++life_;
     content_ = {};
+    copy_.reset();
     lost_ = damaged_ = false;
 }
 

@@ -103,7 +103,11 @@ domain::WriteCounts Hypervisor::count_writes(const VmUuid& uuid, Moment now) con
     if (!activity || hangs(now) || is_container(uuid)) return {};
     domain::WriteCounts counts;
     for (const std::string& path : domains_.at(uuid).images) {
-        if (reaches(path)) counts[path] = {*activity, *activity};
+        // The return of another storage must not raise the count of a disk that still stalls.
+        const auto since = storage_.stalled_since(storage_of(path)).time_since_epoch().count();
+        const std::uint64_t count =
+            has_disks({path}, now) ? *activity : static_cast<std::uint64_t>(since);
+        if (reaches(path)) counts[path] = {count, count};
     }
     return counts;
 }

@@ -168,7 +168,9 @@ void World::apply_to(const Event& event, std::size_t place) {
             fences_.give_identity(place);
             if (host.runs()) step_agreement(place, agreement::OwnBmc{fences_.identity(place)});
             break;
-        case Verb::disk_copy: host.scribe().disk().copy(); break;
+        case Verb::disk_copy:
+            if (host.is_member()) host.scribe().disk().copy();
+            break;
         case Verb::storage_cut: cut_storage_by_hand(place); break;
         case Verb::storage_restore: restore_storage(place); break;
         case Verb::lose_disk: host.lose_disk(); break;
