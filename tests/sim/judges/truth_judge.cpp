@@ -143,8 +143,8 @@ void TruthJudge::judge_vagueness(const World& world, std::size_t host, const Gua
         return;
     // A node that cannot ask the coordinator for the entries that it lacks learns of no new owner.
     const auto coordinator = world.coordinator();
-    if (vm.epoch < truth_.state().vms.vm(vm.uuid)->epoch && coordinator && coordinator != host &&
-        !truth_.reports_to(world, host, *coordinator))
+    if (shown == "unknown" && vm.epoch < truth_.state().vms.vm(vm.uuid)->epoch && coordinator &&
+        coordinator != host && !truth_.reports_to(world, host, *coordinator))
         return;
     Period& vague = vms_[vm.uuid].vague[host];
     vague = {now - vague.end > asked_every ? now : vague.begin, now};
