@@ -120,7 +120,13 @@ void GuestHistory::planned(const World& world, const Event& event) {
         record.known.migrations.count = record.known.owners.count = record.known.orders.count = 0;
     if (event.verb != Verb::guest_panic) return;
     for (const std::size_t vm : event.vms) {
-        if (!world.executing(vm_uuid(vm)).empty()) ++vms_.at(vm_uuid(vm)).unreported_panics;
+        const VmUuid uuid = vm_uuid(vm);
+        const auto can_panic = [&](std::size_t host) {
+            const Hypervisor::Domain* domain = hypervisor_at(world, host).active_domain(uuid);
+            return domain != nullptr && !domain->qemu_hang.has(world.now());
+        };
+        if (std::ranges::any_of(world.executing(uuid), can_panic))
+            ++vms_.at(uuid).unreported_panics;
     }
 }
 

@@ -207,6 +207,8 @@ void StartOrderJudge::judge_priority(const World& world, const ClusterState& sta
             continue;
         const OfVm& known = vms_[other.uuid];
         const auto owner = owner_of(world, state, other);
+        // Its owner may not start it while Ceph counts a dead client, and has its room already.
+        if (owner && world.has_stale_watch(other.uuid)) continue;
         const bool goes_first =
             owner ? known.executed < known.assigned && other.destination == no_member_id &&
                         world.now() - known.assigned < priority_holds_for &&

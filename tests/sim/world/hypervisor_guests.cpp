@@ -35,7 +35,8 @@ void Hypervisor::befall_guest(const VmUuid& uuid, const Event& event, Moment now
         guest.resumes_at = now + event.length;
     }
     // libvirt keeps the domain, as with <on_crash>preserve</on_crash>.
-    if (event.verb == Verb::guest_panic) {
+    // A guest executes nothing while its QEMU stands still, so it cannot panic.
+    if (event.verb == Verb::guest_panic && !domain.qemu_hang.has(now)) {
         domain.seen.run_state = Listed::RunState::crashed;
         domain.seen.fault = Listed::Fault::panic;
     }
