@@ -39,6 +39,13 @@ def await_state(lab: Lab, path: str, state: str) -> None:
     )
 
 
+def await_phrases(lab: Lab, verb: str, *phrases: str) -> None:
+    def text() -> str:
+        return " ".join(lab.run("n1", "inquest", verb).out.split())
+
+    eventually(lambda: all(phrase in text() for phrase in phrases), f"{verb}: {phrases}", seen=text)
+
+
 @needs(nodes=3, paths=3, timing=PATIENT, bound=600)
 def test_what_is_lost_together_shares_something(lab: Lab) -> None:
     await_all(lab, "alive")
@@ -91,10 +98,9 @@ def test_one_that_flaps_is_told_of_once(lab: Lab) -> None:
     expect("lan-b to n2 flaps: 7 changes in " in told[0]["reason"], f"in words: {told}")
     flapping = ask(lab, "n1", "status")["flapping"]
     expect([flap["held"] for flap in flapping] == [2], f"two were held back since: {flapping}")
-    for verb, phrases in (("status", ["lan-b is flapping", "lan-b is down for n2"]),
-                          ("paths", ["Flapping: lan-b to n2", "at least"])):
-        text = " ".join(lab.run("n1", "inquest", verb).out.split())
-        expect(all(phrase in text for phrase in phrases), f"{verb} says: {text}")
+    # n1 can blame n2 only when the next beats have brought what n2 and n3 hear.
+    await_phrases(lab, "status", "lan-b is flapping", "lan-b is down for n2")
+    await_phrases(lab, "paths", "Flapping: lan-b to n2", "at least")
 
 
 @contextlib.contextmanager
