@@ -7,22 +7,10 @@ from pathlib import Path
 from check import await_all, await_verdict, eventually, expect, needs
 from lab_steps.condemnations import arm, await_condemned
 from lab_steps.keeper import agree_on
+from lab_steps.output import await_words, said
 from lab_steps.watchdog import CLIENT, DEVICE, TIMING, terms
 from laboratory import Lab
 from watchdog import Mux, inside, name_watchdog
-
-
-def said(lab: Lab, node: str, command: str) -> str:
-    done = lab.run(node, "inquest", *command.split())
-    return " ".join((done.out + done.err).split())
-
-
-def await_words(lab: Lab, node: str, command: str, words: str) -> None:
-    eventually(
-        lambda: words in said(lab, node, command),
-        f"{node}: `inquest {command}` says: {words}",
-        seen=lambda: said(lab, node, command),
-    )
 
 
 @needs(nodes=3, members="ledger")
@@ -33,7 +21,8 @@ def test_explain_names_maintenance_and_boot_grace(lab: Lab) -> None:
     lab.must("n1", "inquest", "maintenance", "on", "n3")
     lab.kill("n3")
     await_verdict(lab, ["n1"], "n3", "lost")
-    await_words(lab, "n1", "explain n3", "in maintenance, so the cluster neither condemns nor")
+    await_words(lab, "n1", "inquest explain n3",
+                "in maintenance, so the cluster neither condemns nor")
     lab.must("n1", "inquest", "maintenance", "off", "n3")
     await_condemned(lab, "n3", "n1", "n2")
 
@@ -42,7 +31,7 @@ def test_explain_names_maintenance_and_boot_grace(lab: Lab) -> None:
     doctor = lab.run("n2", "inquest", "doctor")
     expect(doctor.code == 3, f"no quorum is a warning: {doctor}")
     lab.start("n1")
-    await_words(lab, "n1", "explain n3", "older condemnation during boot_grace")
+    await_words(lab, "n1", "inquest explain n3", "older condemnation during boot_grace")
 
 
 @needs(nodes=3, members="ledger")
@@ -62,6 +51,7 @@ def test_the_level_self_with_an_untrusted_watchdog_is_reported(lab: Lab) -> None
         lab.must("n1", "inquest", "arm", "--anyway")
         eventually(lambda: terms(lab, "n1", "n3"), "n3 has reported its watchdog")
         for command in (push, "doctor", "explain n3"):
-            await_words(lab, "n1", command, "its level `self` never counts")
+            await_words(lab, "n1", f"inquest {command}", "its level `self` never counts")
         expect(lab.run("n1", "inquest", *push.split()).code == 0, "it is only a warning")
-        expect("guaranteed reset" not in said(lab, "n1", "doctor"), "doctor promises no reset")
+        expect("guaranteed reset" not in said(lab, "n1", "inquest doctor"),
+               "doctor promises no reset")

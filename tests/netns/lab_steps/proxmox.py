@@ -4,22 +4,11 @@ from __future__ import annotations
 
 from check import ask, eventually, expect, stays
 from guests import await_boot, expect_no_twins, hosts, start_guarded, ticks
+from lab_steps.output import await_words, said
 from laboratory import Lab
 
 HOLD = "/run/hold-before-rename"
 FILE = "cat /etc/pve/qemu-server/{}.conf"
-
-
-def said(lab: Lab, node: str, command: str) -> str:
-    done = lab.run(node, "sh", "-c", command, timeout=180)
-    return " ".join((done.out + done.err).split())
-
-
-def await_words(lab: Lab, node: str, command: str, *wanted: str) -> None:
-    eventually(
-        lambda: all(map(said(lab, node, command).__contains__, wanted)),
-        f"{node}: `{command}` says {wanted}", seen=lambda: said(lab, node, command),
-    )
 
 
 def await_fit(lab: Lab, node: str) -> None:

@@ -10,6 +10,7 @@ import tempfile
 from collections.abc import Iterator
 
 from check import ask, await_all, events, eventually, expect, needs, path_states
+from lab_steps.output import await_words
 from laboratory import Lab
 from shell import need
 from wires import inside
@@ -37,13 +38,6 @@ def await_state(lab: Lab, path: str, state: str) -> None:
         f"n1 finds {path} {state}",
         seen=lambda: path_states(lab, "n1", "n2"),
     )
-
-
-def await_phrases(lab: Lab, verb: str, *phrases: str) -> None:
-    def text() -> str:
-        return " ".join(lab.run("n1", "inquest", verb).out.split())
-
-    eventually(lambda: all(phrase in text() for phrase in phrases), f"{verb}: {phrases}", seen=text)
 
 
 @needs(nodes=3, paths=3, timing=PATIENT, bound=600)
@@ -99,8 +93,8 @@ def test_one_that_flaps_is_told_of_once(lab: Lab) -> None:
     flapping = ask(lab, "n1", "status")["flapping"]
     expect([flap["held"] for flap in flapping] == [2], f"two were held back since: {flapping}")
     # n1 can blame n2 only when the next beats have brought what n2 and n3 hear.
-    await_phrases(lab, "status", "lan-b is flapping", "lan-b is down for n2")
-    await_phrases(lab, "paths", "Flapping: lan-b to n2", "at least")
+    await_words(lab, "n1", "inquest status", "lan-b is flapping", "lan-b is down for n2")
+    await_words(lab, "n1", "inquest paths", "Flapping: lan-b to n2", "at least")
 
 
 @contextlib.contextmanager

@@ -11,7 +11,7 @@ import power
 import proxmox
 from check import ask, eventually, expect, needs, stays
 from guests import await_boot, expect_no_twins, hosts, ticks
-from lab_steps.proxmox import await_words, said
+from lab_steps.output import await_words, said
 from laboratory import Lab
 
 PAGE = "docs/guides/from-ha-manager.md"

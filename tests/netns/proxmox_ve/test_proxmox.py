@@ -16,7 +16,8 @@ from console import tokens_on
 from guests import await_boot, hosts, start_guarded, ticks
 from lab_steps.health import expect_sound
 from lab_steps.moving import TRICKLE
-from lab_steps.proxmox import HOLD, allow, await_fit, await_words, guard, said, settled
+from lab_steps.output import await_words, said
+from lab_steps.proxmox import HOLD, allow, await_fit, guard, settled
 from lab_steps.setup import PASSWORD, at_terminal, bmcs
 from laboratory import Lab
 

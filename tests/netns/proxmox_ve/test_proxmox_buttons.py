@@ -10,15 +10,8 @@ import power
 import proxmox
 from check import ask, eventually, expect, needs
 from guests import await_boot, hosts, start_guarded
-from lab_steps.proxmox import (
-    FILE,
-    await_words,
-    expect_no_failure,
-    expect_stays_off,
-    guard,
-    said,
-    settled,
-)
+from lab_steps.output import await_words, said
+from lab_steps.proxmox import FILE, expect_no_failure, expect_stays_off, guard, settled
 from laboratory import Lab
 
 BACKUP = "vzdump 101 --mode stop; echo ended $?"

@@ -10,7 +10,8 @@ import power
 import proxmox
 from check import ask, eventually, expect, needs, stays
 from guests import await_boot, expect_no_twins, hosts, start_guarded, ticks
-from lab_steps.proxmox import await_words, expect_no_failure, expect_stays_off, said
+from lab_steps.output import await_words, said
+from lab_steps.proxmox import expect_no_failure, expect_stays_off
 from laboratory import Lab
 from ticker import twins
 

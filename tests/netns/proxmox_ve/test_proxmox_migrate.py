@@ -9,7 +9,8 @@ import hypervisor
 import power
 from check import ask, eventually, expect, needs, stays
 from guests import await_boot, hosts, start_guarded, ticks
-from lab_steps.proxmox import HOLD, await_fit, await_words, expect_no_failure, guard, said, settled
+from lab_steps.output import await_words, said
+from lab_steps.proxmox import HOLD, await_fit, expect_no_failure, guard, settled
 from laboratory import Lab
 
 

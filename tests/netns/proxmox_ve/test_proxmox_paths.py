@@ -7,7 +7,8 @@ import proxmox
 from check import await_verdict, expect, needs
 from fault_points import Running
 from guests import hosts
-from lab_steps.proxmox import await_fit, await_words, guard, said, settled
+from lab_steps.output import await_words, said
+from lab_steps.proxmox import await_fit, guard, settled
 from lab_steps.setup import address
 from laboratory import Lab
 from service_lab import set_recovery

@@ -6,7 +6,8 @@ from concurrent.futures import ThreadPoolExecutor
 
 import proxmox
 from check import ask, eventually, expect, needs
-from lab_steps.proxmox import FILE, allow, await_words, expect_no_failure, said, settled
+from lab_steps.output import await_words, said
+from lab_steps.proxmox import FILE, allow, expect_no_failure, settled
 from lab_steps.setup import scripted
 from laboratory import Lab
 

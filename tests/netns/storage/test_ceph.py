@@ -20,7 +20,8 @@ from console import tokens_on
 from guests import await_boot, create, expect_no_twins, expect_refused, hosts, start_guarded, ticks
 from lab_steps.condemnations import condemned
 from lab_steps.manual import run
-from lab_steps.proxmox import await_words, said, settled
+from lab_steps.output import await_words, said
+from lab_steps.proxmox import settled
 from lab_steps.setup import PASSWORD, at_terminal, bmcs
 from laboratory import Lab
 

@@ -10,7 +10,7 @@ import guarding
 from ceph_fencing import blocked, fence_by
 from check import await_all, eventually, expect, needs
 from guests import await_boot, expect_no_twins, hosts, start_guarded, ticks
-from lab_steps.proxmox import await_words, said
+from lab_steps.output import await_words, said
 from laboratory import Lab
 
 LOG = "cat /var/log/inquestd.log"
