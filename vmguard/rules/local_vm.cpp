@@ -48,7 +48,7 @@ bool may_have_begun(const LocalVm& vm) {
         return record && record->ownership_index >= vm.desired->ownership_index;
     };
     return vm.might_be_active() || is_current(vm.record) || is_current(vm.pending_record) ||
-           vm.has_permitted_copy || vm.desired->migrated_in != wire::MigratedIn::no;
+           vm.copy_permitted_at || vm.desired->migrated_in != wire::MigratedIn::no;
 }
 
 }  // namespace inquest::vmguard

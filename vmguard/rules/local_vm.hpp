@@ -87,7 +87,8 @@ struct LocalVm {
     /// The destinations that it has failed to reach since the machine began to shut down.
     std::vector<std::string> tried_nodes;
     Instant last_try_ended;
-    bool has_permitted_copy = false;  ///< a migration to this node may have created a process
+    /// When the hook last let a migration in, until a listing has shown its copy.
+    std::optional<Instant> copy_permitted_at;
     StartDefinition text;
     Blockers blockers;
 
@@ -167,8 +168,8 @@ constexpr bool is_ours(const wire::DesiredVm& desired) {
            desired.goal == wire::VmGoal::leave;
 }
 
-/// False only if this node knows that no start, permit or incoming copy of the VM has existed under
-/// its ownership (tests/model/unbegun.pml). Pre: it has a desired state.
+/// False only if this node knows that it has not started the VM under its ownership, and that no
+/// incoming copy can appear or write (tests/model/unbegun.pml). Pre: it has a desired state.
 bool may_have_begun(const LocalVm& vm);
 
 /// This boot is the VM's co-owner, and the guest may have arrived.

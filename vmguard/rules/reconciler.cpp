@@ -50,7 +50,7 @@ void end_goal(LocalVm& vm, const wire::DesiredVm& next,
               const std::optional<Instant>& shutdown_began, Instant now) {
     if (!vm.desired) return;
     if (next.goal == wire::VmGoal::foreign || (is_ours(*vm.desired) && !is_ours(next)))
-        vm.has_permitted_copy = false;
+        vm.copy_permitted_at.reset();
     if (!shutdown_began || vm.desired->goal != wire::VmGoal::leave) return;
     vm.tried_nodes.push_back(vm.desired->to_node);
     vm.last_try_ended = now;

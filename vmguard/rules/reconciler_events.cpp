@@ -91,6 +91,12 @@ bool is_clear_of_blocklist(const LocalVm& vm, std::string_view restart_reason) {
                                vm.listed_at >= after(vm.storage.seen, storage_recovery_time));
 }
 
+/// A permit creates one copy at most. Once a listing has shown that copy, the guard follows it and
+/// its writes like any process. Pre: the last listing shows a process, which may be an older one.
+void note_permitted_copy(LocalVm& vm, const Permit& permit) {
+    if (!permit.is_unused() && vm.listed_at > vm.copy_permitted_at) vm.copy_permitted_at.reset();
+}
+
 std::string fault_text(ListedVm::Fault fault) {
     return fault == ListedVm::Fault::panic ? "its guest panicked" : "its watchdog expired";
 }
@@ -171,6 +177,7 @@ void Reconciler::observe(Entry& entry, const Listing& listing, const Clocks& now
         vm.storage.blocklisted = 0;
     if (vm.is_active()) {
         vm.writes.mark_in_flight();
+        note_permitted_copy(vm, entry.permit);
         vm.apply(event::SeenActive{});
         vm.has_crashed = vm.actual->run_state == RunState::crashed;
         if (now.now >= after(entry.failed, failures_forgotten)) entry.failures_in_a_row = 0;

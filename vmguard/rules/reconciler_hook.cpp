@@ -82,7 +82,7 @@ std::optional<Error> Reconciler::answer(const HookRequest& request, const Clocks
             if (!has_daemon_) return Error{"inquestd does not run here"};
             if (!is_desired || !is_awaited_migration(request, *found->second.vm.desired))
                 return Error{"only inquest vm move migrates it"};
-            found->second.vm.has_permitted_copy = true;
+            found->second.vm.copy_permitted_at = now.now;
             found->second.permit =
                 Permit(Permit::Operation::incoming_migration,
                        found->second.vm.desired->ownership_index, now.now, request.nonce);
@@ -123,7 +123,10 @@ std::optional<Error> Reconciler::admit(Entry& entry, const HookRequest& request,
                                                   desired.ownership_index, now.now, request.nonce);
         // A co-owner must not release the VM by a listing from before this start.
         if (is_admitted && desired.sharing == wire::Sharing::shared) entry.vm.changed = now.now;
-        if (is_admitted) return std::nullopt;
+        if (is_admitted) {
+            entry.vm.copy_permitted_at = now.now;
+            return std::nullopt;
+        }
         return Error{desired.owner + " owns it"};
     }
     if (continues_own_vm(entry.vm, host)) {

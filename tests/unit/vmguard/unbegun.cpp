@@ -14,6 +14,15 @@ struct Obstructed : GuardWorld {
         life = SignOfLife{.text = "Ceph does not answer", .is_local = true};
         adjust = [](wire::DesiredVm& vm) { vm.next_node = "n3"; };
     }
+    void ask_hook(HookRequest::Operation operation) {
+        REQUIRE_FALSE(reconciler.answer({operation, web, true, false, 3, 817}, now()));
+    }
+    void list_copy_and_its_end() {
+        run_state = ListedVm::RunState::paused;
+        settle();
+        run_state.reset();
+        settle();
+    }
     bool passes_on_within(Duration time) {
         say(Goal::run, 4, 1h);
         settle();
@@ -44,8 +53,19 @@ TEST_CASE("unbegun: the VM stays if no node is better, or if it may have begun")
     SUBCASE("it answers elsewhere") { node.life->is_local = false; }
     SUBCASE("a migration was permitted") {
         node.say(Goal::arrive, 3, 1h);
-        REQUIRE_FALSE(node.reconciler.answer(
-            {HookRequest::Operation::migrate, web, true, false, 3, 817}, node.now()));
+        node.ask_hook(HookRequest::Operation::migrate);
+        SUBCASE("and has not asked again") {}
+        SUBCASE("and admitted") { node.ask_hook(HookRequest::Operation::prepare); }
+        SUBCASE("while an older copy ended") { node.list_copy_and_its_end(); }
+        SUBCASE("and the listing of an older copy comes late") {
+            node.clock += 1ms;
+            Listing late{.asked = node.now().now, .hook = node.hook};
+            late.vms.push_back({web, "web", ListedVm::RunState::paused, true});
+            node.clock += 1ms;
+            node.ask_hook(HookRequest::Operation::prepare);
+            node.reconciler.receive_listing(late, node.now());
+            node.settle();
+        }
     }
     SUBCASE("it has migrated in") {
         node.adjust = [](wire::DesiredVm& vm) {
@@ -54,6 +74,22 @@ TEST_CASE("unbegun: the VM stays if no node is better, or if it may have begun")
         };
     }
     CHECK_FALSE(node.passes_on_within(20s));
+}
+
+TEST_CASE("unbegun: an incoming copy counts until it and its writes have ended") {
+    Obstructed node;
+    SUBCASE("on a target") {}
+    SUBCASE("on a co-owner") { node.sharing = wire::Sharing::shared; }
+    node.say(Goal::arrive, 3, 1h);
+    node.ask_hook(HookRequest::Operation::migrate);
+    node.ask_hook(HookRequest::Operation::prepare);
+    node.pending_writes = Error{"its storage holds writes"};
+    node.list_copy_and_its_end();
+    node.sharing = wire::Sharing::none;
+    CHECK_FALSE(node.passes_on_within(20s));
+    node.pending_writes.reset();
+    CHECK(node.passes_on_within(12s));
+    CHECK_FALSE(node.was(VmAction::start));
 }
 
 TEST_CASE("unbegun: the start of an earlier guard counts") {
