@@ -77,6 +77,14 @@ std::ptrdiff_t recent_failure_rank(const GuardedVm& vm, MemberId target,
     return is_recent ? failure_rank(vm, target) : 0;
 }
 
+ClusterState without_failed_moves(ClusterState state) {
+    for (GuardedVm& vm : state.vms.list) {
+        vm.failed_move.reset();
+        vm.failed_targets.clear();
+    }
+    return state;
+}
+
 std::string why_not_restart(const ClusterState& state, const Scheduler& scheduler,
                             const GuardedVm& vm) {
     // A co-owner inherits a guest that ends, even if that node is dead.

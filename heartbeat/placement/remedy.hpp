@@ -32,6 +32,9 @@ MemberId next_node(const Scheduler& scheduler, const GuardedVm& vm);
 /// ledger has no time for a person's move. A failed retry stands for the orders that it replaced.
 std::ptrdiff_t recent_failure_rank(const GuardedVm& vm, MemberId target, std::int64_t wall_seconds);
 
+/// A drain plans its first tries from this state, because a failed move may be months old.
+ClusterState without_failed_moves(ClusterState state);
+
 /// Judges a restart for a failed health check. The guard adds what only the VM's node knows.
 std::string why_not_restart(const ClusterState& state, const Scheduler& scheduler,
                             const GuardedVm& vm);

@@ -18,12 +18,16 @@ constexpr const char* room_awaited = "15s";
 constexpr const char* no_uplink_there =
     " (it would lose its uplink; only `inquest vm move` allows that)";
 
-std::vector<Move> planned(const Command& command, const Json& plan, Drain::Way way) {
-    std::vector<Move> moves = moves_of(list_of(plan, way == Drain::Way::away ? "drain" : "return"));
+std::vector<Move> labelled_moves(const Command& command, const Json& list) {
+    std::vector<Move> moves = moves_of(list);
     if (moves.empty()) return moves;
     const auto vms = ask_or_empty<api::Vms>(command);
     for (Move& move : moves) move.label = vm_label(vms, move.vm);
     return moves;
+}
+
+std::vector<Move> planned(const Command& command, const Json& plan, Drain::Way way) {
+    return labelled_moves(command, list_of(plan, way == Drain::Way::away ? "drain" : "return"));
 }
 
 }  // namespace
@@ -40,7 +44,10 @@ Or<Json> Drain::plan() const {
 }
 
 std::vector<Move> Drain::next_moves() const {
-    std::vector<Move> moves = planned(command_, plan().value_or(Json::object()), Way::away);
+    const Json reply = plan().value_or(Json::object());
+    // An inquestd before 0.5 plans no retries.
+    std::vector<Move> moves =
+        labelled_moves(command_, list_of(reply, reply.contains("retry") ? "retry" : "drain"));
     const Liveness liveness(command_);
     std::erase_if(moves, [&](const Move& move) { return liveness.is_silent(move.to); });
     return moves;

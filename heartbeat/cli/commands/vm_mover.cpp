@@ -29,6 +29,12 @@ bool is_paused_by_hand(const api::Vm& vm) {
     return vm.state == api::VmState::paused && vm.reason != wire::VmReason::switchover;
 }
 
+/// True if this command has asked for the move, and the VM has stayed.
+bool is_own_failure(const EndedMove& ended) {
+    return !ended.move.is_under_way &&
+           (ended.state.stage == Stage::failed || ended.state.stage == Stage::needs_restart);
+}
+
 }  // namespace
 
 Mover::Mover(const Command& command) : command_(command), has_terms_(cluster_level(command) >= 3) {}
@@ -152,9 +158,8 @@ Or<std::vector<EndedMove>> Mover::run(const std::vector<Move>& moves, Yields yie
 
 std::optional<Move> Mover::next_migration(EndedMove& ended, const std::vector<Move>& plan) {
     auto& [move, state] = ended;
-    const bool has_stayed = state.stage == Stage::failed || state.stage == Stage::needs_restart;
     const auto planned = std::ranges::find(plan, move.uuid, &Move::uuid);
-    if (!has_stayed || move.is_under_way || planned == plan.end()) return std::nullopt;
+    if (!is_own_failure(ended) || planned == plan.end()) return std::nullopt;
     const NextTry next = next_try(*planned, tried_[move.uuid]);
     const bool is_new_restart = next == NextTry::restart_only && may_restart(move) &&
                                 !tried_[move.uuid].contains(planned->to);
@@ -176,6 +181,8 @@ Or<std::vector<EndedMove>> Mover::run(std::vector<Move> moves, const Planner& pl
         for (const Move& move : moves) tried_[move.uuid].insert(move.to);
         auto ended = attempt(std::exchange(moves, {}), Yields::yes, what, waiting);
         if (!ended) return ended;
+        // A script's --timeout allows for one migration, so a failed one must not use it up.
+        if (std::ranges::any_of(*ended, is_own_failure)) waiting.renew();
         const std::vector<Move> planned = plan();
         for (EndedMove& one : *ended) {
             if (const auto next = next_migration(one, planned))
@@ -183,7 +190,6 @@ Or<std::vector<EndedMove>> Mover::run(std::vector<Move> moves, const Planner& pl
             else
                 settled.push_back(std::move(one));
         }
-        if (!moves.empty() && !command_.vm.has_timeout) waiting.renew();
     }
     tried_.clear();
     return restart_rest(std::move(settled), what, waiting);

@@ -6,6 +6,7 @@
 #include "heartbeat/core/settings/text_format.hpp"
 #include "heartbeat/daemon/control/vm_replies.hpp"
 #include "heartbeat/daemon/host/json_text.hpp"
+#include "heartbeat/placement/remedy.hpp"
 #include "heartbeat/wire/bytes/binary_text.hpp"
 
 #include <vector>
@@ -101,9 +102,12 @@ LongReply drain_reply(const ReplyContext& k, const std::string& node) {
         const ClusterState& state = known.state;
         const AgreedMember* member = state.member(std::string_view(node));
         if (member == nullptr) return no_node(node);
-        return dump({{"drain", moves(state, placement::plan_drain(state, known.hosts, member->id))},
-                     {"return", moves(state, way_back(state, known.hosts, member->id))},
-                     {"arriving", arriving(state, member->id)}});
+        const ClusterState untried = placement::without_failed_moves(state);
+        return dump(
+            {{"drain", moves(state, placement::plan_drain(untried, known.hosts, member->id))},
+             {"retry", moves(state, placement::plan_drain(state, known.hosts, member->id))},
+             {"return", moves(state, way_back(state, known.hosts, member->id))},
+             {"arriving", arriving(state, member->id)}});
     };
 }
 

@@ -114,6 +114,32 @@ def test_a_drain_whose_target_dies_takes_another(lab: Lab) -> None:
     expect(ticks(lab, GUEST) and last_tick(lab.name, GUEST).nonce == before.nonce, "as it was")
 
 
+@needs(**CLUSTER, bound=420.0, on_request=True)
+def test_each_try_of_a_drain_has_the_whole_timeout(lab: Lab) -> None:
+    """The timeout allows for one failed migration and a restart, and not for two migrations."""
+    begin(lab)
+    limits = ("--migration-timeout", "20s", "--shutdown-timeout", "5s")
+    lab.must("n3", "inquest", "vm", "guard", GUEST, *limits)
+    for node in ("n1", "n2"):
+        lab.must(node, "nft", TRICKLE)
+    drain = ("inquest", "maintenance", "on", "--restart", "--timeout", "39s")
+    answer = lab.run("n3", *drain, timeout=180)
+    expect(answer.code == 0 and "; trying n" in answer.err, f"it tries both nodes: {answer}")
+    expect(runs_once(lab) != "n3", "and then restarts the VM")
+
+
+@needs(**CLUSTER, bound=420.0, on_request=True)
+def test_a_drain_forgets_an_earlier_failed_move(lab: Lab) -> None:
+    begin(lab)
+    lab.must("n3", "inquest", "vm", "guard", GUEST, "--prefer", "n1")
+    move = half_way(lab, "n3", "n1", "n2")
+    virsh(lab, "n1", "destroy", GUEST)
+    lab.must("n1", "nft", "delete table inet trickle")
+    expect(move.ended().code != 0 and runs_once(lab) == "n3", "the move to n1 fails")
+    lab.must("n3", "inquest", "maintenance", "on")
+    expect(hosts(lab, GUEST) == ["n1"], f"it is on its preferred node: {hosts(lab, GUEST)}")
+
+
 @needs(**CLUSTER, bound=420.0)
 def test_a_drain_says_that_its_node_was_lost(lab: Lab) -> None:
     begin(lab)

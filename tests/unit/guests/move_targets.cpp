@@ -1,5 +1,6 @@
 // What the owner's guard is told about the nodes that could take its VM.
 #include "heartbeat/guests/desired_state.hpp"
+#include "heartbeat/placement/remedy.hpp"
 #include "tests/unit/placement/service.hpp"
 
 #include <doctest/doctest.h>
@@ -82,6 +83,18 @@ TEST_CASE("move targets: they take turns after failed moves") {
     node.drain_to(3);
     node.arrive(1);
     CHECK(node.vm(1).failed_targets.empty());
+}
+
+TEST_CASE("move targets: a new drain follows the wishes again") {
+    Source node;
+    SUBCASE("at level 3") {}
+    SUBCASE("at level 4") { node.told.state.level = 4; }
+    node.add(1, 0, {.prefer = {id(3), id(2)}});
+    node.drain_to(3);
+    node.fail_move();
+    CHECK(plan_drain(node.told.state, node.hosts, id(1)).at(0).to == id(2));
+    const ClusterState untried = placement::without_failed_moves(node.told.state);
+    CHECK(plan_drain(untried, node.hosts, id(1)).at(0).to == id(3));
 }
 
 TEST_CASE("move targets: a failed move sends no failover to a node without the uplink") {
