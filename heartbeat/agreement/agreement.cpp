@@ -2,6 +2,7 @@
 #include "heartbeat/agreement/agreement.hpp"
 
 #include "heartbeat/agreement/levels.hpp"
+#include "heartbeat/agreement/needless_orders.hpp"
 #include "heartbeat/wire/bus/cluster_codec.hpp"
 #include "heartbeat/wire/bus/ledger_codec.hpp"
 
@@ -133,6 +134,7 @@ void Agreement::on(Step& step, const Wake& wake) {
     requests_.send_due({step, keys_, followers_}, reporter_);
     orders_.issue(step);
     if (is_suspended()) return;
+    give_up_needless_orders(step, vms_, orders_);
     follow_heartbeats(step);
     restored_.ask_if_due(step);
     vms_.report_if_due(step, reporter_);

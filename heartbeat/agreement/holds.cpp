@@ -98,12 +98,18 @@ std::optional<Duration> Holds::last_fence_age(const ClusterState& state, std::ui
 
 Hold Holds::hold_for(const Context& context, const AgreedMember& member) const {
     const ClusterState& state = context.state;
+    const bool is_idle =
+        state.level >= 3 &&
+        !(member.condemnation ? is_receipt_needed(state, member) : owns_any(state, member.id));
+    if (is_idle && context.is_off(member)) return Hold::none;
     const std::vector<MemberId> missing = missing_with(context, member);
     if (missing.size() >= state.storm.limit) return Hold::too_many;
     const auto shares_fate = [&](MemberId other) {
         return !member.fence.fate.empty() && state.member(other)->fence.fate == member.fence.fate;
     };
     if (std::any_of(missing.begin(), missing.end(), shares_fate)) return Hold::same_fate;
+    // No device will run for it, so it need not wait for the end of the window.
+    if (is_idle) return Hold::none;
     const std::uint64_t own = member.condemnation ? member.condemnation->index : 0;
     const auto age = last_fence_age(state, own, context.now);
     return is_storm_active(state, own, context.wall_seconds, age) ? Hold::storm : Hold::none;

@@ -13,7 +13,7 @@ namespace {
 
 bool is_in_use(const ClusterState& state) { return state.level >= 1 && state.armed == Armed::yes; }
 
-/// Does a VM wait for what becomes of this member?
+/// Does a VM or a hold wait for what becomes of this member?
 bool is_awaited(const ClusterState& state, const AgreedMember& member,
                 const Reachability& reachability) {
     if (!ledger::contains(reachability.missed, member.id) || is_exempt_from_fencing(state, member))
@@ -21,7 +21,10 @@ bool is_awaited(const ClusterState& state, const AgreedMember& member,
     // An attempt that the fence rate limit has let pass needs no witness any more.
     if (member.condemnation && (state.level < 3 || is_counted(state, *member.condemnation)))
         return false;
-    return owns_any(state, member.id);
+    const auto& stands = member.condemnation;
+    const bool may_be_held = stands ? stands->hold != Hold::none && stands->receipt == Receipt::none
+                                    : reachability.missed.size() > 1;
+    return owns_any(state, member.id) || (state.level >= 3 && may_be_held);
 }
 
 }  // namespace

@@ -1,5 +1,7 @@
 #include "heartbeat/agreement/restored_voter.hpp"
 
+#include "heartbeat/wire/bus/cluster_codec.hpp"
+
 #include <algorithm>
 #include <set>
 
@@ -29,11 +31,35 @@ bool is_older_log(const Log& log, const LogStatus& than) {
     return std::pair(log.last_term, log.last_index) < std::pair(than.last_term, than.last_index);
 }
 
+bool has_own_machine_in_tail(const Replica& replica) {
+    const auto& log = replica.raft.log();
+    for (auto index = ledger::Index(replica.state.index + 1); index <= log.last();
+         index = index + 1) {
+        const auto entry = wire::decode_entry(log.at(index).bytes);
+        const auto* boot = entry ? std::get_if<IncarnationBegun>(&entry->body) : nullptr;
+        if (boot != nullptr && boot->member == replica.self() &&
+            boot->machine == replica.settings.boot->machine)
+            return true;
+    }
+    return false;
+}
+
+/// A ledger from the middle of a join names no machine yet, so a later boot cannot tell whether it
+/// runs on a copy. A blank ledger gives no vote, and the cluster refuses its used token.
+bool may_be_a_copy(const Replica& replica) {
+    const AgreedMember* self = replica.state.member(replica.self());
+    if (self != nullptr && self->boot_tag != 0) return replica.is_on_another_machine();
+    const auto& boot = replica.settings.boot;
+    return boot && boot->incarnation > Incarnation(1) &&
+           replica.raft.membership().changed != ledger::Index{} &&
+           !has_own_machine_in_tail(replica);
+}
+
 }  // namespace
 
 bool RestoredVoter::lacks_entries(const Replica& replica) {
     if (stage_ == Stage::replaying && replica.state.index >= replica.raft.committed().value)
-        stage_ = replica.is_on_another_machine() ? Stage::asking : Stage::original;
+        stage_ = may_be_a_copy(replica) ? Stage::asking : Stage::original;
     if (stage_ == Stage::asking) {
         const bool has_leader = std::ranges::any_of(
             answers_, [](const auto& one) { return one.second.leads_without_asker; });
