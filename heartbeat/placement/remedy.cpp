@@ -93,6 +93,11 @@ std::string why_not_restart(const ClusterState& state, const Scheduler& schedule
         return fmt::format("it is not restarted while {} is not up", needed->name);
     if (!is_allowed_on(vm, vm.owner->member) && next_node(scheduler, vm) == no_member_id)
         return "none of its --nodes could start it again";
+    for (const auto kind : {Finding::Kind::missing, Finding::Kind::wrong_disk}) {
+        const Finding* lack = scheduler.finding(vm.owner->member, vm, kind);
+        if (lack != nullptr && next_node(scheduler, vm) == no_member_id)
+            return "no node could start it again: " + lack->text;
+    }
     return "";
 }
 

@@ -70,6 +70,18 @@ TEST_CASE("move targets: a start passes only to a node whose disks answer") {
     CHECK(node.desired().next_node.empty());
 }
 
+TEST_CASE("move targets: a health check ends no guest that could start nowhere") {
+    Source node;
+    const auto objection = [&] {
+        const placement::Scheduler scheduler(node.told.state, node.hosts);
+        return placement::why_not_restart(node.told.state, scheduler, node.vm(1));
+    };
+    for (const int host : {1, 2}) node.report(host, Fact::missing, 1, "br0");
+    CHECK(objection().empty());
+    node.report(3, Fact::missing, 1, "br0");
+    CHECK(objection() == "no node could start it again: br0");
+}
+
 TEST_CASE("move targets: they take turns after failed moves") {
     Source node;
     SUBCASE("at level 3") {}

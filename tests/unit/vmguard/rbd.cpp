@@ -81,6 +81,10 @@ TEST_CASE("rbd: the state of an image vetoes a start, or shows that its guest is
         CHECK(ceph::finding_of(row.state).what.empty() == (row.state.is == Is::ready));
     }
     CHECK_FALSE(ceph::is_shut_out({}));
+    const State watched{mapped, Is::ready, "", {"192.0.2.1"}, {}, true};
+    CHECK_FALSE(ceph::is_shut_out({watched, {mapped, Is::ready}}));
+    CHECK(ceph::is_shut_out({watched, {plain, Is::ready}}));
+    CHECK(ceph::is_shut_out({{mapped, Is::ready}, {mapped, Is::ready}}));
     CHECK_FALSE(ceph::is_shut_out({{plain, Is::ready}, {plain, Is::silent}}));
 }
 

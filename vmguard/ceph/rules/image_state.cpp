@@ -30,7 +30,14 @@ bool are_ready(const std::vector<ImageState>& images) {
 }
 
 bool is_shut_out(const std::vector<ImageState>& images) {
-    const auto is_unwatched = [](const ImageState& state) {
+    const auto is_unwatched = [&](const ImageState& state) {
+        // The kernel has one client for each login. While that one watches another image, this
+        // image is only not mapped yet, as after an edit of the guest's file.
+        const auto shares_client = [&](const ImageState& other) {
+            return other.is_open_here && other.image.is_mapped &&
+                   other.image.login == state.image.login;
+        };
+        if (state.image.is_mapped && std::ranges::any_of(images, shares_client)) return false;
         return !state.is_open_here && (state.elsewhere.empty() || state.image.is_shareable);
     };
     return are_ready(images) && std::any_of(images.begin(), images.end(), is_unwatched);
