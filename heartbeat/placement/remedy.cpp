@@ -30,13 +30,14 @@ std::vector<MemberId> readers_of(const ClusterState& state, const Scheduler& sch
 }
 
 bool is_destination_in_doubt(const Scheduler& scheduler, const GuardedVm& vm) {
-    return scheduler.finding(vm.destination, vm, Finding::Kind::storage_doubtful) != nullptr &&
-           scheduler.finding(vm.owner->member, vm, Finding::Kind::storage_doubtful) == nullptr;
+    return scheduler.finding(vm.destination, vm, Finding::Kind::storage_doubtful) != nullptr;
 }
 
 std::string why_not_arrive(const Scheduler& scheduler, const GuardedVm& vm) {
     const Finding* lost = scheduler.finding(vm.destination, vm, Finding::Kind::storage_unreadable);
-    if (lost != nullptr && is_destination_in_doubt(scheduler, vm)) return "has lost " + lost->text;
+    const bool is_owner_late =
+        scheduler.finding(vm.owner->member, vm, Finding::Kind::storage_doubtful) != nullptr;
+    if (lost != nullptr && !is_owner_late) return "has lost " + lost->text;
     // A person may send a VM to a node without its uplink, and a VM needs its disks more.
     const bool is_named = vm.move.cause == MoveCause::request && !vm.move.is_drain;
     const bool lacks_uplink =

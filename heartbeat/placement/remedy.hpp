@@ -18,7 +18,7 @@ const Finding* lost_storage(const Scheduler& scheduler, const GuardedVm& vm, Mem
 std::vector<MemberId> readers_of(const ClusterState& state, const Scheduler& scheduler,
                                  const GuardedVm& vm, Duration age_max = evidence_age_max);
 
-/// True if the VM's disks are late on its destination, and not on its owner too.
+/// True if the VM's disks are late on its destination, which could not open them now.
 bool is_destination_in_doubt(const Scheduler& scheduler, const GuardedVm& vm);
 
 /// Judges the destination of an owned VM's move. The text follows that node's name.

@@ -58,6 +58,7 @@ TEST_CASE("move targets: only the loss of its own storage on the target alone en
     CHECK(node.desired().move.obstacle == "has lost san");
     node.report(1, Fact::storage_doubtful, 1, "san");
     CHECK_FALSE(node.desired().move.must_abort);
+    CHECK(node.desired().move.destination == wire::DestinationState::unconfirmed);
 }
 
 TEST_CASE("move targets: a start passes only to a node whose disks answer") {
