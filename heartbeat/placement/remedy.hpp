@@ -29,7 +29,7 @@ std::string why_not_arrive(const Scheduler& scheduler, const GuardedVm& vm);
 MemberId next_node(const Scheduler& scheduler, const GuardedVm& vm);
 
 /// As failure_rank(), but 0 unless the cluster has ordered a move to that node within a day. The
-/// ledger has no time for a person's move. A failed retry stands for the orders that it replaced.
+/// ledger has no time for a person's move. The time of a failed retry counts for the earlier tries.
 std::ptrdiff_t recent_failure_rank(const GuardedVm& vm, MemberId target, std::int64_t wall_seconds);
 
 /// A drain plans its first tries from this state, because a failed move may be months old.

@@ -11,6 +11,7 @@ set(optimised
 set(without_header
     inquest_vmguard_writes inquest_netmon  # the kernel's headers clash with its <netinet/tcp.h>
     unit_agreement unit_ledger unit_wire   # it would make their `using namespace` ambiguous
+    bench_canary                           # it is static, and the header needs the shared fmt
     asio probe_runner header_code)
 
 # CMake's own precompiled headers cannot be compiled to an object. These commands take their flags

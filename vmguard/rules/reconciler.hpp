@@ -60,7 +60,7 @@ class Reconciler {
                         const Clocks& now);
     /// Takes the faults of the RBD images of all guarded VMs.
     void examined_images(const std::vector<wire::VmFault>& faults);
-    /// These three need no step at once.
+    /// The caller need not call step() after the next three; they can wait until next_step().
     void located(const VmUuid& uuid, std::vector<domain::ProbedDisk> disks);
     void counted_writes(const VmUuid& uuid, const domain::WriteCounts& counts);
     void read_disk(const domain::DiskProbe& probe, const domain::DiskRead& result,

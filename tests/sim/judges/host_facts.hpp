@@ -9,6 +9,9 @@
 
 namespace inquest::sim {
 
+/// The manual grants a multipath device this much beyond `storage_timeout`.
+inline constexpr Duration multipath_waits = std::chrono::seconds(20);
+
 /// The worst state among some disks. A cut by a fence device does not count here.
 enum class Disks : std::uint8_t {
     answer,

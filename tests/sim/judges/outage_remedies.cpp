@@ -1,5 +1,6 @@
 // The causes and the bound for a VM whose owner lives, and lacks its disks or its uplink.
 #include "heartbeat/core/cluster/vm_options.hpp"
+#include "tests/sim/judges/host_facts.hpp"
 #include "tests/sim/judges/outage_causes.hpp"
 #include "tests/sim/world/vms.hpp"
 
@@ -12,7 +13,6 @@ using namespace std::chrono_literals;
 
 // The times of docs/guides/service.md.
 constexpr Duration failed_move_waits = 30s;
-constexpr Duration multipath_waits = 20s;
 constexpr Duration reconnection_waits = 2min;
 constexpr Duration uplink_waits = 5s;
 constexpr Duration bond_waits = 15s;

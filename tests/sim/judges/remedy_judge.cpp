@@ -14,8 +14,6 @@ using namespace std::chrono_literals;
 
 /// A read, a guard's report, a member's report, and the order that follows from them.
 constexpr Duration news_acted_on = 12s;
-/// The manual grants a multipath device this much beyond `storage_timeout`.
-constexpr Duration path_switch_takes = 20s;
 
 }  // namespace
 
@@ -51,7 +49,7 @@ Duration RemedyJudge::loss_known_for(const World& world, const VmUuid& vm, std::
     const Period& loss = guests_.of(vm).at[at].unreadable;
     if (!loss.has(world.now())) return {};
     const Duration timeout = recovery_policy(truth_.state()).storage_timeout +
-                             (hypervisor_at(world, at).has_multipath ? path_switch_takes : 0s);
+                             (hypervisor_at(world, at).has_multipath ? multipath_waits : 0s);
     return world.now() - timeout * 11 / 10 -
            std::max({loss.begin, hosts_[at].could_not_report, hosts_[other].could_not_report});
 }
