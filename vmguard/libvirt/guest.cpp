@@ -1,6 +1,5 @@
 #include "vmguard/libvirt/guest.hpp"
 
-#include "vmguard/libvirt/xml/disk_buses.hpp"
 #include "vmguard/qemu/disk_queues.hpp"
 
 #include <fmt/format.h>
@@ -131,21 +130,9 @@ GuestState libvirt_guest_state(const Connection& connection, const VmUuid& uuid)
     if (state.is_busy) return state;
     ask_agent(domain.get(), state);
     state.awaits_disk = awaits_disk(domain.get());
+    state.hides_requests = qemu::hides_requests(std::bind_front(ask_monitor, domain.get()));
     state.activity = activity_of(domain.get());
     return state;
-}
-
-bool libvirt_shows_all_requests(const Connection& connection, const VmUuid& uuid) {
-    const Domain domain = domain_of(connection, uuid);
-    return domain && has_only_virtio_disks(xml_of(domain.get(), 0)) &&
-           ask_monitor(domain.get(), "x-query-virtio", "{}").find(R"("return")") !=
-               std::string::npos;
-}
-
-/// virDomainSuspend drains too, but the resume after it could undo a pause for a lost lease.
-void libvirt_drain_disks(const Connection& connection, const VmUuid& uuid) {
-    if (const Domain domain = domain_of(connection, uuid))
-        ask_monitor(domain.get(), qemu::drain_command, qemu::drain_arguments);
 }
 
 Screenshot libvirt_screenshot(const Connection& connection, const VmUuid& uuid,

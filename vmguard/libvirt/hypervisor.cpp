@@ -14,7 +14,6 @@
 #include "vmguard/libvirt/start.hpp"
 #include "vmguard/libvirt/undefining.hpp"
 #include "vmguard/libvirt/xml/marking.hpp"
-#include "vmguard/rules/health_watch.hpp"
 #include "vmguard/rules/vm_record.hpp"
 
 #include <boost/asio/post.hpp>
@@ -28,9 +27,6 @@
 
 namespace inquest::vmguard {
 namespace {
-
-/// A drain that waits for its storage holds a thread of libvirtd.
-constexpr unsigned drains_max = 3;
 
 constexpr unsigned ended_at_once = 8;
 constexpr unsigned started_at_once = 4;
@@ -217,7 +213,7 @@ LibvirtHypervisor::LibvirtHypervisor(boost::asio::io_context& io, const Settings
       aborting_(settings.uri, 2 * migrations_max),
       examining_(settings.uri, examinations_max),
       inspecting_(settings.uri, inspected_at_once),
-      screenshots_(settings.uri, drains_max) {
+      screenshots_(settings.uri, 1) {
     dispatcher_->look = [this] { look(); };
 }
 
@@ -383,17 +379,10 @@ void LibvirtHypervisor::examine(const std::vector<Examined>& vms,
 
 void LibvirtHypervisor::inspect_guest(const VmUuid& uuid,
                                       std::function<void(const GuestState&)> done) {
-    const bool is_draining = draining_->contains(uuid);
-    inspecting_.take([dispatcher = dispatcher_, uuid, is_draining, done](
-                         const Connection& connection, const std::string& error) {
-        GuestState state =
+    inspecting_.take([dispatcher = dispatcher_, uuid, done](const Connection& connection,
+                                                            const std::string& error) {
+        const GuestState state =
             connection ? libvirt_guest_state(connection, uuid) : GuestState{Error{error}};
-        // The drain itself keeps QEMU busy, which must not hide the finding.
-        if (is_draining && state.is_busy)
-            state = {.agent = GuestState::Agent::silent, .awaits_disk = true};
-        // If QEMU answers, the drain waits behind those of other guests. Virtio disks need none.
-        if (is_draining && !state.awaits_disk && !state.error)
-            state.awaits_disk = !libvirt_shows_all_requests(connection, uuid);
         dispatcher->post([done, state] { done(state); });
     });
 }
@@ -410,18 +399,8 @@ void LibvirtHypervisor::count_writes(const VmUuid& uuid,
 
 void LibvirtHypervisor::take_screenshot(const VmUuid& uuid, const std::string& stem,
                                         std::function<void(const Screenshot&)> done) {
-    draining_->insert(uuid);
-    const Instant deadline = after(read_clocks().now, screenshot_timeout);
-    screenshots_.take([dispatcher = dispatcher_, draining = draining_, uuid, stem, deadline, done](
-                          const Connection& connection, const std::string& error) {
-        // The guard may have restarted such a guest meanwhile, and a drain would halt the new one.
-        const bool is_outdated = connection && read_clocks().now >= deadline &&
-                                 libvirt_shows_all_requests(connection, uuid);
-        if (connection && !is_outdated) libvirt_drain_disks(connection, uuid);
-        dispatcher->post([draining, uuid] { draining->extract(uuid); });
-        if (is_outdated)
-            return dispatcher->post(
-                [done] { done(tl::unexpected<std::string>("other guests have held it up")); });
+    screenshots_.take([dispatcher = dispatcher_, uuid, stem, done](const Connection& connection,
+                                                                   const std::string& error) {
         const Screenshot file =
             connection ? libvirt_screenshot(connection, uuid, stem) : tl::unexpected(error);
         dispatcher->post([done, file] { done(file); });

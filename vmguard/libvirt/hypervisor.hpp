@@ -21,7 +21,6 @@
 #include <functional>
 #include <memory>
 #include <optional>
-#include <set>
 #include <string>
 
 namespace inquest::vmguard {
@@ -78,8 +77,6 @@ class LibvirtHypervisor : public Hypervisor {
     LibvirtWorker examining_;
     LibvirtWorker inspecting_;
     LibvirtWorker screenshots_;
-    /// The VMs whose drain runs, or waits for a thread. Only the guard's own thread uses the set.
-    std::shared_ptr<std::multiset<VmUuid>> draining_ = std::make_shared<std::multiset<VmUuid>>();
 };
 
 }  // namespace inquest::vmguard

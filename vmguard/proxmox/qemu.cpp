@@ -157,6 +157,13 @@ tl::expected<QmpMessage, std::string> execute(const std::string& id, const std::
     return tl::unexpected("QEMU does not answer to " + command);
 }
 
+qemu::Monitor monitor_of(const std::string& id) {
+    return [id](const std::string& command, const std::string& arguments) {
+        const auto reply = execute(id, command, std::chrono::seconds(3), json::parse(arguments));
+        return reply ? reply->line : "";
+    };
+}
+
 }  // namespace
 
 tl::expected<std::string, std::string> qmp(const std::string& id, const std::string& command,
@@ -194,19 +201,11 @@ domain::WriteCounts write_counts(const std::string& id) {
 }
 
 bool awaits_disk(const std::string& id) {
-    const auto monitor = [&](const std::string& command, const std::string& arguments) {
-        const auto reply = execute(id, command, std::chrono::seconds(3), json::parse(arguments));
-        return reply ? reply->line : "";
-    };
-    return qemu::awaits_disk(monitor, [] { std::this_thread::sleep_for(vmguard::disk_wait_min); });
+    return qemu::awaits_disk(monitor_of(id),
+                             [] { std::this_thread::sleep_for(vmguard::disk_wait_min); });
 }
 
-bool drain_disks(const std::string& id) {
-    // Behind another client, the drain keeps its place ahead of the next health check.
-    constexpr Duration patience = std::chrono::seconds(30);
-    return execute(id, qemu::drain_command, patience, json::parse(qemu::drain_arguments))
-        .has_value();
-}
+bool hides_requests(const std::string& id) { return qemu::hides_requests(monitor_of(id)); }
 
 vmguard::Screenshot screendump(const std::string& id, const std::string& stem) {
     const std::string path = stem + ".ppm";

@@ -61,8 +61,8 @@ std::optional<std::uint64_t> disk_requests(const std::string& id);
 domain::WriteCounts write_counts(const std::string& id);
 /// As GuestState::awaits_disk.
 bool awaits_disk(const std::string& id);
-/// True once no disk holds a request. Until then QEMU answers nothing, also after this call.
-bool drain_disks(const std::string& id);
+/// As GuestState::hides_requests.
+bool hides_requests(const std::string& id);
 /// QEMU writes the file `stem`.ppm.
 vmguard::Screenshot screendump(const std::string& id, const std::string& stem);
 

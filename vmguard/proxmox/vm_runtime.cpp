@@ -70,11 +70,11 @@ class VmRuntime final : public Runtime {
         if (!requests) return {.is_busy = true};
         return {.agent = agent,
                 .activity = *requests + sent_packets("tap" + id),
-                .awaits_disk = awaits_disk(id)};
+                .awaits_disk = awaits_disk(id),
+                .hides_requests = hides_requests(id)};
     }
 
     vmguard::Screenshot screenshot(Id id, const std::string& stem) const override {
-        if (!drain_disks(id)) return tl::unexpected<std::string>("QEMU has not drained its disks");
         return screendump(id, stem);
     }
 };

@@ -45,6 +45,19 @@ std::optional<int> progress_of(const Monitor& monitor, const json& queue) {
     return status.at("used-idx").get<int>();
 }
 
+/// `device`: an id or a QOM path. A guest writes to no CD, and QEMU itself waits for its flash.
+bool is_emulated_disk(const Monitor& monitor, const std::string& device) {
+    if (device.empty()) return false;
+    const std::string path = device.starts_with('/') ? device : "/machine/peripheral/" + device;
+    const auto property = [&](const char* name) {
+        return ask(monitor, "qom-get", {{"path", path}, {"property", name}}).get<std::string>();
+    };
+    const std::string type = property("type");
+    if (type == "virtio-blk-device" || type.ends_with("-cd") || type.starts_with("cfi.pflash"))
+        return false;
+    return property("parent_bus").find("/virtio-backend/") == std::string::npos;
+}
+
 }  // namespace
 
 bool awaits_disk(const Monitor& monitor, const std::function<void()>& pause) try {
@@ -57,6 +70,15 @@ bool awaits_disk(const Monitor& monitor, const std::function<void()>& pause) try
         busy, [&](const auto& one) { return progress_of(monitor, one.first) == one.second; });
 } catch (const json::exception&) {
     return false;
+}
+
+bool hides_requests(const Monitor& monitor) try {
+    const json disks = ask(monitor, "query-blockstats", json::object());
+    return std::any_of(disks.begin(), disks.end(), [&](const json& disk) {
+        return is_emulated_disk(monitor, disk.value("qdev", ""));
+    });
+} catch (const json::exception&) {
+    return true;
 }
 
 }  // namespace inquest::qemu

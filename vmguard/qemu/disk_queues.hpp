@@ -15,10 +15,7 @@ using Monitor =
 /// `pause`. Calls `pause` at most once.
 bool awaits_disk(const Monitor& monitor, const std::function<void()>& pause);
 
-/// QEMU answers this command, which changes nothing, once no disk holds a request (blockdev.c,
-/// qmp_transaction). That covers every controller and block driver. Until then the monitor and the
-/// guest stand still, so the guard sends it only for a guest that it is about to restart.
-inline constexpr const char* drain_command = "transaction";
-inline constexpr const char* drain_arguments = R"({"actions":[]})";
+/// True if the guest has a disk whose requests awaits_disk() cannot see, or if QEMU does not say.
+bool hides_requests(const Monitor& monitor);
 
 }  // namespace inquest::qemu

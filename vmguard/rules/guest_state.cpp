@@ -13,6 +13,7 @@ HealthResult with_guest_state(HealthResult result, HealthCheck::Kind kind,
     if (asks_agent && guest.agent == Agent::absent)
         return {Outcome::unusable, "the VM has no channel for a guest agent"};
     result.activity = guest.activity;
+    result.hides_requests = guest.hides_requests;
     // A program's failure does not say whether it has reached the guest.
     result.has_answered = guest.agent == Agent::answers ||
                           (result.outcome == Outcome::failed && kind != HealthCheck::Kind::program);

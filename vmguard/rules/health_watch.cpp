@@ -10,6 +10,9 @@ using Outcome = HealthResult::Outcome;
 
 /// Each check has a shorter limit, so a later result shows a stall of this host.
 constexpr Duration check_overdue_after = std::chrono::seconds(30);
+/// Linux and Windows abort a disk request within about 60 s. If the storage still holds it, QEMU
+/// stops answering, which excuses the check (vmguard/qemu/README.md).
+constexpr Duration hidden_wait_shows_after = std::chrono::seconds(90);
 
 }  // namespace
 
@@ -94,6 +97,7 @@ std::string HealthWatch::remark(Duration timeout, Instant now) const {
 
 bool HealthWatch::begin_screenshot(Instant now) {
     if (!failure_ || failure_->screenshot_asked) return false;
+    if (last_.hides_requests && !has_failed(hidden_wait_shows_after)) return false;
     failure_->screenshot_asked = now;
     return true;
 }
@@ -107,9 +111,6 @@ std::string HealthWatch::restart_reason(Instant now) const {
     if (!failure_->screenshot && now < after(*failure_->screenshot_asked, screenshot_timeout))
         return "";
     const std::string path = failure_->screenshot.value_or("");
-    // The back ends drain the disks before the picture. Without one, a further check has to show
-    // that QEMU does not wait in that drain.
-    if (path.empty() && failure_->last <= *failure_->screenshot_asked) return "";
     return path.empty() ? last_.why : last_.why + "; screenshot in " + path;
 }
 

@@ -35,6 +35,7 @@ struct HealthResult {
     std::string source{};                     ///< the host's address on its route to the guest
     std::optional<std::uint64_t> activity{};  ///< as in GuestState
     bool has_answered = false;  ///< the guest's kernel or its agent, although the check has failed
+    bool hides_requests = false;  ///< as in GuestState
 };
 
 enum class HealthRemedy : std::uint8_t { none, press_button, await_shutdown, cut_power };

@@ -246,6 +246,7 @@ struct GuestState {
     std::optional<std::uint64_t> activity{};
     /// A disk request has been open for disk_wait_min, and none beside it has ended.
     bool awaits_disk = false;
+    bool hides_requests = false;  ///< it has a disk that `awaits_disk` does not cover
 };
 inline constexpr Duration disk_wait_min = std::chrono::seconds(1);
 

@@ -47,10 +47,28 @@ TEST_CASE("disk queues: a QEMU that lacks the commands shows no wait") {
         CHECK_FALSE(awaits_disk([&](const auto&, const auto&) { return reply; }, [] {}));
 }
 
-TEST_CASE("disk queues: the late answer to a drain does not confirm a pause") {
+TEST_CASE("disk queues: only a disk on an emulated controller hides its requests") {
+    const auto hides = [](const std::string& type, const std::string& bus) {
+        return hides_requests([&](const std::string& command, const std::string& arguments) {
+            if (command == "query-blockstats")
+                return std::string(R"({"return":[{},{"qdev":"a"}]})");
+            CHECK(arguments.starts_with(R"({"path":"/machine/peripheral/a")"));
+            return R"({"return":")" + (arguments.ends_with(R"("type"})") ? type : bus) + R"("})";
+        });
+    };
+    CHECK(hides("ide-hd", "/machine/unattached/device[17]/ide.1"));
+    CHECK(hides("scsi-hd", "/machine/peripheral/lsi/lsi.0"));
+    CHECK_FALSE(hides("scsi-hd", "/machine/peripheral/s/virtio-backend/s.0"));
+    CHECK_FALSE(hides("virtio-blk-device", "/machine/peripheral/v/virtio-bus"));
+    CHECK_FALSE(hides("ide-cd", "/machine/unattached/device[17]/ide.1"));
+    CHECK_FALSE(hides("cfi.pflash01", "/machine/unattached/sysbus"));
+    CHECK(hides_requests([](const auto&, const auto&) { return ""; }));
+}
+
+TEST_CASE("disk queues: the late answer to another command does not confirm a pause") {
     using Kind = proxmox::QmpMessage::Kind;
-    const char* late = R"({"return":{},"id":"inquest-transaction"})";
-    CHECK(proxmox::parse_qmp(late, "inquest-transaction").kind == Kind::result);
+    const char* late = R"({"return":{},"id":"inquest-screendump"})";
+    CHECK(proxmox::parse_qmp(late, "inquest-screendump").kind == Kind::result);
     CHECK(proxmox::parse_qmp(late, "inquest-stop").kind == Kind::other);
 }
 

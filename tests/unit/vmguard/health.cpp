@@ -176,23 +176,21 @@ TEST_CASE("health: a screenshot that hangs does not hold the restart up") {
     CHECK(node.status().failures.at(0).why == "no answer");
 }
 
-TEST_CASE("health: without a screenshot, a check after the drain decides on the restart") {
-    HealthWatch watch;
-    Instant now{};
-    const auto check = [&](Outcome outcome) {
-        now = after(now, 10s);
-        REQUIRE(watch.begin_check(now));
-        watch.take({outcome, "no answer"}, now);
+TEST_CASE("health: a guest with a SATA disk is left alone until its own disk timeout has ended") {
+    HealthyOwner node;
+    const auto fails = [&](const GuestState& guest, Duration time) {
+        node.health = with_guest_state({Outcome::failed, "refused"}, HealthCheck::Kind::tcp, guest);
+        node.wait(time);
     };
-    check(Outcome::passed);
-    for (const Outcome next : {Outcome::awaits_disk, Outcome::excused, Outcome::failed}) {
-        check(Outcome::failed);
-        REQUIRE(watch.begin_screenshot(now));
-        CHECK(watch.restart_reason(after(now, screenshot_timeout)).empty());
-        watch.take_screenshot("");
-        CHECK(watch.restart_reason(now).empty());
-        check(next);
-        CHECK(watch.restart_reason(now).empty() == (next != Outcome::failed));
+    fails({.hides_requests = true}, 85s);
+    CHECK(node.done.empty());
+    SUBCASE("QEMU waits for the aborted request") {
+        fails({.is_busy = true}, 200s);
+        CHECK(node.done.empty());
+    }
+    SUBCASE("no request was open") {
+        fails({.hides_requests = true}, 20s);
+        CHECK(node.done == std::vector{VmAction::shut_down});
     }
 }
 
