@@ -69,6 +69,8 @@ Reconciler::Reconciler(const DriverTraits& format, const VmRecords& before, Dura
         LocalVm& vm = entry(uuid).vm;
         vm.record = record;
         vm.phase = phase_of(record);
+        entry(uuid).is_start_lost =
+            record.what == RecordedState::started && std::ranges::count(writers, uuid) == 0;
         if (record.what != RecordedState::ended) vm.writes.mark_in_flight();
     }
     for (const VmUuid& uuid : writers) entry(uuid).vm.writes.mark_in_flight();

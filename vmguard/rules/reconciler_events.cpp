@@ -149,6 +149,7 @@ void Reconciler::observe(Entry& entry, const Listing& listing, const Clocks& now
     if (actual != listing.vms.end() && actual->uuid != vm.uuid) actual = listing.vms.end();
     vm.listed_at = listing.asked;
     if (actual != listing.vms.end()) {
+        if (is_active(actual->run_state) && actual->pid != 0) entry.is_start_lost = false;
         if (vm.actual && vm.actual->pid != actual->pid) entry.health.reset();
         if (is_active(actual->run_state) || actual->fault != ListedVm::Fault::none)
             entry.fault = actual->fault;
@@ -196,11 +197,14 @@ void Reconciler::observe_end(Entry& entry, End end, const Clocks& now) {
     if (end == End::stopped && !is_cluster_upgraded(*desired_)) end = End::unknown;
     // Only an owner can report a user's stop, so a co-owner judges it when it has inherited the VM.
     if (end == End::stopped && vm.desired && may_inherit(*vm.desired)) return;
+    // A start that has ended with its guard is no crash, and this guard repeats it.
+    const bool has_never_run = std::exchange(entry.is_start_lost, false) && end == End::unknown;
     const bool is_unexpected = is_expected_to_run(vm.phase) && !shutdown_began_;
     if (is_unexpected && is_saved_here(vm, end)) {
         report(vm, What::saved, "", now);
         return vm.apply(event::SeenSaved{});
     }
+    if (has_never_run) return vm.apply(event::SeenEnded{});
     const bool is_witnessed =
         is_by_person(vm) && !(end == End::shut_down && may_obey_old_press(entry, now));
     const bool shall_run = vm.desired && (vm.desired->goal == wire::VmGoal::run ||

@@ -95,24 +95,6 @@ struct FakeGuest final : LocalGuest {
     }
 };
 
-TEST_CASE("proxmox: a start that has lost its guard is no crash, and is repeated at once") {
-    for (const bool is_container : {false, true}) {
-        FakeGuest guest;
-        revoke_permit(guest, own_start);
-        vmguard::ListedVm vm;
-        if (is_container) {
-            CHECK(is_container_listed(guest, {guest.file, is_orphan_starting(guest)}));
-            add_container_end(guest, vm.end, vm);
-        } else {
-            vm = guest.listed();
-        }
-        CHECK(vm.end == vmguard::ListedVm::End::rebooted);
-        CHECK(vm.is_start_waiting);
-        CHECK_FALSE(give_permit(guest).has_value());
-        CHECK(guest.listed().end == vmguard::ListedVm::End::unknown);
-    }
-}
-
 TEST_CASE("proxmox: a lock is stale when its task cannot live") {
     struct Row {
         const char* why;

@@ -280,6 +280,39 @@ TEST_CASE("an inquestd whose ledger lags does not end our guest") {
     CHECK(world.done == std::vector{VmAction::destroy});
 }
 
+TEST_CASE("a new guard reports a crash only if a guard has seen the process") {
+    struct Row {
+        const char* why;
+        std::vector<VmUuid> writers;
+        RunState listed;
+        int pid;
+        std::size_t crashes;
+    };
+    const std::vector<Row> rows{
+        {"the start has ended with the last guard", {}, RunState::off, 0, 0},
+        {"the start goes on, and the hook refuses it", {}, RunState::running, 0, 0},
+        {"the start has succeeded", {}, RunState::running, 7, 1},
+        {"the last guard has seen it run", {web}, RunState::off, 0, 1},
+    };
+    for (const Row& row : rows) {
+        CAPTURE(row.why);
+        GuardWorld world;
+        world.reconciler =
+            Reconciler(libvirt_xml(), {{web, {4, RecordedState::started}}}, 1s, {}, row.writers);
+        Listing listing{.asked = world.now().now, .hook = world.hook};
+        listing.vms.push_back({web, "web", row.listed, true});
+        listing.vms[0].pid = row.pid;
+        world.reconciler.receive_listing(listing, world.now());
+        world.say(Goal::run, 4, 1h);
+        for (const std::size_t crashes : {row.crashes, row.crashes + 1}) {
+            world.run_state = RunState::off;
+            world.wait(5s);
+            CHECK(world.run_state == RunState::running);
+            CHECK(world.reconciler.status(world.now()).failures.size() == crashes);
+        }
+    }
+}
+
 TEST_CASE("a guest that ends by itself is started again, and waits longer each time") {
     GuardWorld world;
     world.say(Goal::run, 4, 1h);

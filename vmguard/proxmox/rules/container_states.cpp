@@ -22,8 +22,6 @@ bool is_orphan_starting(LocalGuest& guest) {
 }
 
 bool is_container_listed(LocalGuest& guest, const ContainerSight& sight) {
-    const bool is_start_over = sight.may_be_starting && !guest.has(Flag::orphan);
-    if (is_start_over && sight.monitor == 0 && !sight.has_processes) announce_lost_start(guest);
     if (sight.runs()) return true;
     const Duty duty = guest.duty();
     if (duty.vm != nullptr && !vmguard::is_ours(*duty.vm)) guest.clear(Flag::announced_stop);

@@ -22,8 +22,6 @@ constexpr Duration memory_arrives = std::chrono::seconds(30);
 /// qmeventd ends the QEMU of a guest that has powered off, unless a backup still reads from it.
 constexpr Duration qmeventd_takes = std::chrono::seconds(3);
 
-constexpr const char* lost_start = "a start that was cut short with inquest-guardd";
-
 RunState run_state_of(const std::string& status) {
     if (status == "io-error") return RunState::io_error;
     if (status == "suspended") return RunState::suspended;
@@ -63,7 +61,7 @@ class VmLook {
 
     void take() {
         vm_.end = known_.end;
-        if (clear_after_start(Flag::orphan) && sight_.qemu.pid == 0) announce_lost_start(guest_);
+        clear_after_start(Flag::orphan);
         if (sight_.qemu.pid == 0)
             add_end();
         else if (!is_only_backed_up())
@@ -74,10 +72,8 @@ class VmLook {
 
  private:
     /// A start is over when its QEMU is listed, or its task has ended without one.
-    bool clear_after_start(Flag flag) {
-        const bool is_over = guest_.has(flag) && is_start_over();
-        if (is_over) guest_.clear(flag);
-        return is_over;
+    void clear_after_start(Flag flag) {
+        if (guest_.has(flag) && is_start_over()) guest_.clear(flag);
     }
     bool is_start_over() const {
         return sight_.qemu.pid != 0 || guest_.activity() == Activity::none;
@@ -218,18 +214,12 @@ void add_vm_state(LocalGuest& guest, const VmSight& sight, KnownVm& known, Liste
     VmLook(guest, sight, known, vm).take();
 }
 
-void announce_lost_start(LocalGuest& guest) {
-    if (!guest.has(Flag::announced_stop))
-        guest.write(Flag::announced_stop, to_text(TaskRecord{.text = lost_start}));
-}
-
 bool add_announced_end(const LocalGuest& guest, ListedVm& vm) {
     const auto stop = parse_task_record(guest.text(Flag::announced_stop));
     if (!stop) return false;
     const bool is_by_user = stop->kind == TaskRecord::Kind::by_user;
     vm.end = is_by_user ? ListedVm::End::stopped : ListedVm::End::rebooted;
     vm.ended_by = stop->text;
-    if (stop->text == lost_start) vm.is_start_waiting = true;
     return true;
 }
 

@@ -42,9 +42,6 @@ struct VmSight {
 /// Completes `vm`, which has its name and its definition. Clears the flags that have served.
 void add_vm_state(LocalGuest& guest, const VmSight& sight, KnownVm& known, vmguard::ListedVm& vm);
 
-/// The last guard's start has ended with its permit. That is no crash, and this guard repeats it.
-void announce_lost_start(LocalGuest& guest);
-
 /// Sets `end` and `ended_by` of a guest that is off. False: no task has announced its stop.
 bool add_announced_end(const LocalGuest& guest, vmguard::ListedVm& vm);
 
