@@ -20,6 +20,8 @@ namespace inquest::vmguard {
 
 /// A VM that was resumed after an I/O error and runs for this long has disks that answer.
 inline constexpr Duration storage_recovery_time = std::chrono::seconds(5);
+/// TCP doubles the pause between its retransmissions up to this time (TCP_RTO_MAX).
+inline constexpr Duration retransmission_pause_max = std::chrono::minutes(2);
 
 enum class Blocklisted : std::uint8_t { no, yes, unknown };
 

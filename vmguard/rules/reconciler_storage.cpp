@@ -60,6 +60,15 @@ void check_mapped_images(LocalVm& vm, Instant now, Tasks& tasks) {
         tasks.image_checks[vm.uuid] = vm.actual->live;
 }
 
+/// A read that hangs may miss a block that comes and goes. But a mapping that was only cut off
+/// lacks its watch too, until its next retransmission, which may be as far off as the outage was
+/// long.
+void plan_mapping_check(LocalVm& vm, Instant now) {
+    if (vm.storage.blocklisted > 0) return;
+    const Instant due = after(now, std::min(now - vm.disks_were_sound, retransmission_pause_max));
+    vm.storage.mapping_check = std::max(vm.storage.mapping_check.value_or(due), due);
+}
+
 /// Two checks of the blocklist keep their distance, in which a client can renew its watch.
 void resume_at_once(LocalVm& vm) {
     if (vm.actual && vm.actual->run_state == ListedVm::RunState::io_error &&
@@ -128,8 +137,11 @@ void Reconciler::probe_storages(Instant now, Tasks& tasks) {
         const bool had_fault = vm.disk_fault.has_value();
         vm.disk_fault = vm.desired ? storage_probes_.fault_of(vm, desired_->storage_timeout, now)
                                    : std::nullopt;
+        if (had_fault && !vm.disk_fault) {
+            resume_at_once(vm);
+            plan_mapping_check(vm, now);
+        }
         if (!vm.disk_fault) vm.disks_were_sound = now;
-        if (had_fault && !vm.disk_fault) resume_at_once(vm);
         if (examinations_.restart_reason(uuid) == domain::container_restart_reason)
             check_mapped_images(vm, now, tasks);
         const bool is_lost =

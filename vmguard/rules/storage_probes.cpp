@@ -22,8 +22,6 @@ constexpr std::size_t disk_searches_at_once = 16;
 constexpr Duration probe_step_gap_max = std::chrono::seconds(4);
 /// A round begins with the first step after its time, and its read may take as long as a round.
 constexpr Duration good_read_lifetime = 2 * storage_probe_interval + std::chrono::seconds(1);
-/// TCP doubles the pause between its retransmissions up to this time (TCP_RTO_MAX).
-constexpr Duration retransmission_pause_max = std::chrono::minutes(2);
 /// Each open read holds a thread. These bound the fresh ones of one disk, and of one storage.
 constexpr std::size_t disk_rereads_max = 7;
 constexpr std::size_t storage_rereads_max = 64;

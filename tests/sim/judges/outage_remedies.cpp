@@ -18,6 +18,17 @@ constexpr Duration uplink_waits = 5s;
 constexpr Duration bond_waits = 15s;
 constexpr Duration restart_for_uplink_waits = 30s;
 constexpr Duration power_button_waits = 60s;
+// The time of docs/guides/ceph.md.
+constexpr Duration second_watch_check_waits = 10s;
+
+/// Until a sound mapping would have reconnected, a container's blocklisted one looks the same.
+Duration remapping_time(const Hypervisor& hypervisor, const VmUuid& vm, const Period& outage,
+                        Moment since) {
+    const Hypervisor::Domain* domain = hypervisor.active_domain(vm);
+    if (domain == nullptr || !domain->is_blocklisted || !hypervisor.is_container(vm)) return {};
+    const Moment reconnected = outage.end + std::min(outage.end - outage.begin, reconnection_waits);
+    return std::max(since, reconnected + second_watch_check_waits) - since;
+}
 
 }  // namespace
 
@@ -190,7 +201,7 @@ Duration OutageCauses::remedy_time(const GuardedVm& vm, std::size_t owner, Momen
     const GuestHistory::OfVm& guest = guests_.of(vm.uuid);
     const Disks disks = guest.at[owner].disks;
     if (disks == Disks::answer && guest.service.lack != Lack::uplink && takes_orders(world_, owner))
-        return {};
+        return remapping_time(hypervisor_at(world_, owner), vm.uuid, guest.at[owner].outage, since);
     const Moment ordered = guest.orders.last_granted;
     const Moment begins = std::max({since, guest.owners.last_granted,
                                     ordered == Moment{} ? since : ordered + failed_move_waits});

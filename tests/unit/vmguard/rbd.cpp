@@ -142,6 +142,31 @@ TEST_CASE("rbd: a container restarts only after a refused read and the loss of i
     CHECK(world.seen().state == wire::VmState::running);
 }
 
+TEST_CASE("rbd: after reads that hung, a container has as long again to renew its watch") {
+    for (const Blocklisted later : {Blocklisted::no, Blocklisted::yes}) {
+        GuardWorld world;
+        put_on_rbd(world);
+        world.faults = std::vector<wire::VmFault>{
+            {wire::VmFault::What::needs_restart, domain::container_restart_reason, web}};
+        world.duty.storage_timeout = 30s;
+        world.say(wire::VmGoal::run, 4, 1h);
+        world.wait(5s);
+        world.reconciler.located(web, {{"pool vms", "vms/web", true}});
+        std::vector<domain::DiskProbe> open;
+        for (Duration time{}; time < 140s; time += 1s) {
+            world.blocklisted = time < 120s ? Blocklisted::yes : later;
+            if (time == 120s) CHECK_FALSE(world.was(VmAction::destroy));
+            world.clock += 1s;
+            world.show();
+            for (const domain::DiskProbe& read : world.step().disk_reads) open.push_back(read);
+            if (time < 60s) continue;
+            for (const domain::DiskProbe& read : std::exchange(open, {}))
+                world.reconciler.read_disk(read, {domain::DiskRead::Outcome::good}, world.now());
+        }
+        CHECK(world.was(VmAction::destroy) == (later == Blocklisted::yes));
+    }
+}
+
 TEST_CASE("rbd: a probe that gets no answer makes its VM unusable on this node at once") {
     std::vector<wire::VmFault> faults{{wire::VmFault::What::unfit, "it lacks caps", VmUuid{}}};
     CHECK(ceph::add_silence(faults, VmUuid{}));
