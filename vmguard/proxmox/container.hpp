@@ -6,6 +6,7 @@
 
 #include "heartbeat/base/descriptor.hpp"
 #include "heartbeat/base/error.hpp"
+#include "heartbeat/base/time.hpp"
 
 #include <tl/expected.hpp>
 
