@@ -1,6 +1,5 @@
 #include "heartbeat/agreement/device_checks.hpp"
 
-#include "heartbeat/core/cluster/awaited_identity.hpp"
 #include "heartbeat/core/cluster/contradiction_rules.hpp"
 #include "heartbeat/core/cluster/fence_planning.hpp"
 
@@ -34,15 +33,6 @@ bool has_power_off_receipt(const AgreedMember& member) {
 DevicesContradicted false_fence_entry(const ClusterState& state, const AgreedMember& member) {
     return contradiction_entry(state, member, devices_that_switched_off(*member.condemnation),
                                Contradiction::Evidence::false_fence);
-}
-
-/// A dead node cannot be reported as on. If the only charge against its device is that it was
-/// another BMC, the node's own identity clears it.
-bool is_cleared_by_identity(const ClusterState& state, const AgreedMember& member,
-                            Contradiction known, BmcIdentity reported) {
-    known.is_repaired = false;  // A person's word does not replace the identity.
-    return known.evidence == Contradiction::Evidence::other_identity &&
-           awaits_on(state, member, known, reported);
 }
 
 }  // namespace
@@ -120,17 +110,7 @@ void DeviceChecks::check_device(Step& step, const AgreedMember& member, const Fe
         findings_.emplace_back(
             contradiction_entry(state, member, {device.name}, other_identity, answers.identity));
     if (known == nullptr || !awaits_on(state, member, *known, answers.identity)) return;
-    const bool is_own = is_cleared_by_identity(state, member, *known, answers.identity);
-    if (!ledger::contains(step.replica().reachability.heard, member.id)) {
-        if (is_own)
-            findings_.emplace_back(
-                ContradictionEnded{member.id, device.name, known->index, answers.identity});
-        return;
-    }
-    if (answers.power != Power::off || is_own) ask_again(step, member, answers);
-    if (is_own && answers.power == Power::off && answers.confirmed > answers.since)
-        findings_.emplace_back(contradiction_entry(
-            state, member, {device.name}, Contradiction::Evidence::says_off, answers.identity));
+    if (answers.power != Power::off) ask_again(step, member, answers);
     if (answers.power == Power::on && answers.repeated > answers.since)
         findings_.emplace_back(
             ContradictionEnded{member.id, device.name, known->index, answers.identity});
@@ -171,8 +151,7 @@ void DeviceChecks::poll(Step& step) {
         if (ledger::contains(replica.reachability.falsely_fenced, member.id) &&
             has_power_off_receipt(member))
             findings_.emplace_back(false_fence_entry(state, member));
-        if (member.id == replica.self()) continue;
-        if (!is_heard(member.id) && !awaits_identity(member)) continue;
+        if (member.id == replica.self() || !is_heard(member.id)) continue;
         for (const FenceLevel& level : member.fence.levels) {
             check_level(step, member, level);
             for (const FenceDevice* device : power_devices(state, level))

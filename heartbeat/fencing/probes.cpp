@@ -1,6 +1,5 @@
 #include "heartbeat/fencing/probes.hpp"
 
-#include "heartbeat/core/cluster/awaited_identity.hpp"
 #include "heartbeat/core/cluster/contradiction_rules.hpp"
 #include "heartbeat/core/cluster/contradiction_text.hpp"
 #include "heartbeat/core/cluster/fence_planning.hpp"
@@ -23,8 +22,6 @@ constexpr Duration first_within = 5s;
 constexpr Duration turn_length = probe_interval / 2;
 /// The least pause before a requested retry: BMCs lock an account after many failed logins.
 constexpr Duration retry_pause_min = 3s;
-/// Between the probes of two members while a fence waits for the device.
-constexpr Duration urgent_turn_length = 5s;
 
 /// The wait of the member that is `places` behind the last asker. Distant members follow each other
 /// closely, so that even the last one probes before the result expires.
@@ -83,11 +80,6 @@ void Probes::update_from(const ClusterState& state, Instant now) {
         if (const Contradiction* found = contradiction_of(target, one.device.name))
             one.gap = contradiction_cause(target, *found);
         if (one.answers && one.gap != gap_before) one.due = now;
-        const bool was_urgent =
-            std::exchange(one.is_urgent, !one.gap.empty() && awaits_identity(target));
-        const auto rank = std::ranges::find(one.askers, self_) - one.askers.begin();
-        if (one.is_urgent && !was_urgent)
-            one.due = std::min(one.due, now + rank * urgent_turn_length);
     }
     all_ = std::move(wanted);
 }
@@ -137,9 +129,7 @@ std::optional<Fenceability> Probes::take(const std::string& device, MemberId tar
     one->seen = now;
     one->asked = false;
     one->took = took;
-    if (one->is_urgent && answers)
-        one->due = now + std::ssize(one->askers) * urgent_turn_length;
-    else if (takes_turns(*one))
+    if (takes_turns(*one))
         one->due = now + wait_for_turn(std::ssize(one->askers));
     else
         one->due = now + probe_interval * 3 / 4 + random_.below(probe_interval / 2);

@@ -39,7 +39,6 @@ struct Fenceability {
     std::vector<MemberId> askers{};  ///< all who probe it, in the order of their turns
     bool answers = false;            ///< at the last probe, also if it is not `ready`
     wire::PowerReply power = wire::PowerReply::none;  ///< `none` unless it is `ready`
-    bool is_urgent = false;                           ///< a fence waits for this BMC's identity
 };
 
 class Probes {

@@ -44,12 +44,7 @@ bool add_contradiction(const ClusterState& state, AgreedMember& member, const st
     const auto evidence = is_false_fence ? Contradiction::Evidence::false_fence : entry.evidence;
     Contradiction* known = find_in(member.contradictions,
                                    [&](const Contradiction& one) { return one.device == device; });
-    // The right BMC says "off" of a running node, so its identity must no longer clear it.
-    if (known != nullptr && known->evidence == Contradiction::Evidence::other_identity &&
-        is_own_bmc(state, member, entry.reported))
-        known->evidence = evidence;
-    else if (known != nullptr && !known->is_repaired && known->evidence >= evidence)
-        return false;
+    if (known != nullptr && !known->is_repaired && known->evidence >= evidence) return false;
     if (known == nullptr) {
         member.contradictions.push_back({.device = device});
         known = &member.contradictions.back();

@@ -177,9 +177,6 @@ class Teller {
                            name(confirmed.member));
     }
     std::string operator()(const ContradictionEnded& ended) const {
-        if (ended.reported != BmcIdentity{})
-            return fmt::format("{} is the BMC of {}, and counts again", ended.device,
-                               name(ended.member));
         return fmt::format("{} reports {} on, and counts again", ended.device, name(ended.member));
     }
     std::string operator()(const RemovedMachineOff& off) const {

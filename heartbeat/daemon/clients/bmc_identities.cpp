@@ -1,6 +1,5 @@
 #include "heartbeat/daemon/clients/bmc_identities.hpp"
 
-#include "heartbeat/core/cluster/awaited_identity.hpp"
 #include "heartbeat/service/clocks.hpp"
 #include "heartbeat/wire/local/fence_identity.hpp"
 
@@ -13,7 +12,6 @@ namespace {
 constexpr Duration identity_interval = std::chrono::hours(1);
 /// While a device is contradicted, since its repair may change no setting.
 constexpr Duration doubted_identity_interval = std::chrono::minutes(2);
-constexpr Duration urgent_identity_interval = std::chrono::seconds(10);
 /// Doubled after each failure. At a boot, inquest-fenced or the BMC's driver may come late.
 constexpr Duration identity_retry_min = std::chrono::seconds(5);
 
@@ -61,8 +59,7 @@ std::optional<BmcIdentities::Subject> BmcIdentities::subject_of(
     const AgreedMember* member = state_.member(query.target);
     const FenceDevice* device = state_.device(query.device.name);
     if (member == nullptr || device == nullptr) return std::nullopt;
-    return Subject{*device, member->incarnation, member->bmc, newest_contradiction(*member),
-                   awaits_identity(*member)};
+    return Subject{*device, member->incarnation, member->bmc, newest_contradiction(*member)};
 }
 
 Fencing::JobDone BmcIdentities::on_answer(Reading& reading, const std::string& name,
@@ -74,8 +71,7 @@ Fencing::JobDone BmcIdentities::on_answer(Reading& reading, const std::string& n
         reading.retry_pause =
             answers ? Duration{}
                     : std::clamp(2 * reading.retry_pause, identity_retry_min, interval);
-        const Duration pause = reading.subject.is_urgent ? urgent_identity_interval : interval;
-        reading.due = read_clocks().now + (answers ? pause : reading.retry_pause);
+        reading.due = read_clocks().now + (answers ? interval : reading.retry_pause);
         reading.is_running = false;
         const std::uint64_t digest = answers ? wire::guid_digest(output) : 0;
         if (std::exchange(reading.logged, output) != output)

@@ -25,7 +25,6 @@ class BmcIdentities {
         Incarnation incarnation{};
         BmcIdentity committed{};
         std::uint64_t contradiction = 0;  ///< the index of the newest; 0: none
-        bool is_urgent = false;           ///< a fence waits for it
 
         friend bool operator==(const Subject&, const Subject&) = default;
     };

@@ -40,25 +40,6 @@ TEST_CASE("device checks: only a whole level that goes on saying off") {
     CHECK_FALSE(contradicts({"ababab", "", ""}));
 }
 
-TEST_CASE("device checks: only its own identity clears the BMC of a dead node") {
-    for (const std::uint64_t reported : {0U, 2U, 3U}) {
-        CAPTURE(reported);
-        ProofCluster cluster(plan({"bmc-n3"}));
-        cluster.identify(2, 2);
-        cluster.identify(3, 3);
-        cluster.accept(cluster.contradicted(Contradiction::Evidence::other_identity, 2));
-        condemn(cluster.told);
-        agreement::Replica replica = lone_replica(cluster.told.state);
-        replica.reachability = {};
-        agreement::DeviceChecks checks;
-        agreement::Actions actions;
-        LoneStep step(replica, actions);
-        checks.take(replica, {"bmc-n3", id(3), agreement::Power::off, BmcIdentity(reported)});
-        checks.poll(step);
-        CHECK(actions.empty() == (reported != 3));
-    }
-}
-
 TEST_CASE("device checks: a snapshot keeps all that level 4 knows") {
     ProofCluster cluster(plan({"bmc-n3"}));
     cluster.identify(3, 3);

@@ -49,16 +49,6 @@ TEST_CASE("contradictions: a running order gives no receipt") {
     CHECK(cluster.owned());
 }
 
-TEST_CASE("contradictions: only the right BMC's `off` replaces the charge of another identity") {
-    ProofCluster cluster(plan({"bmc-n3"}));
-    cluster.identify(2, 2);
-    cluster.identify(3, 3);
-    cluster.accept(cluster.contradicted(Evidence::other_identity, 2));
-    CHECK(cluster.tell(cluster.contradicted(Evidence::says_off)) == "already");
-    cluster.accept(cluster.contradicted(Evidence::says_off, 3));
-    CHECK((cluster.target().contradictions.at(0).evidence == Evidence::says_off));
-}
-
 TEST_CASE("contradictions: none below level 4, or about earlier settings") {
     ProofCluster old(plan({"bmc-n3"}), 3);
     CHECK(old.tell(old.contradicted()) == "old-level");
