@@ -4,6 +4,7 @@
 #include "vmguard/proxmox/config/assessment.hpp"
 #include "vmguard/proxmox/config/protection.hpp"
 #include "vmguard/proxmox/host_guest.hpp"
+#include "vmguard/proxmox/user_tasks.hpp"
 #include "vmguard/proxmox/without_quorum.hpp"
 #include "vmguard/rules/local_vm.hpp"
 #include "vmguard/storage/host_memory.hpp"
@@ -135,6 +136,11 @@ vmguard::Listing VmLister::take(const Context& context, Instant asked) {
     for (const Flags& flags : {orphans, admissions, departures, departed}) {
         for (const std::string& id : flags.ids()) known_.try_emplace(id);
     }
+    // Before its first survey a new guard knows no file, and must not take a stop for a crash.
+    const bool is_surveyed = view.read != Instant();
+    for (const std::string& id : guarded) {
+        if (!is_surveyed && announced_stops.has(id)) known_.try_emplace(id);
+    }
     const auto may_chain = MayChain(context.is_cluster_upgraded());
     const ContainerLister::Result lxc = containers_.take(context, view, guarded);
     if (lxc.error) return {.asked = asked, .error = lxc.error};
@@ -148,7 +154,8 @@ vmguard::Listing VmLister::take(const Context& context, Instant asked) {
         vm.marked =
             guarded.contains(id) && (guest.node != view.cluster.self ||
                                      protecting_arguments(guest.settings, may_chain).empty());
-        if (vm.run_state != RunState::off || !vm.defined.empty())
+        if (vm.run_state != RunState::off || !vm.defined.empty() ||
+            (!is_surveyed && !vm.ended_by.empty()))
             listing.vms.push_back(std::move(vm));
     }
     std::sort(listing.vms.begin(), listing.vms.end(),

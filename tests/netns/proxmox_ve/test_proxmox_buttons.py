@@ -46,7 +46,11 @@ def test_start_stop_and_reboot(lab: Lab) -> None:
 
     hypervisor.send(lab.record(), "n1", "inquest-guardd", signal.SIGKILL)
     lab.must("n1", "qm", "stop", "101")
+    # The new guard lists its VMs before it can read their files.
+    hypervisor.send(lab.record(), "n1", "pmxcfs", signal.SIGSTOP)
     guarding.start_services(lab.record(), "n1")
+    stays(lab, 3, lambda: hosts(lab, "vm1"), "it stays off without /etc/pve")
+    hypervisor.send(lab.record(), "n1", "pmxcfs", signal.SIGCONT)
     expect_stays_off(lab)
 
     lab.must("n1", "qm", "start", "101")
