@@ -17,6 +17,8 @@ constexpr Duration storage_release_patience = std::chrono::seconds(10);
 constexpr Duration arrival_doubt_max = std::chrono::seconds(5);
 /// An unanswered check of a container that nothing else speaks against is repeated this late.
 constexpr Duration mapping_check_interval = std::chrono::seconds(30);
+/// Each check runs a program, and one late read makes all containers due.
+constexpr std::ptrdiff_t mapping_checks_max = 4;
 
 /// Only such a VM can need a recovery.
 bool may_use_disks(const LocalVm& vm) {
@@ -132,6 +134,8 @@ void Reconciler::probe_storages(Instant now, Tasks& tasks) {
         if (entry.vm.desired) guarded.push_back(&entry.vm);
     }
     storage_probes_.step(guarded, desired_->storage_timeout, now, tasks);
+    const auto open_checks = std::ranges::count_if(
+        entries_, [](const auto& one) { return one.second.vm.storage.is_checking_images; });
     for (auto& [uuid, entry] : entries_) {
         LocalVm& vm = entry.vm;
         const bool had_fault = vm.disk_fault.has_value();
@@ -142,7 +146,8 @@ void Reconciler::probe_storages(Instant now, Tasks& tasks) {
             plan_mapping_check(vm, now);
         }
         if (!vm.disk_fault) vm.disks_were_sound = now;
-        if (examinations_.restart_reason(uuid) == domain::container_restart_reason)
+        if (examinations_.restart_reason(uuid) == domain::container_restart_reason &&
+            open_checks + std::ssize(tasks.image_checks) < mapping_checks_max)
             check_mapped_images(vm, now, tasks);
         const bool is_lost =
             vm.disk_fault && vm.disk_fault->state != wire::DiskFault::State::doubtful;

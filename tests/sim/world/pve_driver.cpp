@@ -116,9 +116,7 @@ std::optional<vmguard::ListedVm> PveDriver::list() {
         list_vm(file, vm);
     // The simulator's definitions show a block job only here.
     if (!vm.live.empty() && guest_.process() != nullptr) vm.live = guest_.process()->seen.live;
-    // The simulator has no definition of a guest that has never run here, unlike its file.
-    const bool is_known = !vm.defined.empty() || (file.is_here && vm.end == End::rebooted);
-    if (vm.run_state == vmguard::ListedVm::RunState::off && !is_known) return std::nullopt;
+    if (vm.run_state == vmguard::ListedVm::RunState::off && vm.defined.empty()) return std::nullopt;
     return vm;
 }
 
