@@ -8,7 +8,7 @@ import guarding
 import hypervisor
 import power
 import proxmox
-from check import ask, eventually, expect, needs
+from check import ask, eventually, expect, needs, stays
 from guests import await_boot, hosts, start_guarded
 from lab_steps.output import await_words, said
 from lab_steps.proxmox import FILE, expect_no_failure, expect_stays_off, guard, settled
