@@ -17,8 +17,8 @@ void PveDriver::fail(Move& move, FailedMove::Cause cause, const std::string& why
 
 bool PveDriver::is_wanted(const Move& move) const {
     const proxmox::Duty duty = guest_.duty();
-    return proxmox::is_move_requested(duty, move.desired.to_node) && !move.is_aborted &&
-           !duty.vm->move.request.is_cancelled;
+    return duty.vm != nullptr && proxmox::is_move_requested(duty, move.desired.to_node) &&
+           !move.is_aborted && !duty.vm->move.request.is_cancelled;
 }
 
 void PveDriver::step_move(Move& move) {
@@ -70,9 +70,9 @@ void PveDriver::depart(Move& move) {
 
 /// Without co-owners the guard lets qm take the guest for a paused one.
 void PveDriver::await_offer(Move& move) {
-    if (!is_wanted(move))
-        return fail(move, FailedMove::Cause::cancelled, "the migration was aborted");
     const proxmox::Duty duty = guest_.duty();
+    if (duty.vm == nullptr || !is_wanted(move))
+        return fail(move, FailedMove::Cause::cancelled, "the migration was aborted");
     const bool is_shared = move.desired.move.can_share;
     if (is_shared && duty.vm->sharing != wire::Sharing::shared) {
         if (host_.now - move.since >= proxmox::offer_takes_max)
@@ -93,8 +93,9 @@ void PveDriver::follow(Move& move) {
             return;
         if (proxmox::complete_departure(guest_)) return become(move, Move::Stage::ends);
     }
-    if (!is_wanted(move)) return become(move, Move::Stage::cancels);
-    if (!task.resumes_guest && guest_.duty().vm->move.can_share)
+    const proxmox::Duty duty = guest_.duty();
+    if (duty.vm == nullptr || !is_wanted(move)) return become(move, Move::Stage::cancels);
+    if (!task.resumes_guest && duty.vm->move.can_share)
         guest_.write(proxmox::Flag::shared_departure, to_text(proxmox::TaskRecord{}));
     if (!guest_.has_migration_task()) return fail(move, FailedMove::Cause::error, task.error);
     if (!guest_.has_qemu())
