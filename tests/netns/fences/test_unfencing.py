@@ -55,9 +55,9 @@ def cut_off_by_the_switch(lab: Lab) -> None:
 
 
 def move_to_n3(lab: Lab) -> None:
-    eventually(lambda: "n3" in shown(lab, "n1", "vm1")["fits"], "n3 takes VMs")
+    """n3 refuses the VM until the new device has unfenced it."""
     lab.must("n1", "inquest", "vm", "stop", "vm1")
-    lab.must("n1", "inquest", "vm", "move", "vm1", "n3")
+    eventually(lambda: lab.run("n1", "inquest", "vm", "move", "vm1", "n3").code == 0, "n3 takes it")
     await_boot(lab, "vm1", 2)
 
 

@@ -116,13 +116,13 @@ def test_a_drain_whose_target_dies_takes_another(lab: Lab) -> None:
 
 @needs(**CLUSTER, bound=420.0, on_request=True)
 def test_each_try_of_a_drain_has_the_whole_timeout(lab: Lab) -> None:
-    """The timeout allows for one failed migration and a restart, and not for two migrations."""
+    """The timeout allows for the last move, which migrates twice and restarts, and not for all."""
     begin(lab)
-    limits = ("--migration-timeout", "20s", "--shutdown-timeout", "5s")
+    limits = ("--migration-timeout", "15s", "--shutdown-timeout", "5s")
     lab.must("n3", "inquest", "vm", "guard", GUEST, *limits)
     for node in ("n1", "n2"):
         lab.must(node, "nft", TRICKLE)
-    drain = ("inquest", "maintenance", "on", "--restart", "--timeout", "39s")
+    drain = ("inquest", "maintenance", "on", "--restart", "--timeout", "59s")
     answer = lab.run("n3", *drain, timeout=180)
     expect(answer.code == 0 and "; trying n" in answer.err, f"it tries both nodes: {answer}")
     expect(runs_once(lab) != "n3", "and then restarts the VM")
