@@ -79,8 +79,10 @@ void PveDriver::await_offer(Move& move) {
             fail(move, FailedMove::Cause::cancelled, "the cluster has not agreed on its hand-over");
         return;
     }
+    const wire::MigrationPaths paths = wire::allowed_paths(duty.vm->move.paths, duty.vm->to);
+    if (paths.empty()) return fail(move, FailedMove::Cause::needs_restart, wire::no_migration_path);
     const std::string error = guest_.begin_migration(
-        {.target = duty.vm->to_node, .address = duty.vm->to, .resumes_guest = is_shared});
+        {.target = duty.vm->to_node, .address = paths.front().address, .resumes_guest = is_shared});
     if (!error.empty()) return fail(move, FailedMove::Cause::error, error);
     become(move, Move::Stage::follows);
 }
