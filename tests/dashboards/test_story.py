@@ -129,14 +129,14 @@ def it_is_kept(lab: Lab, _: Watchers) -> None:
     file = ROOM / "incident.json"
     file.write_text(exported)
     simulator = f"{lab.record().plan.binaries}/inquest-sim"
-    replay = [simulator, "replay", str(file), "--set", "condemn_after=25s"]
+    replay = [simulator, "replay", str(file), "--set", "boot_grace=2m", "--set", "condemn_after=2m"]
     said = subprocess.run(replay, capture_output=True, text=True, timeout=120)
-    then, otherwise = said.stdout.split("\nwith condemn_after=25s:\n")
+    then, otherwise = said.stdout.split("\nwith boot_grace=2m, condemn_after=2m:\n")
     expect("n3 was lost after" in then, f"played again: {said}")
     witnessed = "fence devices report it off" in exported
     expect(("silence alone" if witnessed else "condemned after") in then, f"and its end: {said}")
     expect("condemned after" not in otherwise, f"with more patience nobody is: {said}")
-    replay[-1] = "condemn_after=2s"
+    replay[-3:] = ["condemn_after=2s"]
     hasty = subprocess.run(replay, capture_output=True, text=True, timeout=120).stdout
     expect("condemned after" in hasty.split("=2s:")[1], f"with less patience n3 is: {hasty}")
 
