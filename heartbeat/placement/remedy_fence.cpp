@@ -83,7 +83,7 @@ bool has_only_hung_vms(const ClusterState& state, const Scheduler& scheduler, co
 
 /// True if other hosts read the disks of all its VMs, and at least one VM can start there.
 bool is_better_elsewhere(const ClusterState& state, const Scheduler& scheduler, MemberId member) {
-    // A lost report or two must not begin the wait for a watchdog anew.
+    // The coordinator tolerates lost reports, since an acquittal restarts the wait for a watchdog.
     const Duration age_max = state.member(member)->condemnation ? report_age_max : evidence_age_max;
     bool can_one_start = false;
     for (const GuardedVm* vm : vms_of(state, member)) {

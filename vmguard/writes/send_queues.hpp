@@ -35,7 +35,7 @@ struct Sending {
     std::chrono::milliseconds until_next_try{};
 };
 
-/// Nobody waits for the data, and none of it is on its way. So none can arrive after a reset.
+/// True if no process has the socket and no packet is in flight, so a reset discards all its data.
 bool is_abandoned(const Sending& sending);
 
 /// Before Linux 6.11, `tcp_abort` may leave a closed socket in the kernel's table for ever.

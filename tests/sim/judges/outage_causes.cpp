@@ -71,7 +71,7 @@ std::optional<Downtime> OutageCauses::cause_at_owner(const GuardedVm& vm, std::s
     const Guard& guard = *world_.host(owner).guard();
     const Hypervisor::Domain* domain = guard.hypervisor().active_domain(vm.uuid);
     if (domain != nullptr && domain->guest.is_paused_by_hand()) return Downtime::persons_turn;
-    // Nobody can tell whether a QEMU exists behind a hypervisor that does not answer.
+    // The guard cannot tell whether a QEMU exists behind a hypervisor that does not answer.
     if (guard.hypervisor().hangs(world_.now())) return Downtime::persons_turn;
     const AgreedMember& member = *state_.member(vm.owner->member);
     if (!member.condemnation && stays_cut_off(owner)) return Downtime::persons_turn;

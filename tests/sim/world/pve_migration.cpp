@@ -17,6 +17,7 @@ constexpr Duration tcp_retry_timeout = std::chrono::minutes(15);
 }  // namespace
 
 std::string PveGuest::begin_migration(PveMigration task) {
+    // Proxmox VE refuses a container with these words (PVE::LXC::Migrate).
     if (file().is_container) return "lxc live migration is currently not implemented";
     if (task.target == host_.name) return "target is local node";
     if (!host_.is_online(task.target)) return "target node is not online";
