@@ -1,0 +1,60 @@
+// How a simulated host reaches its storages, and what their faults do to its guests.
+#include "tests/sim/world/hypervisor.hpp"
+#include "tests/sim/world/vms.hpp"
+
+#include <algorithm>
+
+namespace inquest::sim {
+
+bool Hypervisor::reaches(const std::string& path) const {
+    if (storage_of(path) != local_storage) return !are_disks_fenced(cut_, path);
+    return std::find(local_images_.begin(), local_images_.end(), path) != local_images_.end();
+}
+
+domain::Identity Hypervisor::identify(const std::string& path) const {
+    using Kind = domain::Identity::Kind;
+    if (!reaches(path)) return {};
+    const std::string storage = storage_of(path);
+    return {storage == local_storage ? Kind::local_file : Kind::shared, path, storage};
+}
+
+void Hypervisor::cut_off(const std::vector<std::string>& storages, Moment now) {
+    cut_.insert(cut_.end(), storages.begin(), storages.end());
+    for (auto& [uuid, domain] : domains_) {
+        for (const std::string& path : domain.images) {
+            if (is_active(domain.seen.run_state) && is_on_ceph(path) && !reaches(path))
+                domain.is_blocklisted = true;
+        }
+        if (domain.seen.run_state == vmguard::ListedVm::RunState::running) run(domain, now);
+    }
+}
+
+void Hypervisor::befall_storage(const Event& event, Moment now) {
+    storage_.befall(event, now);
+    for (auto& [uuid, domain] : domains_) {
+        if (executes(uuid) && disks_fail(domain.images, now)) run(domain, now);
+    }
+}
+
+bool Hypervisor::disks_fail(const Images& images, Moment now) const {
+    return std::ranges::any_of(
+        images, [&](const std::string& path) { return storage_fails(storage_of(path), now); });
+}
+
+bool Hypervisor::has_disks(const Images& images, Moment now) const {
+    return !disks_stall(images, now) && !disks_fail(images, now) &&
+           std::ranges::all_of(images, [this](const std::string& path) { return reaches(path); });
+}
+
+std::optional<domain::DiskRead> Hypervisor::read(const std::string& path, Moment now) const {
+    using Outcome = domain::DiskRead::Outcome;
+    if (is_on_ceph(path) && !reaches(path) && !storage_.holds_reads(ceph_storage, now))
+        return domain::DiskRead{Outcome::failed, "Ceph blocks this node"};
+    if (storage_of(path) == local_storage || !reaches(path)) return domain::DiskRead{};
+    if (storage_.holds_reads(storage_of(path), now)) return std::nullopt;
+    if (storage_fails(storage_of(path), now))
+        return domain::DiskRead{Outcome::failed, "Input/output error"};
+    return domain::DiskRead{Outcome::good};
+}
+
+}  // namespace inquest::sim
