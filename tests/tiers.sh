@@ -15,30 +15,32 @@ quick, the default, on the quick build:
   scenarios   every story of tests/scenarios and tests/seeds, against what it must say
   smoke       ten labs with the main job, on libvirt and Proxmox VE; needs root
 full, on the release build; it repeats nothing of quick:
-  labs        the other labs: real daemons in network namespaces; needs root
+  labs        most other labs: real daemons in network namespaces; needs root
   compat      the state, commands, fields, metrics and routes of earlier releases; needs root
-  dashboards  the status page in a browser, alerts and dashboards; needs root
+  dashboards  alerts, dashboards, Cockpit, and one incident on the status page; needs root
   package     the Debian packages: lintian, their contents, man pages and completion
   walls       module walls, purity of the core, clang-tidy
   sim         100 drawn worlds of a minute each (SIM_SEEDS=N for more), and the large ones
   fuzz        each fuzz target: its corpus, then 3 seconds from a fixed seed
   nodes       a Debian machine with systemd and a guest is restarted and shut down; needs root
+deep, after a change of the deciding code and before a release:
+  long-labs   slow labs whose subject a shorter test covers too; needs root
+  browser     each scene of the status page, on a phone and a desk
   rack        three tests on whole machines with real bonds, watchdogs and BMCs
-deep, after a change of the deciding code:
   worlds      200 more drawn worlds, and the table of redundancy for four nodes
   sanitizers  unit tests and simulator under the address and undefined behaviour sanitizers
   mutants     seeded bugs in a copy of core and ledger: the tests must find every one
   model       the small models of leases and fencing; each rule dropped must give a counterexample
   alone       each C++ file compiles without its neighbours
 Only when named:
-  netns       smoke and labs, on the release build
+  netns       smoke, labs and long-labs, on the release build
   tidy        lint, walls and alone
   arm64       a witness from the arm64 package joins a lab, under emulation; needs root
   threads     labs of both back ends, with the daemons under the thread sanitizer; needs root
 
   -k WORDS      the tests with these words in their name
   --lf          those that failed last time
-                Without a size or tier, these two and a FILE choose from quick and labs.
+                Without a size or tier, these two and a FILE choose from quick and all labs.
   --junitxml F  write a JUnit report
   -n N          so many tests at once; -n 0 -s shows what they print
   --bin DIR     test these programs
@@ -52,12 +54,14 @@ END
 # Each tier is a marker of pytest (tests/plugins/tiers.py).
 declare -A tiers_of=(
     [quick]="lint unit scenarios smoke"
-    [full]="labs compat dashboards package walls sim fuzz nodes rack"
-    [deep]="worlds sanitizers mutants model alone"
-    [netns]="smoke labs"
+    [full]="labs compat dashboards package walls sim fuzz nodes"
+    [deep]="long-labs browser rack worlds sanitizers mutants model alone"
+    [netns]="smoke labs long-labs"
     [tidy]="lint walls alone"
 )
 read -ra all_tiers <<<"${tiers_of[quick]} ${tiers_of[full]} ${tiers_of[deep]}"
+# These tiers run the programs of the release build.
+release_tiers=(labs long-labs compat dashboards browser sim worlds rack sanitizers mutants arm64)
 # A lab mostly waits, so that six leave each other enough of two cores.
 labs_at_once=6
 
@@ -69,9 +73,10 @@ sections_of() {
         lint) echo format lint javascript ;;
         unit | scenarios | alone) echo quick ;;
         smoke) echo quick lab guests bmc ;;
-        labs | threads) echo lab guests bmc ceph netns ;;
+        labs | long-labs | threads) echo lab guests bmc ceph netns ;;
         compat) echo lab guests ;;
         dashboards) echo lab guests prometheus browser javascript cockpit ;;
+        browser) echo browser javascript ;;
         package) echo package package-checks ;;
         walls) echo tidy ;;
         rack) echo lab guests bmc rack ;;
@@ -123,12 +128,12 @@ read_test_arguments() {
     done
     [[ $previous != --bin ]] || die_usage "test: --bin needs a folder"
     programs=quick
-    if has_tier labs compat dashboards sim worlds rack nodes sanitizers mutants arm64; then
+    if has_tier "${release_tiers[@]}" nodes; then
         programs=programs
     fi
     [[ -z $binaries ]] || programs=
     [[ ${#tiers[@]} -gt 0 || -z $selects ]] || options+=(--name-other-tiers)
-    [[ ${#tiers[@]} -gt 0 ]] || read -ra tiers <<<"${tiers_of[quick]} ${selects:+labs}"
+    [[ ${#tiers[@]} -gt 0 ]] || read -ra tiers <<<"${tiers_of[quick]} ${selects:+labs long-labs}"
 }
 
 # Without root nothing can be installed, so a tier that lacks a package is skipped.
@@ -149,7 +154,7 @@ skip_tiers_without_packages() {
 # All that mostly waits for the network. What fails here is reported by the tests that need it.
 fetch_for_tiers() {
     ensure_tiers "${tiers[@]}"
-    if has_tier lint dashboards; then tests/web/fetch || true; fi
+    if has_tier lint dashboards browser; then tests/web/fetch || true; fi
     if has_tier nodes && [[ $EUID -eq 0 ]]; then
         PYTHONPATH=tests/netns:tests/rack /usr/bin/python3 tests/nodes/system_image.py || true
     fi
@@ -157,10 +162,7 @@ fetch_for_tiers() {
 
 presets_for_tiers() {
     if has_tier unit; then echo quick; fi
-    if has_tier scenarios smoke labs compat dashboards sim worlds rack sanitizers mutants arm64
-    then
-        echo "$programs"
-    fi
+    if has_tier scenarios smoke "${release_tiers[@]}"; then echo "$programs"; fi
     if has_tier walls threads; then echo programs; fi
     if has_tier sanitizers; then echo asan; fi
     if has_tier threads; then echo threads; fi
@@ -198,6 +200,8 @@ verb_test() {
     [[ $programs != quick ]] || binaries=$build/quick/bin
     workers=$(jobs)
     if has_tier smoke labs compat dashboards; then workers=$labs_at_once; fi
+    # Mutants and sanitizers need a processor and much memory for each worker.
+    if has_tier long-labs && ! has_tier mutants sanitizers; then workers=$labs_at_once; fi
     local pytest=(-q -n "$workers" --rerun-labs ${binaries:+"--bin=$binaries"}
         "--tiers=$marks" "${files[@]:-$root/tests}" "${options[@]}")
     has_tier threads || exec_pytest "${pytest[@]}"

@@ -5,17 +5,18 @@ import pytest
 from labs import claimed_lab
 from tools import script_succeeds, succeeds
 
-pytestmark = pytest.mark.dashboards
 
-
+@pytest.mark.dashboards
 def test_alerts_rules_and_dashboards():
     succeeds("tests/dashboards/run")
 
 
+@pytest.mark.browser
 def test_the_status_page(binaries):
     print(succeeds("tests/web/run", "--quick", "--bin", binaries))
 
 
+@pytest.mark.dashboards
 @pytest.mark.in_lab
 @pytest.mark.timeout(900)
 def test_cockpit(binaries):

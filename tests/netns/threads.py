@@ -56,7 +56,8 @@ def main() -> int:
         os.chmod(folder, 0o1777)
         options = f"log_path={folder}/report log_exe_name=1 exitcode=0 atexit_sleep_ms=0"
         options += f" suppressions={shutil.copy(HERE / 'threads.suppressions', folder)}"
-        pytest = [sys.executable, "-m", "pytest", "-q", "-n3", "--rerun-labs", "--tiers=smoke labs"]
+        pytest = [sys.executable, "-m", "pytest", "-q", "-n3", "--rerun-labs"]
+        pytest.append("--tiers=smoke labs long-labs")
         labs = subprocess.run(
             [*pytest, HERE, f"--bin={mixed_programs()}", "-k", " or ".join(patterns)],
             env={**os.environ, "TSAN_OPTIONS": options},

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import hashlib
+import os
 import shutil
 from pathlib import Path
 
@@ -13,6 +14,8 @@ from shell import need, run
 
 ROOT = Path(__file__).resolve().parents[2]
 STORE = ROOT / "build" / "nodes"
+#: A system disk holds nothing of Inquest, so the clones of a machine share it.
+CACHE = Path(os.environ.get("XDG_CACHE_HOME") or Path.home() / ".cache") / "inquest-nodes"
 PACKAGES = """
     systemd-sysv udev dbus polkitd kmod iproute2 ifupdown nftables procps apparmor needrestart
     libvirt-daemon-system libvirt-clients qemu-system-x86 qemu-utils
@@ -52,16 +55,17 @@ exec /busybox switch_root /root /sbin/init
 
 def image(debian: str, with_ceph: bool = False) -> Path:
     """A folder with `system.img`, `vmlinux` and `first.cpio`. A changed recipe builds a new one."""
+    STORE.mkdir(parents=True, exist_ok=True)
     linux = kernel(debian)
     packages = PACKAGES + RELEASE_PACKAGES[debian] + (CEPH_PACKAGES if with_ceph else [])
     recipe = repr((packages, BOOT_MODULES, NETWORK_MODULES, MASKED, FILES, INIT, linux.name))
     kind = f"image-{debian}-{'ceph' if with_ceph else 'plain'}"
-    folder = STORE / f"{kind}-{hashlib.sha256(recipe.encode()).hexdigest()[:12]}"
+    folder = CACHE / f"{kind}-{hashlib.sha256(recipe.encode()).hexdigest()[:12]}"
     if folder.exists():
         return folder
     need("mmdebstrap", "mkfs.ext4", "busybox", "unshare")
     print("nodes: building the system disk, which takes a few minutes", flush=True)
-    for outdated in STORE.glob(f"{kind}-*"):
+    for outdated in CACHE.glob(f"{kind}-*"):
         shutil.rmtree(outdated)
     draft = folder.with_suffix(".new")
     draft.mkdir(parents=True)

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import os
+import re
 import subprocess
 import sys
 from pathlib import Path
@@ -11,6 +12,7 @@ import pytest
 
 from laboratory import leftovers
 from record import folder
+from tiers import LONG_LABS, LONG_LABS_LINES
 from tools import ROOT
 
 HEAD = """
@@ -135,6 +137,17 @@ def test_a_selection_names_its_matches_in_other_tiers(tmp_path):
         "SKIPPED, in another tier: add `sim`", "    test_a.py::test_disk_in_worlds",
         "1 passed, 0 failed, 1 skipped",
     ]
+
+
+def test_the_long_labs_exist_and_so_do_the_tests_that_cover_their_subjects():
+    known = {folder.name for folder in ROOT.glob("tests/scenarios/*")} | {
+        f"{file.stem.removeprefix('test_')}.{name}"
+        for file in ROOT.glob("tests/**/test_*.py")
+        for name in re.findall(r"^def test_(\w+)", file.read_text(), re.MULTILINE)
+    }
+    covering = {line for line in LONG_LABS_LINES if line[:1].isalnum()}
+    assert not (LONG_LABS | covering) - known
+    assert not LONG_LABS & covering
 
 
 def test_nothing_runs_beside_the_rack(tmp_path):

@@ -11,9 +11,11 @@ from check import Needs
 from tools import BUILD
 
 TIERS = (
-    "lint unit scenarios smoke labs compat dashboards package walls sim fuzz nodes rack "
-    "worlds sanitizers mutants model alone arm64"
+    "lint unit scenarios smoke labs compat dashboards package walls sim fuzz nodes "
+    "long-labs browser rack worlds sanitizers mutants model alone arm64"
 ).split()
+LONG_LABS_LINES = Path(__file__).with_name("long_labs.txt").read_text().splitlines()
+LONG_LABS = frozenset(line.strip() for line in LONG_LABS_LINES if line.startswith(" "))
 
 
 def pytest_addoption(parser: pytest.Parser) -> None:
@@ -69,6 +71,8 @@ def pytest_itemcollected(item: pytest.Item) -> None:
         item.add_marker(pytest.mark.timeout(needs.bound))
         if needs.slow:
             item.add_marker("slow")
+    if short_name(item) in LONG_LABS:
+        item.add_marker("long-labs")
     # `./dev rack test` and `./dev nodes test` run the long tests of those folders. Any other test
     # gets a tier, so that none is forgotten.
     if not tier_of(item) and item.path.parent.name not in ("rack", "nodes"):

@@ -1,4 +1,4 @@
-"""What a test finds when it begins, and whether it is one of the few that `./dev test full` runs.
+"""What a test finds when it begins, and whether it is one of the few that `./dev test deep` runs.
 
     @on(founding.begin, smoke=True)
     def test_...(rack: Rack) -> None:
