@@ -156,20 +156,29 @@ VmSummary standing_by_ledger(const VmOverview& overview, const GuardedVm& vm) {
     return waiting_standing(overview, vm);
 }
 
-/// Does a member report the VM under an epoch that this state has not reached?
-bool has_later_owner(const VmOverview& overview, const GuardedVm& vm) {
-    return std::ranges::any_of(overview.state.members, [&](const AgreedMember& member) {
+/// The report with the newest epoch, if this state has not reached that epoch.
+std::optional<VmSummary> later_standing(const VmOverview& overview, const GuardedVm& vm) {
+    std::optional<VmSummary> later;
+    for (const AgreedMember& member : overview.state.members) {
         const wire::VmStatus* seen = overview.view.vm(member.id, vm.uuid, overview.now);
-        return seen != nullptr && seen->epoch > vm.epoch;
-    });
+        if (seen == nullptr || seen->epoch <= (later ? later->later_epoch : vm.epoch)) continue;
+        later = as_reported(*seen);
+        later->later_owner = member.id;
+        later->later_epoch = seen->epoch;
+    }
+    return later;
 }
 
-/// The other members may have started the VM since this node last heard a coordinator.
+/// The other members may have started the VM since this node last heard a coordinator. A later
+/// owner vouches only for a guest that it has, since its ownership may have ended too.
 VmSummary checked_standing(const VmOverview& overview, const GuardedVm& vm) {
     VmSummary summary = standing_by_ledger(overview, vm);
-    constexpr std::string_view holds_anyway[] = {"running", "paused", "stopping", "unknown"};
+    constexpr std::string_view holds_anyway[] = {"running", "paused", "stopping"};
     if (std::ranges::count(holds_anyway, summary.state) > 0) return summary;
-    const bool lags = overview.is_behind || has_later_owner(overview, vm);
+    const std::optional<VmSummary> later = later_standing(overview, vm);
+    if (later && (later->state == "running" || later->state == "paused")) return *later;
+    if (summary.state == "unknown") return summary;
+    const bool lags = overview.is_behind || later.has_value();
     if (overview.is_in_quorum && !lags) return summary;
     summary.why = fmt::format("{}; its last known state is {}{}",
                               overview.is_in_quorum ? "this node's ledger lags"
@@ -206,6 +215,15 @@ std::string ownership(const ClusterState& state, const GuardedVm& vm) {
                        vm.co_owner ? ", with " + name_of(state, vm.co_owner->boot.member) +
                                          " until its migration is settled"
                                    : "");
+}
+
+std::string headline(const ClusterState& state, const GuardedVm& vm, const VmSummary& summary) {
+    if (summary.later_owner != no_member_id)
+        return fmt::format("{} is {} on {}; this node's ledger lags", vm.name, summary.state,
+                           name_of(state, summary.later_owner));
+    if (!is_owned(state, vm))
+        return fmt::format("{} is {}: no node owns it", vm.name, summary.state);
+    return fmt::format("{} is {} on {}", vm.name, summary.state, name_of(state, vm.owner->member));
 }
 
 Explanation claim(std::string text) {
@@ -290,10 +308,7 @@ Explanation explain_vm(const VmOverview& overview, const GuardedVm& vm) {
     const ClusterState& state = overview.state;
     const VmSummary summary = summary_of(overview, vm);
     const bool owned = is_owned(state, vm);
-    Explanation explanation =
-        claim(owned ? fmt::format("{} is {} on {}", vm.name, summary.state,
-                                  name_of(state, vm.owner->member))
-                    : fmt::format("{} is {}: no node owns it", vm.name, summary.state));
+    Explanation explanation = claim(headline(state, vm, summary));
     if (!summary.why.empty()) explanation.because.push_back(claim(summary.why));
     if (summary.since_seen)
         explanation.because.push_back(claim(

@@ -44,6 +44,9 @@ struct VmSummary {
     std::optional<Duration> since_seen{};
     wire::VmReason reason = wire::VmReason::other;
     bool is_storage_full = false;
+    /// The member that has the guest under `later_epoch`, which this node's ledger has not reached.
+    MemberId later_owner = no_member_id;
+    std::uint64_t later_epoch = 0;
 };
 
 VmSummary summary_of(const VmOverview& overview, const GuardedVm& vm);

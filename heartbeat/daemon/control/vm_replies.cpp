@@ -152,6 +152,10 @@ api::BriefVm brief_vm(const VmSnapshot& known, const GuardedVm& vm,
                        .why = standing.why,
                        .seen = standing.since_seen};
     if (is_owned(known.state, vm)) brief.owner = name_of(known.state, vm.owner->member);
+    if (standing.later_owner != no_member_id) {
+        brief.owner = name_of(known.state, standing.later_owner);
+        brief.epoch = standing.later_epoch;
+    }
     if (const auto since = known.outages.overdue_since(vm.uuid))
         brief.down = known.clocks.now - *since;
     return brief;

@@ -13,6 +13,8 @@ using namespace std::chrono_literals;
 constexpr Duration unnoticed_break = 4s;
 /// A migration that breaks off can cost the guest its life. The owner has reported that by then.
 constexpr Duration lost_migration_reported = 2min;
+/// A guest that still executes this long after a migration has survived it.
+constexpr Duration migration_settled = 10s;
 /// The owner has ended a failed guest, or given up a start, and has reported that by then.
 constexpr Duration failure_reported = 2min;
 /// The manual's 5 s, less the time between two heartbeats.
@@ -108,6 +110,9 @@ void GuestHistory::follow(const World& world, const VmUuid& vm, std::size_t host
             record.known.migrations.add(now);
         }
     }
+    if (domain != nullptr && hypervisor.executes(vm) &&
+        domain->guest.booted < record.known.migration_began)
+        record.migrant_executed = now;
     here.disks = disks_at(world, host, domain != nullptr ? domain->images : record.images);
     if (here.disks != Disks::answer) extend(here.outage, now, unnoticed_break);
     if (here.disks >= Disks::fail) extend(here.unreadable, now, Duration::zero());
@@ -165,8 +170,9 @@ void GuestHistory::take_report(const World& world, const VmFailed& failed) {
     using What = VmFailure::What;
     Record& record = vms_.at(failed.uuid);
     OfVm& known = record.known;
-    const bool has_migrated =
-        known.migrated != Moment{} && world.now() - known.migrated < lost_migration_reported;
+    const bool has_migrated = known.migrated != Moment{} &&
+                              world.now() - known.migrated < lost_migration_reported &&
+                              record.migrant_executed < known.migrated + migration_settled;
     const bool is_crash =
         failed.what == What::crashed && (record.unreported_panics > 0 || has_migrated);
     const Moment fault = std::exchange(record.met_fault, {});

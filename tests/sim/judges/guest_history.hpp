@@ -73,7 +73,8 @@ class GuestHistory : public Watcher {
         std::uint64_t epoch = 0;
         std::size_t unreported_panics = 0;
         std::vector<Moment> crashes;
-        Moment met_fault{};  ///< one that no report of a failure has used yet
+        Moment met_fault{};         ///< one that no report of a failure has used yet
+        Moment migrant_executed{};  ///< the guest of its last migration
         std::optional<AutomaticMove> open_move;
         Moment move_ordered{};
     };

@@ -25,6 +25,12 @@ bool is_paused(const Host& host, const VmUuid& vm) {
            found->second.seen.run_state != vmguard::ListedVm::RunState::running;
 }
 
+std::optional<std::size_t> shown_owner(const World& world, const ClusterState& state,
+                                       const GuardedVm& vm, const guests::VmSummary& shown) {
+    return shown.later_owner == no_member_id ? owner_of(world, state, vm)
+                                             : world.place(shown.later_owner);
+}
+
 /// The slowest failover: the longest detection, every level until its timeout, and a minute for the
 /// start. Then the time in which the node learns of the outage, and a little for its clock.
 Duration alert_bound(const ClusterState& state) {
@@ -103,7 +109,7 @@ void TruthJudge::judge_list(const World& world, std::size_t host) {
         ++findings_.availability.claims;
         History& history = vms_[vm.uuid];
         Moment was_so = history.was_down;
-        const auto owner = owner_of(world, picture.state, vm);
+        const auto owner = shown_owner(world, picture.state, vm, shown);
         // The true owner may be starting it while a fenced host still executes an old copy.
         if (owner && owner == owner_of(world, truth_.state(), *truth_.state().vms.vm(vm.uuid)))
             was_so = history.absent[*owner];
@@ -141,10 +147,11 @@ void TruthJudge::judge_vagueness(const World& world, std::size_t host, const Gua
     if (!is_in_sight(host) || !is_in_sight(owner.value_or(host)) ||
         (vm.co_owner && !is_in_sight(world.place(vm.co_owner->boot.member).value())))
         return;
-    // A node that cannot ask the coordinator for the entries that it lacks learns of no new owner.
+    // Only the ledger tells why a VM has no guest, and this node cannot ask for what it lacks.
     const auto coordinator = world.coordinator();
     if (shown == "unknown" && vm.epoch < truth_.state().vms.vm(vm.uuid)->epoch && coordinator &&
-        coordinator != host && !truth_.reports_to(world, host, *coordinator))
+        coordinator != host && !truth_.reports_to(world, host, *coordinator) &&
+        world.executing(vm.uuid).empty())
         return;
     Period& vague = vms_[vm.uuid].vague[host];
     vague = {now - vague.end > asked_every ? now : vague.begin, now};

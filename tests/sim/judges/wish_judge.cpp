@@ -8,6 +8,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <set>
 
 namespace inquest::sim {
 namespace {
@@ -42,6 +43,20 @@ std::ptrdiff_t count_on(const ClusterState& state, const std::vector<const Guard
     return std::ranges::count_if(vms, [&](const GuardedVm* vm) {
         return is_owned(state, *vm) && vm->owner->member == member;
     });
+}
+
+/// Do the kinds and the hard rules of these owned VMs let them all migrate to that member?
+bool may_all_come_to(const World& world, const ClusterState& state,
+                     const std::vector<const GuardedVm*>& vms, MemberId member) {
+    std::set<std::string> apart;
+    for (const GuardedVm* vm : vms) {
+        if (!vm->settings.group.empty() && !apart.insert(vm->settings.group).second) return false;
+        if (vm->owner->member == member) continue;
+        if (!is_wanted_on(state, *vm, member) ||
+            hypervisor_at(world, world.place(vm->owner->member).value()).is_container(vm->uuid))
+            return false;
+    }
+    return true;
 }
 
 }  // namespace
@@ -226,13 +241,11 @@ std::optional<Duration> WishJudge::wait_for_move(const World& world, const Guard
     const auto group = group_of(state, vm, &ServiceOptions::together);
     if (!group.empty()) {
         const auto can_gather = [&](const GuardedVm* one) {
-            if (!is_free_to_move(world, *one) || !moves_.moves_of(one->uuid).empty()) return false;
-            return one->settings.allowed.empty() && one->settings.group.empty() &&
-                   !hypervisor_at(world, world.place(one->owner->member).value())
-                        .is_container(one->uuid);
+            return is_free_to_move(world, *one) && moves_.moves_of(one->uuid).empty();
         };
         const bool is_due = count_on(state, group, vm.owner->member) < std::ssize(group) &&
-                            can_gather(&vm) && std::ranges::all_of(group, can_gather);
+                            can_gather(&vm) && std::ranges::all_of(group, can_gather) &&
+                            may_all_come_to(world, state, group, vm.owner->member);
         return is_due ? std::optional(Duration::zero()) : std::nullopt;
     }
     if (!wishes.failback || !wishes.spread.empty() || wishes.prefer.front() == vm.owner->member)

@@ -40,7 +40,11 @@ void World::boot_clone(std::size_t place, Verb verb) {
         formers_.push_back(std::move(former));
     }
     befall(place, Verb::power_off);
-    host.scribe().disk().restore_copy();
+    Disk& disk = host.scribe().disk();
+    const bool had_entries = disk.content().last() != ledger::Index{};
+    disk.restore_copy();
+    // A copy from before the first entry is a blank ledger, like that on a new disk.
+    if (had_entries && disk.content().last() == ledger::Index{}) disk.lose();
     if (verb == Verb::replace) befall(place, Verb::reset);
     befall(place, Verb::start);
 }

@@ -55,6 +55,22 @@ wire::VmStatus seen(wire::VmState state, const char* why = "", std::uint64_t epo
 
 }  // namespace
 
+TEST_CASE("guest story: a node whose ledger lags believes the newest owner that has the guest") {
+    Scene scene;
+    scene.told.accept(given(1, 1));
+    const GuardedVm& vm = *scene.told.told.state.vms.vm(uuid(1));
+    scene.tell(3, {seen(wire::VmState::running, "", 2)});
+    const VmSummary shown = summary_of(scene.picture(0s), vm);
+    CHECK(shown.state == "running");
+    CHECK(shown.later_owner == id(3));
+    CHECK(shown.later_epoch == 2);
+    CHECK(explain_vm(scene.picture(0s), vm).claim.starts_with("vm1 is running on n3"));
+    CHECK(summary_of(scene.picture(6s), vm).state == "unknown");
+
+    scene.tell(2, {seen(wire::VmState::starting, "", 3)});
+    CHECK(summary_of(scene.picture(0s), vm).state == "unknown");
+}
+
 TEST_CASE("guest story: one word and one reason") {
     using State = wire::VmState;
     struct Row {
@@ -95,10 +111,10 @@ TEST_CASE("guest story: one word and one reason") {
              scene.tell(1, {seen(State::running, "", 1)});
          },
          "starting", ""},
-        {"another node has it under a later epoch",
+        {"another node starts it under a later epoch",
          [](Scene& scene) {
              scene.told.accept(given(1, 1));
-             scene.tell(2, {seen(State::running, "", 2)});
+             scene.tell(2, {seen(State::starting, "", 2)});
          },
          "unknown", "this node's ledger lags"},
         {"its address answers",
