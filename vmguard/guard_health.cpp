@@ -9,6 +9,22 @@
 #include <fmt/format.h>
 
 namespace inquest::vmguard {
+namespace {
+
+void inspect_failing_guest(Hypervisor& hypervisor, const Tasks::HealthProbe& probe,
+                           const HealthResult& probed,
+                           const std::function<void(HealthResult)>& done) {
+    hypervisor.inspect_guest(probe.uuid, [&hypervisor, probe, probed,
+                                          done](const GuestState& guest) {
+        const HealthResult result = with_guest_state(probed, probe.check.kind, guest);
+        if (!probe.may_drain || !result.hides_requests || guest.awaits_disk) return done(result);
+        hypervisor.drain_disks(probe.uuid, [result, done, began = boot_now()](bool has_ended) {
+            done(with_drain(result, has_ended ? std::optional(boot_now() - began) : std::nullopt));
+        });
+    });
+}
+
+}  // namespace
 
 /// Only a check that has not passed costs a question to the hypervisor.
 void Guard::check_health(const Tasks::HealthProbe& probe) {
@@ -23,10 +39,7 @@ void Guard::check_health(const Tasks::HealthProbe& probe) {
             using Outcome = HealthResult::Outcome;
             if (result.outcome == Outcome::passed || result.outcome == Outcome::unusable)
                 return conclude(result);
-            hypervisor_->inspect_guest(
-                probe.uuid, [conclude, result, kind = probe.check.kind](const GuestState& guest) {
-                    conclude(with_guest_state(result, kind, guest));
-                });
+            inspect_failing_guest(*hypervisor_, probe, result, conclude);
         };
     });
 }

@@ -213,6 +213,8 @@ LibvirtHypervisor::LibvirtHypervisor(boost::asio::io_context& io, const Settings
       aborting_(settings.uri, 2 * migrations_max),
       examining_(settings.uri, examinations_max),
       inspecting_(settings.uri, inspected_at_once),
+      draining_(settings.uri, 2),
+      sampling_(settings.uri, 1),
       screenshots_(settings.uri, 1) {
     dispatcher_->look = [this] { look(); };
 }
@@ -384,6 +386,26 @@ void LibvirtHypervisor::inspect_guest(const VmUuid& uuid,
         const GuestState state =
             connection ? libvirt_guest_state(connection, uuid) : GuestState{Error{error}};
         dispatcher->post([done, state] { done(state); });
+    });
+}
+
+void LibvirtHypervisor::drain_disks(const VmUuid& uuid, std::function<void(bool)> done) {
+    draining_.take([dispatcher = dispatcher_, uuid, done, asked = boot_now()](
+                       const Connection& connection, const std::string&) {
+        // A guest may have recovered while its drain waited behind others.
+        const bool has_ended = connection && boot_now() - asked < disk_wait_min &&
+                               libvirt_drain_disks(connection, uuid);
+        dispatcher->post([done, has_ended] { done(has_ended); });
+    });
+}
+
+void LibvirtHypervisor::sample_disks(const VmUuid& uuid, std::uint64_t last_requests,
+                                     std::function<void(const DiskSample&)> done) {
+    sampling_.take([dispatcher = dispatcher_, uuid, last_requests, done](
+                       const Connection& connection, const std::string&) {
+        const DiskSample sample =
+            connection ? libvirt_disk_sample(connection, uuid, last_requests) : DiskSample();
+        dispatcher->post([done, sample] { done(sample); });
     });
 }
 

@@ -207,6 +207,8 @@ bool awaits_disk(const std::string& id) {
 
 bool hides_requests(const std::string& id) { return qemu::hides_requests(monitor_of(id)); }
 
+bool drain_qemu(const std::string& id) { return qemu::drain_disks(monitor_of(id)); }
+
 vmguard::Screenshot screendump(const std::string& id, const std::string& stem) {
     const std::string path = stem + ".ppm";
     const auto done = execute(id, "screendump", std::chrono::seconds(3), {{"filename", path}});

@@ -63,6 +63,8 @@ domain::WriteCounts write_counts(const std::string& id);
 bool awaits_disk(const std::string& id);
 /// As GuestState::hides_requests.
 bool hides_requests(const std::string& id);
+/// True if the open requests of all disks have ended within 3 s.
+bool drain_qemu(const std::string& id);
 /// QEMU writes the file `stem`.ppm.
 vmguard::Screenshot screendump(const std::string& id, const std::string& stem);
 

@@ -81,4 +81,11 @@ bool hides_requests(const Monitor& monitor) try {
     return true;
 }
 
+/// QEMU drains all disks before a transaction, even an empty one (blockdev.c, qmp_transaction).
+bool drain_disks(const Monitor& monitor) try {
+    return ask(monitor, "transaction", {{"actions", json::array()}}).is_object();
+} catch (const json::exception&) {
+    return false;
+}
+
 }  // namespace inquest::qemu

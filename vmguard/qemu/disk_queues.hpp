@@ -18,4 +18,7 @@ bool awaits_disk(const Monitor& monitor, const std::function<void()>& pause);
 /// True if the guest has a disk whose requests awaits_disk() cannot see, or if QEMU does not say.
 bool hides_requests(const Monitor& monitor);
 
+/// Waits until no disk holds a request, and halts the guest meanwhile. False: QEMU has not said so.
+bool drain_disks(const Monitor& monitor);
+
 }  // namespace inquest::qemu

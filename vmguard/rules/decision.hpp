@@ -24,6 +24,8 @@ inline constexpr Duration shutdown_grace_default = std::chrono::seconds(60);
 inline constexpr Duration evacuation_timeout = std::chrono::seconds(8);
 /// It waits this long instead while such a node is ready: a busy cluster may be slow to commit.
 inline constexpr Duration evacuation_timeout_max = std::chrono::seconds(30);
+/// systemd forces a shutdown after 30 minutes, and the guest needs its share of them.
+inline constexpr Duration evacuation_tries_max = std::chrono::minutes(10);
 /// A move waits this long for a report of its destination, before and after a try.
 inline constexpr Duration destination_report_timeout = std::chrono::seconds(15);
 inline constexpr Duration storage_retry_interval = std::chrono::seconds(10);

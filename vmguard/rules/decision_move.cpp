@@ -30,8 +30,6 @@ constexpr Duration destination_lost_after = std::chrono::seconds(8);
 constexpr Duration switchover_time_max = std::chrono::seconds(3);
 /// A guest with nothing to flush can migrate from a lost storage. It gets this long for that.
 constexpr Duration diskless_migration_max = std::chrono::seconds(10);
-/// systemd forces a shutdown after 30 minutes, and the guest needs its share of them.
-constexpr Duration evacuation_tries_max = std::chrono::minutes(10);
 /// Below cluster level 3 the ledger cannot record a failed move, so the guard retries it.
 constexpr Duration move_retry_interval = std::chrono::seconds(30);
 

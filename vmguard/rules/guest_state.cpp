@@ -21,4 +21,10 @@ HealthResult with_guest_state(HealthResult result, HealthCheck::Kind kind,
     return result;
 }
 
+HealthResult with_drain(HealthResult result, std::optional<Duration> drain) {
+    result.hides_requests = false;
+    if (!drain || *drain >= disk_wait_min) result.outcome = HealthResult::Outcome::awaits_disk;
+    return result;
+}
+
 }  // namespace inquest::vmguard

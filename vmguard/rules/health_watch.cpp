@@ -10,9 +10,9 @@ using Outcome = HealthResult::Outcome;
 
 /// Each check has a shorter limit, so a later result shows a stall of this host.
 constexpr Duration check_overdue_after = std::chrono::seconds(30);
-/// Linux and Windows abort a disk request within about 60 s. If the storage still holds it, QEMU
-/// stops answering, which excuses the check (vmguard/qemu/README.md).
-constexpr Duration hidden_wait_shows_after = std::chrono::seconds(90);
+/// A drain halts a guest that waits. By this time most guests have aborted their request, which
+/// halts them too (vmguard/qemu/README.md).
+constexpr Duration first_drain_after = std::chrono::seconds(90);
 
 }  // namespace
 
@@ -24,6 +24,7 @@ void HealthWatch::reset() {
 
 void HealthWatch::excuse() {
     is_pending_void_ = true;
+    needs_drain_ = false;
     is_healthy_ = false;
     last_ = {};
     not_passed_since_.reset();
@@ -60,6 +61,9 @@ void HealthWatch::take(HealthResult result, Instant now) {
              result.source != last_pass_->source)
         result = {Outcome::unusable, "this host's route to the guest has changed"};
     if (!not_passed_since_) not_passed_since_ = now;
+    // The guest may have waited for its disk until just before the first drain.
+    if (last_.hides_requests != result.hides_requests) failure_.reset();
+    if (!counts(result)) needs_drain_ = false;
     if (!counts(result))
         failure_.reset();
     else if (failure_)
@@ -97,7 +101,10 @@ std::string HealthWatch::remark(Duration timeout, Instant now) const {
 
 bool HealthWatch::begin_screenshot(Instant now) {
     if (!failure_ || failure_->screenshot_asked) return false;
-    if (last_.hides_requests && !has_failed(hidden_wait_shows_after)) return false;
+    if (last_.hides_requests) {
+        needs_drain_ = has_failed(first_drain_after);
+        return false;
+    }
     failure_->screenshot_asked = now;
     return true;
 }

@@ -54,6 +54,8 @@ class HealthWatch {
     void take(HealthResult result, Instant now);
 
     bool is_healthy() const { return is_healthy_; }
+    /// True if only a request that QEMU hides could still excuse the guest.
+    bool needs_drain() const { return needs_drain_; }
     /// True if the guest has failed for `timeout`, and a restart may help.
     bool has_failed(Duration timeout) const;
     /// For a person, once the check has not passed for `timeout`; else empty.
@@ -85,6 +87,7 @@ class HealthWatch {
     bool is_pending_void_ = false;
     Instant next_check_;
     bool is_healthy_ = false;
+    bool needs_drain_ = false;
     std::optional<HealthResult> last_pass_;  ///< in this boot
     HealthResult last_;
     std::optional<Instant> not_passed_since_;

@@ -88,7 +88,7 @@ struct LocalVm {
     Instant destination_was_ready;
     /// The destinations that it has failed to reach since the machine began to shut down.
     std::vector<std::string> tried_nodes;
-    Instant last_try_ended;
+    Instant last_try_ended;  ///< or its wait for its disks
     /// When the hook last let a migration in, until a listing has shown its copy.
     std::optional<Instant> copy_permitted_at;
     StartDefinition text;

@@ -56,6 +56,16 @@ void end_goal(LocalVm& vm, const wire::DesiredVm& next,
     vm.last_try_ended = now;
 }
 
+/// A guest without its disks can neither migrate nor shut down. So a machine that shuts down waits
+/// for them while the VM has no destination.
+void await_disks(LocalVm& vm, const HostContext& host) {
+    if (!host.shutdown_began || !vm.disk_fault || host.ready_peers.empty()) return;
+    const bool awaits_move = vm.desired->goal == wire::VmGoal::run && vm.is_active() &&
+                             !vm.in<phase::ShuttingDown>() && !vm.in<phase::PoweringOff>();
+    if (awaits_move && host.now < after(*host.shutdown_began, evacuation_tries_max))
+        vm.last_try_ended = host.now;
+}
+
 std::string in_quotes(const std::string& why) {
     return why.empty() ? "" : fmt::format(" why=\"{}\"", why);
 }
@@ -275,6 +285,8 @@ Tasks Reconciler::step(const Clocks& now) {
     for (auto& [uuid, entry] : entries_) {
         check_writes(entry, now.now, tasks);
         watch_health(entry, host, tasks);
+        watch_disk_wait(entry, host, tasks);
+        await_disks(entry.vm, host);
         const bool was_migrating = entry.vm.pending.has(VmAction::move);
         const Decision decision = decide_on(entry, host);
         carry_out(entry, decision, now, tasks);

@@ -9,6 +9,10 @@ constexpr Duration unhealthy_report_delay = std::chrono::minutes(1);
 
 bool is_restart_allowed(const LocalVm& vm) { return vm.desired->health_timeout > Duration::zero(); }
 
+bool may_drain(const LocalVm& vm, const HealthWatch& health, const wire::DesiredState& desired) {
+    return health.needs_drain() && desired.is_armed && is_restart_allowed(vm);
+}
+
 /// Why a guest that fails its check runs on, for the end of a remark.
 std::string why_not_restarted(const LocalVm& vm, const wire::DesiredState& desired) {
     if (!vm.desired->health_excuse.empty()) return "; " + vm.desired->health_excuse;
@@ -44,6 +48,18 @@ bool can_answer_checks(const LocalVm& vm, const HostContext& host) {
 void Reconciler::checked_health(const VmUuid& uuid, const HealthResult& result, const Clocks& now) {
     entry(uuid).health.take(result, now.now);
     next_ = now.now;
+}
+
+void Reconciler::sampled_disks(const VmUuid& uuid, const DiskSample& sample, const Clocks& now) {
+    entry(uuid).disk_wait.take(sample, now.now);
+}
+
+void Reconciler::watch_disk_wait(Entry& entry, const HostContext& host, Tasks& tasks) {
+    const LocalVm& vm = entry.vm;
+    if (!vm.desired || !vm.is_active() || !can_answer_checks(vm, host))
+        return entry.disk_wait.reset(host.now);
+    if (entry.disk_wait.begin_sample(host.now))
+        tasks.disk_samples[vm.uuid] = entry.disk_wait.requests();
 }
 
 void Reconciler::took_screenshot(const VmUuid& uuid, const std::string& path, const Clocks& now) {
@@ -111,7 +127,8 @@ void Reconciler::watch_health(Entry& entry, const HostContext& host, Tasks& task
     // A guest that has panicked may be writing its crash dump.
     if (vm.actual->fault != ListedVm::Fault::none) return health.reset();
     if (lacks_network || !can_answer_checks(vm, host)) return health.excuse();
-    if (health.begin_check(host.now)) tasks.health_checks.push_back({vm.uuid, vm.name, *check});
+    if (health.begin_check(host.now))
+        tasks.health_checks.push_back({vm.uuid, vm.name, *check, may_drain(vm, health, *desired_)});
     if (may_restart_unhealthy(entry, host) && health.begin_screenshot(host.now))
         tasks.screenshots[vm.uuid] = vm.name;
 }

@@ -65,6 +65,13 @@ TEST_CASE("disk queues: only a disk on an emulated controller hides its requests
     CHECK(hides_requests([](const auto&, const auto&) { return ""; }));
 }
 
+TEST_CASE("disk queues: a drain is an empty transaction that QEMU has confirmed") {
+    CHECK(drain_disks([](const std::string& command, const std::string& arguments) {
+        return command + arguments == R"(transaction{"actions":[]})" ? R"({"return":{}})" : "";
+    }));
+    CHECK_FALSE(drain_disks([](const auto&, const auto&) { return ""; }));
+}
+
 TEST_CASE("disk queues: the late answer to another command does not confirm a pause") {
     using Kind = proxmox::QmpMessage::Kind;
     const char* late = R"({"return":{},"id":"inquest-screendump"})";

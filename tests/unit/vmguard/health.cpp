@@ -176,22 +176,56 @@ TEST_CASE("health: a screenshot that hangs does not hold the restart up") {
     CHECK(node.status().failures.at(0).why == "no answer");
 }
 
-TEST_CASE("health: a guest with a SATA disk is left alone until its own disk timeout has ended") {
+TEST_CASE("health: a guest with a SATA disk is restarted only after drains that end at once") {
     HealthyOwner node;
     const auto fails = [&](const GuestState& guest, Duration time) {
         node.health = with_guest_state({Outcome::failed, "refused"}, HealthCheck::Kind::tcp, guest);
         node.wait(time);
     };
     fails({.hides_requests = true}, 85s);
+    CHECK(node.drains == 0);
     CHECK(node.done.empty());
     SUBCASE("QEMU waits for the aborted request") {
         fails({.is_busy = true}, 200s);
         CHECK(node.done.empty());
     }
-    SUBCASE("no request was open") {
+    SUBCASE("the guest never aborts its request") {
+        for (const auto drain : {std::optional<Duration>(), std::optional(disk_wait_min)}) {
+            node.drain = drain;
+            fails({.hides_requests = true}, 200s);
+            CHECK(node.done.empty());
+        }
+    }
+    SUBCASE("a disarmed cluster halts no guest") {
+        node.duty.is_armed = false;
+        fails({.hides_requests = true}, 60s);
+        CHECK(node.drains == 0);
+    }
+    SUBCASE("no request is open, but one may just have ended") {
         fails({.hides_requests = true}, 20s);
+        CHECK(node.done.empty());
+        fails({.hides_requests = true}, 25s);
         CHECK(node.done == std::vector{VmAction::shut_down});
     }
+}
+
+TEST_CASE("health: a guest whose disk requests stand still is reported, and left alone") {
+    Owner node;
+    node.adjust = {};
+    node.duty.storage_timeout = 20s;
+    node.disk_state = {.requests = 7};
+    node.wait(90s);
+    CHECK_MESSAGE(node.seen().storage.empty(), "it is only idle");
+    node.disk_state.awaits_disk = true;
+    node.wait(15s);
+    CHECK(node.seen().storage.empty());
+    node.wait(50s);
+    CHECK_FALSE(node.seen().storage.empty());
+    CHECK(node.status().disk_faults.empty());
+    CHECK(node.done.empty());
+    ++node.disk_state.requests;
+    node.wait(8s);
+    CHECK(node.seen().storage.empty());
 }
 
 TEST_CASE("health: whatever excuses a failure starts the timeout again") {

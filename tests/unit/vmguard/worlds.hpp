@@ -4,6 +4,7 @@
 
 #include "heartbeat/base/error.hpp"
 #include "vmguard/libvirt/xml/format.hpp"
+#include "vmguard/rules/guest_state.hpp"
 #include "vmguard/rules/hook_question.hpp"
 #include "vmguard/rules/reconciler.hpp"
 
@@ -93,8 +94,11 @@ class GuardWorld {
         }
         for (const Tasks::HealthProbe& probe : tasks.health_checks) {
             checked = probe.check;
-            reconciler.checked_health(probe.uuid, health, now());
+            drains += static_cast<int>(probe.may_drain);
+            reconciler.checked_health(probe.uuid,
+                                      probe.may_drain ? with_drain(health, drain) : health, now());
         }
+        if (!tasks.disk_samples.empty()) reconciler.sampled_disks(web, disk_state, now());
         if (!tasks.screenshots.empty() && screenshot)
             reconciler.took_screenshot(web, *screenshot, now());
         if (tasks.examination && faults)
@@ -165,6 +169,9 @@ class GuardWorld {
     std::optional<ListedVm::RunState> run_state;
     bool marked = true;
     bool is_silent = false;
+    std::optional<Duration> drain = 10ms;
+    int drains = 0;
+    DiskSample disk_state;
     bool is_start_waiting = false;
     bool needs_co_owner = false;
     bool interrupted = false;
