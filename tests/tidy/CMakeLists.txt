@@ -37,4 +37,6 @@ endif()
 list(APPEND pure $<TARGET_FILE:inquest_wire_bus>:${codecs})
 if(pure)
     tidy_test(core_is_pure purity.py ${pure})
+    tidy_test(guard_rules_are_pure purity.py --guard ${pure} $<TARGET_FILE:inquest_vmguard_rules>
+              $<TARGET_FILE:inquest_proxmox_rules> $<TARGET_FILE:inquest_ceph_rules>)
 endif()

@@ -20,6 +20,7 @@ import re
 import subprocess
 import sys
 import tempfile
+from collections.abc import Sequence
 from dataclasses import dataclass, field
 from pathlib import Path
 
@@ -33,6 +34,7 @@ HARMLESS = [
     r"operator (new|delete)(\[\])?\(.*\)",
     r"__cxa_(begin_catch|end_catch|rethrow|throw|allocate_exception|free_exception|pure_virtual"
     r"|init_primary_exception|throw_bad_array_new_length)",
+    r"std::nothrow",
     r"__gxx_personality_v0|_Unwind_Resume|_GLOBAL_OFFSET_TABLE_|abort",
     # how std::shared_ptr counts: with an atomic instruction or without one
     r"__libc_single_threaded",
@@ -53,6 +55,15 @@ HARMLESS = [
     r"((vtable|typeinfo) for )?std::_V2::error_category(::.*)?",
 ]
 HARMLESS_PATTERN = re.compile("|".join(f"(?:{pattern})" for pattern in HARMLESS))
+
+# The guard's rules also edit XML in memory, and call modules that are pure only in part.
+GUARD_TAKES = [
+    r"pugi::xml_(?!.*_file)\w+::.*",
+    r"((vtable|VTT) for )?std::(__cxx11::)?basic_(ostringstream|stringbuf|streambuf|ios)<.*",
+    r"std::(ios_base::~?ios_base|locale::~?locale)\(\)",
+    r"inquest::domain::.*",
+    r"inquest::wire::(allowed_paths|definition_digest|read_hex|remaining|sanitize|uuid_text)\b.*",
+]
 
 # Saying which invariant was broken, on the way to abort(), is the one output of pure code. It is
 # allowed in an object that contains the function that does so, and nowhere else.
@@ -133,7 +144,7 @@ def may_say_last_words(one: Object) -> bool:
     return any(name.startswith(LAST_WORDS_FUNCTION) for name in one.defined)
 
 
-def complaints(archives: list[Path]) -> list[str]:
+def complaints(archives: list[Path], allowed: Sequence[str] = ()) -> list[str]:
     """One line for each thing that makes the archives impure."""
     found: list[str] = []
     objects = [(archive, one) for archive in archives for one in read(archive)]
@@ -143,7 +154,7 @@ def complaints(archives: list[Path]) -> list[str]:
     for archive, one in objects:
         where = f"{archive.name}({one.name})"
         for name in sorted(one.taken - defined):
-            if HARMLESS_PATTERN.fullmatch(name):
+            if HARMLESS_PATTERN.fullmatch(name) or any(re.fullmatch(p, name) for p in allowed):
                 continue
             if name in LAST_WORDS and may_say_last_words(one):
                 continue
@@ -258,13 +269,14 @@ def main() -> int:
     parser = argparse.ArgumentParser(description=__doc__.splitlines()[0])
     parser.add_argument("--self-test", action="store_true", help="check this checker")
     parser.add_argument("--compiler", default="g++")
+    parser.add_argument("--guard", action="store_true", help="allow what the guard's rules take")
     parser.add_argument("archives", nargs="*", type=Path)
     arguments = parser.parse_args()
     if not arguments.self_test and not arguments.archives:
         parser.error("name at least one archive, or --self-test")
     found = self_test(arguments.compiler) if arguments.self_test else []
     if arguments.archives:
-        found += complaints(arguments.archives)
+        found += complaints(arguments.archives, GUARD_TAKES if arguments.guard else ())
     for complaint in found:
         print(f"purity: {complaint}")
     return 1 if found else 0

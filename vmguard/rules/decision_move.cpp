@@ -33,7 +33,7 @@ constexpr Duration diskless_migration_max = std::chrono::seconds(10);
 /// Below cluster level 3 the ledger cannot record a failed move, so the guard retries it.
 constexpr Duration move_retry_interval = std::chrono::seconds(30);
 
-const MoveError cancelled{Cause::cancelled, "its move was cancelled"};
+MoveError cancellation() { return {Cause::cancelled, "its move was cancelled"}; }
 
 Instant destination_reported_at(const LocalVm& vm, const HostContext& host) {
     return host.desired_at -
@@ -91,7 +91,7 @@ std::optional<MoveError> reason_to_abort(const LocalVm& vm, const phase::Migrati
     if (migrating.abort) return migrating.abort;
     if (migrating.is_abandoned || desired.goal != wire::VmGoal::leave ||
         desired.move.request.is_cancelled)
-        return cancelled;
+        return cancellation();
     if (host.now >= after(migrating.began, desired.move.timeout) &&
         !desired.move.request.is_external)
         return MoveError{Cause::error, fmt::format("its migration to {} did not finish within {}",
@@ -317,7 +317,7 @@ Decision leave_while_off(const LocalVm& vm, const HostContext& host, const VmCon
     return {.state = State::paused,
             .why = "its memory was saved by hand",
             .move_failed = move.is_cancelled
-                               ? cancelled
+                               ? cancellation()
                                : MoveError{Cause::needs_restart, "its saved memory cannot move"}};
 }
 
@@ -362,7 +362,7 @@ Decision leave(const LocalVm& vm, const HostContext& host, const VmContext& cont
     const auto* down = vm.in<phase::ShuttingDown>();
     const bool is_cancelled = vm.desired->move.request.is_cancelled;
     if (is_cancelled && !vm.pending.may_change_state())
-        return host.shutdown_began ? stop(vm, host) : report(vm, host, cancelled);
+        return host.shutdown_began ? stop(vm, host) : report(vm, host, cancellation());
     if (down != nullptr && !down->is_cancelled) return stop(vm, host);
     if (vm.desired->move.request.cause == MoveCause::storage && !is_cancelled) {
         // A guest without its disks cannot obey an earlier stop, so the power-off need not wait.
