@@ -19,6 +19,7 @@ from torture_bounds import (
     PROBING_TAKES,
     RETRANSMISSION_MAX,
     SCREENSHOT_TAKES,
+    SHUTDOWN_TIMEOUT,
     SWITCHING_TAKES,
 )
 from torture_circumstances import Circumstances
@@ -260,5 +261,7 @@ def remedy_takes(truth: Circumstances, guest: str, owner: str, since: float, tim
         return takes + MIGRATION_TAKES * len(healthy) + fencing
     if truth.has(guest, time, Kind.GUEST_HUNG):
         moving = MIGRATION_TAKES if len(truth.copies(guest, time)) > 1 else 0.0
-        return moving + settings.health_timeout + CHECKING_TAKES + SCREENSHOT_TAKES
+        # A hung container looks like an idle one, which would shut down cleanly.
+        shutdown = SHUTDOWN_TIMEOUT if guest in truth.history.containers else 0.0
+        return moving + shutdown + settings.health_timeout + CHECKING_TAKES + SCREENSHOT_TAKES
     return 0.0

@@ -200,6 +200,10 @@ class Guest(unittest.TestCase):
         self.assertEqual(broken(replace(history, passes=[(99, "vm1", "n1")])), ["runs"])
         self.assertEqual(broken(replace(history, passes=[(99, "vm1", "n2")])), [])
 
+    def test_a_hung_container_has_its_time_to_shut_down(self):
+        self.assertEqual(broken(replace(restarted(90, HUNG), containers=("vm1",))), [])
+        self.assertEqual(broken(replace(restarted(110, HUNG), containers=("vm1",))), ["runs"])
+
     def test_no_restart_is_due_while_the_guest_that_it_needs_is_down(self):
         history = stalled(300, HUNG, replace(STOPPED, subject="vm2", end=400))
         history.looks["vm2"] = history.looks["vm1"]
