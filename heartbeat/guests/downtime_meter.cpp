@@ -34,7 +34,11 @@ MemberId runner_of(const ClusterState& state, const GuardedVm& vm, const VmView&
 }
 
 std::optional<VmFailure> newest_failure(const GuardedVm& vm) {
-    return vm.failures.empty() ? std::nullopt : std::optional(vm.failures.back());
+    if (vm.failures.empty()) return std::nullopt;
+    const VmFailure& newest = vm.failures.back();
+    // A failed start that a request has forgiven is no new failure.
+    const bool is_forgiven = newest.what == VmFailure::What::start_failed && !newest.uses_restart;
+    return is_forgiven ? std::nullopt : std::optional(newest);
 }
 
 std::string_view downtime_cause(VmFailure::What what) {

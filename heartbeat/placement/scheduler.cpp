@@ -37,10 +37,13 @@ std::optional<Kind> obstacle_of(Finding::Kind kind) {
     return std::nullopt;
 }
 
-bool has_failed_to_start(const GuardedVm& vm, MemberId member) {
-    return std::ranges::any_of(vm.failures, [&](const VmFailure& failure) {
+/// 0 if no start has failed there, and highest for the node of the newest failed start. So the
+/// nodes take turns once all have failed, whatever the VM's wishes.
+std::ptrdiff_t failed_start_rank(const GuardedVm& vm, MemberId member) {
+    const auto is_there = [&](const VmFailure& failure) {
         return failure.member == member && is_failed_start(failure.what);
-    });
+    };
+    return vm.failures.rend() - std::find_if(vm.failures.rbegin(), vm.failures.rend(), is_there);
 }
 
 /// After a failed move the nodes that could take the guest unharmed have their turns. A
@@ -318,15 +321,16 @@ std::pair<std::int64_t, bool> Scheduler::affinity(const GuardedVm& vm, MemberId 
 MemberId Scheduler::best(const GuardedVm& vm, const std::vector<MemberId>& candidates) const {
     const std::vector<MemberId> prefer = service_options(vm.settings).prefer;
     const auto rank = [&](MemberId member) {
-        return std::make_tuple(member == vm.destination,
-                               finding(member, vm, Finding::Kind::storage_doubtful) == nullptr,
-                               rank_after_failed_move(*state_, *this, vm, member),
-                               !has_failed_to_start(vm, member), is_sound_for(vm, member),
-                               restart_reason(vm, member).empty(), affinity(vm, member),
-                               -static_cast<std::int64_t>(spread_conflicts(vm, member)),
-                               prefer.end() - std::ranges::find(prefer, member),
-                               loads_.at(member).vcpus >= vm.settings.vcpus,
-                               uncommitted_mib(member), -int{member.value});
+        const std::ptrdiff_t failed_start = failed_start_rank(vm, member);
+        return std::make_tuple(
+            member == vm.destination,
+            finding(member, vm, Finding::Kind::storage_doubtful) == nullptr,
+            rank_after_failed_move(*state_, *this, vm, member), failed_start == 0,
+            is_sound_for(vm, member), restart_reason(vm, member).empty(), -failed_start,
+            affinity(vm, member), -static_cast<std::int64_t>(spread_conflicts(vm, member)),
+            prefer.end() - std::ranges::find(prefer, member),
+            loads_.at(member).vcpus >= vm.settings.vcpus, uncommitted_mib(member),
+            -int{member.value});
     };
     return candidates.empty() ? no_member_id : std::ranges::max(candidates, {}, rank);
 }

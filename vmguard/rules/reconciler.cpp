@@ -200,6 +200,7 @@ void Reconciler::assign(const wire::DesiredVm& desired, const Clocks& now) {
     vm.name = desired.name;
     if (vm.desired && vm.desired->health_timeout != desired.health_timeout)
         entry.health.restart_timeout();
+    if (desired.health_timeout > Duration::zero()) entry.health_timeout = desired.health_timeout;
     vm.desired = with_longest_timeout(desired, vm.desired);
 }
 

@@ -135,6 +135,9 @@ class Reconciler {
         DiskWait disk_wait;
         HealthWatch health;
         std::optional<HealthCheck> health_check;  ///< that `health` watches
+        /// The last `--health-timeout` that inquestd has sent. It sends none while it forbids a
+        /// restart.
+        std::optional<Duration> health_timeout;
         std::optional<HealthShutdown> health_shutdown;
         /// An earlier guard or owner may have pressed that button: this guard has neither started
         /// the guest nor seen it pass.

@@ -4,7 +4,7 @@
 namespace inquest::vmguard {
 namespace {
 
-/// The time after which a VM whose check may only report gets its finding.
+/// The time after which a VM gets its finding if this guard has never learned its timeout.
 constexpr Duration unhealthy_report_delay = std::chrono::minutes(1);
 
 bool is_restart_allowed(const LocalVm& vm) { return vm.desired->health_timeout > Duration::zero(); }
@@ -143,8 +143,7 @@ void Reconciler::remark_on_guest(const Entry& entry, Instant now) {
         disk_report_.remarks.push_back(
             {vm.uuid, What::silent_qemu,
              "check its storage and its process; Inquest does not restart it for that"});
-    const Duration timeout =
-        is_restart_allowed(vm) ? vm.desired->health_timeout : unhealthy_report_delay;
+    const Duration timeout = entry.health_timeout.value_or(unhealthy_report_delay);
     std::string remark = entry.health_check ? entry.health.remark(timeout, now) : "";
     if (remark.empty()) return;
     if (entry.health.has_failed(Duration::zero())) remark += why_not_restarted(vm, *desired_);

@@ -127,9 +127,9 @@ std::string history(const std::vector<api::VmRecord>& list, const std::string& h
         const bool is_free =
             is_failure(what) && !failure.uses_restart && what != VmFailure::What::unhealthy;
         text += "  " + failure.time + "  " + std::string(predicate(what)) + " on " + failure.node +
-                (why.empty() ? "" : ": " + why) + (is_free ? " (used no restart)\n" : "\n");
+                (why.empty() ? "" : ": " + why) + (is_free ? " (uses no restart)\n" : "\n");
     }
-    return text.empty() ? "" : "\n" + heading + " since the last manual start:\n" + text;
+    return text.empty() ? "" : "\n" + heading + ":\n" + text;
 }
 
 std::string failed_move(const api::Vm& vm) {

@@ -72,6 +72,25 @@ void record(std::vector<VmFailure>& failures, VmFailure failure) {
         failures[failures.size() - vm_failure_reasons_kept - 1].why.clear();
 }
 
+/// A request to run a VM clears its failures, like Pacemaker's `crm_resource --cleanup`. A move, or
+/// the retry of a failed start, keeps the failed starts on other nodes for the scheduler's ranking.
+std::vector<VmFailure> failures_after(const ClusterState& state, const GuardedVm& vm,
+                                      const VmTargetSet& entry) {
+    if (entry.target_role != TargetRole::running) return vm.failures;
+    const bool has_not_started = std::ranges::any_of(vm.failures, [&](const VmFailure& failure) {
+        return failure.epoch == vm.epoch && is_failed_start(failure.what);
+    });
+    if (state.level < 4 || (entry.destination == no_member_id && !has_not_started)) return {};
+    std::vector<VmFailure> kept = vm.failures;
+    std::erase_if(kept, [&](const VmFailure& failure) {
+        return failure.what != VmFailure::What::start_failed ||
+               failure.member == entry.destination ||
+               (is_owned(state, vm) && failure.member == vm.owner->member);
+    });
+    for (VmFailure& failure : kept) failure.uses_restart = false;
+    return kept;
+}
+
 }  // namespace
 
 bool are_disks_fenced(const std::vector<std::uint64_t>& fenced_storages, const GuardedVm& vm) {
@@ -225,8 +244,9 @@ EntryRefusal set_target(ClusterState& state, const VmTargetSet& entry) {
         if (refusal != Refusal::none) return refusal;
     }
     const MemberId destination = is_there ? no_member_id : entry.destination;
+    std::vector<VmFailure> failures = failures_after(state, *vm, entry);
     const bool is_retry = entry.target_role == TargetRole::running &&
-                          (!vm->failures.empty() || (entry.discard_drift && had_drifted));
+                          (failures != vm->failures || (entry.discard_drift && had_drifted));
     const bool is_by_hand =
         state.level >= 3 && entry.target_role == TargetRole::running && !is_owned(state, *vm);
     // `vm move --restart` may follow a live move to the same node.
@@ -247,8 +267,7 @@ EntryRefusal set_target(ClusterState& state, const VmTargetSet& entry) {
     vm->destination = destination;
     vm->last_stop.clear();
     if (destination != no_member_id) vm->home = home_of(state, *vm);
-    // A start request clears the failures, like Pacemaker's `crm_resource --cleanup`.
-    if (entry.target_role == TargetRole::running) vm->failures.clear();
+    vm->failures = std::move(failures);
     return Refusal::none;
 }
 

@@ -148,6 +148,49 @@ TEST_CASE("placement: where one VM goes") {
     }
 }
 
+TEST_CASE("placement: a request keeps the nodes of failed starts at the end") {
+    VmsTold guests;
+    guests.accept(guarded(1));
+    guests.told.state.level = 4;
+    const auto fail_on = [&](int node, std::uint64_t epoch) {
+        guests.accept(given(1, node, epoch));
+        guests.accept(failed(1, node, 1000, VmFailure::What::start_failed, epoch));
+        guests.accept(released(1, node, epoch));
+    };
+    const auto next = [&] { return next_of(guests, {host(1), host(2)}, 1000); };
+    const VmTargetSet start{uuid(1), TargetRole::running};
+    fail_on(1, 1);
+    SUBCASE("the nodes take turns") {
+        fail_on(2, 2);
+        guests.accept(start);
+        CHECK(recent_failures(guests.vm(1)) == 0);
+        CHECK(guests.tell(start) == "already");
+        CHECK(next() == "vm1->n1");
+        fail_on(1, 3);
+        guests.accept(start);
+        CHECK(next() == "vm1->n2");
+    }
+    SUBCASE("a move keeps the record") {
+        guests.accept(given(1, 2, 2));
+        guests.accept(VmTargetSet{uuid(1), TargetRole::running, id(3)});
+        CHECK(guests.vm(1).failures.size() == 1);
+    }
+    SUBCASE("a request for that node clears it") {
+        guests.accept(VmTargetSet{uuid(1), TargetRole::running, id(1)});
+        CHECK(guests.vm(1).failures.empty());
+    }
+    SUBCASE("a start request for the running VM clears it") {
+        guests.accept(given(1, 2, 2));
+        guests.accept(start);
+        CHECK(guests.vm(1).failures.empty());
+    }
+    SUBCASE("level 3 always clears it") {
+        guests.told.state.level = 3;
+        guests.accept(start);
+        CHECK(next() == "vm1->n1");
+    }
+}
+
 TEST_CASE("placement: after failures") {
     struct Row {
         const char* why;

@@ -105,6 +105,17 @@ TEST_CASE("health: a guest that fails for its timeout restarts once, with a scre
     CHECK(node.remark() == "it has not passed its health check yet: no answer");
 }
 
+TEST_CASE("health: a guest that may not restart gets its finding after its own timeout") {
+    HealthyOwner node;
+    node.timeout = {};
+    node.say(wire::VmGoal::run, 4, 1h);
+    node.checks(Outcome::failed, 19s);
+    CHECK(node.remark().empty());
+    node.wait(9s);
+    CHECK(node.remark().starts_with("it fails its health check"));
+    CHECK(node.done.empty());
+}
+
 TEST_CASE("health: a guest that still answers gets the power button first") {
     HealthyOwner node;
     node.health.has_answered = true;
