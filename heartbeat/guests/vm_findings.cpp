@@ -1,6 +1,7 @@
 #include "heartbeat/guests/vm_findings.hpp"
 
 #include "heartbeat/base/shell_word.hpp"
+#include "heartbeat/core/cluster/service_options.hpp"
 #include "heartbeat/guests/desired_state.hpp"
 #include "heartbeat/guests/storage_watch.hpp"
 #include "heartbeat/guests/vm_view.hpp"
@@ -90,7 +91,11 @@ VmFinding of_remark(const ClusterState& state, const GuardedVm& vm, const std::s
         case Remark::silent_qemu:
             return {"qemu-silent", node, fmt::format("its QEMU on {} does not answer", node),
                     about};
-        case Remark::unhealthy: return {"unhealthy", node, about, "look at the guest's console"};
+        case Remark::unhealthy:
+            return {"unhealthy", node, about,
+                    service_options(vm.settings).after.empty()
+                        ? "look at the guest's console"
+                        : "check the VMs of its --after, then look at the guest's console"};
         case Remark::unchecked:
             return {"unhealthy", node, about,
                     fmt::format("fix that on {}, or change --health", node)};

@@ -127,6 +127,8 @@ void describe_failover(const Replies& replies, const api::Peer& peer, Finding& f
         if (vm.owner == peer.name && is_wanted && !runs) finding.vms.push_back(vm.name);
     }
     finding.remedy = "Check " + peer.name + " and its cables, and boot it. It rejoins by itself.";
+    if (peer.condemned && peer.condemned->cause == api::CondemnedFor::lost_storage)
+        finding.remedy = "Restore the access of " + peer.name + " to its storage.";
     if (finding.vms.empty()) {
         if (peer.condemned && peer.condemned->is_fencing) finding.wait = Duration::zero();
         return;

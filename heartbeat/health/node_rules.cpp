@@ -61,6 +61,10 @@ void check_condemned(const Replies& replies, const api::Peer& peer, Raised& rais
                                     .cause = condemned.fencing}));
     else
         raise.on(peer.name, "node-fenced", fenced_node(peer));
+    if (condemned.cause == api::CondemnedFor::lost_storage) {
+        std::string& cause = raise.all.back().cause;
+        cause = "it lost the storage of its VMs" + (cause.empty() ? "" : "; " + cause);
+    }
     if (condemned.cause == api::CondemnedFor::person)
         raise.all.back().what = condemned.wished_by + " asked to fence " + peer.name;
 }
@@ -90,14 +94,24 @@ void check_absent(const Replies& replies, const api::Peer& peer, Raised& raise) 
                   .remedy = "See `inquest explain " + name + "`."});
 }
 
+std::string maintenance_cause(const api::Status& status, const std::string& node) {
+    std::vector<std::string> staying;
+    for (const api::BriefVm& vm : status.vms) {
+        if (vm.owner == node && vm.state == api::VmState::running) staying.push_back(vm.name);
+    }
+    if (staying.empty()) return "`inquest maintenance on` keeps VMs away from it";
+    return "it takes no new VMs, but still runs " + vm_listing(status, staying);
+}
+
 /// `member` is the status itself, or one of its peers.
 template <typename Member>
-void check_member(const std::string& name, const Member& member, bool runs, Raised& raise) {
+void check_member(const api::Status& status, const std::string& name, const Member& member,
+                  bool runs, Raised& raise) {
     const std::string command = "inquest maintenance off " + name;
     if (member.maintenance)
         raise.on(name, "maintenance",
                  {.what = name + (runs ? " is in maintenance" : " is down for maintenance"),
-                  .cause = "`inquest maintenance on` keeps VMs away from it",
+                  .cause = maintenance_cause(status, name),
                   .remedy = fmt::format("When the work is done, {}run `{}`.",
                                         runs ? "" : "boot it, and ", command),
                   .command = runs ? command : ""});
@@ -130,7 +144,7 @@ void check_peer(const Replies& replies, const api::Peer& peer, Raised& raise) {
         check_condemned(replies, peer, raise);
     else if (!is_up(peer) && !peer.maintenance)
         check_absent(replies, peer, raise);
-    check_member(name, peer, is_up(peer), raise);
+    check_member(replies.status, name, peer, is_up(peer), raise);
     // The verdict alone decides the exit codes, whatever else explains it.
     if (peer.verdict != Verdict::alive && peer.verdict != Verdict::left)
         raise.on(name, "node-degraded",
@@ -197,7 +211,7 @@ void check_room(const api::Room& room, const api::Status& status, Raised& raise)
 
 void check_nodes(const Replies& replies, Raised& raise) {
     const api::Status& status = replies.status;
-    check_member(status.node, status, true, raise);
+    check_member(status, status.node, status, true, raise);
     for (const api::Peer& peer : status.peers) check_peer(replies, peer, raise);
     for (const api::Room& room : replies.vms.rooms) {
         if (room.role != Role::witness && !status.vms.empty()) check_room(room, status, raise);

@@ -67,9 +67,19 @@ bool is_last_of_group(const api::Vms& all, const api::Vm& vm) {
     return names.size() > 1 && vm.name == std::ranges::max(names);
 }
 
-void check_state(const api::BriefVm& vm, Raised& raise) {
+/// inquestd names the last failure of a VM only if the hypervisor has given a reason.
+std::string last_failure(const api::Vm* vm) {
+    if (vm == nullptr || vm->owner || vm->failures.empty()) return "";
+    const api::VmRecord& last = vm->failures.back();
+    const auto what = last.what.known();
+    if (!what || !last.why.empty()) return "";
+    return fmt::format("; last time it {} on {}", predicate(*what), last.node);
+}
+
+void check_state(const api::Vms& all, const api::BriefVm& vm, Raised& raise) {
     Finding finding = of_vm(vm, vm.state == VmState::unknown ? "is not known to run" : "is down");
     if (vm.state == VmState::failed) {
+        finding.cause += last_failure(find_vm(all, vm.name));
         finding.command = "inquest vm start " + shell_word(vm.name);
         finding.remedy = "Correct the cause, then run `" + finding.command + "`.";
     } else if (vm.state == VmState::paused) {
@@ -138,7 +148,7 @@ std::string vm_listing(const api::Status& status, const std::vector<std::string>
 }
 
 void check_vms(const Replies& replies, Raised& raise) {
-    for (const api::BriefVm& vm : replies.status.vms) check_state(vm, raise);
+    for (const api::BriefVm& vm : replies.status.vms) check_state(replies.vms, vm, raise);
     for (const api::Vm& vm : replies.vms.vms) check_findings(replies.vms, vm, raise);
 }
 

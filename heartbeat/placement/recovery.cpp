@@ -29,10 +29,13 @@ bool reports_trouble(const Host& host) {
            });
 }
 
-std::string why_no_budget(MoveBudget budget) {
+std::string why_no_budget(const GuardedVm& vm, MoveBudget budget) {
     if (budget == MoveBudget::available) return "";
-    if (budget == MoveBudget::pausing) return "its last move has failed, and the next one waits";
-    return fmt::format("it has had {} such moves within an hour", automatic_moves_max);
+    const bool has_error = vm.failed_move && !vm.failed_move->why.empty();
+    const std::string error = has_error ? " (last error: " + vm.failed_move->why + ")" : "";
+    if (budget == MoveBudget::pausing)
+        return "its last move has failed, and the next one waits" + error;
+    return fmt::format("it has had {} such moves within an hour{}", automatic_moves_max, error);
 }
 
 /// The scheduler has no clock, and counts each failed move that it is shown.
@@ -107,20 +110,22 @@ class HostRecovery {
     /// Reserves the best of the candidates in `to`. Otherwise returns why none takes the VM.
     std::string place(const GuardedVm& vm, std::vector<MemberId> candidates, bool is_live,
                       MemberId& to) {
-        std::string why = "no other node reports its VMs";
+        if (candidates.empty()) return "no other node reports its VMs";
+        std::set<std::string> reasons;
         std::erase_if(candidates, [&](MemberId other) {
             const Obstacles obstacles = scheduler_.obstacles(vm, other);
             const AgreedMember& there = *state_.member(other);
             if (const Obstacle* block = first_block(obstacles, Purpose::automatic)) {
-                why = there.name + " " + describe(*block, vm, there);
+                reasons.insert(there.name + " " + describe(*block, vm, there));
                 return true;
             }
             const std::string restart = is_live ? scheduler_.restart_reason(vm, other) : "";
-            if (!restart.empty()) why = fmt::format("it cannot migrate live ({})", restart);
+            if (!restart.empty())
+                reasons.insert(fmt::format("it cannot migrate live ({})", restart));
             return !restart.empty();
         });
         to = scheduler_.best(without_old_failures(vm, wall_), candidates);
-        if (to == no_member_id) return why;
+        if (to == no_member_id) return fmt::format("{}", fmt::join(reasons, "; "));
         scheduler_.reserve(vm, to);
         return "";
     }
@@ -145,7 +150,7 @@ class HostRecovery {
         if (!is_enabled) return trouble;
         trouble.blocker = is_exempt_from_fencing(state_, member())
                               ? "maintenance mode keeps the VMs of " + member().name
-                              : why_no_budget(move_budget(state_, vm, cause, wall_));
+                              : why_no_budget(vm, move_budget(state_, vm, cause, wall_));
         if (trouble.blocker.empty()) trouble.blocker = place(vm, better, is_live, trouble.to);
         trouble.outlook = !trouble.blocker.empty()    ? Outlook::blocked
                           : state_.armed == Armed::no ? Outlook::disarmed
@@ -292,9 +297,10 @@ class HostRecovery {
         for (const GuardedVm* vm : healthy) {
             if (!shall_run_at(*vm, host_.member) || is_doubtful(*vm)) continue;
             MemberId to = no_member_id;
-            std::string why = !host_.resources.ready
-                                  ? "its hypervisor is not ready"
-                                  : why_no_budget(move_budget(*vm, MoveCause::evacuation, wall_));
+            std::string why =
+                !host_.resources.ready
+                    ? "its hypervisor is not ready"
+                    : why_no_budget(*vm, move_budget(*vm, MoveCause::evacuation, wall_));
             const auto has_uplinks = [&](MemberId other) {
                 return scheduler_.is_sound_for(*vm, other);
             };

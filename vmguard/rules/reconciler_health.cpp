@@ -142,7 +142,7 @@ void Reconciler::remark_on_guest(const Entry& entry, Instant now) {
     if (vm.actual->is_silent && !vm.pending.has(VmAction::start))
         disk_report_.remarks.push_back(
             {vm.uuid, What::silent_qemu,
-             "check its storage and its process; Inquest does not restart it for that"});
+             "check its storage and its process; Inquest does not restart it for that alone"});
     const Duration timeout = entry.health_timeout.value_or(unhealthy_report_delay);
     std::string remark = entry.health_check ? entry.health.remark(timeout, now) : "";
     if (remark.empty()) return;

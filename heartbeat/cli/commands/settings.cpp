@@ -104,8 +104,20 @@ std::vector<std::string> enforcing_nodes(const Json& ledger_reply) {
     return names;
 }
 
+/// No command can recall an order that a fence device has got.
+void warn_of_open_fences(const api::Status& status) {
+    const auto warn = [](const std::string& node, const std::optional<api::CondemnedState>& one) {
+        if (one && one->attempts > 0 && one->receipt.empty())
+            say("warning: a fence order against " + node +
+                " may still act; its VMs then stay down until `inquest arm`\n");
+    };
+    warn(status.node, status.condemned);
+    for (const api::Peer& peer : status.peers) warn(peer.name, peer.condemned);
+}
+
 /// The command exits with 0 even if a node is unreachable, because the cluster is disarmed.
 wire::Exit report_disarmed(const Command& command, const Agreed& agreed) {
+    warn_of_open_fences(ask_or_empty<api::Status>(command));
     const bool can_stop = cluster_level(command) >= 3;
     Waiting patience("5s");
     std::vector<std::string> enforcing;
@@ -121,12 +133,13 @@ wire::Exit report_disarmed(const Command& command, const Agreed& agreed) {
                     "the cluster is not armed: it observes and records, but takes no action") +
                     (news ? "\n" : ", as it was already\n"));
     if (!enforcing.empty())
-        say(
-            fmt::format("warning: the lease is still enforced on {}, so VMs there stop when the "
-                        "networks go away; {}\n",
-                        fmt::join(enforcing, ", "),
-                        can_stop ? "run `inquest disarm` again when every node is reachable"
-                                 : "upgrade all nodes first"));
+        say(fmt::format(
+            "warning: the lease is still enforced on {}, so VMs there stop when the "
+            "networks go away; {}\n",
+            fmt::join(enforcing, ", "),
+            can_stop
+                ? "run `inquest disarm` again when every node is reachable and none is condemned"
+                : "upgrade all nodes first"));
     else if (!command.json)
         print("No node enforces its lease: running VMs outlive a loss of all networks.\n");
     return wire::Exit::healthy;

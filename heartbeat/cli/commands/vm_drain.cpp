@@ -26,6 +26,14 @@ std::vector<Move> labelled_moves(const Command& command, const Json& list) {
     return moves;
 }
 
+std::string remedy_for_stayers(const Command& command, const std::string& node) {
+    const auto status = ask_or_empty<api::Status>(command);
+    const api::Peer* peer = find_peer(status, node);
+    if (peer == nullptr ? status.node == node && status.condemned : peer->condemned.has_value())
+        return node + " is condemned; `inquest health` says when its VMs restart elsewhere";
+    return "`inquest explain VM` says why; then run the command again, or `inquest vm stop VM`";
+}
+
 std::vector<Move> planned(const Command& command, const Json& plan, Drain::Way way) {
     return labelled_moves(command, list_of(plan, way == Drain::Way::away ? "drain" : "return"));
 }
@@ -167,10 +175,8 @@ wire::Exit Drain::run(Way way, Waiting& waiting, FailedReturn failed) {
         else if (staying.empty() && has_moved)
             say(node_ + " has handed over its VMs\n");
         if (staying.empty()) return wire::Exit::healthy;
-        return refused(
-            what, join(staying, ", ") + " could not move now",
-            "`inquest explain VM` says why; then run the command again, or `inquest vm stop VM`",
-            wire::Exit::degraded);
+        return refused(what, join(staying, ", ") + " could not move now",
+                       remedy_for_stayers(command_, node_), wire::Exit::degraded);
     }
 }
 

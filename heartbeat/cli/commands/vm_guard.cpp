@@ -170,7 +170,7 @@ std::string untold(const std::string& name, const api::Vms& vms) {
 
 std::string advice(const VmOptions& typed, const api::Vm& vm, const api::Vms& vms) {
     const std::string& name = typed.name;
-    std::string text = untold(name, vms);
+    std::string text = untold(name, vms) + placement_warnings(vm);
     if (vm.wanted == TargetRole::stopped)
         text += "It is stopped: `inquest vm start " + shell_word(name) + "` starts it.\n";
     const auto health = typed.patch.find("health");

@@ -80,9 +80,20 @@ Or<VmAnswer> have(const Command& command, const wire::VmTargetChange& change,
     if (!before) return before;
     const Or<Agreed> agreed = agree(command, change, what, waiting);
     if (!agreed) return tl::unexpected(agreed.error());
+    const auto has_failed = [&](const api::Vm& now) {
+        return awaited.state == Awaited::State::runs && is_given_up_since(now, before->epoch);
+    };
     Or<VmAnswer> vm = await(
-        command, *before, [&](const api::Vm& now) { return vm_blocker(now, awaited); }, what,
-        waiting);
+        command, *before,
+        [&](const api::Vm& now) {
+            return has_failed(now) ? std::nullopt : vm_blocker(now, awaited);
+        },
+        what, waiting);
+    if (vm && has_failed(*vm))
+        return tl::unexpected(
+            wire::ErrorReply{{what, "it " + vm->why,
+                              "correct that and start it again, or choose its node with `--on`"},
+                             wire::Exit::failed});
     if (vm) print_result(command, *vm);
     if (vm && agreed->news == Agreed::News::yes) warn_of_last_stop(*vm);
     return vm;

@@ -270,6 +270,28 @@ std::optional<std::string> vm_blocker(const api::Vm& vm, const Awaited& awaited)
                                          : name + " to start" + place;
 }
 
+bool is_given_up_since(const api::Vm& vm, std::uint64_t epoch) {
+    // A VM that only waits for its next try is `failed` too.
+    return vm.state == api::VmState::failed && !vm.owner && vm.epoch > epoch &&
+           std::ranges::count_if(vm.failures, &api::VmRecord::uses_restart) > vm.restarts;
+}
+
+std::string placement_warnings(const api::Vm& vm) {
+    std::string text;
+    if (vm.group == "none")
+        text +=
+            "warning: " + vm.name +
+            " is in an anti-affinity group named none; `--group ''` removes it from that group\n";
+    for (const api::VmFinding& found : vm.findings) {
+        if (found.kind != "group" && found.kind != "outside-nodes") continue;
+        text += "warning: " + vm.name + ": " + found.what + "; " + found.remedy + "\n";
+        if (found.kind == "outside-nodes" && vm.fits.empty())
+            text += "warning: none of its --nodes can take " + vm.name +
+                    " now, so it stays down after a crash or a backup in stop mode\n";
+    }
+    return text;
+}
+
 std::string reserve_warning(const api::Vms& reply) {
     for (const api::Room& room : reply.rooms) {
         if (room.stranded.empty()) continue;

@@ -36,6 +36,11 @@ struct Awaited {
 /// What is missing for it; nothing: it is so.
 std::optional<std::string> vm_blocker(const api::Vm& vm, const Awaited& awaited);
 
+/// True if the VM has had an owner after that epoch, and the cluster has then given it up.
+bool is_given_up_since(const api::Vm& vm, std::uint64_t epoch);
+/// A line for each of `--nodes` and `--group` that does not do what it seems to.
+std::string placement_warnings(const api::Vm& vm);
+
 std::string capacity_text(const Screen& screen, const api::Vms& reply, const api::Health& list);
 /// A line if some VM would fit nowhere after the loss of a node; otherwise empty.
 std::string reserve_warning(const api::Vms& reply);

@@ -123,8 +123,13 @@ class Teller {
                            why_held(condemned.hold));
     }
     std::string operator()(const Acquitted& acquitted) const {
-        return fmt::format("acquitted {}: it is reachable again{}", name(acquitted.member),
-                           false_reports(before_.member(acquitted.member)));
+        const AgreedMember* member = before_.member(acquitted.member);
+        const bool was_for_storage = member != nullptr && member->condemnation &&
+                                     member->condemnation->cause == Cause::lost_storage;
+        return fmt::format(
+            "acquitted {}: {}{}", name(acquitted.member),
+            was_for_storage ? "its fence for lost storage has ended" : "it is reachable again",
+            false_reports(member));
     }
     std::string operator()(const ConfirmedOff& confirmed) const {
         return fmt::format("{} is off, confirmed by {}", name(confirmed.member), confirmed.user);

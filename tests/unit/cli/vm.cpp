@@ -199,6 +199,29 @@ TEST_SUITE("cli vm") {
               "web to start on n1: its disk is locked");
     }
 
+    TEST_CASE("a start waits no longer once its own try is given up") {
+        api::Vm web{{.name = "web", .epoch = 3, .state = api::VmState::failed}};
+        web.restarts = 1;
+        web.failures.resize(1);
+        CHECK_FALSE(is_given_up_since(web, 2));
+        web.failures.resize(2);
+        CHECK(is_given_up_since(web, 2));
+        CHECK_FALSE(is_given_up_since(web, 3));
+        web.owner = "n1";
+        CHECK_FALSE(is_given_up_since(web, 2));
+    }
+
+    TEST_CASE("a guard warns of a group named none, and of nodes that cannot take the VM") {
+        api::Vm web{{.name = "web"}};
+        CHECK(placement_warnings(web).empty());
+        web.findings = {{.kind = "outside-nodes", .what = "it runs on n2", .remedy = "move it"}};
+        CHECK(placement_warnings(web).find("stays down") != std::string::npos);
+        web.fits = {"n1"};
+        CHECK(placement_warnings(web) == "warning: web: it runs on n2; move it\n");
+        web.group = "none";
+        CHECK(placement_warnings(web).find("--group ''") != std::string::npos);
+    }
+
     TEST_CASE("a node with an older inquestd hands one VM at a time to the roomiest node") {
         Json all =
             reply({vm("a", "running", "n1"), vm("b", "running", "n1"), vm("c", "running", "n1"),

@@ -39,6 +39,31 @@ TEST_CASE("health: a dead node is one item, which counts down and offers no conf
     CHECK(view.after().list.findings[0].command == "inquest release n3");
 }
 
+TEST_CASE("health: an item names its cause") {
+    NodeView view;
+    const auto says = [&](std::string_view text) {
+        view.after();
+        return has(api::to_json(view.after(5min).list), text);
+    };
+    SUBCASE("the storage of a node that is fenced for it") {
+        view.lose_n3(11s);
+        view.n3().condemned->cause = api::CondemnedFor::lost_storage;
+        view.status.armed = false;
+        CHECK(says("it lost the storage of its VMs; bmc-n3"));
+        CHECK(says("Restore the access of n3 to its storage."));
+    }
+    SUBCASE("a VM that a drain has left behind") {
+        view.n3().maintenance = true;
+        CHECK(says("still runs 101 (web)"));
+    }
+    SUBCASE("the last failure of a VM that is given up") {
+        view.vm().state = api::VmState::failed;
+        view.vm().owner = view.vms.vms[0].owner = std::nullopt;
+        view.vms.vms[0].failures = {{.what = VmFailure::What::crashed, .node = "n2"}};
+        CHECK(says("; last time it "));
+    }
+}
+
 TEST_CASE("health: the first message goes at once only where the wait is over a minute") {
     NodeView view;
     Mailbox mailbox;

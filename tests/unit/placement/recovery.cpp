@@ -15,6 +15,8 @@ Service with_lost_disk(Fact fault) {
     return cluster;
 }
 
+const std::string unread =
+    "it stays, because no other node reads that storage, or none for long enough";
 const std::string unfenced = "it stays, because only fencing ends its writes, and ";
 
 }  // namespace
@@ -27,11 +29,17 @@ TEST_CASE("recovery: a VM whose disk fails restarts where the disk is read") {
     }
     SUBCASE("not without such a node") {
         cluster.host(2).findings.reset();
-        CHECK(cluster.recover() == "it stays, because no other node reads that storage either");
+        CHECK(cluster.recover() == unread);
+    }
+    SUBCASE("not if no reader fits, and each says why") {
+        cluster.report(1, Fact::storage_readable, 1);
+        cluster.told.accept(MaintenanceSet{id(1), Maintenance::on});
+        cluster.told.accept(MaintenanceSet{id(2), Maintenance::on});
+        CHECK(cluster.recover() == "it stays, because n1 is in maintenance; n2 is in maintenance");
     }
     SUBCASE("not by an old report") {
         cluster.host(2).age = 3s;
-        CHECK(cluster.recover() == "it stays, because no other node reads that storage either");
+        CHECK(cluster.recover() == unread);
     }
     SUBCASE("not in a disarmed cluster") {
         cluster.told.accept(ArmedSet{Armed::no});
@@ -45,7 +53,7 @@ TEST_CASE("recovery: a VM whose disk fails restarts where the disk is read") {
         CHECK(cluster.recover() == "vm1 n2 storage");
         cluster.host(2).findings.reset();
         cluster.report(3, Fact::storage_hung, 1, "/srv");
-        CHECK(cluster.recover() == "it stays, because no other node reads that storage either");
+        CHECK(cluster.recover() == unread);
     }
     SUBCASE("not without the option") {
         cluster.add(1, 0);
@@ -79,6 +87,17 @@ TEST_CASE("recovery: a host whose storage hangs is fenced") {
         cluster.add(2, 3);
         cluster.report(3, Fact::needs_restart, 2, "a PCI device");
         CHECK(cluster.recover().starts_with(unfenced + "vm2 cannot leave"));
+    }
+    SUBCASE("not after a healthy VM has failed to leave, and it says why") {
+        cluster.add(2, 3);
+        CHECK(cluster.recover() == "vm2 n1 evacuation");
+        const GuardedVm vm = cluster.vm(2);
+        ClusterEntry failed =
+            entry(VmMoveFailed{vm.uuid, id(3), vm.owner->incarnation, vm.epoch, vm.move.index,
+                               FailedMove::Cause::error, "it is locked"});
+        failed.asked_by = id(3);
+        REQUIRE(cluster.told.tell(failed) == EntryRefusal::none);
+        CHECK(cluster.recover().ends_with("(last error: it is locked)"));
     }
     SUBCASE("not while its vote is needed") {
         cluster.host(3).is_vote_needed = true;
