@@ -193,6 +193,18 @@ bool needs_new_mapping(const LocalVm& vm, const HostContext& host, const VmConte
            host.has_daemon && !host.is_start_blocked && !vm.disk_fault;
 }
 
+/// True if the next start finishes a reboot, a backup, a revert or a save. Only this node can do
+/// that, so the VM stays even outside its `--nodes`, until a start fails.
+bool continues_here(const LocalVm& vm) {
+    using Reason = phase::Waiting::Reason;
+    const auto* waiting = vm.in<phase::Waiting>();
+    if (waiting != nullptr && waiting->reason != Reason::locked_disk)
+        return waiting->reason == Reason::revert;
+    return vm.in<phase::Saved>() != nullptr ||
+           (vm.actual &&
+            (vm.actual->end == ListedVm::End::rebooted || vm.actual->is_start_waiting));
+}
+
 }  // namespace
 
 bool awaits_resume(const LocalVm& vm) {
@@ -245,10 +257,8 @@ Decision run(const LocalVm& vm, const HostContext& host, const VmContext& contex
     if (host.hook == HookState::Status::untested)
         return {
             .state = State::absent, .why = wire::hook_unproven, .is_obstructed = may_pass_on(vm)};
+    if (!vm.desired->is_allowed && !continues_here(vm)) return release(vm);
     const auto* waiting = vm.in<phase::Waiting>();
-    const bool is_reverting =
-        waiting != nullptr && waiting->reason == phase::Waiting::Reason::revert;
-    if (!vm.desired->is_allowed && !is_reverting) return release(vm);
     return waiting != nullptr ? wait(vm, *waiting, host, context) : start(vm, host, context);
 }
 

@@ -166,6 +166,27 @@ TEST_CASE("no crash: a VM outside its nodes runs on, and is released when it end
     CHECK(node.seen().state == wire::VmState::gone);
 }
 
+TEST_CASE("no crash: a VM outside its nodes finishes a reboot or a save where it is") {
+    Owner node;
+    node.adjust = [](wire::DesiredVm& duty) { duty.is_allowed = false; };
+    node.wait(5s);
+    SUBCASE("the start of a reboot waits in the hook") {
+        node.is_start_waiting = true;
+        node.ends(End::rebooted);
+        node.wait(2s);
+    }
+    SUBCASE("that start never comes") {
+        node.ends(End::rebooted);
+        node.wait(35s);
+    }
+    SUBCASE("a person starts the saved VM") {
+        node.ends(End::saved);
+        node.duty.failures_acked = 1;
+        node.wait(2s);
+    }
+    CHECK(node.was(VmAction::start));
+}
+
 TEST_CASE("no crash: a node rests after a start that lacked something, until that is back") {
     Owner node;
     node.holds = true;
