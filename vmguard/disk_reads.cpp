@@ -77,11 +77,6 @@ void DiskReads::carry_out(const Tasks& tasks, Hypervisor& hypervisor) {
         hypervisor.count_writes(vm, [this, vm](const domain::WriteCounts& counts) {
             reconciler_.counted_writes(vm, counts);
         });
-    for (const auto& wanted : tasks.disk_samples)
-        hypervisor.sample_disks(wanted.first, wanted.second,
-                                [this, vm = wanted.first](const DiskSample& sample) {
-                                    reconciler_.sampled_disks(vm, sample, read_clocks());
-                                });
     forget_unused_disks();
 }
 

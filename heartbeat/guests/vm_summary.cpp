@@ -39,6 +39,15 @@ VmSummary as_reported(const wire::VmStatus& seen) {
     return summary;
 }
 
+bool describes_ownership(const wire::VmStatus& seen, const GuardedVm& vm) {
+    if (seen.epoch == vm.epoch) return true;
+    // An owner whose ledger lags may run the VM without knowing that it owns it.
+    if (seen.epoch == 0) return wire::may_run(seen.state);
+    // The end of a failed migration begins a new epoch, while the guest runs on.
+    const bool was_moving = vm.destination != no_member_id || vm.failed_move.has_value();
+    return was_moving && seen.epoch + 1 == vm.epoch && seen.state == wire::VmState::running;
+}
+
 VmSummary owned_standing(const VmOverview& overview, const GuardedVm& vm) {
     const MemberId id = vm.owner->member;
     const std::string owner = name_of(overview.state, id);
@@ -60,9 +69,7 @@ VmSummary owned_standing(const VmOverview& overview, const GuardedVm& vm) {
                                                                          : "is lost"),
                 ""};
     const wire::VmStatus* seen = overview.view.vm(id, vm.uuid, overview.now);
-    // An owner whose ledger lags may run the VM without knowing that it owns it.
-    const bool is_unclaimed = seen != nullptr && seen->epoch == 0 && wire::may_run(seen->state);
-    if (is_unclaimed || (seen != nullptr && seen->epoch == vm.epoch)) return as_reported(*seen);
+    if (seen != nullptr && describes_ownership(*seen, vm)) return as_reported(*seen);
     const VmView::Room* room = overview.view.room(id, overview.now);
     if (room == nullptr && member != nullptr && is_exempt_from_fencing(overview.state, *member))
         return {"unknown",

@@ -140,17 +140,6 @@ bool libvirt_drain_disks(const Connection& connection, const VmUuid& uuid) {
     return domain && qemu::drain_disks(std::bind_front(ask_monitor, domain.get()));
 }
 
-DiskSample libvirt_disk_sample(const Connection& connection, const VmUuid& uuid,
-                               std::uint64_t last_requests) {
-    const Domain domain = domain_of(connection, uuid);
-    virDomainBlockStatsStruct all{};
-    if (!domain || has_job(domain.get()) ||
-        virDomainBlockStats(domain.get(), "", &all, sizeof all) != 0)
-        return {};
-    return disk_sample(static_cast<std::uint64_t>(all.rd_req + all.wr_req), last_requests,
-                       [&] { return awaits_disk(domain.get()); });
-}
-
 Screenshot libvirt_screenshot(const Connection& connection, const VmUuid& uuid,
                               const std::string& stem) {
     const Domain domain = domain_of(connection, uuid);

@@ -12,8 +12,6 @@ GuestState libvirt_guest_state(const Connection& connection, const VmUuid& uuid)
 /// Empty while QEMU owes another answer, since each waiting call holds a thread of libvirtd.
 domain::WriteCounts libvirt_write_counts(const Connection& connection, const VmUuid& uuid);
 bool libvirt_drain_disks(const Connection& connection, const VmUuid& uuid);
-DiskSample libvirt_disk_sample(const Connection& connection, const VmUuid& uuid,
-                               std::uint64_t last_requests);
 Screenshot libvirt_screenshot(const Connection& connection, const VmUuid& uuid,
                               const std::string& stem);
 

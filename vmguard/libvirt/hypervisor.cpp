@@ -214,7 +214,6 @@ LibvirtHypervisor::LibvirtHypervisor(boost::asio::io_context& io, const Settings
       examining_(settings.uri, examinations_max),
       inspecting_(settings.uri, inspected_at_once),
       draining_(settings.uri, 2),
-      sampling_(settings.uri, 1),
       screenshots_(settings.uri, 1) {
     dispatcher_->look = [this] { look(); };
 }
@@ -396,16 +395,6 @@ void LibvirtHypervisor::drain_disks(const VmUuid& uuid, std::function<void(bool)
         const bool has_ended = connection && boot_now() - asked < disk_wait_min &&
                                libvirt_drain_disks(connection, uuid);
         dispatcher->post([done, has_ended] { done(has_ended); });
-    });
-}
-
-void LibvirtHypervisor::sample_disks(const VmUuid& uuid, std::uint64_t last_requests,
-                                     std::function<void(const DiskSample&)> done) {
-    sampling_.take([dispatcher = dispatcher_, uuid, last_requests, done](
-                       const Connection& connection, const std::string&) {
-        const DiskSample sample =
-            connection ? libvirt_disk_sample(connection, uuid, last_requests) : DiskSample();
-        dispatcher->post([done, sample] { done(sample); });
     });
 }
 

@@ -47,8 +47,6 @@ class LibvirtHypervisor : public Hypervisor {
                  std::function<void(const PreflightResult&)> done) override;
     void inspect_guest(const VmUuid& uuid, std::function<void(const GuestState&)> done) override;
     void drain_disks(const VmUuid& uuid, std::function<void(bool)> done) override;
-    void sample_disks(const VmUuid& uuid, std::uint64_t last_requests,
-                      std::function<void(const DiskSample&)> done) override;
     void count_writes(const VmUuid& uuid,
                       std::function<void(const domain::WriteCounts&)> done) override;
     void take_screenshot(const VmUuid& uuid, const std::string& stem,
@@ -79,9 +77,8 @@ class LibvirtHypervisor : public Hypervisor {
     LibvirtWorker aborting_;
     LibvirtWorker examining_;
     LibvirtWorker inspecting_;
-    /// These two wait for storage, and must not delay the write counts that veto a fence.
+    /// A drain waits for storage, and must not delay the write counts that veto a fence.
     LibvirtWorker draining_;
-    LibvirtWorker sampling_;
     LibvirtWorker screenshots_;
 };
 

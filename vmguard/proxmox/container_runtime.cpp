@@ -113,12 +113,6 @@ class ContainerRuntime final : public Runtime {
                 .awaits_disk = Container(id).awaits_disk(vmguard::disk_wait_min)};
     }
 
-    vmguard::DiskSample sample_disks(Id id, std::uint64_t last_requests) const override {
-        return vmguard::disk_sample(Container(id).disk_requests(), last_requests, [&] {
-            return Container(id).awaits_disk(vmguard::disk_wait_min);
-        });
-    }
-
     vmguard::Screenshot screenshot(Id, const std::string&) const override {
         return tl::unexpected<std::string>("a container has no screen");
     }

@@ -212,17 +212,6 @@ class ProxmoxHypervisor final : public vmguard::Hypervisor {
             "guest " + id, [id](Context&) { return drain_qemu(id); }, done);
     }
 
-    void sample_disks(const VmUuid& uuid, std::uint64_t last_requests,
-                      std::function<void(const vmguard::DiskSample&)> done) override {
-        const std::string id = id_of(uuid);
-        run(
-            "sample " + id,
-            [id, last_requests](Context&) {
-                return runtime_of(id).sample_disks(id, last_requests);
-            },
-            done);
-    }
-
     void count_writes(const VmUuid& uuid,
                       std::function<void(const domain::WriteCounts&)> done) override {
         const std::string id = id_of(uuid);

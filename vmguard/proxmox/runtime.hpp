@@ -38,7 +38,6 @@ class Runtime {
     virtual std::optional<Error> check_mounts(const Context& context, Id id) const = 0;
 
     virtual vmguard::GuestState inspect(Id id) const = 0;
-    virtual vmguard::DiskSample sample_disks(Id id, std::uint64_t last_requests) const = 0;
     virtual vmguard::Screenshot screenshot(Id id, const std::string& stem) const = 0;
 };
 

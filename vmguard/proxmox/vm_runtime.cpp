@@ -74,11 +74,6 @@ class VmRuntime final : public Runtime {
                 .hides_requests = hides_requests(id)};
     }
 
-    vmguard::DiskSample sample_disks(Id id, std::uint64_t last_requests) const override {
-        return vmguard::disk_sample(disk_requests(id).value_or(0), last_requests,
-                                    [&] { return awaits_disk(id); });
-    }
-
     vmguard::Screenshot screenshot(Id id, const std::string& stem) const override {
         return screendump(id, stem);
     }

@@ -250,17 +250,6 @@ struct GuestState {
 };
 inline constexpr Duration disk_wait_min = std::chrono::seconds(1);
 
-struct DiskSample {
-    std::uint64_t requests = 0;  ///< that the guest's disks have ended; 0: not known
-    bool awaits_disk = false;    ///< as in GuestState
-};
-
-/// Calls `awaits_disk` only for a guest that has ended no request since the last sample.
-template <typename Question>
-DiskSample disk_sample(std::uint64_t requests, std::uint64_t last, const Question& awaits_disk) {
-    return {requests, requests != 0 && requests == last && awaits_disk()};
-}
-
 /// The path of its file, or why there is none.
 using Screenshot = tl::expected<std::string, std::string>;
 
@@ -335,7 +324,7 @@ class Hypervisor {
     virtual void examine(const std::vector<Examined>& vms,
                          std::function<void(const PreflightResult&)> done) = 0;
 
-    /// These five call `done` once, and late if QEMU hangs. They delay no other kind of call.
+    /// These four call `done` once, and late if QEMU hangs. They delay no other kind of call.
     virtual void inspect_guest(const VmUuid& /*uuid*/,
                                std::function<void(const GuestState&)> done) {
         done({.error = Error{"this hypervisor cannot ask its guests"}});
@@ -343,10 +332,6 @@ class Hypervisor {
     /// Passes true once no disk holds a request. Until then the guest and its monitor stand still.
     virtual void drain_disks(const VmUuid& /*uuid*/, std::function<void(bool)> done) {
         done(false);
-    }
-    virtual void sample_disks(const VmUuid& /*uuid*/, std::uint64_t /*last_requests*/,
-                              std::function<void(const DiskSample&)> done) {
-        done({});
     }
     /// The counts are empty if the hypervisor cannot tell.
     virtual void count_writes(const VmUuid& /*uuid*/,

@@ -286,7 +286,6 @@ Tasks Reconciler::step(const Clocks& now) {
     for (auto& [uuid, entry] : entries_) {
         check_writes(entry, now.now, tasks);
         watch_health(entry, host, tasks);
-        watch_disk_wait(entry, host, tasks);
         await_disks(entry.vm, host);
         const bool was_migrating = entry.vm.pending.has(VmAction::move);
         const Decision decision = decide_on(entry, host);

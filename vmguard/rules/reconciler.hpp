@@ -16,7 +16,6 @@
 #include "heartbeat/wire/local/guard_line.hpp"
 #include "vmguard/rules/decision.hpp"
 #include "vmguard/rules/definition_tracker.hpp"
-#include "vmguard/rules/disk_wait.hpp"
 #include "vmguard/rules/enrollment.hpp"
 #include "vmguard/rules/examinations.hpp"
 #include "vmguard/rules/health_watch.hpp"
@@ -68,7 +67,6 @@ class Reconciler {
                    const Clocks& now);
     /// `error`: why its firmware state is not saved; nothing if it is.
     void saved(const VmUuid& uuid, const std::optional<Error>& error, const Clocks& now);
-    void sampled_disks(const VmUuid& uuid, const DiskSample& sample, const Clocks& now);
     void checked_health(const VmUuid& uuid, const HealthResult& result, const Clocks& now);
     /// `path`: of its file; empty: there is none.
     void took_screenshot(const VmUuid& uuid, const std::string& path, const Clocks& now);
@@ -132,7 +130,6 @@ class Reconciler {
         std::optional<Instant> gone_since;        ///< from both the ledger and the hypervisor
         /// An earlier guard has recorded a start, and no guard has seen a process of that start.
         bool is_start_lost = false;
-        DiskWait disk_wait;
         HealthWatch health;
         std::optional<HealthCheck> health_check;  ///< that `health` watches
         /// The last `--health-timeout` that inquestd has sent. It sends none while it forbids a
@@ -170,7 +167,6 @@ class Reconciler {
     void report(const LocalVm& vm, VmFailure::What what, const std::string& why, const Clocks& now);
     // reconciler_health.cpp
     void watch_health(Entry& entry, const HostContext& host, Tasks& tasks);
-    static void watch_disk_wait(Entry& entry, const HostContext& host, Tasks& tasks);
     bool may_restart_unhealthy(const Entry& entry, const HostContext& host) const;
     HealthRemedy health_remedy(const Entry& entry, const HostContext& host) const;
     void note_health_action(Entry& entry, VmAction action, const Clocks& now);

@@ -50,18 +50,6 @@ void Reconciler::checked_health(const VmUuid& uuid, const HealthResult& result, 
     next_ = now.now;
 }
 
-void Reconciler::sampled_disks(const VmUuid& uuid, const DiskSample& sample, const Clocks& now) {
-    entry(uuid).disk_wait.take(sample, now.now);
-}
-
-void Reconciler::watch_disk_wait(Entry& entry, const HostContext& host, Tasks& tasks) {
-    const LocalVm& vm = entry.vm;
-    if (!vm.desired || !vm.is_active() || !can_answer_checks(vm, host))
-        return entry.disk_wait.reset(host.now);
-    if (entry.disk_wait.begin_sample(host.now))
-        tasks.disk_samples[vm.uuid] = entry.disk_wait.requests();
-}
-
 void Reconciler::took_screenshot(const VmUuid& uuid, const std::string& path, const Clocks& now) {
     entry(uuid).health.take_screenshot(path);
     next_ = now.now;

@@ -161,9 +161,6 @@ void Reconciler::add_storage_status(wire::GuardStatus& status, Instant now) cons
     using Fault = wire::DiskFault::State;
     for (wire::VmStatus& seen : status.vms) {
         const LocalVm& vm = entries_.at(seen.uuid).vm;
-        if (desired_ && entries_.at(seen.uuid).disk_wait.has_lasted(desired_->storage_timeout))
-            seen.storage = wire::sanitize(storage_probes_.storage_of(seen.uuid),
-                                          wire::guard_storage_bytes_max);
         if (!vm.disk_fault || !may_use_disks(vm)) continue;
         wire::DiskFault& fault = status.disk_faults.emplace_back(*vm.disk_fault);
         if (fault.state == Fault::failed && outlasts_power_off(vm, seen, now))

@@ -55,8 +55,6 @@ struct Tasks {
     std::vector<domain::DiskProbe> disk_reads;  ///< answered by `read_disk`
     std::vector<VmUuid> write_counts;           ///< answered by `counted_writes`
     std::vector<HealthProbe> health_checks;     ///< answered by `checked_health`
-    /// The last DiskSample::requests of running VMs; answered by `sampled_disks`.
-    std::map<VmUuid, std::uint64_t> disk_samples;
     /// The names of VMs that are about to be restarted; answered by `took_screenshot`.
     std::map<VmUuid, std::string> screenshots;
     std::vector<VmUuid> flushed;       ///< the VMs whose writes have ended without a check

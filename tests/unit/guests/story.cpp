@@ -71,6 +71,17 @@ TEST_CASE("guest story: a node whose ledger lags believes the newest owner that 
     CHECK(summary_of(scene.picture(0s), vm).state == "unknown");
 }
 
+TEST_CASE("guest story: a guest runs on through the new epoch after a failed migration") {
+    Scene scene;
+    scene.told.accept(given(1, 1));
+    scene.tell(1, {seen(wire::VmState::running)});
+    GuardedVm vm = *scene.told.told.state.vms.vm(uuid(1));
+    ++vm.epoch;
+    CHECK(summary_of(scene.picture(0s), vm).state == "starting");
+    vm.destination = id(2);
+    CHECK(summary_of(scene.picture(0s), vm).state == "running");
+}
+
 TEST_CASE("guest story: one word and one reason") {
     using State = wire::VmState;
     struct Row {

@@ -220,25 +220,6 @@ TEST_CASE("health: a guest with a SATA disk is restarted only after drains that 
     }
 }
 
-TEST_CASE("health: a guest whose disk requests stand still is reported, and left alone") {
-    Owner node;
-    node.adjust = {};
-    node.duty.storage_timeout = 20s;
-    node.disk_state = {.requests = 7};
-    node.wait(90s);
-    CHECK_MESSAGE(node.seen().storage.empty(), "it is only idle");
-    node.disk_state.awaits_disk = true;
-    node.wait(15s);
-    CHECK(node.seen().storage.empty());
-    node.wait(50s);
-    CHECK_FALSE(node.seen().storage.empty());
-    CHECK(node.status().disk_faults.empty());
-    CHECK(node.done.empty());
-    ++node.disk_state.requests;
-    node.wait(8s);
-    CHECK(node.seen().storage.empty());
-}
-
 TEST_CASE("health: whatever excuses a failure starts the timeout again") {
     const std::vector<std::function<void(Owner&)>> excuses{
         [](Owner& node) { node.health.outcome = Outcome::excused; },

@@ -98,7 +98,6 @@ class GuardWorld {
             reconciler.checked_health(probe.uuid,
                                       probe.may_drain ? with_drain(health, drain) : health, now());
         }
-        if (!tasks.disk_samples.empty()) reconciler.sampled_disks(web, disk_state, now());
         if (!tasks.screenshots.empty() && screenshot)
             reconciler.took_screenshot(web, *screenshot, now());
         if (tasks.examination && faults)
@@ -171,7 +170,6 @@ class GuardWorld {
     bool is_silent = false;
     std::optional<Duration> drain = 10ms;
     int drains = 0;
-    DiskSample disk_state;
     bool is_start_waiting = false;
     bool needs_co_owner = false;
     bool interrupted = false;
