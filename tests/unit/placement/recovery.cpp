@@ -235,7 +235,7 @@ TEST_CASE("recovery: from level 4 on failed moves use no budget, and the targets
             cluster.wall += 1;
         }
         CHECK(cluster.vm(1).automatic_moves.size() == (level == 4 ? 1U : 3U));
-        CHECK(cluster.recover().ends_with("3 such moves within an hour") == (level == 3));
+        CHECK(cluster.recover().ends_with("within an hour (last error: no route)") == (level == 3));
     }
 }
 
