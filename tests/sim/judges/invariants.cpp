@@ -90,7 +90,7 @@ const std::vector<Invariant> list{
     {"boots-have-time", "nobody is condemned who has booted less than condemn_after ago", ""},
     {"acquitted-when-heard",
      "... and of the running members none is condemned any more, for they are heard and hear the "
-     "voters",
+     "voters, unless it still lacks the storage that it was condemned for",
      ""},
     {"leased-is-not-condemned",
      "an owner is condemned for want of a lease only if that is not renewed", ""},

@@ -323,6 +323,13 @@ std::vector<std::size_t> able_majority(const World& world, const ledger::Voters&
     return able.size() >= ledger::majority(voters.size()) ? able : std::vector<std::size_t>{};
 }
 
+/// Heartbeats do not refute a lost storage. The host needs a moment to report its return.
+bool still_lacks_storage(const Host& host, const Condemnation& condemnation, Moment now) {
+    if (condemnation.cause != Cause::lost_storage || host.guard() == nullptr) return false;
+    const Period& outage = host.guard()->hypervisor().storage_outage();
+    return outage.has(now) || outage.has(now - 7s);
+}
+
 }  // namespace
 
 void LedgerOracle::judge_end(const World& world) {
@@ -397,6 +404,7 @@ void LedgerOracle::judge_duties(const World& world, std::size_t leads) {
         if (abandoned && world.now() - disturbed_ < order_lifetime(*abandoned) + duties_within)
             continue;
         if (rests_on_a_cut(*member.condemnation)) continue;
+        if (still_lacks_storage(host, *member.condemnation, world.now())) continue;
         // A person's wish stands until another member can ask a device, and a coordinator acquits
         // itself only when another member says that it hears it. A waiting clone does neither.
         const std::vector<std::size_t> there = community(world, leads);
