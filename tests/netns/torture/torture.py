@@ -2,9 +2,9 @@
 """./dev torture: real guests, and one fault after the other, drawn from a seed. At no time may a
 disk see two tickers, no boot may miss a write of the one before, and after each fault every guest
 has to run again. Before the faults a guest is moved live, backed up, reverted, pivoted, edited or
-copied, or its node is drained; memory is tight. After each round the judges
-read the whole history. With --proxmox a week of its habits comes first (week.py), and the rounds
-draw those habits too. --ceph adds a Ceph in the nodes, its faults, a container and disarming.
+copied, or its node is drained; memory is tight. The judges read each round, and at the end the
+whole history. With --proxmox a week of its habits comes first (week.py), and the rounds draw those
+habits too. --ceph adds a Ceph in the nodes, its faults, a container and disarming.
 
 Some faults are mended after seconds; the others stay until the cluster has recovered the guests, or
 must have raised its alert. The torture does what a person would have to do: it releases a held
@@ -14,8 +14,10 @@ node, boots a node, and starts a daemon that systemd would start.
 from __future__ import annotations
 
 import argparse
+import contextlib
 import pickle
 import random
+import shutil
 import signal
 import sys
 import time
@@ -30,6 +32,7 @@ from guests import hosts
 from laboratory import Lab
 from plan import Plan
 from power import BINARIES
+from record import folder
 from shell import LabError
 from ticker import Tick, last_ticks, lost_writes, twins
 from torture_blows import (
@@ -46,7 +49,7 @@ from torture_blows import (
     wake_guests,
 )
 from torture_bounds import CHECKING_TAKES, PRECISION, alert_bound
-from torture_chores import LibvirtChores, ProxmoxChores
+from torture_chores import Chores, LibvirtChores, ProxmoxChores
 from torture_circumstances import Circumstances
 from torture_growth import Growth
 from torture_helps import power_on_due
@@ -54,13 +57,16 @@ from torture_history import NO_STORAGE, Kind
 from torture_judges import judge
 from torture_observer import Observer
 from torture_remedies import is_uplink_move_due
-from torture_report import Downtime
+from torture_report import Downtime, Report
 from torture_runs import cause
 from torture_stage import guests_on_ceph, guests_on_share, start_guests
 from week_lab import set_up_week
 
 NAME = "torture"
-RECOVERED_BOUND = 180.0
+#: Beyond what the judge `runs` grants to Ceph and TCP after a long outage, and to a start.
+RECOVERED_BOUND = 300.0
+#: A round's judges look back so far into the one before, whose last answers they could not judge.
+OVERLAP = 30.0
 #: From a hold until the person whom the torture plays types `inquest release`.
 PERSON_TAKES = 10.0
 #: These faults leave the host alive, and have timeouts of their own.
@@ -110,7 +116,29 @@ def recovered(lab: Lab, observer: Observer) -> None:
         "every node is heard, and every guest runs",
         RECOVERED_BOUND,
         lambda: (trouble, {g: observer.history.looks[g][-1] for g in guests}),
+        pause=0.5,
     )
+
+
+def end_round(lab: Lab, chores: Chores, observer: Observer) -> None:
+    """An order to fence may outlive its fault, and hit a node when all seems well again. The judge
+    `no-harm` asks for its reason."""
+
+    def is_node_lost() -> bool:
+        are_on = all(entry.running() for entry in lab.record().nodes.values())
+        return not are_on or bool(observer.standing_cuts())
+
+    recovered(lab, observer)
+    try:
+        chores.finish_all()
+    except (Failed, LabError):
+        if not is_node_lost():
+            raise
+    else:
+        if not is_node_lost():
+            return
+    recovered(lab, observer)
+    chores.finish_all()
 
 
 class Dealer:
@@ -231,13 +259,18 @@ def release_held_nodes(lab: Lab, held_since: dict[str, float], observer: Observe
 
 
 def expect_no_violation(observer: Observer) -> None:
-    violations = judge(observer.snapshot()).violations
+    """In the last round. The observer's threads starve while the judges compute."""
+    history = observer.snapshot()
+    expect_clean(judge(history, since=max(history.ceph_whole[:-1], default=0.0) - OVERLAP))
+
+
+def expect_clean(report: Report) -> None:
+    violations = report.violations
     more = [f"and {len(violations) - 5} more"] if len(violations) > 5 else []
     expect(not violations, "\n".join([*violations[:5], *more]))
 
 
 def expect_bounded(growth: Growth) -> None:
-    print(growth.text(), flush=True)
     violations = growth.violations()
     expect(not violations, "\n".join(violations))
 
@@ -279,14 +312,29 @@ def torture(lab: Lab, minutes: float, dealer: Dealer, observer: Observer) -> int
         print(f"; mended at {observer.now():.0f} s", end=" ", flush=True)
         mend(lab, observer)
         await_power_on(lab, observer)
-        recovered(lab, observer)
-        chores.finish_all()
+        end_round(lab, chores, observer)
         note_ended(observer, *Kind)
         expect_whole_disks(lab, written, observer)
         observer.history.ceph_whole.append(observer.now())
         expect_no_violation(observer)
         print(f"-> all is well after {observer.now() - begun:.0f} s", flush=True)
     return rounds
+
+
+def keep_evidence(lab: Lab, observer: Observer | None) -> None:
+    """Copies what `lab.down` would remove."""
+    place = BINARIES.parent / "torture" / f"{lab.name}-{time.strftime('%Y%m%d-%H%M%S')}"
+    place.mkdir(parents=True, exist_ok=True)
+    for source in (*folder(lab.name).glob("*/log"), *folder(lab.name).glob("*/state")):
+        # This error comes after the copy, and lists the sockets and the files that have vanished.
+        with contextlib.suppress(shutil.Error):
+            shutil.copytree(source, place / source.parent.name / source.name, symlinks=True)
+    print(f"torture: the nodes' logs and state are in {place}", file=sys.stderr)
+    if observer:
+        file = place / "history.pickle"
+        file.write_bytes(pickle.dumps(observer.copy_history()))
+        origin = time.strftime("%H:%M:%S", time.localtime(observer.origin))
+        print(f"torture: the history is in {file}; it counts from {origin}", file=sys.stderr)
 
 
 def parse_arguments() -> argparse.Namespace:
@@ -320,11 +368,13 @@ def main() -> int:
     lab = Lab(args.name or (f"{NAME}pve" if args.proxmox else NAME))
     groups = [name for name in BLOWS if args.ceph or name != "ceph"]
     dealer = Dealer(random.Random(args.seed), groups, args.focus or groups)
-    keep = False
+    keep, has_passed = False, False
+    observer: Observer | None = None
     try:
         if args.proxmox and args.days:
             week.play(set_up_week(lab, args.bin), args.days)
             if not args.minutes:
+                has_passed = True
                 return 0
             lab.down()
         # Without it the errors of a storage would silently stay away.
@@ -336,19 +386,24 @@ def main() -> int:
         lab.up(Plan(**shape, members="ledger", binaries=args.bin))
         print(f"seed {args.seed}: {args.nodes} nodes, {args.vms} guests, {args.minutes:g} minutes")
         start_guests(lab)
-        with Observer(lab) as observer:
-            try:
+        observer = Observer(lab)
+        try:
+            with observer:
                 rounds = torture(lab, args.minutes, dealer, observer)
-            finally:
-                if args.history:
-                    args.history.write_bytes(pickle.dumps(observer.snapshot()))
-                print(f"\ndrew {dealer.drawn.total()} faults")
-                for name, count in dealer.drawn.most_common():
-                    print(f"  {count:7}    {name}")
-                print(judge(observer.snapshot()).text(), flush=True)
+        finally:
+            history = observer.copy_history()
+            if args.history:
+                args.history.write_bytes(pickle.dumps(history))
+            print(f"\ndrew {dealer.drawn.total()} faults")
+            for name, count in dealer.drawn.most_common():
+                print(f"  {count:7}    {name}")
+            report = judge(history)
+            print(report.text(), observer.growth.text(), sep="\n", flush=True)
+        expect_clean(report)
         expect_bounded(observer.growth)
         boots = {g: looks[-1].boot for g, looks in observer.history.looks.items()}
         print(f"{rounds} rounds; no disk has seen two tickers, no write is lost; boots: {boots}")
+        has_passed = True
         return 0
     except (Failed, LabError) as failure:
         print(f"\ntorture: {failure}", file=sys.stderr)
@@ -357,8 +412,12 @@ def main() -> int:
     except KeyboardInterrupt:
         return 130
     finally:
-        if not keep:
-            lab.down()
+        try:
+            if not has_passed:
+                keep_evidence(lab, observer)
+        finally:
+            if not keep:
+                lab.down()
 
 
 if __name__ == "__main__":

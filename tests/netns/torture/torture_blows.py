@@ -225,7 +225,8 @@ def strike_guest(lab: Lab, blow: Blow, guest: str, observer: Observer) -> None:
     asked = observer.now()
     blow.begin(lab, guest)
     time.sleep(0.3)
-    if not observer.ticks(guest):
+    # A slow look may still bring the last tick from before the fault.
+    if not all(observer.ticks(guest) for _ in range(2)):
         looks = observer.history.looks_between(guest, asked, math.inf)
         last = next(look for look in looks if look.count == looks[-1].count)
         kind = Kind.GUEST_HUNG if guest in observer.history.containers else blow.kind

@@ -94,12 +94,11 @@ class Ceph(unittest.TestCase):
         self.assertEqual(broken(replace(idle, boots=[(200, "n3")])), ["no-harm"])
         self.assertEqual(broken(replace(idle, looks=migrated((0, "n3")).looks)), ["no-harm"])
 
-    def test_a_fence_is_due_if_one_of_two_hung_guests_finds_room(self):
+    def test_a_fence_is_due_only_if_all_hung_guests_find_room(self):
         history = replace(on_ceph(stalled(300, LOST)), on_ceph=("vm1", "vm2"), places=1)
         history.looks["vm2"] = history.looks["vm1"]
-        history.looks["vm3"] = migrated((0, "n2")).looks["vm1"]
         self.assertEqual(broken(history), ["runs", "runs"])
-        history.looks["vm4"] = migrated((0, "n3")).looks["vm1"]
+        history.looks["vm3"] = migrated((0, "n3")).looks["vm1"]
         self.assertEqual(broken(history), [])
 
     def test_without_a_bmc_only_other_disks_wait_for_the_watchdog(self):

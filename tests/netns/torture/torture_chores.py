@@ -13,9 +13,11 @@ import chores
 import hypervisor
 import power
 import proxmox
-from check import eventually, expect
+from check import ask, eventually, expect
 from guests import ticks, virsh
 from laboratory import Lab
+from ticker import last_tick
+from torture_bounds import RETRANSMISSION_MAX, TARGET_AWAITED
 from torture_history import Fault, Kind
 from torture_observer import GUEST_MIB, Observer
 from torture_stage import guests_on_share
@@ -114,7 +116,7 @@ class Chores:
             off = self.lab.run("n1", *words, timeout=180)
             names = map(self.name, self.memory_mib)
             stayers = [name for name in names if f"vm move {shlex.quote(name)} " in off.err]
-            assert off.code == (3 if stayers else 0), off
+            expect(off.code == (3 if stayers else 0), f"maintenance mode ends: {off}")
             expect(all(map(self.cannot_return, stayers)), f"each VM that can returns: {off}")
             self.drained = ""
             self.await_settled()
@@ -126,7 +128,8 @@ class Chores:
 
     def await_settled(self) -> None:
         def shown() -> dict[str, dict[str, Any]]:
-            return {g: chores.shown(self.lab, "n1", self.name(g)) for g in self.memory_mib}
+            listed = {vm["name"]: vm for vm in ask(self.lab, "n1", "vm", "list")["vms"]}
+            return {guest: listed[self.name(guest)] for guest in self.memory_mib}
 
         def are_settled() -> bool:
             vms, copies = shown(), hypervisor.copies(self.lab.record())
@@ -137,7 +140,10 @@ class Chores:
                 for guest, vm in vms.items()
             )
 
-        eventually(are_settled, "each guest runs on its owner, as last edited", seen=shown)
+        # A migration that a fault has stalled goes on only with TCP's next retransmission.
+        bound = RETRANSMISSION_MAX + TARGET_AWAITED
+        why = "each guest runs on its owner, as last edited"
+        eventually(are_settled, why, bound, shown, pause=0.5)
 
 
 def new_image(guest: str, kind: str) -> str:
@@ -259,6 +265,9 @@ class ProxmoxChores(Chores):
         habits = Habits(LabDriver(self.lab, vms, [*map(self.name, self.containers)]))
         span = self.note(kind, guest)
         habit(habits, self.name(guest), *arguments)
+        # The next fault could end the habit's boot before the observer has seen it.
+        tick, looks = last_tick(self.lab.name, guest), self.observer.history.looks[guest]
+        eventually(lambda: tick and looks[-1].boot >= tick.boot, f"the observer sees {guest} tick")
         span.end = self.observer.now()
         return " ".join([f"{guest}:", habit.__name__.replace("_", " "), *map(str, arguments)])
 

@@ -39,6 +39,8 @@ def judge_boots(truth: Circumstances, gap: Gap, report: Report) -> None:
     reasons += [Reason.BUTTONS for habit in habits if habit.kind is Kind.BUTTONS]
     if gap.guest in truth.history.containers:
         reasons += [Reason.REQUESTED for habit in habits if habit.kind is Kind.MOVE]
+    if not reasons and obeys_late(truth, gap):
+        reasons = [Reason.UNHEALTHY]
     if not reasons and was_cut_off(truth, gap):
         reasons = [Reason.UPLINK_LOST]
     if not reasons and any(was_given_up(truth, node, gap) for node in targets_reached(truth, gap)):
@@ -60,6 +62,16 @@ def hosts_during(truth: Circumstances, gap: Gap) -> list[str]:
     kills = truth.between(truth.history.nodes, gap.begin, gap.end)
     seen = [node for look in looks for node in look.copies]
     return seen + [kill.subject for kill in kills if gap.guest in kill.victims]
+
+
+def obeys_late(truth: Circumstances, gap: Gap) -> bool:
+    """A container has just woken from a hang for which the guard had to press its button."""
+    history, begin = truth.history, gap.begin - ORDER_TAKES
+    return (
+        gap.guest in history.containers
+        and history.look_at(gap.guest, begin - PRECISION).boot == gap.before.boot
+        and bool(health_restarts(truth, gap.guest, begin, gap.begin))
+    )
 
 
 def was_cut_off(truth: Circumstances, gap: Gap) -> bool:

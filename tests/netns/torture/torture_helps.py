@@ -72,7 +72,8 @@ def judge_power_ons(truth: Circumstances, report: Report) -> None:
     now = max((looks[-1].time for looks in history.looks.values() if looks), default=0.0)
     for loss in history.power_losses:
         due = power_on_due(truth, loss)
-        if due is not None and due < now and truth.has(loss.node, due, Kind.OFF):
+        boots = (at for at, node in history.boots if node == loss.node and at > loss.time)
+        if due is not None and due < min([now, *boots]):
             report.violations.append(f"{JUDGE}: {loss.node} was still off at {due:.0f} s")
 
 

@@ -19,16 +19,19 @@ from torture_truth import is_alert_due, judge_alert, judge_claim, judge_findings
 from torture_wishes import judge_wishes
 
 
-def judge(history: History) -> Report:
+def judge(history: History, since: float = 0.0) -> Report:
+    """Leaves out the outages and the answers that had ended before `since`."""
     report, truth = Report(), Circumstances(history)
     gaps = {guest: history.gaps(guest) for guest in history.looks}
     for outage in itertools.chain(*gaps.values()):
+        if outage.end < since:
+            continue
         judge_gap(truth, outage, report)
         judge_boots(truth, outage, report)
         judge_wishes(truth, outage, report)
     for guest in history.looks:
         judge_migrations(truth, guest, report)
-        judge_lost_uplinks(truth, guest, report)
+        judge_lost_uplinks(truth, guest, since, report)
     judge_power_ons(truth, report)
     for loss in history.power_losses:
         if loss.by is not By.TORTURE:
@@ -37,10 +40,10 @@ def judge(history: History) -> Report:
         if fault.kind is Kind.BLOCKLISTED:
             judge_cut(truth, fault, report)
     alerts_due: set[tuple[str, Gap]] = set()
-    for answer in history.answers:
+    for answer in (one for one in history.answers if one.time >= since):
         for claim in answer.claims:
             gap = last_gap(gaps[claim.guest], answer.time + PRECISION)
-            judge_claim(truth, answer, claim, gap, report)
+            judge_claim(truth, answer, claim, gaps[claim.guest], report)
             judge_findings(truth, answer, claim, report)
             # The alert ends when QEMU runs, before the first tick; judge_claim judges that claim.
             if gap and claim.state != "running" and is_alert_due(truth, answer, gap):

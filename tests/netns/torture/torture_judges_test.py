@@ -226,6 +226,28 @@ class Truth(unittest.TestCase):
         running = Claim("vm1", "running", "n2")
         self.assertEqual(broken(answered(history, looks[first - 1].time, running)), [])
 
+    def test_a_host_may_stand_still_just_after_a_first_tick(self):
+        history = power_cut(25)
+        looks = history.looks["vm1"]
+        looks[110:125] = [replace(look, copies=("n2",)) for look in looks[110:125]]
+        looks[125:] = [replace(look, count=max(look.count - 70, 1)) for look in looks[125:]]
+        history = with_faults(history, Fault(Kind.PAUSED, "n2", 125, 132))
+        self.assertEqual(broken(answered(history, 124, Claim("vm1", "running", "n2"))), [])
+
+    def test_a_fault_may_end_a_qemu_before_its_first_tick(self):
+        history, running = power_cut(29), Claim("vm1", "running", "n3")
+        looks = history.looks["vm1"]
+        looks[112:116] = [replace(look, copies=("n3",)) for look in looks[112:116]]
+        self.assertEqual(broken(answered(history, 114, running)), ["truth"])
+        history = with_faults(history, Fault(Kind.GUESTS_KILLED, "n3", 115.5, 115.6))
+        self.assertEqual(broken(answered(history, 114, running)), [])
+        self.assertEqual(broken(answered(history, 127, running)), ["truth"])
+
+    def test_a_round_is_judged_without_those_before(self):
+        history = answered(failover(5), 200, UNKNOWN)
+        found = [len(judge(history, since).violations) for since in (103, 150, 250)]
+        self.assertEqual(found, [2, 1, 0])
+
     def test_an_alert_ends_while_the_bios_starts(self):
         history = with_faults(power_cut(200), Fault(Kind.UNHEARD, "n2", 100, 290))
         running = Claim("vm1", "running", "n2")

@@ -94,10 +94,21 @@ def process_ids(record: Record, node: str, guest: str) -> list[int]:
     return [pid for pid in pids if f"guest={guest}," in hypervisor.words(pid)]
 
 
-def uses_share(record: Record, node: str, guest: str) -> bool | None:
+def processes_by_guest(record: Record) -> dict[str, dict[str, list[int]]]:
+    """`process_ids` of each guest on each node that has any, from one pass over the nodes."""
+    found: dict[str, dict[str, list[int]]] = {guest: {} for guest in record.plan.guest_names()}
+    for node in record.plan.node_names():
+        for pid in hypervisor.guest_processes(record, node):
+            line = hypervisor.words(pid)
+            for guest in (one for one in found if f"guest={one}," in line):
+                found[guest].setdefault(node, []).append(pid)
+    return found
+
+
+def uses_share(pids: list[int]) -> bool | None:
     """None: its QEMU has no disk open."""
     files: list[str] = []
-    for pid in process_ids(record, node, guest):
+    for pid in pids:
         with contextlib.suppress(OSError):
             files += [os.readlink(entry.path) for entry in os.scandir(f"/proc/{pid}/fd")]
     if any(file.startswith(f"{hypervisor.SHARED_INSIDE}/") for file in files):
@@ -123,6 +134,7 @@ class Observer:
         #: Of each guest on Ceph, the newest tick of each boot, by its nonce.
         self.acknowledged: dict[str, dict[str, Tick]] = {g: {} for g in self.history.on_ceph}
         self._guests = {stage.vm_name(plan, guest): guest for guest in looks}
+        self._processes = processes_by_guest(lab.record())  # as of the last look
         self._turns = itertools.cycle(plan.node_names())
         self.origin = time.time()  # the machine room's notes go by the clock of day too
         self.growth = Growth()  # to be read after the context has ended
@@ -154,6 +166,9 @@ class Observer:
         for thread in self._running:
             if thread.done():
                 thread.result()
+        return self.copy_history()
+
+    def copy_history(self) -> History:
         answers = list(self.history.answers)
         looks = {guest: list(seen) for guest, seen in self.history.looks.items()}
         losses = list(self.history.power_losses)
@@ -195,12 +210,12 @@ class Observer:
             blocked.discard(cut.subject)
         self.history.faults.extend([Fault(Kind.BLOCKLISTED, node, self.now()) for node in blocked])
 
-    def _newest_tick(self, record: Record, guest: str) -> Tick | None:
+    def _newest_tick(self, guest: str) -> Tick | None:
         if guest not in self.acknowledged:
             return last_tick(self.lab.name, guest)
-        boots, looks = self.acknowledged[guest], self.history.looks[guest]
-        for node in looks[-1].copies if looks else self.history.nodes:
-            for tick in filter(None, map(acknowledged_tick, process_ids(record, node, guest))):
+        boots = self.acknowledged[guest]
+        for pids in self._processes[guest].values():
+            for tick in filter(None, map(acknowledged_tick, pids)):
                 if tick.count >= boots.get(tick.nonce, tick).count:
                     boots[tick.nonce] = tick
         return max(boots.values(), key=attrgetter("boot", "count"), default=None)
@@ -215,8 +230,9 @@ class Observer:
 
     def _look(self) -> None:
         record = self.lab.record()
-        newest = {guest: self._newest_tick(record, guest) for guest in self.history.looks}
-        at, copies = self.now(), hypervisor.copies(record)
+        newest = {guest: self._newest_tick(guest) for guest in self.history.looks}
+        at, self._processes = self.now(), processes_by_guest(record)
+        copies = {guest: tuple(nodes) for guest, nodes in self._processes.items()}
         total, containers = self._places * GUEST_MIB + SPARE_MIB, self.history.containers
         for node in self.history.nodes:
             guests = (guest for guest, found in copies.items() if node in found)
@@ -229,7 +245,7 @@ class Observer:
             host = host_among(found, tick.boot, looks)
             has_ticked = not looks or (tick.boot, tick.count) != (looks[-1].boot, looks[-1].count)
             # A QEMU that starts or ends has only some of its images open.
-            shares = uses_share(record, host, guest) if host and has_ticked else None
+            shares = uses_share(self._processes[guest][host]) if host and has_ticked else None
             shares = bool(looks and looks[-1].uses_share) if shares is None else shares
             looks.append(Look(at, tick.boot, tick.count, host, found, shares))
             self._note_health(stage.vm_name(record.plan, guest), looks)

@@ -220,13 +220,14 @@ def why_storage_stays_lost(
 def has_room_for(
     truth: Circumstances, guest: str, healthy: list[str], owner: str, time: float
 ) -> bool:
-    """The other nodes can take this guest, and the healthy ones without the loss of their uplink.
-    Guests that are down anyway lose nothing if they find no room."""
+    """The other nodes can take all hung guests, and the healthy ones without the loss of their
+    uplink. A hung guest resumes when its storage returns; a fence would end it for nothing."""
+    hung = {guest, *truth.guests_on(owner, time)} - {*healthy}
     others = [node for node in truth.quorum(time) if node != owner]
     linked = [node for node in others if not truth.has(node, time, Kind.NO_UPLINK)]
-    choices = [[node for node in others if truth.fits(guest, node, time)]]
+    choices = [[node for node in others if truth.fits(one, node, time)] for one in hung]
     choices += ([node for node in linked if truth.fits(one, node, time)] for one in healthy)
-    taken = {node: len({*truth.guests_on(node, time)} - {guest, *healthy}) for node in others}
+    taken = {node: len({*truth.guests_on(node, time)} - {*hung, *healthy}) for node in others}
     return any(
         all(taken[node] + chosen.count(node) <= truth.history.places for node in chosen)
         for chosen in itertools.product(*choices)

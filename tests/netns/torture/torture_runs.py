@@ -69,10 +69,10 @@ def judge_gap(truth: Circumstances, gap: Gap, report: Report) -> None:
         time += STEP
 
 
-def judge_lost_uplinks(truth: Circumstances, guest: str, report: Report) -> None:
+def judge_lost_uplinks(truth: Circumstances, guest: str, begin: float, report: Report) -> None:
     """Books the time in which the guest ticks, and serves nobody."""
     history = truth.history
-    for loss in (fault for fault in truth.faults if fault.kind is Kind.NO_UPLINK):
+    for loss in (one for one in truth.faults if one.kind is Kind.NO_UPLINK and one.end >= begin):
         # Another fault or a cancel can make the first try fail, and the second one waits.
         others = truth.between([*history.nodes, *history.switches, guest], loss.begin, loss.end)
         live = UPLINK_TIMEOUT + MAY_LAG + MIGRATION_TAKES

@@ -204,6 +204,16 @@ class Guest(unittest.TestCase):
         self.assertEqual(broken(replace(restarted(90, HUNG), containers=("vm1",))), [])
         self.assertEqual(broken(replace(restarted(110, HUNG), containers=("vm1",))), ["runs"])
 
+    def test_a_container_may_obey_its_button_just_after_its_hang(self):
+        def hung(begin: int, end: int, *containers: str) -> list[str]:
+            history = with_faults(failover(5), replace(HUNG, begin=begin, end=end))
+            return broken(replace(history, containers=containers))
+
+        self.assertEqual(hung(75, 98, "vm1"), [])
+        self.assertEqual(hung(75, 98), ["no-harm"])
+        self.assertEqual(hung(90, 98, "vm1"), ["no-harm"])
+        self.assertEqual(hung(50, 75, "vm1"), ["no-harm"])
+
     def test_no_restart_is_due_while_the_guest_that_it_needs_is_down(self):
         history = stalled(300, HUNG, replace(STOPPED, subject="vm2", end=400))
         history.looks["vm2"] = history.looks["vm1"]
@@ -274,6 +284,11 @@ class PowerOn(unittest.TestCase):
         self.assertEqual(broken(self.powered(self.silent_at(100), "n3", 105)), [HELPS])
         self.assertEqual(broken(self.powered(self.silent_at(100, 450), "n3", 120)), [])
         self.assertEqual(broken(self.powered(self.silent_at(100, 450), "n3", 120, 470)), [HELPS])
+
+    def test_a_host_that_has_returned_may_lose_its_power_again(self):
+        history = self.powered(self.silent_at(100), "n3", 120)
+        history.power_losses.append(PowerLoss(135, "n3", By.TORTURE))
+        self.assertEqual(broken(history), [])
 
     def test_a_host_that_was_found_off_or_lost_its_storage_stays_off(self):
         self.assertEqual(broken(self.powered(power_cut(20), "n1", 140)), [HELPS])

@@ -13,6 +13,7 @@ from torture_bounds import (
     PROBING_TAKES,
     QEMU_SILENT_AFTER,
     STARTING_TAKES,
+    STEP,
     UPLINK_TIMEOUT,
     alert_bound,
 )
@@ -27,7 +28,7 @@ def last_gap(gaps: list[Gap], time: float) -> Gap | None:
 
 
 def judge_claim(
-    truth: Circumstances, answer: Answer, claim: Claim, gap: Gap | None, report: Report
+    truth: Circumstances, answer: Answer, claim: Claim, gaps: list[Gap], report: Report
 ) -> None:
     history = truth.history
     since = answer.asked - MAY_LAG
@@ -52,11 +53,14 @@ def judge_claim(
         is_true = is_true or may_not_know(truth, answer, claim, looks)
     elif claim.state == "running":
         is_true = any(claim.owner in hosts or not claim.owner for hosts in ticked)
+        gap = last_gap(gaps, answer.time)
         is_true = is_true or (gap is not None and is_booting(claim, gap, looks[-1]))
+        is_true = is_true or is_boot_broken_off(truth, answer, claim, looks)
         # The guard shows no pause that libvirt makes and ends by itself.
         is_true = is_true or (is_reverted and any(claim.owner in look.copies for look in looks))
         is_true = is_true or runs_without_ticks(truth, answer, claim)
     else:
+        gap = last_gap(gaps, answer.time + PRECISION)
         was_down = is_reverted or (gap is not None and gap.end >= since)
         # The new owner of a migrated guest is `starting` until it has looked.
         is_true = was_down or len({look.host for look in looks}) > 1
@@ -177,6 +181,21 @@ def is_booting(claim: Claim, gap: Gap, look: Look) -> bool:
     # The gap's end is computed from a later count, and may lie before a look that saw no tick.
     is_open = gap.after is None or look.time <= gap.after.time
     return is_new and is_open and claim.owner in look.copies and gap.end - look.time <= BIOS_TAKES
+
+
+def is_boot_broken_off(
+    truth: Circumstances, answer: Answer, claim: Claim, looks: list[Look]
+) -> bool:
+    """A fault has ended or halted the owner's new QEMU before its first tick was due."""
+    since = answer.asked - MAY_LAG
+    return any(claim.owner in look.copies for look in looks) and any(
+        claim.owner not in look.copies
+        for fault in truth.between([claim.owner], since, answer.time + BIOS_TAKES)
+        if fault.kind in (Kind.OFF, Kind.PAUSED, Kind.GUESTS_KILLED) and fault.begin >= since
+        if claim.owner in truth.copies(claim.guest, fault.begin - STEP)
+        for look in truth.history.looks_between(claim.guest, fault.begin - BIOS_TAKES, fault.begin)
+        if look.time < fault.begin - STEP
+    )
 
 
 def is_alert_due(truth: Circumstances, answer: Answer, gap: Gap) -> bool:
