@@ -6,6 +6,7 @@
 #include "heartbeat/wire/bus/ledger_codec.hpp"
 #include "tests/sim/judges/membership.hpp"
 #include "tests/sim/judges/oracle_facts.hpp"
+#include "tests/sim/world/guard.hpp"
 #include "tests/sim/world/world.hpp"
 
 #include <fmt/format.h>
