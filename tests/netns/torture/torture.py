@@ -131,9 +131,10 @@ def end_round(lab: Lab, chores: Chores, observer: Observer) -> None:
     recovered(lab, observer)
     try:
         chores.finish_all()
-    except (Failed, LabError):
+    except (Failed, LabError) as failure:
         if not is_node_lost():
             raise
+        print(f"(a node is lost: {failure})", end=" ", flush=True)
     else:
         if not is_node_lost():
             return
