@@ -60,6 +60,8 @@ void VmExchange::publish(const wire::DiskReport& disks) {
 }
 
 bool VmExchange::take(const bus::Message& message) {
+    backlog_.note_awake(read_clocks().now);
+    if (backlog_.is_draining()) return false;
     const auto report = wire::decode_hypervisor_report(message.body);
     if (report) vm_view_.take(message.sender, *report, read_clocks().now);
     const auto disks = wire::decode_disk_report(message.body);
@@ -74,6 +76,7 @@ void VmExchange::propose(const wire::DefinitionProposal& proposal) {
 /// A guard reports each second. An owner without one says so, and `vm list` can name the cause.
 void VmExchange::report_missing_guard() {
     const Instant now = read_clocks().now;
+    backlog_.note_awake(now);
     if (now - guard_heard_at_ < std::chrono::seconds(3)) return;
     if (!owns_any(port_.state(), port_.identity().self)) return;
     const bool is_absent =

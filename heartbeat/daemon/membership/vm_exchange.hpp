@@ -7,6 +7,7 @@
 
 #include "heartbeat/bus/carrier.hpp"
 #include "heartbeat/daemon/membership/ledger_port.hpp"
+#include "heartbeat/guests/backlog.hpp"
 #include "heartbeat/guests/report_filter.hpp"
 #include "heartbeat/guests/uplinks.hpp"
 #include "heartbeat/guests/vm_reports.hpp"
@@ -55,6 +56,7 @@ class VmExchange {
     LedgerPort& port_;
     guests::VmReports reports_;
     guests::ReportFilter filter_;
+    guests::Backlog backlog_;
     guests::VmView vm_view_;
     std::vector<RequestId> adoptions_;
     Instant guard_heard_at_{};

@@ -1,4 +1,5 @@
 // How a guarded VM stands, from what is agreed and what the members say of their guests.
+#include "heartbeat/guests/backlog.hpp"
 #include "heartbeat/guests/vm_summary.hpp"
 #include "tests/unit/core/cluster/vm_states.hpp"
 
@@ -80,6 +81,19 @@ TEST_CASE("guest story: a guest runs on through the new epoch after a failed mig
     CHECK(summary_of(scene.picture(0s), vm).state == "starting");
     vm.destination = id(2);
     CHECK(summary_of(scene.picture(0s), vm).state == "running");
+}
+
+TEST_CASE("guest story: reports that have waited through a stall do not count") {
+    Backlog backlog;
+    const auto is_dropped_at = [&](Duration time) {
+        backlog.note_awake(Instant{} + time);
+        return backlog.is_draining();
+    };
+    CHECK_FALSE(is_dropped_at(100s));
+    CHECK_FALSE(is_dropped_at(105s));
+    CHECK(is_dropped_at(140s));
+    CHECK(is_dropped_at(140s + 900ms));
+    CHECK_FALSE(is_dropped_at(141s));
 }
 
 TEST_CASE("guest story: one word and one reason") {
