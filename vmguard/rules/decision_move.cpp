@@ -151,6 +151,18 @@ Decision report(const LocalVm& vm, const HostContext& host, const MoveError& err
     return decision;
 }
 
+/// A cancel does not end the machine's shutdown, so inquestd plans again once the ledger has the
+/// report. The guard stops the guest only if no node is ready, or that report is overdue.
+Decision confirm_cancel(const LocalVm& vm, const HostContext& host) {
+    if (!host.shutdown_began) return report(vm, host, cancellation());
+    Instant since = std::max(*host.shutdown_began, vm.desired_since);
+    if (const auto* failed = vm.in<phase::MoveFailed>()) since = std::max(since, failed->when);
+    const bool has_time = host.migrations > 0 || host.now < after(since, evacuation_timeout_max);
+    const bool may_move = has_time && !host.ready_peers.empty() && !vm.in<phase::ShuttingDown>() &&
+                          !vm.in<phase::PoweringOff>();
+    return may_move ? report(vm, host, cancellation()) : stop(vm, host);
+}
+
 Duration destination_timeout(const wire::DesiredVm& desired, const HostContext& host) {
     if (!host.shutdown_began) return destination_report_timeout;
     const auto is_destination = [&](const auto& peer) { return peer.node == desired.to_node; };
@@ -361,8 +373,7 @@ Decision leave(const LocalVm& vm, const HostContext& host, const VmContext& cont
     if (!vm.is_active()) return leave_while_off(vm, host, context);
     const auto* down = vm.in<phase::ShuttingDown>();
     const bool is_cancelled = vm.desired->move.request.is_cancelled;
-    if (is_cancelled && !vm.pending.may_change_state())
-        return host.shutdown_began ? stop(vm, host) : report(vm, host, cancellation());
+    if (is_cancelled && !vm.pending.may_change_state()) return confirm_cancel(vm, host);
     if (down != nullptr && !down->is_cancelled) return stop(vm, host);
     if (vm.desired->move.request.cause == MoveCause::storage && !is_cancelled) {
         // A guest without its disks cannot obey an earlier stop, so the power-off need not wait.
