@@ -27,6 +27,9 @@ constexpr Duration lock_asked_again = 5s;
 constexpr Duration lack_tried_again = 10s;
 /// Within this time the other nodes notice a fault that they share with this one.
 constexpr Duration obstacle_patience = 8s;
+/// So much of that wait outlasts a time in which no other node fits. In the rest this node can
+/// notice the end of a shared fault.
+constexpr Duration obstacle_patience_kept = 5s;
 /// From the end of the old QEMU to the hook's question about the new one.
 constexpr Duration revert_takes = 5s;
 /// The same for a reboot. After that the guard starts the VM by itself.
@@ -269,6 +272,12 @@ phase::Waiting Reconciler::fail(Entry& entry, What what, const std::string& why,
 /// guard release it, and sends it to another node.
 void Reconciler::pass_on_if_obstructed(Entry& entry, const Decision& decision, const Clocks& now) {
     LocalVm& vm = entry.vm;
+    if (entry.obstructed_since && vm.desired && vm.desired->goal == wire::VmGoal::run &&
+        vm.desired->next_node.empty() && !may_have_begun(vm)) {
+        entry.obstructed_since =
+            std::max(*entry.obstructed_since, now.now - obstacle_patience_kept);
+        return;
+    }
     if (!decision.is_obstructed || !vm.in<phase::Stopped>()) return entry.obstructed_since.reset();
     if (!entry.obstructed_since) entry.obstructed_since = now.now;
     if (now.now < after(*entry.obstructed_since, obstacle_patience)) return;

@@ -47,6 +47,17 @@ TEST_CASE("unbegun: a local obstacle keeps no ownership") {
     CHECK_FALSE(node.was(VmAction::start));
 }
 
+TEST_CASE("unbegun: a target that is unfit for a while does not restart the whole wait") {
+    Obstructed node;
+    CHECK_FALSE(node.passes_on_within(6s));
+    const auto with_target = node.adjust;
+    node.adjust = nullptr;
+    CHECK_FALSE(node.passes_on_within(10s));
+    node.adjust = with_target;
+    CHECK_FALSE(node.passes_on_within(1s));
+    CHECK(node.passes_on_within(3s));
+}
+
 TEST_CASE("unbegun: the VM stays if no node is better, or if it may have begun") {
     Obstructed node;
     SUBCASE("no other node fits") { node.adjust = nullptr; }
