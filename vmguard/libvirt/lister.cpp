@@ -181,6 +181,7 @@ Listing DomainLister::take(const Connection& connection) {
             listing.error = Error{"libvirt cannot describe " + seen.name + ": " + libvirt_error()};
         // A copy that migrates in keeps that reason until all memory is here, which may be never.
         if (starts_up && seen.handover) seen.run_state = RunState::paused;
+        seen.is_halted = starts_up && !seen.handover;
         follow_migration(seen, started_vms.contains(seen.uuid), listing.asked);
         // QEMU stops the guest to send the last pages, and libvirt resumes it if that fails.
         if (seen.migration && seen.run_state == RunState::paused &&

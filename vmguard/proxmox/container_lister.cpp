@@ -63,6 +63,8 @@ vmguard::ListedVm ContainerLister::listed(const Context& context, const Survey& 
         sight.monitor != known.monitor && sight.monitor != 0 && container.listening_monitor() == 0;
     sight.is_frozen = container.is_frozen();
     add_container_state(here, sight, known, vm);
+    // Without control groups the guard sees no process of any container.
+    if (vm.is_halted && container_groups().empty()) vm.is_halted = false;
     if (context.desired_of(id)) record_volumes(id, assessment.mounts);
     forget_survived_stop(id);
     return vm;

@@ -154,6 +154,13 @@ Decision by_ownership(const LocalVm& vm, const HostContext& host, const VmContex
     return decision;
 }
 
+/// Outside a migration, a halted guest has yet to begin. Its start may have outlived a guard.
+void mark_starting_if_halted(Decision& decision, const LocalVm& vm) {
+    if (decision.state == State::running && vm.is_active() && vm.actual->is_halted &&
+        !vm.actual->migration && vm.in<phase::Running>() && vm.is_recorded(RecordedState::started))
+        decision.state = State::starting;
+}
+
 void mark_unknown_if_silent(Decision& decision, const LocalVm& vm) {
     const bool seems_up = decision.state == State::running || decision.state == State::paused;
     if (!seems_up || !vm.is_active() || !vm.actual->is_silent) return;
@@ -206,6 +213,7 @@ Decision decide(const LocalVm& vm, const HostContext& host, const VmContext& con
         vm.actual && (!vm.actual->marked || vm.actual->autostart || has_old_memory);
     if (needs_protection && !decision.action && !decision.event) decision.action = VmAction::mark;
     rule::mark_unknown_if_silent(decision, vm);
+    rule::mark_starting_if_halted(decision, vm);
     rule::mark_unknown_if_stale(decision, vm, host);
     return decision;
 }

@@ -100,6 +100,12 @@ void note_permitted_copy(LocalVm& vm, const Permit& permit) {
     if (!permit.is_unused() && vm.listed_at > vm.copy_permitted_at) vm.copy_permitted_at.reset();
 }
 
+/// True while a start of an earlier guard has a process whose guest does not execute yet.
+bool is_inherited_start(const LocalVm& vm, const ListedVm& seen, bool was_so) {
+    const bool is_first_sight = !vm.actual && vm.in<phase::Running>() != nullptr;
+    return seen.is_halted && !seen.migration && (was_so || is_first_sight);
+}
+
 std::string fault_text(ListedVm::Fault fault) {
     return fault == ListedVm::Fault::panic ? "its guest panicked" : "its watchdog expired";
 }
@@ -152,7 +158,8 @@ void Reconciler::observe(Entry& entry, const Listing& listing, const Clocks& now
     if (actual != listing.vms.end() && actual->uuid != vm.uuid) actual = listing.vms.end();
     vm.listed_at = listing.asked;
     if (actual != listing.vms.end()) {
-        if (is_active(actual->run_state) && actual->pid != 0) entry.is_start_lost = false;
+        if (is_active(actual->run_state) && actual->pid != 0)
+            entry.is_start_lost = is_inherited_start(vm, *actual, entry.is_start_lost);
         if (vm.actual && vm.actual->pid != actual->pid) entry.health.reset();
         if (is_active(actual->run_state) || actual->fault != ListedVm::Fault::none)
             entry.fault = actual->fault;

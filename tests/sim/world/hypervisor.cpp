@@ -458,8 +458,9 @@ vmguard::Listing Hypervisor::list(Instant asked, Moment now) const {
     for (const auto& [uuid, domain] : domains_)
         listing.vms.emplace_back(domain.seen).is_silent = is_qemu_silent(uuid, now);
     for (vmguard::ListedVm& vm : listing.vms) {
-        // libvirt's lister counts a domain that starts up as running.
-        if (domains_.at(vm.uuid).opens_disks_until) vm.run_state = RunState::running;
+        // libvirt's lister counts a domain that starts up as running, with a halted guest.
+        vm.is_halted = domains_.at(vm.uuid).opens_disks_until.has_value();
+        if (vm.is_halted) vm.run_state = RunState::running;
         vm.has_job = domains_.at(vm.uuid).guest.backup.has(now);
     }
     if (knows_of_lost_quorum(now)) listing.start_blocker = no_quorum;

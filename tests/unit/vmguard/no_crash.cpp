@@ -166,6 +166,18 @@ TEST_CASE("no crash: a VM outside its nodes runs on, and is released when it end
     CHECK(node.seen().state == wire::VmState::gone);
 }
 
+TEST_CASE("no crash: a VM whose guest has yet to execute is starting") {
+    Owner node;
+    node.clock += 1ms;
+    Listing listing{.asked = node.now().now, .hook = node.hook};
+    listing.vms.push_back({web, "web", RunState::running, true});
+    listing.vms.back().is_halted = true;
+    node.reconciler.receive_listing(listing, node.now());
+    CHECK(node.seen().state == wire::VmState::starting);
+    node.wait(2s);
+    CHECK(node.seen().state == wire::VmState::running);
+}
+
 TEST_CASE("no crash: a VM outside its nodes finishes a reboot or a save where it is") {
     Owner node;
     node.adjust = [](wire::DesiredVm& duty) { duty.is_allowed = false; };

@@ -48,6 +48,7 @@ void add_container_state(const LocalGuest& guest, const ContainerSight& sight,
         known.had_processes && guest.now() - *known.had_processes >= monitor_hangs_after;
     vm.run_state = sight.is_frozen ? State::paused : State::running;
     if (hangs) vm.run_state = State::crashed;
+    vm.is_halted = !known.had_processes;
     vm.pid = sight.monitor;
     vm.live = vm.defined;
     vm.interrupted = vm.run_state == State::paused && guest.has(Flag::interruption);
