@@ -101,9 +101,10 @@ void note_permitted_copy(LocalVm& vm, const Permit& permit) {
 }
 
 /// True while a start of an earlier guard has a process whose guest does not execute yet.
+/// On Proxmox VE such a QEMU only shows by never having answered this guard.
 bool is_inherited_start(const LocalVm& vm, const ListedVm& seen, bool was_so) {
     const bool is_first_sight = !vm.actual && vm.in<phase::Running>() != nullptr;
-    return seen.is_halted && !seen.migration && (was_so || is_first_sight);
+    return (seen.is_halted || seen.is_silent) && !seen.migration && (was_so || is_first_sight);
 }
 
 std::string fault_text(ListedVm::Fault fault) {
