@@ -46,14 +46,7 @@ bool platform_survives_on(const World& world, const Nodes& hosts) {
 bool is_locked_by_person(const World& world, const VmUuid& vm) {
     if (world.corosync() == nullptr || world.host(0).guard() == nullptr) return false;
     const auto lock = hypervisor_at(world, 0).proxmox_lock(vm);
-    if (!lock || lock->word == "migrate") return false;
-    // A lock does not name its boot. A node that is back and hangs cannot disown it.
-    for (std::size_t host = 0; host < world.size(); ++host) {
-        if (world.host(host).guard() != nullptr && host_name(world, host) == lock->node &&
-            hypervisor_at(world, host).hangs(world.now()))
-            return true;
-    }
-    return !lock->has_boot_ended;
+    return lock && !lock->has_boot_ended && lock->word != "migrate";
 }
 
 bool can_migrate(const World& world, const VmUuid& vm, std::size_t from, std::size_t to) {

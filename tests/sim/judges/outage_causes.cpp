@@ -37,13 +37,6 @@ bool has_trusted_watchdog(const AgreedMember& member) {
 
 Images agreed_images(const GuardedVm& vm) { return images_of(vm.settings.definition.text()); }
 
-/// A container shows no I/O error to its host, and so short a block fits between two reads.
-bool was_blocked_unseen(const Hypervisor& hypervisor, const VmUuid& vm, const Period& unreadable) {
-    const Hypervisor::Domain* domain = hypervisor.active_domain(vm);
-    return domain != nullptr && domain->is_blocklisted && hypervisor.is_container(vm) &&
-           unreadable.end - unreadable.begin < std::chrono::seconds(2);
-}
-
 }  // namespace
 
 // ---- Causes -------------------------------------------------------------------------------------
@@ -92,9 +85,6 @@ std::optional<Downtime> OutageCauses::cause_at_owner(const GuardedVm& vm, std::s
     const Disks disks = guest.at[owner].disks;
     const bool has_process = guest.at[owner].had_process == world_.now();
     if (disks == Disks::hold_writes && has_process) return Downtime::held_writes;
-    if (disks == Disks::answer &&
-        was_blocked_unseen(guard.hypervisor(), vm.uuid, guest.at[owner].unreadable))
-        return Downtime::persons_turn;
     if (guests_.may_have_begun(world_, vm.uuid, owner)) {
         if (disks >= Disks::fail) return cause_without_disks(vm, owner);
         if (guest.service.lack == Lack::uplink) return cause_without_uplink(vm, owner);
