@@ -134,6 +134,10 @@ HostContext Reconciler::host_context(const Clocks& now) const {
 
 void Reconciler::receive(const wire::DesiredState& desired, const Clocks& now) {
     const bool is_first = !desired_;
+    // The administrator may have repaired a guest just before arming, and after its last check.
+    if (!is_first && !desired_->is_armed && desired.is_armed) {
+        for (auto& [uuid, entry] : entries_) entry.health.restart_timeout();
+    }
     desired_ = desired;
     lease_ = desired.lease;
     note_renewal(lease_);

@@ -281,6 +281,17 @@ TEST_CASE("health: a disarmed cluster only reports") {
     CHECK(node.remark().empty());
 }
 
+TEST_CASE("health: arming starts the timeout again") {
+    HealthyOwner node;
+    node.duty.is_armed = false;
+    node.checks(Outcome::failed, 60s);
+    node.duty.is_armed = true;
+    node.checks(Outcome::failed, 15s);
+    CHECK(node.done.empty());
+    node.checks(Outcome::failed, 15s);
+    CHECK_FALSE(node.done.empty());
+}
+
 TEST_CASE("health: a VM whose QEMU is silent is unknown, and counts as running") {
     HealthyOwner node;
     node.is_silent = true;
