@@ -97,7 +97,7 @@ struct ListedVm {
     bool has_saved_memory = false;  ///< the hypervisor keeps an image of it for the next start
     std::uint32_t snapshots = 0;    ///< whose metadata only this node has
     std::optional<MigrationProgress> migration{};  ///< of a migration away from here
-    bool is_halted = false;     ///< that migration has stopped the guest, in any `run_state`
+    bool is_halted = false;     ///< a migration or an unfinished start holds the guest still
     bool is_silent = false;     ///< its QEMU does not answer, so `run_state` is only the last known
     Fault fault = Fault::none;  ///< that has just stopped, ended or reset the guest
     std::string ended_by{};     ///< with `stopped` and `rebooted`: the task and its user

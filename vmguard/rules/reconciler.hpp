@@ -128,7 +128,7 @@ class Reconciler {
         std::uint64_t finishing_unguard = 0;      ///< Unguarding::index of the pending request
         std::uint64_t unguards_done = 0;          ///< and of the last one that has succeeded
         std::optional<Instant> gone_since;        ///< from both the ledger and the hypervisor
-        /// An earlier guard has recorded a start, and no guard has seen a process of that start.
+        /// An earlier guard has recorded a start, and no guard has seen its guest execute.
         bool is_start_lost = false;
         HealthWatch health;
         std::optional<HealthCheck> health_check;  ///< that `health` watches
