@@ -287,7 +287,7 @@ std::string placement_warnings(const api::Vm& vm) {
         text += "warning: " + vm.name + ": " + found.what + "; " + found.remedy + "\n";
         if (found.kind == "outside-nodes" && vm.fits.empty())
             text += "warning: none of its --nodes can take " + vm.name +
-                    " now, so it stays down after a crash or a backup in stop mode\n";
+                    " now, so it stays down after a crash\n";
     }
     return text;
 }
