@@ -166,6 +166,7 @@ void describe(Fields& field, Room& room) {
     field("huge_pages", room.huge_pages);
     field("no_migration_to", room.no_migration_to);
     field("stranded", room.stranded);
+    field("lost_storages", room.lost_storages);
 }
 
 void describe(Fields& field, PendingNode& pending) {

@@ -174,8 +174,9 @@ struct Room {
     std::optional<std::int64_t> unguarded_vms{};
     std::vector<HugePages> huge_pages{};
     std::vector<MigrationGap> no_migration_to{};
-    std::vector<std::string> stranded{};  ///< the VMs that would fit nowhere without this node
-    Word<wire::HostError> error{};        ///< the code of `trouble`
+    std::vector<std::string> stranded{};       ///< the VMs that would fit nowhere without this node
+    Word<wire::HostError> error{};             ///< the code of `trouble`
+    std::vector<std::string> lost_storages{};  ///< of VMs that could fail over to this node
 };
 
 struct PendingNode {

@@ -131,6 +131,22 @@ bool has_lost_storage(const placement::Hosts& hosts, MemberId member) {
            std::ranges::any_of(*host->findings, is_storage_loss);
 }
 
+std::vector<std::string> lost_standby_storages(const VmOverview& overview, MemberId member) {
+    const placement::Host* host = overview.scheduler.host(member);
+    if (host == nullptr || !host->is_heard() || !host->findings) return {};
+    const auto could_come = [&](const VmUuid& uuid) {
+        const GuardedVm* vm = overview.state.vms.vm(uuid);
+        return vm != nullptr && vm->owner && vm->owner->member != member &&
+               is_allowed_on(*vm, member);
+    };
+    std::set<std::string> lost;
+    for (const placement::Finding& finding : *host->findings) {
+        if (is_storage_loss(finding) && std::ranges::any_of(finding.vms, could_come))
+            lost.insert(finding.text);
+    }
+    return {lost.begin(), lost.end()};
+}
+
 /// An alert is repeated only when the cluster's answer changes to one that it has not named yet.
 std::vector<ServiceWatch::Change> ServiceWatch::update_from(const ClusterState& state,
                                                             const placement::Hosts& hosts,

@@ -21,6 +21,8 @@ std::vector<VmFinding> all_findings(const VmOverview& overview, const GuardedVm&
 
 /// True if that member reports a storage as lost.
 bool has_lost_storage(const placement::Hosts& hosts, MemberId member);
+/// The storages that the member has lost, of VMs that could fail over to it; each with its fault.
+std::vector<std::string> lost_standby_storages(const VmOverview& overview, MemberId member);
 
 class ServiceWatch {
  public:

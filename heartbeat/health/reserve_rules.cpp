@@ -1,6 +1,7 @@
 // Would the VMs start elsewhere, once their node is fenced?
 #include "heartbeat/base/shell_word.hpp"
 #include "heartbeat/core/settings/duration_text.hpp"
+#include "heartbeat/core/settings/text_format.hpp"
 #include "heartbeat/health/rules.hpp"
 
 #include <fmt/format.h>
@@ -54,6 +55,16 @@ void check_room_for(const api::Vm& vm, Raised& raise) {
     } else if (finding.cause.empty()) {
         finding.cause = "no other node meets its needs";
     }
+}
+
+void check_standby_storage(const api::Room& room, Raised& raise) {
+    if (room.lost_storages.empty()) return;
+    raise("standby-no-storage",
+          {.subject = room.node,
+           .node = room.node,
+           .what = room.node + " has lost a storage that a failover would need",
+           .cause = "it cannot read " + listing(room.lost_storages),
+           .remedy = "Restore the access of " + room.node + " to that storage."});
 }
 
 std::set<std::string> vms_behind_long_lease(const api::Vms& vms) {
@@ -120,6 +131,7 @@ void check_reserves(const Replies& replies, Raised& raise) {
                             .remedy = "Run `inquest arm`.",
                             .command = "inquest arm"});
     for (const api::Room& room : replies.vms.rooms) {
+        check_standby_storage(room, raise);
         for (const std::string& name : room.stranded) {
             if (const api::Vm* vm = find_vm(replies.vms, name)) check_room_for(*vm, raise);
         }

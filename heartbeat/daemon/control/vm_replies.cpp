@@ -288,6 +288,7 @@ std::vector<api::Room> rooms(const guests::VmOverview& picture,
         room.vcpus = told == nullptr ? 0 : told->vcpus;
         add_placement(picture, member.id, room);
         room.stranded = stranded(picture.state, shortages, member.id);
+        room.lost_storages = guests::lost_standby_storages(picture, member.id);
         all.push_back(std::move(room));
     }
     return all;

@@ -35,8 +35,9 @@ def guests_run(lab: Lab, stage: Stage) -> tuple[str, str]:
 
 def switch_dies(lab: Lab, stage: Stage) -> tuple[str, str]:
     stage.tell(
-        "The switch of lan-a loses power. The heartbeats on lan-b show that every node is alive, "
-        "so Inquest reports the fault and does nothing else."
+        "The switch of lan-a loses power. That path is now blind: it reaches no peer, so its "
+        "silence says nothing about any of them. The heartbeats on lan-b show that every node is "
+        "alive, so Inquest reports the fault and does nothing else."
     )
     lab.cut_switch("sw-a")
     time.sleep(5)
@@ -68,7 +69,10 @@ def seconds_of(event: dict) -> float:
 
 
 def node_dies(lab: Lab, stage: Stage) -> tuple[str, str]:
-    stage.tell("n3 loses power, and vm1 with it. No node may start vm1 before n3 is proven off.")
+    stage.tell(
+        "n3 loses power, and vm1 with it. A majority condemns n3: it agrees that n3 has failed and "
+        "must be fenced. No node may start vm1 before n3 is proven off."
+    )
     await_all(lab, "alive")
     since = lab.kill("n3")
     await_boot(lab, "vm1", 2)

@@ -200,6 +200,17 @@ TEST_CASE("health: a dead switch that takes the storage is one item, and its out
     CHECK(has(mailbox.during(view, 1min).at(0).subject, "the outage of 101 (web) has ended"));
 }
 
+TEST_CASE("health: a storage that all nodes have lost is only the item of its VM") {
+    NodeView view;
+    for (api::Room& room : view.vms.rooms) room.lost_storages = {"/srv (reads hang)"};
+    view.vms.vms[0].storage = "vda";
+    view.after();
+    CHECK(codes_of(view.after(1min).list.findings) == "vm-storage-lost");
+    view.vms.vms[0].storage.clear();
+    view.vms.rooms[1].lost_storages = view.vms.rooms[2].lost_storages = {};
+    CHECK(codes_of(view.after(1min).list.findings) == "standby-no-storage");
+}
+
 TEST_CASE("health: a mute silences one item visibly, until it expires") {
     NodeView view;
     Mailbox mailbox;
