@@ -81,6 +81,21 @@ def test_a_hung_storage_costs_its_host_only_where_that_helps(lab: Lab) -> None:
     expect_no_twins(lab)
 
 
+@needs(**CLUSTER, vms=1, bound=200.0)
+def test_a_spare_node_without_storage_is_a_warning(lab: Lab) -> None:
+    def said() -> str:
+        return " ".join(lab.run("n2", "inquest", "health").out.split())
+
+    guard_on_share(lab, "n1", "vm1")
+    set_recovery(lab, f'storage_timeout = "{TIMEOUT}s"')
+    await_evidence(lab)
+    with share_hangs(lab, "n3"):
+        eventually(lambda: "n3 has lost a storage" in said(), "health names n3", 90, seen=said)
+        expect("cannot read /srv" in said(), f"and the storage: {said()}")
+    eventually(lambda: "lost a storage" not in said(), "the item ends with the hang", seen=said)
+    expect(not guarding.switched_off(lab.name), "no host is fenced")
+
+
 def recover_from_errors(lab: Lab, name: str) -> None:
     guard_on_share(lab, "n1", "vm1")
     set_recovery(lab, f'storage_timeout = "{TIMEOUT}s"')
