@@ -131,12 +131,14 @@ class ProxmoxHypervisor final : public vmguard::Hypervisor {
     }
 
     void look() override {
+        const Instant asked = boot_now();
+        // Another node may wait for the note about a lock, so no listing or qm may hold it up.
+        once("survey", [](Context& context) { context.read(); });
+        once("locks", note_dead_locks);
         if (std::exchange(looks_, true)) {
             looks_again_ = true;
             return;
         }
-        const Instant asked = boot_now();
-        once("survey", [](Context& context) { context.read(); });
         once("systemd", [](Context& context) {
             if (const auto error = slowly(load_assertions()))
                 context.log("systemd=not-reloaded why=\"" + error->message + "\"");

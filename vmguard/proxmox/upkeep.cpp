@@ -81,7 +81,7 @@ std::int64_t booted_seconds() {
     return (now.realtime - (now.now - began)) / std::chrono::seconds(1);
 }
 
-/// After a failure the next sweep tries again.
+/// After a failure the next call tries again.
 void note_dead_lock(const Context& context, const Survey& cluster, const std::string& id) {
     HostGuest guest(context, id);
     const GuestFile file = guest.file_in(cluster);
@@ -159,6 +159,13 @@ std::optional<Error> unmark(Context& context, const std::string& id) {
     return std::nullopt;
 }
 
+void note_dead_locks(const Context& context) {
+    const Context::View view = context.view({}, {});
+    if (!is_recent(view)) return;
+    for (const std::string& id : protected_ids(view.cluster))
+        note_dead_lock(context, view.cluster, id);
+}
+
 bool Sweeper::lasts(const std::string& name, bool holds, Duration span) {
     const bool is_due =
         holds && boot_now() - since_.try_emplace(name, boot_now()).first->second >= span;
@@ -221,10 +228,7 @@ void Sweeper::sweep(Context& context) {
             unmark(context, id);
         if (lasts("destroyed " + id, is_current && is_destroyed(context, cluster, id), 3s))
             unguard_destroyed(context, id);
-        if (is_current) {
-            note_dead_lock(context, cluster, id);
-            follow_identity(context, cluster, id);
-        }
+        if (is_current) follow_identity(context, cluster, id);
         if (is_current && cluster.guest(id).is_container) sweep_container(context, cluster, id);
         // qm's clean-up takes seconds. One that hangs would block a move back to this node.
         const bool has_left = departed.has(id) && cluster.guest(id).node != cluster.self;

@@ -22,6 +22,9 @@ std::optional<Error> set_keys(const Survey& cluster, const std::string& id,
 std::optional<Error> secure(Context& context, const std::string& id);
 std::optional<Error> unmark(Context& context, const std::string& id);
 
+/// Tells the other nodes which locks an earlier boot of this one has left. Needs only /etc/pve.
+void note_dead_locks(const Context& context);
+
 /// Cleans up leftovers that last longer than any ordinary step. One thread at a time.
 class Sweeper {
  public:

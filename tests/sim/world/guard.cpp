@@ -150,6 +150,7 @@ void Guard::act(Moment now) {
     const Clocks here = clocks(now);
     if (now >= connects_at_ && !reported_) reconciler_->repeat_preflight();
     const auto list_vms = [&] {
+        if (PveNode* node = hypervisor_.pve()) node->note_dead_locks(now);
         if (hypervisor_.hangs(now)) return;
         reconciler_->receive_listing(hypervisor_.list(here.now, now), here);
         for (const VmUuid& uuid : hypervisor_.guests()) writers_.insert(uuid);

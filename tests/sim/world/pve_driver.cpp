@@ -149,10 +149,14 @@ void PveDriver::list_container(const proxmox::GuestFile& file, vmguard::ListedVm
         proxmox::add_container_end(guest_, vm.end, vm);
 }
 
-void PveDriver::sweep() {
+void PveDriver::note_dead_lock() {
     const proxmox::GuestFile file = guest_.last_file();
     const auto note = proxmox::find_dead_lock(guest_, file, pve_seconds(host_.booted));
     if (note && host_.writing() == PveWrite::passes) guest_.note_dead_lock(*note);
+}
+
+void PveDriver::sweep() {
+    const proxmox::GuestFile file = guest_.last_file();
     const bool is_pending = proxmox::needs_repair(guest_, file);
     needs_repair_since_ = is_pending ? std::min(needs_repair_since_, host_.now) : end_of_time;
     if (is_pending && host_.now - needs_repair_since_ >= proxmox::repair_delay(file))

@@ -23,6 +23,7 @@ class PveDriver {
 
     /// Nothing: the listing leaves the guest out.
     std::optional<vmguard::ListedVm> list();
+    void note_dead_lock();
     void sweep();
 
  private:

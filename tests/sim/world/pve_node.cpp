@@ -64,6 +64,11 @@ std::optional<Error> PveNode::prepare(const vmguard::ActionRequest& order, Momen
     return refusal;
 }
 
+void PveNode::note_dead_locks(Moment now) {
+    host_.now = now;
+    for (auto& [uuid, driver] : drivers_) driver.note_dead_lock();
+}
+
 void PveNode::list(vmguard::Listing& listing, Moment now) {
     host_.now = now;
     for (auto& [uuid, driver] : drivers_) {

@@ -35,6 +35,8 @@ class PveNode {
     bool take(const vmguard::ActionRequest& order, Moment now);
     /// For such an order. Returns why the back end refuses it, if it does.
     std::optional<Error> prepare(const vmguard::ActionRequest& order, Moment now);
+    /// The back end does this even while its listing hangs.
+    void note_dead_locks(Moment now);
     /// Adds the guests to the listing, and sweeps.
     void list(vmguard::Listing& listing, Moment now);
 
