@@ -41,6 +41,14 @@ struct Blockers {
     bool disks_unknown = false;  ///< it is unknown which disks hold its newest data
 };
 
+/// The last check of a container's images.
+struct MappingCheck {
+    Instant asked{};
+    std::string definition{};
+    bool is_routine = false;   ///< nothing spoke against the mapping, so the answer proves nothing
+    bool was_watched = false;  ///< by the last answer, with no fault or edit since
+};
+
 /// The I/O errors that have paused the VM.
 struct StorageErrors {
     std::string disks;  ///< that did not answer last
@@ -48,6 +56,7 @@ struct StorageErrors {
     Instant resumed;    ///< the last try
     /// When to check the images of a container. A new guard does not know what the last one saw.
     std::optional<Instant> mapping_check = Instant();
+    MappingCheck last_check{};
     bool is_checking_images = false;
     int blocklisted = 0;   ///< consecutive checks that found it blocklisted by Ceph
     bool is_full = false;  ///< one of `disks` had no space left

@@ -194,6 +194,7 @@ class Reconciler {
     void claim_disks(Instant now, Tasks& tasks);
     void find_second_writers(Instant now);
     // reconciler_storage.cpp
+    void check_mappings(Instant now, Tasks& tasks);
     void probe_storages(Instant now, Tasks& tasks);
     void add_storage_status(wire::GuardStatus& status, Instant now) const;
 

@@ -17,6 +17,8 @@ constexpr Duration storage_release_patience = std::chrono::seconds(10);
 constexpr Duration arrival_doubt_max = std::chrono::seconds(5);
 /// An unanswered check of a container that nothing else speaks against is repeated this late.
 constexpr Duration mapping_check_interval = std::chrono::seconds(30);
+/// Far below the 30 s after which Ceph drops the watch of a client that is only cut off.
+constexpr Duration routine_check_interval = std::chrono::seconds(8);
 /// Each check runs a program, and one late read makes all containers due.
 constexpr std::ptrdiff_t mapping_checks_max = 4;
 
@@ -56,10 +58,16 @@ bool has_hung_writes(const LocalVm& vm, Duration timeout, Instant now) {
 /// A container runs on after Ceph has blocked its node, but Linux never renews a watch that Ceph
 /// has refused (rbd_reregister_watch). A refused read counts as the first check.
 void check_mapped_images(LocalVm& vm, Instant now, Tasks& tasks) {
-    const bool is_due = vm.storage.mapping_check && !vm.disk_fault && vm.is_active() &&
-                        !vm.pending.may_change_state() && now >= *vm.storage.mapping_check;
-    if (is_due && !std::exchange(vm.storage.is_checking_images, true))
-        tasks.image_checks[vm.uuid] = vm.actual->live;
+    MappingCheck& last = vm.storage.last_check;
+    const Instant due =
+        vm.storage.mapping_check.value_or(after(last.asked, routine_check_interval));
+    if (now < due || vm.disk_fault || !vm.is_active() || vm.pending.may_change_state()) return;
+    if (std::exchange(vm.storage.is_checking_images, true)) return;
+    last = {.asked = now,
+            .definition = vm.actual->live,
+            .is_routine = !vm.storage.mapping_check,
+            .was_watched = last.was_watched && last.definition == vm.actual->live};
+    tasks.image_checks[vm.uuid] = vm.actual->live;
 }
 
 /// A read that hangs may miss a block that comes and goes. But a mapping that was only cut off
@@ -103,6 +111,15 @@ void Reconciler::checked_images(const VmUuid& uuid, Blocklisted found, const Clo
     const bool is_container =
         examinations_.restart_reason(uuid) == domain::container_restart_reason;
     storage.is_checking_images = false;
+    next_ = now.now;
+    const bool was_watched =
+        std::exchange(storage.last_check.was_watched, found == Blocklisted::no);
+    // Ceph blocks a whole address, so one guest that it has shut out casts doubt on all.
+    if (found == Blocklisted::yes && (was_watched || !is_container)) {
+        for (auto& [other, one] : entries_)
+            one.vm.storage.mapping_check = one.vm.storage.mapping_check.value_or(now.now);
+    }
+    if (std::exchange(storage.last_check.is_routine, false)) return;
     if (found == Blocklisted::yes)
         ++storage.blocklisted;
     else if (found == Blocklisted::no || !is_container)
@@ -113,7 +130,27 @@ void Reconciler::checked_images(const VmUuid& uuid, Blocklisted found, const Clo
     if (storage.mapping_check)
         storage.mapping_check = after(
             now.now, storage.blocklisted > 0 ? storage_retry_interval : mapping_check_interval);
-    next_ = now.now;
+}
+
+/// A short block fits between two reads, and a container shows no I/O error. The oldest one has
+/// met every block, so the guard checks it as a routine.
+void Reconciler::check_mappings(Instant now, Tasks& tasks) {
+    const auto open_checks = std::ranges::count_if(
+        entries_, [](const auto& one) { return one.second.vm.storage.is_checking_images; });
+    LocalVm* oldest = nullptr;
+    for (auto& [uuid, entry] : entries_) {
+        LocalVm& vm = entry.vm;
+        if (examinations_.restart_reason(uuid) != domain::container_restart_reason) continue;
+        if (vm.disk_fault || !vm.is_active()) vm.storage.last_check.was_watched = false;
+        if (vm.storage.mapping_check) {
+            if (open_checks + std::ssize(tasks.image_checks) < mapping_checks_max)
+                check_mapped_images(vm, now, tasks);
+        } else if (vm.running_since && storage_probes_.has_rbd_image(uuid) &&
+                   (oldest == nullptr || vm.running_since < oldest->running_since)) {
+            oldest = &vm;
+        }
+    }
+    if (oldest != nullptr) check_mapped_images(*oldest, now, tasks);
 }
 
 void Reconciler::counted_writes(const VmUuid& uuid, const domain::WriteCounts& counts) {
@@ -134,8 +171,6 @@ void Reconciler::probe_storages(Instant now, Tasks& tasks) {
         if (entry.vm.desired) guarded.push_back(&entry.vm);
     }
     storage_probes_.step(guarded, desired_->storage_timeout, now, tasks);
-    const auto open_checks = std::ranges::count_if(
-        entries_, [](const auto& one) { return one.second.vm.storage.is_checking_images; });
     for (auto& [uuid, entry] : entries_) {
         LocalVm& vm = entry.vm;
         const bool had_fault = vm.disk_fault.has_value();
@@ -146,15 +181,13 @@ void Reconciler::probe_storages(Instant now, Tasks& tasks) {
             plan_mapping_check(vm, now);
         }
         if (!vm.disk_fault) vm.disks_were_sound = now;
-        if (examinations_.restart_reason(uuid) == domain::container_restart_reason &&
-            open_checks + std::ssize(tasks.image_checks) < mapping_checks_max)
-            check_mapped_images(vm, now, tasks);
         const bool is_lost =
             vm.disk_fault && vm.disk_fault->state != wire::DiskFault::State::doubtful;
         if (!is_lost && has_hung_writes(vm, desired_->storage_timeout, now))
             vm.disk_fault = {uuid, wire::DiskFault::State::hung, storage_probes_.storage_of(uuid),
                              "the writes of an ended QEMU hang"};
     }
+    check_mappings(now, tasks);
 }
 
 void Reconciler::add_storage_status(wire::GuardStatus& status, Instant now) const {

@@ -359,6 +359,12 @@ std::optional<wire::DiskFault> StorageProbes::fault_of(const LocalVm& vm, Durati
     return worst;
 }
 
+bool StorageProbes::has_rbd_image(const VmUuid& vm) const {
+    const auto known = vms_.find(vm);
+    return known != vms_.end() &&
+           std::ranges::any_of(known->second.disks, &domain::ProbedDisk::is_rbd);
+}
+
 std::string StorageProbes::storage_of(const VmUuid& vm) const {
     const auto known = vms_.find(vm);
     if (known == vms_.end() || known->second.disks.empty()) return "its storage";

@@ -40,6 +40,7 @@ class StorageProbes {
 
     /// The worst fault among the VM's disks, whoever owns it.
     std::optional<wire::DiskFault> fault_of(const LocalVm& vm, Duration timeout, Instant now) const;
+    bool has_rbd_image(const VmUuid& vm) const;
     /// The names of the storages of its disks, for a person.
     std::string storage_of(const VmUuid& vm) const;
     /// True if each of its disks has just been read, and their storages throughout `timeout`. The

@@ -120,7 +120,7 @@ TEST_CASE("rbd: a stuck guest is ended only after two checks in a row have found
     CHECK(world.was(VmAction::start));
 }
 
-TEST_CASE("rbd: a container restarts only after a refused read and the loss of its watcher") {
+TEST_CASE("rbd: a container restarts after a refused read and the loss of its watcher") {
     GuardWorld world;
     put_on_rbd(world);
     world.faults = std::vector<wire::VmFault>{
@@ -164,6 +164,43 @@ TEST_CASE("rbd: after reads that hung, a container has as long again to renew it
                 world.reconciler.read_disk(read, {domain::DiskRead::Outcome::good}, world.now());
         }
         CHECK(world.was(VmAction::destroy) == (later == Blocklisted::yes));
+    }
+}
+
+TEST_CASE("rbd: while reads pass, a container restarts only for a watch that vanishes for good") {
+    using enum Blocklisted;
+    struct Row {
+        const char* why;
+        std::vector<Blocklisted> answers;  ///< the last one repeats
+        int restarts;
+    };
+    const Row rows[] = {
+        {"a short block", {no, yes}, 1},
+        {"the guard has never seen its watch", {yes}, 0},
+        {"it may only have been cut off", {no, unknown, yes}, 0},
+        {"Linux renews the watch", {no, yes, yes, no}, 0},
+    };
+    for (const Row& row : rows) {
+        CAPTURE(row.why);
+        GuardWorld world;
+        put_on_rbd(world);
+        world.faults = std::vector<wire::VmFault>{
+            {wire::VmFault::What::needs_restart, domain::container_restart_reason, web}};
+        world.say(wire::VmGoal::run, 4, 1h);
+        world.wait(5s);
+        world.reconciler.located(web, {{"pool vms", "vms/web", true}});
+        std::size_t checks = 0;
+        for (Duration time{}; time < 90s; time += 1s) {
+            world.blocklisted = row.answers[std::min(checks, row.answers.size() - 1)];
+            world.clock += 1s;
+            world.show();
+            const Tasks tasks = world.step();
+            checks += tasks.image_checks.size();
+            for (const domain::DiskProbe& read : tasks.disk_reads)
+                world.reconciler.read_disk(read, {domain::DiskRead::Outcome::good}, world.now());
+        }
+        CHECK(checks > row.answers.size());
+        CHECK(std::ranges::count(world.done, VmAction::destroy) == row.restarts);
     }
 }
 
