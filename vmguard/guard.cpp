@@ -31,6 +31,7 @@ Guard::Guard(boost::asio::io_context& io, const Settings& settings, const Driver
       store_(settings.run),
       lanes_(io),
       writes_(settings.run, lanes_, log_),
+      rbd_clients_(lanes_, log_),
       reconciler_(format, store_.found(), std::chrono::seconds(settings.shutdown_seconds),
                   read_definitions(state_, log_), writes_.recorded_vms()),
       disk_reads_(io, lanes_, format, reconciler_),
@@ -112,10 +113,11 @@ void Guard::receive_listing(const Listing& listing) {
                             : fmt::format("hypervisor=silent why=\"{}\"", listing.error->message));
     if (std::exchange(silence_, listing.error) != listing.error) reconciler_.repeat_preflight();
     reconciler_.receive_listing(listing, read_clocks());
+    rbd_clients_.evict_ended(listing);
     for (const ListedVm& vm : listing.vms) {
-        if (reconciler_.is_guarded(vm.uuid))
-            writes_.update_from(vm, writes::LendLocks(driver_.may_lack_locks(vm.live)),
-                                listing.asked);
+        if (!reconciler_.is_guarded(vm.uuid)) continue;
+        rbd_clients_.learn(vm, *hypervisor_, listing.asked);
+        writes_.update_from(vm, writes::LendLocks(driver_.may_lack_locks(vm.live)), listing.asked);
     }
     act_soon();
 }

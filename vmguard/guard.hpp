@@ -12,6 +12,7 @@
 #include "vmguard/journal_name.hpp"
 #include "vmguard/lanes/storage_lanes.hpp"
 #include "vmguard/peer_tests.hpp"
+#include "vmguard/rbd_clients.hpp"
 #include "vmguard/record_store.hpp"
 #include "vmguard/rules/hypervisor.hpp"
 #include "vmguard/rules/quorum_census.hpp"
@@ -88,6 +89,7 @@ class Guard {
     RecordStore store_;
     StorageLanes lanes_;
     WriteWatch writes_;
+    RbdClients rbd_clients_;
     Reconciler reconciler_;
     DiskReads disk_reads_;
     std::unique_ptr<Hypervisor> hypervisor_;

@@ -54,35 +54,34 @@ void Guard::probe(const Tasks::Probe& probe) {
         reconciler_.probed(uuid, life, read_clocks());
         act_soon();
     };
-    lanes_.take("images " + uuid_text(probe.uuid), [this, probe, conclude,
-                                                    find = hypervisor_->image_finder()] {
-        const auto veto = service::without_shortage([&] { return storage_veto(probe, find); });
-        return [this, veto, conclude, probe] {
-            if (veto || probe.addresses.empty()) return conclude(veto);
-            const service::ShortageWatch watch;
-            probe_life(io_, probe.addresses,
-                       [conclude, watch](const std::optional<std::string>& life) {
-                           conclude(as_sign(life || !watch.error()
-                                                ? life
-                                                : "this host lacks the resources to probe it"));
-                       });
-        };
-    });
+    lanes_.take(
+        image_lane(probe.uuid), [this, probe, conclude, find = hypervisor_->image_finder()] {
+            const auto veto = service::without_shortage([&] { return storage_veto(probe, find); });
+            return [this, veto, conclude, probe] {
+                if (veto || probe.addresses.empty()) return conclude(veto);
+                const service::ShortageWatch watch;
+                probe_life(io_, probe.addresses,
+                           [conclude, watch](const std::optional<std::string>& life) {
+                               conclude(as_sign(life || !watch.error()
+                                                    ? life
+                                                    : "this host lacks the resources to probe it"));
+                           });
+            };
+        });
 }
 
 void Guard::check_images(const VmUuid& uuid, const std::string& definition) {
-    lanes_.take(
-        "images " + uuid_text(uuid), [this, uuid, definition, find = hypervisor_->image_finder()] {
-            const Blocklisted found = service::without_shortage([&] {
-                const auto images = ceph::ask_images(find(definition), ceph::answer_timeout);
-                if (!ceph::are_ready(images)) return Blocklisted::unknown;
-                return ceph::is_shut_out(images) ? Blocklisted::yes : Blocklisted::no;
-            });
-            return [this, uuid, found] {
-                reconciler_.checked_images(uuid, found, read_clocks());
-                act_soon();
-            };
+    lanes_.take(image_lane(uuid), [this, uuid, definition, find = hypervisor_->image_finder()] {
+        const Blocklisted found = service::without_shortage([&] {
+            const auto images = ceph::ask_images(find(definition), ceph::answer_timeout);
+            if (!ceph::are_ready(images)) return Blocklisted::unknown;
+            return ceph::is_shut_out(images) ? Blocklisted::yes : Blocklisted::no;
         });
+        return [this, uuid, found] {
+            reconciler_.checked_images(uuid, found, read_clocks());
+            act_soon();
+        };
+    });
 }
 
 /// Runs apart from the hypervisor's examination, which an unresponsive Ceph must not delay.

@@ -15,6 +15,7 @@ namespace inquest::ceph {
 
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Pool, name, is_rbd, is_full, size, min_size)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Timer, name, value, proposed)
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Watch, address, id, cookie, is_local)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Cluster, health, checks, daemons, pools, monitors, own, blocked,
                                    ranges, may_block, keeps_notes, cuts, long_timers)
 
@@ -88,6 +89,18 @@ std::vector<ImageState> ask_images(const std::vector<domain::RbdImage>& images, 
     for (ImageState& state : states) by_login[state.image.login].push_back(&state);
     for (const auto& [login, group] : by_login) fill(group, login, patience, caps_to_test);
     return states;
+}
+
+tl::expected<std::vector<Watch>, Failure> ask_watches(const domain::RbdImage& image,
+                                                      Duration patience) {
+    return result_of<std::vector<Watch>>({{"ask", "watches"}, {"image", image.name}}, image.login,
+                                         patience);
+}
+
+tl::expected<bool, Failure> evict(const domain::RbdImage& image, const Watch& watch,
+                                  Duration patience) {
+    return result_of<bool>({{"ask", "evict"}, {"image", image.name}, {"watch", watch}}, image.login,
+                           patience);
 }
 
 tl::expected<Cluster, Failure> ask_cluster(const domain::CephLogin& login, Duration patience) {

@@ -5,6 +5,7 @@
 #include "heartbeat/wire/local/guard_status.hpp"
 #include "vmguard/ceph/cluster_state.hpp"
 #include "vmguard/ceph/rules/image_state.hpp"
+#include "vmguard/ceph/rules/own_client.hpp"
 #include "vmguard/domain/disk_read.hpp"
 
 #include <tl/expected.hpp>
@@ -27,6 +28,14 @@ struct Failure {
     std::string why;
     bool is_silence = false;
 };
+
+tl::expected<std::vector<Watch>, Failure> ask_watches(const domain::RbdImage& image,
+                                                      Duration patience);
+
+/// Blocklists the client if the image still has exactly this watch, and returns whether it had.
+/// Pre: the client's process has ended.
+tl::expected<bool, Failure> evict(const domain::RbdImage& image, const Watch& watch,
+                                  Duration patience);
 
 /// An empty login is the host's own: client.admin by ceph.conf.
 tl::expected<Cluster, Failure> ask_cluster(const domain::CephLogin& login, Duration patience);

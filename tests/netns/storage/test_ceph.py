@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import json
 import os
+import re
 import signal
 import tomllib
 
@@ -228,6 +229,25 @@ def test_no_second_writer_under_any_name(lab):
     expect(not hosts(lab, "vm1"), "it has not started")
     lab.must("n2", "pkill", "-f", "^sleep 600")
     await_boot(lab, "vm1", 2)
+    expect_no_twins(lab)
+
+
+@needs(nodes=3, vms=1, members="ledger", ceph="apart", bound=420)
+def test_only_the_watch_of_a_killed_qemu_is_ended(lab: Lab) -> None:
+    def logged(key: str) -> list[str]:
+        return re.findall(rf" {key}=(\S+)", said(lab, "n3", "cat /var/log/inquest-guardd.log"))
+
+    start_guarded(lab, "n3", "vm1", "--nodes", "n3")
+    eventually(lambda: logged("client"), "the guard knows QEMU's client")
+    own = logged("client")
+    power.launch(lab.record(), "n3", "sh -c 'sleep 600 | qemu-io -f raw rbd:vms/vm1'", "/tmp/io")
+    eventually(lambda: said(lab, "n3", "rbd status vms/vm1").count("watcher=") == 2, "two watch")
+    hypervisor.send(lab.record(), "n3", hypervisor.QEMU, signal.SIGKILL)
+    await_state(lab, "vetoed", "(this node) has vms/vm1 open")
+    entries = [*ceph_line.command(lab.name, "osd dump")["blocklist"]]
+    expect(entries == own, f"only {own} is blocked: {entries}")
+    lab.must("n3", "pkill", "-f", "^sleep 600")
+    await_boot(lab, "vm1", 2, bound=20)
     expect_no_twins(lab)
 
 

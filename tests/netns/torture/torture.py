@@ -212,7 +212,7 @@ def is_cluster_at_work(lab: Lab, observer: Observer) -> bool:
         claim = truth.ledger_claim(guest, now)
         owner = claim.owner if claim else ""
         why = cause(truth, guest, owner, now)
-        passing = (None, Downtime.CEPH_SETTLES, Downtime.LAST_WRITES)
+        passing = (None, Downtime.CEPH_SETTLES, Downtime.LAST_WRITES, Downtime.DEAD_WATCH)
         will_pass = why in passing or truth.is_rightly_held(owner, now)
         is_left_alone = not will_pass and (is_of_service or truth.history.on_ceph)
         if is_uplink_move_due(truth, guest, now) or not (is_left_alone or observer.ticks(guest)):

@@ -34,6 +34,10 @@ SCREENSHOT_TAKES = 5.0
 #: for 16 s. A client leaves a dead monitor within 40 s, and a dead client's watch lasts up to 60 s.
 CEPH_SETTLES = 60.0
 CEPH_READ_LEASE = 16.0
+#: Ceph drops the watch of a killed client after this time.
+WATCH_LASTS = 30.0
+#: A guard lists a QEMU, and asks Ceph for its client or evicts that.
+ASKING_CEPH_TAKES = 5.0
 #: TCP retransmits the data of a closed socket for so long.
 ORPHAN_LASTS = 105.0
 #: A container that Proxmox's Migrate has stopped in vain starts on its source after this time.

@@ -16,6 +16,7 @@ from torture_samples import (
     everywhere,
     failover,
     fenced,
+    history_of,
     migrated,
     power_cut,
     restarted,
@@ -73,6 +74,19 @@ class Ceph(unittest.TestCase):
         self.assertEqual(killed(130, replace(LOST, subject="n3")), ["runs"])
         self.assertEqual(killed(110, replace(LOST, subject="n3"), resets=True), ["runs"])
         self.assertEqual(killed(30), ["runs"])
+
+    def test_a_killed_guest_waits_for_its_watch_only_if_no_guard_could_end_that(self) -> None:
+        def killed(age: int, took: int, *faults: Fault) -> list[str]:
+            boots = ("n1", 0, 98 - age), ("n1", 100 - age, 100), ("n1", 100 + took, 600)
+            reboot = Fault(Kind.BUTTONS, "vm1", 97 - age, 101 - age)
+            kill = Fault(Kind.GUESTS_KILLED, "n1", 100, 100.1)
+            return broken(on_ceph(with_faults(history_of(*boots), reboot, kill, *faults)))
+
+        self.assertEqual(killed(2, 35), [])
+        self.assertEqual(killed(2, 50), ["runs"])
+        self.assertEqual(killed(10, 35), ["runs"])
+        self.assertEqual(killed(10, 35, Fault(Kind.NO_GUARD, "n1", 98, 103)), [])
+        self.assertEqual(killed(10, 35, Fault(Kind.NO_GUARD, "n2", 98, 103)), ["runs"])
 
     def test_its_loss_has_a_finding(self):
         history = on_ceph(stalled(300, *everywhere(Kind.NO_CEPH, 100, 400)))

@@ -14,6 +14,7 @@ class Downtime(Enum):
     NO_BETTER_NODE = "no other node has the storage or the uplink"
     CEPH_SETTLES = "Ceph recovers from the loss or the return of a node"
     LAST_WRITES = "TCP still sends the requests of an ended QEMU to a lost OSD"
+    DEAD_WATCH = "Ceph still counts a killed QEMU whose client no guard could know or evict"
     HOST_NEEDED = "a fence would cost a quorum, or a healthy guest"
     RESTART_USELESS = "a restarted guest would lack its uplink, or the guest that it needs"
     CHECK_UNPROVEN = "the health check has not passed for this boot on this host"

@@ -9,6 +9,7 @@ import itertools
 
 from torture_bounds import (
     ANSWERING_TAKES,
+    ASKING_CEPH_TAKES,
     CONTAINER_RETURNS,
     MAY_LAG,
     MEMORY_AWAITED,
@@ -24,10 +25,11 @@ from torture_bounds import (
     TARGET_AWAITED,
     UPLINK_RESTART_AFTER,
     UPLINK_TIMEOUT,
+    WATCH_LASTS,
 )
 from torture_circumstances import Circumstances
 from torture_harm import is_memory_cut_off
-from torture_history import CLUSTER, By, Gap, Kind
+from torture_history import CLUSTER, By, Fault, Gap, Kind
 from torture_remedies import (
     can_migrate,
     health_restarts,
@@ -178,7 +180,31 @@ def cause(truth: Circumstances, guest: str, owner: str, time: float) -> Downtime
         return Downtime.NO_NODE_FITS
     if truth.awaits_ceph(owner, guest, time):
         return Downtime.CEPH_SETTLES
-    return Downtime.LAST_WRITES if may_still_send(truth, guest, owner, time) else None
+    if may_still_send(truth, guest, owner, time):
+        return Downtime.LAST_WRITES
+    return Downtime.DEAD_WATCH if has_dead_watch(truth, guest, time) else None
+
+
+def has_dead_watch(truth: Circumstances, guest: str, time: float) -> bool:
+    if guest not in truth.history.on_ceph or truth.copies(guest, time):
+        return False
+    faults = truth.between(truth.history.nodes, time - WATCH_LASTS, time)
+    return any(f.kind is Kind.GUESTS_KILLED and leaves_watch(truth, guest, f) for f in faults)
+
+
+def leaves_watch(truth: Circumstances, guest: str, kill: Fault) -> bool:
+    """The killed QEMU had hardly run the guest, or its node could not ask Ceph around that time."""
+    node, begin, end = kill.subject, kill.begin - ASKING_CEPH_TAKES, kill.end + ASKING_CEPH_TAKES
+    looks = truth.history.looks_between(guest, begin, kill.begin)
+    looks = [look for look in looks if look.time <= kill.begin]
+    if guest not in kill.victims and node not in truth.copies(guest, kill.begin):
+        return False
+    blinding = (Kind.NO_GUARD, Kind.NO_HYPERVISOR)
+    return (
+        any((look.host, look.boot) != (node, looks[0].boot) for look in looks)
+        or any(fault.kind in blinding for fault in truth.between([node], begin, end))
+        or any(truth.may_lack_disk(node, guest, time) for time in (begin, kill.begin, end))
+    )
 
 
 def may_still_send(truth: Circumstances, guest: str, owner: str, time: float) -> bool:

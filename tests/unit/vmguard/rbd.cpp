@@ -3,6 +3,7 @@
 #include "vmguard/ceph/caps_schedule.hpp"
 #include "vmguard/ceph/rules/image_faults.hpp"
 #include "vmguard/ceph/rules/image_state.hpp"
+#include "vmguard/ceph/rules/own_client.hpp"
 #include "vmguard/domain/restart_reason.hpp"
 
 #include <doctest/doctest.h>
@@ -209,6 +210,40 @@ TEST_CASE("rbd: a probe that gets no answer makes its VM unusable on this node a
     CHECK(ceph::add_silence(faults, VmUuid{}));
     CHECK(faults.at(1).what == wire::VmFault::What::unusable);
     CHECK_FALSE(ceph::add_silence(faults, VmUuid{}));
+}
+
+TEST_CASE("rbd: a QEMU owns only the host's one watch, with a cookie in its heap") {
+    const std::string_view map =
+        "1000-2000 r-xp 00000000 08:01 17 /usr/bin/kvm\n"
+        "5000-6000 rw-p 00000000 00:00 0 [heap]\n"
+        "7f0000000000-7f0100000000 rw-p 00000000 00:00 0\n";
+    const auto local = [](std::uint64_t cookie) {
+        return ceph::Watch{"192.0.2.3:0/28", 7, cookie, true};
+    };
+    const ceph::Watch remote{"192.0.2.1:0/31", 8, 0x5000, false};
+    struct Row {
+        const char* why;
+        std::vector<ceph::Watch> watches;
+        std::uint64_t id;
+    };
+    const std::vector<Row> rows{
+        {"the heap's first byte", {local(0x5000)}, 7},
+        {"its last byte, beside the source of a migration", {remote, local(0x5fff)}, 7},
+        {"no watch", {}, 0},
+        {"another node", {remote}, 0},
+        {"a backup on this host leaves a doubt", {local(0x5000), local(0x9000)}, 0},
+        {"below the heap", {local(0x4fff)}, 0},
+        {"above the heap", {local(0x6000)}, 0},
+        {"in the code", {local(0x1000)}, 0},
+        {"in the guest's memory", {local(0x7f0000001000)}, 0},
+        {"the kernel's client", {local(0xffff000000000001)}, 0},
+        {"the address of the whole host", {ceph::Watch{"192.0.2.3:0/0", 7, 0x5000, true}}, 0},
+    };
+    for (const Row& row : rows) {
+        CAPTURE(row.why);
+        CHECK(ceph::own_watch(row.watches, map).value_or(ceph::Watch{}).id == row.id);
+        CHECK_FALSE(ceph::own_watch(row.watches, "").has_value());
+    }
 }
 
 }  // namespace inquest::vmguard::rbd_test
