@@ -9,6 +9,7 @@
 #include "heartbeat/guests/service_report.hpp"
 #include "heartbeat/placement/remedy.hpp"
 #include "heartbeat/placement/scheduler.hpp"
+#include "heartbeat/placement/start_order.hpp"
 
 #include <algorithm>
 
@@ -197,6 +198,14 @@ void excuse_health_checks(const ClusterState& state, const placement::Hosts& hos
     }
 }
 
+/// An owner among the failed targets has inherited the VM from a lost source. Rather than start it
+/// out of order, its guard releases it, and the planner does the waiting.
+bool is_heir_out_of_order(const ClusterState& state, const GuardedVm& vm,
+                          const placement::Hosts& hosts) {
+    return vm.owner && std::ranges::count(vm.failed_targets, vm.owner->member) > 0 &&
+           !placement::awaited_dependencies(state, placement::Scheduler(state, hosts), vm).empty();
+}
+
 std::vector<wire::MigrationPeer> migration_peers(const ClusterState& state, MemberId self,
                                                  const placement::Hosts& hosts) {
     std::vector<wire::MigrationPeer> peers;
@@ -282,6 +291,7 @@ wire::DesiredState desired_state_of(const ClusterState& state, const ThisBoot& h
         wire::DesiredVm& one = desired.vms.emplace_back(desired_vm_of(state, vm, here));
         one.digest = digests.of(vm);
         one.is_disk_doubted = doubted.contains(vm.uuid);
+        if (is_heir_out_of_order(state, vm, hosts)) one.is_allowed = false;
         const bool starts = one.goal == wire::VmGoal::run && may_await_start(vm, hosts);
         if (one.goal != wire::VmGoal::leave && !starts) continue;
         if (!scheduler) scheduler.emplace(state, hosts);

@@ -198,7 +198,9 @@ class HostRecovery {
             return move.cause == MoveCause::network &&
                    are_within(move.wall_seconds, wall_, move_budget_window);
         });
-        const auto tries = state_.level >= 4 ? std::ssize(vm.failed_targets) : used;
+        const auto failed =
+            std::ssize(vm.failed_targets) - std::ranges::count(vm.failed_targets, host_.member);
+        const auto tries = state_.level >= 4 ? failed : used;
         return untried > 1 && std::cmp_less(tries + 1, automatic_moves_max);
     }
 

@@ -1,6 +1,7 @@
 #include "heartbeat/core/cluster/handover_rules.hpp"
 
 #include "heartbeat/core/cluster/move_rules.hpp"
+#include "heartbeat/core/cluster/service_options.hpp"
 #include "heartbeat/core/cluster/vm_rules.hpp"
 
 namespace inquest {
@@ -26,6 +27,17 @@ void drop_co_owner(const ClusterState& state, GuardedVm& vm) {
     if (!vm.co_owner->is_recalled && is_co_owner(vm, vm.destination))
         end_move(state, vm, FailedMove::Cause::error, "its destination was lost");
     renew_ownership(state, vm);
+}
+
+/// The planner has not timed a start on the heir. So a VM with `--after` keeps the heir as a failed
+/// target, unless the guest is known to have arrived, or restarts for its move.
+void inherit(const ClusterState& state, GuardedVm& vm, const VmOwner& heir) {
+    const bool has_arrived = vm.last_migration && vm.last_migration->epoch == vm.epoch;
+    const bool is_failover = !vm.is_released || vm.move.cause == MoveCause::storage;
+    begin_ownership(state, vm, heir);
+    if (state.level >= 4 && is_failover && !has_arrived &&
+        !service_options(vm.settings).after.empty())
+        vm.failed_targets = {heir.member};
 }
 
 }  // namespace
@@ -72,7 +84,7 @@ void settle_handovers(ClusterState& state) {
             continue;
         }
         vm.co_owner.reset();
-        if (!is_gone) begin_ownership(state, vm, boot);
+        if (!is_gone) inherit(state, vm, boot);
     }
 }
 

@@ -55,6 +55,7 @@ void StartOrderJudge::sampled(const World& world) {
             known.is_moving = vm.destination != no_member_id && vm.move.cause != MoveCause::storage;
         for (const VmUuid& other : guests_.of(vm.uuid).asked.after)
             follow(world, other, measure_of(vm.uuid, other));
+        if (state.level >= 4) judge_heir(world, vm);
     }
 }
 
@@ -165,6 +166,22 @@ void StartOrderJudge::agreed(const World& world, std::size_t host,
         judge_dependencies(world, state, vm);
         judge_priority(world, state, vm, world.place(assigned->member).value());
     }
+}
+
+/// No entry assigns the VM to its heir, so the judge waits for that guard's order to start it.
+void StartOrderJudge::judge_heir(const World& world, const GuardedVm& vm) {
+    std::optional<Heir>& heir = vms_[vm.uuid].heir;
+    if (vm.co_owner)
+        heir = Heir{world.place(vm.co_owner->boot.member).value(), vm.epoch, world.now()};
+    if (!heir || vm.co_owner) return;
+    if (vm.epoch != heir->epoch + 1 || world.host(heir->host).guard() == nullptr)
+        return heir.reset();
+    const Hypervisor& hypervisor = hypervisor_at(world, heir->host);
+    const bool starts = hypervisor.start_ordered(vm.uuid) >= heir->shared;
+    GuardedVm at_source = vm;
+    at_source.epoch = heir->epoch;
+    if (starts && !truth_.was_released(at_source)) judge_dependencies(world, truth_.state(), vm);
+    if (starts || hypervisor.executes(vm.uuid)) heir.reset();
 }
 
 void StartOrderJudge::judge_dependencies(const World& world, const ClusterState& state,

@@ -1,7 +1,6 @@
 // The judge `start-order`: until its timeout, the coordinator gives a VM to no node while a VM of
-// its
-// `--after` is on its way up, nor before a VM of a higher priority. `runs` judges that it waits no
-// longer.
+// its `--after` is on its way up, nor before a VM of a higher priority. A co-owner that inherits a
+// VM from a lost source obeys `--after` too. `runs` judges that a VM waits no longer.
 #pragma once
 
 #include "tests/sim/judges/findings.hpp"
@@ -39,12 +38,19 @@ class StartOrderJudge : public Watcher {
         Moment guest_seen_up{};  ///< the last one that was up on a host that could tell the others
         Moment last_up{};        ///< the last sample at which `guest_up` lived
     };
+    /// A co-owner on which the guest has not executed.
+    struct Heir {
+        std::size_t host = 0;
+        std::uint64_t epoch = 0;  ///< of the source
+        Moment shared{};          ///< the last sample of the hand-over
+    };
     struct OfVm {
         Moment needed_no_owner{};  ///< the last sample at which it had one, or was not wanted
         Moment assigned{};
         Moment executed{};
         bool is_moving = false;  ///< it executed, with its disks, when it got its destination
         std::map<Measure, Ascent> ascents{};
+        std::optional<Heir> heir{};
     };
 
     Measure measure_of(const VmUuid& vm, const VmUuid& dependency) const;
@@ -53,6 +59,7 @@ class StartOrderJudge : public Watcher {
     bool is_surely_coming(const World& world, const ClusterState& state, const GuardedVm& vm) const;
     bool may_stay_without_disks(const World& world, const ClusterState& state, const GuardedVm& vm,
                                 const GuardedVm& needed) const;
+    void judge_heir(const World& world, const GuardedVm& vm);
     void judge_dependencies(const World& world, const ClusterState& state, const GuardedVm& vm);
     void judge_priority(const World& world, const ClusterState& state, const GuardedVm& vm,
                         std::size_t target);

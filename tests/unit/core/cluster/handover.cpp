@@ -1,4 +1,5 @@
 // The co-owner of a VM that migrates from n1 to n2.
+#include "heartbeat/core/cluster/service_options.hpp"
 #include "tests/unit/core/cluster/vm_states.hpp"
 
 #include <doctest/doctest.h>
@@ -68,6 +69,22 @@ TEST_CASE("hand-over: the co-owner inherits the VM, so a third node needs a proo
     cluster.check_sole_owner(2);
     CHECK(cluster.tell(given(1, 3, 3)) == "owned");
     CHECK(cluster.tell(cluster.step(2, HandoverStep::release)) == "not-owner");
+}
+
+TEST_CASE("hand-over: from level 4 on, the heir of a lost source is marked for --after") {
+    for (const bool is_level_4 : {false, true}) {
+        for (const bool is_lost : {false, true}) {
+            Shared cluster;
+            if (is_level_4) cluster.told.state.level = 4;
+            set_service_options(cluster.told.state.vms.list.front().settings, {.after = {uuid(2)}});
+            if (is_lost)
+                cluster.accept(IncarnationBegun{id(1), Incarnation(5), 4711});
+            else
+                cluster.accept(released(1, 1));
+            cluster.check_sole_owner(2);
+            CHECK((cluster.vm(1).failed_targets == std::vector{id(2)}) == (is_level_4 && is_lost));
+        }
+    }
 }
 
 TEST_CASE("hand-over: the owner gets a new ownership when the co-owner is gone") {
