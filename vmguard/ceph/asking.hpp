@@ -32,7 +32,7 @@ struct Failure {
 tl::expected<std::vector<Watch>, Failure> ask_watches(const domain::RbdImage& image,
                                                       Duration patience);
 
-/// Blocklists the client if the image still has exactly this watch, and returns whether it had.
+/// Blocklists the client of that watch if it still watches the image, and returns whether it did.
 /// Pre: the client's process has ended.
 tl::expected<bool, Failure> evict(const domain::RbdImage& image, const Watch& watch,
                                   Duration patience);

@@ -39,7 +39,8 @@ void CephCluster::stop(std::size_t place, Moment until) {
     daemons_[place].stopped_until = until;
 }
 
-/// A client that has ended while it was cut off could not close its watch.
+/// A client that has ended while it was cut off could not close its watch. Any other watch ends
+/// with its QEMU, as if vmguard/rbd_clients.cpp always knew the client.
 void CephCluster::renew_watches(std::size_t place, const std::vector<VmUuid>& vms) {
     std::erase_if(watches_, [&](const ImageWatch& watch) {
         return watch.place == place &&
