@@ -176,7 +176,8 @@ def send(record: Record, node: str, program: str, sign: int) -> None:
     if sign == signal.SIGKILL and program == daemon(record):
         return end(record, node)
     for pid in power.program_ids(record, node, program):
-        os.kill(pid, sign)
+        with contextlib.suppress(ProcessLookupError):
+            os.kill(pid, sign)
 
 
 def end(record: Record, node: str) -> None:

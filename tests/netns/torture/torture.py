@@ -107,7 +107,7 @@ def recovered(lab: Lab, observer: Observer) -> None:
         nonlocal trouble
         try:
             return well(lab, guests, observer)
-        except (Failed, LabError) as failure:  # a node that went off while it was asked
+        except (Failed, LabError, OSError) as failure:  # a node that went off while it was asked
             trouble = str(failure)
             return False
 
@@ -248,9 +248,12 @@ def leave_unrepaired(lab: Lab, seconds: float, observer: Observer) -> None:
 def release_held_nodes(lab: Lab, held_since: dict[str, float], observer: Observer) -> None:
     """At a `fence.limit` of 1 the cluster holds the second living node within `fence.window`."""
     now = observer.now()
-    answer = Circumstances(observer.snapshot()).last_answer(now)
-    for node in answer.held if answer else ():
-        if answer and now - held_since.setdefault(node, now) >= PERSON_TAKES:
+    truth = Circumstances(observer.snapshot())
+    answer = truth.last_answer(now)
+    if not answer or answer.node not in truth.quorum(now):
+        return
+    for node in answer.held:
+        if now - held_since.setdefault(node, now) >= PERSON_TAKES:
             held_since[node] = now
             with unless_off(lab, answer.node):
                 # The hold or the quorum may have ended since the answer.

@@ -88,9 +88,11 @@ def tell_monitor(lab: Lab, guest: str, command: str) -> None:
         argv = ["qm", "monitor", proxmox.vm_id(guest)]
     else:
         argv = ["virsh", "qemu-monitor-command", guest, "--hmp", command]
+    # A client that outlived its limit would deliver the command after the repair.
+    argv = ["timeout", "--signal=KILL", f"{MONITOR_LIMIT:g}", *argv]
     for node in hosts(lab, guest):
         with contextlib.suppress(LabError):
-            lab.run(node, *argv, text=command, timeout=MONITOR_LIMIT)
+            lab.run(node, *argv, text=command, timeout=MONITOR_LIMIT + 1)
 
 
 def signal_guest(lab: Lab, guest: str, sign: int) -> None:
