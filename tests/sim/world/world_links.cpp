@@ -2,6 +2,7 @@
 // heartbeat/daemon/network/size_prober.cpp and bond_mender.cpp in the world.
 #include "heartbeat/core/cluster/service_options.hpp"
 #include "tests/sim/world/guard.hpp"
+#include "tests/sim/world/other_traffic.hpp"
 #include "tests/sim/world/world.hpp"
 
 #include <algorithm>
@@ -107,9 +108,9 @@ void World::follow_bond(std::size_t place) {
                  .has_uplink = false};
     std::size_t servers = 1;
     for (std::size_t other = 0; other < hosts_.size(); ++other) {
-        if (other == place || !network_.passes(other, place, path)) continue;
+        if (other == place || !passes_others(network_, other, place, path)) continue;
         is.receives = true;
-        if (!network_.passes(place, other, path)) continue;
+        if (!passes_others(network_, place, other, path)) continue;
         is.has_uplink = true;
         if (network_.fits_full_size(place, other, path) &&
             network_.fits_full_size(other, place, path))

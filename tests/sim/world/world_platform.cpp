@@ -1,5 +1,6 @@
 // corosync and Ceph follow the machines' power and wires, and each hypervisor follows them.
 #include "tests/sim/world/guard.hpp"
+#include "tests/sim/world/other_traffic.hpp"
 #include "tests/sim/world/world.hpp"
 
 #include <algorithm>
@@ -17,11 +18,6 @@ Mesh mesh_of(std::size_t hosts, const Passes& passes) {
         for (std::size_t b = 0; b < a; ++b) mesh[a][b] = mesh[b][a] = passes(a, b) && passes(b, a);
     }
     return mesh;
-}
-
-/// A firewall that drops only one of Inquest's ports lets other programs pass.
-bool passes_others(const Network& network, std::size_t from, std::size_t to, PathId path) {
-    return network.passes(from, to, path) || network.passes(from, to, path, Network::Traffic::bus);
 }
 
 std::vector<VmUuid> ceph_clients(const Hypervisor& hypervisor) {
