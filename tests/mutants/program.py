@@ -27,6 +27,7 @@ PAIRS = (
 # Further sources of those worlds, and single headers.
 PARTS = (
     "tests/unit/agreement/world_invariants.cpp", "heartbeat/api/check.hpp",
+    "vmguard/ceph/caps_schedule.hpp",
     "vmguard/proxmox/config/guest_kind.hpp", "vmguard/proxmox/config/task_record.hpp",
 )
 # Unit tests of rules that no simulated world reaches: all its members run one release, and
@@ -44,7 +45,7 @@ UNITS = (
     "core/cluster/holds", "core/cluster/enforcement", "core/cluster/overlapping_levels",
     "core/cluster/contradictions", "core/cluster/removed_machines", "agreement/device_checks",
     "agreement/restored_voter", "guests/option_patches",
-    "vmguard/proxmox_rules", "vmguard/health",
+    "vmguard/proxmox_rules", "vmguard/health", "vmguard/rbd",
 )
 SWITCH_HEADER = "mutants/active.hpp"
 NAME = "inquest-sim-mutants"
