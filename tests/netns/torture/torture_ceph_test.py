@@ -39,6 +39,14 @@ class Ceph(unittest.TestCase):
         self.assertEqual((report.violations, report.hosts_ended), ([], {Reason.STORAGE_HUNG: 1}))
         self.assertEqual(broken(on_ceph(fenced(restarted(20, LOST), (110, "n1")))), ["no-harm"])
 
+    def test_an_unanswered_order_uses_up_the_limit(self) -> None:
+        def after_silence(end: int) -> list[str]:
+            faults = (Fault(kind, "n3", 40, end) for kind in (Kind.UNHEARD, Kind.NO_BMC))
+            return broken(on_ceph(stalled(200, LOST, *faults)))
+
+        self.assertEqual(after_silence(52), [])
+        self.assertEqual(after_silence(48), ["runs"])
+
     def test_it_needs_two_of_three_nodes(self):
         two = everywhere(Kind.NO_CEPH, 100, 400)[:2]
         report = judge(on_ceph(stalled(300, *two)))
@@ -154,3 +162,12 @@ class Container(unittest.TestCase):
         self.assertEqual(broken(history), ["no-harm"])
         self.assertEqual(broken(replace(history, containers=("vm1",))), [])
         self.assertEqual(broken(replace(failover(5), containers=("vm1",))), ["no-harm"])
+
+    def test_a_hung_one_is_stopped_for_its_lost_uplink(self) -> None:
+        def ended_after(seconds: int) -> History:
+            faults = Fault(Kind.GUEST_HUNG, "vm1", 100, 400), Fault(Kind.NO_UPLINK, "n1", 103, 400)
+            return replace(restarted(seconds, *faults), containers=("vm1",))
+
+        stopping = Claim("vm1", "stopping", "n1")
+        self.assertEqual(broken(answered(ended_after(100), 160, stopping)), [])
+        self.assertEqual(broken(ended_after(20)), ["no-harm"])

@@ -139,12 +139,21 @@ class Circumstances:
         return any(node in one.victims and one.begin + ORDER_TAKES <= time for one in spans)
 
     def recent_fences(self, time: float) -> int:
-        """How many living nodes have lost their power or Ceph within `fence.window`."""
+        """How many living nodes have lost their power or Ceph within `fence.window`, or have had
+        an order that their BMC did not answer."""
         ends = [(one.time, one.node) for one in self.history.power_losses if one.by is By.FENCE]
         ends += [
             (cut.begin, cut.subject)
             for cut in self.faults
             if cut.kind is Kind.BLOCKLISTED and not self.is_seen_off(cut.subject, cut.begin)
+        ]
+        wait = self.history.settings.condemn_after
+        ends += [
+            (fault.begin + wait, fault.subject)
+            for fault in self.faults
+            if fault.kind is Kind.NO_BMC and fault.begin + wait < fault.end
+            if self.quorum(fault.begin + wait)
+            if not self.has(CLUSTER, fault.begin + wait, Kind.DISARMED)
         ]
         window = self.history.settings.fence_window
         return len({node for at, node in ends if 0 <= time - at <= window})

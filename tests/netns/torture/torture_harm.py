@@ -65,13 +65,12 @@ def hosts_during(truth: Circumstances, gap: Gap) -> list[str]:
 
 
 def obeys_late(truth: Circumstances, gap: Gap) -> bool:
-    """A container has just woken from a hang for which the guard had to press its button."""
-    history, begin = truth.history, gap.begin - ORDER_TAKES
-    return (
-        gap.guest in history.containers
-        and history.look_at(gap.guest, begin - PRECISION).boot == gap.before.boot
-        and bool(health_restarts(truth, gap.guest, begin, gap.begin))
-    )
+    """The guest has woken from a long hang after its last check, or a container after the press
+    of its button."""
+    history = truth.history
+    begin = gap.begin - (ORDER_TAKES if gap.guest in history.containers else PRECISION / 2)
+    is_same = history.look_at(gap.guest, begin - PRECISION).boot == gap.before.boot
+    return is_same and bool(health_restarts(truth, gap.guest, begin, gap.begin))
 
 
 def was_cut_off(truth: Circumstances, gap: Gap) -> bool:
@@ -81,11 +80,14 @@ def was_cut_off(truth: Circumstances, gap: Gap) -> bool:
         lacking = [node for node in truth.history.nodes if truth.has(node, time, Kind.NO_UPLINK)]
         return gap.host in lacking and lacking != truth.history.nodes
 
-    begin = gap.begin - ORDER_TAKES
+    # A hung guest ends long after its last tick.
+    faults = truth.between([gap.guest], gap.begin, gap.begin + PRECISION)
+    hangs = [min(fault.end, gap.end) for fault in faults if fault.kind is Kind.GUEST_HUNG]
+    begin, end = gap.begin - ORDER_TAKES, max([gap.begin, *hangs])
     return (
-        truth.lasted(is_so, UPLINK_RESTART_AFTER - PRECISION, begin, gap.begin)
+        truth.lasted(is_so, UPLINK_RESTART_AFTER - PRECISION, begin, end)
         and not can_migrate(truth, gap.guest, gap.host, begin)
-        and not truth.is_disarmed_for(gap.host, gap.begin)
+        and not truth.is_disarmed_for(gap.host, end)
     )
 
 

@@ -211,6 +211,7 @@ class Guest(unittest.TestCase):
 
         self.assertEqual(hung(75, 98, "vm1"), [])
         self.assertEqual(hung(75, 98), ["no-harm"])
+        self.assertEqual(hung(75, 99), [])
         self.assertEqual(hung(90, 98, "vm1"), ["no-harm"])
         self.assertEqual(hung(50, 75, "vm1"), ["no-harm"])
 

@@ -51,6 +51,7 @@ def judge_claim(
         is_true = len({(look.boot, look.copies) for look in around}) > 1
         is_true = is_true or around[-1].time < answer.time + MAY_LAG
         is_true = is_true or may_not_know(truth, answer, claim, looks)
+        is_true = is_true or ignores_button(truth, claim.guest, since, answer.time)
     elif claim.state == "running":
         is_true = any(claim.owner in hosts or not claim.owner for hosts in ticked)
         gap = last_gap(gaps, answer.time)
@@ -70,6 +71,12 @@ def judge_claim(
             f"{claim.owner or 'no node'} at {answer.time:.0f} s, and the disk has contradicted "
             f"that for {MAY_LAG:.0f} s"
         )
+
+
+def ignores_button(truth: Circumstances, guest: str, begin: float, end: float) -> bool:
+    """A hung container uses up its shutdown timeout."""
+    faults = truth.between([guest], begin, end)
+    return guest in truth.history.containers and any(f.kind is Kind.GUEST_HUNG for f in faults)
 
 
 def may_not_know(truth: Circumstances, answer: Answer, claim: Claim, looks: list[Look]) -> bool:
