@@ -47,6 +47,7 @@ struct MappingCheck {
     std::string definition{};
     bool is_routine = false;   ///< nothing spoke against the mapping, so the answer proves nothing
     bool was_watched = false;  ///< by the last answer, with no fault or edit since
+    bool has_gap = false;      ///< a routine check has failed since that answer
 };
 
 /// The I/O errors that have paused the VM.

@@ -66,7 +66,8 @@ void check_mapped_images(LocalVm& vm, Instant now, Tasks& tasks) {
     last = {.asked = now,
             .definition = vm.actual->live,
             .is_routine = !vm.storage.mapping_check,
-            .was_watched = last.was_watched && last.definition == vm.actual->live};
+            .was_watched = last.was_watched && last.definition == vm.actual->live,
+            .has_gap = last.has_gap};
     tasks.image_checks[vm.uuid] = vm.actual->live;
 }
 
@@ -112,14 +113,19 @@ void Reconciler::checked_images(const VmUuid& uuid, Blocklisted found, const Clo
         examinations_.restart_reason(uuid) == domain::container_restart_reason;
     storage.is_checking_images = false;
     next_ = now.now;
-    const bool was_watched =
-        std::exchange(storage.last_check.was_watched, found == Blocklisted::no);
+    MappingCheck& last = storage.last_check;
+    const bool is_routine = std::exchange(last.is_routine, false);
+    const bool had_gap = std::exchange(last.has_gap, is_routine && found == Blocklisted::unknown);
+    if (last.has_gap) return;
+    const bool was_watched = std::exchange(last.was_watched, found == Blocklisted::no);
     // Ceph blocks a whole address, so one guest that it has shut out casts doubt on all.
     if (found == Blocklisted::yes && (was_watched || !is_container)) {
+        // A failed check has met either the block or an outage, after which a watch may return.
+        const Instant due = had_gap ? after(now.now, retransmission_pause_max) : now.now;
         for (auto& [other, one] : entries_)
-            one.vm.storage.mapping_check = one.vm.storage.mapping_check.value_or(now.now);
+            one.vm.storage.mapping_check = one.vm.storage.mapping_check.value_or(due);
     }
-    if (std::exchange(storage.last_check.is_routine, false)) return;
+    if (is_routine) return;
     if (found == Blocklisted::yes)
         ++storage.blocklisted;
     else if (found == Blocklisted::no || !is_container)

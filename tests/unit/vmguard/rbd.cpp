@@ -174,11 +174,14 @@ TEST_CASE("rbd: while reads pass, a container restarts only for a watch that van
         const char* why;
         std::vector<Blocklisted> answers;  ///< the last one repeats
         int restarts;
+        Duration span = 90s;
     };
     const Row rows[] = {
         {"a short block", {no, yes}, 1},
         {"the guard has never seen its watch", {yes}, 0},
         {"it may only have been cut off", {no, unknown, yes}, 0},
+        {"its watch returns after an outage", {no, unknown, yes, no}, 0, 180s},
+        {"a check has met the block", {no, unknown, yes}, 1, 180s},
         {"Linux renews the watch", {no, yes, yes, no}, 0},
     };
     for (const Row& row : rows) {
@@ -191,7 +194,7 @@ TEST_CASE("rbd: while reads pass, a container restarts only for a watch that van
         world.wait(5s);
         world.reconciler.located(web, {{"pool vms", "vms/web", true}});
         std::size_t checks = 0;
-        for (Duration time{}; time < 90s; time += 1s) {
+        for (Duration time{}; time < row.span; time += 1s) {
             world.blocklisted = row.answers[std::min(checks, row.answers.size() - 1)];
             world.clock += 1s;
             world.show();
