@@ -141,7 +141,8 @@ std::vector<std::string> lost_standby_storages(const VmOverview& overview, Membe
     };
     std::set<std::string> lost;
     for (const placement::Finding& finding : *host->findings) {
-        if (is_storage_loss(finding) && std::ranges::any_of(finding.vms, could_come))
+        if (finding.kind == placement::Finding::Kind::storage_unreadable &&
+            std::ranges::any_of(finding.vms, could_come))
             lost.insert(finding.text);
     }
     return {lost.begin(), lost.end()};
