@@ -61,7 +61,7 @@ class Start {
             return failed(*why);
         const Runtime& runtime = runtime_of(guest);
         if (runtime.has_process(id_)) return later("a process of it is still there");
-        if (departed.has(id_)) kill_migration(id_);
+        if (may_migration_linger(here_)) kill_migration(id_);
         if (const auto why = add_assertion(id_, guest)) return finished(why);
         if (const auto why = install_chain(value_of(guest.settings, "hookscript")))
             return finished(why);

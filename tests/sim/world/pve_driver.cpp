@@ -82,7 +82,7 @@ std::optional<vmguard::ActionError> PveDriver::begin_start(Start& start) {
         return error;
     if (guest_.process() != nullptr)
         return ActionError{ActionError::Kind::unanswered, "a process of it is still there"};
-    if (guest_.has(proxmox::Flag::departed)) guest_.kill_migration();
+    if (proxmox::may_migration_linger(guest_)) guest_.kill_migration();
     if (!task) {
         if (proxmox::way_to_start({.is_quorate = file.is_quorate}) == proxmox::StartWay::none)
             return ActionError{ActionError::Kind::unanswered, "corosync has no quorum"};

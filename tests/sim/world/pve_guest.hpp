@@ -48,6 +48,7 @@ struct PveStart {
     std::string definition{};          ///< of any other start
     std::optional<Moment> answered{};  ///< the guard, last
     bool has_requested = false;
+    bool has_request_failed = false;
     const char* permit = nullptr;  ///< that the guard's answer has given
     std::string error{};
 };

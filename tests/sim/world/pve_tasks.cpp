@@ -107,7 +107,8 @@ std::optional<std::string> PveGuest::ask_hook() {
         return std::nullopt;
     }
     const std::string& why = answer.refusal->message;
-    if (!vmguard::is_provisional(why) || host_.now - start_.began >= hook_awaits_permit)
+    if (!vmguard::is_provisional(why) || start_.has_request_failed ||
+        host_.now - start_.began >= hook_awaits_permit)
         return "inquest: " + why;
     if (why.starts_with(vmguard::request_lead) && !std::exchange(start_.has_requested, true))
         host_.requests.emplace_back(migrates ? Verb::qm_migrate : Verb::vm_start, uuid_);

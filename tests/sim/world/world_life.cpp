@@ -3,6 +3,8 @@
 #include "heartbeat/guests/vm_requests.hpp"
 #include "heartbeat/wire/bus/cluster_codec.hpp"
 #include "tests/sim/world/founding.hpp"
+#include "tests/sim/world/guard.hpp"
+#include "tests/sim/world/pve_node.hpp"
 #include "tests/sim/world/vms.hpp"
 #include "tests/sim/world/world.hpp"
 
@@ -249,6 +251,14 @@ void World::answered(Errand& errand, const agreement::RequestStatus& handling) {
 void World::fail(Errand& errand, const std::string& why) {
     errand.over = true;
     for (Watcher* watcher : watchers_) watcher->failed(*this, errand.event, why);
+    // The hook of a migration gives up when its request has ended.
+    if (errand.event.verb != Verb::qm_migrate || !hosts_[errand.node()].is_up(now_)) return;
+    Guard* guard = hosts_[errand.node()].guard();
+    if (PveNode* node = guard == nullptr ? nullptr : guard->hypervisor().pve()) {
+        PveStart& task = node->guest(vm_uuid(errand.event.vms.front()), now_).start();
+        task.has_request_failed = task.has_requested;
+        arm_guard(errand.node());
+    }
 }
 
 /// `inquest join` with what `inquest invite` has printed: the daemon starts where there is power.

@@ -145,6 +145,16 @@ TEST_CASE("proxmox: a node's boot says nothing about the lock of another node") 
     CHECK_FALSE(find_dead_lock(guest, guest.file, 500));
 }
 
+TEST_CASE("proxmox: a start ends a migration that has outlived its guest") {
+    FakeGuest guest;
+    CHECK_FALSE(may_migration_linger(guest));
+    guest.has_task = true;
+    CHECK(may_migration_linger(guest));
+    guest.has_task = false;
+    guest.set(Flag::departed);
+    CHECK(may_migration_linger(guest));
+}
+
 TEST_CASE("proxmox: the guard removes a migration's lock only after its task") {
     FakeGuest guest;
     guest.qemu = "running";

@@ -54,6 +54,11 @@ std::optional<ActionError> prepare_start(LocalGuest& guest, const std::string& i
     return std::nullopt;
 }
 
+bool may_migration_linger(const LocalGuest& guest) {
+    if (guest.has(Flag::departed)) return true;
+    return guest.activity() == Activity::task && guest.has_migration_task();
+}
+
 std::optional<ActionError> give_permit(LocalGuest& guest) {
     if (!is_start_wanted(guest.duty()))
         return ActionError{ActionError::Kind::unanswered, "it has no permit to start"};

@@ -30,6 +30,11 @@ std::string start_blocker_of(StartWay way);
 
 bool is_start_wanted(const Duty& duty);
 
+/// True if the guard must kill `qm migrate` before a start. That task holds the guest's flock while
+/// its ssh waits for a lost target, even if the cluster has never heard of the migration.
+/// Pre: prepare_start() has passed, and the guest has no process.
+bool may_migration_linger(const LocalGuest& guest);
+
 /// Why the start has to wait. `task`: the start that waits in the hook on the node of the file.
 std::optional<vmguard::ActionError> prepare_start(LocalGuest& guest, const std::string& id,
                                                   const GuestFile& file,
