@@ -171,7 +171,7 @@ void StartOrderJudge::agreed(const World& world, std::size_t host,
 /// No entry assigns the VM to its heir, so the judge waits for that guard's order to start it.
 void StartOrderJudge::judge_heir(const World& world, const GuardedVm& vm) {
     std::optional<Heir>& heir = vms_[vm.uuid].heir;
-    if (vm.co_owner)
+    if (vm.co_owner && !service_options(vm.settings).after.empty())
         heir = Heir{world.place(vm.co_owner->boot.member).value(), vm.epoch, world.now()};
     if (!heir || vm.co_owner) return;
     if (vm.epoch != heir->epoch + 1 || world.host(heir->host).guard() == nullptr)
