@@ -141,7 +141,7 @@ bool OutageCauses::fits(const GuardedVm& vm, std::size_t host) const {
 }
 
 /// A requested move reserves its memory on the destination, until the source is condemned or has
-/// long been unable to begin.
+/// long been unable to begin. A VM that waits for its start keeps its memory on its owner.
 bool OutageCauses::is_reserved(const GuardedVm& vm, std::size_t host) const {
     const Host& machine = world_.host(host);
     const Hypervisor& hypervisor = machine.guard()->hypervisor();
@@ -149,9 +149,11 @@ bool OutageCauses::is_reserved(const GuardedVm& vm, std::size_t host) const {
         const auto copy = hypervisor.domains().find(other.uuid);
         const bool has_memory =
             copy != hypervisor.domains().end() && is_active(copy->second.seen.run_state);
-        return other.uuid != vm.uuid && other.destination == machine.self() &&
-               other.target_role == TargetRole::running && is_owned(state_, other) &&
-               other.owner->member != machine.self() && !has_memory &&
+        if (other.uuid == vm.uuid || other.target_role != TargetRole::running ||
+            !is_owned(state_, other) || has_memory)
+            return false;
+        if (other.owner->member == machine.self()) return true;
+        return other.destination == machine.self() &&
                !state_.member(other.owner->member)->condemnation &&
                world_.now() - truth_.last_ready(world_.place(other.owner->member).value()) <
                    reservation_lasts;
