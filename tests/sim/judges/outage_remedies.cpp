@@ -212,9 +212,17 @@ Duration OutageCauses::remedy_time(const GuardedVm& vm, std::size_t owner, Momen
         return time + restart_for_uplink_waits +
                std::max(power_button_waits, vm.settings.shutdown_timeout);
     }
-    time += recovery_policy(state_).storage_timeout + reconnection_time(vm, owner, since);
-    if (disks != Disks::hang) return time;
-    return time + (hypervisor_at(world_, owner).has_multipath ? multipath_waits : 0s) +
+    time += recovery_policy(state_).storage_timeout;
+    Duration waits = reconnection_time(vm, owner, since);
+    if (disks != Disks::hang) return time + waits;
+    // The fence ends every guest of the host, so each gets the time in which its disks may return.
+    for (const GuardedVm& other : state_.vms.list) {
+        const GuestHistory::AtHost& here = guests_.of(other.uuid).at[owner];
+        if (here.had_process == world_.now() && here.disks >= Disks::fail)
+            waits = std::max(
+                {waits, reconnection_time(other, owner, since), here.outage.begin - since});
+    }
+    return time + waits + (hypervisor_at(world_, owner).has_multipath ? multipath_waits : 0s) +
            proof_time(vm, owner, since);
 }
 
