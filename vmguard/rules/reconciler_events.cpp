@@ -94,6 +94,12 @@ bool is_clear_of_blocklist(const LocalVm& vm, std::string_view restart_reason) {
                                vm.listed_at >= after(vm.storage.seen, storage_recovery_time));
 }
 
+/// A process that still opens its disks is listed as running too. Pre: the VM is active.
+bool surely_executes(const LocalVm& vm) {
+    return vm.actual->run_state == RunState::running && !vm.actual->is_halted &&
+           !vm.actual->is_silent && !vm.pending.has(VmAction::start);
+}
+
 /// A permit creates one copy at most. Once a listing has shown that copy, the guard follows it and
 /// its writes like any process. Pre: the last listing shows a process, which may be an older one.
 void note_permitted_copy(LocalVm& vm, const Permit& permit) {
@@ -173,7 +179,7 @@ void Reconciler::observe(Entry& entry, const Listing& listing, const Clocks& now
         vm.seen_running = listing.asked;
     if (!vm.is_active())
         vm.running_since.reset();
-    else if (!vm.running_since && vm.actual->run_state == RunState::running)
+    else if (!vm.running_since && surely_executes(vm))
         vm.running_since = listing.asked;
     if (vm.actual && vm.actual->run_state == RunState::io_error) {
         // Each try to resume clears QEMU's errors, so a query may learn nothing.

@@ -72,7 +72,7 @@ void StartOrderJudge::follow(const World& world, const VmUuid& vm, Measure measu
         if (world.host(host).guard() == nullptr) continue;
         const Hypervisor& hypervisor = hypervisor_at(world, host);
         const Hypervisor::Domain* domain = hypervisor.active_domain(vm);
-        if (domain == nullptr) continue;
+        if (domain == nullptr || domain->opens_disks_until) continue;
         const Moment guest = domain->guest.booted;
         if (ascent.guest_up != guest &&
             (measure ? now - guest >= *measure * 9 / 10 - sample_interval
@@ -82,7 +82,8 @@ void StartOrderJudge::follow(const World& world, const VmUuid& vm, Measure measu
         if (ascent.guest_up == guest) ascent.last_up = now;
         if (ascent.guest_seen_up == guest || !hypervisor.executes(vm) || domain->qemu_hang.has(now))
             continue;
-        const Duration watched = std::min(now - domain->launched, steady_.steady_for(world, host));
+        const Duration watched =
+            std::min(now - std::max(domain->launched, guest), steady_.steady_for(world, host));
         if (watched > measure.value_or(0s) * 11 / 10 + 2s && (measure || domain->checks.passes > 1))
             ascent.guest_seen_up = guest;
     }
@@ -96,7 +97,7 @@ bool StartOrderJudge::may_be_rising(const World& world, const GuardedVm& vm,
     const auto owner = owner_of(world, truth_.state(), vm);
     if (!owner || !truth_.is_in_quorum(*owner)) return true;
     const Hypervisor::Domain* domain = hypervisor_at(world, *owner).active_domain(vm.uuid);
-    return domain == nullptr ||
+    return domain == nullptr || domain->opens_disks_until ||
            domain->guest.booted != vms_.at(vm.uuid).ascents.at(measure).guest_seen_up;
 }
 

@@ -75,6 +75,20 @@ TEST_CASE("health: the status says since when a VM runs, and whether it is healt
     CHECK(node.status().unguarded_vms == 0);
 }
 
+TEST_CASE("health: a VM runs only since the end of its start") {
+    GuardWorld world;
+    world.holds = true;
+    world.say(wire::VmGoal::run, 4, 1h);
+    world.settle();
+    REQUIRE(world.was(VmAction::start));
+    world.run_state = RunState::running;
+    world.wait(10s);
+    const Instant ended = world.now().now;
+    world.finish(VmAction::start);
+    world.settle();
+    CHECK(world.reconciler.status(world.now()).services.at(0).running_since >= ended);
+}
+
 TEST_CASE("health: a VM whose checks are suspended is not healthy by its last pass") {
     HealthyOwner node;
     REQUIRE(node.status().services.at(0).is_healthy);
