@@ -27,6 +27,13 @@ bool would_pass(const Hypervisor& hypervisor, const VmUuid& vm, const std::strin
     return hypervisor.inspect(vm, now).agent == vmguard::GuestState::Agent::answers;
 }
 
+bool has_willing_owner(const World& world, const Circumstances& truth, const GuardedVm& vm) {
+    const auto owner = owner_of(world, truth.state(), vm);
+    return owner && truth.is_in_quorum(*owner) && truth.state().armed == Armed::yes &&
+           vm.target_role == TargetRole::running && vm.failures.empty() &&
+           !is_locked_by_person(world, vm.uuid);
+}
+
 }  // namespace
 
 bool is_start(const World& world, const GuardedVm& vm, const VmAssigned& assigned) {
@@ -196,9 +203,13 @@ void StartOrderJudge::judge_dependencies(const World& world, const ClusterState&
     if (now - vms_[vm.uuid].needed_no_owner >= order.after_timeout * 9 / 10) return;
     for (const VmUuid& uuid : order.after) {
         const GuardedVm* other = state.vms.vm(uuid);
-        if (other == nullptr || !is_surely_coming(world, state, *other) ||
-            may_stay_without_disks(world, state, vm, *other))
-            continue;
+        if (other == nullptr || may_stay_without_disks(world, state, vm, *other)) continue;
+        // The loss of the source upsets corosync and Ceph, so no host is steady for an heir.
+        const std::optional<Heir>& heir = vms_[vm.uuid].heir;
+        const bool fails_over_too = heir && is_owned(state, vm) &&
+                                    vms_[uuid].assigned >= heir->shared &&
+                                    has_willing_owner(world, truth_, *other);
+        if (!fails_over_too && !is_surely_coming(world, state, *other)) continue;
         const Measure measure = measure_of(vm.uuid, uuid);
         follow(world, uuid, measure);
         const Moment was_up = vms_[uuid].ascents[measure].last_up;
