@@ -15,6 +15,11 @@ using namespace std::chrono_literals;
 /// A read, a guard's report, a member's report, and the order that follows from them.
 constexpr Duration news_acted_on = 12s;
 
+bool has_platform(const World& world, std::size_t host) {
+    return (world.ceph() == nullptr || world.ceph()->has(host)) &&
+           (world.corosync() == nullptr || world.corosync()->has(host));
+}
+
 }  // namespace
 
 void RemedyJudge::object(const World& world, std::string what) {
@@ -30,8 +35,7 @@ void RemedyJudge::sampled(const World& world) {
         if (world.host(host).shutdown() == Host::Shutdown::none &&
             (truth_.is_in_quorum(host) || !truth_.has_quorum() || truth_.is_heard(world, host)))
             known.seemed_to_stay = now;
-        const bool is_in_platform = (world.ceph() == nullptr || world.ceph()->has(host)) &&
-                                    (world.corosync() == nullptr || world.corosync()->has(host));
+        const bool is_in_platform = has_platform(world, host);
         if (std::exchange(known.is_in_platform, is_in_platform) && !is_in_platform)
             known.left_platform = now;
         if (truth_.last_ready(host) != now) known.could_not_report = now;
@@ -164,7 +168,9 @@ bool RemedyJudge::could_be_spared(const World& world, const ClusterState& state,
         const AgreedMember* member = state.member(world.host(other).self());
         if (other == host || (member != nullptr && truth_.is_in_maintenance(*member))) continue;
         staying.push_back(other);
-        is_news = is_news || world.now() - hosts_[other].left_platform < news_acted_on;
+        const bool left_since_sample = hosts_[other].is_in_platform && !has_platform(world, other);
+        is_news = is_news || left_since_sample ||
+                  world.now() - hosts_[other].left_platform < news_acted_on;
         if (member != nullptr && member->votes == Vote::yes &&
             world.now() - hosts_[other].seemed_to_stay < news_acted_on)
             ++votes;
