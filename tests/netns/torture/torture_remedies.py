@@ -249,11 +249,25 @@ def reconnected(truth: Circumstances, time: float) -> float:
     return max(ends, default=0.0)
 
 
+def others_reconnected(truth: Circumstances, guest: str, owner: str, time: float) -> float:
+    """After a hang on each node that could take the guest, its owner may only be the last to
+    reconnect."""
+    kind = Kind.NO_CEPH if guest in truth.history.on_ceph else Kind.STORAGE_HANGS
+
+    def of(node: str) -> float:
+        hangs = (f for f in truth.between([node], 0, time) if f.kind is kind and f.end <= time)
+        return max((f.end + min(f.end - f.begin, RETRANSMISSION_MAX) for f in hangs), default=0.0)
+
+    others = (n for n in truth.quorum(time) if n != owner and truth.fits(guest, n, time))
+    return min(map(of, others), default=0.0)
+
+
 def remedy_takes(truth: Circumstances, guest: str, owner: str, since: float, time: float) -> float:
     """What a fault on a living host adds to the bound of a start."""
     settings = truth.history.settings
     if truth.is_connected(owner, time) and truth.lacks_disk(owner, guest, time):
         takes = settings.storage_timeout + PROBING_TAKES
+        takes += max(others_reconnected(truth, guest, owner, time) - since, 0.0)
         if not needs_fence(truth, guest, owner, time):
             return takes
         takes = max(takes, reconnected(truth, time) - since)

@@ -45,6 +45,12 @@ class Storage(unittest.TestCase):
         hangs = everywhere(Kind.STORAGE_HANGS, 100, 130)
         self.assertEqual(broken(fenced(restarted(35, *hangs), (129, "n1"))), ["no-harm"])
 
+    def test_a_remedy_waits_only_while_all_other_nodes_have_just_reconnected(self) -> None:
+        others = everywhere(Kind.STORAGE_HANGS, 50, 90)[1:]
+        self.assertEqual(broken(restarted(60, FAILS, *others)), [])
+        self.assertEqual(broken(restarted(60, FAILS, others[0])), ["runs"])
+        self.assertEqual(broken(restarted(80, FAILS, *others)), ["runs"])
+
     def test_the_other_node_must_have_read_throughout(self):
         others = everywhere(Kind.STORAGE_HANGS, 100, 115)[1:]
         self.assertEqual(broken(restarted(25, FAILS, *others)), ["no-harm"])
