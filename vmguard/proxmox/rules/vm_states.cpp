@@ -154,8 +154,11 @@ class VmLook {
 
     void add_departure() {
         vm_.run_state = guest_.has(Flag::paused_departure) ? RunState::paused : RunState::running;
-        vm_.is_halted =
-            run_state_of(known_.status) == RunState::paused || known_.status == "finish-migrate";
+        // QEMU answers nothing while it sends the last pages.
+        const bool is_busy =
+            known_.status.empty() && guest_.now() - known_.answered < vmguard::qemu_silence_timeout;
+        vm_.is_halted = is_busy || run_state_of(known_.status) == RunState::paused ||
+                        known_.status == "finish-migrate";
     }
 
     void add_stay() {
