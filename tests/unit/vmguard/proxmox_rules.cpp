@@ -166,6 +166,22 @@ TEST_CASE("proxmox: the guard removes a migration's lock only after its task") {
     CHECK_FALSE(needs_repair(guest, guest.file));
 }
 
+TEST_CASE("proxmox: a departing QEMU that does not answer holds its guest still") {
+    FakeGuest guest;
+    guest.qemu = "running";
+    guest.set(Flag::departure);
+    CHECK_FALSE(guest.listed().is_halted);
+    guest.qemu = "";
+    guest.time += 1s;
+    CHECK(guest.listed().is_halted);
+    SUBCASE("it counts as silent") {
+        guest.time += 15s;
+        CHECK(guest.listed().is_silent);
+    }
+    SUBCASE("it does not depart") { guest.clear(Flag::departure); }
+    CHECK_FALSE(guest.listed().is_halted);
+}
+
 TEST_CASE("proxmox: only the owner with a lease gets a permit") {
     FakeGuest guest;
     SUBCASE("no lease") { guest.has_lease = false; }
