@@ -46,6 +46,11 @@ HarmReason harm_under(const Condemnation& condemnation) {
     return condemnation.requested_by.empty() ? HarmReason::condemned : HarmReason::person_asked;
 }
 
+/// Has the source confirmed this very copy in the ledger? The record of an earlier move may remain.
+bool is_confirmed(const GuardedVm& vm, const Harm& harm) {
+    return vm.last_migration && vm.last_migration->epoch >= harm.migration_epoch;
+}
+
 bool is_move_target(const ClusterState& state, MemberId member) {
     return std::ranges::any_of(state.vms.list, [&](const GuardedVm& vm) {
         return is_owned(state, vm) && vm.destination == member;
@@ -224,7 +229,7 @@ HarmReason HarmJudge::reason_for(const World& world, std::size_t host, const Har
     if (harm.had_migrated && guests_[{host, harm.vm}].is_sent_astray) return HarmReason::no_reason;
     // The source's boot has ended before it could confirm the copy, so the copy may be outdated.
     if (harm.had_migrated && guests_[{host, harm.vm}].lacks_confirmation && is_its_own &&
-        !vm.last_migration && state.level >= 3)
+        !is_confirmed(vm, harm) && state.level >= 3)
         return HarmReason::misplaced;
     const bool is_taken = is_owned(state, vm) && !is_its_own && vm.epoch > harm.migration_epoch &&
                           !truth_.is_in_quorum(host);
