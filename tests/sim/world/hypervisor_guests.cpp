@@ -30,7 +30,8 @@ void Hypervisor::befall_guest(const VmUuid& uuid, const Event& event, Moment now
     if (event.verb == Verb::guest_overload) prolong(guest.overload, now, event.length);
     if (event.verb == Verb::backup) prolong(guest.backup, now, event.length);
     if (event.verb == Verb::qemu_hang) prolong(domain.qemu_hang, now, event.length);
-    if (event.verb == Verb::virsh_suspend) {
+    // A pause is a command to QEMU's monitor, which a QEMU that stands still does not serve.
+    if (event.verb == Verb::virsh_suspend && !domain.qemu_hang.has(now)) {
         domain.seen.run_state = Listed::RunState::paused;
         guest.resumes_at = now + event.length;
     }
