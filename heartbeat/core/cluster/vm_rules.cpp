@@ -65,6 +65,14 @@ void make_room(std::vector<VmFailure>& failures, const VmFailure& failure) {
                                            : spare);
 }
 
+/// An owner asks again after a restart or a timeout, and its first request may still commit.
+bool is_recorded(const GuardedVm& vm, const VmFailed& entry) {
+    return std::ranges::any_of(vm.failures, [&](const VmFailure& old) {
+        return old.what == entry.what && old.epoch == entry.epoch &&
+               old.wall_seconds == entry.wall_seconds;
+    });
+}
+
 void record(std::vector<VmFailure>& failures, VmFailure failure) {
     make_room(failures, failure);
     failures.push_back(std::move(failure));
@@ -307,6 +315,7 @@ EntryRefusal record_failure(ClusterState& state, const VmFailed& entry) {
     if (!is_from_owner(*vm, entry)) return Refusal::not_owner;
     if (entry.wall_seconds < 0 || entry.wall_seconds > wall_seconds_max) return Refusal::malformed;
     if (entry.why.size() > vm_failure_why_bytes_max) return Refusal::malformed;
+    if (state.level >= 4 && is_recorded(*vm, entry)) return Refusal::already;
     using What = VmFailure::What;
     const bool uses_restart = state.level < 3 || entry.what == What::start_failed ||
                               entry.what == What::crashed ||

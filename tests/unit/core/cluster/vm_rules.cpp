@@ -244,4 +244,15 @@ TEST_CASE("guest rules: which node a VM goes back to") {
     }
 }
 
+TEST_CASE("from level 4 on, a failure that is reported twice counts once") {
+    VmsTold guests = owned_by_n3();
+    const VmFailed crash = failed(1, 3, 1000, VmFailure::What::crashed);
+    guests.accept(crash);
+    guests.accept(crash);
+    guests.told.state.level = 4;
+    CHECK(guests.tell(crash) == "already");
+    guests.accept(failed(1, 3, 1001, VmFailure::What::crashed));
+    CHECK(guests.vm(1).failures.size() == 3);
+}
+
 }  // namespace inquest::test::vm_rules_test
