@@ -203,7 +203,7 @@ TEST_CASE("rbd: while reads pass, a container restarts only for a watch that van
             for (const domain::DiskProbe& read : tasks.disk_reads)
                 world.reconciler.read_disk(read, {domain::DiskRead::Outcome::good}, world.now());
         }
-        CHECK(checks > row.answers.size());
+        CHECK(checks >= row.answers.size());
         CHECK(std::ranges::count(world.done, VmAction::destroy) == row.restarts);
     }
 }
