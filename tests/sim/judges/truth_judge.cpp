@@ -17,15 +17,16 @@ constexpr Duration asked_every = 1s;
 /// A listing counts for 3 s and a member's report for 5 s; each is made once a second.
 constexpr Duration may_lag = 10s;
 
-bool is_paused(const Host& host, const VmUuid& vm, Moment now) {
+bool is_paused(const Host& host, const GuardedVm& vm, Moment now) {
     if (host.guard() == nullptr) return false;
     const Hypervisor& hypervisor = host.guard()->hypervisor();
-    const Hypervisor::Domain* domain = hypervisor.active_domain(vm);
+    const Hypervisor::Domain* domain = hypervisor.active_domain(vm.uuid);
     if (domain == nullptr) return false;
     if (domain->seen.run_state != vmguard::ListedVm::RunState::running) return true;
     // Such a guest stands still, and its monitor behaves as in a blocked switchover.
     return hypervisor.pve() != nullptr && domain->qemu_hang.has(now) &&
-           hypervisor.is_migrating(vm) && !hypervisor.is_qemu_silent(vm, now);
+           (vm.co_owner || hypervisor.is_migrating(vm.uuid)) &&
+           !hypervisor.is_qemu_silent(vm.uuid, now);
 }
 
 std::optional<std::size_t> shown_owner(const World& world, const ClusterState& state,
@@ -71,8 +72,7 @@ void TruthJudge::follow_vms(const World& world) {
         for (std::size_t host = 0; host < world.size(); ++host) {
             if (!world.host(host).executes(vm.uuid, world.now()))
                 history.absent[host] = world.now();
-            if (is_paused(world.host(host), vm.uuid, world.now()))
-                history.paused[host] = world.now();
+            if (is_paused(world.host(host), vm, world.now())) history.paused[host] = world.now();
         }
         if (where.empty()) history.was_down = world.now();
         if (where.empty() && vm.target_role == TargetRole::running) continue;
