@@ -39,14 +39,14 @@ class RbdClients {
         int pid = 0;
         std::string definition;
         Clients clients;
-        Instant due;
+        Instant due;  ///< when to ask Ceph again
         Duration pause = std::chrono::seconds(1);
         bool is_asking = false;
     };
     struct Found {
         Clients clients;
-        bool is_complete = true;
-        bool is_silent = false;
+        bool is_complete = true;  ///< it has the client of each image
+        bool is_silent = false;   ///< Ceph has not answered
     };
 
     static Found clients_of(const ListedVm& vm, const domain::ImageFinder& find);

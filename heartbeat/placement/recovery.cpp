@@ -198,6 +198,7 @@ class HostRecovery {
             return move.cause == MoveCause::network &&
                    are_within(move.wall_seconds, wall_, move_budget_window);
         });
+        // An owner that has inherited the VM is on that list too, although it has tried no move.
         const auto failed =
             std::ssize(vm.failed_targets) - std::ranges::count(vm.failed_targets, host_.member);
         const auto tries = state_.level >= 4 ? failed : used;
