@@ -30,6 +30,7 @@
 #include "heartbeat/cli/text/why_rebooted_text.hpp"
 #include "heartbeat/config/files.hpp"
 #include "heartbeat/incidents/event.hpp"
+#include "heartbeat/vm_options/options.hpp"
 
 #include <algorithm>
 #include <chrono>
@@ -239,6 +240,12 @@ wire::Exit run(const Command& typed) {
     if (const auto refusal = permission_refusal(typed)) return refused(*refusal);
     Command command = typed;
     command.vm.name = proxmox_id(typed.vm.name);
+    if (const auto after = command.vm.patch.find("after"); after != command.vm.patch.end()) {
+        const vm_options::Option& option = vm_options::option_named("after");
+        vm_options::Values names = option.items_in(after->second);
+        std::ranges::transform(names, names.begin(), proxmox_id);
+        after->second = option.text_for(names);
+    }
     return dispatch(command);
 }
 

@@ -21,6 +21,7 @@
 #include "heartbeat/vm_options/whole_request.hpp"
 #include "heartbeat/wire/bus/released_sentences.hpp"
 #include "heartbeat/wire/local/vm_definitions.hpp"
+#include "vmguard/proxmox/config/survey.hpp"
 
 #include <algorithm>
 #include <array>
@@ -163,7 +164,8 @@ std::string untold(const std::string& name, const api::Vms& vms) {
         if (room.role == Role::witness || room.ready) continue;
         nodes += (nodes.empty() ? "" : ", ") + room.node;
     }
-    if (nodes.empty()) return "";
+    // A guest of Proxmox VE has one file in the cluster.
+    if (nodes.empty() || proxmox::is_installed()) return "";
     return "Not notified yet: " + nodes + ". If libvirt has " + name +
            " there too, disable its autostart there before the next boot: it would run twice.\n";
 }

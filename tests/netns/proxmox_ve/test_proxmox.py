@@ -12,6 +12,7 @@ import manual
 import power
 import proxmox
 from check import ask, await_all, eventually, expect, needs, stays
+from chores import shown
 from console import tokens_on
 from guests import await_boot, hosts, start_guarded, ticks
 from lab_steps.health import expect_sound
@@ -306,3 +307,15 @@ def test_the_page_for_proxmox_users(lab):
     expect("hookscript" not in proxmox.file_of(lab.name, "vm1").read_text(), "the key is gone")
     for node in bmc:
         expect(not said(lab, node, "ls /etc/systemd/system"), f"{node} has no assertion")
+
+
+@needs(nodes=3, vms=2, proxmox=True, members="ledger")
+def test_after_takes_the_name_of_a_guest(lab: Lab) -> None:
+    def awaited() -> list[str]:
+        return list(shown(lab, "n1", "102")["service"]["after"])
+
+    guard(lab, "n1")
+    start_guarded(lab, "n1", "vm2", "--after", "vm1")
+    expect(awaited() == ["101"], f"102 starts after 101: {awaited()}")
+    lab.must("n1", "inquest", "vm", "guard", "vm2", "--after", "none")
+    expect(not awaited(), "`none` is no name")
