@@ -34,8 +34,8 @@ Condemned lost_storage_condemnation(const ClusterState& state, const AgreedMembe
                                     std::int64_t wall_seconds);
 EntryRefusal check_lost_storage(const ClusterState& state, const Condemned& entry);
 
-/// True if `fence.limit` other members have lately been condemned for their storage before this
-/// one. Such fences limit only each other: none may delay the failover from a silent node.
+/// True if earlier condemnations for lost storage lie within `fence.window`, and reach the limit.
+/// From level 4 on ordinary fences add to that count, but they alone never hold this fence.
 bool are_storage_fences_limited(const ClusterState& state, const AgreedMember& member,
                                 std::int64_t wall_seconds);
 

@@ -375,6 +375,7 @@ struct GuardedVm {
     bool is_started_early = false;      ///< as in VmAssigned, for this ownership
     std::optional<CoOwner> co_owner{};  ///< only beside an owner; neither is fenced
     /// The nodes that a move from its owner has failed to reach, the latest last; from level 4 on.
+    /// The owner itself is listed if it has inherited the VM from a lost source of a migration.
     std::vector<MemberId> failed_targets{};
     /// From level 4 on. Nothing: it has not run since its last start, or no VM starts after it.
     std::optional<StartProgress> progress{};

@@ -21,13 +21,13 @@
 //                  fence levels run side by side; a panic ends the wait of condemn_after;
 //                  the cluster moves VMs and powers hosts on by its recovery policy
 //       4  0.5     a contradicted power device gets no order and gives no receipt; an unproven
-//                  storage cut outlives its member;
+//                  storage cut outlives its member; hosts report needed members, unreadable disks;
 //                  a heartbeat says that its sender is stranded, which can condemn it;
 //                  a fence for lost storage is automatic, and holds no other fence; moves for lost
-//                  storage have no hourly limit;
+//                  storage have no hourly limit, and failed uplink moves and evacuations use none;
 //                  the recovery policy can mend bonds, and restart a VM for a lost uplink;
 //                  a health check has its own restarts; a stricter restart limit stops no VM;
-//                  an owner reports how far a start has come;
+//                  an owner reports how far a start has come; a VM lists its failed targets;
 //                  a change of a VM names the settings that it is based on
 #pragma once
 
