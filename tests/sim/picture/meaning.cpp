@@ -134,6 +134,8 @@ std::string meaning(const Event& event, const ClusterConfig& cluster) {
         case Verb::guest_panic: return "the guest of " + vms_of(event) + " panics";
         case Verb::guest_overload:
             return vms_of(event) + " is overloaded for " + span(event.length);
+        case Verb::guest_slow:
+            return vms_of(event) + " needs " + span(event.length) + " to shut down";
         case Verb::service_fail:
             return "the service of " + vms_of(event) + " fails for " + span(event.length);
         case Verb::qemu_hang:

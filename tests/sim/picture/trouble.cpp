@@ -102,6 +102,7 @@ bool mends(const Event& event) {
         case Verb::guest_hang:
         case Verb::guest_panic:
         case Verb::guest_overload:
+        case Verb::guest_slow:
         case Verb::service_fail:
         case Verb::qemu_hang:
         case Verb::backup:
@@ -253,6 +254,7 @@ bool undoes(const Event& later, const Effect& effect) {
         case Verb::guest_hang:
         case Verb::guest_panic:
         case Verb::guest_overload:
+        case Verb::guest_slow:
         case Verb::service_fail:
         case Verb::qemu_hang:
         case Verb::backup:

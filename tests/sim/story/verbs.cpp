@@ -173,6 +173,8 @@ constexpr std::array entries{
           "the guest's kernel panics, and its panic device reports that"),
     there("guest-overload", Verb::guest_overload, Shape::vms_length, "VM... DURATION",
           "the guest answers no check for a while, and uses its disks"),
+    there("guest-slow", Verb::guest_slow, Shape::vms_length, "VM... DURATION",
+          "the guest needs so long to shut down, and its disks at the end"),
     there("service-fail", Verb::service_fail, Shape::vms_length, "VM... DURATION",
           "the guest's service refuses connections for a while, also after a restart"),
     there("qemu-hang", Verb::qemu_hang, Shape::vms_length, "VM... DURATION",

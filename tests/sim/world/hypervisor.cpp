@@ -93,7 +93,7 @@ Moment Hypervisor::due() const {
     Moment first = pve_ ? pve_->due() : end_of_time;
     for (const Job& job : jobs_) first = std::min(first, job.due);
     for (const auto& [uuid, domain] : domains_) {
-        first = std::min({first, domain.pivots_at, domain.guest.resumes_at});
+        first = std::min({first, domain.pivots_at, domain.guest.resumes_at, domain.guest.halts_at});
         if (domain.opens_disks_until)
             first = std::min({first, *domain.opens_disks_until, storage_.reads_at(domain.images)});
     }
@@ -112,6 +112,7 @@ std::vector<vmguard::ActionResult> Hypervisor::work(Moment now, const Peers& pee
     for (auto& [uuid, domain] : domains_) {
         if (now >= domain.guest.resumes_at) run(domain, now);
         open_disks(domain, now);
+        halt_if_done(domain, now);
         if (now < domain.pivots_at) continue;
         if (domain.seen.run_state == RunState::running && reaches(domain.mirror))
             switch_image(domain, domain.mirror);
@@ -178,16 +179,8 @@ std::optional<std::string> Hypervisor::advance(Job& job, Moment now, const Peers
         case VmAction::move: return migrate(job, domain, now, peers(order.to));
         case VmAction::shut_down:
             if (domain.seen.run_state != RunState::running) return "domain is not running";
-            // A guest flushes its disks before it switches itself off.
-            if (!domain.button_pressed ||
-                job.ordered - *domain.button_pressed > vmguard::shutdown_grace_default)
-                domain.button_pressed = job.ordered;
-            if (disks_stall(domain.images, now) || domain.guest.hung_since ||
-                domain.qemu_hang.has(now))
-                break;
-            note_harm(job, domain);
-            end(domain);
-            domain.seen.end = vmguard::ListedVm::End::shut_down;
+            if (press_button(domain, job.ordered, now)) note_harm(job, domain);
+            halt_if_done(domain, now);
             break;
         case VmAction::pause:
             if (!is_active(domain.seen.run_state)) return "domain is not running";

@@ -41,6 +41,7 @@ struct GuestSystem {
     Period overload{};
     Period backup{};
     Moment resumes_at = end_of_time;  ///< a person has paused it until then
+    Moment halts_at = end_of_time;    ///< a slow guest has begun its shutdown, and is done then
 
     bool is_paused_by_hand() const { return resumes_at != end_of_time; }
 };
@@ -66,6 +67,7 @@ class Hypervisor {
         bool has_migrated = false;               ///< it is paused, and is the guest's only copy
         bool has_partial_memory = false;         ///< of a migration that has not finished
         std::optional<Moment> button_pressed{};  ///< first, while the guest could not obey it
+        Moment button_last_pressed{};
         GuestSystem guest{};
         Moment launched{};  ///< its process, by a start or a migration
         Period qemu_hang{};
@@ -137,6 +139,7 @@ class Hypervisor {
     const std::vector<std::string>& cut() const { return cut_; }
 
     void slow_migrations(Duration by) { migration_delay_ = by; }
+    void slow_shutdowns(const VmUuid& uuid, Duration takes) { shutdown_takes_[uuid] = takes; }
     /// The cause lies outside the guest, so no restart ends it.
     void fail_service(const VmUuid& uuid, Moment until) { service_fails_until_[uuid] = until; }
     /// A verb of is_of_guests(). Pre: the VM executes here.
@@ -241,6 +244,10 @@ class Hypervisor {
     std::string why_busy(const VmUuid& uuid) const;
     void note_harm(const Job& job, const Domain& domain);
     void run(Domain& domain, Moment now) const;
+    /// True: the guest begins to shut down. halt_if_done() ends it.
+    bool press_button(Domain& domain, Moment ordered, Moment now) const;
+    void halt_if_done(Domain& domain, Moment now) const;
+    bool can_flush(const Domain& domain, Moment now) const;
     void launch(Domain& domain, Moment now);
     bool is_responsive(const Domain& domain, Moment now) const;
 
@@ -256,6 +263,7 @@ class Hypervisor {
     std::vector<std::pair<std::uint64_t, wire::Preflight>> examined_;
     std::optional<std::uint32_t> memory_mib_;
     std::map<VmUuid, Moment> service_fails_until_;
+    std::map<VmUuid, Duration> shutdown_takes_;
     std::map<VmUuid, Moment> starts_ordered_;
     int last_pid_ = 0;
     Duration migration_delay_{};

@@ -9,6 +9,9 @@ namespace {
 
 /// From a start until the guest's agent and its service answer.
 constexpr Duration guest_boot_time = std::chrono::seconds(4);
+constexpr Duration flush_retry = std::chrono::milliseconds(500);
+/// A press after such a pause belongs to another shutdown.
+constexpr Duration button_forgotten_after = std::chrono::seconds(60);
 
 void prolong(Period& period, Moment now, Duration length) {
     period = {period.has(now) ? period.begin : now, std::max(period.end, now + length)};
@@ -41,6 +44,31 @@ void Hypervisor::befall_guest(const VmUuid& uuid, const Event& event, Moment now
         domain.seen.run_state = Listed::RunState::crashed;
         domain.seen.fault = Listed::Fault::panic;
     }
+}
+
+bool Hypervisor::can_flush(const Domain& domain, Moment now) const {
+    return executes(domain.seen.uuid) && !disks_stall(domain.images, now) &&
+           !domain.guest.hung_since && !domain.qemu_hang.has(now);
+}
+
+bool Hypervisor::press_button(Domain& domain, Moment ordered, Moment now) const {
+    if (domain.guest.halts_at != end_of_time) return false;
+    if (!domain.button_pressed || ordered - domain.button_last_pressed > button_forgotten_after)
+        domain.button_pressed = ordered;
+    domain.button_last_pressed = ordered;
+    if (!can_flush(domain, now)) return false;
+    const auto takes = shutdown_takes_.find(domain.seen.uuid);
+    domain.guest.halts_at = takes == shutdown_takes_.end() ? now : now + takes->second;
+    return true;
+}
+
+/// A guest flushes its disks before it switches itself off.
+void Hypervisor::halt_if_done(Domain& domain, Moment now) const {
+    if (now < domain.guest.halts_at) return;
+    domain.guest.halts_at = now + flush_retry;
+    if (!can_flush(domain, now)) return;
+    end(domain);
+    domain.seen.end = vmguard::ListedVm::End::shut_down;
 }
 
 const Hypervisor::Domain* Hypervisor::active_domain(const VmUuid& uuid) const {
