@@ -114,7 +114,7 @@ bool is_node_report(const ClusterEntry& entry) {
 
 Level level_of(const ClusterEntry& entry) {
     if (is_one_of<HardwareReported, DevicesContradicted, DevicesConfirmed, ContradictionEnded,
-                  RemovedMachineOff, FindingMuted, VmProgressed>(entry))
+                  RemovedMachineOff, FindingMuted, VmProgressed, ClusterTargetSet>(entry))
         return 4;
     const auto* guarded = std::get_if<VmGuarded>(&entry.body);
     if (guarded != nullptr && guarded->based_on) return 4;
@@ -123,6 +123,8 @@ Level level_of(const ClusterEntry& entry) {
         (!recovery->policy.migration_path.empty() || !recovery->policy.migration_exclude.empty() ||
          recovery->policy.mend_bonds || recovery->policy.on_network_loss == OnNetworkLoss::recover))
         return 4;
+    const auto* target = std::get_if<VmTargetSet>(&entry.body);
+    if (target != nullptr && target->is_cluster_stop) return 4;
     const auto* ordered = std::get_if<VmMoveOrdered>(&entry.body);
     if (ordered != nullptr && ordered->may_restart) return 4;
     if (entry.asked_after != 0) return 3;

@@ -17,6 +17,7 @@
 #include "heartbeat/core/cluster/recovery_rules.hpp"
 #include "heartbeat/core/cluster/removed_machine_rules.hpp"
 #include "heartbeat/core/cluster/self_fencing_rules.hpp"
+#include "heartbeat/core/cluster/successor_rules.hpp"
 #include "heartbeat/core/cluster/unfencing_rules.hpp"
 #include "heartbeat/core/cluster/unguard_rules.hpp"
 #include "heartbeat/core/cluster/vm_rules.hpp"
@@ -204,6 +205,9 @@ Refusal make(ClusterState& state, const VmUnguardDone& payload) {
     return finish_unguard(state, payload);
 }
 Refusal make(ClusterState& state, const VmTargetSet& payload) { return set_target(state, payload); }
+Refusal make(ClusterState& state, const ClusterTargetSet& payload) {
+    return set_cluster_target(state, payload);
+}
 Refusal make(ClusterState& state, const VmAssigned& payload) {
     return assign_owner(state, payload);
 }
@@ -269,6 +273,7 @@ Refusal make(ClusterState& state, const LevelSet& set) {
             member.keeps_vms = member.maintenance == Maintenance::on;
     }
     state.level = set.level;
+    pass_rules_to_successors(state);
     return Refusal::none;
 }
 

@@ -281,6 +281,11 @@ class Teller {
         return fmt::format("the order to restore the storage access of {} has succeeded",
                            name(ended.member));
     }
+    std::string operator()(const ClusterTargetSet& request) const {
+        return request.target_role == TargetRole::stopped
+                   ? "all VMs are requested to stop with the cluster"
+                   : "the VMs that were stopped with the cluster are requested to run";
+    }
     std::string operator()(const VmTargetSet& request) const {
         if (request.target_role == TargetRole::stopped)
             return fmt::format("{} is requested to stop", name(request.uuid));

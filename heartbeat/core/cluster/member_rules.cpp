@@ -5,6 +5,7 @@
 #include "heartbeat/core/cluster/key_rules.hpp"
 #include "heartbeat/core/cluster/lists.hpp"
 #include "heartbeat/core/cluster/removed_machine_rules.hpp"
+#include "heartbeat/core/cluster/successor_rules.hpp"
 #include "heartbeat/core/cluster/unguard_rules.hpp"
 #include "heartbeat/core/cluster/vm_rules.hpp"
 
@@ -93,6 +94,7 @@ EntryRefusal invite_member(ClusterState& state, const Invited& invited) {
         return refusal;
     state.members.push_back(member);
     state.newest_id = member.id;
+    pass_rules_to_successors(state);
     // The new machine may have taken over the outlets, or the address of the BMC.
     for (RemovedMachine& machine : state.removed_machines) machine.power.clear();
     return Refusal::none;

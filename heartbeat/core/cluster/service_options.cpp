@@ -99,13 +99,17 @@ void set_service_options(VmSettings& settings, const ServiceOptions& options) {
     }
     set_seconds(settings, "after_delay_s", options.after_delay);
     set_seconds(settings, "after_timeout_s", options.after_timeout, usual.after_timeout);
-    std::string prefer;
-    for (const MemberId member : options.prefer)
-        prefer += fmt::format("{}{}", prefer.empty() ? "" : ",", member.value);
-    set_option(settings, "prefer", prefer);
+    set_preferred_nodes(settings, options.prefer);
     set_option(settings, "failback", options.failback ? "on" : "");
     set_option(settings, "spread", options.spread);
     set_option(settings, "together", options.together);
+}
+
+void set_preferred_nodes(VmSettings& settings, const std::vector<MemberId>& nodes) {
+    std::string prefer;
+    for (const MemberId member : nodes)
+        prefer += fmt::format("{}{}", prefer.empty() ? "" : ",", member.value);
+    set_option(settings, "prefer", prefer);
 }
 
 OnStorageLoss on_storage_loss(const ClusterState& state, const GuardedVm& vm) {

@@ -39,6 +39,7 @@ struct ServiceOptions {
 
 ServiceOptions service_options(const VmSettings& settings);
 void set_service_options(VmSettings& settings, const ServiceOptions& options);
+void set_preferred_nodes(VmSettings& settings, const std::vector<MemberId>& nodes);
 
 /// The VM's own choice, or else the cluster's.
 OnStorageLoss on_storage_loss(const ClusterState& state, const GuardedVm& vm);

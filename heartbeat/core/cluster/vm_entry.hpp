@@ -79,8 +79,18 @@ struct VmTargetSet {
     MemberId from = no_member_id;
     bool is_live_only = false;  ///< as in VmMove
     bool is_external = false;   ///< as in VmMove
+    /// The coordinator stops the VM only while it still stops with the cluster; from level 4 on.
+    bool is_cluster_stop = false;
 
     friend bool operator==(const VmTargetSet&, const VmTargetSet&) = default;
+};
+
+/// `inquest cluster stop` marks the VMs that should run, and the coordinator stops them in order.
+/// `inquest cluster start` starts the marked ones.
+struct ClusterTargetSet {
+    TargetRole target_role = TargetRole::running;
+
+    friend constexpr bool operator==(const ClusterTargetSet&, const ClusterTargetSet&) = default;
 };
 
 /// The coordinator moves a VM for a cause of its own. recovery_rules.hpp has the budget.

@@ -99,6 +99,57 @@ std::vector<VmFailure> failures_after(const ClusterState& state, const GuardedVm
     return kept;
 }
 
+Refusal change_target(const ClusterState& state, GuardedVm* vm, const VmTargetSet& entry) {
+    if (entry.from != no_member_id) {
+        if (vm->target_role != TargetRole::running) return Refusal::target_stopped;
+        if (!is_owned(state, *vm) || vm->owner->member != entry.from) return Refusal::not_owner;
+    }
+    if (entry.target_role == TargetRole::running && is_move_under_way(state, *vm))
+        return change_move(*vm, entry);
+    const bool had_drifted = vm->drift.what != VmDrift::What::none;
+    // Without the drift mark, a storage fence could free a VM that still runs on other disks.
+    if (entry.discard_drift && had_drifted && is_owner_condemned(state, *vm)) return Refusal::owned;
+    if (entry.discard_drift) vm->drift = {};
+    const bool is_there = is_owned(state, *vm) && vm->owner->member == entry.destination;
+    if (entry.destination != no_member_id && !is_there) {
+        if (entry.target_role != TargetRole::running) return Refusal::malformed;
+        const Refusal refusal = check_owner(state, *vm, entry.destination);
+        if (refusal != Refusal::none) return refusal;
+    }
+    const MemberId destination = is_there ? no_member_id : entry.destination;
+    std::vector<VmFailure> failures = failures_after(state, *vm, entry);
+    const bool is_retry = entry.target_role == TargetRole::running &&
+                          (failures != vm->failures || (entry.discard_drift && had_drifted));
+    const bool is_by_hand =
+        state.level >= 3 && entry.target_role == TargetRole::running && !is_owned(state, *vm);
+    // `vm move --restart` may follow a live move to the same node.
+    const bool changes_method = state.level >= 3 && destination != no_member_id &&
+                                vm->move.is_live_only != entry.is_live_only;
+    const bool is_same =
+        vm->target_role == entry.target_role && vm->destination == destination && !changes_method;
+    if (is_same && !is_retry && vm->is_started_by_hand == is_by_hand) return Refusal::already;
+    vm->is_started_by_hand = is_by_hand;
+    vm->failed_move.reset();
+    vm->move = state.level >= 3 && destination != no_member_id
+                   ? VmMove{.index = state.index,
+                            .is_live_only = entry.is_live_only,
+                            .is_drain = entry.from != no_member_id && !entry.is_external,
+                            .is_external = entry.is_external}
+                   : VmMove{};
+    vm->target_role = entry.target_role;
+    vm->destination = destination;
+    vm->last_stop.clear();
+    if (destination != no_member_id) vm->home = home_of(state, *vm);
+    vm->failures = std::move(failures);
+    return Refusal::none;
+}
+
+/// A start or a stop of one VM does; a move does not.
+bool overrules_cluster_stop(const GuardedVm& vm, const VmTargetSet& entry) {
+    return !entry.is_cluster_stop && entry.from == no_member_id &&
+           (entry.destination == no_member_id || vm.target_role == TargetRole::stopped);
+}
+
 }  // namespace
 
 bool are_disks_fenced(const std::vector<std::uint64_t>& fenced_storages, const GuardedVm& vm) {
@@ -228,6 +279,7 @@ void begin_ownership(const ClusterState& state, GuardedVm& vm, const VmOwner& bo
 EntryRefusal adopt(ClusterState& state, GuardedVm& vm, const VmGuarded::Running& running) {
     const Refusal refusal = set_owner(state, vm, running.member, running.incarnation);
     if (refusal == Refusal::none) vm.target_role = TargetRole::running;
+    vm.stops_with_cluster = false;
     vm.last_migration.reset();
     return refusal;
 }
@@ -235,48 +287,25 @@ EntryRefusal adopt(ClusterState& state, GuardedVm& vm, const VmGuarded::Running&
 EntryRefusal set_target(ClusterState& state, const VmTargetSet& entry) {
     GuardedVm* vm = state.vms.vm(entry.uuid);
     if (vm == nullptr) return Refusal::no_vm;
-    if (entry.from != no_member_id) {
-        if (vm->target_role != TargetRole::running) return Refusal::target_stopped;
-        if (!is_owned(state, *vm) || vm->owner->member != entry.from) return Refusal::not_owner;
+    if (entry.is_cluster_stop && !vm->stops_with_cluster) return Refusal::already;
+    const bool was_marked =
+        overrules_cluster_stop(*vm, entry) && std::exchange(vm->stops_with_cluster, false);
+    const Refusal refusal = change_target(state, vm, entry);
+    return was_marked && refusal == Refusal::already ? Refusal::none : refusal;
+}
+
+EntryRefusal set_cluster_target(ClusterState& state, const ClusterTargetSet& entry) {
+    const bool stops = entry.target_role == TargetRole::stopped;
+    Refusal outcome = Refusal::already;
+    for (GuardedVm& vm : state.vms.list) {
+        const bool runs =
+            vm.target_role == TargetRole::running && (is_owned(state, vm) || !has_given_up(vm));
+        if (vm.stops_with_cluster == stops || (stops && !runs)) continue;
+        vm.stops_with_cluster = stops;
+        if (vm.target_role == TargetRole::stopped) change_target(state, &vm, {.uuid = vm.uuid});
+        outcome = Refusal::none;
     }
-    if (entry.target_role == TargetRole::running && is_move_under_way(state, *vm))
-        return change_move(*vm, entry);
-    const bool had_drifted = vm->drift.what != VmDrift::What::none;
-    // Without the drift mark, a storage fence could free a VM that still runs on other disks.
-    if (entry.discard_drift && had_drifted && is_owner_condemned(state, *vm)) return Refusal::owned;
-    if (entry.discard_drift) vm->drift = {};
-    const bool is_there = is_owned(state, *vm) && vm->owner->member == entry.destination;
-    if (entry.destination != no_member_id && !is_there) {
-        if (entry.target_role != TargetRole::running) return Refusal::malformed;
-        const Refusal refusal = check_owner(state, *vm, entry.destination);
-        if (refusal != Refusal::none) return refusal;
-    }
-    const MemberId destination = is_there ? no_member_id : entry.destination;
-    std::vector<VmFailure> failures = failures_after(state, *vm, entry);
-    const bool is_retry = entry.target_role == TargetRole::running &&
-                          (failures != vm->failures || (entry.discard_drift && had_drifted));
-    const bool is_by_hand =
-        state.level >= 3 && entry.target_role == TargetRole::running && !is_owned(state, *vm);
-    // `vm move --restart` may follow a live move to the same node.
-    const bool changes_method = state.level >= 3 && destination != no_member_id &&
-                                vm->move.is_live_only != entry.is_live_only;
-    const bool is_same =
-        vm->target_role == entry.target_role && vm->destination == destination && !changes_method;
-    if (is_same && !is_retry && vm->is_started_by_hand == is_by_hand) return Refusal::already;
-    vm->is_started_by_hand = is_by_hand;
-    vm->failed_move.reset();
-    vm->move = state.level >= 3 && destination != no_member_id
-                   ? VmMove{.index = state.index,
-                            .is_live_only = entry.is_live_only,
-                            .is_drain = entry.from != no_member_id && !entry.is_external,
-                            .is_external = entry.is_external}
-                   : VmMove{};
-    vm->target_role = entry.target_role;
-    vm->destination = destination;
-    vm->last_stop.clear();
-    if (destination != no_member_id) vm->home = home_of(state, *vm);
-    vm->failures = std::move(failures);
-    return Refusal::none;
+    return outcome;
 }
 
 EntryRefusal assign_owner(ClusterState& state, const VmAssigned& entry) {

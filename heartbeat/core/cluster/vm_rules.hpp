@@ -71,6 +71,7 @@ bool is_from_owner(const GuardedVm& vm, const Entry& entry) {
 /// A VM without an owner may already run on a node. That node reports it, and becomes its owner.
 EntryRefusal adopt(ClusterState& state, GuardedVm& vm, const VmGuarded::Running& running);
 EntryRefusal set_target(ClusterState& state, const VmTargetSet& entry);
+EntryRefusal set_cluster_target(ClusterState& state, const ClusterTargetSet& entry);
 EntryRefusal assign_owner(ClusterState& state, const VmAssigned& entry);
 /// Also accepted from a condemned or an earlier boot: its report about itself is still true.
 EntryRefusal release(ClusterState& state, const VmReleased& entry);

@@ -379,6 +379,8 @@ struct GuardedVm {
     std::vector<MemberId> failed_targets{};
     /// From level 4 on. Nothing: it has not run since its last start, or no VM starts after it.
     std::optional<StartProgress> progress{};
+    /// `inquest cluster stop` has stopped it, or will when its turn comes; from level 4 on.
+    bool stops_with_cluster = false;
 
     friend bool operator==(const GuardedVm&, const GuardedVm&) = default;
 };

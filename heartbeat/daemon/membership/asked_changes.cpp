@@ -204,6 +204,11 @@ class Translator {
         return AskedChange{FenceRateLimitSet{change.storm}, {}};
     }
 
+    Answer operator()(const wire::ClusterTargetChange& change) const {
+        if (state_.level < 4) return needs_upgrade("`inquest cluster`", 4);
+        return AskedChange{ClusterTargetSet{change.target_role}, {}};
+    }
+
     Answer operator()(const wire::OvercommitChange& change) const {
         if (state_.level < 3) return needs_upgrade("overcommit_percent");
         return AskedChange{OvercommitSet{change.percent}, {}};

@@ -204,6 +204,7 @@ void fields(Pack& pack, typename Pack::template Of<GuardedVm>& vm) {
     if (pack.level() >= 4)
         pack.list(vm.failed_targets, members_max, [&](auto& member) { pack.number(member); });
     if (pack.level() >= 4) progress_field(pack, vm.progress);
+    if (pack.level() >= 4) pack.word(vm.stops_with_cluster, truth_values);
 }
 
 template <typename Pack>
@@ -277,6 +278,12 @@ void fields(Pack& pack, typename Pack::template Of<VmTargetSet>& request) {
     pack.number(request.from);
     pack.word(request.is_live_only, truth_values);
     pack.word(request.is_external, truth_values);
+    if (pack.level() >= 4) pack.word(request.is_cluster_stop, truth_values);
+}
+
+template <typename Pack>
+void fields(Pack& pack, typename Pack::template Of<ClusterTargetSet>& request) {
+    pack.word(request.target_role, word_count<TargetRole>());
 }
 
 template <typename Pack>

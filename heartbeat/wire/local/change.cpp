@@ -40,7 +40,8 @@ constexpr std::array<std::string_view, std::variant_size_v<Change>> change_kinds
     "notify-target",
     "notified",
     "confirm-devices",
-    "mute"};
+    "mute",
+    "cluster-want"};
 static_assert(!change_kinds.back().empty());
 
 /// "bmc-n3+pdu-a+pdu-b+self".
@@ -266,6 +267,12 @@ void change_fields(Pack& pack, typename Pack::template Of<VmTargetChange>& chang
     pack.optional("from", change.from, name_form);
     pack.optional("live_only", change.is_live_only, form::Flag<>{});
     pack.optional("external", change.is_external, form::Flag<>{});
+}
+
+template <typename Pack>
+void change_fields(Pack& pack, typename Pack::template Of<ClusterTargetChange>& change) {
+    pack.field("running", change.target_role,
+               form::Flag<TargetRole::running, TargetRole::stopped>{});
 }
 
 template <typename Pack>

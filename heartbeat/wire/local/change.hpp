@@ -25,6 +25,7 @@
 //   {"kind":"vm-guard","vm":"web","options":{"priority":"7","nodes":"n1,n2"}}
 //   {"kind":"vm-unguard","vm":"web"}
 //   {"kind":"vm-want","vm":"web","running":true,"node":""}
+//   {"kind":"cluster-want","running":false}
 //   {"kind":"overcommit","percent":0}
 //   {"kind":"recovery","on_storage_loss":"recover","storage_timeout_ns":..,"fence_unguarded":false,
 //    "on_network_loss":"migrate","probe_vlans":false,"power_on":true}
@@ -218,6 +219,12 @@ struct VmTargetChange {
     friend bool operator==(const VmTargetChange&, const VmTargetChange&) = default;
 };
 
+struct ClusterTargetChange {
+    TargetRole target_role = TargetRole::running;
+
+    friend bool operator==(const ClusterTargetChange&, const ClusterTargetChange&) = default;
+};
+
 struct OvercommitChange {
     std::uint16_t percent = 0;
 
@@ -257,6 +264,6 @@ using Change =
                  FenceDeviceDropChange, FencePlanChange, FenceRateLimitChange, WithdrawWordChange,
                  SwitchOffChange, VmGuardChange, VmUnguardChange, VmTargetChange, AddressChange,
                  BarrierChange, OvercommitChange, RecoveryChange, PowerOnChange, NotifyTarget,
-                 Notified, ConfirmDevicesChange, FindingMuted>;
+                 Notified, ConfirmDevicesChange, FindingMuted, ClusterTargetChange>;
 
 }  // namespace inquest::wire

@@ -118,6 +118,8 @@ std::string meaning(const Event& event, const ClusterConfig& cluster) {
         case Verb::maintenance: return "maintenance of " + who + " " + event.word;
         case Verb::arm: return "the cluster may act";
         case Verb::disarm: return "the cluster only watches";
+        case Verb::cluster_stop: return "all VMs shall be stopped, in order";
+        case Verb::cluster_start: return "the VMs that were stopped with the cluster shall run";
         case Verb::confirm_off: return "a person says that " + who + " is off";
         case Verb::revoke: return "a person takes back that " + who + " is off";
         case Verb::fence_on: return "a person has " + who + " switched on";

@@ -87,6 +87,8 @@ bool mends(const Event& event) {
         case Verb::maintenance:
         case Verb::arm:
         case Verb::disarm:
+        case Verb::cluster_stop:
+        case Verb::cluster_start:
         case Verb::confirm_off:
         case Verb::revoke:
         case Verb::release:
@@ -239,6 +241,8 @@ bool undoes(const Event& later, const Effect& effect) {
         case Verb::maintenance:
         case Verb::arm:
         case Verb::disarm:
+        case Verb::cluster_stop:
+        case Verb::cluster_start:
         case Verb::confirm_off:
         case Verb::revoke:
         case Verb::release:

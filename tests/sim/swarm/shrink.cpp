@@ -103,6 +103,7 @@ void Shrinker::drop_parts() {
 bool means_something(const Event& event, const ClusterConfig& cluster, bool heals_all,
                      bool had_paths) {
     const bool of_all = event.verb == Verb::arm || event.verb == Verb::disarm ||
+                        event.verb == Verb::cluster_stop || event.verb == Verb::cluster_start ||
                         event.verb == Verb::rekey || event.verb == Verb::recovery ||
                         event.verb == Verb::trunk_fault;
     if (event.verb == Verb::end || heals_all || of_all) return true;

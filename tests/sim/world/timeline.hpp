@@ -49,6 +49,8 @@ enum class Verb : std::uint8_t {
     maintenance,
     arm,
     disarm,
+    cluster_stop,
+    cluster_start,
     confirm_off,           ///< a person says that a condemned machine is off
     revoke,                ///< and takes it back
     release,               ///< a person says that a held condemnation waits for nobody
@@ -200,10 +202,11 @@ constexpr bool is_of_clones(Verb verb) {
 constexpr bool is_errand(Verb verb) {
     return verb == Verb::invite || verb == Verb::join || verb == Verb::leave ||
            verb == Verb::remove || verb == Verb::rekey || verb == Verb::maintenance ||
-           verb == Verb::arm || verb == Verb::disarm || verb == Verb::confirm_off ||
-           verb == Verb::revoke || verb == Verb::release || verb == Verb::fence_off ||
-           verb == Verb::fence_on || verb == Verb::recovery || verb == Verb::fence_confirm ||
-           verb == Verb::fence_plan || is_of_vms(verb);
+           verb == Verb::cluster_stop || verb == Verb::cluster_start || verb == Verb::arm ||
+           verb == Verb::disarm || verb == Verb::confirm_off || verb == Verb::revoke ||
+           verb == Verb::release || verb == Verb::fence_off || verb == Verb::fence_on ||
+           verb == Verb::recovery || verb == Verb::fence_confirm || verb == Verb::fence_plan ||
+           is_of_vms(verb);
 }
 
 /// Is it something that happens to the world, rather than a question to it?

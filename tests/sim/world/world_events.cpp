@@ -197,6 +197,8 @@ void World::apply_to(const Event& event, std::size_t place) {
         case Verb::maintenance:
         case Verb::arm:
         case Verb::disarm:
+        case Verb::cluster_stop:
+        case Verb::cluster_start:
         case Verb::confirm_off:
         case Verb::revoke:
         case Verb::release:

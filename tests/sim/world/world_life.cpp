@@ -65,7 +65,8 @@ void World::begin_errand(const Event& event) {
         errand.event.nodes = std::move(nodes);
         errands_.push_back(std::move(errand));
     };
-    if (event.verb == Verb::arm || event.verb == Verb::disarm || event.verb == Verb::rekey ||
+    if (event.verb == Verb::arm || event.verb == Verb::disarm || event.verb == Verb::cluster_stop ||
+        event.verb == Verb::cluster_start || event.verb == Verb::rekey ||
         event.verb == Verb::recovery)
         begin({});
     if (is_of_vms(event.verb)) {
@@ -149,6 +150,8 @@ std::optional<ClusterEntry::Body> World::body_of(const Errand& errand, std::size
     const ClusterState& state = hosts_[asked].scribe().agreement().state();
     if (verb == Verb::arm) return ArmedSet{Armed::yes};
     if (verb == Verb::disarm) return ArmedSet{Armed::no};
+    if (verb == Verb::cluster_stop) return ClusterTargetSet{TargetRole::stopped};
+    if (verb == Verb::cluster_start) return ClusterTargetSet{TargetRole::running};
     if (verb == Verb::recovery) return RecoveryPolicySet{proposed_recovery(state.level)};
     if (verb == Verb::rekey) return KeyAdded{keys_.draw(state.keys)};
     if (verb == Verb::invite || verb == Verb::join) return invitation_of(errand, asked, why_not);

@@ -107,6 +107,8 @@ TEST_CASE("a change is the same on both sides") {
          R"({"code":"path-down","kind":"mute","length_s":60,"person":"alice","subject":"lan-a"})"},
         {"notified", Notified{"mail", "+1,-2"},
          R"({"kind":"notified","target":"mail","topics":"+1,-2"})"},
+        {"cluster-want", ClusterTargetChange{TargetRole::stopped},
+         R"({"kind":"cluster-want","running":false})"},
         {"overcommit", OvercommitChange{50}, R"({"kind":"overcommit","percent":50})"},
         {"one that is not wanted", VmTargetChange{"web", TargetRole::stopped, ""},
          R"({"kind":"vm-want","node":"","running":false,"vm":"web"})"},

@@ -245,6 +245,8 @@ std::vector<ClusterEntry> one_of_each() {
     add(VmTargetSet{.uuid = vm, .destination = id(62), .is_live_only = true});
     add(VmReleased{.uuid = vm, .migrated_to = id(63), .is_paused = true});
     add(VmProgressed{vm, id(1), Incarnation(2), 3, StartProgress{20, true}});
+    add(ClusterTargetSet{TargetRole::stopped});
+    add(VmTargetSet{.target_role = TargetRole::stopped, .is_cluster_stop = true});
     add(FindingMuted{"path-down", std::string(mute_subject_bytes_max, 's'), "alice", 1, 2});
     add(HardwareReported{id(1), Incarnation(2), HardwareId(3), BmcIdentity(4)});
     add(DevicesContradicted{id(1),
