@@ -215,10 +215,11 @@ def start(record: Record, booted: list[str]) -> None:
         return
     ceph_line.command(lab, "osd pool create", pool=POOL, pg_num=8)
     ceph_line.command(lab, "osd pool application enable", pool=POOL, app="rbd")
+    sector = ticker.assemble(shutdown_ticks=record.plan.shutdown_ticks)
     for guest in record.plan.guest_names():
         image = f"vm-{proxmox.vm_id(guest)}-disk-0" if record.plan.proxmox else guest
         try:
-            ceph_line.make_image(lab, guest, image, ticker.assemble(), ticker.DISK_BYTES)
+            ceph_line.make_image(lab, guest, image, sector, ticker.DISK_BYTES)
         except Exception as failure:
             said = "".join(file.read_text() for file in folder(lab).glob("*.out"))
             raise LabError(f"Ceph takes no image: {failure}: {said[-2000:]}") from None

@@ -100,7 +100,7 @@ class Lab:
         record.save()
         if plan.disk:
             power.make_disk(self.name)
-        ticker.make_disks(self.name, plan.guest_names())
+        ticker.make_disks(self.name, plan.guest_names(), plan.shutdown_ticks)
         if plan.proxmox:
             proxmox.found(record)
         if plan.has_strip:

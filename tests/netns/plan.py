@@ -87,6 +87,7 @@ class Plan:
     ipv6: bool = False
     disk: bool = False
     vms: int = 0  # guests; with any, each node has a hypervisor
+    shutdown_ticks: int = 0  # a VM writes so many ticks between its power button and its end
     proxmox: bool = False  # that hypervisor is the stand-in for Proxmox VE
     live_moves: bool = False  # the libvirt daemons answer each other, also after a restart
     ceph: str = ""  # the layout of a Ceph that holds the guests' disks; see ceph_lab.py

@@ -4,9 +4,10 @@
 #
 # Sector 0 is this program, 1 the last tick, 2 the note. ticker.py reads the same layout.
 #   tick: "TICK", which boot of this disk (1, 2 ...), 8 bytes of its own, ticks so far,
-#         and the ticks of all earlier boots as this one found them: too few, if writes were lost
+#         and the ticks of all earlier boots as this one found them: too few, if writes were lost;
+#         then its ticks since the power button, and the same of the boot before
 #   note: "TWIN" and the same of the one that noticed; from byte 256 on, the tick that it found
-# The power button is obeyed, as by any good guest.
+# It obeys the power button after `shutdown_ticks` more ticks, which ticker.py sets.
 
 .code16
 # Nothing is written near the program: an emulator would translate it anew each time.
@@ -19,6 +20,8 @@
 .set nonce, 8
 .set ticks, 16
 .set ticks_before, 20
+.set since_button, 24
+.set since_button_before, 28
 .set bios_clock, 0x46c          # counts the interrupts of the timer
 .set power_event, 0x600         # ports of the PIIX4's power management, where SeaBIOS puts them
 .set power_control, 0x604
@@ -57,6 +60,8 @@ first:                          # this boot is the one after the last that ticke
     movl found + ticks_before, %eax
     addl found + ticks, %eax
     movl %eax, mine + ticks_before
+    movl found + since_button, %eax
+    movl %eax, mine + since_button_before
     movl $0x4b434954, mine      # "TICK"
     rdtsc                       # no two boots take the same number of processor cycles,
     movl %eax, mine + nonce
@@ -105,6 +110,9 @@ wait:                           # ticker.py sets how many interrupts of the time
     inw %dx, %ax
     testb $1, %ah
     jz tick
+    incl mine + since_button
+    cmpl $shutdown_ticks, mine + since_button
+    jbe tick
     movw $power_control, %dx
     movw $0x2000, %ax           # off
     outw %ax, %dx

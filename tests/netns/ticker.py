@@ -51,11 +51,12 @@ def disk_files(lab: str) -> list[FilePath]:
     return sorted(FilePath("/var/tmp").glob(f"inquest-lab-{lab}.vm*"))
 
 
-def assemble(ticks_per_second: int = 10) -> bytes:
+def assemble(ticks_per_second: int = 10, shutdown_ticks: int = 0) -> bytes:
     """The boot sector, made of its source by the machine's own assembler."""
     with tempfile.TemporaryDirectory(prefix="inquest-ticker-") as place:
         pause = f"--defsym=pause={20 // ticks_per_second}"
-        run(["as", "--32", pause, "-o", f"{place}/o", str(SOURCE)])
+        shutdown = f"--defsym=shutdown_ticks={shutdown_ticks}"
+        run(["as", "--32", pause, shutdown, "-o", f"{place}/o", str(SOURCE)])
         link = ["ld", "-m", "elf_i386", "-Ttext", "0x7c00", "--oformat", "binary"]
         run([*link, "-o", f"{place}/bin", f"{place}/o"])
         sector = FilePath(place, "bin").read_bytes()
@@ -64,9 +65,9 @@ def assemble(ticks_per_second: int = 10) -> bytes:
     return sector
 
 
-def make_disks(lab: str, guests: list[str]) -> None:
+def make_disks(lab: str, guests: list[str], shutdown_ticks: int = 0) -> None:
     """A bootable disk for each guest, which nobody has ever booted from."""
-    sector = assemble()
+    sector = assemble(shutdown_ticks=shutdown_ticks)
     for guest in guests:
         shared_folder(lab).mkdir(exist_ok=True)
         file = disk_file(lab, guest)
@@ -105,6 +106,11 @@ def last_ticks(lab: str, guest: str) -> list[Tick]:
 def last_tick(lab: str, guest: str) -> Tick | None:
     """Nothing where the guest has never run."""
     return max(last_ticks(lab, guest), key=lambda tick: (tick.boot, tick.count), default=None)
+
+
+def last_shutdown(lab: str, guest: str) -> int:
+    """The ticks that the boot before the present one has written after its power button."""
+    return max(int.from_bytes(raw[28:32], "little") for raw in sectors(lab, guest, 1))
 
 
 def twins(lab: str, guest: str) -> tuple[Tick, Tick] | None:
