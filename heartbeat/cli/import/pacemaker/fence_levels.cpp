@@ -1,6 +1,7 @@
 #include "heartbeat/cli/import/pacemaker/fence_levels.hpp"
 
 #include "heartbeat/cli/import/pacemaker/fence_devices.hpp"
+#include "heartbeat/cli/import/pacemaker/unknown_keys.hpp"
 #include "heartbeat/config/fence_objections.hpp"
 #include "heartbeat/core/settings/fence_problems.hpp"
 #include "heartbeat/core/settings/fence_text.hpp"
@@ -17,13 +18,14 @@ namespace {
 struct CibLevel {
     std::string id;
     Words resources;
+    bool is_understood = true;
 };
 /// By index.
 using CibLevels = std::map<int, CibLevel>;
 
 /// Pacemaker uses the levels of one target: the node's name if there are any, else a pattern or an
 /// attribute.
-CibLevels topology_of(const Cib& cib, const ClusterNode& node) {
+CibLevels topology_of(const Cib& cib, const ClusterNode& node, Notes& notes) {
     CibLevels named, matched;
     std::optional<Attributes> chosen;
     for (const pugi::xml_node element : cib.section("fencing-topology").children("fencing-level")) {
@@ -42,6 +44,7 @@ CibLevels topology_of(const Cib& cib, const ClusterNode& node) {
         if (!is_named && !(chosen && chosen->values == target.values)) continue;
         CibLevel& level = (is_named ? named : matched)[*index];
         level.id = id_of(element);
+        if (!is_understood(cib, element, notes)) level.is_understood = false;
         level.resources.insert(level.resources.end(), resources.begin(), resources.end());
     }
     return named.empty() ? matched : named;
@@ -101,7 +104,7 @@ class FencingImport {
     void read_topology() {
         std::set<std::string> used;
         for (const ClusterNode& node : cib_.nodes) {
-            topology_[node.member] = topology_of(cib_, node);
+            topology_[node.member] = topology_of(cib_, node, notes_);
             for (const auto& [index, level] : topology_[node.member]) {
                 used.insert(level.id);
                 for (const std::string& id : level.resources) users_[id].push_back(node.member);

@@ -1,6 +1,7 @@
 #include "heartbeat/cli/import/pacemaker/locations.hpp"
 
 #include "heartbeat/cli/import/pacemaker/node_rules.hpp"
+#include "heartbeat/cli/import/pacemaker/unknown_keys.hpp"
 
 #include <algorithm>
 #include <optional>
@@ -9,10 +10,15 @@
 namespace inquest::cli::importing::pacemaker {
 namespace {
 
+bool is_for_promotion(pugi::xml_node element) {
+    return is_one_of(element.attribute("role").value(), {"master", "promoted"});
+}
+
 Words located_resources(const Cib& cib, pugi::xml_node constraint, Attributes& settings,
                         Notes& notes) {
     Words resources{settings.take("rsc")};
     for (const pugi::xml_node set : constraint.children("resource_set")) {
+        if (is_for_promotion(cib.resolved(set))) continue;
         for (const pugi::xml_node reference : cib.resolved(set).children("resource_ref"))
             resources.push_back(id_of(reference));
     }
@@ -43,10 +49,6 @@ std::set<std::string> with_their_groups(const Cib& cib, const Words& resources) 
         }
     }
     return all;
-}
-
-bool is_for_promotion(pugi::xml_node element) {
-    return is_one_of(element.attribute("role").value(), {"master", "promoted"});
 }
 
 std::optional<NodeScores> rule_scores(const Cib& cib, pugi::xml_node rule) {
@@ -90,10 +92,10 @@ NodeScores constraint_scores(const Cib& cib, pugi::xml_node constraint, Attribut
             notes.differs(id,
                           "The rule is evaluated once, with today's nodes and their attributes.");
         } else {
-            notes.task(
-                id,
-                "The rule is left out, because it needs more than permanent node attributes. Set "
-                "`nodes` or `prefer` in vms.toml, or `on_network_loss` in place of a ping.");
+            notes.task(id,
+                       "The rule is left out, because it needs more than permanent node "
+                       "attributes, or has an unknown key. Set "
+                       "`nodes` or `prefer` in vms.toml, or `on_network_loss` in place of a ping.");
         }
     }
     return scores;
@@ -101,10 +103,15 @@ NodeScores constraint_scores(const Cib& cib, pugi::xml_node constraint, Attribut
 
 void read_location(const Cib& cib, pugi::xml_node constraint, Locations& locations, Notes& notes) {
     const std::string id = id_of(constraint);
+    if (!is_understood(cib, constraint, notes)) return;
     if (is_for_promotion(constraint)) return notes.omit(id, "location of a promoted instance");
     Attributes settings = attributes_of(constraint);
     settings.take("role");
     const NodeScores scores = constraint_scores(cib, constraint, settings, notes);
+    if (settings.get("resource-discovery") == "exclusive")
+        notes.task(id,
+                   "Exclusive discovery bans the nodes without such a constraint, and the import "
+                   "does not. Set `nodes` in vms.toml.");
     bool is_used = false;
     for (const std::string& name :
          with_their_groups(cib, located_resources(cib, constraint, settings, notes))) {
@@ -118,7 +125,6 @@ void read_location(const Cib& cib, pugi::xml_node constraint, Locations& locatio
             id,
             "A manual move has left this constraint, and it is imported. If you do not want it, "
             "run `crm_resource --clear` and import again.");
-    if (constraint.child("lifetime")) settings.values["lifetime"] = "";
     report_rest(settings, "constraint option", id, notes);
 }
 

@@ -1,5 +1,6 @@
 #include "heartbeat/cli/import/pacemaker/node_rules.hpp"
 
+#include "heartbeat/cli/import/pacemaker/unknown_keys.hpp"
 #include "heartbeat/cli/import/plan/ha_files.hpp"
 
 #include <algorithm>
@@ -32,7 +33,7 @@ std::optional<bool> expression_holds(const Cib& cib, const Attributes& expressio
     const auto has_it = [&](const ClusterNode& one) {
         return one.attributes.values.contains(name);
     };
-    if (std::ranges::none_of(cib.nodes, has_it) || type == "version" ||
+    if (std::ranges::none_of(cib.nodes, has_it) ||
         !is_one_of(expression.get("value-source"), {"", "literal"}))
         return std::nullopt;
     if (operation == "defined") return has_it(node);
@@ -47,7 +48,7 @@ std::optional<bool> expression_holds(const Cib& cib, const Attributes& expressio
 std::optional<bool> part_holds(const Cib& cib, pugi::xml_node part, const ClusterNode& node,
                                int& parts_left) {
     const std::string kind = part.name();
-    if (--parts_left < 0) return std::nullopt;
+    if (--parts_left < 0 || !unknown_keys(part).empty()) return std::nullopt;
     if (kind == "expression") return expression_holds(cib, attributes_of(part), node);
     if (kind != "rule") return std::nullopt;
     const bool needs_all = !is_one_of(part.attribute("boolean-op").value(), {"or"});

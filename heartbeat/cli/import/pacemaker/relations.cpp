@@ -1,5 +1,7 @@
 #include "heartbeat/cli/import/pacemaker/relations.hpp"
 
+#include "heartbeat/cli/import/pacemaker/unknown_keys.hpp"
+
 #include <fmt/format.h>
 
 #include <cstddef>
@@ -51,6 +53,7 @@ class RelationReader {
         if (constraint.child("lifetime")) return unsupported("has a lifetime");
         if (!is_one_of(settings.take("node-attribute"), {"", "#uname"}))
             return unsupported("compares a node attribute");
+        if (!is_understood(cib_, constraint, notes_)) return;
         const std::size_t before = pairs();
         std::vector<ResourceSet> sets = read_sets();
         if (kind == "rsc_order")

@@ -132,8 +132,8 @@ void order_starts(const Pairs& pairs, Vms& vms, Notes& notes) {
                 accepted[first].insert(id);
                 vm.after.push_back(vms.at(first).name);
                 notes.differs(id,
-                              "`after` delays a start by 5m at most. It orders no stops, and "
-                              "restarts no VM with another.");
+                              "`after` delays a start by 5m at most. It neither stops nor "
+                              "restarts a VM with another.");
             }
         }
     }

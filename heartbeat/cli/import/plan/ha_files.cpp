@@ -32,7 +32,7 @@ constexpr SectionType section_types[] = {
     {HaFile::resources, "vm", "", resource_keys},
     {HaFile::resources, "ct", "", resource_keys},
     {HaFile::groups, "group", "nodes", "comment nofailback restricted"},
-    {HaFile::rules, "node-affinity", "resources nodes", "comment disable strict"},
+    {HaFile::rules, "node-affinity", "resources nodes", "affinity comment disable strict"},
     {HaFile::rules, "resource-affinity", "resources affinity", "comment disable"},
 };
 
@@ -144,7 +144,11 @@ class SectionReader {
         if (!is_among(key, type_->required) && !is_among(key, type_->optional))
             return section_.unknown_keys.push_back(key);
         if (value.empty() && is_boolean_key(key)) value = "1";
-        if (!is_valid(key, value)) return skip("the value of " + key + " is invalid");
+        if (!is_valid(key, value)) {
+            // A later release may know more kinds, and the default may be their opposite.
+            if (key == "affinity") section_.unknown_keys.emplace_back(line);
+            return skip("the value of " + key + " is invalid");
+        }
         if (!section_.keys.emplace(key, value).second) skip("the section has " + key + " twice");
     }
 

@@ -100,7 +100,12 @@ std::string failback_obstacle(const HaCluster& ha, const InquestView& inquest,
 }  // namespace
 
 OptionMapper::OptionMapper(const HaCluster& ha, const InquestView& inquest, Words& warnings)
-    : ha_(ha), inquest_(inquest), rules_(effective_rules(ha, warnings)) {
+    : ha_(ha),
+      inquest_(inquest),
+      rules_(effective_rules(ha, warnings)),
+      unknown_(unknown_rules(ha)),
+      first_inferred_(rules_.size()) {
+    for (Rule& pair : inferred_apart_rules(rules_)) rules_.push_back(std::move(pair));
     // A VM has one group of each kind, and a rule needs the same kind in all of its VMs.
     std::map<std::string, std::set<std::string>> taken;
     for (const Rule& rule : rules_) {
@@ -133,6 +138,12 @@ std::string OptionMapper::map(const Section& resource, Item& item) const {
         else
             map_affinity(index, item);
     }
+    for (const Rule& rule : unknown_) {
+        if (rule.resources.contains(item.resource))
+            obstacle = fmt::format(
+                "Inquest does not understand {} in {}; remove that key, or take the VM out of it",
+                listing(rule.unknown_keys), rule.title());
+    }
     const std::string group = proxmox::value_of(resource.keys, "group");
     if (!group.empty() && std::ranges::count(ha_.groups.sections, group, &Section::name) == 0)
         item.notes.push_back("its group " + group + " does not exist");
@@ -156,6 +167,9 @@ std::string OptionMapper::map_nodes(const Rule& rule, const Section& resource, I
         allowed.push_back(node);
     }
     if (rule.is_strict && !allowed.empty()) add_option(item, "nodes", join(allowed, ","));
+    if (rule.is_negative)
+        item.notes.push_back(rule.title() +
+                             " becomes a list of the other nodes; add each new node to it");
     // Where no other node is possible, the lowest tier needs no mention.
     if (!tiers.empty() && (rule.is_strict || allowed.size() == inquest_.hosts.size()))
         tiers.erase(std::prev(tiers.end()));
@@ -168,21 +182,27 @@ std::string OptionMapper::map_nodes(const Rule& rule, const Section& resource, I
 void OptionMapper::map_affinity(std::size_t index, Item& item) const {
     const Rule& rule = rules_[index];
     const std::string& flag = flags_[index];
+    const bool is_inferred = index >= first_inferred_;
+    const std::string title =
+        is_inferred
+            ? fmt::format("the separation of {} that follows from {}",
+                          listing({rule.resources.begin(), rule.resources.end()}), rule.title())
+            : rule.title();
     if (flag.empty())
-        return item.notes.push_back(rule.title() +
+        return item.notes.push_back(title +
                                     " has no counterpart: a VM has one --group and one --spread");
     // The prefix keeps a rule named `none` from clearing the option.
     const std::string name = "ha-" + rule.name;
-    add_option(item, flag, name.size() <= name_bytes_max ? name : fmt::format("ha.{}", index));
+    const bool is_named = !is_inferred && name.size() <= name_bytes_max;
+    add_option(item, flag, is_named ? name : fmt::format("ha.{}", index));
     if (flag != "group")
-        item.notes.push_back(rule.title() + " becomes a wish, which never keeps the VM down");
+        item.notes.push_back(title + " becomes a wish, which never keeps the VM down");
     Words left;
     for (const std::string& other : rule.resources) {
         if (ha_.original_state(other.substr(other.find(':') + 1)) == "ignored")
             left.push_back(other);
     }
-    if (!left.empty())
-        item.notes.push_back(rule.title() + " no longer ties it to " + listing(left));
+    if (!left.empty()) item.notes.push_back(title + " no longer ties it to " + listing(left));
 }
 
 void OptionMapper::map_startup(Item& item) const {

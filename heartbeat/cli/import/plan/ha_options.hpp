@@ -29,7 +29,10 @@ class OptionMapper {
     const HaCluster& ha_;
     const InquestView& inquest_;
     std::vector<Rule> rules_;
-    Words flags_;  ///< for each rule between resources: its option; empty: it has none
+    std::vector<Rule> unknown_;
+    std::size_t
+        first_inferred_;  ///< in `rules_`, so that the configured ones get their options first
+    Words flags_;         ///< for each rule between resources: its option; empty: it has none
     std::map<std::string, Startup> delaying_;  ///< the started VMs with an order and a delay
 };
 

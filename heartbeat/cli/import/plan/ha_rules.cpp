@@ -16,9 +16,33 @@ std::size_t shared_resources(const Rule& a, const Rule& b) {
         a.resources, [&](const std::string& one) { return b.resources.contains(one); }));
 }
 
-void warn_of_unknown_keys(const Section& section, const Rule& rule, Words& warnings) {
-    if (!section.unknown_keys.empty())
-        warnings.push_back(rule.title() + ": no counterpart for " + listing(section.unknown_keys));
+/// Empty for a list with priorities, which ha-manager rejects as it does a list of all nodes.
+std::map<std::string, std::uint64_t> other_nodes(const HaCluster& ha, const Rule& rule) {
+    std::map<std::string, std::uint64_t> others;
+    if (std::ranges::any_of(rule.nodes, [](const auto& node) { return node.second != 0; }))
+        return others;
+    for (const auto& [name, keys] : ha.survey.nodes) {
+        if (!rule.nodes.contains(lower_case(name))) others[lower_case(name)] = 0;
+    }
+    return others;
+}
+
+Rule rule_of(const HaCluster& ha, const Section& section) {
+    using proxmox::value_of;
+    const bool is_negative = value_of(section.keys, "affinity") == "negative";
+    const Words resources = split_list(value_of(section.keys, "resources"));
+    Rule rule{.name = section.name,
+              .resources = {resources.begin(), resources.end()},
+              .nodes = parse_node_list(value_of(section.keys, "nodes")),
+              .is_strict = proxmox::is_on(section.keys, "strict"),
+              .unknown_keys = section.unknown_keys};
+    if (section.type == "resource-affinity") {
+        rule.kind = is_negative ? Kind::apart : Kind::together;
+    } else if (is_negative) {
+        rule.is_negative = true;
+        rule.nodes = other_nodes(ha, rule);
+    }
+    return rule;
 }
 
 Rules configured_rules(const HaCluster& ha, Words& warnings) {
@@ -29,13 +53,13 @@ Rules configured_rules(const HaCluster& ha, Words& warnings) {
         Rule rule{.name = group.name,
                   .is_group = true,
                   .nodes = parse_node_list(value_of(group.keys, "nodes")),
-                  .is_strict = is_on(group.keys, "restricted")};
+                  .is_strict = is_on(group.keys, "restricted"),
+                  .unknown_keys = group.unknown_keys};
         for (const Section& resource : ha.resources.sections) {
             if (value_of(resource.keys, "group") == group.name)
                 rule.resources.insert(resource.type + ":" + resource.name);
         }
         if (rule.resources.empty()) continue;
-        warn_of_unknown_keys(group, rule, warnings);
         rules.push_back(std::move(rule));
     }
     for (const Section& section : ha.rules.sections) {
@@ -44,21 +68,12 @@ Rules configured_rules(const HaCluster& ha, Words& warnings) {
                 return one.is_group && "ha-group-" + one.name == section.name;
             }))
             continue;
-        const std::string affinity = value_of(section.keys, "affinity");
-        const Words resources = split_list(value_of(section.keys, "resources"));
-        Rule rule{.kind = affinity.empty()         ? Kind::nodes
-                          : affinity == "positive" ? Kind::together
-                                                   : Kind::apart,
-                  .name = section.name,
-                  .resources = {resources.begin(), resources.end()},
-                  .nodes = parse_node_list(value_of(section.keys, "nodes")),
-                  .is_strict = is_on(section.keys, "strict")};
-        if (is_on(section.keys, "disable")) {
+        Rule rule = rule_of(ha, section);
+        // ha-manager asks only whether the key exists, so `disable 0` disables a rule too.
+        if (section.keys.contains("disable"))
             warnings.push_back(rule.title() + " is not imported: it is disabled");
-            continue;
-        }
-        warn_of_unknown_keys(section, rule, warnings);
-        rules.push_back(std::move(rule));
+        else
+            rules.push_back(std::move(rule));
     }
     return rules;
 }
@@ -86,6 +101,8 @@ class Conflicts {
         for (const Rule& rule : rules) {
             if (rule.kind != Kind::nodes) check_resource_rule(rule);
             if (rule.kind == Kind::apart) check_apart_rule(rule, node_count);
+            if (rule.is_negative && rule.nodes.empty())
+                drop({&rule}, "it avoids all nodes, or gives them priorities");
             if (rule.kind == Kind::nodes && touching(rule, Kind::nodes).size() > 1)
                 drop({&rule}, "a resource of it has two groups or node affinity rules");
         }
@@ -152,10 +169,32 @@ class Conflicts {
     std::map<const Rule*, std::string> reasons_;
 };
 
+/// `avoids` has the resources of each resource's `apart` rules.
+void add_inferred_pairs(const Rule& together,
+                        const std::map<std::string, std::set<std::string>>& avoids, Rules& pairs) {
+    for (const auto& [other, avoided] : avoids) {
+        if (together.resources.contains(other) ||
+            std::ranges::find_first_of(avoided, together.resources) == avoided.end())
+            continue;
+        for (const std::string& partner : together.resources) {
+            const std::set<std::string> pair{partner, other};
+            if (!avoided.contains(partner) &&
+                std::ranges::count(pairs, pair, &Rule::resources) == 0)
+                pairs.push_back({.kind = Kind::apart, .name = together.name, .resources = pair});
+        }
+    }
+}
+
 }  // namespace
 
 std::vector<Rule> effective_rules(const HaCluster& ha, Words& warnings) {
-    const Rules configured = configured_rules(ha, warnings);
+    Rules configured = configured_rules(ha, warnings);
+    std::erase_if(configured, [&](const Rule& rule) {
+        if (rule.unknown_keys.empty()) return false;
+        warnings.push_back(rule.title() + " is not imported: Inquest does not understand " +
+                           listing(rule.unknown_keys));
+        return true;
+    });
     const Conflicts conflicts(configured, ha.survey.nodes.size());
     Rules rules;
     for (const Rule& rule : configured) {
@@ -175,6 +214,27 @@ std::vector<Rule> effective_rules(const HaCluster& ha, Words& warnings) {
         rules.push_back(together);
     }
     return rules;
+}
+
+std::vector<Rule> unknown_rules(const HaCluster& ha) {
+    Words reported;
+    Rules rules = configured_rules(ha, reported);
+    std::erase_if(rules, [](const Rule& rule) { return rule.unknown_keys.empty(); });
+    return rules;
+}
+
+std::vector<Rule> inferred_apart_rules(const std::vector<Rule>& rules) {
+    std::map<std::string, std::set<std::string>> avoids;
+    for (const Rule& rule : rules) {
+        if (rule.kind != Kind::apart) continue;
+        for (const std::string& one : rule.resources)
+            avoids[one].insert(rule.resources.begin(), rule.resources.end());
+    }
+    Rules pairs;
+    for (const Rule& rule : rules) {
+        if (rule.kind == Kind::together) add_inferred_pairs(rule, avoids, pairs);
+    }
+    return pairs;
 }
 
 }  // namespace inquest::cli::importing

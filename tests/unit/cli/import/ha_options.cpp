@@ -72,6 +72,46 @@ TEST_CASE("a node affinity rule takes failback from the resource") {
     CHECK(cluster.options("102") == "--nodes n1,n2 --prefer n1");
 }
 
+TestCluster with_node_rule(const std::string& keys) {
+    return TestCluster(four, "", "node-affinity: r\n\tresources vm:101\n" + keys);
+}
+
+TEST_CASE("a rule that avoids nodes prefers or allows the other ones") {
+    const std::string avoid = "\taffinity negative\n\tnodes ";
+    CHECK(with_node_rule(avoid + "n3\n").options("101") == "--prefer n1,n2 --failback on");
+    CHECK(with_node_rule(avoid + "N2\n\tstrict 1\n").options("101") == "--nodes n1,n3");
+    CHECK(with_node_rule(avoid + "n1\n\tstrict 1\n").item("101").action == Action::blocked);
+    CHECK(with_node_rule("\taffinity positive\n\tnodes n1\n\tstrict\n").options("101") ==
+          "--nodes n1");
+    for (const char* dropped : {"n1,n2,n3\n", "n3:2\n", "n3\n\tdisable 0\n"}) {
+        CHECK(with_node_rule(avoid + dropped).options("101") == "");
+        CHECK(mentions(with_node_rule(avoid + dropped).warnings(), "is not imported"));
+    }
+}
+
+TEST_CASE("a rule with an unknown key applies to no VM, and its VMs stay with ha-manager") {
+    for (const TestCluster& cluster : {with_node_rule("\tnodes n3\n\tinverted 1\n"),
+                                       with_node_rule("\tnodes n3\n\taffinity inverted\n"),
+                                       in_group("\tnodes n3\n\tinverted\n")}) {
+        CHECK(cluster.options("101") == "");
+        CHECK(cluster.item("101").action == Action::blocked);
+        CHECK(mentions(cluster.item("101").why, "inverted"));
+    }
+    CHECK(with_node_rule("\tnodes n3\n\tinverted\n").item("102").action == Action::guard);
+    CHECK(with_node_rule("\tnodes n3\n\tinverted\n\tdisable\n").item("101").action ==
+          Action::guard);
+}
+
+TEST_CASE("a VM avoids what its partners avoid, or the plan says that it cannot") {
+    const TestCluster cluster(four, "",
+                              between("t", "positive", "vm:101,vm:102,vm:103") +
+                                  between("a", "negative", "vm:101,ct:200"));
+    CHECK(cluster.options("101") == "--group ha-a --together ha-t");
+    CHECK(cluster.options("102") == "--together ha-t --spread ha.2");
+    CHECK(cluster.options("200") == "--group ha-a --spread ha.2");
+    CHECK(mentions(cluster.notes("103"), "ct:200 and vm:103 that follows from rule t has no"));
+}
+
 TEST_CASE("a group that is half migrated to a rule counts once") {
     const TestCluster cluster("vm: 101\n\tgroup g\n", "group: g\n\tnodes n1\n",
                               "node-affinity: ha-group-g\n\tnodes n1\n\tresources vm:101\n");

@@ -86,6 +86,25 @@ std::string levels(const Conversion& result, std::string_view node) {
     return inquest::describe({result.cluster.member(node)->fence.levels});
 }
 
+TEST_CASE("a constraint with a key that the import does not understand is left out whole") {
+    for (const char* constraint :
+         {"<rsc_location id='x' rsc='a' node='n3' score='9' inverted='true'/>",
+          "<rsc_location id='x' rsc='a' node='n3' score='9' role='Stopped'/>",
+          "<rsc_location id='x' rsc='a' node='n3' score='9'><lifetime/></rsc_location>",
+          "<rsc_location id='x' rsc='a'><rule score='9' boolean-op='not'>"
+          "<expression attribute='#uname' operation='eq' value='n3'/></rule></rsc_location>",
+          "<rsc_colocation id='x' rsc='a' with-rsc='b' with-rsc-role='Stopped' score='9'/>",
+          "<rsc_order id='x'><resource_set reversed='true'><resource_ref id='b'/>"
+          "<resource_ref id='a'/></resource_set></rsc_order>"}) {
+        CAPTURE(constraint);
+        const Conversion result = constrained(constraint);
+        const Vm& vm = result.vms.at("a");
+        CHECK((vm.prefer.empty() && vm.together.empty() && vm.after.empty()));
+        CHECK(std::ranges::any_of(result.notes.tasks,
+                                  [](const auto& task) { return task.second.contains("x"); }));
+    }
+}
+
 TEST_CASE("pacemaker: templates, defaults, groups and sets become options") {
     const Conversion result = converted(example());
     const Vm &db = result.vms.at("vm-db"), &web = result.vms.at("vm-web");
