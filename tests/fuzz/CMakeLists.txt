@@ -54,8 +54,8 @@ fuzz_sources(http dashboards/webd address host_check route)
 target_link_libraries(fuzz_http PRIVATE Boost::headers)
 
 fuzz_sources(libvirt vmguard hook_request rules/vm_record)
-fuzz_sources(libvirt vmguard/libvirt/xml comparing consoles guest_links marking migration needs
-             qemu_conf start_failure)
+fuzz_sources(libvirt vmguard/libvirt/xml comparing consoles guest_links host_paths marking media
+             migration needs qemu_conf start_failure)
 target_link_libraries(fuzz_libvirt PRIVATE inquest_domain)
 
 fuzz_sources(packets heartbeat bus/message paths/frames)

@@ -1,11 +1,14 @@
 // Domain XML, qemu.conf, libvirt's messages, and the question that the hook makes of a domain.
 #include "tests/fuzz/formats.hpp"
 #include "vmguard/domain/extra_disks.hpp"
+#include "vmguard/domain/qcow2_header.hpp"
 #include "vmguard/hook_request.hpp"
 #include "vmguard/libvirt/xml/comparing.hpp"
 #include "vmguard/libvirt/xml/consoles.hpp"
 #include "vmguard/libvirt/xml/guest_links.hpp"
+#include "vmguard/libvirt/xml/host_paths.hpp"
 #include "vmguard/libvirt/xml/marking.hpp"
+#include "vmguard/libvirt/xml/media.hpp"
 #include "vmguard/libvirt/xml/migration.hpp"
 #include "vmguard/libvirt/xml/needs.hpp"
 #include "vmguard/libvirt/xml/qemu_conf.hpp"
@@ -18,6 +21,10 @@ void read_parts(Input xml, Input other) {
     vmguard::size_of(xml);
     vmguard::needs_of(xml);
     domain::extra_disks_of(xml);
+    for (const domain::HostPath& file : vmguard::host_paths_of(xml))
+        INQUEST_ASSERT(file.path.starts_with('/'));
+    vmguard::open_chains_of(xml);
+    vmguard::without_media(xml, vmguard::blamed_media(xml, other));
     vmguard::filters_of(xml);
     vmguard::firmware_files(xml);
     vmguard::huge_page_kib_of(xml);
@@ -63,9 +70,16 @@ void check_start_failure(Input input) {
     INQUEST_ASSERT(cause.size() <= 100 && !has_control(cause));
 }
 
+void check_qcow2(Input input) {
+    const domain::Qcow2Header header = domain::parse_qcow2_header(input);
+    for (const std::string& name : {header.base, header.base_format, header.data_file})
+        INQUEST_ASSERT(input.find(name) != Input::npos);
+}
+
 constexpr Format formats[]{
     {"domain", check_domain},
     {"hook", check_hook},
+    {"qcow2", check_qcow2},
     {"qemu_conf", check_qemu_conf},
     {"start_failure", check_start_failure},
 };

@@ -154,10 +154,29 @@ std::vector<Source> option_sources(const std::string& option, const std::string&
     return {source_at(file)};
 }
 
-}  // namespace
+HostPath::Use use_of(const std::string& option, const std::string& key,
+                     const Properties& properties) {
+    using Use = HostPath::Use;
+    if (key == "logfile" || key == "mem-path" || is_listed(option, " D pidfile "))
+        return Use::created;
+    if (option == "chardev") {
+        const bool creates = std::ranges::any_of(properties.all(), [](const auto& one) {
+            return one.key.empty() && is_listed(one.value, " file server ");
+        });
+        return creates || properties.is_on("server") ? Use::created : Use::optional;
+    }
+    const bool opens =
+        is_listed(option, image_options) || key == "romfile" || key == "evdev" ||
+        is_listed(option, " bios cdrom dtb fsdev initrd kernel readconfig virtfs ") ||
+        (is_listed(option, " acpitable blockdev drive fw_cfg smbios ") &&
+         is_listed(key, " data file filename "));
+    return opens ? Use::opened : Use::unknown;
+}
 
-std::vector<Disk> disks_in_arguments(const std::vector<std::string>& arguments) {
-    std::vector<Disk> disks;
+/// The options that have a value, each with that value.
+std::vector<std::pair<std::string, std::string>> options_in(
+    const std::vector<std::string>& arguments) {
+    std::vector<std::pair<std::string, std::string>> options;
     std::string open_option;
     for (const std::string& word : arguments) {
         if (word.starts_with('-')) {
@@ -166,7 +185,35 @@ std::vector<Disk> disks_in_arguments(const std::vector<std::string>& arguments) 
             continue;
         }
         // QEMU takes a word without an option for its first hard disk.
-        const std::string option = open_option.empty() ? "hda" : std::exchange(open_option, "");
+        options.emplace_back(open_option.empty() ? "hda" : std::exchange(open_option, ""), word);
+    }
+    return options;
+}
+
+}  // namespace
+
+std::vector<HostPath> paths_in_arguments(const std::vector<std::string>& arguments) {
+    std::vector<HostPath> paths;
+    for (const auto& [option, word] : options_in(arguments)) {
+        // Their values are texts for the guest, or secrets.
+        if (is_listed(option, " append name ")) continue;
+        const Properties properties(word);
+        for (const auto& [key, value, is_nested] : properties.all()) {
+            if (is_listed(key, " iv mount_tag password string value ")) continue;
+            if (key == "data" && option == "object") continue;
+            if (value.starts_with("file:/") || value.starts_with("unix:/"))
+                paths.push_back(
+                    {"-" + option, value.substr(value.find('/')), HostPath::Use::created});
+            else if (source_at(value) != unknown_source())
+                paths.push_back({"-" + option, value, use_of(option, key, properties)});
+        }
+    }
+    return paths;
+}
+
+std::vector<Disk> disks_in_arguments(const std::vector<std::string>& arguments) {
+    std::vector<Disk> disks;
+    for (const auto& [option, word] : options_in(arguments)) {
         for (const Source& source : option_sources(option, word)) {
             disks.push_back(extra_disk("-" + option, source));
             disks.back().needs_lent_lock = word.find("io_uring") != std::string::npos;

@@ -4,21 +4,27 @@
 #include "vmguard/domain/extra_disks.hpp"
 #include "vmguard/libvirt/console_store.hpp"
 #include "vmguard/libvirt/firmware_state.hpp"
+#include "vmguard/libvirt/missing_media.hpp"
 #include "vmguard/libvirt/xml/comparing.hpp"
 #include "vmguard/libvirt/xml/guest_links.hpp"
+#include "vmguard/libvirt/xml/host_paths.hpp"
+#include "vmguard/libvirt/xml/media.hpp"
 #include "vmguard/libvirt/xml/migration.hpp"
 #include "vmguard/libvirt/xml/needs.hpp"
 #include "vmguard/rules/vm_record.hpp"
+#include "vmguard/storage/base_images.hpp"
 #include "vmguard/storage/disk_read.hpp"
 #include "vmguard/storage/host_memory.hpp"
 #include "vmguard/storage/identify.hpp"
 #include "vmguard/storage/nfs_locks.hpp"
 #include "vmguard/storage/pool_volume.hpp"
+#include "vmguard/storage/presence.hpp"
 #include "vmguard/storage/shared_file.hpp"
 
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <cerrno>
 #include <cstdlib>
 #include <glob.h>
 #include <libvirt/virterror.h>
@@ -40,9 +46,10 @@ std::pair<std::string, std::string> halves(const std::string& name) {
     return {name.substr(0, middle), middle == std::string::npos ? "" : name.substr(middle + 1)};
 }
 
+/// QEMU may enter a folder that NFS closes to root.
 bool is_there(const std::string& file) {
     struct stat found {};
-    return ::stat(file.c_str(), &found) == 0;
+    return ::stat(file.c_str(), &found) == 0 || errno == EACCES;
 }
 
 std::optional<What> network_fault(virConnectPtr connection, const std::string& name) {
@@ -59,16 +66,6 @@ std::string network_xml(virConnectPtr connection, const std::string& name) {
     const std::unique_ptr<char, decltype(&std::free)> xml(
         network ? virNetworkGetXMLDesc(network.get(), 0) : nullptr, std::free);
     return xml ? xml.get() : "";
-}
-
-bool has_volume(virConnectPtr connection, const std::string& name) {
-    const auto [pool_name, volume_name] = halves(name);
-    const std::unique_ptr<virStoragePool, decltype(&virStoragePoolFree)> pool(
-        virStoragePoolLookupByName(connection, pool_name.c_str()), virStoragePoolFree);
-    if (!pool) return false;
-    const std::unique_ptr<virStorageVol, decltype(&virStorageVolFree)> volume(
-        virStorageVolLookupByName(pool.get(), volume_name.c_str()), virStorageVolFree);
-    return volume != nullptr;
 }
 
 bool has_secret(virConnectPtr connection, const std::string& name) {
@@ -170,12 +167,13 @@ std::optional<What> fault_of(virConnectPtr connection, const Need& need) {
         case Need::Kind::disk:
         case Need::Kind::boot_file:
         case Need::Kind::file: return unless(is_there(need.name), What::no_file);
-        case Need::Kind::medium: return unless(is_there(need.name), What::no_medium);
         case Need::Kind::device: return device_fault(need.name);
         case Need::Kind::folder:
             return is_there(need.name) ? unless(storage::is_shared(need.name), What::own_path)
                                        : What::no_file;
-        case Need::Kind::volume: return unless(has_volume(connection, need.name), What::no_volume);
+        case Need::Kind::volume:
+            return unless(has_volume(connection, halves(need.name).first, halves(need.name).second),
+                          What::no_volume);
         case Need::Kind::secret: return unless(has_secret(connection, need.name), What::no_secret);
     }
     return std::nullopt;
@@ -252,6 +250,22 @@ class Examiner {
         }
     }
 
+    void examine_paths(const Examined& vm, std::vector<wire::VmFault>& faults) {
+        std::vector<domain::HostPath> files = host_paths_of(vm.definition);
+        for (const domain::Disk& image : open_chains_of(vm.definition))
+            std::ranges::copy(storage::base_images(image), std::back_inserter(files));
+        for (const domain::HostPath& file : files) {
+            const auto [known, is_new] = paths_.try_emplace(file);
+            if (is_new) known->second = storage::lack_of(file);
+            if (const auto& lack = known->second)
+                faults.push_back({lack->fails_start ? What::unusable : What::unfit,
+                                  lack->defect.what, vm.uuid, lack->defect.remedy});
+        }
+        for (const domain::Disk& drive :
+             missing_media(connection_.get(), vm.definition, storage::examination_patience))
+            faults.push_back({What::no_medium, medium_name(drive), vm.uuid});
+    }
+
     void examine_filters(const Examined& vm, std::vector<wire::VmFault>& faults) {
         for (const std::string& name : filters_of(vm.definition)) {
             const auto [filter, is_new] = filters_.try_emplace(name);
@@ -288,6 +302,7 @@ class Examiner {
     std::map<std::string, VmUuid> uuids_;  ///< of this node's domains, by name
     std::map<Machine, std::optional<wire::VmFault>> machines_;
     std::map<Need, std::optional<What>> things_;
+    std::map<domain::HostPath, std::optional<storage::Lack>> paths_;
     std::map<std::string, std::string> filters_;
     std::map<std::string, std::string> networks_;  ///< their XML, by name
 };
@@ -306,6 +321,7 @@ PreflightResult libvirt_examination(const Connection& connection, const std::vec
     std::set<wire::GuestLink> links;
     for (const Examined& vm : vms) {
         examiner.examine_needs(vm, faults);
+        examiner.examine_paths(vm, faults);
         examiner.examine_filters(vm, faults);
         examiner.examine_name(vm, faults);
         links.merge(examiner.links_of(vm));

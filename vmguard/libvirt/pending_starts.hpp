@@ -4,8 +4,11 @@
 
 #include "heartbeat/core/cluster/vm_state.hpp"
 
+#include <map>
 #include <mutex>
 #include <set>
+#include <string>
+#include <utility>
 
 namespace inquest::vmguard {
 
@@ -24,9 +27,22 @@ class PendingStarts {
         return uuids_.contains(uuid);
     }
 
+    /// A start has failed on the media of these drives. The hook admits one try, so the next start
+    /// leaves them out.
+    void blame(const VmUuid& uuid, std::set<std::string> drives) {
+        const std::lock_guard lock(mutex_);
+        blamed_[uuid] = std::move(drives);
+    }
+    std::set<std::string> take_blamed(const VmUuid& uuid) {
+        const std::lock_guard lock(mutex_);
+        const auto entry = blamed_.extract(uuid);
+        return entry ? entry.mapped() : std::set<std::string>();
+    }
+
  private:
     mutable std::mutex mutex_;
     std::set<VmUuid> uuids_;
+    std::map<VmUuid, std::set<std::string>> blamed_;
 };
 
 }  // namespace inquest::vmguard

@@ -2,11 +2,14 @@
 
 #include "vmguard/libvirt/console_store.hpp"
 #include "vmguard/libvirt/firmware_state.hpp"
+#include "vmguard/libvirt/missing_media.hpp"
 #include "vmguard/libvirt/replaced_definitions.hpp"
 #include "vmguard/libvirt/xml/comparing.hpp"
 #include "vmguard/libvirt/xml/marking.hpp"
+#include "vmguard/libvirt/xml/media.hpp"
 #include "vmguard/libvirt/xml/start_failure.hpp"
 #include "vmguard/storage/identify.hpp"
+#include "vmguard/storage/presence.hpp"
 
 #include <ctime>
 #include <libvirt/virterror.h>
@@ -26,6 +29,39 @@ std::optional<Error> back_up_definition(virDomainPtr domain, const ActionRequest
         return std::nullopt;
     return save_replaced_definition(state / "replaced", file_stem_of(domain), request.replaces,
                                     std::time(nullptr));
+}
+
+/// The stored definition keeps its media, so a start that fails loses none.
+bool create_without(virDomainPtr domain, const std::string& xml, const Targets& drives) {
+    if (discard_saved_memory(domain)) return false;
+    const Domain running(
+        virDomainCreateXML(virDomainGetConnect(domain), without_media(xml, drives).c_str(), 0),
+        virDomainFree);
+    return running != nullptr;
+}
+
+std::optional<ActionError> launch(virDomainPtr domain, const ActionRequest& request,
+                                  const std::string& xml, PendingStarts& pending_starts) {
+    Targets empty = pending_starts.take_blamed(request.uuid);
+    for (const auto& drive :
+         missing_media(virDomainGetConnect(domain), xml, storage::start_patience))
+        empty.insert(drive.target);
+    constexpr int no = 0;
+    const unsigned how = request.restores ? VIR_DOMAIN_NONE : VIR_DOMAIN_START_FORCE_BOOT;
+    pending_starts.begin(request.uuid);
+    const bool has_started =
+        virDomainSetAutostart(domain, no) == 0 &&
+        (empty.empty() || request.restores ? virDomainCreateWithFlags(domain, how) == 0
+                                           : create_without(domain, xml, empty));
+    pending_starts.end(request.uuid);
+    if (has_started) return std::nullopt;
+    if (is_lock_error()) return ActionError{ActionError::Kind::locked, libvirt_error()};
+    Targets blamed = blamed_media(xml, virGetLastErrorMessage());
+    if (blamed.empty()) return ActionError{.message = libvirt_error()};
+    const std::string drive = *blamed.begin();
+    blamed.merge(empty);
+    pending_starts.blame(request.uuid, blamed);
+    return ActionError{.message = "cannot access the medium in " + drive + ": " + libvirt_error()};
 }
 
 }  // namespace
@@ -73,15 +109,10 @@ ActionResult libvirt_start(const Connection& connection, const ActionRequest& re
         result_of(request, before ? rename_inactive(before.get(), name_of(xml)) : std::nullopt);
     if (result.error) return result;
     const Domain domain(virDomainDefineXML(connection.get(), xml.c_str()), virDomainFree);
-    if (domain) result.defined = definition_of(domain.get()).value_or("");
-    constexpr int no = 0;
-    const unsigned how = request.restores ? VIR_DOMAIN_NONE : VIR_DOMAIN_START_FORCE_BOOT;
-    pending_starts.begin(request.uuid);
-    const bool has_started = domain && virDomainSetAutostart(domain.get(), no) == 0 &&
-                             virDomainCreateWithFlags(domain.get(), how) == 0;
-    pending_starts.end(request.uuid);
-    if (!has_started)
-        result.error = ActionError{is_lock_error() ? Kind::locked : Kind::failed, libvirt_error()};
+    if (!domain) return result_of(request, Error{libvirt_error()});
+    result.defined = definition_of(domain.get()).value_or("");
+    result.error = launch(domain.get(), request, xml, pending_starts);
+    if (!result.error) result.missing_media = dropped_media(domain.get(), xml);
     return result;
 }
 

@@ -32,7 +32,6 @@ struct Need {
         disk,       ///< a file on storage that nodes share
         volume,     ///< `pool/volume`
         secret,     ///< its uuid, or `ceph/client.libvirt secret`
-        medium,     ///< a file in a drive: an installer, a cloud-init image
         boot_file,  ///< a kernel, an initrd or a device tree
         folder,     ///< that the guest mounts, or that has the log of its serial port
         device,     ///< passed through: `PCI device 0000:01:00.0`, `USB device 046d:c52b`

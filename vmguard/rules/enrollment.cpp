@@ -14,7 +14,7 @@ using DiskKind = domain::Identity::Kind;
 std::string problem_of(const Enrollment& enrollment, const domain::Disk& disk,
                        const domain::Identity& identity) {
     const domain::Source& source = disk.source;
-    if (source == domain::Source{}) return "";
+    if (source == domain::Source{} || (disk.is_drive() && enrollment.allows_media)) return "";
     const std::string name = source.path.empty() ? domain::text_of(source) : source.path;
     const bool is_local = identity.kind == DiskKind::local_file &&
                           !(enrollment.agreed && domain::is_agreed(identity, *enrollment.agreed));
@@ -46,6 +46,25 @@ std::string note_on(const Need& need, const domain::Identify& identify) {
             "there, or cannot start it: mount shared storage there.",
             need.name);
     return "";
+}
+
+/// Only the definition of a running VM is sure to name its base images.
+void add_local_images(const DriverTraits& format, const Candidate& vm,
+                      const domain::Identify& identify, std::vector<std::string>& notes) {
+    for (const domain::Disk& disk : format.disks_of(vm.live.empty() ? vm.definition : vm.live)) {
+        if (disk.is_drive() && identify(disk.source).kind == DiskKind::local_file)
+            notes.push_back(fmt::format(
+                "The medium in {} is a file of this node. A node that lacks it starts the VM with "
+                "an empty drive.",
+                disk.target));
+        for (const domain::Source& base : disk.backing) {
+            if (identify(base).kind != DiskKind::local_file) continue;
+            notes.push_back(fmt::format(
+                "A base image of {} is on this node alone ({}): put it on shared storage, or an "
+                "exact copy on each node.",
+                disk.target, domain::text_of(base)));
+        }
+    }
 }
 
 /// Extra disks get warnings, where drives get refusals.
@@ -90,6 +109,7 @@ wire::VmLookupResult assess_enrollment(const DriverTraits& format, const Enrollm
     }
     for (const Need& need : format.things_needed(enrollment.candidate.definition))
         add(answer.notes, note_on(need, identify));
+    add_local_images(format, enrollment.candidate, identify, answer.notes);
     add_extra_disks(format, enrollment, identify, answer);
     return answer;
 }

@@ -195,6 +195,7 @@ struct ActionResult {
     std::optional<ActionError> error{};
     std::string defined{};  ///< of a start: the inactive definition as the hypervisor has stored it
     std::string started_by{};  ///< the task and its user, if a waiting start has used the permit
+    std::vector<std::string> missing_media{};  ///< of a start: their drives are empty
 
     bool has_error(ActionError::Kind kind) const { return error && error->kind == kind; }
 };

@@ -124,6 +124,16 @@ phase::Waiting await_reboot(const ListedVm& vm, Instant now) {
 
 constexpr const char* unguard_hint = "Inquest still guards it; `inquest vm unguard` ends that";
 
+/// Empty for an ordinary start, which needs no event.
+std::string start_remark(const ActionResult& result) {
+    std::string remark = result.started_by;
+    for (const std::string& medium : result.missing_media) {
+        if (!remark.empty()) remark += "; ";
+        remark += "a drive is empty, because this node lacks " + medium;
+    }
+    return remark;
+}
+
 }  // namespace
 
 // ---- Listings -----------------------------------------------------------------------------------
@@ -309,7 +319,8 @@ void Reconciler::finish_start(Entry& entry, const ActionResult& result, const Cl
     const bool has_permit_left = std::exchange(entry.permit, {}).is_unused();
     if (!result.error) {
         examinations_.forget_rests(vm.uuid);
-        if (!result.started_by.empty()) report(vm, What::started, result.started_by, now);
+        if (const std::string remark = start_remark(result); !remark.empty())
+            report(vm, What::started, remark, now);
         return vm.apply(event::Started{has_permit_left});
     }
     // An absent hypervisor is no failure of the VM; the next listing shows its state.

@@ -1,10 +1,10 @@
 #include "vmguard/writes/drain.hpp"
 
 #include "heartbeat/base/descriptor.hpp"
+#include "vmguard/storage/as_owner.hpp"
 #include "vmguard/storage/disk_read.hpp"
 #include "vmguard/storage/pool_volume.hpp"
 #include "vmguard/storage/shared_file.hpp"
-#include "vmguard/writes/as_owner.hpp"
 #include "vmguard/writes/image_locks.hpp"
 #include "vmguard/writes/send_queues.hpp"
 #include "vmguard/writes/smb_handles.hpp"
@@ -98,7 +98,7 @@ std::optional<domain::PendingWrite> check_disk(const OpenDisk& disk) {
     auto why = has_lock ? check_lock(disk.path, lock_state(disk.locked_inode)) : std::nullopt;
     if (!why) why = unfinished_smb_writes(disk.path);
     if (why) return why;
-    std::optional<AsOwnerOf> owner;
+    std::optional<storage::AsOwnerOf> owner;
     if (::access(disk.path.c_str(), R_OK) != 0 && errno == EACCES) owner.emplace(disk.path);
     struct stat found {};
     if (::stat(disk.path.c_str(), &found) != 0) return after_error(disk.path, errno);
@@ -137,7 +137,7 @@ std::optional<domain::PendingWrite> check_source(const domain::Source& named,
 /// Writes out what the host's cache has of a file, a device or a folder. The kernel reports a
 /// failed write-back once, and does not repeat it.
 std::optional<domain::PendingWrite> flush_cache(const std::string& path) {
-    std::optional<AsOwnerOf> owner;
+    std::optional<storage::AsOwnerOf> owner;
     if (::access(path.c_str(), R_OK) != 0 && errno == EACCES) owner.emplace(path);
     struct stat found {};
     if (::stat(path.c_str(), &found) != 0) return after_error(path, errno);

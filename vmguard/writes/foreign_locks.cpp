@@ -2,8 +2,8 @@
 
 #include "heartbeat/base/descriptor.hpp"
 #include "heartbeat/base/shortage.hpp"
+#include "vmguard/storage/as_owner.hpp"
 #include "vmguard/storage/pool_volume.hpp"
-#include "vmguard/writes/as_owner.hpp"
 #include "vmguard/writes/image_locks.hpp"
 
 #include <algorithm>
@@ -15,7 +15,7 @@ namespace inquest::writes {
 namespace {
 
 bool is_write_locked(const std::string& path) {
-    std::optional<AsOwnerOf> owner;
+    std::optional<storage::AsOwnerOf> owner;
     if (::access(path.c_str(), R_OK) != 0 && errno == EACCES) owner.emplace(path);
     const Descriptor file(::open(path.c_str(), O_RDONLY | O_CLOEXEC));
     if (!file.is_open()) note_shortage(errno);

@@ -436,7 +436,7 @@ TEST_CASE("offer: names what hinders a domain, and what other nodes would lack")
     };
     const Row rows[] = {
         {disk("/local/web"), "/local/web is on this node alone", ""},
-        {drive("/local/cloud-init.iso"), "eject it first, or move it", ""},
+        {drive("/local/cloud-init.iso"), "", "with an empty drive"},
         {drive("/srv/cloud-init.iso"), "", ""},
         {"<filesystem><source dir='/projects'/><readonly/></filesystem>", "", "/projects"},
         {"<filesystem><source dir='/srv/projects'/></filesystem>", "", "no storage cut"},

@@ -4,6 +4,7 @@
 #include "vmguard/domain/disks.hpp"
 #include "vmguard/domain/xml_document.hpp"
 #include "vmguard/libvirt/xml/consoles.hpp"
+#include "vmguard/libvirt/xml/host_paths.hpp"
 #include "vmguard/rules/vm_record.hpp"
 
 #include <fmt/format.h>
@@ -179,6 +180,10 @@ wire::VmLookupResult found(const Candidate& candidate, std::uint32_t offset) {
         return found;
     }
     found.uuid = *uuid;
+    for (const domain::HostPath& file : host_paths_of(candidate.definition)) {
+        if (file.use == domain::HostPath::Use::unknown)
+            found.notes.push_back(domain::unknown_path_warning(file).line());
+    }
     found.problems = problems_of_disks(read.root);
     for (const std::string& disk : cached_disks(domain::disks_of(candidate.live)))
         found.problems.push_back(fmt::format(

@@ -1,6 +1,7 @@
 #include "vmguard/libvirt/xml/needs.hpp"
 
 #include "vmguard/domain/xml_document.hpp"
+#include "vmguard/libvirt/xml/media.hpp"
 #include "vmguard/libvirt/xml/qemu_conf.hpp"
 
 #include <fmt/format.h>
@@ -30,6 +31,8 @@ void add_link(const pugi::xml_node& link, std::vector<Need>& things) {
     if (type == "network") add(things, Kind::network, source.attribute("network").value());
     if (type == "bridge") add(things, Kind::link, source.attribute("bridge").value());
     if (type == "direct") add(things, Kind::link, source.attribute("dev").value());
+    if (const pugi::xml_node tap = link.child("target"); !tap.attribute("managed").as_bool(true))
+        add(things, Kind::link, tap.attribute("dev").value());
 }
 
 void add_secret(const pugi::xml_node& secret, std::vector<Need>& things) {
@@ -43,13 +46,13 @@ void add_secret(const pugi::xml_node& secret, std::vector<Need>& things) {
 
 void add_disk(const pugi::xml_node& disk, std::vector<Need>& things) {
     const pugi::xml_node source = disk.child("source");
-    add(things, domain::disk_of(disk).is_drive() ? Kind::medium : Kind::disk,
-        source.attribute("file").value());
+    if (may_start_empty(disk)) return;
+    add(things, Kind::disk, source.attribute("file").value());
     add(things, Kind::file, source.attribute("dev").value());
-    if (source.attribute("volume"))
-        add(things, Kind::volume,
-            fmt::format("{}/{}", source.attribute("pool").value(),
-                        source.attribute("volume").value()));
+    for (pugi::xml_node layer = disk; layer; layer = layer.child("backingStore")) {
+        const domain::Source image = domain::disk_of(layer).source;
+        if (!image.pool.empty()) add(things, Kind::volume, image.pool + "/" + image.name);
+    }
 }
 
 template <typename Each>
@@ -92,6 +95,7 @@ void add_host_parts(const pugi::xml_node& device, std::vector<Need>& things) {
     if (name == "hostdev" || type == "hostdev") add(things, Kind::device, passed_device(device));
     if (name == "filesystem") add(things, Kind::folder, source.attribute("dir").value());
     if (type == "file") add_folder_of(things, source.attribute("path").value());
+    if (name == "pstore") add_folder_of(things, device.child_value("path"));
     if (type == "dev") add(things, Kind::file, source.attribute("path").value());
     if (name == "tpm" && device.child("backend").child("device")) add(things, Kind::device, "TPM");
 }
@@ -136,10 +140,11 @@ Needs needs_of(std::string_view xml) {
     add(needs.things, Kind::file, read.root.child("os").child_value("loader"));
     for (const pugi::xml_node& link : devices.children("interface")) add_link(link, needs.things);
     for (const pugi::xml_node& disk : devices.children("disk")) add_disk(disk, needs.things);
-    for (const char* part : {"kernel", "initrd", "dtb"})
+    for (const char* part : {"kernel", "initrd", "dtb", "shim"})
         add(needs.things, Kind::boot_file, read.root.child("os").child_value(part));
     for (const pugi::xml_node& device : devices.children()) add_host_parts(device, needs.things);
     add_secrets(devices, needs.things);
+    add_secrets(read.root.child("os"), needs.things);
     return needs;
 }
 

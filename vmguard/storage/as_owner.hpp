@@ -6,7 +6,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-namespace inquest::writes {
+namespace inquest::storage {
 
 /// An NFS export with root_squash admits only the owner. The change of IDs holds for this thread.
 class AsOwnerOf {
@@ -26,4 +26,4 @@ class AsOwnerOf {
     AsOwnerOf& operator=(const AsOwnerOf&) = delete;
 };
 
-}  // namespace inquest::writes
+}  // namespace inquest::storage
