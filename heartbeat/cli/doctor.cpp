@@ -115,12 +115,21 @@ api::Checks checks_without_daemon(const Command& command, const Findings& of_fil
     return checks;
 }
 
+std::vector<std::string> hosts_of_guests(const ClusterConfig& cluster) {
+    std::vector<std::string> names;
+    for (const MemberConfig& member : cluster.members) {
+        if (member.joined && member.role != Role::witness) names.push_back(member.name);
+    }
+    return names;
+}
+
 void add_checks_with_daemon(const Command& command, const api::Status& status,
                             api::Checks& checks) {
     add_listener_check(command.etc, checks);
     if (const auto host = config::read_folder(command.etc)) {
         if (is_trusted_after_reboot(*host, status)) advise_reboot_for_trust(checks);
         add_fence_device_checks(*host, status, checks);
+        add_rows(checks, missing_member_checks(hosts_of_guests(host->cluster)));
     }
     if (is_ordinary_user(command.etc)) return;
     add_notify_checks(command, checks);

@@ -10,11 +10,6 @@
 #include <mutex>
 
 namespace inquest::proxmox {
-namespace {
-
-std::filesystem::path original_file(const std::string& id) { return mark_file(id) + ".original"; }
-
-}  // namespace
 
 Keys original_of(const std::string& id) {
     return parse_vm_file(service::without_shortage(
@@ -36,12 +31,13 @@ std::optional<Error> save_original(const std::string& id, const Keys& settings) 
         text.append(key).append(": " + value + "\n");
     if (parse_vm_file(text) == saved) return std::nullopt;
     std::error_code ignored;
-    std::filesystem::create_directory(original_file(id).parent_path(), ignored);
+    std::filesystem::create_directory(std::filesystem::path(original_file(id)).parent_path(),
+                                      ignored);
     std::ofstream file(original_file(id));
     file << text;
     file.close();
     if (file) return std::nullopt;
-    return Error{original_file(id).string() + " cannot be written"};
+    return Error{original_file(id) + " cannot be written"};
 }
 
 void remove_original(const std::string& id) {

@@ -5,14 +5,12 @@
 #include "heartbeat/files/reading.hpp"
 #include "heartbeat/service/program_output.hpp"
 #include "vmguard/domain/summary.hpp"
-#include "vmguard/proxmox/config/protection.hpp"
 #include "vmguard/proxmox/config/survey.hpp"
 
 #include <algorithm>
 #include <cctype>
 #include <filesystem>
 #include <sstream>
-#include <thread>
 #include <vector>
 
 namespace inquest::cli {
@@ -103,16 +101,19 @@ std::string proxmox_id(const std::string& name) {
     return ids.size() == 1 ? ids.front() : name;
 }
 
-void await_proxmox_hook(const std::string& id) {
-    if (!proxmox::is_installed()) return;
-    const auto end = std::chrono::steady_clock::now() + std::chrono::seconds(15);
-    while (std::chrono::steady_clock::now() < end) {
-        const proxmox::Surveyed cluster = proxmox::survey_in_time();
-        if (!cluster || !cluster->is_quorate) return;
-        const proxmox::Keys& settings = cluster->guest(id).settings;
-        if (settings.contains("hookscript") && proxmox::has_our_tag(settings)) return;
-        std::this_thread::sleep_for(std::chrono::milliseconds(250));
-    }
+api::Checks missing_member_checks(const std::vector<std::string>& members) {
+    if (!proxmox::is_installed()) return {};
+    proxmox::Survey cluster = proxmox::survey_in_time().value_or(proxmox::Survey{});
+    for (const std::string& member : members) cluster.nodes.erase(cluster.node_named(member));
+    if (cluster.nodes.empty()) return {};
+    std::vector<std::string> names;
+    names.reserve(cluster.nodes.size());
+    for (const auto& [name, keys] : cluster.nodes) names.push_back(name);
+    return {api::Check{"Proxmox nodes", api::Check::warning,
+                       "Inquest runs no guests on " + listing(names) +
+                           ", so a guarded guest that you migrate there cannot start",
+                       "install inquest and inquest-guardd there, and invite each such node with "
+                       "`inquest setup`"}};
 }
 
 std::string proxmox_node_of(const std::string& id) {

@@ -5,6 +5,7 @@
 #include "heartbeat/service/program_output.hpp"
 
 #include <string>
+#include <vector>
 
 namespace inquest::cli {
 
@@ -18,9 +19,8 @@ std::string storage_warning(const service::ProgramOutput& status);
 /// The ID of the one VM with that name; else `name` itself.
 std::string proxmox_id(const std::string& name);
 
-/// Waits some seconds for the hook script of a VM that has just been guarded. Without that script
-/// Proxmox's Start would fail, and its Stop would count as a crash.
-void await_proxmox_hook(const std::string& id);
+/// Warns of the nodes of Proxmox VE that are none of these members.
+api::Checks missing_member_checks(const std::vector<std::string>& members);
 
 /// The node that has the file of the VM with that ID, in lower case; empty: there is none.
 std::string proxmox_node_of(const std::string& id);

@@ -10,7 +10,7 @@
 #include "heartbeat/cli/client/asking.hpp"
 #include "heartbeat/cli/client/catching_up.hpp"
 #include "heartbeat/cli/commands/life.hpp"
-#include "heartbeat/cli/commands/proxmox_host.hpp"
+#include "heartbeat/cli/commands/proxmox_buttons.hpp"
 #include "heartbeat/cli/commands/vm_devices.hpp"
 #include "heartbeat/cli/commands/vm_steps.hpp"
 #include "heartbeat/cli/text/vm_text.hpp"
@@ -219,7 +219,7 @@ Or<Agreed> guard_new_vm(const Command& command, const vm_options::Chosen& option
     Or<Agreed> agreed = agree_on_all(command, change, {}, what, waiting);
     if (!agreed) return agreed;
     *turn = Descriptor();
-    await_proxmox_hook(change.vm);
+    await_buttons_after_guard(command);
     for (const std::string& note : texts_of(*found, "notes"))
         say("note: " + change.vm + ": " + clean(note) + "\n");
     return agreed;
@@ -295,7 +295,7 @@ wire::Exit run_vm_guard(const Command& command) {
         is_options_only ? "the options of " + name + " are not changed" : what, waiting);
     if (!agreed) return refused(agreed.error());
     *turn = Descriptor();
-    if (known == nullptr) await_proxmox_hook(name);
+    if (known == nullptr) await_buttons_after_guard(command);
     warn_about_kept_limit(command, command.vm.patch);
     const bool news = agreed->news == Agreed::News::yes;
     if (command.json) {

@@ -6,6 +6,7 @@
 #include "heartbeat/cli/client/asking.hpp"
 #include "heartbeat/cli/client/catching_up.hpp"
 #include "heartbeat/cli/client/confirming.hpp"
+#include "heartbeat/cli/commands/proxmox_buttons.hpp"
 #include "heartbeat/cli/text/vm_text.hpp"
 #include "heartbeat/wire/bus/released_sentences.hpp"
 #include "heartbeat/wire/bus/vm_status.hpp"
@@ -33,6 +34,14 @@ bool is_paused_by_hand(const api::Vm& vm) {
 bool is_own_failure(const EndedMove& ended) {
     return !ended.move.is_under_way &&
            (ended.state.stage == Stage::failed || ended.state.stage == Stage::needs_restart);
+}
+
+std::vector<EndedMove> once_unlocked(const Command& command, std::vector<EndedMove> ended) {
+    for (const EndedMove& one : ended) {
+        if (one.state.stage == Stage::arrived && !command.vm.incoming)
+            await_buttons_after_move(command, one.move.vm);
+    }
+    return ended;
 }
 
 }  // namespace
@@ -141,7 +150,7 @@ Or<std::vector<EndedMove>> Mover::attempt(const std::vector<Move>& moves, Yields
             if (!lasts) ended.push_back({one->move, std::move(state)});
             one = lasts ? std::next(one) : open.erase(one);
         }
-        if (open.empty()) return ended;
+        if (open.empty()) return once_unlocked(command_, std::move(ended));
         if (!waiting.goes_on(blocker))
             return tl::unexpected(
                 waiting.ended(what,

@@ -4,6 +4,7 @@
 #include "heartbeat/cli/client/asking.hpp"
 #include "heartbeat/cli/client/catching_up.hpp"
 #include "heartbeat/cli/commands/life.hpp"
+#include "heartbeat/cli/commands/proxmox_buttons.hpp"
 #include "heartbeat/cli/commands/vm_steps.hpp"
 #include "heartbeat/cli/text/vm_text.hpp"
 
@@ -117,6 +118,7 @@ Or<Agreed> unguard_vm(const Command& command) {
     const std::string keep_node = text_of(agreed->answer, "keeper");
     if (agreed->news == Agreed::News::yes && !keep_node.empty())
         say(unguard_text(name, keep_node, await_unguard(command)));
+    await_buttons_after_unguard(command);
     return agreed;
 }
 
@@ -132,6 +134,7 @@ wire::Exit run_vm_unguard(const Command& command) {
         agree(command, wire::VmUnguardChange{name, command.vm.keep_on}, what, waiting);
     if (!agreed) return refused(agreed.error());
     say(warning);
+    await_buttons_after_unguard(command);
     const std::string keep_node = text_of(agreed->answer, "keeper");
     const auto pending = keep_node.empty() ? PendingNodes{} : await_unguard(command);
     if (command.json) {

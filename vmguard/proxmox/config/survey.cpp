@@ -125,6 +125,8 @@ std::string vm_file(const std::string& node, const std::string& id, const GuestK
     return "/etc/pve/nodes/" + node + "/" + kind.folder + "/" + id + ".conf";
 }
 
+std::string original_file(const std::string& id) { return "/etc/pve/inquest/" + id + ".original"; }
+
 std::string dead_lock_file(const std::string& id) {
     return "/etc/pve/inquest/" + id + ".dead-lock";
 }

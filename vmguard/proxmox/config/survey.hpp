@@ -59,6 +59,10 @@ Surveyed survey_in_time();
 std::string vm_file(const std::string& node, const std::string& id,
                     const GuestKind& kind = vm_kind);
 
+/// It keeps what the guest's file said before `vm guard`. After `vm unguard` the guard of the
+/// guest's node removes it last.
+std::string original_file(const std::string& id);
+
 /// There a guard notes a lock that an earlier boot of its node has left.
 std::string dead_lock_file(const std::string& id);
 
