@@ -208,13 +208,15 @@ placement::Hosts VmOwnership::hosts(const Replica& replica) const {
 std::optional<VmAssigned> VmOwnership::next_assignment(const Replica& replica,
                                                        const placement::Hosts& all) {
     const ClusterState& state = replica.state;
-    std::set<VmUuid> overdue;
+    turns_.forget_before(replica.coordinator_since);
+    std::set<VmUuid> overdue = turns_.passed_over(state, all, replica.now);
     std::erase_if(order_waits_, [&](const auto& wait) {
         const GuardedVm* vm = state.vms.vm(wait.first.first);
         if (vm == nullptr || vm->epoch != wait.first.second ||
             vm->target_role != TargetRole::running || wait.second < replica.coordinator_since)
             return true;
-        if (replica.now - wait.second >= service_options(vm->settings).after_timeout)
+        const ServiceOptions options = service_options(vm->settings);
+        if (!options.after.empty() && replica.now - wait.second >= options.after_timeout)
             overdue.insert(vm->uuid);
         return false;
     });
@@ -223,6 +225,7 @@ std::optional<VmAssigned> VmOwnership::next_assignment(const Replica& replica,
         if (waiting.blocker == placement::VmBlocker::awaits_order)
             order_waits_.try_emplace({waiting.vm, state.vms.vm(waiting.vm)->epoch}, replica.now);
     }
+    turns_.follow(state, all, plan, replica.now);
     return plan.next;
 }
 

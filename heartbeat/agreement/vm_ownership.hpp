@@ -8,6 +8,7 @@
 #include "heartbeat/agreement/followers.hpp"
 #include "heartbeat/agreement/host_reports.hpp"
 #include "heartbeat/agreement/progress_reporter.hpp"
+#include "heartbeat/placement/platform_order.hpp"
 
 #include <cstdint>
 #include <map>
@@ -55,6 +56,7 @@ class VmOwnership {
     std::map<std::pair<VmUuid, std::uint64_t>, Instant> order_waits_;
     /// The same for a guest that nobody reaches, and that cannot migrate.
     std::map<std::pair<VmUuid, std::uint64_t>, Instant> restart_waits_;
+    placement::TurnWatch turns_;
     Instant recovery_planned_{};
     Instant recovery_due_{};
     std::optional<placement::HypervisorStatus> hypervisor_;

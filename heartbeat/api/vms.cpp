@@ -118,6 +118,8 @@ void describe(Fields& field, Vm& vm) {
     field("window_ms", vm.window);
     field("probes", vm.probes);
     field("shutdown_timeout_ms", vm.shutdown_timeout);
+    field("shutdown_time_ms", vm.shutdown_time);
+    field("startup", vm.startup);
     field("on_shutdown", vm.on_shutdown);
     field("migration_timeout_ms", vm.migration_timeout);
     field("service", vm.service);

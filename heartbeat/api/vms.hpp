@@ -126,6 +126,8 @@ struct Vm : BriefVm {
     Duration window{};
     std::vector<std::string> probes{};
     Duration shutdown_timeout{};
+    Duration shutdown_time{};  ///< that option, or else what the platform allows
+    std::string startup{};     ///< the platform's setting
     Word<OnShutdown> on_shutdown{};
     std::optional<Duration> migration_timeout{};
     std::optional<Service> service{};

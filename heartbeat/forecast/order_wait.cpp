@@ -2,6 +2,7 @@
 
 #include "heartbeat/core/cluster/service_options.hpp"
 #include "heartbeat/core/cluster/vm_rules.hpp"
+#include "heartbeat/core/cluster/vm_startup.hpp"
 #include "heartbeat/core/settings/duration_text.hpp"
 #include "heartbeat/forecast/assumptions.hpp"
 
@@ -31,6 +32,13 @@ class OrderWaits {
                 keep_longer(longest, wait_for(*other, vm.name, options));
         }
         longest.length = std::min(longest.length, options.after_timeout);
+        for (const GuardedVm& other : state_.vms.list) {
+            // The rest of a platform's order holds only on one node, which these VMs have lost.
+            if (vm.startup.order == no_start_order) break;
+            if (other.startup.order == vm.startup.order || !starts_before(other, vm)) continue;
+            const Duration up = std::chrono::seconds(other.startup.up_seconds);
+            keep_longer(longest, wait_for(other, vm.name, {.after_delay = up}));
+        }
         return waits_[vm.uuid] = longest;
     }
 

@@ -7,6 +7,7 @@
 #include "heartbeat/core/cluster/vm_options.hpp"
 #include "heartbeat/guests/host_findings.hpp"
 #include "heartbeat/guests/service_report.hpp"
+#include "heartbeat/guests/shutdown_time.hpp"
 #include "heartbeat/placement/remedy.hpp"
 #include "heartbeat/placement/scheduler.hpp"
 #include "heartbeat/placement/start_order.hpp"
@@ -175,7 +176,7 @@ wire::DesiredVm desired_vm_of(const ClusterState& state, const GuardedVm& vm,
             .ownership_index = owner == nullptr ? 0 : ownership_index_of(vm, here),
             .drift = vm.drift.member == here.self ? vm.drift.what : VmDrift::What::none,
             .disks = vm.settings.disks,
-            .shutdown_timeout = vm.settings.shutdown_timeout,
+            .shutdown_timeout = shutdown_time(vm),
             .migrated_in = migrated_in(vm, here),
             .is_allowed = is_allowed_on(vm, here.self),
             .stays_off = on_shutdown(vm.settings) == OnShutdown::stay_off,
@@ -285,6 +286,8 @@ wire::DesiredState desired_state_of(const ClusterState& state, const ThisBoot& h
         .peers = migration_peers(state, here.self, hosts),
         .storage_timeout = recovery_policy(state).storage_timeout,
         .is_armed = state.armed == Armed::yes};
+    if (const AgreedMember* node = state.member(here.self))
+        desired.is_in_maintenance = node->maintenance == Maintenance::on;
     const std::set<VmUuid> doubted = doubted_vms(state, here.self, hosts);
     std::optional<placement::Scheduler> scheduler;  // only a start or a move needs it
     for (const GuardedVm& vm : state.vms.list) {

@@ -4,6 +4,7 @@
 #include "heartbeat/core/cluster/fence_planning.hpp"
 #include "heartbeat/core/cluster/vm_rules.hpp"
 #include "heartbeat/core/settings/text_format.hpp"
+#include "heartbeat/guests/shutdown_time.hpp"
 #include "heartbeat/guests/vm_summary.hpp"
 
 #include <fmt/format.h>
@@ -12,9 +13,6 @@
 
 namespace inquest::guests {
 namespace {
-
-/// The guard's default. The ledger does not know whether a node's own file overrides it.
-constexpr Duration usual_shutdown_timeout = std::chrono::seconds(60);
 
 /// Uses the self-fencing terms that the member has committed, or else the cluster's settings.
 Duration own_reset_time(const ClusterState& state, const AgreedMember& member) {
@@ -84,11 +82,9 @@ bool OutageWatch::is_up(const ClusterState& state, const VmView& view, const Gua
     const wire::VmStatus* seen =
         is_owned(state, vm) ? view.vm(vm.owner->member, vm.uuid, now) : nullptr;
     if (seen != nullptr && seen->state == wire::VmState::stopping) {
-        const Duration own = vm.settings.shutdown_timeout;
         const Instant began = stopping_since_.try_emplace(vm.uuid, now).first->second;
         if (!seen->storage.empty()) outages_.try_emplace(vm.uuid, Outage{vm.name, began});
-        return !outages_.contains(vm.uuid) &&
-               now - began < (own > Duration::zero() ? own : usual_shutdown_timeout);
+        return !outages_.contains(vm.uuid) && now - began < shutdown_time(vm);
     }
     stopping_since_.erase(vm.uuid);
     // Any node's report counts, because this node's ledger may name a former owner.

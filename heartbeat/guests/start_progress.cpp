@@ -1,6 +1,7 @@
 #include "heartbeat/guests/start_progress.hpp"
 
 #include "heartbeat/core/cluster/service_options.hpp"
+#include "heartbeat/core/cluster/vm_startup.hpp"
 
 #include <algorithm>
 #include <set>
@@ -12,6 +13,8 @@ std::map<VmUuid, StartProgress> seen_progress(const GuardedVms& vms,
                                               const wire::GuardStatus& status, Instant now) {
     std::map<VmUuid, std::set<Duration>> delays;
     for (const GuardedVm& vm : vms.list) {
+        if (may_lead_others(vm))
+            delays[vm.uuid].insert({Duration::zero(), std::chrono::seconds(vm.startup.up_seconds)});
         if (vm.settings.options.empty()) continue;
         const ServiceOptions order = service_options(vm.settings);
         for (const VmUuid& awaited : order.after)

@@ -67,12 +67,23 @@ void VmReports::evacuate(const ClusterState& state, const placement::Hosts& host
 
 void VmReports::submit_progress(const ClusterState& state, Instant now) {
     if (state.level < 4 || !guard_status_) return;
+    submit_startups(state);
     std::erase_if(progressing_, [&](const auto& one) { return !is_waiting(one.second); });
     for (const VmProgressed& report : progress_reports(state.vms, *guard_status_, here_, now)) {
         if (progressing_.size() >= pending_requests_max) return;
         // A failure takes the progress back by itself.
         if (failing_ && failing_->entry.uuid == report.uuid) continue;
         if (!progressing_.contains(report.uuid)) progressing_[report.uuid] = requests_.ask(report);
+    }
+}
+
+void VmReports::submit_startups(const ClusterState& state) {
+    std::erase_if(changing_startups_, [&](const auto& one) { return !is_waiting(one.second); });
+    for (const VmStartupChanged& seen : guard_status_->startups) {
+        if (changing_startups_.size() >= pending_requests_max) return;
+        const GuardedVm* vm = state.vms.vm(seen.uuid);
+        if (vm != nullptr && vm->startup != seen.startup && !changing_startups_.contains(seen.uuid))
+            changing_startups_[seen.uuid] = requests_.ask(seen);
     }
 }
 

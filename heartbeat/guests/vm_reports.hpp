@@ -32,7 +32,7 @@ class VmReports {
     /// Submits the entries that the state does not show yet. Call it whenever the state or the
     /// guard's status may have changed.
     void submit_pending(const ClusterState& state);
-    /// Proposes how far the guests have come since their starts. Call it after take().
+    /// Proposes the guests' start order, and how far they have come. Call it after take().
     void submit_progress(const ClusterState& state, Instant now);
 
     /// While the machine shuts down, requests a move for each of its VMs.
@@ -54,17 +54,19 @@ class VmReports {
     void submit_handovers(const ClusterState& state);
     void submit_failure(const ClusterState& state);
     void submit_unguards_done(const ClusterState& state);
+    void submit_startups(const ClusterState& state);
     void settle_failure();
 
     ThisBoot here_;
     Requests requests_;
     DefinitionProposals proposals_;
     std::optional<wire::GuardStatus> guard_status_;
-    std::map<VmUuid, RequestId> releasing_;  ///< the pending requests, as are the next five
+    std::map<VmUuid, RequestId> releasing_;  ///< the pending requests, as are the next six
     std::map<VmUuid, RequestId> evacuating_;
     std::map<VmUuid, RequestId> ending_moves_;
     std::map<VmUuid, RequestId> handing_over_;
     std::map<VmUuid, RequestId> progressing_;
+    std::map<VmUuid, RequestId> changing_startups_;
     std::map<std::uint64_t, RequestId> finishing_unguards_;  ///< by UnguardedVm::index
     std::optional<Instant> shuts_down_since_;
     struct Failure {

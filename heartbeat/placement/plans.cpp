@@ -1,6 +1,8 @@
 #include "heartbeat/placement/plans.hpp"
 
 #include "heartbeat/core/cluster/vm_rules.hpp"
+#include "heartbeat/core/cluster/vm_startup.hpp"
+#include "heartbeat/placement/platform_order.hpp"
 #include "heartbeat/placement/start_order.hpp"
 
 #include <algorithm>
@@ -23,7 +25,8 @@ std::vector<const GuardedVm*> by_priority(const ClusterState& state, IsChosen is
         if (vm.target_role == TargetRole::running && is_chosen(vm)) all.push_back(&vm);
     }
     std::sort(all.begin(), all.end(), [](const GuardedVm* a, const GuardedVm* b) {
-        return std::tie(b->settings.priority, a->name) < std::tie(a->settings.priority, b->name);
+        return std::forward_as_tuple(b->settings.priority, platform_order(*a), a->name) <
+               std::forward_as_tuple(a->settings.priority, platform_order(*b), b->name);
     });
     return all;
 }
@@ -160,6 +163,7 @@ VmPlan plan_vms(const ClusterState& state, const Hosts& hosts, std::int64_t wall
                 const std::set<VmUuid>& overdue) {
     VmPlan plan;
     std::optional<Scheduler> scheduler;  // most calls find no VM to place
+    std::vector<const GuardedVm*> turns;
     std::optional<std::uint16_t> placed_priority;
     const auto waits = [&](const GuardedVm& vm) { return !has_healthy_owner(state, vm); };
     for (const GuardedVm* vm : by_priority(state, waits)) {
@@ -169,7 +173,7 @@ VmPlan plan_vms(const ClusterState& state, const Hosts& hosts, std::int64_t wall
             plan.waiting.push_back({vm->uuid, *blocker});
             continue;
         }
-        if (!scheduler) scheduler.emplace(state, hosts);
+        if (!scheduler) turns = unfinished_turns(state, scheduler.emplace(state, hosts), overdue);
         // A guest that has migrated is paused until it has its owner, and waits for no other VM.
         const MemberId holder = scheduler->holder_of_copy(*vm);
         const bool is_start = holder == no_member_id;
@@ -190,6 +194,11 @@ VmPlan plan_vms(const ClusterState& state, const Hosts& hosts, std::int64_t wall
         const Choice choice = choose(state, *scheduler, *vm);
         plan.waiting.push_back({vm->uuid, choice.blocker});
         if (choice.member == no_member_id) continue;
+        if (const GuardedVm* first = is_start ? awaited_turn(turns, *scheduler, *vm) : nullptr) {
+            plan.waiting.back() = {vm->uuid, VmBlocker::awaits_order, first->uuid};
+            scheduler->reserve(*vm, choice.member);
+            continue;
+        }
         const std::uint16_t priority = vm->settings.priority;
         if (is_start && (placed_priority > priority || scheduler->is_starting_above(priority)))
             plan.waiting.back().blocker = VmBlocker::higher_priority;

@@ -26,7 +26,7 @@ enum class VmBlocker : std::uint8_t {
     backing_off,         ///< it has failed, and waits for its back-off
     drifted,             ///< only the lost node reaches its current disks
     awaits_destination,  ///< it has migrated, and its destination is not ready for the moment
-    awaits_order,        ///< a VM of its `--after` is not up yet
+    awaits_order,        ///< a VM that starts before it is not up yet
     no_node,             ///< no node can run it
     group,               ///< every candidate runs another VM of its anti-affinity group
     no_memory,           ///< no candidate has enough memory
@@ -69,7 +69,7 @@ struct VmPlan {
 };
 
 /// `wall_seconds`: since 1970, by the coordinator's clock. `overdue`: the VMs whose wait for
-/// `--after` has timed out.
+/// `--after` has timed out, and those that the platform's order has passed over.
 VmPlan plan_vms(const ClusterState& state, const Hosts& hosts, std::int64_t wall_seconds,
                 const std::set<VmUuid>& overdue = {});
 

@@ -2,6 +2,7 @@
 
 #include "heartbeat/core/cluster/service_options.hpp"
 #include "heartbeat/core/cluster/vm_rules.hpp"
+#include "heartbeat/core/cluster/vm_startup.hpp"
 #include "heartbeat/placement/recovery.hpp"
 
 #include <algorithm>
@@ -86,13 +87,6 @@ bool is_on_its_way(const ClusterState& state, const Scheduler& scheduler, const 
     return may_be_placed(state, vm) && std::ranges::any_of(state.members, may_take_it);
 }
 
-/// A guest that has lost its storage was down before its move, so it starts as in a failover.
-bool restarts_for_move(const Scheduler& scheduler, const GuardedVm& vm) {
-    return vm.is_released && vm.move.index != 0 && !vm.is_started_by_hand &&
-           vm.move.cause != MoveCause::storage &&
-           (vm.move.is_cancelled || scheduler.host(vm.destination) != nullptr);
-}
-
 bool serves_now(const ClusterState& state, const Scheduler& scheduler, const GuardedVm& vm,
                 std::optional<Duration> delay) {
     const Progress now = reported_progress(state, scheduler, vm);
@@ -105,6 +99,13 @@ bool serves_now(const ClusterState& state, const Scheduler& scheduler, const Gua
 }
 
 }  // namespace
+
+/// A guest that has lost its storage was down before its move, so it starts as in a failover.
+bool restarts_for_move(const Scheduler& scheduler, const GuardedVm& vm) {
+    return vm.is_released && vm.move.index != 0 && !vm.is_started_by_hand &&
+           vm.move.cause != MoveCause::storage &&
+           (vm.move.is_cancelled || scheduler.host(vm.destination) != nullptr);
+}
 
 std::vector<const GuardedVm*> dependencies_of(const ClusterState& state, const GuardedVm& vm) {
     std::vector<const GuardedVm*> all;
@@ -134,6 +135,22 @@ std::vector<const GuardedVm*> awaited_dependencies(const ClusterState& state,
     std::erase_if(all,
                   [&](const GuardedVm* other) { return !is_on_its_way(state, scheduler, *other); });
     return all;
+}
+
+std::vector<const GuardedVm*> predecessors_of(const ClusterState& state, const GuardedVm& vm) {
+    std::vector<const GuardedVm*> all = dependencies_of(state, vm);
+    for (const GuardedVm& other : state.vms.list) {
+        if (other.startup.order < vm.startup.order && starts_before(other, vm))
+            all.push_back(&other);
+    }
+    return all;
+}
+
+bool is_coming_up(const ClusterState& state, const Scheduler& scheduler, const GuardedVm& vm,
+                  Duration delay) {
+    return !counts_as_up(vm, agreed_progress(state, scheduler, vm), delay) &&
+           !counts_as_up(vm, reported_progress(state, scheduler, vm), delay) &&
+           is_on_its_way(state, scheduler, vm);
 }
 
 bool stays_without_storage(const ClusterState& state, const Hosts& hosts, const GuardedVm& vm,

@@ -19,6 +19,15 @@ std::vector<const GuardedVm*> missing_dependencies(const ClusterState& state,
 std::vector<const GuardedVm*> awaited_dependencies(const ClusterState& state,
                                                    const Scheduler& scheduler, const GuardedVm& vm);
 
+/// The VMs that shut down after it: those of its `--after`, or of a lower order on its platform.
+std::vector<const GuardedVm*> predecessors_of(const ClusterState& state, const GuardedVm& vm);
+
+/// True if it is on its way up, and has not yet run for `delay`.
+bool is_coming_up(const ClusterState& state, const Scheduler& scheduler, const GuardedVm& vm,
+                  Duration delay);
+
+bool restarts_for_move(const Scheduler& scheduler, const GuardedVm& vm);
+
 /// True if `needed` has lost its storage on its owner, and `vm` would wait for no recovery.
 bool stays_without_storage(const ClusterState& state, const Hosts& hosts, const GuardedVm& vm,
                            const GuardedVm& needed, std::int64_t wall_seconds);

@@ -41,6 +41,11 @@ std::string why_drifted(const ClusterState& state, const GuardedVm& vm) {
 
 std::string why_after(const GuardedVm& vm, const GuardedVm& awaited) {
     const ServiceOptions order = service_options(vm.settings);
+    if (order.after.empty()) {
+        const Duration up = std::chrono::seconds(awaited.startup.up_seconds);
+        return fmt::format("waits until {} {}, by the start order of Proxmox VE", awaited.name,
+                           up == Duration::zero() ? "runs" : "has run for " + text(up));
+    }
     const bool has_check = !service_options(awaited.settings).health.empty();
     const std::string delay = order.after_delay ? "has run for " + text(*order.after_delay) : "";
     const std::string until = !has_check      ? (delay.empty() ? "runs" : delay)

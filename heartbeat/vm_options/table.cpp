@@ -88,7 +88,8 @@ std::span<const Option> all_options() {
          .level = 1,
          .storage = &stored_shutdown_timeout,
          .value_name = "TEXT:LENGTH",
-         .help = "time to shut down before a forced power-off, up to 24h (default: 60s)"},
+         .help = "time to shut down before a forced power-off, up to 24h (default: 60s;\n"
+                 "on Proxmox VE the guest's own shutdown timeout, or 180s)"},
         {.name = "on_shutdown",
          .default_value = "restart",
          .choices = words_of<OnShutdown, std::string>(),

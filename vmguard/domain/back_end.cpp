@@ -33,6 +33,7 @@ constexpr BackEnd proxmox_ve{
     .reads = [](std::string_view definition) { return definition.starts_with(summary_head); },
     .disks_of = [](std::string_view definition) { return parse_summary(definition).disks; },
     .defines_on_each_node = false,
+    .shutdown_time = std::chrono::seconds(180),
     .remedies =
         {
             .edit = "`qm set`",

@@ -5,6 +5,7 @@
 
 #include "vmguard/domain/disks.hpp"
 
+#include <chrono>
 #include <string_view>
 #include <vector>
 
@@ -31,7 +32,8 @@ struct BackEnd {
     std::string_view name;
     bool (*reads)(std::string_view definition);
     std::vector<Disk> (*disks_of)(std::string_view definition);
-    bool defines_on_each_node = true;  ///< false: all nodes share one definition of a VM
+    bool defines_on_each_node = true;        ///< false: all nodes share one definition of a VM
+    std::chrono::seconds shutdown_time{60};  ///< of a guest that has no time of its own
     Remedies remedies;
 };
 

@@ -139,6 +139,7 @@ struct Listing {
     std::vector<std::pair<VmUuid, VmFailure::What>> events{};
     /// How transient VMs have ended lately; `vms` no longer has them.
     std::vector<std::pair<VmUuid, ListedVm::End>> vanished{};
+    std::vector<VmStartupChanged> startups{};  ///< as in wire::GuardStatus
 };
 
 enum class VmAction : std::uint8_t {

@@ -213,7 +213,8 @@ std::string vm_text(const Screen& screen, const api::Vm& vm) {
              (!vm.service || vm.service->health.empty() ? ""
                                                         : ", and as many for its health check")},
         {"on shutdown", vm.on_shutdown.text()},
-        {"shutdown timeout", timeout_text(vm.shutdown_timeout)},
+        {"shutdown timeout", timeout_text(std::max(vm.shutdown_timeout, vm.shutdown_time))},
+        {"startup", vm.startup},
         {"migration timeout", timeout_text(vm.migration_timeout.value_or(Duration::zero()))},
         {"on storage loss", service.on_storage_loss.text()},
         {"on network loss", service.on_network_loss.text()},

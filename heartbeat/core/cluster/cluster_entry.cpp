@@ -107,14 +107,15 @@ bool is_node_report(const ClusterEntry& entry) {
     const auto* off = std::get_if<RemovedMachineOff>(&entry.body);
     return is_one_of<IncarnationBegun, SelfFencingSet, NoVmsDeclared, FenceResultRecorded,
                      UnfencingBegun, OrderEnded, VmReleased, VmFailed, VmRedefined, VmDrifted,
-                     VmProgressed, VmMoveFailed, VmUnguardDone, EnforcementSet, VmHandover>(
-               entry) ||
+                     VmProgressed, VmStartupChanged, VmMoveFailed, VmUnguardDone, EnforcementSet,
+                     VmHandover>(entry) ||
            (off != nullptr && off->user.empty());
 }
 
 Level level_of(const ClusterEntry& entry) {
     if (is_one_of<HardwareReported, DevicesContradicted, DevicesConfirmed, ContradictionEnded,
-                  RemovedMachineOff, FindingMuted, VmProgressed, ClusterTargetSet>(entry))
+                  RemovedMachineOff, FindingMuted, VmProgressed, VmStartupChanged,
+                  ClusterTargetSet>(entry))
         return 4;
     const auto* guarded = std::get_if<VmGuarded>(&entry.body);
     if (guarded != nullptr && guarded->based_on) return 4;

@@ -432,7 +432,7 @@ using EntryVariant = std::variant<  // The ledger stores the position of each ty
     OrderEnded, VmUnguardDone, HoldSet, EnforcementSet, PowerReported, VmMoveFailed, OvercommitSet,
     RecoveryPolicySet, VmMoveOrdered, PowerOnSet, VmHandover, NotifyTarget, Notified,
     HardwareReported, DevicesContradicted, DevicesConfirmed, ContradictionEnded, RemovedMachineOff,
-    FindingMuted, VmProgressed, ClusterTargetSet>;
+    FindingMuted, VmProgressed, ClusterTargetSet, VmStartupChanged>;
 
 struct ClusterEntry {
     /// The payload. Copying, comparing and destroying so large a variant is compiled once, in

@@ -22,6 +22,7 @@
 #include "heartbeat/core/cluster/unguard_rules.hpp"
 #include "heartbeat/core/cluster/vm_rules.hpp"
 #include "heartbeat/core/cluster/vm_settings_rules.hpp"
+#include "heartbeat/core/cluster/vm_startup.hpp"
 #include "heartbeat/core/settings/digest.hpp"
 
 #include <algorithm>
@@ -217,6 +218,9 @@ Refusal make(ClusterState& state, const VmFailed& payload) {
 }
 Refusal make(ClusterState& state, const VmProgressed& payload) {
     return record_progress(state, payload);
+}
+Refusal make(ClusterState& state, const VmStartupChanged& payload) {
+    return record_startup(state, payload);
 }
 Refusal make(ClusterState& state, const VmRedefined& payload) { return redefine(state, payload); }
 Refusal make(ClusterState& state, const VmDrifted& payload) { return record_drift(state, payload); }

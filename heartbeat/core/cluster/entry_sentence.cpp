@@ -4,6 +4,7 @@
 #include "heartbeat/core/cluster/fence_planning.hpp"
 #include "heartbeat/core/cluster/move_rules.hpp"
 #include "heartbeat/core/cluster/vm_rules.hpp"
+#include "heartbeat/core/cluster/vm_startup.hpp"
 #include "heartbeat/core/settings/duration_text.hpp"
 #include "heartbeat/core/settings/fence_text.hpp"
 #include "heartbeat/core/settings/text_format.hpp"
@@ -380,6 +381,11 @@ class Teller {
             return fmt::format("{} is renamed to {}", name(followed.uuid), followed.name);
         return fmt::format("updated the definition of {} from {}", name(followed.uuid),
                            name(followed.member));
+    }
+    std::string operator()(const VmStartupChanged& change) const {
+        const std::string setting = startup_text(change.startup);
+        if (setting.empty()) return name(change.uuid) + " has no startup setting any more";
+        return fmt::format("{} has the startup setting {}", name(change.uuid), setting);
     }
     std::string operator()(const VmProgressed& report) const {
         const std::optional<StartProgress>& progress = report.progress;

@@ -219,6 +219,14 @@ struct VmProgressed {
     friend bool operator==(const VmProgressed&, const VmProgressed&) = default;
 };
 
+/// A node reports what the VM's platform says now. A stopped VM has no owner, so any node may.
+struct VmStartupChanged {
+    VmUuid uuid{};
+    VmStartup startup{};
+
+    friend bool operator==(const VmStartupChanged&, const VmStartupChanged&) = default;
+};
+
 /// Covers the VM's name, definition and options; 0 for a VM that is not guarded. All members must
 /// compute the same digest, so a change of this function needs a level.
 std::uint64_t settings_digest(const GuardedVm* vm);

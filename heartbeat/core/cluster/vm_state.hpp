@@ -350,6 +350,18 @@ struct StartProgress {
     friend constexpr bool operator==(const StartProgress&, const StartProgress&) = default;
 };
 
+inline constexpr std::uint32_t no_start_order = UINT32_MAX;
+inline constexpr std::uint32_t startup_seconds_max = shutdown_timeout_max / std::chrono::seconds(1);
+
+/// What the VM's platform says about its start and its shutdown: `startup` in Proxmox VE.
+struct VmStartup {
+    std::uint32_t order = no_start_order;  ///< lower ones start earlier, and shut down later
+    std::uint32_t up_seconds = 0;          ///< later VMs start once it has run this long
+    std::uint32_t down_seconds = 0;        ///< its time to shut down; 0: the platform's default
+
+    friend constexpr bool operator==(const VmStartup&, const VmStartup&) = default;
+};
+
 struct GuardedVm {
     VmUuid uuid{};
     std::string name;
@@ -381,6 +393,7 @@ struct GuardedVm {
     std::optional<StartProgress> progress{};
     /// `inquest cluster stop` has stopped it, or will when its turn comes; from level 4 on.
     bool stops_with_cluster = false;
+    VmStartup startup{};  ///< from level 4 on
 
     friend bool operator==(const GuardedVm&, const GuardedVm&) = default;
 };

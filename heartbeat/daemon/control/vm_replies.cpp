@@ -4,10 +4,12 @@
 #include "heartbeat/core/cluster/unguard_rules.hpp"
 #include "heartbeat/core/cluster/vm_options.hpp"
 #include "heartbeat/core/cluster/vm_rules.hpp"
+#include "heartbeat/core/cluster/vm_startup.hpp"
 #include "heartbeat/daemon/control/forecast_reply.hpp"
 #include "heartbeat/daemon/host/json_text.hpp"
 #include "heartbeat/files/reading.hpp"
 #include "heartbeat/guests/service_watch.hpp"
+#include "heartbeat/guests/shutdown_time.hpp"
 #include "heartbeat/guests/vm_summary.hpp"
 #include "heartbeat/placement/start_order.hpp"
 #include "heartbeat/vm_options/options.hpp"
@@ -183,6 +185,8 @@ void add_settings(const ClusterState& state, const GuardedVm& vm, api::Vm& full)
     full.window = settings.restarts.window;
     full.probes = settings.probes;
     full.shutdown_timeout = settings.shutdown_timeout;
+    full.shutdown_time = guests::shutdown_time(vm);
+    full.startup = startup_text(vm.startup);
     full.on_shutdown = on_shutdown(settings);
     full.migration_timeout = migration_timeout(settings);
     full.service = service(state, vm);

@@ -143,6 +143,21 @@ void fields(Pack& pack, typename Pack::template Of<VmOwner>& owner) {
 }
 
 template <typename Pack>
+void fields(Pack& pack, typename Pack::template Of<VmStartup>& startup) {
+    pack.number(startup.order);
+    pack.number(startup.up_seconds);
+    pack.number(startup.down_seconds);
+    pack.must(startup.up_seconds <= startup_seconds_max &&
+              startup.down_seconds <= startup_seconds_max);
+}
+
+template <typename Pack>
+void fields(Pack& pack, typename Pack::template Of<VmStartupChanged>& change) {
+    pack.fixed(change.uuid);
+    fields(pack, change.startup);
+}
+
+template <typename Pack>
 void fields(Pack& pack, typename Pack::template Of<GuardedVm>& vm) {
     pack.fixed(vm.uuid);
     pack.text(vm.name, limits_at(pack.level()).vm_name_bytes);
@@ -204,6 +219,7 @@ void fields(Pack& pack, typename Pack::template Of<GuardedVm>& vm) {
     if (pack.level() >= 4)
         pack.list(vm.failed_targets, members_max, [&](auto& member) { pack.number(member); });
     if (pack.level() >= 4) progress_field(pack, vm.progress);
+    if (pack.level() >= 4) fields(pack, vm.startup);
     if (pack.level() >= 4) pack.word(vm.stops_with_cluster, truth_values);
 }
 

@@ -179,6 +179,7 @@ struct DesiredState {  // NOLINT(clang-analyzer-optin.performance.Padding): a pr
     std::vector<MigrationPeer> peers{};  ///< those whose hypervisors are ready
     Duration storage_timeout = RecoveryPolicy{}.storage_timeout;
     bool is_armed = false;  ///< false: the guard only reports a guest that fails its health check
+    bool is_in_maintenance = false;  ///< from line level 3 on
 
     friend bool operator==(const DesiredState&, const DesiredState&) = default;
 };

@@ -181,6 +181,7 @@ void fields(Pack& pack, typename Pack::template Of<DesiredState>& desired) {
     pack.must(desired.storage_timeout >= storage_timeout_min &&
               desired.storage_timeout <= storage_timeout_max);
     pack.word(desired.is_armed, truth_values);
+    if (pack.level() >= 3) pack.word(desired.is_in_maintenance, truth_values);
 }
 
 template <typename Pack>
@@ -291,6 +292,7 @@ void fields(Pack& pack, typename Pack::template Of<GuardStatus>& status) {
     pack.word(status.error_kind, word_count<HostError>());
     if (pack.level() >= 3)
         pack.list(status.quorums, quorum_items_max, [&](auto& quorum) { fields(pack, quorum); });
+    pack.list(status.startups, guarded_vms_max, [&](auto& one) { fields(pack, one); });
     pack.list(status.unreadable, guarded_vms_max, [&](auto& fault) { fields(pack, fault); });
 }
 

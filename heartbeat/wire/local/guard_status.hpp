@@ -5,6 +5,7 @@
 #pragma once
 
 #include "heartbeat/core/cluster/host_memory.hpp"
+#include "heartbeat/core/cluster/vm_entry.hpp"
 #include "heartbeat/core/cluster/vm_state.hpp"
 #include "heartbeat/core/node/running_vms.hpp"
 #include "heartbeat/wire/bus/disk_report.hpp"
@@ -133,6 +134,8 @@ struct GuardStatus {  // NOLINT(clang-analyzer-optin.performance.Padding): one f
     std::vector<DiskFault> unreadable{};
     /// The guard counts them only while `readable` has a VM. From line level 3 on.
     std::vector<Quorum> quorums{};
+    /// Of the guarded VMs that the platform has on this node. From line level 3 on.
+    std::vector<VmStartupChanged> startups{};
 
     friend bool operator==(const GuardStatus&, const GuardStatus&) = default;
 };

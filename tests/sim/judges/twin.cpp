@@ -28,11 +28,11 @@ constexpr std::array remedy_options{"health",          "health-timeout", "prefer
 
 /// Repairs and settings end no guest.
 bool may_end_guest(const Event& event) {
-    constexpr std::array harmless{Verb::start,     Verb::heal,       Verb::plug,
-                                  Verb::switch_on, Verb::fence_mend, Verb::fence_on,
-                                  Verb::recovery,  Verb::vm_guard,   Verb::vm_start,
-                                  Verb::proxmox,   Verb::multipath,  Verb::storage_restore,
-                                  Verb::guest_slow};
+    constexpr std::array harmless{Verb::start,      Verb::heal,       Verb::plug,
+                                  Verb::switch_on,  Verb::fence_mend, Verb::fence_on,
+                                  Verb::recovery,   Verb::vm_guard,   Verb::vm_start,
+                                  Verb::proxmox,    Verb::multipath,  Verb::storage_restore,
+                                  Verb::guest_slow, Verb::qm_startup};
     if (event.verb == Verb::port_fault || event.verb == Verb::switch_fault ||
         event.verb == Verb::trunk_fault)
         return event.defect != Defect::none;

@@ -138,6 +138,7 @@ std::string meaning(const Event& event, const ClusterConfig& cluster) {
             return vms_of(event) + " is overloaded for " + span(event.length);
         case Verb::guest_slow:
             return vms_of(event) + " needs " + span(event.length) + " to shut down";
+        case Verb::qm_startup: return "a person sets the start order of " + vms_of(event);
         case Verb::service_fail:
             return "the service of " + vms_of(event) + " fails for " + span(event.length);
         case Verb::qemu_hang:

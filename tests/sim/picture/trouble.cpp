@@ -105,6 +105,7 @@ bool mends(const Event& event) {
         case Verb::guest_panic:
         case Verb::guest_overload:
         case Verb::guest_slow:
+        case Verb::qm_startup:
         case Verb::service_fail:
         case Verb::qemu_hang:
         case Verb::backup:
@@ -259,6 +260,7 @@ bool undoes(const Event& later, const Effect& effect) {
         case Verb::guest_panic:
         case Verb::guest_overload:
         case Verb::guest_slow:
+        case Verb::qm_startup:
         case Verb::service_fail:
         case Verb::qemu_hang:
         case Verb::backup:

@@ -7,6 +7,7 @@
 #include "tests/sim/story/question_reader.hpp"
 #include "tests/sim/story/verbs.hpp"
 #include "tests/sim/world/images.hpp"
+#include "tests/sim/world/vms.hpp"
 
 #include <fmt/format.h>
 
@@ -193,8 +194,15 @@ class Arguments {
         for (std::size_t i = count; i < rest_.size(); i += 2) option(rest_[i], rest_[i + 1]);
     }
 
+    void startup_option(std::string_view name, std::string_view value) {
+        event_.options.emplace(name.substr(name.starts_with("--") ? 2 : 0), value);
+        if (!startup_of(event_))
+            names_.note("cannot read " + shown(name), "write --order 1 --up 20s --down 10m");
+    }
+
     /// The cluster judges the values when it gets the request, but for the two numbers.
     void option(std::string_view name, std::string_view value) {
+        if (event_.verb == Verb::qm_startup) return startup_option(name, value);
         const Names::List known{"--health",
                                 "--health-timeout",
                                 "--max-restarts",

@@ -195,6 +195,8 @@ constexpr std::array entries{
           "a person presses Migrate in Proxmox VE"),
     there("qm-stop", Verb::qm_stop, Shape::vms, "VM...", "a person presses Stop in Proxmox VE"),
     there("qm-start", Verb::qm_start, Shape::vms, "VM...", "a person presses Start in Proxmox VE"),
+    there("qm-startup", Verb::qm_startup, Shape::vms_options, "VM... --OPTION VALUE...",
+          "a person sets --order, --up and --down in Proxmox VE"),
     there("qm-lock", Verb::qm_lock, Shape::vms_length, "VM... DURATION",
           "a snapshot task of Proxmox VE locks the VM for a while"),
     there("qm-unlock", Verb::qm_unlock, Shape::vms, "VM...", "a person runs `qm unlock`"),

@@ -444,6 +444,7 @@ vmguard::Listing Hypervisor::list(Instant asked, Moment now) const {
     vmguard::Listing listing{.asked = asked,
                              .memory = {memory_mib_.value_or(ample_mib), memory_free_mib()},
                              .vcpus = vcpus};
+    for (const auto& [uuid, startup] : startups_) listing.startups.push_back({uuid, startup});
     if (pve_) {
         pve_->list(listing, now);
         return listing;

@@ -139,6 +139,7 @@ class Hypervisor {
     const std::vector<std::string>& cut() const { return cut_; }
 
     void slow_migrations(Duration by) { migration_delay_ = by; }
+    void set_startup(const VmUuid& uuid, VmStartup startup) { startups_[uuid] = startup; }
     void slow_shutdowns(const VmUuid& uuid, Duration takes) { shutdown_takes_[uuid] = takes; }
     /// The cause lies outside the guest, so no restart ends it.
     void fail_service(const VmUuid& uuid, Moment until) { service_fails_until_[uuid] = until; }
@@ -264,6 +265,7 @@ class Hypervisor {
     std::optional<std::uint32_t> memory_mib_;
     std::map<VmUuid, Moment> service_fails_until_;
     std::map<VmUuid, Duration> shutdown_takes_;
+    std::map<VmUuid, VmStartup> startups_;
     std::map<VmUuid, Moment> starts_ordered_;
     int last_pid_ = 0;
     Duration migration_delay_{};

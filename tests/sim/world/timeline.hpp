@@ -68,6 +68,7 @@ enum class Verb : std::uint8_t {
     guest_panic,           ///< it panics, and its panic device reports that
     guest_overload,        ///< it answers nobody for a while, and uses its disks
     guest_slow,            ///< it needs so long to shut down, in every boot from now on
+    qm_startup,            ///< a person sets its `startup`
     service_fail,          ///< its service refuses connections for a while, also after a restart
     qemu_hang,             ///< its QEMU stands still for a while
     backup,                ///< a backup freezes its file systems for a while
@@ -185,8 +186,9 @@ constexpr bool is_of_vms(Verb verb) {
 /// Does it befall a guest, wherever that runs?
 constexpr bool is_of_guests(Verb verb) {
     return verb == Verb::guest_hang || verb == Verb::guest_panic || verb == Verb::guest_overload ||
-           verb == Verb::guest_slow || verb == Verb::service_fail || verb == Verb::qemu_hang ||
-           verb == Verb::backup || verb == Verb::virsh_suspend || verb == Verb::qm_stop;
+           verb == Verb::guest_slow || verb == Verb::qm_startup || verb == Verb::service_fail ||
+           verb == Verb::qemu_hang || verb == Verb::backup || verb == Verb::virsh_suspend ||
+           verb == Verb::qm_stop;
 }
 
 /// Does a person do it with libvirt, without asking the cluster?

@@ -8,6 +8,7 @@
 #include "tests/sim/world/timeline.hpp"
 
 #include <cstddef>
+#include <optional>
 #include <string>
 #include <string_view>
 
@@ -20,6 +21,9 @@ inline constexpr std::uint32_t vm_mib = 1024;
 VmUuid vm_uuid(std::size_t number);
 std::string vm_name(std::size_t number);
 std::string vm_name(const VmUuid& uuid);
+
+/// What a `qm-startup` sets; nothing: an option is invalid.
+std::optional<VmStartup> startup_of(const Event& event);
 
 /// The tag of a machine's first boot.
 constexpr std::uint32_t first_boot_tag(std::size_t place) {

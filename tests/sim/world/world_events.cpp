@@ -215,6 +215,7 @@ void World::apply_to(const Event& event, std::size_t place) {
         case Verb::guest_panic:
         case Verb::guest_overload:
         case Verb::guest_slow:
+        case Verb::qm_startup:
         case Verb::service_fail:
         case Verb::qemu_hang:
         case Verb::backup:

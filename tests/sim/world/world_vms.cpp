@@ -132,7 +132,8 @@ void World::go_on_stopping(std::size_t place) {
 void World::befall_guests(const Event& event) {
     for (const std::size_t vm : event.vms) {
         const VmUuid uuid = vm_uuid(vm);
-        bool is_found = event.verb == Verb::service_fail || event.verb == Verb::guest_slow;
+        bool is_found = event.verb == Verb::service_fail || event.verb == Verb::guest_slow ||
+                        event.verb == Verb::qm_startup;
         for (std::size_t place = 0; place < hosts_.size(); ++place) {
             Guard* guard = hosts_[place].guard();
             if (guard == nullptr) continue;
@@ -140,6 +141,8 @@ void World::befall_guests(const Event& event) {
                 guard->hypervisor().fail_service(uuid, now_ + event.length);
             } else if (event.verb == Verb::guest_slow) {
                 guard->hypervisor().slow_shutdowns(uuid, event.length);
+            } else if (event.verb == Verb::qm_startup) {
+                guard->hypervisor().set_startup(uuid, startup_of(event).value());
             } else if (hosts_[place].executes(uuid, now_)) {
                 is_found = true;
                 guard->hypervisor().befall_guest(uuid, event, now_);

@@ -244,6 +244,7 @@ std::vector<ClusterEntry> one_of_each() {
     add(VmAssigned{.uuid = vm, .member = id(58), .is_early = true});
     add(VmTargetSet{.uuid = vm, .destination = id(62), .is_live_only = true});
     add(VmReleased{.uuid = vm, .migrated_to = id(63), .is_paused = true});
+    add(VmStartupChanged{vm, {2, 30, startup_seconds_max}});
     add(VmProgressed{vm, id(1), Incarnation(2), 3, StartProgress{20, true}});
     add(ClusterTargetSet{TargetRole::stopped});
     add(VmTargetSet{.target_role = TargetRole::stopped, .is_cluster_stop = true});

@@ -1,0 +1,54 @@
+#include "heartbeat/core/cluster/vm_startup.hpp"
+
+#include "heartbeat/core/cluster/service_options.hpp"
+
+namespace inquest {
+namespace {
+
+bool has_own_order(const GuardedVm& vm) { return !service_options(vm.settings).after.empty(); }
+
+MemberId present_or_last_node(const GuardedVm& vm) {
+    return vm.owner ? vm.owner->member : vm.last_owner;
+}
+
+bool is_listed_before(const GuardedVm& first, const GuardedVm& second) {
+    const bool share_a_node = present_or_last_node(first) == present_or_last_node(second);
+    // Within one order Proxmox VE goes by the IDs, with which the uuids ascend.
+    if (first.startup.order == second.startup.order)
+        return share_a_node && first.startup.up_seconds > 0 && first.uuid < second.uuid;
+    return first.startup.order < second.startup.order &&
+           (share_a_node || second.startup.order != no_start_order);
+}
+
+}  // namespace
+
+EntryRefusal record_startup(ClusterState& state, const VmStartupChanged& entry) {
+    GuardedVm* vm = state.vms.vm(entry.uuid);
+    if (vm == nullptr) return EntryRefusal::no_vm;
+    if (vm->startup == entry.startup) return EntryRefusal::already;
+    vm->startup = entry.startup;
+    return EntryRefusal::none;
+}
+
+std::string startup_text(const VmStartup& startup) {
+    std::string parts;
+    if (startup.order != no_start_order) parts += ",order=" + std::to_string(startup.order);
+    if (startup.up_seconds > 0) parts += ",up=" + std::to_string(startup.up_seconds);
+    if (startup.down_seconds > 0) parts += ",down=" + std::to_string(startup.down_seconds);
+    return parts.erase(0, 1);
+}
+
+std::uint32_t platform_order(const GuardedVm& vm) {
+    return may_lead_others(vm) ? vm.startup.order : no_start_order;
+}
+
+bool may_lead_others(const GuardedVm& vm) {
+    return (vm.startup.order != no_start_order || vm.startup.up_seconds > 0) && !has_own_order(vm);
+}
+
+bool starts_before(const GuardedVm& first, const GuardedVm& second) {
+    return is_listed_before(first, second) && first.settings.priority >= second.settings.priority &&
+           !has_own_order(first) && !has_own_order(second);
+}
+
+}  // namespace inquest
