@@ -110,6 +110,8 @@ def boot_script(record: Record, node: str) -> str:
         ln -s {INSIDE}/qm {INSIDE}/qmeventd {INSIDE}/pmxcfs /usr/sbin
         ln -s {INSIDE}/ha-manager {INSIDE}/pct /usr/sbin
         ln -s {INSIDE}/ha-manager /usr/sbin/pve-ha-lrm
+        ln -s {INSIDE}/pvenode /usr/sbin
+        ln -s {INSIDE}/pvenode /usr/sbin/pve-guests
         ln -s {INSIDE}/QemuServer.pm {INSIDE}/RPCEnvironment.pm /etc/perl/PVE
         ln -s {INSIDE}/qm.pm /etc/perl/PVE/CLI
         for tool in systemd-run pvecm pvesm vzdump lxc-stop; do

@@ -6,6 +6,7 @@ import contextlib
 import os
 import re
 import shlex
+import socket
 import subprocess
 import sys
 import time
@@ -133,9 +134,27 @@ def vm_start(vm: str, options: Options) -> None:
         start_under_lock(vm, options)
 
 
+def startup_of(conf: Options) -> dict[str, int]:
+    parts = (part.rpartition("=") for part in conf.get("startup", "").split(",") if part)
+    return {key or "order": int(number) for key, _, number in parts}
+
+
+def shut_down_by_agent(vm: str) -> bool:
+    """False if no agent answers a ping within three seconds."""
+    with socket.socket(socket.AF_UNIX) as line, contextlib.suppress(OSError):
+        line.settimeout(3)
+        line.connect(str(RUN / f"{vm}.qga"))
+        line.sendall(b'{"execute":"guest-ping"}\n')
+        if b"return" in line.makefile("rb").readline():
+            line.sendall(b'{"execute":"guest-shutdown"}\n')
+            return True
+    return False
+
+
 def end(vm: str, command: str, seconds: float) -> None:
     with contextlib.suppress(Refused):
-        qmp(vm, command)
+        if command != "system_powerdown" or not shut_down_by_agent(vm):
+            qmp(vm, command)
     deadline = time.monotonic() + seconds
     while pid_of(vm):
         if time.monotonic() > deadline:
@@ -149,7 +168,13 @@ def stop_under_lock(vm: str, options: Options, command: str) -> None:
         return
     if "migratedfrom" not in options:
         run_hook(vm, conf, "pre-stop")
-    end(vm, command, float(options.get("timeout", 60)))
+    try:
+        end(vm, command, float(options.get("timeout", startup_of(conf).get("down") or 60)))
+    except Refused:
+        if options.get("forceStop") != "1":
+            raise
+        print("VM still running - terminating now with SIGTERM", file=sys.stderr)
+        end(vm, "quit", 10)
     time.sleep(0.5)  # it looks once a second, and then cleans up
     if "migratedfrom" not in options:
         apply_pending(vm)
