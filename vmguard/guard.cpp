@@ -51,6 +51,7 @@ Guard::Guard(boost::asio::io_context& io, const Settings& settings, const Driver
                .lost =
                    [this] {
                        reconciler_.lose_daemon();
+                       hypervisor_->lose_daemon();
                        act_soon();
                    },
                .log = log_}),

@@ -12,6 +12,7 @@
 #include "vmguard/proxmox/host_guest.hpp"
 #include "vmguard/proxmox/lister.hpp"
 #include "vmguard/proxmox/move.hpp"
+#include "vmguard/proxmox/removals.hpp"
 #include "vmguard/proxmox/rules/hook_answer.hpp"
 #include "vmguard/proxmox/rules/starts.hpp"
 #include "vmguard/proxmox/runtime.hpp"
@@ -99,7 +100,10 @@ class ProxmoxHypervisor final : public vmguard::Hypervisor {
     void update_from(const wire::DesiredState& desired) override {
         context_->update_from(desired);
         once("arrivals", [](Context& context) { watch_arrivals(context); });
+        unmark_dropped(desired);
     }
+
+    void lose_daemon() override { guarded_.clear(); }
 
     void begin_shutdown() override { context_->is_shutting_down = true; }
 
@@ -135,6 +139,8 @@ class ProxmoxHypervisor final : public vmguard::Hypervisor {
         // Another node may wait for the note about a lock, so no listing or qm may hold it up.
         once("survey", [](Context& context) { context.read(); });
         once("locks", note_dead_locks);
+        once("removals",
+             [asked, watch = removals_](Context& context) { watch->look(context, asked); });
         if (std::exchange(looks_, true)) {
             looks_again_ = true;
             return;
@@ -248,6 +254,18 @@ class ProxmoxHypervisor final : public vmguard::Hypervisor {
     }
 
  private:
+    /// The ledger of one inquestd only moves forward, so a VM that it drops was unguarded. The
+    /// sweep finds all other cases, and repeats what fails here.
+    void unmark_dropped(const wire::DesiredState& desired) {
+        std::set<VmUuid> listed;
+        for (const wire::DesiredVm& vm : desired.vms) listed.insert(vm.uuid);
+        for (const VmUuid& uuid : std::exchange(guarded_, std::move(listed))) {
+            if (guarded_.contains(uuid) || !context_->has_lease()) continue;
+            if (const std::string id = id_of(uuid); !id.empty())
+                once("unmark " + id, [id](Context& context) { unmark(context, id); });
+        }
+    }
+
     std::optional<Error> judge_request(const vmguard::HookRequest& question, const Rules& rules) {
         const std::string id = id_of(question.uuid);
         HostGuest guest(*context_, id);
@@ -298,8 +316,10 @@ class ProxmoxHypervisor final : public vmguard::Hypervisor {
     std::shared_ptr<VmLister> lister_ = std::make_shared<VmLister>();
     std::shared_ptr<Sweeper> sweeper_ = std::make_shared<Sweeper>();
     std::shared_ptr<Sweeper> mapping_sweeper_ = std::make_shared<Sweeper>();
+    std::shared_ptr<RemovalWatch> removals_ = std::make_shared<RemovalWatch>();
     vmguard::StorageLanes lanes_;
     std::map<std::string, int> queued_;
+    std::set<VmUuid> guarded_;  ///< by the last DesiredState of this inquestd
     std::map<VmUuid, std::shared_ptr<MoveControl>> moves_;
     std::set<unsigned> examining_;  ///< the busy lanes
     bool looks_ = false;

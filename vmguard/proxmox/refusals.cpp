@@ -116,6 +116,8 @@ bool has_container_assertion(const std::string& id) {
 }
 
 std::optional<Error> load_assertions() {
+    static std::mutex loading;
+    const std::lock_guard lock(loading);
     const std::vector<std::string> ids = unloaded_assertions.ids();
     if (ids.empty()) return std::nullopt;
     for (const std::string& id : ids) unloaded_assertions.clear(id);

@@ -23,7 +23,7 @@ std::optional<Error> install_chain(const std::string& hookscript);
 std::optional<Error> add_assertion(const std::string& id, const Guest& guest);
 bool has_container_assertion(const std::string& id);
 /// systemd keeps the unit of a running or failed container loaded, and would miss a change of its
-/// assertion. This reloads systemd if one has changed. One thread at a time.
+/// assertion. This reloads systemd if one has changed.
 std::optional<Error> load_assertions();
 
 void remove_assertion(const std::string& id);

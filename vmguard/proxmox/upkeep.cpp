@@ -11,6 +11,7 @@
 #include "vmguard/proxmox/host_guest.hpp"
 #include "vmguard/proxmox/originals.hpp"
 #include "vmguard/proxmox/qemu.hpp"
+#include "vmguard/proxmox/removals.hpp"
 #include "vmguard/proxmox/rules/locks.hpp"
 #include "vmguard/proxmox/start.hpp"
 #include "vmguard/proxmox/tag_requests.hpp"
@@ -38,22 +39,6 @@ void publish_guest_names(const Survey& cluster) {
 
 bool is_recent(const Context::View& view) {
     return !view.error && boot_now() - view.read < std::chrono::seconds(3);
-}
-
-/// True if the guarded VM has no owner, and Proxmox VE has removed it, made it a template, or
-/// given its ID to a new one.
-bool is_destroyed(const Context& context, const Survey& cluster, const std::string& id) {
-    if (!context.has_goal(id, wire::VmGoal::unowned) || !cluster.is_quorate) return false;
-    const Guest& guest = cluster.guest(id);
-    if (guest.node.empty()) return true;
-    return guest.node == cluster.self &&
-           (is_on(guest.settings, "template") || is_other_vm(original_of(id), guest.settings));
-}
-
-void unguard_destroyed(const Context& context, const std::string& id) {
-    const auto error = Task({"inquest", "vm", "unguard", id, "--timeout", "10s"}).finish();
-    context.log("vm=" + id + " destroyed=yes unguard=" +
-                (error ? "failed why=\"" + error->message + "\"" : "done"));
 }
 
 /// The assertions of this node, and its VMs that have inherited the hook script: clones, restored
@@ -109,11 +94,14 @@ vmguard::HookState keep_refusals(const Context& context) {
     const auto desired = context.desired();
     for (std::size_t place = 0; desired && !error && place < desired->vms.size(); ++place) {
         const std::string id = id_of(desired->vms[place].uuid);
-        if (id.empty()) continue;
+        if (id.empty() || (context.desired() != desired && !context.desired_of(id))) continue;
         const Guest guest =
             context.with_survey([&](const Survey& cluster) { return cluster.guest(id); });
         error = add_assertion(id, guest);
-        if (!error) error = install_chain(value_of(guest.settings, "hookscript"));
+        // A migration may arrive as soon as the guest's node has chained the user's script.
+        const std::string script = value_of(guest.settings, "hookscript");
+        if (!error)
+            error = install_chain(chained_script(script) ? script : hook_with(script).value_or(""));
     }
     if (!error) return {};
     return {vmguard::HookState::Status::failed, error->message};
@@ -122,6 +110,7 @@ vmguard::HookState keep_refusals(const Context& context) {
 std::optional<Error> secure(Context& context, const std::string& id) {
     const Surveyed cluster = context.read();
     if (!cluster) return Error{cluster.error()};
+    if (!context.desired_of(id)) return std::nullopt;
     if (auto error = add_assertion(id, cluster->guest(id))) return error;
     const Guest& guest = cluster->guest(id);
     if (guest.node != cluster->self) return std::nullopt;
@@ -146,8 +135,11 @@ std::optional<Error> unmark(Context& context, const std::string& id) {
         if (auto why = set_keys(*cluster, id, restoring_arguments(guest.settings, had_onboot)))
             return why;
     }
-    if (guest.node == cluster->self || guest.node.empty()) {
-        remove_original(id);
+    remove_assertion(id);
+    // After a failure the next listing reloads systemd.
+    load_assertions();
+    const bool has_files = guest.node == cluster->self || guest.node.empty();
+    if (has_files) {
         std::filesystem::remove(dead_lock_file(id), ignored);
         forget_tag_request(id);
     }
@@ -155,7 +147,7 @@ std::optional<Error> unmark(Context& context, const std::string& id) {
     for (const Flags& flags : {arrivals, departed, unfiled, interruptions, announced_stops})
         flags.clear(id);
     forget_volumes(id);
-    remove_assertion(id);
+    if (has_files) remove_original(id);
     return std::nullopt;
 }
 

@@ -300,6 +300,8 @@ class Hypervisor {
 
     /// For a hypervisor whose refusals and clean-ups depend on the ledger.
     virtual void update_from(const wire::DesiredState& /*desired*/) {}
+    /// The next DesiredState may come from a new inquestd, whose ledger lags.
+    virtual void lose_daemon() {}
 
     /// The machine shuts down, and the guard hands its VMs over.
     virtual void begin_shutdown() {}

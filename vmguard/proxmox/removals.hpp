@@ -1,0 +1,29 @@
+// Ends the guarding of a guest that Proxmox VE has removed. Proxmox calls no hook for that.
+#pragma once
+
+#include "vmguard/proxmox/context.hpp"
+
+#include <set>
+#include <string>
+
+namespace inquest::proxmox {
+
+/// True if the guarded VM has no owner, and Proxmox VE has removed it, made it a template, or
+/// given its ID to a new one.
+bool is_destroyed(const Context& context, const Survey& cluster, const std::string& id);
+
+void unguard_destroyed(const Context& context, const std::string& id);
+
+/// A tool may create and start a new guest under the same ID at once, which the assertion would
+/// refuse. So the node that had the file does not wait for the sweep. Any other node may only lag
+/// behind /etc/pve. One thread at a time.
+class RemovalWatch {
+ public:
+    /// Judges the first survey that begins after `asked`.
+    void look(Context& context, Instant asked);
+
+ private:
+    std::set<std::string> filed_here_;  ///< the guarded guests whose file was last seen here
+};
+
+}  // namespace inquest::proxmox
