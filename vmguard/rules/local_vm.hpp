@@ -104,11 +104,12 @@ struct LocalVm {
     StartDefinition text;
     Blockers blockers;
 
-    std::optional<ListedVm> actual;  ///< nothing: the hypervisor has none of that uuid
-    Instant listed_at;               ///< when the guard requested that list of domains
-    Instant changed;                 ///< an earlier listing is stale
-    Instant seen_running;            ///< the last listing in which the guest executed
-    bool has_crashed = false;        ///< the last listing of its process has shown that
+    std::optional<ListedVm> actual;      ///< nothing: the hypervisor has none of that uuid
+    Instant listed_at;                   ///< when the guard requested that list of domains
+    Instant changed;                     ///< an earlier listing is stale
+    std::optional<Instant> start_ended;  ///< of the last start by this guard
+    Instant seen_running;                ///< the last listing in which the guest executed
+    bool has_crashed = false;            ///< the last listing of its process has shown that
     /// The first listing in which its present process executed.
     std::optional<Instant> running_since;
     LastWrites writes;

@@ -396,7 +396,10 @@ void Reconciler::done(const ActionResult& result, const Clocks& now) {
     // Only a listing shows these done, so without one they would be repeated at once.
     if ((action == VmAction::mark || action == VmAction::unmark) && listing_.error)
         entry.refused = now.now;
-    if (action == VmAction::start) finish_start(entry, result, now);
+    if (action == VmAction::start) {
+        vm.start_ended = now.now;
+        finish_start(entry, result, now);
+    }
     if (action == VmAction::move || action == VmAction::abort_move) finish_move(entry, result, now);
     if (!result.error && (action == VmAction::finish_unguard || action == VmAction::undefine)) {
         entry.unguards_done = entry.finishing_unguard;

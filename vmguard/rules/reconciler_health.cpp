@@ -127,7 +127,10 @@ void Reconciler::remark_on_guest(const Entry& entry, Instant now) {
     if (vm.desired && is_ours(*vm.desired) && full_pools_.contains(vm.uuid))
         disk_report_.remarks.push_back({vm.uuid, What::full_pool, full_pools_.at(vm.uuid)});
     if (!vm.desired || !vm.is_active()) return;
-    if (vm.actual->is_silent && !vm.pending.has(VmAction::start))
+    // QEMU answers nobody while it starts, so its silence counts from then on.
+    const bool is_new =
+        vm.pending.has(VmAction::start) || vm.start_ended > now - qemu_silence_timeout;
+    if (vm.actual->is_silent && !is_new)
         disk_report_.remarks.push_back(
             {vm.uuid, What::silent_qemu,
              "check its storage and its process; Inquest does not restart it for that alone"});

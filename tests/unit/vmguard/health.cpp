@@ -319,6 +319,23 @@ TEST_CASE("health: a VM whose QEMU is silent is unknown, and counts as running")
     CHECK(node.seen().state == wire::VmState::running);
 }
 
+TEST_CASE("health: the silence of a QEMU counts from the end of its start") {
+    HealthyOwner node;
+    node.holds = true;
+    node.run_state = RunState::off;
+    node.wait(5s);
+    REQUIRE(node.last.action == VmAction::start);
+    node.run_state = RunState::running;
+    node.is_silent = true;
+    node.wait(20s);
+    CHECK(node.remark(wire::VmRemark::What::silent_qemu).empty());
+    node.finish(VmAction::start);
+    node.wait(10s);
+    CHECK(node.remark(wire::VmRemark::What::silent_qemu).empty());
+    node.wait(10s);
+    CHECK_FALSE(node.remark(wire::VmRemark::What::silent_qemu).empty());
+}
+
 TEST_CASE("health: a crash names the panic, and the next one does not") {
     Owner node;
     node.run_state = RunState::crashed;

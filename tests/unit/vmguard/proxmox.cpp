@@ -150,6 +150,17 @@ TEST_CASE("proxmox: a failed migration has qm's own reason") {
           "error: n2: storage 'nas' is not online");
 }
 
+TEST_CASE("proxmox: a start that times out keeps its reason, and drops QEMU's arguments") {
+    const std::string line =
+        "start failed: command '/usr/bin/kvm -id 101 -name 'web,debug-threads=on' -no-shutdown "
+        "-pidfile /var/run/qemu-server/101.pid -daemonize' failed: got timeout\n";
+    const std::string brief = "start failed: command '/usr/bin/kvm' failed: got timeout";
+    CHECK(task_failure(line) == brief);
+    CHECK(migration_failure("[n2] " + line + "remote command failed", "n2").why == "n2: " + brief);
+    const std::string unit = "command 'systemctl start pve-container@101' failed: exit code 1";
+    CHECK(task_failure(unit) == unit);
+}
+
 TEST_CASE("proxmox: a start that lacks a storage, a bridge or memory is no fault of the VM") {
     for (const char* message :
          {"storage 'nas' is not online", "storage 'san' is not available on node 'n3'",

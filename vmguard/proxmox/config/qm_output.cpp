@@ -41,11 +41,24 @@ std::string reason_in(const std::string& output, const std::string& target) {
                         : text.substr(text.rfind('\n') + 1);
 }
 
+/// Proxmox VE quotes the whole command before its reason, and QEMU's is longer than any event.
+std::string without_arguments(std::string line) {
+    constexpr std::string_view lead = "command '";
+    constexpr std::size_t command_bytes_max = 60;
+    const std::size_t begin = line.find(lead);
+    const std::size_t end = line.rfind("' failed: ");
+    if (begin == std::string::npos || end == std::string::npos ||
+        end < begin + lead.size() + command_bytes_max)
+        return line;
+    const std::size_t arguments = std::min(line.find(' ', begin + lead.size()), end);
+    return line.erase(arguments, end - arguments);
+}
+
 }  // namespace
 
 MoveFailure migration_failure(const std::string& output, const std::string& target) {
     using Cause = FailedMove::Cause;
-    const std::string why = reason_in(output, target);
+    const std::string why = without_arguments(reason_in(output, target));
     if (has_any(why, {"migration cancelled", "VM is locked", "can't lock file", "no quorum"}))
         return {Cause::cancelled, why};
     const bool is_final =
@@ -87,6 +100,7 @@ std::string task_failure(const std::string& output) {
     std::string last = "systemd-run has failed";
     std::istringstream lines(output);
     for (std::string line; std::getline(lines, line);) {
+        line = without_arguments(line);
         for (const char* lead : {"inquest: ", "kvm: ", "ERROR: "}) {
             if (const auto at = line.find(lead);
                 at != std::string::npos && line.find("warning") == std::string::npos)
