@@ -2,6 +2,7 @@
 
 #include "heartbeat/config/power_off_time.hpp"
 #include "heartbeat/core/cluster/vm_rules.hpp"
+#include "heartbeat/core/settings/digest.hpp"
 #include "heartbeat/core/settings/watchdog_timing.hpp"
 #include "heartbeat/forecast/fencing_replay.hpp"
 #include "heartbeat/forecast/outage.hpp"
@@ -137,6 +138,24 @@ bool add_ceph(NodeModel& model) {
     return true;
 }
 
+/// The model knows a storage only by its digest, so it moves the disks to a covered one.
+bool cover_storages(NodeModel& model) {
+    std::vector<std::uint64_t> covered;
+    for (const FenceDevice& device : model.state.devices) {
+        for (const std::string& storage : device.covers) covered.push_back(digest_of(storage));
+    }
+    if (covered.empty()) return false;
+    bool has_changed = false;
+    for (GuardedVm& vm : model.state.vms.list) {
+        for (AgreedDisk& disk : vm.settings.disks) {
+            if (std::ranges::count(covered, disk.storage) > 0) continue;
+            disk.storage = covered.front();
+            has_changed = true;
+        }
+    }
+    return has_changed;
+}
+
 /// False if the plan cannot have that level.
 bool rely_on(NodeModel& model, const Watchdog& watchdog) {
     AgreedMember& node = model.node();
@@ -218,6 +237,8 @@ constexpr std::array changes{
     Change{"bmc", "add the BMC as a fence device with `inquest setup`", add_bmc},
     Change{"power-strip", "add a switched power strip as a fencing level", add_strip},
     Change{"ceph", "fence through Ceph too, with `inquest setup`", add_ceph},
+    Change{"cover", "let the storage cut cover all disks: `inquest health` says how",
+           cover_storages},
     Change{"self-level", "add `self` as the last fencing level", add_self_level},
     Change{"board-watchdog", "use the board's hardware watchdog, with the level `self`",
            use_board_watchdog},

@@ -25,7 +25,7 @@ std::string describe(const ClusterState& state, const Trouble& trouble) {
                 "it restarts elsewhere once {} has handed over its healthy VMs and is fenced",
                 state.member(trouble.owner)->name);
         case Trouble::Outlook::no_better_node:
-            return is_storage ? "it stays, because no other node reads that storage, or none for "
+            return is_storage ? "it stays, because no other node reads all its disks, or none for "
                                 "long enough"
                               : "it stays, because no other node has that uplink either";
         case Trouble::Outlook::only_reported:

@@ -62,7 +62,7 @@ def test_a_hung_storage_costs_its_host_only_where_that_helps(lab: Lab) -> None:
     await_evidence(lab)
 
     with share_hangs(lab, "n1", "n2", "n3"):
-        await_remedy(lab, "vm1", "no other node reads that storage")
+        await_remedy(lab, "vm1", "no other node reads all its disks")
         eventually(lambda: alerts(lab, "cannot read /srv"), "an alert names the storage")
         expect(len(alerts(lab, "cannot read /srv")) == 1, "one alert")
     eventually(lambda: not findings(lab, "n2", "vm1"), "the finding ends with the hang")

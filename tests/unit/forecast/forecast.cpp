@@ -178,6 +178,14 @@ TEST_SUITE("forecast") {
         CHECK(waiting(0) == Words{"mail"});
     }
 
+    TEST_CASE_FIXTURE(Rack, "a pool that the cut does not cover is the first advice") {
+        add_ceph("192.0.2.11");
+        CHECK_FALSE(advises("cover"));
+        state.vms.list[0].settings.disks = {{2, digest_of("rbd:fast")}};
+        inputs.vms[0].is_on_rbd = true;
+        CHECK(advice().at(0).starts_with("cover "));
+    }
+
     TEST_CASE_FIXTURE(Rack, "a device that no member reaches is not ready") {
         inputs.probes = {{n2, n1, "bmc-n1", false}};
         CHECK(after(Fault::power_off).starts_with("40: its BMC is not ready, so its lease"));

@@ -16,7 +16,7 @@ Service with_lost_disk(Fact fault) {
 }
 
 const std::string unread =
-    "it stays, because no other node reads that storage, or none for long enough";
+    "it stays, because no other node reads all its disks, or none for long enough";
 const std::string unfenced = "it stays, because only fencing ends its writes, and ";
 
 }  // namespace
