@@ -80,6 +80,11 @@ bool blocks(const Obstacle& obstacle, Purpose purpose) {
     return obstacle.kind != Kind::busy;
 }
 
+bool may_exceed_free_memory(const ClusterState& state, const GuardedVm& vm,
+                            std::uint32_t page_kib) {
+    return state.level >= 4 && !is_owned(state, vm) && page_kib == 0;
+}
+
 const Obstacle* first_block(const Obstacles& obstacles, Purpose purpose) {
     const auto found = std::ranges::find_if(
         obstacles, [&](const Obstacle& obstacle) { return blocks(obstacle, purpose); });
@@ -251,7 +256,9 @@ void Scheduler::add_resource_obstacles(const HostLoad& load, const GuardedVm& vm
     const std::uint32_t pages = page_kib(load, vm);
     const std::uint32_t free = free_mib(load.host.resources.memory, pages);
     const std::int64_t uncommitted = uncommitted_mib(load.host.member);
-    if (free < vm.settings.memory_mib)
+    const bool is_chosen = vm.is_started_by_hand && vm.destination == load.host.member &&
+                           may_exceed_free_memory(*state_, vm, pages);
+    if (free < vm.settings.memory_mib && !is_chosen)
         all.push_back({.kind = Kind::memory, .free_mib = free, .page_kib = pages});
     else if (pages == 0 && uncommitted < vm.settings.memory_mib)
         all.push_back(

@@ -51,6 +51,9 @@ enum class Purpose : std::uint8_t {
 
 /// `busy` only delays a start, and never blocks.
 bool blocks(const Obstacle& obstacle, Purpose purpose);
+/// True if a person may start the VM on a node of their choice that has too little free memory. The
+/// hypervisor allows that too, since a guest takes ordinary pages only as it uses them.
+bool may_exceed_free_memory(const ClusterState& state, const GuardedVm& vm, std::uint32_t page_kib);
 /// The hardest obstacle that blocks; nullptr: the VM fits.
 const Obstacle* first_block(const Obstacles& obstacles, Purpose purpose);
 

@@ -31,7 +31,10 @@ std::string fit_text(const guests::VmOverview& picture, const GuardedVm& vm,
     std::string warning;
     for (const placement::Obstacle& obstacle : picture.scheduler.obstacles(vm, member.id)) {
         const std::string text = guests::obstacle_text(picture, vm, member, obstacle);
-        if (blocks(obstacle, placement::Purpose::requested))
+        const bool is_waived =
+            obstacle.kind == placement::Obstacle::Kind::memory &&
+            placement::may_exceed_free_memory(picture.state, vm, obstacle.page_kib);
+        if (blocks(obstacle, placement::Purpose::requested) && !is_waived)
             blocking.push_back(text);
         else if (blocks(obstacle, placement::Purpose::automatic))
             warning = member.name + " " + text;

@@ -253,16 +253,11 @@ HABITS: list[tuple[Kind, Callable[..., None], list[str]]] = [
 class ProxmoxChores(Chores):
     def own_chores(self, guest: str) -> list[Chore]:
         if guest in self.containers:
-            return [self.migrate] if self.is_crowded(guest) else [self.migrate, self.draw_habit]
+            return [self.migrate, self.draw_habit]
         return [self.edit, self.start_copy, self.migrate, self.migrate, *4 * [self.draw_habit]]
 
     def name(self, guest: str) -> str:
         return proxmox.vm_id(guest)
-
-    def is_crowded(self, guest: str) -> bool:
-        """A requested move may overcommit its node, which then refuses the next Start."""
-        copies = hypervisor.copies(self.lab.record())
-        return [*copies.values()].count(copies[guest]) > self.observer.history.places
 
     def play(self, guest: str, kind: Kind, habit: Callable[..., None], *arguments: object) -> str:
         """The judge of the week watches all guests meanwhile."""

@@ -415,6 +415,24 @@ TEST_CASE("placement: a source that shuts down keeps its reservations, and a stu
     CHECK_FALSE(has_memory());
 }
 
+TEST_CASE("placement: only a start on a named node may exceed its free memory") {
+    Level3 guests;
+    guests.add(1);
+    const Hosts full{host(1, 100), host(2, 100)};
+    guests.accept(VmTargetSet{uuid(1), TargetRole::running, id(2)});
+    CHECK(next_of(guests, full) == "vm1 no-memory");
+    guests.told.accept(LevelSet{4, "0.5"});
+    CHECK(next_of(guests, full) == "vm1->n2");
+    CHECK(next_of(guests, {host(1), host(2, 100)}) == "vm1->n2");
+    const Host without_pages = with(host(2), {{Finding::Kind::huge_pages, "", 2048, {uuid(1)}}});
+    CHECK(next_of(guests, {host(1, 100), without_pages}) == "vm1 no-memory");
+    guests.accept(VmTargetSet{uuid(1), TargetRole::running});
+    CHECK(next_of(guests, full) == "vm1 no-memory");
+    guests.accept(given(1, 1));
+    guests.accept(VmTargetSet{uuid(1), TargetRole::running, id(2)});
+    CHECK_FALSE(Scheduler(guests.told.state, full).fits(guests.vm(1), id(2), Purpose::requested));
+}
+
 TEST_CASE("placement: a copy that has arrived is never refused") {
     Level3 guests;
     guests.add(1, 1, "db");
