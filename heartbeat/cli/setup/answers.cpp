@@ -90,6 +90,7 @@ constexpr Key keys[] = {
     {"notify_proxmox", yes_or_no},
     {"guard_by_tag", yes_or_no},
     {"announce_panics", yes_or_no},
+    {"firewall", yes_or_no},
     {"panic_delay", {is_panic_delay, "give a time from 0s to 30m"}},
     {"bmc.address", {is_bmc_address, "give HOST, HOST:PORT, or none"}},
     {"bmc.user", any_text},

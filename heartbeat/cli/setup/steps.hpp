@@ -24,6 +24,7 @@ void offer_guarding_by_tag(const Session& session);
 /// inquestd reads this answer when it starts, so it comes before its first start.
 void offer_panic_messages(const Session& session);
 void offer_panic_delay(const Session& session);
+void offer_firewall_rules(const Session& session);
 
 /// Passwords never travel, so each node asks for those of the other nodes' BMCs.
 void ask_fence_passwords(const Session& session);

@@ -39,6 +39,7 @@ wire::Exit take_steps(const Session& session) {
     write_first_files(session);
     ask_fence_passwords(session);
     offer_panic_messages(session);
+    offer_firewall_rules(session);
     heading("Starting inquestd and testing the paths");
     must(become_member(session.command, ""));
     const config::HostConfig host = session.host();
