@@ -113,6 +113,8 @@ def boot_script(record: Record, node: str) -> str:
         ln -s {INSIDE}/pvenode /usr/sbin
         ln -s {INSIDE}/pvenode /usr/sbin/pve-guests
         ln -s {INSIDE}/QemuServer.pm {INSIDE}/RPCEnvironment.pm /etc/perl/PVE
+        ln -s {INSIDE}/pvesh /usr/sbin
+        ln -s {INSIDE}/pvesh /usr/sbin/pve-firewall
         ln -s {INSIDE}/qm.pm /etc/perl/PVE/CLI
         for tool in systemd-run pvecm pvesm vzdump lxc-stop; do
             ln -s {INSIDE}/tools /usr/sbin/$tool

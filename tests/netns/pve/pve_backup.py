@@ -7,6 +7,7 @@ import json
 import subprocess
 import sys
 import time
+import uuid
 from pathlib import Path
 
 from pve_node import Refused, change, conf_file, load, locked, pid_of, qmp, save
@@ -69,6 +70,17 @@ def restore(vm: str, options: Options) -> None:
         time.sleep(1)  # it writes the volumes
         disk = conf["virtio0"].replace(options["archive"].rpartition("-")[2], vm)
         save(vm, {"": conf | {"virtio0": disk, "name": options.get("name", conf["name"])}})
+
+
+def create(vm: str, options: Options) -> None:
+    """Each new VM gets a uuid and the time of its creation."""
+    with locked(vm, 5):
+        if conf_file(vm).exists():
+            raise Refused(f"unable to create VM {vm} - VM {vm} already exists")
+        save(vm, {"": {"lock": "create"}})
+    identity = {"smbios1": f"uuid={uuid.uuid4()}", "meta": f"ctime={int(time.time())}"}
+    with locked(vm, 1):
+        save(vm, {"": identity | options})
 
 
 def destroy(vm: str, _: Options) -> None:

@@ -138,6 +138,7 @@ def migration_task(vm: str, options: Options) -> None:
         is_resumed = was_paused or runs_there("mtunnel-resume")
         time.sleep(0.3)
         end(vm, "quit", 60)
+        hold("before-unlock")
         if not runs_there("unlock") or not is_resumed:
             raise Refused("migration problems")
         log("migration finished successfully")

@@ -106,7 +106,13 @@ def launch(vm: str, conf: Options, options: Options) -> None:
     words += f" -S -incoming {options['stateuri']}" if "stateuri" in options else ""
     words += " -S" if "paused" in options else ""
     words += devices(vm, conf)
-    if subprocess.call(shlex.split(words)) != 0:
+    call = shlex.split(words)
+    try:
+        code = subprocess.call(call, timeout=float(options.get("timeout", 30)))
+    except subprocess.TimeoutExpired:
+        # As run_command in Tools.pm, it kills only its child, which has forked QEMU by now.
+        raise Refused(f"start failed: command '{shlex.join(call)}' failed: got timeout") from None
+    if code != 0:
         raise Refused("start failed: QEMU exited with code 1")
 
 
