@@ -39,6 +39,13 @@ void HostReports::take(MemberId from, const ResourceReport& report, Instant now)
     }
     if (report.has_coordinator) known.had_coordinator = now;
     complete(known);
+    std::erase_if(known.lacked,
+                  [&](const auto& one) { return now - one.second >= placement::last_node_wait; });
+    if (!known.findings) return;
+    for (const placement::Finding& finding : *known.findings) {
+        if (!placement::is_lack(finding.kind)) continue;
+        for (const VmUuid& vm : finding.vms) known.lacked[vm] = now;
+    }
 }
 
 void HostReports::take(MemberId from, const FindingReport& report) {
@@ -63,6 +70,9 @@ placement::Hosts HostReports::hosts(Instant now) const {
                        .findings = known.findings,
                        .since_ready = known.ready ? now - *known.ready : Duration::max(),
                        .ready_for = known.ready ? *known.ready - known.ready_since : Duration()});
+        for (const auto& [vm, when] : known.lacked) {
+            if (when < known.heard) all.back().lately_lacking.push_back(vm);
+        }
     }
     return all;
 }

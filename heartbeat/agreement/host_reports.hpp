@@ -53,6 +53,7 @@ class HostReports {
         std::uint64_t findings_digest = 0;
         std::set<placement::Finding> arriving;
         std::uint64_t arriving_digest = 0;
+        std::map<VmUuid, Instant> lacked;  ///< the last report with a lack for each VM
     };
     static void complete(Known& known);
 

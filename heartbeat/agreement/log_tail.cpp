@@ -2,6 +2,7 @@
 
 #include "heartbeat/agreement/levels.hpp"
 #include "heartbeat/core/cluster/cluster_rules.hpp"
+#include "heartbeat/core/cluster/departure_rules.hpp"
 #include "heartbeat/core/cluster/fence_rules.hpp"
 #include "heartbeat/core/cluster/self_fencing_rules.hpp"
 #include "heartbeat/wire/bus/cluster_codec.hpp"
@@ -87,7 +88,8 @@ LedgerView LogTail::view(const Replica& replica) const {
     for (const AgreedMember& member : state.members) {
         if (member.condemnation)
             view.condemned.push_back(condemnation_of(member, state.timing.margin));
-        view.boots.push_back({member.id, member.incarnation, member.boot_tag});
+        view.boots.push_back(
+            {member.id, member.incarnation, member.boot_tag, has_departed(state, member)});
     }
     for (const AppendedLease& lease : leases_)
         view.lease_at_most = std::min(view.lease_at_most, lease.length);

@@ -75,6 +75,7 @@ std::string_view DowntimeMeter::find_cause(const ClusterState& state, const Guar
     if (record.phase == Phase::in_doubt) return "unknown";
     if (!record.owner) return "start";
     const AgreedMember* host = state.member(record.owner->member);
+    if (host != nullptr && host->departure != Departure::none && vm.is_released) return "move";
     if (host != nullptr && host->condemnation) return "node";
     if (is_planned_cause(before)) return before;
     if (host == nullptr || host->incarnation != record.owner->incarnation) return "node";

@@ -1,5 +1,6 @@
 #include "heartbeat/guests/vm_reports.hpp"
 
+#include "heartbeat/core/cluster/departure_rules.hpp"
 #include "heartbeat/core/cluster/unguard_rules.hpp"
 #include "heartbeat/core/cluster/vm_rules.hpp"
 #include "heartbeat/guests/start_progress.hpp"
@@ -28,6 +29,7 @@ void VmReports::take(const std::optional<wire::GuardStatus>& guard_status) {
         failures_acked_ = 0;
         failing_.reset();
     }
+    if (guard_status) shuts_down_ = guard_status->shuts_down;
     guard_status_ = guard_status;
 }
 
@@ -46,6 +48,7 @@ void VmReports::submit_pending(const ClusterState& state) {
         return owned_here(state.vms, one.first, one.second, here_) == nullptr;
     });
     proposals_.submit_pending(state, requests_);
+    submit_shutdown(state);
     if (!guard_status_) return;
     submit_releases(state);
     submit_failed_moves(state);
@@ -90,6 +93,12 @@ void VmReports::submit_startups(const ClusterState& state) {
 bool VmReports::is_waiting(RequestId request) const {
     const auto progress = requests_.progress(request);
     return progress && progress->stage == agreement::RequestStatus::Stage::waiting;
+}
+
+void VmReports::submit_shutdown(const ClusterState& state) {
+    if (announcing_ && is_waiting(*announcing_)) return;
+    const ShutdownSet report{here_.self, here_.incarnation, shuts_down_};
+    if (is_shutdown_news(state, report)) announcing_ = requests_.ask(report);
 }
 
 void VmReports::submit_releases(const ClusterState& state) {

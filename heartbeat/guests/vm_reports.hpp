@@ -49,6 +49,7 @@ class VmReports {
 
  private:
     bool is_waiting(RequestId request) const;
+    void submit_shutdown(const ClusterState& state);
     void submit_releases(const ClusterState& state);
     void submit_failed_moves(const ClusterState& state);
     void submit_handovers(const ClusterState& state);
@@ -69,6 +70,8 @@ class VmReports {
     std::map<VmUuid, RequestId> changing_startups_;
     std::map<std::uint64_t, RequestId> finishing_unguards_;  ///< by UnguardedVm::index
     std::optional<Instant> shuts_down_since_;
+    bool shuts_down_ = false;  ///< by the last guard, which ends before this daemon
+    std::optional<RequestId> announcing_;
     struct Failure {
         std::uint32_t number = 0;
         RequestId request;

@@ -123,6 +123,7 @@ VmSummary waiting_standing(const VmOverview& overview, const GuardedVm& vm) {
         case placement::VmBlocker::drifted:
         case placement::VmBlocker::awaits_destination:
         case placement::VmBlocker::awaits_order:
+        case placement::VmBlocker::awaits_last_node:
         case placement::VmBlocker::higher_priority:
         case placement::VmBlocker::nodes_busy: break;
     }

@@ -48,6 +48,9 @@ Finding fenced_node(const api::Peer& peer) {
         finding.remedy =
             fmt::format("Check {} and boot it, for example with `{}`. It rejoins by itself.",
                         peer.name, finding.command);
+    } else if (condemned.receipt == Receipt::storage_cut) {
+        finding.remedy = "Check " + peer.name +
+                         ", and boot it, or reboot it if it still runs. It rejoins by itself.";
     }
     return finding;
 }

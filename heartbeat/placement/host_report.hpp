@@ -110,6 +110,15 @@ inline constexpr Duration evidence_age_max{std::chrono::seconds(2)};
 /// An older report is stale.
 inline constexpr Duration report_age_max{std::chrono::seconds(5)};
 
+/// A VM waits this long for its last node, once another node has become able to run it.
+inline constexpr Duration last_node_wait{std::chrono::seconds(20)};
+
+/// True for the findings that end when a storage or a network comes up.
+constexpr bool is_lack(Finding::Kind kind) {
+    return kind == Finding::Kind::missing || kind == Finding::Kind::no_answer ||
+           kind == Finding::Kind::storage_doubtful;
+}
+
 /// A member's newest report, as one node has it.
 struct Host {
     MemberId member;
@@ -123,6 +132,9 @@ struct Host {
     bool is_vote_needed = true;              ///< the other voters that will stay are no quorum
     bool is_stranded = false;                ///< its heartbeats say so (stranded.hpp)
     bool is_storage_awaited = false;         ///< a network has just returned
+    /// The VMs for which it has reported a lack within last_node_wait, and no longer does;
+    /// ascending.
+    std::vector<VmUuid> lately_lacking{};
 
     bool is_heard() const { return is_responsive && age <= report_age_max; }
 };

@@ -3,6 +3,7 @@
 #include "heartbeat/core/cluster/vm_rules.hpp"
 #include "heartbeat/core/cluster/vm_startup.hpp"
 #include "heartbeat/placement/platform_order.hpp"
+#include "heartbeat/placement/return_wait.hpp"
 #include "heartbeat/placement/start_order.hpp"
 
 #include <algorithm>
@@ -202,6 +203,8 @@ VmPlan plan_vms(const ClusterState& state, const Hosts& hosts, std::int64_t wall
         const std::uint16_t priority = vm->settings.priority;
         if (is_start && (placed_priority > priority || scheduler->is_starting_above(priority)))
             plan.waiting.back().blocker = VmBlocker::higher_priority;
+        else if (is_start && awaits_last_node(state, hosts, *scheduler, *vm, choice.member))
+            plan.waiting.back().blocker = VmBlocker::awaits_last_node;
         else if (!plan.next)
             plan.next = VmAssigned{vm->uuid,
                                    choice.member,
@@ -210,7 +213,9 @@ VmPlan plan_vms(const ClusterState& state, const Hosts& hosts, std::int64_t wall
                                    state.level >= 3 && holder == choice.member,
                                    is_early};
         if (is_start && !placed_priority) placed_priority = priority;
-        scheduler->reserve(*vm, choice.member);
+        // A VM that is to return must not take the room of those that return to the chosen node.
+        if (plan.waiting.back().blocker != VmBlocker::awaits_last_node)
+            scheduler->reserve(*vm, choice.member);
     }
     return plan;
 }

@@ -31,6 +31,7 @@ enum class VmBlocker : std::uint8_t {
     group,               ///< every candidate runs another VM of its anti-affinity group
     no_memory,           ///< no candidate has enough memory
     nodes_busy,          ///< the candidates are busy starting other VMs
+    awaits_last_node,    ///< another node could run it, but its last one is coming up
     higher_priority,     ///< a VM of a higher priority is starting
     none,                ///< it is being assigned
 };
@@ -48,6 +49,7 @@ constexpr std::string_view word(VmBlocker blocker) {
         case VmBlocker::group: return "group";
         case VmBlocker::no_memory: return "no-memory";
         case VmBlocker::nodes_busy: return "starts-first";
+        case VmBlocker::awaits_last_node: return "last-node";
         case VmBlocker::higher_priority: return "priority";
         case VmBlocker::none: return "next";
     }

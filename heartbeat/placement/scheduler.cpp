@@ -1,5 +1,6 @@
 #include "heartbeat/placement/scheduler.hpp"
 
+#include "heartbeat/core/cluster/last_node.hpp"
 #include "heartbeat/core/cluster/move_rules.hpp"
 #include "heartbeat/core/cluster/service_options.hpp"
 #include "heartbeat/core/cluster/vm_rules.hpp"
@@ -38,9 +39,13 @@ std::optional<Kind> obstacle_of(Finding::Kind kind) {
 }
 
 /// 0 if no start has failed there, and highest for the node of the newest failed start. So the
-/// nodes take turns once all have failed, whatever the VM's wishes.
-std::ptrdiff_t failed_start_rank(const GuardedVm& vm, MemberId member) {
+/// nodes take turns once all have failed, whatever the VM's wishes. A thing that the VM's last node
+/// once lacked does not count: after a cold start every node may have lacked it.
+std::ptrdiff_t failed_start_rank(const GuardedVm& vm, MemberId member, MemberId last_node) {
     const auto is_there = [&](const VmFailure& failure) {
+        if (member == last_node && failure.what == VmFailure::What::missing_prerequisite &&
+            failure.epoch != vm.epoch)
+            return false;
         return failure.member == member && is_failed_start(failure.what);
     };
     return vm.failures.rend() - std::find_if(vm.failures.rbegin(), vm.failures.rend(), is_there);
@@ -327,15 +332,16 @@ std::pair<std::int64_t, bool> Scheduler::affinity(const GuardedVm& vm, MemberId 
 
 MemberId Scheduler::best(const GuardedVm& vm, const std::vector<MemberId>& candidates) const {
     const std::vector<MemberId> prefer = service_options(vm.settings).prefer;
+    const MemberId last_node = is_owned(*state_, vm) ? no_member_id : last_node_of(*state_, vm);
     const auto rank = [&](MemberId member) {
-        const std::ptrdiff_t failed_start = failed_start_rank(vm, member);
+        const std::ptrdiff_t failed_start = failed_start_rank(vm, member, last_node);
         return std::make_tuple(
             member == vm.destination,
             finding(member, vm, Finding::Kind::storage_doubtful) == nullptr,
             rank_after_failed_move(*state_, *this, vm, member), failed_start == 0,
             is_sound_for(vm, member), restart_reason(vm, member).empty(), -failed_start,
             affinity(vm, member), -static_cast<std::int64_t>(spread_conflicts(vm, member)),
-            prefer.end() - std::ranges::find(prefer, member),
+            prefer.end() - std::ranges::find(prefer, member), member == last_node,
             loads_.at(member).vcpus >= vm.settings.vcpus, uncommitted_mib(member),
             -int{member.value});
     };

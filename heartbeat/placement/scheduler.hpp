@@ -71,8 +71,8 @@ class Scheduler {
         return first_block(obstacles(vm, member), purpose) == nullptr;
     }
     /// Ranks by the requested node, disks that answer, no failed move, no failed start, working
-    /// storage and network, live migration, the wishes --together, --spread and --prefer, free
-    /// processors, and free memory.
+    /// storage and network, live migration, the wishes --together, --spread and --prefer, its last
+    /// node, free processors, and free memory.
     /// Returns `no_member_id` if there are no candidates.
     MemberId best(const GuardedVm& vm, const std::vector<MemberId>& candidates) const;
     /// The nodes other than its owner's that fit.

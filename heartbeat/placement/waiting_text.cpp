@@ -1,5 +1,6 @@
 // Formats the reason why a VM waits for a node.
 #include "heartbeat/base/shell_word.hpp"
+#include "heartbeat/core/cluster/last_node.hpp"
 #include "heartbeat/core/cluster/service_options.hpp"
 #include "heartbeat/core/cluster/vm_rules.hpp"
 #include "heartbeat/core/settings/duration_text.hpp"
@@ -58,6 +59,11 @@ std::string why_after(const GuardedVm& vm, const GuardedVm& awaited) {
                            : "");
 }
 
+std::string why_returning(const ClusterState& state, const GuardedVm& vm) {
+    const AgreedMember* last = state.member(last_node_of(state, vm));
+    return "waits a moment for its last node" + (last == nullptr ? "" : ", " + last->name);
+}
+
 /// True if the reason has a subject of its own. Otherwise the VM is its subject.
 bool has_own_subject(const GuardedVm& vm, VmBlocker blocker) {
     if (blocker == VmBlocker::drifted) return vm.drift.what == VmDrift::What::changing;
@@ -87,6 +93,7 @@ std::string why_waiting(const ClusterState& state, const WaitingVm& waiting) {
             return fmt::format("no node that may run it has {} MiB free", vm.settings.memory_mib);
         case VmBlocker::nodes_busy: return "waits until others have started";
         case VmBlocker::awaits_order: return why_after(vm, *state.vms.vm(waiting.awaited));
+        case VmBlocker::awaits_last_node: return why_returning(state, vm);
         case VmBlocker::higher_priority: return "waits until a higher priority has started";
         case VmBlocker::none: return "is about to start";
     }

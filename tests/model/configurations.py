@@ -438,6 +438,8 @@ DROPPED = (
             "unfencing", "DROP_LIFT_AFTER_LOSS", ONE_GUEST),
     Dropped("lift-without-lost-guest", "X asks while the guest that it has lost still runs",
             "unfencing", "DROP_LIFT_WITHOUT_LOST_GUEST", ONE_GUEST),
+    Dropped("idle-must-last", "X asks because it ran no guest at some earlier time",
+            "unfencing", "DROP_IDLE_MUST_LAST", ONE_GUEST),
     Dropped("racing-cut-is-void", "a cut counts although X's order `on` is open",
             "unfencing", "DROP_RACING_CUT_IS_VOID", ONE_GUEST),
     Dropped("retry-must-expire", "the success of a second `on` closes the first one too",

@@ -176,12 +176,19 @@ active proctype z_node() {
 #endif
 #ifdef DROP_LIFT_WITHOUT_LOST_GUEST
 #define RUNS_NOTHING_LOST true
+#elif defined(DROP_IDLE_MUST_LAST)
+bit x_was_idle;
+#define RUNS_NOTHING_LOST (x_was_idle || !x_knows_loss || !x_runs)
 #else
 #define RUNS_NOTHING_LOST (!x_knows_loss || !x_runs)
 #endif
 
+/* X may start its guest before it has lifted a cut: safety does not rest on the hold of a VM. */
 active proctype x_node() {
 	do
+#ifdef DROP_IDLE_MUST_LAST
+	:: d_step { !x_runs -> x_was_idle = 1 }
+#endif
 	:: d_step { lost && !x_knows_loss -> x_knows_loss = 1 }
 	:: d_step { acquitted_after_loss && !x_knows_acquittal -> x_knows_loss = 1; x_knows_acquittal = 1 }
 	:: d_step { x_runs -> x_runs = 0 }

@@ -53,6 +53,7 @@ EntryRefusal begin_incarnation(ClusterState& state, const IncarnationBegun& begu
     member->condemnation.reset();
     member->self_fencing.reset();
     member->enforcement = Enforcement::on;
+    member->departure = Departure::none;
     member->reported_on.clear();
     member->bmc = {};
     if (begun.machine != member->machine) {

@@ -105,17 +105,17 @@ bool is_one_of(const ClusterEntry& entry) {
 
 bool is_node_report(const ClusterEntry& entry) {
     const auto* off = std::get_if<RemovedMachineOff>(&entry.body);
-    return is_one_of<IncarnationBegun, SelfFencingSet, NoVmsDeclared, FenceResultRecorded,
-                     UnfencingBegun, OrderEnded, VmReleased, VmFailed, VmRedefined, VmDrifted,
-                     VmProgressed, VmStartupChanged, VmMoveFailed, VmUnguardDone, EnforcementSet,
-                     VmHandover>(entry) ||
+    return is_one_of<IncarnationBegun, ShutdownSet, SelfFencingSet, NoVmsDeclared,
+                     FenceResultRecorded, UnfencingBegun, OrderEnded, VmReleased, VmFailed,
+                     VmRedefined, VmDrifted, VmProgressed, VmStartupChanged, VmMoveFailed,
+                     VmUnguardDone, EnforcementSet, VmHandover>(entry) ||
            (off != nullptr && off->user.empty());
 }
 
 Level level_of(const ClusterEntry& entry) {
-    if (is_one_of<HardwareReported, DevicesContradicted, DevicesConfirmed, ContradictionEnded,
-                  RemovedMachineOff, FindingMuted, VmProgressed, VmStartupChanged,
-                  ClusterTargetSet>(entry))
+    if (is_one_of<HardwareReported, ShutdownSet, DevicesContradicted, DevicesConfirmed,
+                  ContradictionEnded, RemovedMachineOff, FindingMuted, VmProgressed,
+                  VmStartupChanged, ClusterTargetSet>(entry))
         return 4;
     const auto* guarded = std::get_if<VmGuarded>(&entry.body);
     if (guarded != nullptr && guarded->based_on) return 4;

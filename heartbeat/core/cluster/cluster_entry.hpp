@@ -422,6 +422,15 @@ struct RemovedMachineOff {
     friend bool operator==(const RemovedMachineOff&, const RemovedMachineOff&) = default;
 };
 
+/// That boot reports that its machine shuts down, or that it runs on after all.
+struct ShutdownSet {
+    MemberId member;
+    Incarnation incarnation;
+    bool shuts_down = true;
+
+    friend bool operator==(const ShutdownSet&, const ShutdownSet&) = default;
+};
+
 using EntryVariant = std::variant<  // The ledger stores the position of each type.
     Founded, PathSet, TimingSet, Invited, Joined, VoteSet, Removed, KeyAdded, KeyTakesOver,
     ArmedSet, MaintenanceSet, IncarnationBegun, Reinvited, Recovered, Condemned, Acquitted,
@@ -432,7 +441,7 @@ using EntryVariant = std::variant<  // The ledger stores the position of each ty
     OrderEnded, VmUnguardDone, HoldSet, EnforcementSet, PowerReported, VmMoveFailed, OvercommitSet,
     RecoveryPolicySet, VmMoveOrdered, PowerOnSet, VmHandover, NotifyTarget, Notified,
     HardwareReported, DevicesContradicted, DevicesConfirmed, ContradictionEnded, RemovedMachineOff,
-    FindingMuted, VmProgressed, ClusterTargetSet, VmStartupChanged>;
+    FindingMuted, VmProgressed, ClusterTargetSet, VmStartupChanged, ShutdownSet>;
 
 struct ClusterEntry {
     /// The payload. Copying, comparing and destroying so large a variant is compiled once, in

@@ -5,6 +5,7 @@
 #include "heartbeat/core/cluster/cluster_state.hpp"
 #include "heartbeat/core/cluster/condemnation_rules.hpp"
 #include "heartbeat/core/cluster/contradiction_rules.hpp"
+#include "heartbeat/core/cluster/departure_rules.hpp"
 #include "heartbeat/core/cluster/expected_votes.hpp"
 #include "heartbeat/core/cluster/fence_rules.hpp"
 #include "heartbeat/core/cluster/handover_rules.hpp"
@@ -167,6 +168,9 @@ Refusal make(ClusterState& state, const PowerReported& payload) {
     return record_power(state, payload);
 }
 // contradiction_rules.hpp has those about devices that do not switch their node.
+Refusal make(ClusterState& state, const ShutdownSet& payload) {
+    return set_shutdown(state, payload);
+}
 Refusal make(ClusterState& state, const HardwareReported& payload) {
     return record_hardware(state, payload);
 }
@@ -318,6 +322,8 @@ bool speaks_for_another(const ClusterEntry& entry) {
     if (const auto* payload = std::get_if<VmUnguardDone>(&entry.body))
         return payload->member != entry.asked_by;
     if (const auto* payload = std::get_if<UnfencingBegun>(&entry.body))
+        return payload->member != entry.asked_by;
+    if (const auto* payload = std::get_if<ShutdownSet>(&entry.body))
         return payload->member != entry.asked_by;
     if (const auto* payload = std::get_if<HardwareReported>(&entry.body))
         return payload->member != entry.asked_by;

@@ -191,6 +191,14 @@ constexpr std::string_view word(Contradiction::Evidence evidence) {
     return "?";
 }
 
+/// What the ledger knows of the end of a member's boot. It proves nothing, and frees no VM.
+enum class Departure : std::uint8_t {
+    none,
+    presumed,   ///< the shutdowns of others have ended the quorum, so it cannot announce its own
+    announced,  ///< its machine shuts down in order, or has done so
+};
+inline constexpr std::size_t departure_kinds = 3;
+
 /// A member keeps the times of this many of its failures.
 inline constexpr std::size_t host_failures_max = 2;
 
@@ -231,6 +239,7 @@ struct AgreedMember {
     BmcIdentity bmc{};                            ///< as `incarnation` reads it in-band
     BmcIdentity confirmed_bmc{};  ///< another identity, which an administrator has accepted
     std::vector<Contradiction> contradictions{};
+    Departure departure = Departure::none;  ///< of `incarnation`; from level 4 on
 
     friend bool operator==(const AgreedMember&, const AgreedMember&) = default;
 };

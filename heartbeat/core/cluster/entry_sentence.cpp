@@ -163,6 +163,9 @@ class Teller {
         return fmt::format("{} reports {} {}", seen.device.name, name(seen.member),
                            seen.is_on ? "on" : "off, although it is heard");
     }
+    std::string operator()(const ShutdownSet& set) const {
+        return name(set.member) + (set.shuts_down ? " shuts down" : " has not shut down");
+    }
     std::string operator()(const HardwareReported& seen) const {
         return fmt::format("{} has identified its hardware", name(seen.member));
     }

@@ -13,7 +13,8 @@ inline void count_failure(const ClusterState& state, AgreedMember& member) {
     const bool is_manual = !current.requested_by.empty() && current.cause != Cause::lost_storage;
     const bool is_known =
         !member.failures.empty() && member.failures.back() == current.wall_seconds;
-    if (state.level < 3 || is_manual || is_known) return;
+    if (state.level < 3 || is_manual || is_known || member.departure == Departure::announced)
+        return;
     member.failures.push_back(current.wall_seconds);
     keep_newest(member.failures, host_failures_max);
 }

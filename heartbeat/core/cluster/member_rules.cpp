@@ -87,7 +87,7 @@ EntryRefusal invite_member(ClusterState& state, const Invited& invited) {
         member.machine != MachineId{} || !member.unfencings.empty() || member.pending_fence ||
         !member.failures.empty() || member.power_on || member.powered_on_at ||
         member.revocation_index != 0 || member.enforcement != Enforcement::on || member.keeps_vms ||
-        !member.reported_on.empty())
+        !member.reported_on.empty() || member.departure != Departure::none)
         return Refusal::malformed;
     if (const Refusal refusal = check_addresses(state, member.id, member.addresses);
         refusal != Refusal::none)

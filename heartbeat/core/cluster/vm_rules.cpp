@@ -3,6 +3,7 @@
 #include "heartbeat/core/cluster/cluster_state.hpp"
 #include "heartbeat/core/cluster/contradiction_rules.hpp"
 #include "heartbeat/core/cluster/handover_rules.hpp"
+#include "heartbeat/core/cluster/last_node.hpp"
 #include "heartbeat/core/cluster/move_rules.hpp"
 #include "heartbeat/core/cluster/removed_machine_rules.hpp"
 #include "heartbeat/core/cluster/vm_options.hpp"
@@ -85,10 +86,8 @@ void record(std::vector<VmFailure>& failures, VmFailure failure) {
 std::vector<VmFailure> failures_after(const ClusterState& state, const GuardedVm& vm,
                                       const VmTargetSet& entry) {
     if (entry.target_role != TargetRole::running) return vm.failures;
-    const bool has_not_started = std::ranges::any_of(vm.failures, [&](const VmFailure& failure) {
-        return failure.epoch == vm.epoch && is_failed_start(failure.what);
-    });
-    if (state.level < 4 || (entry.destination == no_member_id && !has_not_started)) return {};
+    if (state.level < 4 || (entry.destination == no_member_id && !has_failed_to_start(vm)))
+        return {};
     std::vector<VmFailure> kept = vm.failures;
     std::erase_if(kept, [&](const VmFailure& failure) {
         return failure.what != VmFailure::What::start_failed ||
@@ -200,7 +199,9 @@ bool may_be_placed(const ClusterState& state, const GuardedVm& vm) {
 void clear_fenced_ownerships(ClusterState& state, MemberId member) {
     for (GuardedVm& vm : state.vms.list) {
         const bool is_its = vm.owner && vm.owner->member == member;
-        if (is_its && is_owner_fenced(state, vm)) vm.owner.reset();
+        if (!is_its || !is_owner_fenced(state, vm)) continue;
+        note_last_node(state, vm);
+        vm.owner.reset();
     }
 }
 
@@ -259,6 +260,7 @@ EntryRefusal check_owner(const ClusterState& state, const GuardedVm& vm, MemberI
 
 void begin_ownership(const ClusterState& state, GuardedVm& vm, const VmOwner& boot) {
     const MemberId id = boot.member;
+    note_last_node(state, vm);
     if (vm.owner) vm.last_stop.clear();
     vm.owner = VmOwner{id, boot.incarnation, boot.boot_tag, state.index};
     const auto& migration = vm.last_migration;
@@ -328,6 +330,7 @@ EntryRefusal release(ClusterState& state, const VmReleased& entry) {
     if (vm == nullptr) return Refusal::no_vm;
     if (!is_from_owner(*vm, entry)) return Refusal::not_owner;
     if (entry.how.size() > last_stop_bytes_max) return Refusal::malformed;
+    note_last_node(state, *vm);
     vm->owner.reset();
     vm->last_stop = entry.how;
     vm->is_released = state.level >= 3;

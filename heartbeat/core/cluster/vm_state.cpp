@@ -40,14 +40,16 @@ std::size_t recent_failures(const GuardedVm& vm) {
 
 bool has_given_up(const GuardedVm& vm) { return recent_failures(vm) > vm.settings.restarts.most; }
 
+bool has_failed_to_start(const GuardedVm& vm) {
+    return std::ranges::any_of(vm.failures, [&](const VmFailure& failure) {
+        return failure.epoch == vm.epoch && is_failed_start(failure.what);
+    });
+}
+
 bool shall_run_at(const GuardedVm& vm, MemberId owner) {
-    const bool has_not_started =
-        std::any_of(vm.failures.begin(), vm.failures.end(), [&](const VmFailure& failure) {
-            return failure.epoch == vm.epoch && is_failed_start(failure.what);
-        });
     return vm.target_role == TargetRole::running &&
-           (vm.destination == no_member_id || vm.destination == owner) && !has_not_started &&
-           !has_given_up(vm);
+           (vm.destination == no_member_id || vm.destination == owner) &&
+           !has_failed_to_start(vm) && !has_given_up(vm);
 }
 
 }  // namespace inquest

@@ -394,6 +394,8 @@ struct GuardedVm {
     /// `inquest cluster stop` has stopped it, or will when its turn comes; from level 4 on.
     bool stops_with_cluster = false;
     VmStartup startup{};  ///< from level 4 on
+    /// From level 4 on: last_node_of() as it was before the present ownership (last_node.hpp).
+    MemberId last_node = no_member_id;
 
     friend bool operator==(const GuardedVm&, const GuardedVm&) = default;
 };
@@ -440,6 +442,9 @@ std::size_t recent_failures(const GuardedVm& vm);
 
 /// True if it has exceeded its restart limit. It then waits for an administrator's start.
 bool has_given_up(const GuardedVm& vm);
+
+/// True if a start has failed under its present or last owner.
+bool has_failed_to_start(const GuardedVm& vm);
 
 /// True if the VM should run on that member while it is the owner. Otherwise the owner stops and
 /// releases it. That includes a failed start, since another node may do better.

@@ -63,6 +63,7 @@ struct VerdictInput {
     bool restarting;                    ///< its newest beat came from its keeper
     bool ever_heard;                    ///< by this node, in this session
     bool boot_grace_over;               ///< this node has run for longer than boot_grace
+    bool has_departed = false;          ///< by the ledger, and this session has never heard it
 };
 
 /// Pre: input.peer is not this node.

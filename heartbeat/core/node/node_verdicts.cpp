@@ -16,19 +16,25 @@ bool Node::boot_grace_over(Instant since, Instant now) const {
 
 PeerAssessment Node::find(std::size_t index, Instant now) const {
     const PeerEvidence& evidence = peers_[index].evidence;
-    return judge(matrix_, roster_,
-                 {.peer = index,
-                  .newest = evidence.incarnation(),
-                  .own = identity_.incarnation,
-                  .last_known = std::max(evidence.last_heard(), evidence.last_relayed()),
-                  .alone_until = std::max(inquorate_until_, rejoin_grace_until_ - limits_.limit),
-                  .path_limit = limits_.limit,
-                  .relayed = evidence.hears_by_relay(now),
-                  .left = evidence.left(),
-                  .restarting = evidence.restarting(),
-                  .ever_heard = evidence.ever_heard(),
-                  .boot_grace_over = boot_grace_over(peers_[index].met, now)},
-                 now);
+    const auto is_departed = [&](const KnownBoot& boot) {
+        return boot.has_departed && boot.member == roster_.id(index);
+    };
+    return judge(
+        matrix_, roster_,
+        {.peer = index,
+         .newest = evidence.incarnation(),
+         .own = identity_.incarnation,
+         .last_known = std::max(evidence.last_heard(), evidence.last_relayed()),
+         .alone_until = std::max(inquorate_until_, rejoin_grace_until_ - limits_.limit),
+         .path_limit = limits_.limit,
+         .relayed = evidence.hears_by_relay(now),
+         .left = evidence.left(),
+         .restarting = evidence.restarting(),
+         .ever_heard = evidence.ever_heard(),
+         .boot_grace_over = boot_grace_over(peers_[index].met, now),
+         .has_departed = !evidence.ever_heard() &&
+                         std::any_of(ledger_.boots.begin(), ledger_.boots.end(), is_departed)},
+        now);
 }
 
 void Node::judge_verdicts(Instant now, Actions& out) {

@@ -285,6 +285,13 @@ void fields(Pack& pack, typename Pack::template Of<PowerOnSet>& set) {
 }
 
 template <typename Pack>
+void fields(Pack& pack, typename Pack::template Of<ShutdownSet>& set) {
+    pack.number(set.member);
+    pack.number(set.incarnation);
+    pack.word(set.shuts_down, truth_values);
+}
+
+template <typename Pack>
 void fields(Pack& pack, typename Pack::template Of<HardwareReported>& seen) {
     pack.number(seen.member);
     pack.number(seen.incarnation);

@@ -262,6 +262,7 @@ void fields(Pack& pack, typename Pack::template Of<AgreedMember>& member) {
     pack.number(member.hardware);
     pack.number(member.bmc);
     pack.number(member.confirmed_bmc);
+    pack.word(member.departure, departure_kinds);
     pack.list(member.contradictions, fence_devices_max, [&](auto& one) { fields(pack, one); });
 }
 

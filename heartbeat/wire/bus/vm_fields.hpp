@@ -219,6 +219,7 @@ void fields(Pack& pack, typename Pack::template Of<GuardedVm>& vm) {
     if (pack.level() >= 4)
         pack.list(vm.failed_targets, members_max, [&](auto& member) { pack.number(member); });
     if (pack.level() >= 4) progress_field(pack, vm.progress);
+    if (pack.level() >= 4) pack.number(vm.last_node);
     if (pack.level() >= 4) fields(pack, vm.startup);
     if (pack.level() >= 4) pack.word(vm.stops_with_cluster, truth_values);
 }

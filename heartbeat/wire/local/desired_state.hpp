@@ -118,6 +118,8 @@ struct DesiredVm {
     std::string next_node{};
     /// For a person: why `health_timeout` is zero. Empty: no restart is left.
     std::string health_excuse{};
+    /// For a person: what this node lacks for a VM without an owner. Empty: nothing is known.
+    std::string start_obstacle{};
 
     friend bool operator==(const DesiredVm&, const DesiredVm&) = default;
 };

@@ -145,6 +145,7 @@ void fields(Pack& pack, typename Pack::template Of<DesiredVm>& vm) {
     pack.word(vm.sharing, sharing_stages);
     if (pack.level() >= 3) pack.text(vm.next_node, name_bytes_max);
     if (pack.level() >= 3) pack.text(vm.health_excuse, guard_why_bytes_max);
+    if (pack.level() >= 3) pack.text(vm.start_obstacle, vm_failure_why_bytes_max);
 }
 
 template <typename Pack>

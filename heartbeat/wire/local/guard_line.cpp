@@ -42,6 +42,7 @@ DesiredState fitting(DesiredState desired, std::uint8_t level) {
         fit(vm.disks, level);
         fit(vm.move.obstacle, vm_failure_why_bytes_max);
         fit(vm.health_excuse, guard_why_bytes_max);
+        fit(vm.start_obstacle, vm_failure_why_bytes_max);
         if (level >= 2) continue;
         if (vm.name.size() > name_bytes_max) fit(vm.name, name_bytes_max);
         // A guard of 0.3 restarts a VM whose migration fails, so the move waits for its upgrade.

@@ -89,6 +89,7 @@ inline ClusterEntry asked(ClusterEntry::Body body) {
     if (const auto* step = std::get_if<VmHandover>(&said.body)) said.asked_by = step->member;
     if (const auto* back = std::get_if<VmUnguardDone>(&said.body)) said.asked_by = back->member;
     if (const auto* set = std::get_if<EnforcementSet>(&said.body)) said.asked_by = set->member;
+    if (const auto* own = std::get_if<ShutdownSet>(&said.body)) said.asked_by = own->member;
     if (const auto* own = std::get_if<HardwareReported>(&said.body)) said.asked_by = own->member;
     return said;
 }

@@ -1,0 +1,48 @@
+#include "heartbeat/placement/return_wait.hpp"
+
+#include "heartbeat/core/cluster/last_node.hpp"
+
+#include <algorithm>
+
+namespace inquest::placement {
+namespace {
+
+bool ends_as_node_comes_up(const Obstacle& obstacle) {
+    using enum Obstacle::Kind;
+    constexpr Obstacle::Kind passing[] = {silent, not_ready, no_answer, missing, backing_off, busy};
+    // A new boot opens its watchdog after it has got its lease.
+    return obstacle.refusal == EntryRefusal::no_self_fencing ||
+           std::ranges::count(passing, obstacle.kind) > 0;
+}
+
+/// True if the node has been ready beside `other`, and no longer is.
+bool has_dropped_out(const Hosts& hosts, MemberId member, const Host& other) {
+    const auto host = std::ranges::find(hosts, member, &Host::member);
+    return host != hosts.end() && !(host->is_heard() && host->resources.ready) &&
+           host->since_ready < other.ready_for;
+}
+
+bool has_just_failed_on(const GuardedVm& vm, MemberId member) {
+    return has_failed_to_start(vm) && vm.failures.back().member == member;
+}
+
+}  // namespace
+
+bool awaits_last_node(const ClusterState& state, const Hosts& hosts, const Scheduler& scheduler,
+                      const GuardedVm& vm, MemberId chosen) {
+    const MemberId last = last_node_of(state, vm);
+    if (last == chosen || vm.destination != no_member_id || has_just_failed_on(vm, last))
+        return false;
+    const Obstacles obstacles = scheduler.obstacles(vm, last);
+    if (!std::ranges::all_of(obstacles, ends_as_node_comes_up)) return false;
+    const bool is_doubtful =
+        scheduler.finding(last, vm, Finding::Kind::storage_doubtful) != nullptr;
+    if (!is_doubtful && first_block(obstacles, Purpose::automatic) == nullptr)
+        return !obstacles.empty() && scheduler.best(vm, {last, chosen}) == last;
+    const Host& other = *scheduler.host(chosen);
+    return !has_dropped_out(hosts, last, other) &&
+           (other.ready_for < last_node_wait ||
+            std::ranges::binary_search(other.lately_lacking, vm.uuid));
+}
+
+}  // namespace inquest::placement

@@ -1,0 +1,16 @@
+// Whether a VM waits a moment for its last node.
+//
+// After a cold start the nodes get their leases and their storage within seconds of each other, and
+// the first would take all VMs. So a VM waits while the node that would get it has only just become
+// able to run it. A failover never waits, because its last node is condemned.
+#pragma once
+
+#include "heartbeat/placement/scheduler.hpp"
+
+namespace inquest::placement {
+
+/// Pre: the VM has no owner, and would start on `chosen` now.
+bool awaits_last_node(const ClusterState& state, const Hosts& hosts, const Scheduler& scheduler,
+                      const GuardedVm& vm, MemberId chosen);
+
+}  // namespace inquest::placement
