@@ -99,8 +99,9 @@ std::vector<MemberId> steady_voters(const Replica& replica, const placement::Hos
     std::vector<MemberId> voters;
     for (const AgreedMember& member : replica.state.members) {
         const auto host = std::ranges::find(hosts, member.id, &placement::Host::member);
-        const bool may_leave = member.maintenance == Maintenance::on ||
-                               (host != hosts.end() && host->resources.evacuates);
+        const bool may_leave =
+            member.maintenance == Maintenance::on ||
+            (host != hosts.end() && (host->resources.evacuates || host->is_leaving));
         const bool is_heard = member.id == replica.self() ||
                               (ledger::contains(replica.reachability.heard, member.id) &&
                                replica.is_responsive(member.id));
@@ -130,6 +131,7 @@ void VmOwnership::take(const placement::HypervisorStatus& seen, Instant now) {
         hypervisor_->launching != seen.launching || hypervisor_->stalled != seen.stalled ||
         hypervisor_->findings != seen.findings;
     hypervisor_ = seen;
+    departures_.keep_announcement(*hypervisor_, now);
     hypervisor_updated_ = now;
     if (has_changed) report_due_ = now;
 }
@@ -141,6 +143,7 @@ void VmOwnership::report_if_due(Step& step, const ProgressReporter& reporter) {
     if (!std::exchange(had_coordinator_, has_coordinator) && has_coordinator) report_due_ = now;
     if (!hypervisor_ || now < report_due_) return;
     report_due_ = now + replica.settings.report_interval;
+    departures_.update_from(replica, *hypervisor_);
     // The coordinator would mistake a clone's report for one of the old machine.
     if (replica.status != Replica::Status::member || replica.is_on_another_machine()) return;
     if (now - hypervisor_updated_ > placement::report_age_max) hypervisor_->ready = false;
@@ -187,6 +190,7 @@ placement::Hosts VmOwnership::hosts(const Replica& replica) const {
     placement::Hosts all = reports_.hosts(replica.now);
     const Duration uptime = replica.now - replica.started;
     add_silent_hosts(all, replica, uptime);
+    departures_.complete(replica, all);
     const std::vector<MemberId> voters = steady_voters(replica, all);
     for (placement::Host& host : all) {
         const auto others = std::ssize(voters) - std::ranges::count(voters, host.member);

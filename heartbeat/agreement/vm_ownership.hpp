@@ -5,6 +5,7 @@
 // learnt which VMs it has lost.
 #pragma once
 
+#include "heartbeat/agreement/departures.hpp"
 #include "heartbeat/agreement/followers.hpp"
 #include "heartbeat/agreement/host_reports.hpp"
 #include "heartbeat/agreement/progress_reporter.hpp"
@@ -65,6 +66,7 @@ class VmOwnership {
     Instant stranded_until_{};
     bool had_coordinator_ = true;
     HostReports reports_;
+    Departures departures_;
     std::uint64_t changed_at_;  ///< the last entry that may have taken a VM away, or a later one
 };
 

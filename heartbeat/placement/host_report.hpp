@@ -44,6 +44,10 @@ struct Finding {
         /// Corosync or Ceph cannot spare the member `number`. With the number 0 this host cannot
         /// tell. From level 4 on.
         needs_member,
+        // What a host says while its machine shuts down (going_down.hpp); from level 4 on.
+        shuts_down,    ///< `number` is 1 while it does not know yet whether Ceph can spare it
+        ends_quorum,   ///< the voters that stay are no quorum
+        ends_storage,  ///< the VMs lose their disks with it; the text names the part of Ceph
     };
     Kind kind = Kind::missing;
     std::string text{};  ///< for display, without the names of the host and of the VMs
@@ -54,7 +58,7 @@ struct Finding {
 
     friend auto operator<=>(const Finding&, const Finding&) = default;
 };
-inline constexpr std::size_t finding_kinds = 19;
+inline constexpr std::size_t finding_kinds = 22;
 /// With these limits a finding fits one datagram. More VMs take several findings.
 inline constexpr std::size_t finding_text_bytes_max = 200;
 inline constexpr std::size_t finding_vms_max = 48;
@@ -119,6 +123,13 @@ constexpr bool is_lack(Finding::Kind kind) {
            kind == Finding::Kind::storage_doubtful;
 }
 
+/// Whether the voters that do not shut down are a quorum.
+enum class QuorumOutlook : std::uint8_t {
+    kept,
+    doubtful,  ///< only with one that has just fallen silent, and may be restarting its daemon
+    ends,
+};
+
 /// A member's newest report, as one node has it.
 struct Host {
     MemberId member;
@@ -135,6 +146,8 @@ struct Host {
     /// The VMs for which it has reported a lack within last_node_wait, and no longer does;
     /// ascending.
     std::vector<VmUuid> lately_lacking{};
+    bool is_leaving = false;  ///< its machine shuts down, or has done so and is not back
+    QuorumOutlook quorum = QuorumOutlook::kept;  ///< as this node sees it; the same for all hosts
 
     bool is_heard() const { return is_responsive && age <= report_age_max; }
 };

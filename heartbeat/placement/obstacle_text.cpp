@@ -38,6 +38,8 @@ std::string describe(const Obstacle& obstacle, const GuardedVm& vm, const Agreed
     const std::uint32_t needed = vm.settings.memory_mib;
     switch (obstacle.kind) {
         case Kind::rules: return refusal_text(obstacle.refusal, member);
+        case Kind::going_down:
+            return fmt::format("could not keep it running once {} has shut down", obstacle.text);
         case Kind::silent: return "does not report its VMs";
         case Kind::not_ready: return "has no lease, or its guard or hypervisor is not ready";
         case Kind::wrong_disk:

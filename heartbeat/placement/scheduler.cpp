@@ -4,6 +4,7 @@
 #include "heartbeat/core/cluster/move_rules.hpp"
 #include "heartbeat/core/cluster/service_options.hpp"
 #include "heartbeat/core/cluster/vm_rules.hpp"
+#include "heartbeat/placement/going_down.hpp"
 
 #include <algorithm>
 #include <tuple>
@@ -32,6 +33,9 @@ std::optional<Kind> obstacle_of(Finding::Kind kind) {
         case Finding::Kind::has_uplink:
         case Finding::Kind::unreachable:
         case Finding::Kind::needs_member:
+        case Finding::Kind::shuts_down:
+        case Finding::Kind::ends_quorum:
+        case Finding::Kind::ends_storage:
         case Finding::Kind::is_running:
         case Finding::Kind::is_healthy: break;
     }
@@ -98,7 +102,8 @@ const Obstacle* first_block(const Obstacles& obstacles, Purpose purpose) {
 
 // ---- Allocated resources ------------------------------------------------------------------------
 
-Scheduler::Scheduler(const ClusterState& state, const Hosts& hosts) : state_(&state) {
+Scheduler::Scheduler(const ClusterState& state, const Hosts& hosts)
+    : state_(&state), going_down_(vms_going_down(state, hosts)) {
     for (const Host& host : hosts) {
         if (!host.is_heard()) continue;
         HostLoad& load = loads_[host.member] = {host, host.resources.vcpus};
@@ -283,6 +288,8 @@ Obstacles Scheduler::obstacles(const GuardedVm& vm, MemberId member) const {
     }
     // A VM whose copy is already there needs no further resources.
     if (is_there) return all;
+    if (const auto down = going_down_.find(vm.uuid); down != going_down_.end())
+        all.push_back({.kind = Kind::going_down, .text = state_->member(down->second)->name});
     const HostLoad& load = found->second;
     if (!load.allocated.contains(vm.uuid)) add_resource_obstacles(load, vm, all);
     for (auto [one, end] = load.findings.equal_range(vm.uuid); one != end; ++one) {

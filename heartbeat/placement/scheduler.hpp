@@ -23,9 +23,10 @@ inline constexpr std::size_t starts_at_once_max = 4;
 struct Obstacle {
     /// Ordered from the most permanent to the most transient.
     enum class Kind : std::uint8_t {
-        rules,      ///< the ledger would refuse the node as an owner: `refusal`
-        silent,     ///< the node has sent no report lately
-        not_ready,  ///< its hypervisor does not answer, its hook is untested, or it has no lease
+        rules,       ///< the ledger would refuse the node as an owner: `refusal`
+        going_down,  ///< the shutdown of the node `text` would take the VM's lease or disks
+        silent,      ///< the node has sent no report lately
+        not_ready,   ///< its hypervisor does not answer, its hook is untested, or it has no lease
         wrong_disk,
         no_answer,
         group,   ///< `text` names the other VM
@@ -127,6 +128,7 @@ class Scheduler {
     void add_resource_obstacles(const HostLoad& load, const GuardedVm& vm, Obstacles& all) const;
 
     const ClusterState* state_;
+    std::map<VmUuid, MemberId> going_down_;  ///< with the host that has announced it
     std::map<MemberId, HostLoad> loads_;
     std::map<std::string, std::int64_t> together_mib_;  ///< of each group's VMs that should run
 };

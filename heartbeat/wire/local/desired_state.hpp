@@ -120,6 +120,11 @@ struct DesiredVm {
     std::string health_excuse{};
     /// For a person: what this node lacks for a VM without an owner. Empty: nothing is known.
     std::string start_obstacle{};
+    bool goes_down = false;  ///< the shutdown of a host takes its lease or its disks
+    /// It may still run on a node that is about to shut it down or hand it over.
+    bool is_departing = false;
+    std::uint32_t start_order = UINT32_MAX;  ///< the platform's; the highest value: it has none
+    std::vector<VmUuid> starts_after{};
 
     friend bool operator==(const DesiredVm&, const DesiredVm&) = default;
 };
@@ -182,6 +187,8 @@ struct DesiredState {  // NOLINT(clang-analyzer-optin.performance.Padding): a pr
     Duration storage_timeout = RecoveryPolicy{}.storage_timeout;
     bool is_armed = false;  ///< false: the guard only reports a guest that fails its health check
     bool is_in_maintenance = false;  ///< from line level 3 on
+    std::string announcement{};      ///< for a person: why VMs go down
+    bool is_undecided = false;  ///< this machine shuts down, and may yet announce that VMs go down
 
     friend bool operator==(const DesiredState&, const DesiredState&) = default;
 };

@@ -146,6 +146,11 @@ void fields(Pack& pack, typename Pack::template Of<DesiredVm>& vm) {
     if (pack.level() >= 3) pack.text(vm.next_node, name_bytes_max);
     if (pack.level() >= 3) pack.text(vm.health_excuse, guard_why_bytes_max);
     if (pack.level() >= 3) pack.text(vm.start_obstacle, vm_failure_why_bytes_max);
+    if (pack.level() < 3) return;
+    pack.word(vm.goes_down, truth_values);
+    pack.word(vm.is_departing, truth_values);
+    pack.number(vm.start_order);
+    pack.list(vm.starts_after, guarded_vms_max, [&](auto& other) { pack.fixed(other); });
 }
 
 template <typename Pack>
@@ -182,6 +187,9 @@ void fields(Pack& pack, typename Pack::template Of<DesiredState>& desired) {
     pack.must(desired.storage_timeout >= storage_timeout_min &&
               desired.storage_timeout <= storage_timeout_max);
     pack.word(desired.is_armed, truth_values);
+    if (pack.level() < 3) return;
+    pack.text(desired.announcement, guard_why_bytes_max);
+    pack.word(desired.is_undecided, truth_values);
     if (pack.level() >= 3) pack.word(desired.is_in_maintenance, truth_values);
 }
 
@@ -249,6 +257,8 @@ void fields(Pack& pack, typename Pack::template Of<Quorum>& quorum) {
         pack.number(voter.votes);
     });
     pack.text(quorum.error, guard_why_bytes_max);
+    pack.list(quorum.storages, quorum_items_max,
+              [&](auto& name) { pack.text(name, guard_why_bytes_max); });
 }
 
 template <typename Pack>
@@ -291,6 +301,8 @@ void fields(Pack& pack, typename Pack::template Of<GuardStatus>& status) {
     });
     if (pack.level() < 3) return;
     pack.word(status.error_kind, word_count<HostError>());
+    pack.word(status.powers_off, truth_values);
+    pack.word(status.is_counting, truth_values);
     if (pack.level() >= 3)
         pack.list(status.quorums, quorum_items_max, [&](auto& quorum) { fields(pack, quorum); });
     pack.list(status.startups, guarded_vms_max, [&](auto& one) { fields(pack, one); });

@@ -38,11 +38,15 @@ void fit(std::vector<AgreedDisk>& all, std::uint8_t level) {
 }
 
 DesiredState fitting(DesiredState desired, std::uint8_t level) {
+    fit(desired.announcement, guard_why_bytes_max);
     for (DesiredVm& vm : desired.vms) {
         fit(vm.disks, level);
         fit(vm.move.obstacle, vm_failure_why_bytes_max);
         fit(vm.health_excuse, guard_why_bytes_max);
         fit(vm.start_obstacle, vm_failure_why_bytes_max);
+        // An older guard knows no order, and shuts the guest down at once.
+        if (level < 3 && vm.goes_down && (vm.goal == VmGoal::run || vm.goal == VmGoal::leave))
+            vm.goal = VmGoal::stop;
         if (level >= 2) continue;
         if (vm.name.size() > name_bytes_max) fit(vm.name, name_bytes_max);
         // A guard of 0.3 restarts a VM whose migration fails, so the move waits for its upgrade.
@@ -57,6 +61,7 @@ void fit(std::vector<Quorum>& quorums) {
     for (Quorum& quorum : quorums) {
         fit(quorum.name, guard_why_bytes_max);
         fit(quorum.error, guard_why_bytes_max);
+        fit(quorum.storages, quorum_items_max, guard_why_bytes_max);
         shorten(quorum.voters, quorum_items_max);
         for (Quorum::Voter& voter : quorum.voters)
             fit(voter.names, quorum_items_max, name_bytes_max);

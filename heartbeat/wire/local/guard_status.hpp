@@ -100,6 +100,8 @@ struct Quorum {
     std::uint16_t needed = 0;
     std::vector<Voter> voters{};  ///< those that are up
     std::string error{};          ///< why the votes are unknown
+    /// The storages that stop with it, as "rbd:POOL". "cephfs:" stands for any file system.
+    std::vector<std::string> storages{};
 
     friend bool operator==(const Quorum&, const Quorum&) = default;
 };
@@ -132,10 +134,12 @@ struct GuardStatus {  // NOLINT(clang-analyzer-optin.performance.Padding): one f
     /// As `disk_faults`, for the VMs that have not begun on this node. They call for no recovery,
     /// and count as `failed` after a few seconds.
     std::vector<DiskFault> unreadable{};
-    /// The guard counts them only while `readable` has a VM. From line level 3 on.
+    /// The guard counts them while `readable` has a VM, or with `powers_off`. From line level 3 on.
     std::vector<Quorum> quorums{};
     /// Of the guarded VMs that the platform has on this node. From line level 3 on.
     std::vector<VmStartupChanged> startups{};
+    bool powers_off = false;   ///< with `shuts_down`: it is no reboot
+    bool is_counting = false;  ///< `quorums` has no recent count yet
 
     friend bool operator==(const GuardStatus&, const GuardStatus&) = default;
 };

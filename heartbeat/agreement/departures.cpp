@@ -1,0 +1,72 @@
+#include "heartbeat/agreement/departures.hpp"
+
+#include "heartbeat/core/settings/quorum.hpp"
+#include "heartbeat/ledger/membership.hpp"
+#include "heartbeat/placement/going_down.hpp"
+
+#include <algorithm>
+#include <iterator>
+
+namespace inquest::agreement {
+namespace {
+
+/// systemd has forced any shutdown by then.
+constexpr Duration departure_time_max = std::chrono::minutes(30);
+
+bool tells_of_shutdown(const placement::Finding& finding) {
+    return finding.kind == placement::Finding::Kind::shuts_down ||
+           finding.kind == placement::Finding::Kind::ends_quorum ||
+           finding.kind == placement::Finding::Kind::ends_storage;
+}
+
+}  // namespace
+
+void Departures::keep_announcement(placement::HypervisorStatus& own, Instant now) {
+    if (own == placement::HypervisorStatus{}) {
+        own.findings = announced_;
+        return;
+    }
+    announced_.clear();
+    std::ranges::copy_if(own.findings, std::back_inserter(announced_), tells_of_shutdown);
+    announced_at_ = now;
+}
+
+void Departures::update_from(const Replica& replica, placement::HypervisorStatus& own) {
+    for (const MemberId member : replica.reachability.heard) last_heard_[member] = replica.now;
+    if (replica.now >= after(announced_at_, departure_time_max))
+        std::erase_if(own.findings, tells_of_shutdown);
+}
+
+placement::QuorumOutlook Departures::outlook(const Replica& replica,
+                                             const placement::Hosts& hosts) const {
+    int staying = 0;
+    int restarting = 0;
+    for (const AgreedMember& member : replica.state.members) {
+        const auto host = std::ranges::find(hosts, member.id, &placement::Host::member);
+        if (member.votes == Vote::no || (host != hosts.end() && host->is_leaving)) continue;
+        const auto heard = last_heard_.find(member.id);
+        const Instant since = heard == last_heard_.end() ? replica.started : heard->second;
+        if (ledger::contains(replica.reachability.heard, member.id))
+            ++staying;
+        else if (replica.now < after(since, placement::restart_silence_max))
+            ++restarting;
+    }
+    const auto voters = static_cast<int>(replica.state.votes());
+    if (has_quorum(staying, voters)) return placement::QuorumOutlook::kept;
+    return has_quorum(staying + restarting, voters) ? placement::QuorumOutlook::doubtful
+                                                    : placement::QuorumOutlook::ends;
+}
+
+void Departures::complete(const Replica& replica, placement::Hosts& hosts) const {
+    for (placement::Host& host : hosts) {
+        // A host that has booted again is heard before its guard reports.
+        host.is_leaving = finding_of(host, placement::Finding::Kind::shuts_down) != nullptr &&
+                          (host.age <= placement::report_age_max ||
+                           !ledger::contains(replica.reachability.heard, host.member));
+    }
+    if (std::ranges::none_of(hosts, &placement::Host::is_leaving)) return;
+    const placement::QuorumOutlook quorum = outlook(replica, hosts);
+    for (placement::Host& host : hosts) host.quorum = quorum;
+}
+
+}  // namespace inquest::agreement

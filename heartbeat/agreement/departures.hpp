@@ -1,0 +1,30 @@
+// Follows which hosts shut down, and whether the other voters are a quorum
+// (placement/going_down.hpp).
+#pragma once
+
+#include "heartbeat/agreement/replica.hpp"
+#include "heartbeat/placement/host_report.hpp"
+
+#include <map>
+
+namespace inquest::agreement {
+
+class Departures {
+ public:
+    /// A machine goes on shutting down after its guard has ended. So this remembers the last
+    /// guard's announcement, and repeats it in a status without a guard.
+    void keep_announcement(placement::HypervisorStatus& own, Instant now);
+    /// Call it before each report. It drops that announcement if the machine has stayed up.
+    void update_from(const Replica& replica, placement::HypervisorStatus& own);
+    /// Sets Host::is_leaving and Host::quorum.
+    void complete(const Replica& replica, placement::Hosts& hosts) const;
+
+ private:
+    placement::QuorumOutlook outlook(const Replica& replica, const placement::Hosts& hosts) const;
+
+    std::map<MemberId, Instant> last_heard_;
+    placement::Findings announced_;
+    Instant announced_at_{};
+};
+
+}  // namespace inquest::agreement

@@ -1,0 +1,86 @@
+#include "heartbeat/placement/going_down.hpp"
+
+#include "heartbeat/core/cluster/vm_rules.hpp"
+
+#include <algorithm>
+
+namespace inquest::placement {
+namespace {
+
+/// An announcement outlasts its host by a lease and this time, so that no guest starts on what is
+/// left of that lease, or before the probes have found its storage gone.
+constexpr Duration announcement_lingers = std::chrono::seconds(30);
+
+bool is_announcing(const ClusterState& state, const Host& host) {
+    return host.is_leaving && host.findings && state.member(host.member) != nullptr &&
+           host.age <= state.timing.lease + announcement_lingers;
+}
+
+/// This node may hear a voter that the host does not, or one that has returned since.
+bool ends_quorum(const ClusterState& state, const Host& host) {
+    return state.armed == Armed::yes && host.quorum != QuorumOutlook::kept &&
+           finding_of(host, Finding::Kind::ends_quorum) != nullptr;
+}
+
+bool outlives_lease(const ClusterState& state, const GuardedVm& vm) {
+    if (state.armed == Armed::no) return true;
+    if (vm.settings.on_isolation != OnIsolation::keep_running) return false;
+    const AgreedMember* owner = vm.owner ? state.member(vm.owner->member) : nullptr;
+    return owner == nullptr || is_confirmed_by_power(state, owner->fence);
+}
+
+/// Such a guest waits for its disks, as an unguarded one does.
+bool is_left_running(const ClusterState& state, const Hosts& hosts, const GuardedVm& vm) {
+    if (!outlives_lease(state, vm) || !is_owned(state, vm)) return false;
+    const auto owner = std::ranges::find(hosts, vm.owner->member, &Host::member);
+    return owner == hosts.end() || !owner->is_leaving;
+}
+
+bool ends_storage(const Host& host, const GuardedVm& vm) {
+    return std::ranges::any_of(*host.findings, [&](const Finding& finding) {
+        return finding.kind == Finding::Kind::ends_storage &&
+               std::ranges::count(finding.vms, vm.uuid) > 0;
+    });
+}
+
+}  // namespace
+
+const Finding* finding_of(const Host& host, Finding::Kind kind) {
+    if (!host.findings) return nullptr;
+    const auto found = std::ranges::find(*host.findings, kind, &Finding::kind);
+    return found == host.findings->end() ? nullptr : &*found;
+}
+
+std::string announcement_of(const ClusterState& state, const Host& host) {
+    if (!is_announcing(state, host)) return "";
+    const std::string lead = "the shutdown of " + state.member(host.member)->name;
+    if (ends_quorum(state, host)) return lead + " ends the cluster's quorum";
+    const Finding* storage = finding_of(host, Finding::Kind::ends_storage);
+    return storage == nullptr ? "" : lead + " stops " + storage->text;
+}
+
+bool is_undecided(const ClusterState& state, const Hosts& hosts, MemberId member) {
+    const auto host = std::ranges::find(hosts, member, &Host::member);
+    if (host == hosts.end() || !host->is_leaving || ends_quorum(state, *host)) return false;
+    const Finding* own = finding_of(*host, Finding::Kind::shuts_down);
+    if (own != nullptr && own->number == 1) return true;
+    const AgreedMember* agreed = state.member(member);
+    return state.armed == Armed::yes && host->quorum != QuorumOutlook::kept && agreed != nullptr &&
+           agreed->votes == Vote::yes;
+}
+
+std::map<VmUuid, MemberId> vms_going_down(const ClusterState& state, const Hosts& hosts) {
+    std::map<VmUuid, MemberId> all;
+    for (const Host& host : hosts) {
+        if (!is_announcing(state, host)) continue;
+        const bool ends_leases = ends_quorum(state, host);
+        for (const GuardedVm& vm : state.vms.list) {
+            if ((ends_leases && !outlives_lease(state, vm)) ||
+                (ends_storage(host, vm) && !is_left_running(state, hosts, vm)))
+                all.try_emplace(vm.uuid, host.member);
+        }
+    }
+    return all;
+}
+
+}  // namespace inquest::placement

@@ -1,0 +1,30 @@
+// The VMs that must shut down because another host does: it takes their lease or their disks along.
+//
+// That host announces it in its findings, and not in the ledger. So the announcement ends by itself
+// with its cause, and a cluster that boots has nothing to undo.
+#pragma once
+
+#include "heartbeat/placement/host_report.hpp"
+
+#include <map>
+#include <string>
+
+namespace inquest::placement {
+
+/// A daemon that restarts is heard again within this time.
+inline constexpr Duration restart_silence_max = std::chrono::seconds(15);
+
+/// The host's first finding of that kind, or null.
+const Finding* finding_of(const Host& host, Finding::Kind kind);
+
+/// "the shutdown of n2 ends the cluster's quorum"; empty: it ends nothing.
+std::string announcement_of(const ClusterState& state, const Host& host);
+
+/// True while a member that shuts down cannot tell yet what ends with it.
+bool is_undecided(const ClusterState& state, const Hosts& hosts, MemberId member);
+
+/// Each with the host that has announced it. Their owners shut them down and release them, and no
+/// node takes them.
+std::map<VmUuid, MemberId> vms_going_down(const ClusterState& state, const Hosts& hosts);
+
+}  // namespace inquest::placement
