@@ -7,6 +7,7 @@
 #include "heartbeat/core/cluster/vm_options.hpp"
 #include "heartbeat/guests/host_findings.hpp"
 #include "heartbeat/guests/service_report.hpp"
+#include "heartbeat/guests/shutdown_report.hpp"
 #include "heartbeat/guests/shutdown_time.hpp"
 #include "heartbeat/placement/remedy.hpp"
 #include "heartbeat/placement/scheduler.hpp"
@@ -306,6 +307,7 @@ wire::DesiredState desired_state_of(const ClusterState& state, const ThisBoot& h
         recheck_destination(vm, *scheduler, one.move);
     }
     excuse_health_checks(state, hosts, desired);
+    add_shutdowns(state, hosts, desired);
     for (const AgreedMember& member : state.members) {
         if (may_be_powered_on(member)) continue;
         const Receipt receipt = member.condemnation ? member.condemnation->receipt : Receipt::none;

@@ -47,7 +47,8 @@ bool counts_as_gone(const ClusterState& state, const placement::Hosts& hosts, Me
     if (member == nullptr) return false;
     const auto host = std::ranges::find(hosts, id, &placement::Host::member);
     return member->maintenance == Maintenance::on || member->condemnation ||
-           (host != hosts.end() && (!host->is_heard() || host->resources.evacuates));
+           (host != hosts.end() &&
+            (!host->is_heard() || host->resources.evacuates || host->is_leaving));
 }
 
 std::vector<MemberId> needed_by(const ClusterState& state, const placement::Hosts& hosts,
@@ -122,6 +123,23 @@ placement::Findings needed_members(const ClusterState& state, const placement::H
         findings.push_back({placement::Finding::Kind::needs_member,
                             wire::sanitize(reason, placement::finding_text_bytes_max), id.value});
     return findings;
+}
+
+bool ends_with(const ClusterState& state, const placement::Hosts& hosts, const wire::Quorum& quorum,
+               MemberId self) {
+    int own = 0;
+    int leaving = 0;
+    int staying = 0;
+    for (const wire::Quorum::Voter& voter : quorum.voters) {
+        const MemberId id = member_of_voter(state, voter);
+        const auto host = std::ranges::find(hosts, id, &placement::Host::member);
+        // Ceph needs half a minute to miss a host that has died.
+        const bool leaves =
+            host != hosts.end() &&
+            (host->is_leaving || (!host->is_heard() && state.member(id)->condemnation));
+        (id == self ? own : leaves ? leaving : staying) += voter.votes;
+    }
+    return own > 0 && staying < quorum.needed && own + leaving + staying >= quorum.needed;
 }
 
 }  // namespace inquest::guests

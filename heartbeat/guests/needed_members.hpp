@@ -13,4 +13,9 @@ namespace inquest::guests {
 placement::Findings needed_members(const ClusterState& state, const placement::Hosts& hosts,
                                    const std::vector<wire::Quorum>& quorums);
 
+/// True if that quorum still works, has a vote on `self`, and stops once the hosts that shut down
+/// have gone.
+bool ends_with(const ClusterState& state, const placement::Hosts& hosts, const wire::Quorum& quorum,
+               MemberId self);
+
 }  // namespace inquest::guests

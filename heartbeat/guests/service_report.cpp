@@ -4,6 +4,7 @@
 #include "heartbeat/core/cluster/vm_rules.hpp"
 #include "heartbeat/guests/lock_waits.hpp"
 #include "heartbeat/guests/needed_members.hpp"
+#include "heartbeat/guests/shutdown_report.hpp"
 #include "heartbeat/guests/start_progress.hpp"
 #include "heartbeat/guests/vlan_evidence.hpp"
 #include "heartbeat/placement/plans.hpp"
@@ -177,6 +178,8 @@ void add_service_report(const ClusterState& state, MemberId self, const ServiceF
     placement::Findings findings = needed_members(state, facts.hosts, facts.status.quorums);
     std::ranges::move(list.findings(), std::back_inserter(findings));
     add_heard_probes(facts, findings);
+    const placement::Findings announced = shutdown_findings(state, self, facts.hosts, facts.status);
+    findings.insert(findings.begin(), announced.begin(), announced.end());
     for (placement::Finding& finding : findings) {
         if (report.findings.size() < placement::findings_max)
             report.findings.push_back(std::move(finding));

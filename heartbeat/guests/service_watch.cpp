@@ -4,6 +4,7 @@
 #include "heartbeat/core/cluster/service_options.hpp"
 #include "heartbeat/core/cluster/vm_rules.hpp"
 #include "heartbeat/core/settings/text_format.hpp"
+#include "heartbeat/placement/going_down.hpp"
 #include "heartbeat/placement/start_order.hpp"
 
 #include <fmt/format.h>
@@ -83,6 +84,15 @@ std::optional<VmFinding> of_early_start(const ClusterState& state,
         "see `inquest explain " + shell_word(missing.front()->name) + "`"};
 }
 
+constexpr const char* going_down_remedy = "it starts again by itself once enough nodes are back";
+
+std::optional<VmFinding> of_going_down(const VmOverview& overview, const GuardedVm& vm) {
+    const placement::Host* host = overview.scheduler.host(overview.scheduler.takes_down(vm));
+    if (host == nullptr || vm.target_role != TargetRole::running) return std::nullopt;
+    return VmFinding{"going-down", name_of(overview.state, host->member),
+                     placement::announcement_of(overview.state, *host), going_down_remedy};
+}
+
 std::optional<VmFinding> of_party(const ClusterState& state, const GuardedVm& vm) {
     const std::string group = service_options(vm.settings).together;
     if (group.empty() || !is_owned(state, vm) || vm.destination != no_member_id)
@@ -114,6 +124,7 @@ std::vector<VmFinding> service_findings(const VmOverview& overview, const Guarde
                             placement::describe(state, trouble), true, trouble.subject});
     }
     if (auto early = of_early_start(state, overview.scheduler, vm)) findings.push_back(*early);
+    if (auto down = of_going_down(overview, vm)) findings.push_back(*down);
     if (auto apart = of_party(state, vm)) findings.push_back(*apart);
     return findings;
 }
@@ -179,7 +190,25 @@ std::vector<ServiceWatch::Change> ServiceWatch::update_from(const ClusterState& 
                            alert_text(state, all, example)});
     }
     watch_order(state, hosts, changes);
+    watch_shutdowns(state, hosts, changes);
     return changes;
+}
+
+void ServiceWatch::watch_shutdowns(const ClusterState& state, const placement::Hosts& hosts,
+                                   std::vector<Change>& changes) {
+    std::map<std::string, std::string> ended = std::exchange(announced_, {});
+    for (const placement::Host& host : hosts) {
+        const std::string text = placement::announcement_of(state, host);
+        if (text.empty()) continue;
+        const std::string node = name_of(state, host.member);
+        announced_[node] = text;
+        if (const auto before = ended.extract(node); !before || before.mapped() != text)
+            changes.push_back({"going-down", node, node, false,
+                               text + "; it waits for the guests that must shut down first"});
+    }
+    for (const auto& [node, text] : ended)
+        changes.push_back({"going-down", node, node, true,
+                           "no guest has to shut down for " + node + " any more"});
 }
 
 void ServiceWatch::watch_order(const ClusterState& state, const placement::Hosts& hosts,

@@ -14,7 +14,7 @@
 
 namespace inquest::guests {
 
-/// Of the kinds `storage-lost`, `no-uplink`, `started-early` and `apart`.
+/// Of the kinds `storage-lost`, `no-uplink`, `started-early`, `going-down` and `apart`.
 std::vector<VmFinding> service_findings(const VmOverview& overview, const GuardedVm& vm);
 /// Those, and the ones of findings_of().
 std::vector<VmFinding> all_findings(const VmOverview& overview, const GuardedVm& vm);
@@ -44,11 +44,14 @@ class ServiceWatch {
         std::string node{};
         std::set<placement::Trouble::Outlook> told{};
     };
+    void watch_shutdowns(const ClusterState& state, const placement::Hosts& hosts,
+                         std::vector<Change>& changes);
     void watch_order(const ClusterState& state, const placement::Hosts& hosts,
                      std::vector<Change>& changes);
 
     std::map<std::pair<placement::Trouble::Kind, std::string>, Alert> alerts_;
-    std::map<std::string, std::string> early_;  ///< the owners of VMs, as reported
+    std::map<std::string, std::string> announced_;  ///< by the name of the host
+    std::map<std::string, std::string> early_;      ///< the owners of VMs, as reported
 };
 
 }  // namespace inquest::guests

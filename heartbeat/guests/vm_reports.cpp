@@ -4,6 +4,7 @@
 #include "heartbeat/core/cluster/unguard_rules.hpp"
 #include "heartbeat/core/cluster/vm_rules.hpp"
 #include "heartbeat/guests/start_progress.hpp"
+#include "heartbeat/placement/going_down.hpp"
 #include "heartbeat/wire/bus/released_sentences.hpp"
 #include "heartbeat/wire/local/fence_line.hpp"
 
@@ -58,9 +59,12 @@ void VmReports::submit_pending(const ClusterState& state) {
 }
 
 void VmReports::evacuate(const ClusterState& state, const placement::Hosts& hosts, Instant now) {
-    if (!guard_status_ || !guard_status_->shuts_down) return;
+    if (!guard_status_ || !guard_status_->shuts_down) return shuts_down_since_.reset();
     if (!shuts_down_since_) shuts_down_since_ = now;
     if (now < after(*shuts_down_since_, others_report_within)) return;
+    if (placement::is_undecided(state, hosts, here_.self) &&
+        now < after(*shuts_down_since_, wire::undecided_time_max))
+        return;
     std::erase_if(evacuating_, [&](const auto& one) { return !is_waiting(one.second); });
     for (const VmTargetSet& entry : placement::plan_evacuation(state, hosts, here_.self)) {
         if (evacuating_.size() >= pending_requests_max) return;

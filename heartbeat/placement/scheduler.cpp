@@ -216,6 +216,11 @@ bool Scheduler::has_copy(const GuardedVm& vm, MemberId member) const {
            (has_migrated_in || std::ranges::count(there->resources.copies, vm.uuid) > 0);
 }
 
+MemberId Scheduler::takes_down(const GuardedVm& vm) const {
+    const auto found = going_down_.find(vm.uuid);
+    return found == going_down_.end() ? no_member_id : found->second;
+}
+
 MemberId Scheduler::holder_of_copy(const GuardedVm& vm) const {
     MemberId holder = no_member_id;
     for (const auto& [member, load] : loads_) {
@@ -288,8 +293,8 @@ Obstacles Scheduler::obstacles(const GuardedVm& vm, MemberId member) const {
     }
     // A VM whose copy is already there needs no further resources.
     if (is_there) return all;
-    if (const auto down = going_down_.find(vm.uuid); down != going_down_.end())
-        all.push_back({.kind = Kind::going_down, .text = state_->member(down->second)->name});
+    if (const AgreedMember* leaving = state_->member(takes_down(vm)))
+        all.push_back({.kind = Kind::going_down, .text = leaving->name});
     const HostLoad& load = found->second;
     if (!load.allocated.contains(vm.uuid)) add_resource_obstacles(load, vm, all);
     for (auto [one, end] = load.findings.equal_range(vm.uuid); one != end; ++one) {

@@ -80,6 +80,8 @@ class Scheduler {
     std::vector<MemberId> destinations(const GuardedVm& vm) const;
     void reserve(const GuardedVm& vm, MemberId member);
 
+    /// The member whose shutdown takes the VM down (going_down.hpp), or `no_member_id`.
+    MemberId takes_down(const GuardedVm& vm) const;
     /// The ready member that has a copy of the VM without owning it, or `no_member_id`.
     MemberId holder_of_copy(const GuardedVm& vm) const;
     /// True if that member has checked the VM's prerequisites since it learned of the move.

@@ -22,6 +22,8 @@ namespace inquest::wire {
 
 /// A DesiredState names at most this many unguarded VMs, and carries the definition of one of them.
 inline constexpr std::size_t unguardings_max = 64;
+/// A machine that shuts down waits this long while DesiredState::is_undecided.
+inline constexpr Duration undecided_time_max = std::chrono::seconds(20);
 /// The longest lease that a message may carry.
 inline constexpr Duration lease_left_max = std::chrono::hours(1);
 

@@ -1,0 +1,106 @@
+#include "heartbeat/guests/shutdown_report.hpp"
+
+#include "heartbeat/core/cluster/service_options.hpp"
+#include "heartbeat/core/cluster/vm_rules.hpp"
+#include "heartbeat/core/cluster/vm_startup.hpp"
+#include "heartbeat/core/settings/digest.hpp"
+#include "heartbeat/guests/needed_members.hpp"
+#include "heartbeat/placement/going_down.hpp"
+
+#include <algorithm>
+#include <iterator>
+#include <set>
+
+namespace inquest::guests {
+namespace {
+
+/// The ledger has only the digest of a disk's storage. A fence device names the file systems.
+std::set<std::uint64_t> storages_behind(const ClusterState& state, const wire::Quorum& quorum) {
+    std::set<std::uint64_t> all;
+    for (const std::string& name : quorum.storages) all.insert(digest_of(name));
+    if (!all.contains(digest_of("cephfs:"))) return all;
+    for (const FenceDevice& device : state.devices) {
+        for (const std::string& name : device.covers) {
+            if (name.starts_with("cephfs:")) all.insert(digest_of(name));
+        }
+    }
+    return all;
+}
+
+void add_ended_storage(const ClusterState& state, const wire::Quorum& quorum,
+                       placement::Findings& findings) {
+    const std::set<std::uint64_t> storages = storages_behind(state, quorum);
+    const auto is_lost = [&](const AgreedDisk& disk) { return storages.contains(disk.storage); };
+    std::size_t count = 0;
+    for (const GuardedVm& vm : state.vms.list) {
+        if (std::ranges::none_of(vm.settings.disks, is_lost)) continue;
+        if (count++ % placement::finding_vms_max == 0)
+            findings.push_back({placement::Finding::Kind::ends_storage, quorum.name});
+        findings.back().vms.push_back(vm.uuid);
+    }
+}
+
+/// A count that fails withdraws nothing.
+placement::Findings ended_storages(const ClusterState& state, const placement::Hosts& hosts,
+                                   const placement::Host& self, const wire::GuardStatus& status) {
+    placement::Findings findings;
+    bool is_unknown = false;
+    for (const wire::Quorum& quorum : status.quorums) {
+        is_unknown = is_unknown || !quorum.error.empty();
+        if (ends_with(state, hosts, quorum, self.member))
+            add_ended_storage(state, quorum, findings);
+    }
+    if (findings.empty() && is_unknown && self.findings)
+        std::ranges::copy_if(*self.findings, std::back_inserter(findings), [](const auto& one) {
+            return one.kind == placement::Finding::Kind::ends_storage;
+        });
+    return findings;
+}
+
+/// The host that has the VM's guest, unless it has fallen silent; otherwise null.
+const placement::Host* host_of_guest(const ClusterState& state, const placement::Hosts& hosts,
+                                     const GuardedVm& vm) {
+    const bool has_migrated = vm.last_migration && vm.last_migration->epoch == vm.epoch &&
+                              vm.target_role == TargetRole::running;
+    const MemberId member = is_owned(state, vm) ? vm.owner->member
+                            : has_migrated      ? vm.last_migration->member
+                                                : no_member_id;
+    const auto host = std::ranges::find(hosts, member, &placement::Host::member);
+    return host != hosts.end() && host->age <= placement::restart_silence_max ? &*host : nullptr;
+}
+
+}  // namespace
+
+placement::Findings shutdown_findings(const ClusterState& state, MemberId self,
+                                      const placement::Hosts& hosts,
+                                      const wire::GuardStatus& status) {
+    if (!status.shuts_down || state.level < 4 || state.member(self) == nullptr) return {};
+    placement::Findings findings{{placement::Finding::Kind::shuts_down, "",
+                                  status.powers_off && status.is_counting ? 1U : 0U}};
+    const auto own = std::ranges::find(hosts, self, &placement::Host::member);
+    if (own == hosts.end()) return findings;
+    if (own->quorum == placement::QuorumOutlook::ends && state.member(self)->votes == Vote::yes)
+        findings.push_back({placement::Finding::Kind::ends_quorum});
+    if (status.powers_off)
+        std::ranges::move(ended_storages(state, hosts, *own, status), std::back_inserter(findings));
+    return findings;
+}
+
+void add_shutdowns(const ClusterState& state, const placement::Hosts& hosts,
+                   wire::DesiredState& desired) {
+    const std::map<VmUuid, MemberId> going_down = placement::vms_going_down(state, hosts);
+    for (wire::DesiredVm& one : desired.vms) {
+        const GuardedVm& vm = *state.vms.vm(one.uuid);
+        const placement::Host* host = host_of_guest(state, hosts, vm);
+        one.start_order = platform_order(vm);
+        one.starts_after = service_options(vm.settings).after;
+        one.goes_down = going_down.contains(vm.uuid);
+        one.is_departing = host != nullptr && (one.goes_down || host->resources.evacuates);
+        if (one.goes_down && host != nullptr && desired.announcement.empty())
+            desired.announcement = placement::announcement_of(
+                state, *std::ranges::find(hosts, going_down.at(vm.uuid), &placement::Host::member));
+    }
+    desired.is_undecided = placement::is_undecided(state, hosts, desired.member);
+}
+
+}  // namespace inquest::guests

@@ -1,0 +1,20 @@
+// What a host that shuts down announces, and what each guard learns of such announcements
+// (placement/going_down.hpp).
+#pragma once
+
+#include "heartbeat/placement/host_report.hpp"
+#include "heartbeat/wire/local/guard_line.hpp"
+
+namespace inquest::guests {
+
+/// Of the kinds `shuts_down`, `ends_quorum` and `ends_storage`. A reboot ends no storage: a guest
+/// waits for its disks, and keeps its memory.
+placement::Findings shutdown_findings(const ClusterState& state, MemberId self,
+                                      const placement::Hosts& hosts,
+                                      const wire::GuardStatus& status);
+
+/// Sets the announcement, the VMs that go down or depart, and the order of all VMs.
+void add_shutdowns(const ClusterState& state, const placement::Hosts& hosts,
+                   wire::DesiredState& desired);
+
+}  // namespace inquest::guests
