@@ -1,6 +1,7 @@
 #include "vmguard/guard.hpp"
 
 #include "heartbeat/service/clocks.hpp"
+#include "heartbeat/service/program_output.hpp"
 #include "vmguard/definition_files.hpp"
 #include "vmguard/rules/hook_question.hpp"
 #include "vmguard/rules/overflow.hpp"
@@ -70,10 +71,27 @@ Guard::Guard(boost::asio::io_context& io, const Settings& settings, const Driver
     act_soon();
 }
 
-void Guard::shut_down() {
+void Guard::shut_down(const MachineStop& stop) {
     hypervisor_->begin_shutdown();
-    reconciler_.shut_down(read_clocks());
+    reconciler_.shut_down(read_clocks(), stop);
     act_soon();
+}
+
+void Guard::cancel_shutdown() {
+    reconciler_.cancel_shutdown();
+    act_soon();
+}
+
+/// A terminal may block, so `wall` runs in a lane.
+void Guard::announce(const std::string& text) {
+    log_(fmt::format("cluster=going-down why=\"{}\"", text));
+    lanes_.take("wall", [text] {
+        service::output_of({"wall"}, 2s, service::Errors::dropped,
+                           "Inquest: " + text +
+                               ".\nThe guarded guests that need it shut down now, "
+                               "and start again once enough nodes are back.\n");
+        return [] {};
+    });
 }
 
 bool Guard::is_shutdown_done() const { return reconciler_.is_shutdown_done(read_clocks()); }
@@ -176,6 +194,7 @@ void Guard::act() {
 
 void Guard::carry_out(const Tasks& tasks) {
     for (const std::string& line : tasks.lines) log_(line);
+    if (!tasks.announcement.empty()) announce(tasks.announcement);
     if (tasks.needs_listing) hypervisor_->look();
     write_claims(tasks.claims);
     for (const ActionRequest& request : tasks.requests) {

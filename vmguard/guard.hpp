@@ -44,7 +44,8 @@ class Guard {
           const MakeHypervisor& make_hypervisor, Log log);
 
     /// systemd stops the machine: every VM moves or stops.
-    void shut_down();
+    void shut_down(const MachineStop& stop);
+    void cancel_shutdown();
     bool is_shutdown_done() const;
     /// Call before the process exits. Without VMs it leaves the file that lets inquestd disarm.
     void leave();
@@ -76,6 +77,7 @@ class Guard {
     void examine_images();
     void test_peers();
     void count_quorums(Instant now);
+    void announce(const std::string& text);
     void mark_idle();
     void examine(const Tasks::Examination& examination);
     void report(wire::Preflight preflight);

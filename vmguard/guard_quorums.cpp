@@ -1,5 +1,5 @@
 // Counts the votes of corosync and Ceph, so that no fence for lost storage takes a node that they
-// need.
+// need, and a host knows which storage ends with it.
 #include "heartbeat/service/clocks.hpp"
 #include "vmguard/ceph/asking.hpp"
 #include "vmguard/guard.hpp"

@@ -29,15 +29,22 @@ namespace {
 
 void log_event(const std::string& text) { service::log_line("inquest-guardd", text); }
 
+/// The guard goes on with its work until systemd has answered.
+template <typename Question>
+auto ask_systemd(boost::asio::io_context& io, Question question) {
+    using namespace std::chrono_literals;
+    auto answer = std::async(std::launch::async, question);
+    while (answer.wait_for(5ms) != std::future_status::ready) io.run_for(20ms);
+    return answer.get();
+}
+
 /// A guess would either cut the guests' power or shut healthy ones down. So the guard goes on with
 /// its work, and asks until systemd answers.
 bool is_machine_stopping(boost::asio::io_context& io) {
     using namespace std::chrono_literals;
     io.restart();
     for (bool is_first = true;; is_first = false) {
-        auto answer = std::async(std::launch::async, ask_system_state);
-        while (answer.wait_for(5ms) != std::future_status::ready) io.run_for(20ms);
-        const SystemState state = answer.get();
+        const SystemState state = ask_systemd(io, ask_system_state);
         if (state != SystemState::unknown) return state == SystemState::stopping;
         if (is_first)
             log_event("machine=unknown: systemd has not said whether it stops; asking again");
@@ -47,10 +54,22 @@ bool is_machine_stopping(boost::asio::io_context& io) {
 
 /// The rules limit the time. systemd's own limit only ends a guard that hangs.
 void hand_over(boost::asio::io_context& io, Guard& guard) {
-    log_event("machine=stopping: moving or shutting down the guarded VMs");
-    guard.shut_down();
+    constexpr unsigned rounds_between_questions = 4;
     io.restart();
+    ::sd_notify(0, "EXTEND_TIMEOUT_USEC=60000000");
+    const MachineStop stop = ask_systemd(io, ask_machine_stop);
+    log_event(std::string("machine=stopping: moving or shutting down the guarded VMs for a ") +
+              (stop.is_reboot ? "reboot" : "power-off"));
+    guard.shut_down(stop);
+    unsigned round = 0;
     do {
+        if (++round % rounds_between_questions == 0 &&
+            ask_systemd(io, ask_system_state) == SystemState::staying_up) {
+            log_event("machine=running: its shutdown was cancelled");
+            guard.cancel_shutdown();
+            io.run_for(std::chrono::seconds(1));
+            break;
+        }
         ::sd_notify(0, "EXTEND_TIMEOUT_USEC=60000000\nSTATUS=handing the guarded VMs over");
         io.run_for(std::chrono::milliseconds(500));
     } while (!guard.is_shutdown_done());

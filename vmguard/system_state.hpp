@@ -2,11 +2,16 @@
 // shutdown, and only systemd knows which it is.
 #pragma once
 
+#include "vmguard/rules/stop_order.hpp"
+
 namespace inquest::vmguard {
 
 enum class SystemState { stopping, staying_up, unknown };
 
 /// Waits up to ten seconds. A machine without systemd stays up.
 SystemState ask_system_state();
+
+/// Without an answer it returns a power-off within systemd's default time.
+MachineStop ask_machine_stop();
 
 }  // namespace inquest::vmguard

@@ -48,8 +48,12 @@ def empty_pools(client: Client) -> set[int]:
     return {one["id"] for one in listed if one["stats"]["stored"] < EMPTY_POOL_BYTES}
 
 
-def tightest_pool(client: Client) -> list[Json]:
-    osd_map = client.command("osd dump")
+def storage_name(pool: Json) -> str:
+    return "cephfs:" if "cephfs" in pool["application_metadata"] else f"rbd:{pool['pool_name']}"
+
+
+def pool_quorums(client: Client, osd_map: Json) -> list[Json]:
+    """Pools that can spare equally many hosts share one quorum. The tightest comes first."""
     hosts = osds_by_host(client, osd_map)
     # No guest waits for the manager's own pool.
     pools = [
@@ -76,10 +80,21 @@ def tightest_pool(client: Client) -> list[Json]:
         copies = min(min(pool["size"], len(hosts)) - impaired, pool["size"] - is_undersized)
         return int(copies - pool["min_size"])
 
-    pool = min(pools, key=spare)
-    name = f"Ceph's pool {pool['pool_name']}"
-    return [{"name": name, "needed": len(hosts) - impaired - spare(pool), "voters": voters}]
+    by_spare: dict[int, list[Json]] = {}
+    for pool in sorted(pools, key=spare):
+        by_spare.setdefault(spare(pool), []).append(pool)
+    return [
+        {
+            "name": f"Ceph's pool {alike[0]['pool_name']}",
+            "needed": len(hosts) - impaired - count,
+            "voters": voters,
+            "storages": [storage_name(one) for one in alike],
+        }
+        for count, alike in by_spare.items()
+    ]
 
 
 def quorums(client: Client, _question: Json, answer: Json) -> None:
-    answer["quorums"] = [monitors(client), *tightest_pool(client)]
+    osd_map = client.command("osd dump")
+    storages = [storage_name(one) for one in osd_map["pools"]]
+    answer["quorums"] = [{**monitors(client), "storages": storages}, *pool_quorums(client, osd_map)]

@@ -7,7 +7,7 @@
 namespace inquest::wire {
 
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Quorum::Voter, names, votes)
-NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Quorum, name, needed, voters)
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Quorum, name, needed, voters, storages)
 
 }  // namespace inquest::wire
 

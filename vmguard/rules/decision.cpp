@@ -122,7 +122,14 @@ Decision released(const LocalVm& vm, const HostContext& host) {
                host.driver.cause_in(how.substr(lead + 2), wire::guard_why_bytes_max - lead - 2)};
 }
 
+/// A release would lose saved memory, or the report of a stop that keeps the VM off.
+bool stays_as_it_is(const LocalVm& vm, const VmContext& context) {
+    return !vm.is_active() &&
+           (context.awaits_ledger || (vm.in<phase::Saved>() && vm.desired->is_saved));
+}
+
 Decision by_goal(const LocalVm& vm, const HostContext& host, const VmContext& context) {
+    if (vm.must_stop && is_ours(*vm.desired) && !stays_as_it_is(vm, context)) return stop(vm, host);
     const std::optional<Instant> since = evicted_since(vm, host);
     if (auto decision = since ? evicted(vm, host, *since) : std::nullopt) return *decision;
     switch (vm.desired->goal) {

@@ -99,6 +99,8 @@ std::optional<MoveError> reason_to_abort(const LocalVm& vm, const phase::Migrati
     // After a late abort the guest would stay paused until its co-owner has released it.
     if (desired.move.must_abort && !(vm.is_shared() && may_be_switching_over(vm)))
         return MoveError{Cause::error, desired.to_node + " " + desired.move.obstacle};
+    if (vm.must_stop && !may_be_switching_over(vm))
+        return MoveError{Cause::cancelled, "it has to shut down"};
     // QEMU 7.2 crashes on an abort while its switchover waits for a disk.
     if (vm.disk_fault && vm.disk_fault->state != wire::DiskFault::State::doubtful &&
         host.now >= after(migrating.began, diskless_migration_max) && !may_be_switching_over(vm))

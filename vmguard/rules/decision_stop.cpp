@@ -104,6 +104,8 @@ Decision stop(const LocalVm& vm, const HostContext& host, const std::string& mov
     if (host.leased && is_ours(*vm.desired) && awaits_resume(vm) && !vm.actual->interrupted &&
         !host.condemned && (!vm.record || vm.record->ownership_index < vm.desired->ownership_index))
         return keep_running(vm, host);
+    if (vm.is_active() && host.now < vm.turn.ends() && is_expected_to_run(vm.phase))
+        return no_action(vm, "its shutdown waits for the guests that start after it");
     if (vm.is_active()) return shut_down(vm, host, move_error);
     if (vm.might_be_active()) return not_listed_yet(vm, host);
     return release(vm);

@@ -6,6 +6,7 @@
 #include "heartbeat/wire/local/guard_line.hpp"
 #include "vmguard/rules/hypervisor.hpp"
 #include "vmguard/rules/last_writes.hpp"
+#include "vmguard/rules/stop_order.hpp"
 #include "vmguard/rules/vm_phase.hpp"
 #include "vmguard/rules/vm_record.hpp"
 
@@ -99,6 +100,8 @@ struct LocalVm {
     /// The destinations that it has failed to reach since the machine began to shut down.
     std::vector<std::string> tried_nodes;
     Instant last_try_ended;  ///< or its wait for its disks
+    bool must_stop = false;  ///< it goes down, or its machine has no time left to move it
+    GuestWait turn;          ///< for the guests that shut down before it
     /// When the hook last let a migration in, until a listing has shown its copy.
     std::optional<Instant> copy_permitted_at;
     StartDefinition text;

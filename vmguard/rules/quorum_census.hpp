@@ -1,7 +1,7 @@
 // Decides when the guard counts the votes of corosync and Ceph, and how long a count holds. Pure.
 //
-// Only a fence for lost storage needs them, and that fence needs a node that reads the lost disks.
-// So the guard counts only while it reports such a disk as readable.
+// A fence for lost storage needs them, and that fence needs a node that reads the lost disks.
+// So the guard counts while it reports such a disk as readable, and while its machine powers off.
 #pragma once
 
 #include "heartbeat/wire/local/guard_status.hpp"
@@ -15,7 +15,7 @@ namespace inquest::vmguard {
 class QuorumCensus {
  public:
     bool is_due(const wire::GuardStatus& status, Instant now) const {
-        return !status.readable.empty() && now >= due_;
+        return is_needed(status) && now >= due_;
     }
     /// No other count is due until take() has the result of this one.
     void begin(Instant now) {
@@ -30,7 +30,8 @@ class QuorumCensus {
 
     /// Sets GuardStatus::quorums. Without a recent count it reports the votes as unknown.
     void complete(wire::GuardStatus& status, Instant now) const {
-        if (status.readable.empty()) return;
+        if (!is_needed(status)) return;
+        status.is_counting = now >= expires_;
         if (now < expires_)
             status.quorums = quorums_;
         else
@@ -38,6 +39,10 @@ class QuorumCensus {
     }
 
  private:
+    static bool is_needed(const wire::GuardStatus& status) {
+        return !status.readable.empty() || status.powers_off;
+    }
+
     static constexpr Duration pause = std::chrono::seconds(3);
     /// It outlasts two counts that wait for a silent Ceph.
     static constexpr Duration lifetime = std::chrono::seconds(15);

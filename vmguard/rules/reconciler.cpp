@@ -56,8 +56,8 @@ void end_goal(LocalVm& vm, const wire::DesiredVm& next,
     vm.last_try_ended = now;
 }
 
-/// A guest without its disks can neither migrate nor shut down. So a machine that shuts down waits
-/// for them while the VM has no destination.
+/// A guest without its disks can neither migrate nor shut down. So a machine that reboots waits for
+/// them while the VM has no destination. One that powers off may be running on a battery.
 void await_disks(LocalVm& vm, const HostContext& host) {
     if (!host.shutdown_began || !vm.disk_fault || host.ready_peers.empty()) return;
     const bool awaits_move = vm.desired->goal == wire::VmGoal::run && vm.is_active() &&
@@ -281,6 +281,8 @@ Tasks Reconciler::step(const Clocks& now) {
         next_ = std::min(next_, after(now.now, left));
     if (desired_ && wire::remaining(desired_->lease, now.reading()) == Duration::zero())
         admits_vms_ = false;
+    announce(now.now, tasks);
+    plan_stops(host);
     if (shutdown_busy_at_ && has_shutdown_work(host)) shutdown_busy_at_ = now.now;
     drop_gone_vms(now.now);
     finish_unguard(now, tasks);
@@ -290,7 +292,7 @@ Tasks Reconciler::step(const Clocks& now) {
     for (auto& [uuid, entry] : entries_) {
         check_writes(entry, now.now, tasks);
         watch_health(entry, host, tasks);
-        await_disks(entry.vm, host);
+        if (machine_stop_.is_reboot) await_disks(entry.vm, host);
         const bool was_migrating = entry.vm.pending.has(VmAction::move);
         const Decision decision = decide_on(entry, host);
         carry_out(entry, decision, now, tasks);

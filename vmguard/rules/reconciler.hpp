@@ -90,7 +90,9 @@ class Reconciler {
     /// The ledger may guard this running VM before a DesiredState lists it.
     void begin_enrollment(const Candidate& candidate, const Clocks& now);
     /// systemd stops the machine: every VM moves or stops, and is released.
-    void shut_down(const Clocks& now);
+    void shut_down(const Clocks& now, const MachineStop& stop = {});
+    /// The machine stays up after all.
+    void cancel_shutdown();
     /// The machine shuts down, and the guard has nothing left to wait for.
     bool is_shutdown_done(const Clocks& now) const;
 
@@ -184,6 +186,10 @@ class Reconciler {
     // reconciler_hook.cpp
     std::optional<Error> admit(Entry& entry, const HookRequest& request, const Clocks& now);
     // reconciler_shutdown.cpp
+    void announce(Instant now, Tasks& tasks);
+    std::vector<DepartingGuest> departing_guests(const HostContext& host) const;
+    void plan_stops(const HostContext& host);
+    bool is_lease_renewed(Instant now) const;
     bool has_shutdown_work(const HostContext& host) const;
     void note_renewal(const wire::LeaseUpdate& lease);
     std::span<const wire::MigrationPeer> ready_peers(Instant now) const;
@@ -212,6 +218,10 @@ class Reconciler {
     std::optional<Instant> shutdown_began_;
     std::map<std::string, Instant> enrolling_;  ///< running VMs that no DesiredState lists yet
     Instant votes_until_;
+    MachineStop machine_stop_;
+    GuestWait stay_;  ///< of this machine, for the guests that go down with it
+    std::string announced_;
+    Instant announced_at_;
     std::optional<Instant>
         shutdown_busy_at_;                ///< the machine shuts down: the last instant with work
     std::optional<Instant> last_listed_;  ///< when the newest good listing was asked

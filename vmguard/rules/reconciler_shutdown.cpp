@@ -1,7 +1,9 @@
 // The guard's end: the hand-over at a shutdown of the machine, and its report that it is idle.
+// The guests that go down with another host take their turns here too.
 #include "vmguard/rules/reconciler.hpp"
 
 #include <algorithm>
+#include <utility>
 
 namespace inquest::vmguard {
 namespace {
@@ -17,12 +19,27 @@ constexpr Duration peers_awaited = std::chrono::seconds(6);
 /// `inquest vm guard` has succeeded or given up by then.
 constexpr Duration enrollment_timeout = std::chrono::minutes(5);
 
+/// Beyond its shutdown timeout a guest needs this long to be powered off and released.
+constexpr Duration release_time = std::chrono::seconds(15);
+
+/// The guard presses the button by then, so that `needed` fits into the machine's time. A guest
+/// that could never fit still gets a while to move.
+Instant latest_press(Instant began, const MachineStop& stop, Duration needed) {
+    return after(began, std::max(stop.guards_share() - needed, stop.guards_share() / 5));
+}
+
+void set_must_stop(LocalVm& vm, bool must_stop, const HostContext& host) {
+    const bool is_spared = std::exchange(vm.must_stop, must_stop) && !must_stop;
+    if (is_spared && !host.shutdown_began && vm.in<phase::ShuttingDown>())
+        vm.apply(event::DesiredChanged{vm.desired->goal != wire::VmGoal::stop});
+}
+
 /// Every step but a migration has a time limit. A QEMU that outlives them all cannot be ended.
 bool is_on_its_way(const LocalVm& vm, const HostContext& host) {
     if (!vm.desired || !vm.might_be_active()) return false;
     const bool is_queued = vm.desired->goal == wire::VmGoal::leave && host.migrations > 0;
     if (is_queued || vm.pending.has(VmAction::move)) return true;
-    Instant from = std::max(evicted_since(vm, host).value(), vm.desired_since);
+    Instant from = std::max({evicted_since(vm, host).value(), vm.desired_since, vm.turn.ends()});
     if (const auto* down = vm.in<phase::ShuttingDown>()) from = std::max(from, down->began);
     if (const auto* failed = vm.in<phase::MoveFailed>()) from = std::max(from, failed->when);
     if (vm.desired->move.destination != wire::DestinationState::ready)
@@ -72,8 +89,9 @@ void Reconciler::expire_enrollments(Instant now) {
                   [&](const auto& one) { return now >= after(one.second, enrollment_timeout); });
 }
 
-void Reconciler::shut_down(const Clocks& now) {
+void Reconciler::shut_down(const Clocks& now, const MachineStop& stop) {
     if (shutdown_busy_at_) return;
+    machine_stop_ = stop;
     shutdown_busy_at_ = shutdown_began_ = now.now;
     const auto is_foreign = [](const wire::DesiredVm& vm) {
         return vm.goal == wire::VmGoal::foreign;
@@ -83,18 +101,75 @@ void Reconciler::shut_down(const Clocks& now) {
     next_ = now.now;
 }
 
+void Reconciler::cancel_shutdown() {
+    shutdown_busy_at_ = shutdown_began_ = std::nullopt;
+    for (auto& [uuid, entry] : entries_) entry.vm.tried_nodes.clear();
+}
+
+void Reconciler::announce(Instant now, Tasks& tasks) {
+    if (!desired_ || !std::exchange(announced_, desired_->announcement).empty()) return;
+    announced_at_ = now;
+    tasks.announcement = announced_;
+}
+
+/// Only a node with the quorum learns that the guest of another node has ended.
+std::vector<DepartingGuest> Reconciler::departing_guests(const HostContext& host) const {
+    std::vector<DepartingGuest> all;
+    for (const auto& [uuid, entry] : entries_) {
+        const LocalVm& vm = entry.vm;
+        if (!vm.desired || !(shutdown_began_ || vm.desired->goes_down)) continue;
+        const bool departs = is_ours(*vm.desired)
+                                 ? vm.is_active() || vm.pending.has(VmAction::start)
+                                 : vm.desired->is_departing && is_lease_renewed(host.now);
+        if (departs) all.push_back({&*vm.desired, shutdown_timeout(vm, host) + release_time});
+    }
+    return all;
+}
+
+void Reconciler::plan_stops(const HostContext& host) {
+    const Instant began = shutdown_began_.value_or(announced_at_);
+    std::map<VmUuid, DepartingGuest> guests;
+    Duration stay{};
+    for (const DepartingGuest& guest : in_stop_order(departing_guests(host))) {
+        guests[guest.vm->uuid] = guest;
+        if (guest.vm->goes_down) stay = std::max(stay, guest.delay + guest.time);
+    }
+    // The machine also stays through a break in the renewals, which hides the other nodes' guests.
+    if (shutdown_began_ && (is_lease_renewed(host.now) || !host.leased))
+        stay_.update(stay, host.now, after(began, machine_stop_.guards_share()));
+    for (auto& [uuid, entry] : entries_) {
+        LocalVm& vm = entry.vm;
+        if (!vm.desired) continue;
+        const DepartingGuest guest = guests.contains(uuid) ? guests.at(uuid) : DepartingGuest{};
+        // A guest needs what is left of an expiring lease for its own shutdown.
+        const bool has_time = is_lease_renewed(host.now) || !lease_.is_enforced ||
+                              vm.desired->when_isolated == wire::WhenIsolated::keep_running;
+        const Instant latest = latest_press(began, machine_stop_, guest.time);
+        vm.turn.update(has_time ? guest.delay : Duration(), host.now, latest);
+        set_must_stop(vm, vm.desired->goes_down || (shutdown_began_ && host.now >= latest), host);
+    }
+}
+
 void Reconciler::note_renewal(const wire::LeaseUpdate& lease) {
     const Duration expected = wire::remaining(last_renewal_, lease.read);
     if (std::chrono::abs(lease.left - expected) > lease_end_jitter) last_renewal_ = lease;
 }
 
-std::span<const wire::MigrationPeer> Reconciler::ready_peers(Instant now) const {
+bool Reconciler::is_lease_renewed(Instant now) const {
     const Duration overdue_after = std::min(evacuation_timeout, last_renewal_.left / 2);
-    if (!desired_ || !has_daemon_ || now >= after(last_renewal_.read.now, overdue_after)) return {};
+    return now < after(last_renewal_.read.now, overdue_after);
+}
+
+std::span<const wire::MigrationPeer> Reconciler::ready_peers(Instant now) const {
+    if (!desired_ || !has_daemon_ || !is_lease_renewed(now)) return {};
     return desired_->peers;
 }
 
 bool Reconciler::has_shutdown_work(const HostContext& host) const {
+    if (host.now < stay_.ends()) return true;
+    const bool may_announce = host.leased && desired_->is_undecided && !desired_->vms.empty();
+    if (may_announce && host.now < after(shutdown_began_.value(), wire::undecided_time_max))
+        return true;
     if (has_daemon_ && host.leased && (desired_->vote_needed || host.now < votes_until_))
         return true;
     return std::any_of(entries_.begin(), entries_.end(),

@@ -136,6 +136,7 @@ wire::GuardStatus Reconciler::status(const Clocks& now) const {
     status.startups = listing_.startups;
     status.disk_report = disk_report_;
     status.shuts_down = shutdown_busy_at_.has_value();
+    status.powers_off = status.shuts_down && !machine_stop_.is_reboot;
     status.unguards_done = unguards_done();
     return status;
 }

@@ -217,9 +217,10 @@ class CephAgents(unittest.TestCase):
         self.assertEqual(first["names"], ["192.0.2.1", "first"])
         self.assertEqual(spare(), [0, 1])
         answers["osd dump"]["pools"].append({**pool(4, "scratch"), "size": 2})
-        for stored, hosts_to_spare in ((2**30, 0), (19, 1)):
+        for stored, hosts_to_spare in ((2**30, [0, 1]), (19, [1])):
             answers["df"] = {"pools": [{"id": 4, "stats": {"stored": stored}}]}
-            self.assertEqual(spare(), [0, hosts_to_spare])
+            self.assertEqual(spare(), [0, *hosts_to_spare])
+            self.assertEqual(self.ask("quorums")["quorums"][-1]["storages"], ["rbd:vms"])
         osds[3]["up"] = 0
         self.assertEqual(spare(), [0, 0])
         osds[3]["in"], groups["state_name"] = 0, "active+undersized+degraded"

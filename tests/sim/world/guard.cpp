@@ -66,10 +66,10 @@ void Guard::crash(Moment now) {
     acts_at_ = shuts_down_ ? end_of_time : now + guard_restart_delay;
 }
 
-void Guard::shut_down(Moment now) {
+void Guard::shut_down(Moment now, const vmguard::MachineStop& stop) {
     shuts_down_ = true;
     if (PveNode* node = hypervisor_.pve()) node->begin_shutdown();
-    if (reconciler_) reconciler_->shut_down(clocks(now));
+    if (reconciler_) reconciler_->shut_down(clocks(now), stop);
     acts_at_ = reconciler_ ? std::min(acts_at_, now + turn_time) : end_of_time;
 }
 

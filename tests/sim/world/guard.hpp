@@ -33,7 +33,7 @@ class Guard {
     void power_off();
     void crash(Moment now);
     /// systemd stops the machine. The guard ends when it has handed its VMs over.
-    void shut_down(Moment now);
+    void shut_down(Moment now, const vmguard::MachineStop& stop);
     bool has_ended() const { return acts_at_ == end_of_time; }
     bool runs() const { return reconciler_.has_value(); }
     /// Its mark says that no guest runs, and that none starts.

@@ -19,6 +19,7 @@ std::vector<wire::Quorum> quorums_of(const CephView& ceph) {
         if (std::ranges::count(ceph.monitors, place) > 0)
             monitors.voters.push_back(pool.voters.back());
     }
+    monitors.storages = pool.storages = {"rbd:vms"};
     return {monitors, pool};
 }
 

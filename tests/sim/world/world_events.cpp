@@ -120,7 +120,8 @@ void World::apply_to(const Event& event, std::size_t place) {
             if (!host.is_up(now_)) break;
             host.shut_down(event.verb == Verb::reboot ? Host::Shutdown::reboot
                                                       : Host::Shutdown::power_off);
-            if (Guard* guard = host.guard()) guard->shut_down(now_);
+            if (Guard* guard = host.guard())
+                guard->shut_down(now_, {.is_reboot = event.verb == Verb::reboot});
             arm_guard(place);
             put(Due::Kind::stopping, now_, place, host.boot_tag());
             break;
