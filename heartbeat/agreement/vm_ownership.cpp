@@ -264,6 +264,7 @@ std::vector<ClusterEntry::Body> VmOwnership::due(const Replica& replica) {
     if (state.vms.list.empty() || replica.now < after(replica.started, warm_up)) return {};
     const placement::Hosts all = hosts(replica);
     std::vector<ClusterEntry::Body> entries;
+    if (const auto stop = cluster_stop_.next(state, replica.now)) entries.emplace_back(*stop);
     if (const auto assignment = next_assignment(replica, all)) entries.emplace_back(*assignment);
     if (state.level < 3 || replica.now < recovery_due_) return entries;
     if (auto stranded = next_stranded(replica, all)) entries.emplace_back(std::move(*stranded));

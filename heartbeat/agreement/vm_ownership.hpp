@@ -9,6 +9,7 @@
 #include "heartbeat/agreement/followers.hpp"
 #include "heartbeat/agreement/host_reports.hpp"
 #include "heartbeat/agreement/progress_reporter.hpp"
+#include "heartbeat/placement/cluster_stop.hpp"
 #include "heartbeat/placement/platform_order.hpp"
 
 #include <cstdint>
@@ -40,7 +41,7 @@ class VmOwnership {
     /// The newest report of each host, this one included. A host that cannot work with the
     /// coordinator counts as silent: it could not take over a VM that migrates to it.
     placement::Hosts hosts(const Replica& replica) const;
-    /// The coordinator's next assignment, and its next automatic move or fencing.
+    /// The coordinator's next stop and assignment, and its next automatic move or fencing.
     std::vector<ClusterEntry::Body> due(const Replica& replica);
     /// False while a member has not applied the receipt or storage fence that revoked its VMs. An
     /// acquittal would give it leases while its own state still names it as their owner.
@@ -58,6 +59,7 @@ class VmOwnership {
     /// The same for a guest that nobody reaches, and that cannot migrate.
     std::map<std::pair<VmUuid, std::uint64_t>, Instant> restart_waits_;
     placement::TurnWatch turns_;
+    placement::ClusterStop cluster_stop_;
     Instant recovery_planned_{};
     Instant recovery_due_{};
     std::optional<placement::HypervisorStatus> hypervisor_;

@@ -36,6 +36,7 @@ void describe(Fields& field, BriefVm& vm) {
     field("down_ms", vm.down);
     field("seen_ms", vm.seen);
     field("guest_name", vm.guest_name);
+    field("stops_with_cluster", vm.stops_with_cluster);
 }
 
 void describe(Fields& field, MoveFailure& move) {
@@ -96,6 +97,7 @@ void describe(Fields& field, Vm& vm) {
     field("seen_ms", vm.seen);
     field("storage", vm.storage);
     field("storage_full", vm.storage_full);
+    field("awaits_order", vm.awaits_order);
     field("reason", vm.reason);
     // A daemon before 0.5 sends only sentences.
     if (field.is_reading() && vm.reason.empty()) {

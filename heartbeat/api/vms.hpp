@@ -55,10 +55,11 @@ struct BriefVm {
     std::uint64_t epoch = 0;
     Word<VmState> state{};
     std::string why{};
-    std::optional<Duration> down{};  ///< only while it is down beyond its bound
-    std::optional<Duration> seen{};  ///< with `unknown`: the age of the last report of the guest
-    std::string guest_name{};        ///< its name in Proxmox VE; empty for libvirt
-    std::string uncleaned_name{};    ///< see exact_name()
+    std::optional<Duration> down{};   ///< only while it is down beyond its bound
+    std::optional<Duration> seen{};   ///< with `unknown`: the age of the last report of the guest
+    std::string guest_name{};         ///< its name in Proxmox VE; empty for libvirt
+    std::string uncleaned_name{};     ///< see exact_name()
+    bool stops_with_cluster = false;  ///< as in GuardedVm
 };
 
 struct MoveFailure {
@@ -148,6 +149,7 @@ struct Vm : BriefVm {
     std::vector<std::string> uncovered{};
     Word<wire::VmReason> reason{};
     bool storage_full = false;
+    bool awaits_order = false;  ///< its start waits for other VMs, for a limited time
     bool reports_moves = true;  ///< false: the daemon is too old to send `moving_to`
 };
 

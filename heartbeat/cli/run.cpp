@@ -14,6 +14,7 @@
 #include "heartbeat/cli/commands/past.hpp"
 #include "heartbeat/cli/commands/proxmox_host.hpp"
 #include "heartbeat/cli/commands/rdma_selftest.hpp"
+#include "heartbeat/cli/commands/vm_batch.hpp"
 #include "heartbeat/cli/commands/watching.hpp"
 #include "heartbeat/cli/commands/why_rebooted.hpp"
 #include "heartbeat/cli/doctor.hpp"
@@ -228,6 +229,8 @@ wire::Exit dispatch(const Command& command) {
         case Verb::vm_move: return run_vm_move(command);
         case Verb::vm_apply: return run_vm_apply(command);
         case Verb::vm_export: return run_vm_export(command);
+        case Verb::cluster_stop:
+        case Verb::cluster_start: return run_cluster(command);
         case Verb::capacity: return run_capacity(command);
         case Verb::rdma_selftest: return run_rdma_selftest(command);
     }
@@ -240,6 +243,10 @@ wire::Exit run(const Command& typed) {
     if (const auto refusal = permission_refusal(typed)) return refused(*refusal);
     Command command = typed;
     command.vm.name = proxmox_id(typed.vm.name);
+    if (typed.vm.names.size() > 1) {
+        std::ranges::transform(typed.vm.names, command.vm.names.begin(), proxmox_id);
+        return run_for_several_vms(command);
+    }
     if (const auto after = command.vm.patch.find("after"); after != command.vm.patch.end()) {
         const vm_options::Option& option = vm_options::option_named("after");
         vm_options::Values names = option.items_in(after->second);

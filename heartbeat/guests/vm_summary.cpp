@@ -130,8 +130,9 @@ VmSummary waiting_standing(const VmOverview& overview, const GuardedVm& vm) {
     return {"waiting", why, ""};
 }
 
-/// Empty unless --on-shutdown has stopped the VM.
+/// Empty unless `cluster stop` or --on-shutdown has stopped the VM.
 std::string stay_off_reason(const GuardedVm& vm) {
+    if (vm.stops_with_cluster) return "until `inquest cluster start`";
     if (on_shutdown(vm.settings) != OnShutdown::stay_off || vm.failures.empty()) return "";
     if (vm.failures.back().epoch != vm.epoch) return "";
     const VmFailure::What what = vm.failures.back().what;

@@ -132,6 +132,18 @@ void check_findings(const api::Vms& all, const api::Vm& vm, Raised& raise) {
     finding.remedy = "Restore the access of " + finding.node + " to that storage.";
 }
 
+void check_cluster_stop(const api::Status& status, Raised& raise) {
+    std::vector<std::string> names;
+    for (const api::BriefVm& vm : status.vms) {
+        if (vm.stops_with_cluster) names.push_back(vm.name);
+    }
+    if (names.empty()) return;
+    raise("cluster-stopped",
+          {.what = "the cluster is stopped",
+           .cause = "`inquest cluster stop` keeps " + vm_listing(status, names) + " off",
+           .remedy = "Run `inquest cluster start`."});
+}
+
 }  // namespace
 
 std::string vm_listing(const api::Status& status, const std::vector<std::string>& names) {
@@ -148,6 +160,7 @@ std::string vm_listing(const api::Status& status, const std::vector<std::string>
 }
 
 void check_vms(const Replies& replies, Raised& raise) {
+    check_cluster_stop(replies.status, raise);
     for (const api::BriefVm& vm : replies.status.vms) check_state(replies.vms, vm, raise);
     for (const api::Vm& vm : replies.vms.vms) check_findings(replies.vms, vm, raise);
 }

@@ -19,6 +19,7 @@ struct RoleHistory {
     bool is_wanted = false;
     Wall since{};
     Duration wanted{};
+    bool is_stopped_with_cluster = false;
 
     void advance(Wall time) {
         if (time > since && is_wanted) wanted += time - since;
@@ -26,11 +27,20 @@ struct RoleHistory {
     }
 };
 
+void start_with_cluster(std::map<std::string, RoleHistory>& all, Wall time) {
+    for (auto& [vm, role] : all) {
+        if (!role.is_stopped_with_cluster) continue;
+        role.advance(time);
+        role.is_wanted = true;
+    }
+}
+
 std::map<std::string, RoleHistory> role_histories(const std::vector<Event>& events, Wall begin) {
     std::map<std::string, RoleHistory> all;
     for (const Event& event : events) {
         const EntryFact entry = accepted_entry(event);
         if (entry == EntryFact::other) continue;
+        if (entry == EntryFact::cluster_started) start_with_cluster(all, event.time);
         const std::string vm = fact_of(event, "vm"), wanted = fact_of(event, "wanted");
         if (entry == EntryFact::vm_renamed) {
             if (auto old = all.extract(fact_of(event, "old_name"))) {
@@ -43,6 +53,7 @@ std::map<std::string, RoleHistory> role_histories(const std::vector<Event>& even
         RoleHistory& role = all.try_emplace(vm, first).first->second;
         role.advance(event.time);
         role.is_wanted = wanted == "running";
+        role.is_stopped_with_cluster = fact_of(event, "with") == "cluster";
     }
     return all;
 }

@@ -74,6 +74,8 @@ enum class Verb : std::uint8_t {
     vm_move,
     vm_apply,
     vm_export,
+    cluster_stop,
+    cluster_start,
     capacity,
     rdma_selftest,
     setup,

@@ -5,6 +5,7 @@
 
 #include <CLI/CLI.hpp>
 
+#include <algorithm>
 #include <filesystem>
 #include <span>
 #include <utility>
@@ -83,6 +84,8 @@ Words completions(const Words& words, const VmNames& vm_names) {
     const std::string& begun = words.back();
     const auto positional =
         verb->get_options([](const CLI::Option* one) { return one->get_positional(); });
+    if (!positional.empty() && positional.back()->get_items_expected_max() > 1)
+        arguments = std::min(arguments, positional.size() - 1);
     Words all;
     if (awaited != nullptr) {
         all = values_of(*awaited, *verb, command, begun, vm_names);

@@ -16,7 +16,7 @@ struct HelpGroup {
 };
 
 constexpr std::array help_groups{
-    HelpGroup{"Daily", "status health vm maintenance capacity explain"},
+    HelpGroup{"Daily", "status health vm cluster maintenance capacity explain"},
     HelpGroup{"Diagnostic",
               "doctor check paths incident events history report why-rebooted bundle"},
     HelpGroup{"Setup", "setup config notify import drill arm disarm upgrade"},

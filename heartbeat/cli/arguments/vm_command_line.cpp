@@ -21,9 +21,16 @@ void add_name(CLI::App* verb, VmOptions& typed) {
     verb->add_option("name", typed.name, "the VM's name; on Proxmox VE also its ID")->required();
 }
 
+void add_names(CLI::App* verb, VmOptions& typed) {
+    verb->add_option("name", typed.names, "the names of the VMs; on Proxmox VE also their IDs")
+        ->each([&typed](const std::string& name) { typed.name = name; })
+        ->required();
+}
+
 void add_timeout(CLI::App* verb, VmOptions& typed) {
     verb->add_option("--timeout", typed.timeout, "maximum time to wait")
         ->check(is_length)
+        ->each([&typed](const std::string&) { typed.has_timeout = true; })
         ->capture_default_str();
 }
 
@@ -86,7 +93,7 @@ void describe_guard(CLI::App& vm, Command& command) {
 void describe_running(CLI::App& vm, Command& command) {
     VmOptions& typed = command.vm;
     CLI::App* start = add_verb(
-        vm, command, "start", Verb::vm_start, "start a guarded VM on the most suitable node",
+        vm, command, "start", Verb::vm_start, "start guarded VMs on the most suitable nodes",
         "Reports what delays the start: lack of capacity, unconfirmed fencing, or a guest that "
         "still\n"
         "answers. Also restarts a VM that has exceeded its restart limit, and restores a saved "
@@ -105,18 +112,30 @@ void describe_running(CLI::App& vm, Command& command) {
                     "start from the last agreed disks even if the VM has newer ones");
     start->add_option("--confirm", command.life.confirm,
                       "with --override-veto: the VM's name, to skip the confirmation prompt");
-    CLI::App* stop =
-        add_verb(vm, command, "stop", Verb::vm_stop, "shut down a guarded VM and keep it stopped",
-                 "Asks the guest to shut down, and powers it off after its --shutdown-timeout.\n"
-                 "The VM stays stopped until `inquest vm start`, even after a failure.");
+    CLI::App* stop = add_verb(
+        vm, command, "stop", Verb::vm_stop, "shut down guarded VMs and keep them stopped",
+        "Asks the guest to shut down, and powers it off after its --shutdown-timeout.\n"
+        "The VM stays stopped until `inquest vm start`, even after a failure.\n"
+        "Several VMs stop at the same time. Without --timeout it also waits for their shutdown.");
+    for (CLI::App* one : {start, stop}) add_names(one, typed);
+    start->callback([&command] {
+        if (command.vm.names.size() > 1 && (command.vm.override_veto || command.vm.discard_drift))
+            throw CLI::ValidationError("--override-veto and --from-agreed take one VM");
+        command.verb = Verb::vm_start;
+    });
+    for (CLI::App* one : {start, stop}) add_timeout(one, typed);
+}
+
+void describe_move(CLI::App& vm, Command& command) {
+    VmOptions& typed = command.vm;
     CLI::App* move = add_verb(
         vm, command, "move", Verb::vm_move, "move a guarded VM to another node",
         "Migrates the VM live, and shows the progress. If that fails, the VM runs on where it is.\n"
         "Where only a restart can move the VM, the command says so and asks at a terminal;\n"
         "without a terminal it restarts the VM. Without --timeout it waits as long as the\n"
         "migration makes progress. The VM never runs on two nodes at once.");
-    for (CLI::App* one : {start, stop, move}) add_name(one, typed);
-    for (CLI::App* one : {start, stop, move}) add_timeout(one, typed);
+    add_name(move, typed);
+    add_timeout(move, typed);
     CLI::Option* node = move->add_option("node", typed.to, "the node's name")->check(is_named);
     add_move_flags(*move, typed);
     move->add_flag("--cancel", typed.cancel, "abort the VM's move, and leave it where it runs")
@@ -158,6 +177,24 @@ void describe_vm_file(CLI::App& vm, Command& command) {
     for (CLI::App* one : {apply, exporting}) add_timeout(one, typed);
 }
 
+void describe_cluster(CLI::App& app, Command& command) {
+    CLI::App* cluster = app.add_subcommand("cluster", "stop or start all guarded VMs");
+    cluster->require_subcommand(1);
+    CLI::App* stop =
+        add_verb(*cluster, command, "stop", Verb::cluster_stop,
+                 "shut down all guarded VMs, and remember which ran",
+                 "They stop in the reverse of their start order, and stay off until `inquest "
+                 "cluster start`.\n"
+                 "The hosts stay on. The cluster goes on if you interrupt the command; run it "
+                 "again to wait.\n"
+                 "Without --timeout it also waits for each shutdown. See docs/guides/power.md.");
+    CLI::App* start =
+        add_verb(*cluster, command, "start", Verb::cluster_start,
+                 "start the VMs that `cluster stop` has stopped",
+                 "They start in their order. Without --timeout it waits as long as VMs come up.");
+    for (CLI::App* one : {stop, start}) add_timeout(one, command.vm);
+}
+
 }  // namespace
 
 void add_move_flags(CLI::App& verb, VmOptions& typed) {
@@ -191,7 +228,9 @@ void describe_vms(CLI::App& app, Command& command) {
         ->check(is_named);
     add_timeout(unguard, command.vm);
     describe_running(*vm, command);
+    describe_move(*vm, command);
     describe_vm_file(*vm, command);
+    describe_cluster(app, command);
     CLI::App* capacity = app.add_subcommand(
         "capacity", "show whether and how soon the VMs of a failed node run again");
     capacity->footer(

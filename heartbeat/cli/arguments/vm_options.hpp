@@ -3,11 +3,13 @@
 
 #include <map>
 #include <string>
+#include <vector>
 
 namespace inquest::cli {
 
 struct VmOptions {
     std::string name;                          ///< the VM that is meant
+    std::vector<std::string> names;            ///< start, stop: all that were typed
     std::map<std::string, std::string> patch;  ///< guard: as in wire::VmGuardChange
     std::string to;                            ///< move: the node
     std::string keep_on;                       ///< unguard: the node that keeps its definition
@@ -17,7 +19,7 @@ struct VmOptions {
     bool incoming = false;     ///< move: a task of Proxmox VE migrates the VM already
     bool restart = false;      ///< the same: restart without asking where a migration is impossible
     bool cancel = false;       ///< move
-    bool has_timeout = false;  ///< the same: --timeout was typed, so it ends a migration's wait too
+    bool has_timeout = false;  ///< --timeout was typed, so nothing prolongs the wait
     std::string timeout = "2m";
 
     std::string file;             ///< apply; "-" is standard input

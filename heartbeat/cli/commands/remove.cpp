@@ -16,7 +16,9 @@
 #include "heartbeat/config/fence_objections.hpp"
 #include "heartbeat/core/cluster/contradiction_rules.hpp"
 #include "heartbeat/core/cluster/contradiction_text.hpp"
+#include "heartbeat/core/cluster/successor_rules.hpp"
 #include "heartbeat/core/settings/receipt.hpp"
+#include "heartbeat/core/settings/text_format.hpp"
 
 #include <algorithm>
 #include <optional>
@@ -104,6 +106,20 @@ std::optional<wire::ErrorReply> ask_about_false_fence(const Or<ClusterState>& st
                             wire::Exit::failed};
 }
 
+void tell_of_vm_rules(const Or<ClusterState>& before, const std::string& node) {
+    const AgreedMember* gone = before ? before->member(node) : nullptr;
+    if (gone == nullptr) return;
+    std::vector<std::string> names;
+    for (const GuardedVm& vm : before->vms.list) {
+        if (has_rule_about(vm, gone->id)) names.push_back(vm.name);
+    }
+    if (names.empty()) return;
+    say(node + " is in the --nodes or --prefer of " + listing(names) +
+        ". A new node of that name takes its place there" +
+        (before->level < 4 ? ", once all nodes are upgraded" : "") +
+        "; otherwise change them with `inquest vm guard`.\n");
+}
+
 /// Names the devices that only this node has used, and a storage cut that stays.
 void tell_what_is_left(const Command& command, const Or<ClusterState>& before) {
     const std::string& node = command.life.name;
@@ -161,6 +177,7 @@ wire::Exit run_remove(const Command& command) {
     const Or<Agreed> agreed = agree(command, wire::RemoveChange{node}, what, waiting);
     if (!agreed) return refused(agreed.error());
     tell_what_is_left(command, settings);
+    tell_of_vm_rules(settings, node);
     return wait_for_key_without(command, node, waiting);
 }
 
@@ -177,9 +194,11 @@ wire::Exit run_leave(const Command& command) {
     const std::string node = text_of(*before, "node");
     if (const auto obstacle = in_the_way(command, node, what)) return refused(*obstacle);
     if (const auto declined = ask_about_bad_disks(command, node, what)) return refused(*declined);
+    const Or<ClusterState> settings = agreed_settings(command);
     const Or<Agreed> agreed = agree(command, wire::RemoveChange{node}, what, waiting);
     // A node that removes itself may hear no more of it than that it is removed.
     if (!agreed && !was_removed(command)) return refused(agreed.error());
+    tell_of_vm_rules(settings, node);
     return has_left(command);
 }
 

@@ -10,6 +10,7 @@
 #include "heartbeat/cli/commands/vm_mover.hpp"
 #include "heartbeat/cli/commands/vm_steps.hpp"
 #include "heartbeat/cli/text/vm_text.hpp"
+#include "heartbeat/config/duration.hpp"
 
 #include <algorithm>
 #include <map>
@@ -23,13 +24,6 @@ using VmAnswer = api::Answer<api::Vm>;
 /// Only `--json` needs the VM's text.
 VmAnswer vm_answer(const Command& command, const api::Answer<api::Vms>& reply, const api::Vm& vm) {
     return {vm, command.json ? vm_json(reply, vm) : ""};
-}
-
-wire::ErrorReply not_guarded(const std::string& what, const std::string& name) {
-    return {{what, "no VM of the name " + name + " is guarded",
-             "see `inquest vm list`; `inquest vm guard " + shell_word(name) +
-                 "` guards one of this node"},
-            wire::Exit::failed};
 }
 
 Or<VmAnswer> guarded_vm(const Command& command, const std::string& what) {
@@ -52,6 +46,7 @@ Or<VmAnswer> await(const Command& command, const api::Vm& before, BlockerOf bloc
         const std::optional<std::string> blocker =
             vm == nullptr ? reply.error().error.what : blocker_of(*vm);
         if (!blocker) return vm_answer(command, *reply, *vm);
+        if (vm != nullptr && vm->awaits_order && !command.vm.has_timeout) waiting.renew();
         if (!waiting.goes_on(*blocker))
             return tl::unexpected(
                 waiting.ended(what,
@@ -62,15 +57,7 @@ Or<VmAnswer> await(const Command& command, const api::Vm& before, BlockerOf bloc
 }
 
 void print_result(const Command& command, const VmAnswer& vm) {
-    const std::string owner = vm.owner.value_or("");
-    const char* verb = vm.state == api::VmState::paused ? " is paused on " : " runs on ";
-    print(command.json
-              ? vm.json + "\n"
-              : vm.name + (owner.empty() ? " is stopped, and stays so" : verb + owner) + "\n");
-}
-
-void warn_of_last_stop(const api::Vm& vm) {
-    if (!vm.last_stop.empty()) say("warning: " + vm.name + ": " + vm.last_stop + "\n");
+    print(command.json ? vm.json + "\n" : result_line(vm));
 }
 
 /// Prints the VM when it has come so far, and returns it.
@@ -80,6 +67,9 @@ Or<VmAnswer> have(const Command& command, const wire::VmTargetChange& change,
     if (!before) return before;
     const Or<Agreed> agreed = agree(command, change, what, waiting);
     if (!agreed) return tl::unexpected(agreed.error());
+    const bool ends_first =
+        awaited.state == Awaited::State::stopped || before->state == api::VmState::stopping;
+    if (ends_first && !command.vm.has_timeout) waiting = waiting_for_shutdown(command, *before);
     const auto has_failed = [&](const api::Vm& now) {
         return awaited.state == Awaited::State::runs && is_given_up_since(now, before->epoch);
     };
@@ -284,6 +274,31 @@ std::string not_in_state(const std::string& name, Awaited::State state) {
 
 }  // namespace
 
+wire::ErrorReply not_guarded(const std::string& what, const std::string& name) {
+    return {{what, "no VM of the name " + name + " is guarded",
+             "see `inquest vm list`; `inquest vm guard " + shell_word(name) +
+                 "` guards one of this node"},
+            wire::Exit::failed};
+}
+
+void warn_of_last_stop(const api::Vm& vm) {
+    if (!vm.last_stop.empty()) say("warning: " + vm.name + ": " + vm.last_stop + "\n");
+}
+
+std::string result_line(const api::Vm& vm) {
+    const std::string owner = vm.owner.value_or("");
+    if (owner.empty())
+        return vm.name + (vm.stops_with_cluster ? " is stopped\n" : " is stopped, and stays so\n");
+    return vm.name + (vm.state == api::VmState::paused ? " is paused on " : " runs on ") + owner +
+           "\n";
+}
+
+Waiting waiting_for_shutdown(const Command& command, const api::Vm& vm) {
+    const Duration usual = config::parse_duration(command.vm.timeout).value_or(Duration::zero());
+    // A daemon of release 0.4 sends only the option.
+    return Waiting(config::duration_text(usual + std::max(vm.shutdown_time, vm.shutdown_timeout)));
+}
+
 Or<Agreed> request_vm_state(const Command& command, Awaited::State state) {
     const std::string what = not_in_state(command.vm.name, state);
     const bool starts = state == Awaited::State::runs;
@@ -299,6 +314,8 @@ Or<void> await_vm_state(const Command& command, Awaited::State state) {
     Or<VmAnswer> vm = guarded_vm(command, what);
     if (!vm) return tl::unexpected(vm.error());
     Waiting waiting(command.vm.timeout);
+    if (state == Awaited::State::stopped && !command.vm.has_timeout)
+        waiting = waiting_for_shutdown(command, *vm);
     vm = await(
         command, *vm, [&](const api::Vm& now) { return vm_blocker(now, {state}); }, what, waiting);
     if (!vm) return tl::unexpected(vm.error());

@@ -33,4 +33,11 @@ Or<Agreed> unguard_vm(const Command& command);
 Or<Agreed> request_vm_state(const Command& command, Awaited::State state);
 Or<void> await_vm_state(const Command& command, Awaited::State state);
 
+/// The command's timeout, and the VM's time to shut down. Pre: --timeout was not typed.
+Waiting waiting_for_shutdown(const Command& command, const api::Vm& vm);
+void warn_of_last_stop(const api::Vm& vm);
+/// "web runs on n1", as a line.
+std::string result_line(const api::Vm& vm);
+wire::ErrorReply not_guarded(const std::string& what, const std::string& name);
+
 }  // namespace inquest::cli

@@ -87,6 +87,7 @@ std::string painted_state(const Screen& screen, const api::Vm& vm) {
 
 std::string vm_remarks(const api::Vm& vm) {
     std::string text = vm.why;
+    if (text.empty() && vm.stops_with_cluster && is_wanted(vm)) text = "later VMs stop first";
     if (const std::string& last = vm.last_stop; text.empty() && !last.empty())
         text = "last stop: " + last;
     if (const auto age = vm.seen)

@@ -72,7 +72,12 @@ class EntryFactWriter {
     EntryFact take(const VmTargetSet& body) {
         add_node("to", body.destination);
         add_role(body.target_role);
+        if (body.is_cluster_stop) add_fact(facts_, "with", "cluster");
         return EntryFact::vm_target_set;
+    }
+    static EntryFact take(const ClusterTargetSet& body) {
+        return body.target_role == TargetRole::running ? EntryFact::cluster_started
+                                                       : EntryFact::other;
     }
     EntryFact take(const VmReleased& body) {
         add_node("to", body.migrated_to);

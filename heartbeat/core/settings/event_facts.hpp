@@ -34,6 +34,7 @@ enum class EntryFact : std::uint8_t {
     vm_recalled,
     vm_move_ordered,
     vm_failed,
+    cluster_started,
 };
 
 constexpr std::string_view word(EntryFact kind) {
@@ -62,6 +63,7 @@ constexpr std::string_view word(EntryFact kind) {
         case EntryFact::vm_recalled: return "vm-recalled";
         case EntryFact::vm_move_ordered: return "vm-move-ordered";
         case EntryFact::vm_failed: return "vm-failed";
+        case EntryFact::cluster_started: return "cluster-started";
     }
     return "?";
 }

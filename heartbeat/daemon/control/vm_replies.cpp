@@ -152,7 +152,8 @@ api::BriefVm brief_vm(const VmSnapshot& known, const GuardedVm& vm,
                        .epoch = vm.epoch,
                        .state = api::Word<api::VmState>(standing.state),
                        .why = standing.why,
-                       .seen = standing.since_seen};
+                       .seen = standing.since_seen,
+                       .stops_with_cluster = vm.stops_with_cluster};
     if (is_owned(known.state, vm)) brief.owner = name_of(known.state, vm.owner->member);
     if (standing.later_owner != no_member_id) {
         brief.owner = name_of(known.state, standing.later_owner);
@@ -208,6 +209,9 @@ api::Vm full_vm(const VmSnapshot& known, const guests::VmOverview& picture,
     full.storage_full = standing.is_storage_full;
     full.reason = standing.reason;
     full.wanted = vm.target_role;
+    full.awaits_order = std::ranges::any_of(picture.plan.waiting, [&](const auto& one) {
+        return one.vm == vm.uuid && one.blocker == placement::VmBlocker::awaits_order;
+    });
     if (vm.home != no_member_id) full.home = name_of(state, vm.home);
     if (may_be_migrating(state, vm)) {
         full.moving_to = name_of(state, vm.destination);

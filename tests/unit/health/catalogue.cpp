@@ -90,6 +90,7 @@ const std::map<std::string_view, void (*)(V&)> faults{
     {"vm-paused", [](V& v) { v.vm().state = VmState::paused; }},
     {"vm-stopping", [](V& v) { v.vm().state = VmState::stopping; v.vm().down = 5min; }},
     {"check-overdue", [](V& v) { v.findings.check_age = 3h; }},
+    {"cluster-stopped", [](V& v) { v.status.vms[0].stops_with_cluster = true; }},
     {"vm-starting", [](V& v) { v.vm().state = VmState::starting; }},
 };
 // clang-format on

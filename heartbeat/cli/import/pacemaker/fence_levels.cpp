@@ -231,7 +231,7 @@ class FencingImport {
         std::vector<FenceLevel> levels;
         for (const CibLevel& level : levels_of(member.name)) {
             const FenceLevel methods = methods_of(level, member.name);
-            if (std::ranges::count(levels, methods) > 0) continue;
+            if (!level.is_understood || std::ranges::count(levels, methods) > 0) continue;
             if (methods.empty()) {
                 notes_.task(level.id,
                             "The whole fencing level is left out, because one of its devices is, "

@@ -1,0 +1,201 @@
+#include "heartbeat/cli/commands/vm_batch.hpp"
+
+#include "heartbeat/base/shell_word.hpp"
+#include "heartbeat/cli/client/asking.hpp"
+#include "heartbeat/cli/client/catching_up.hpp"
+#include "heartbeat/cli/commands/vm_steps.hpp"
+#include "heartbeat/core/settings/text_format.hpp"
+
+#include <algorithm>
+#include <limits>
+#include <utility>
+#include <vector>
+
+namespace inquest::cli {
+namespace {
+
+using VmList = std::vector<api::Vm>;
+
+/// Follows the VMs whose new target the cluster has agreed on.
+class VmBatch {
+ public:
+    explicit VmBatch(const Command& command)
+        : command_(command),
+          stops_(command.verb == Verb::vm_stop || command.verb == Verb::cluster_stop) {}
+
+    bool stops() const { return stops_; }
+    Awaited::State goal() const { return stops_ ? Awaited::State::stopped : Awaited::State::runs; }
+    std::string what() const { return stops_ ? "not all VMs are stopped" : "not all VMs run"; }
+
+    /// `vm` is from before the request.
+    void add(const api::Vm& vm) { open_.push_back(vm); }
+    void fail(const wire::ErrorReply& error) { exit_ = refused(error); }
+
+    wire::Exit finish(Waiting& waiting) {
+        while (!open_.empty()) {
+            const auto reply = ask<api::Vms>(command_);
+            const std::string blocker = reply ? follow(*reply, waiting) : reply.error().error.what;
+            if (open_.empty() || waiting.goes_on(blocker)) continue;
+            fail(waiting.ended(what(),
+                               "the cluster continues without this command; see `inquest vm list`",
+                               wire::Exit::failed));
+            break;
+        }
+        if (exit_ != wire::Exit::healthy) return exit_;
+        if (command_.json) print(R"({"vms":[)" + join(results_, ",") + "]}\n");
+        if (!stops_) say(reserve_warning(ask_or_empty<api::Vms>(command_)));
+        return exit_;
+    }
+
+ private:
+    /// Empty while the VM may still reach the goal.
+    std::string why_never(const api::Vm& before, const api::Vm* vm) const {
+        if (vm == nullptr) return "is no longer guarded";
+        if (stops_ != (vm->wanted == TargetRole::stopped || vm->stops_with_cluster))
+            return stops_ ? "was started again meanwhile" : "was stopped again meanwhile";
+        return !stops_ && is_given_up_since(*vm, before.epoch) ? vm->why : "";
+    }
+
+    /// Reports a VM for which there is nothing left to wait for.
+    bool settle(const api::Answer<api::Vms>& reply, const api::Vm& before) {
+        const api::Vm* vm = vm_by_uuid(reply, before.uuid);
+        if (const std::string why = why_never(before, vm); !why.empty()) {
+            fail({{what(), label(before) + " " + why,
+                   "see `inquest explain " + shell_word(before.name) + "`"},
+                  wire::Exit::failed});
+            return true;
+        }
+        if (vm_blocker(*vm, {goal()})) return false;
+        if (command_.json)
+            results_.push_back(vm_json(reply, *vm));
+        else
+            print(result_line(*vm));
+        if (stops_) warn_of_last_stop(*vm);
+        return true;
+    }
+
+    /// Returns what the batch waits for.
+    std::string follow(const api::Answer<api::Vms>& reply, Waiting& waiting) {
+        std::erase_if(open_, [&](const api::Vm& before) { return settle(reply, before); });
+        if (open_.empty()) return "";
+        VmList left;
+        for (const api::Vm& before : open_) left.push_back(*vm_by_uuid(reply, before.uuid));
+        const auto queued = std::ranges::stable_partition(left, [&](const api::Vm& vm) {
+            return stops_ ? vm.wanted == TargetRole::stopped : !vm.awaits_order;
+        });
+        if (!command_.vm.has_timeout) prolong(left, queued.size(), waiting);
+        return (left.size() > 1 ? std::to_string(left.size()) + " VMs, first for " : "") +
+               vm_blocker(left.front(), {goal()}).value_or("");
+    }
+
+    /// The wait begins again whenever a VM gets its turn or reaches the goal.
+    void prolong(const VmList& left, std::size_t queued, Waiting& waiting) {
+        const bool has_advanced = left.size() + queued < steps_left_;
+        steps_left_ = std::min(steps_left_, left.size() + queued);
+        const bool some_end = stops_ || std::ranges::any_of(left, [](const api::Vm& vm) {
+                                  return vm.state == api::VmState::stopping;
+                              });
+        if (has_advanced && some_end)
+            waiting =
+                waiting_for_shutdown(command_, std::ranges::max(left, {}, &api::Vm::shutdown_time));
+        else if (has_advanced || (!stops_ && queued > 0))
+            waiting.renew();
+    }
+
+    const Command& command_;
+    bool stops_;
+    VmList open_;
+    std::vector<std::string> results_;
+    std::size_t steps_left_ = std::numeric_limits<std::size_t>::max();
+    wire::Exit exit_ = wire::Exit::healthy;
+};
+
+/// A VM waits only for those that are requested before it.
+VmList in_start_order(VmList vms) {
+    std::ranges::stable_sort(vms, {}, [](const api::Vm& vm) {
+        return std::pair(!vm.start_order.has_value(), vm.start_order);
+    });
+    for (auto next = vms.begin(); next != vms.end(); ++next) {
+        const auto ready = std::find_if(next, vms.end(), [&](const api::Vm& vm) {
+            return !vm.service || std::none_of(next, vms.end(), [&](const api::Vm& other) {
+                return std::ranges::count(vm.service->after, other.name) > 0;
+            });
+        });
+        if (ready != vms.end()) std::rotate(next, ready, ready + 1);
+    }
+    return vms;
+}
+
+/// A repeated command also waits for the VMs that the first one has left on their way.
+bool is_part_of(const VmBatch& batch, const api::Vm& vm) {
+    if (vm.stops_with_cluster) return true;
+    if (batch.stops()) return vm.owner.has_value();
+    return vm.wanted == TargetRole::running && vm.state != api::VmState::paused &&
+           !is_given_up_since(vm, 0);
+}
+
+void note_unguarded_guests(const api::Vms& reply) {
+    std::vector<std::string> nodes;
+    for (const api::Room& room : reply.rooms) {
+        if (room.unguarded_vms > 0) nodes.push_back(room.node);
+    }
+    if (!nodes.empty())
+        say("note: guests that are not guarded keep running on " + listing(nodes) + "\n");
+}
+
+}  // namespace
+
+wire::Exit run_cluster(const Command& command) {
+    VmBatch batch(command);
+    const std::string what =
+        batch.stops() ? "the cluster is not stopped" : "the cluster is not started";
+    Waiting waiting(command.vm.timeout);
+    if (const auto behind = catch_up(command, what, waiting)) return refused(*behind);
+    const auto before = ask<api::Vms>(command);
+    const TargetRole role = batch.stops() ? TargetRole::stopped : TargetRole::running;
+    const Or<Agreed> agreed = agree(command, wire::ClusterTargetChange{role}, what, waiting);
+    if (!agreed) return refused(agreed.error());
+    // The VMs have their marks after a stop, and before a start.
+    const auto marked = batch.stops() ? ask<api::Vms>(command) : before;
+    if (!marked) return refused(marked.error());
+    for (const api::Vm& vm : marked->vms) {
+        if (is_part_of(batch, vm)) batch.add(vm);
+    }
+    if (batch.stops())
+        note_unguarded_guests(*marked);
+    else if (agreed->news == Agreed::News::no)
+        say("note: no VM is stopped with the cluster\n");
+    const wire::Exit exit = batch.finish(waiting);
+    if (exit == wire::Exit::healthy && batch.stops() && !command.json)
+        print("No guarded VM runs. `inquest cluster start` starts those that ran.\n");
+    return exit;
+}
+
+wire::Exit run_for_several_vms(const Command& command) {
+    VmBatch batch(command);
+    const std::string what = batch.stops() ? "no VM is stopped" : "no VM is started";
+    Waiting waiting(command.vm.timeout);
+    if (const auto behind = catch_up(command, what, waiting)) return refused(*behind);
+    const auto reply = ask<api::Vms>(command);
+    if (!reply) return refused(reply.error());
+    VmList named;
+    for (const std::string& name : command.vm.names) {
+        const api::Vm* vm = find_vm(*reply, name);
+        if (vm == nullptr) return refused(not_guarded(what, name));
+        if (std::ranges::count(named, vm->uuid, &api::Vm::uuid) == 0) named.push_back(*vm);
+    }
+    Command about_one = command;
+    for (const api::Vm& vm : in_start_order(std::move(named))) {
+        about_one.vm.name = exact_name(vm);
+        const Or<Agreed> agreed = request_vm_state(about_one, batch.goal());
+        if (agreed)
+            batch.add(vm);
+        else if (waiting.left() == Duration::zero())
+            return refused(agreed.error());
+        else
+            batch.fail(agreed.error());
+    }
+    return batch.finish(waiting);
+}
+
+}  // namespace inquest::cli

@@ -1,0 +1,63 @@
+#include "heartbeat/placement/cluster_stop.hpp"
+
+#include "heartbeat/core/cluster/vm_rules.hpp"
+#include "heartbeat/core/cluster/vm_startup.hpp"
+#include "heartbeat/placement/stop_order.hpp"
+
+#include <algorithm>
+
+namespace inquest::placement {
+namespace {
+
+/// For the forced power-off and the release that follow a VM's shutdown time.
+constexpr Duration release_allowance = std::chrono::seconds(30);
+
+bool awaits_its_stop(const GuardedVm& vm) {
+    return vm.stops_with_cluster && vm.target_role == TargetRole::running;
+}
+
+/// Only an owner shuts a guest down, and a VM that is to stop gets none.
+bool is_between_owners(const GuardedVm& vm) {
+    return !vm.owner && vm.last_migration && vm.last_migration->epoch == vm.epoch;
+}
+
+bool has_living_owner(const ClusterState& state, const GuardedVm& vm) {
+    const AgreedMember* owner = is_owned(state, vm) ? state.member(vm.owner->member) : nullptr;
+    return owner != nullptr && !owner->condemnation;
+}
+
+}  // namespace
+
+bool ClusterStop::holds_others(const ClusterState& state, const GuardedVm& vm, Instant now) {
+    const bool is_awaited = vm.target_role == TargetRole::stopped
+                                ? has_living_owner(state, vm)
+                                : vm.stops_with_cluster && is_between_owners(vm);
+    if (!is_awaited) {
+        waits_.erase({vm.uuid, vm.epoch});
+        return vm.stops_with_cluster && has_living_owner(state, vm);
+    }
+    const Instant since = waits_.try_emplace({vm.uuid, vm.epoch}, now).first->second;
+    return now - since < shutdown_time(vm) + release_allowance;
+}
+
+std::optional<VmTargetSet> ClusterStop::next(const ClusterState& state, Instant now) {
+    if (std::ranges::none_of(state.vms.list, awaits_its_stop)) {
+        waits_.clear();
+        return std::nullopt;
+    }
+    const std::map<VmUuid, StopRank> ranks = stop_ranks(state);
+    StopRank turn;
+    for (const GuardedVm& vm : state.vms.list) {
+        if (holds_others(state, vm, now)) turn = std::max(turn, ranks.at(vm.uuid));
+    }
+    for (const GuardedVm& vm : state.vms.list) {
+        // A VM that is down stops at once, so that it does not fail over first.
+        const bool has_turn = ranks.at(vm.uuid) == turn && !is_between_owners(vm);
+        if (awaits_its_stop(vm) && (has_turn || !holds_others(state, vm, now)))
+            return VmTargetSet{
+                .uuid = vm.uuid, .target_role = TargetRole::stopped, .is_cluster_stop = true};
+    }
+    return std::nullopt;
+}
+
+}  // namespace inquest::placement
