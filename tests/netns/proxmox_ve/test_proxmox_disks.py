@@ -129,3 +129,19 @@ def test_a_full_storage_is_called_full_and_room_ends_that(lab: Lab) -> None:
     eventually(lambda: shown(lab, "n2", "101")["state"] == "running", "it resumes", 60)
     await_findings(lab, "n2", "101")
     expect(of_qemu(lab, "n1", "pwd") == process, "the same QEMU goes on")
+
+
+@needs(nodes=2, vms=1, proxmox=True, members="ledger")
+def test_the_ledger_follows_a_disk_move(lab: Lab) -> None:
+    put_on_share(lab, "n1", "vm1")
+    start_guarded(lab, "n1", "vm1")
+    before = shown(lab, "n2", "101")["domain"]
+    lab.must("n1", "qm", "move-disk", "101", "virtio0", "--storage", "nas")
+    eventually(lambda: shown(lab, "n2", "101")["domain"] != before, "the new disk is agreed")
+    await_findings(lab, "n2", "101")
+    await_lent_lock(lab, "n1")
+
+    moved = "qm stop 101; qm move-disk 101 virtio0 --storage nas; qm start 101"
+    lab.must("n1", "sh", "-ec", moved)
+    expect("disk-2" in of_qemu(lab, "n1", "readlink fd/*; true"), "it starts from the third image")
+    await_findings(lab, "n2", "101")

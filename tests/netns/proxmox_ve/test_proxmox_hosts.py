@@ -1,0 +1,44 @@
+"""What the wizard and `doctor` do about the firewall and the nodes of Proxmox VE."""
+
+from __future__ import annotations
+
+import proxmox
+from check import await_all, expect, needs, stays
+from lab_steps.output import await_words, said
+from lab_steps.setup import scripted
+from laboratory import Lab
+from netconsole import READY, broadcaster
+
+ANSWERS = 'bmc.address = "none"\n'
+DOCTOR = "inquest doctor --json"
+HEARS = "would hear a panic of n2"
+
+
+def announce(lab: Lab) -> None:
+    lab.must("n1", "pve-firewall", "restart")
+    with broadcaster(lab.record(), "n2") as send:
+        send([READY])
+
+
+@needs(nodes=2, vms=1, proxmox=True, members="ledger")
+def test_the_wizard_opens_the_firewall_and_doctor_names_a_stranger(lab: Lab) -> None:
+    lab.listen_for_panics()
+    await_all(lab, "alive")
+    rules = proxmox.store(lab.name) / "firewall/cluster.fw"
+    rules.parent.mkdir()
+    rules.write_text("[OPTIONS]\nenable: 1\n")
+    expect("IN ACCEPT" in scripted(lab, "n1", ANSWERS).out, "without a yes it only names the rules")
+    announce(lab)
+    stays(lab, 1, lambda: HEARS in said(lab, "n1", DOCTOR), "the firewall drops the broadcast")
+
+    for is_first in (True, False):
+        done = scripted(lab, "n1", f"{ANSWERS}firewall = true\n")
+        expect(done.code == 0 and ("IN ACCEPT" in done.out) == is_first, f"it asks once: {done}")
+    announce(lab)
+    await_words(lab, "n1", DOCTOR, HEARS)
+
+    expect("Proxmox nodes" not in said(lab, "n1", DOCTOR), "all nodes have Inquest")
+    nodes = proxmox.store(lab.name) / "corosync.conf"
+    stranger = proxmox.NODE.format("n3", 3, "127.0.0.3")
+    nodes.write_text(nodes.read_text().replace("nodelist {\n", f"nodelist {{\n{stranger}"))
+    await_words(lab, "n1", DOCTOR, "Inquest runs no guests on n3")
