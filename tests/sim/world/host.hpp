@@ -197,6 +197,10 @@ class Host {
     // What it is.
     Power power() const { return power_; }
     Shutdown shutdown() const { return shutdown_; }
+    /// systemd stops inquestd, Ceph and corosync once the guard has ended.
+    bool stops_services() {
+        return shutdown_ != Shutdown::none && (guard() == nullptr || guard()->has_ended());
+    }
     /// The newest level that its daemon reads.
     Level program() const { return program_; }
     /// Its kernel runs, with or without a daemon.

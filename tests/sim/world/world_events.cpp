@@ -332,7 +332,6 @@ void World::look_at_watchdog(std::size_t place) {
 void World::finish_shutdown(std::size_t place) {
     const Host::Shutdown then = hosts_[place].shutdown();
     if (then == Host::Shutdown::none) return;
-    if (hosts_[place].is_up(now_)) leave_platform(place);
     befall(place, Verb::power_off);
     if (then == Host::Shutdown::reboot)
         put(Due::Kind::boot, now_ + boot_delay, place, hosts_[place].run());

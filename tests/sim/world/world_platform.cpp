@@ -64,7 +64,7 @@ void World::step_platform() {
 void World::follow_platform() {
     HostSet living;
     for (std::size_t place = 0; place < hosts_.size(); ++place)
-        living[place] = hosts_[place].is_up(now_);
+        living[place] = hosts_[place].is_up(now_) && !hosts_[place].stops_services();
     if (corosync_) follow_corosync(*corosync_, living);
     if (!ceph_ || !setup_.ceph) return;
     // Ceph needs full-size frames, and loss only slows it down.

@@ -119,8 +119,8 @@ RequestId World::ask_for_guard(std::size_t place, ClusterEntry::Body body) {
 void World::go_on_stopping(std::size_t place) {
     Host& host = hosts_[place];
     if (host.power() != Host::Power::on) return;
-    const bool is_its_turn =
-        host.is_up(now_) && (host.guard() == nullptr || host.guard()->has_ended());
+    const bool is_its_turn = host.is_up(now_) && host.stops_services();
+    if (is_its_turn) leave_platform(place);
     if (is_its_turn && !host.runs())
         return put(Due::Kind::stopped, now_ + 15s, place, host.boot_tag());
     if (is_its_turn && host.leaves_at() == end_of_time) befall(place, Verb::stop);

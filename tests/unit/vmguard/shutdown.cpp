@@ -185,5 +185,50 @@ TEST_CASE("shutdown: a node without guests waits to learn whether the owners sto
     }
 }
 
+TEST_CASE("shutdown: a node stays for a guest that goes down, at most for its time") {
+    GuardWorld node;
+    node.adjust = [](wire::DesiredVm& vm) {
+        vm.goes_down = vm.is_departing = true;
+        vm.shutdown_timeout = 10min;
+    };
+    node.reconciler.shut_down(node.now());
+    const auto leaves_after = [&](Duration time) {
+        node.clock += time;
+        node.say(Goal::foreign, 4, 30s);
+        node.settle();
+        return node.reconciler.is_shutdown_done(node.now());
+    };
+    CHECK_FALSE(leaves_after(1s));
+    CHECK_FALSE(leaves_after(10min));
+    CHECK(leaves_after(16s));
+}
+
+TEST_CASE("shutdown: a guest gets its button while its time still fits into systemd's") {
+    Stopping node;
+    node.reconciler.cancel_shutdown();
+    node.report_for(1min, Goal::run);
+    CHECK_FALSE(node.reconciler.status(node.now()).shuts_down);
+    node.duty.peers = {{"n3", "192.0.2.3"}};
+    node.reconciler.shut_down(node.now(), {.time_limit = 2min});
+    node.report_for(23s, Goal::run);
+    CHECK(node.done.empty());
+    node.report_for(3s, Goal::run);
+    CHECK(node.was(VmAction::shut_down));
+}
+
+TEST_CASE("shutdown: guests take their turns in the reverse order of their starts") {
+    const wire::DesiredVm router{.name = "router", .owner = "n1", .start_order = 1};
+    const wire::DesiredVm db{.name = "db", .owner = "n2", .start_order = 2};
+    const wire::DesiredVm app{.uuid = {std::byte{1}}, .name = "app", .owner = "n2"};
+    const wire::DesiredVm web{.name = "web", .owner = "n3", .starts_after = {app.uuid}};
+    const wire::DesiredVm other{.name = "other", .owner = "n3"};
+    std::map<std::string, Duration> delays;
+    for (const DepartingGuest& guest :
+         in_stop_order({{&router, 1s}, {&db, 2s}, {&app, 4s}, {&web, 8s}, {&other, 1h}}))
+        delays[guest.vm->name] = guest.delay;
+    CHECK(delays ==
+          decltype(delays){{"web", 0s}, {"other", 0s}, {"app", 8s}, {"db", 12s}, {"router", 14s}});
+}
+
 }  // namespace
 }  // namespace inquest::vmguard::shutdown_test

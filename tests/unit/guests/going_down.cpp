@@ -1,0 +1,80 @@
+// What a host that shuts down announces, and which VMs go down for it.
+#include "heartbeat/placement/going_down.hpp"
+
+#include "heartbeat/core/settings/digest.hpp"
+#include "heartbeat/guests/service_watch.hpp"
+#include "heartbeat/guests/shutdown_report.hpp"
+#include "tests/unit/placement/service.hpp"
+
+namespace inquest::test::going_down_test {
+
+using placement::QuorumOutlook;
+
+/// n2 powers off. The first VM runs on n1 and has its disk on Ceph; the second runs on n2.
+struct Leaving : Service {
+    Leaving() {
+        add(1, 1);
+        add(2, 2);
+        state.level = 4;
+        state.member(id(2))->votes = Vote::yes;
+        state.vms.vm(uuid(1))->settings.disks = {{1, digest_of("rbd:vms")}};
+        host(2).is_leaving = true;
+    }
+    void announce(QuorumOutlook outlook) {
+        host(2).quorum = outlook;
+        host(2).findings = std::make_shared<const placement::Findings>(
+            guests::shutdown_findings(state, id(2), hosts, status));
+    }
+    bool goes_down(int number) const { return vms_going_down(state, hosts).contains(uuid(number)); }
+
+    ClusterState& state = told.state;
+    wire::GuardStatus status{.shuts_down = true, .powers_off = true};
+};
+
+TEST_CASE("going down: the end of the quorum takes all VMs along, and none moves") {
+    Leaving cluster;
+    cluster.announce(QuorumOutlook::doubtful);
+    CHECK(is_undecided(cluster.state, cluster.hosts, id(2)));
+    CHECK_FALSE(cluster.goes_down(1));
+    CHECK(plan_evacuation(cluster.state, cluster.hosts, id(2)).size() == 1);
+    cluster.announce(QuorumOutlook::ends);
+    CHECK(cluster.goes_down(1));
+    CHECK(plan_evacuation(cluster.state, cluster.hosts, id(2)).empty());
+    guests::ServiceWatch watch;
+    const auto events = [&] { return watch.update_from(cluster.state, cluster.hosts, {}, 0); };
+    CHECK(events().at(0).text.starts_with("the shutdown of n2 ends the cluster's quorum"));
+    CHECK(events().empty());
+    SUBCASE("this node hears another voter") { cluster.host(2).quorum = QuorumOutlook::kept; }
+    SUBCASE("the cluster is disarmed") { cluster.state.armed = Armed::no; }
+    SUBCASE("the host has long gone") { cluster.host(2).age = 2min; }
+    SUBCASE("the shutdown is cancelled") {
+        cluster.status = {};
+        cluster.announce(QuorumOutlook::ends);
+    }
+    CHECK_FALSE(cluster.goes_down(1));
+    CHECK(events().at(0).is_over);
+}
+
+TEST_CASE("going down: the end of a pool takes only its own VMs along") {
+    Leaving cluster;
+    wire::Quorum& pool = cluster.status.quorums.emplace_back(
+        wire::Quorum{.name = "Ceph's pool vms", .needed = 2, .storages = {"rbd:vms"}});
+    for (const char* name : {"n2", "n1"}) pool.voters.push_back({{name}});
+    cluster.announce(QuorumOutlook::kept);
+    CHECK(cluster.goes_down(1));
+    CHECK_FALSE(cluster.goes_down(2));
+    bool still_goes_down = false;
+    SUBCASE("a host returns") { pool.voters.push_back({{"n3"}}); }
+    SUBCASE("the pool has stopped already") { pool.voters.pop_back(); }
+    SUBCASE("it is another pool") { pool.storages = {"rbd:scratch"}; }
+    SUBCASE("the host reboots") { cluster.status.powers_off = false; }
+    SUBCASE("the cluster is disarmed") { cluster.state.armed = Armed::no; }
+    SUBCASE("a count fails") {
+        pool = {.name = "Ceph", .error = "no answer"};
+        still_goes_down = true;
+    }
+    cluster.announce(QuorumOutlook::kept);
+    CHECK(cluster.goes_down(1) == still_goes_down);
+}
+
+}  // namespace inquest::test::going_down_test
