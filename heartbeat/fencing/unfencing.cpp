@@ -3,6 +3,8 @@
 #include "heartbeat/core/cluster/fence_planning.hpp"
 #include "heartbeat/core/cluster/lists.hpp"
 #include "heartbeat/core/cluster/removed_machine_rules.hpp"
+#include "heartbeat/core/cluster/storage_cover.hpp"
+#include "heartbeat/core/cluster/vm_rules.hpp"
 #include "heartbeat/wire/local/fence_line.hpp"
 
 #include <fmt/format.h>
@@ -20,6 +22,8 @@ constexpr std::string_view heeded_line = "heeded ";
 
 /// Each attempt adds a ledger entry, so retries slow down after this many failures.
 constexpr std::uint32_t quick_tries = 12;
+/// The longest pause while a VM waits for the device. It is shorter than the wait for a last node.
+constexpr Duration awaited_retry_pause = std::chrono::seconds(10);
 constexpr Duration end_reported_within = std::chrono::seconds(30);
 
 std::string first_line(Incarnation incarnation) {
@@ -36,6 +40,19 @@ std::string key_of(const FenceDevice& device, const AgreedMember& member) {
 bool owns_any_in(const ClusterState& state, MemberId member, Incarnation incarnation) {
     return std::any_of(state.vms.list.begin(), state.vms.list.end(), [&](const GuardedVm& vm) {
         return vm.owner && vm.owner->member == member && vm.owner->incarnation == incarnation;
+    });
+}
+
+/// What is not known may be cut.
+bool may_cut(const FenceDevice& device, const GuardedVm& vm) {
+    return device.covers.empty() || vm.settings.disks.empty() ||
+           vm.drift.what != VmDrift::What::none || covers_disk_of(device, vm);
+}
+
+bool is_awaited_by_a_vm(const ClusterState& state, const FenceDevice& device) {
+    return std::ranges::any_of(state.vms.list, [&](const GuardedVm& vm) {
+        return vm.target_role == TargetRole::running && !is_owned(state, vm) && !has_given_up(vm) &&
+               may_cut(device, vm);
     });
 }
 
@@ -137,7 +154,7 @@ void Unfencing::update_from(const Context& context, StepWriter& out) {
 void Unfencing::step(const Context& context, StepWriter& out) {
     const AgreedMember* self = context.state.member(self_);
     if (self == nullptr) return;
-    hold_starts(context);
+    note_idleness(context);
     has_lost_vm_ = !context.has_only_own_vms && context.guests == RunningVms::some;
     const bool is_accepted = self->incarnation == incarnation_ && !self->condemnation;
     const bool is_in_touch = context.has_coordinator && context.has_lease;
@@ -147,24 +164,34 @@ void Unfencing::step(const Context& context, StepWriter& out) {
             device.needs_alert = false;
         }
         const bool is_committed = device.begun != 0;
-        if (!is_accepted || (!is_committed && !(is_in_touch && holds_starts_)))
+        if (!is_accepted || (!is_committed && !(is_in_touch && is_idle_)))
             out.cancel(device.command);
         if (!is_accepted || !is_in_touch) continue;
+        if (device.failures >= quick_tries && is_awaited_by_a_vm(context.state, device.settings))
+            device.due = std::min(device.due, device.failed_at + awaited_retry_pause);
         check(device, context, out);
         lift(device, context, out);
     }
 }
 
-/// The hold begins only while no VM runs here and this boot owns none, so the guard cannot have a
-/// start pending. A VM that is assigned to this node afterwards waits.
-void Unfencing::hold_starts(const Context& context) {
+/// The node is idle while no VM runs here and this boot owns none, so that the guard cannot have a
+/// start pending. Only the hold of all starts lets that outlast an assignment or a silent guard.
+void Unfencing::note_idleness(const Context& context) {
     if (has_access())
-        holds_starts_ = false;
-    else if (holds_starts_)
-        holds_starts_ = context.guests != RunningVms::some;
+        is_idle_ = false;
+    else if (holds_starts())
+        is_idle_ = context.guests != RunningVms::some;
     else
-        holds_starts_ =
+        is_idle_ =
             context.guests == RunningVms::none && !owns_any_in(context.state, self_, incarnation_);
+    if (!is_idle_ || level_ < 3) return;
+    // The unfencing goes on beside the VMs on other storage, also in the daemon's next run.
+    for (Device& device : devices_) {
+        if (access(device) == Access::restored) continue;
+        access_[device.key] = Access::doubtful;
+        device.is_checked = true;
+        device.bars_starts = true;
+    }
 }
 
 void Unfencing::check(Device& device, const Context& context, StepWriter& out) {
@@ -178,7 +205,7 @@ void Unfencing::check(Device& device, const Context& context, StepWriter& out) {
     }
     if (device.query || device.command || context.now < device.due) return;
     const Access known = access(device);
-    const bool is_lifted_anyway = holds_starts_ || context.guests == RunningVms::unknown;
+    const bool is_lifted_anyway = is_idle_ || context.guests == RunningVms::unknown;
     const bool is_due = known == Access::restored ||
                         (!is_lifted_anyway && (known == Access::unknown || !device.is_checked));
     if (is_due)
@@ -194,7 +221,7 @@ void Unfencing::lift(Device& device, const Context& context, StepWriter& out) {
     const bool may_lift_beside_vms = state.level >= 3 && access(device) == Access::doubtful &&
                                      device.is_checked && context.has_only_own_vms;
     if (device.command || access(device) == Access::restored) return;
-    if (!holds_starts_ && !may_lift_beside_vms) return;
+    if (!is_idle_ && !may_lift_beside_vms) return;
     if (state.level < 3) {
         if (context.now < device.due || !out.confirm(context)) return;
         device.begun = 0;
@@ -245,12 +272,14 @@ void Unfencing::take_lift(Device& device, const CommandResult& result, Instant n
     device.command.reset();
     if (result.outcome != CommandResult::Outcome::switched) {
         device.error = result.why;
+        device.failed_at = now;
         device.due = now + (++device.failures < quick_tries ? retry_pause : check_interval);
         return;
     }
     access_[device.key] = Access::restored;
     device.error.clear();
     device.failures = 0;
+    device.bars_starts = false;
     device.due = now + check_interval;
     if (device.begun != 0) out.ask(OrderEnded{self_, device.begun}, end_reported_within);
     if (std::exchange(device.has_alerted, false))
@@ -259,26 +288,35 @@ void Unfencing::take_lift(Device& device, const CommandResult& result, Instant n
              fmt::format("{} has restored the storage access of {}", device.settings.name, name_)});
 }
 
+std::string Unfencing::error_of(const Device& device) const {
+    const std::string& name = device.settings.name;
+    const bool is_lifted_soon = is_idle_ || (level_ >= 3 && access(device) == Access::doubtful);
+    if (!is_lifted_soon)
+        return fmt::format(
+            "its storage access is not confirmed yet; {} unfences it when no guarded VM runs here",
+            name);
+    if (!is_idle_ && has_lost_vm_ && !device.bars_starts)
+        return "its storage may still be cut off: a VM that it has lost has not ended here; "
+               "reboot the node if that lasts";
+    if (device.error.empty())
+        return fmt::format("its storage access is not confirmed yet: {} has not answered", name);
+    return fmt::format("its storage access is not confirmed yet: {}: {}", name, device.error);
+}
+
 std::string Unfencing::error() const {
     for (const Device& device : devices_) {
-        if (access(device) == Access::restored) continue;
-        const std::string& name = device.settings.name;
-        const bool is_lifted_soon =
-            holds_starts_ || (level_ >= 3 && access(device) == Access::doubtful);
-        if (!is_lifted_soon)
-            return fmt::format(
-                "its storage access is not confirmed yet; {} unfences it when no guarded VM runs "
-                "here",
-                name);
-        if (!holds_starts_ && has_lost_vm_)
-            return "its storage may still be cut off: a VM that it has lost has not ended here; "
-                   "reboot the node if that lasts";
-        if (device.error.empty())
-            return fmt::format("its storage may still be cut off: {} has not unfenced it yet",
-                               name);
-        return fmt::format("its storage is still cut off: {}: {}", name, device.error);
+        if (access(device) != Access::restored) return error_of(device);
     }
     return "";
+}
+
+std::optional<Unfencing::VmHold> Unfencing::hold_on(const GuardedVm& vm) const {
+    std::optional<VmHold> hold;
+    for (const Device& device : devices_) {
+        if (access(device) == Access::restored || !may_cut(device.settings, vm)) continue;
+        if (!hold || device.bars_starts) hold = VmHold{error_of(device), device.bars_starts};
+    }
+    return hold;
 }
 
 Instant Unfencing::next_deadline() const {

@@ -1,9 +1,9 @@
 // Checks and restores this node's own storage access.
 //
 // Only the node itself unfences: some devices (fence_scsi) act on the machine that runs them. Each
-// boot orders "on" once for each storage device, and starts no guarded VM before; SCSI reservations
-// need that registration after every boot. It does so again after an attempt on this boot, and when
-// the minutely check finds it cut.
+// boot orders "on" once for each storage device, and starts no VM on that storage before; SCSI
+// reservations need that registration after every boot. It does so again after an attempt on this
+// boot, and when the minutely check finds it cut.
 //
 // A late "on" would lift the next cut. So from level 3 on the node commits the order first, and the
 // cluster does not count a cut that races it. Below that level it unfences only without VMs.
@@ -33,9 +33,15 @@ class Unfencing {
     /// the next step sees the state.
     void attempted(std::uint64_t index);
 
-    /// No guarded VM may start: none runs, and the disks may be out of reach.
-    bool holds_starts() const { return holds_starts_; }
-    /// Why this node is no place for a VM; empty: no device keeps it from its storage.
+    /// No guarded VM may start, because below level 3 the node could then lift no cut.
+    bool holds_starts() const { return level_ < 3 && is_idle_; }
+    struct VmHold {
+        std::string why;
+        bool bars_start = false;  ///< false: a VM that is here already may restart
+    };
+    /// Why this node is no place for that VM; nothing: no device keeps it from its disks.
+    std::optional<VmHold> hold_on(const GuardedVm& vm) const;
+    /// The trouble with the first device that may keep this node from a storage, or empty.
     std::string error() const;
     bool has_access() const;
     /// For the daemon's next run in this boot.
@@ -64,12 +70,15 @@ class Unfencing {
         bool needs_alert = false;    ///< it has reported off
         bool has_alerted = false;    ///< and the alert has yet to be resolved
         std::uint32_t failures = 0;  ///< in a row
+        Instant failed_at{};
+        bool bars_starts = false;  ///< the node has been idle, and without this access ever since
         std::string error{};
     };
 
     Access access(const Device& device) const;
     void doubt(Device& device);
-    void hold_starts(const Context& context);
+    std::string error_of(const Device& device) const;
+    void note_idleness(const Context& context);
     void check(Device& device, const Context& context, StepWriter& out);
     void lift(Device& device, const Context& context, StepWriter& out);
     void take_status(Device& device, const CommandResult& result, Instant now);
@@ -82,7 +91,7 @@ class Unfencing {
     std::map<std::string, Access> access_;  ///< by Device::key
     std::uint64_t heeded_ = 0;              ///< the newest attempt that is dealt with
     std::vector<Device> devices_;
-    bool holds_starts_ = false;
+    bool is_idle_ = false;  ///< it lacks an access, and has no VM
     bool has_lost_vm_ = false;
 };
 

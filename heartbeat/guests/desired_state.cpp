@@ -220,6 +220,20 @@ std::vector<wire::MigrationPeer> migration_peers(const ClusterState& state, Memb
     return peers;
 }
 
+void name_start_obstacles(const placement::Hosts& hosts, wire::DesiredState& desired) {
+    const auto self = std::ranges::find(hosts, desired.member, &placement::Host::member);
+    if (self == hosts.end() || !self->findings) return;
+    for (const placement::Finding& finding : *self->findings) {
+        if (!placement::is_lack(finding.kind)) continue;
+        for (const VmUuid& uuid : finding.vms) {
+            const auto vm = std::ranges::lower_bound(desired.vms, uuid, {}, &wire::DesiredVm::uuid);
+            if (vm != desired.vms.end() && vm->uuid == uuid && vm->goal == wire::VmGoal::unowned &&
+                !vm->is_stopped && vm->start_obstacle.empty())
+                vm->start_obstacle = finding.text;
+        }
+    }
+}
+
 }  // namespace
 
 const GuardedVm* owned_here(const GuardedVms& vms, const VmUuid& uuid, std::uint64_t epoch,
@@ -307,6 +321,7 @@ wire::DesiredState desired_state_of(const ClusterState& state, const ThisBoot& h
         recheck_destination(vm, *scheduler, one.move);
     }
     excuse_health_checks(state, hosts, desired);
+    name_start_obstacles(hosts, desired);
     add_shutdowns(state, hosts, desired);
     for (const AgreedMember& member : state.members) {
         if (may_be_powered_on(member)) continue;

@@ -22,6 +22,12 @@ bool has_dropped_out(const Hosts& hosts, MemberId member, const Host& other) {
            host->since_ready < other.ready_for;
 }
 
+/// Otherwise the node is busy only with reservations, which may last for minutes.
+bool may_be_starting(const ClusterState& state, const Hosts& hosts, MemberId member) {
+    const HostResources& resources = std::ranges::find(hosts, member, &Host::member)->resources;
+    return resources.starting > 0 || resources.as_of < state.index;
+}
+
 bool has_just_failed_on(const GuardedVm& vm, MemberId member) {
     return has_failed_to_start(vm) && vm.failures.back().member == member;
 }
@@ -38,7 +44,8 @@ bool awaits_last_node(const ClusterState& state, const Hosts& hosts, const Sched
     const bool is_doubtful =
         scheduler.finding(last, vm, Finding::Kind::storage_doubtful) != nullptr;
     if (!is_doubtful && first_block(obstacles, Purpose::automatic) == nullptr)
-        return !obstacles.empty() && scheduler.best(vm, {last, chosen}) == last;
+        return !obstacles.empty() && may_be_starting(state, hosts, last) &&
+               scheduler.best(vm, {last, chosen}) == last;
     const Host& other = *scheduler.host(chosen);
     return !has_dropped_out(hosts, last, other) &&
            (other.ready_for < last_node_wait ||

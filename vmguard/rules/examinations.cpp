@@ -18,6 +18,8 @@ constexpr Duration examined_each = 10s;
 /// While a VM is down, and this node lacks something for it.
 constexpr Duration examined_often = 2s;
 constexpr Duration tried_again = 1s;
+constexpr Duration rest_after_return = 10s;
+constexpr Duration storage_settles_within = 1min;
 constexpr Duration deadline = 10s;
 constexpr Duration deadline_for_each_vm = 50ms;
 /// inquestd's `doctor` takes the result for unknown when it has missed it three times.
@@ -186,6 +188,19 @@ void Examinations::rest(const VmUuid& uuid, const std::string& why, Instant now)
     record.rests_until = after(now, pause);
     record.outdated = now;
     checks_at_ = {};
+}
+
+void Examinations::note_return(const VmUuid& uuid, Instant now) {
+    Record& record = records_[uuid];
+    record.storage_returned = now;
+    record.rests_until = std::min(record.rests_until, after(now, rest_after_return));
+    record.unforeseen_failures = 0;
+}
+
+bool Examinations::has_storage_just_returned(const VmUuid& uuid, Instant now) const {
+    const auto found = records_.find(uuid);
+    return found != records_.end() && found->second.storage_returned != Instant() &&
+           now < after(found->second.storage_returned, storage_settles_within);
 }
 
 void Examinations::forget_rests(const VmUuid& uuid) {

@@ -27,7 +27,9 @@ class Examinations {
     void step(const std::vector<const LocalVm*>& vms, Instant now, Tasks& tasks);
     void take(std::uint64_t number, const PreflightResult& found, Instant now);
     /// A storage of the VM has ended its silence. An examination from before may still never end.
-    void note_return(const VmUuid& uuid, Instant now) { records_[uuid].storage_returned = now; }
+    void note_return(const VmUuid& uuid, Instant now);
+    /// A storage that has only just come up may fail a start although it answers the probes.
+    bool has_storage_just_returned(const VmUuid& uuid, Instant now) const;
     /// The next step sets `tasks.preflight`.
     void repeat() { reported_.reset(), checks_at_ = {}; }
 

@@ -26,7 +26,10 @@ std::optional<Error> refusal_to_start(const LocalVm& vm, const HostContext& host
         case wire::VmGoal::foreign:
             return Error{desired.owner.empty() ? "this node has lost it"
                                                : desired.owner + " owns it"};
-        case wire::VmGoal::unowned: return Error{"no node owns it: see inquest vm start"};
+        case wire::VmGoal::unowned:
+            return Error{desired.start_obstacle.empty()
+                             ? "no node owns it: see inquest vm start"
+                             : "this node cannot run it yet: " + desired.start_obstacle};
         case wire::VmGoal::stop: return Error{"it is to stay stopped: see inquest vm start"};
         case wire::VmGoal::leave: return Error{"it moves to another node"};
         case wire::VmGoal::arrive:

@@ -17,6 +17,18 @@ bool does_quorum_stay(const ClusterState& state) {
     return has_quorum(static_cast<int>(staying), static_cast<int>(state.votes()));
 }
 
+/// With half of its hosts gone, corosync lets a VM start only once they are proven off.
+bool may_start_need_proofs(const ClusterState& state) {
+    int lead = 0;
+    for (const AgreedMember& member : state.members) {
+        if (member.role != Role::witness)
+            lead += member.departure == Departure::none && !member.condemnation ? 1 : -1;
+    }
+    return lead <= 0 && std::ranges::any_of(state.vms.list, [&](const GuardedVm& vm) {
+               return vm.target_role == TargetRole::running && !is_owned(state, vm);
+           });
+}
+
 }  // namespace
 
 bool is_shutdown_news(const ClusterState& state, const ShutdownSet& entry) {
@@ -43,7 +55,7 @@ EntryRefusal set_shutdown(ClusterState& state, const ShutdownSet& entry) {
 
 bool has_departed(const ClusterState& state, const AgreedMember& member) {
     return member.departure != Departure::none && !member.condemnation &&
-           !owns_any(state, member.id);
+           !owns_any(state, member.id) && !may_start_need_proofs(state);
 }
 
 }  // namespace inquest

@@ -55,11 +55,8 @@ bool uses_plug(const ClusterState& state, const AgreedMember& member, const Fenc
 }
 
 bool covers_any_disk(const std::vector<FenceDevice>& devices, const GuardedVm& vm) {
-    return std::ranges::any_of(devices, [&](const FenceDevice& device) {
-        return std::ranges::any_of(device.covers, [&](const std::string& name) {
-            return std::ranges::count(vm.settings.disks, digest_of(name), &AgreedDisk::storage) > 0;
-        });
-    });
+    return std::ranges::any_of(
+        devices, [&](const FenceDevice& device) { return covers_disk_of(device, vm); });
 }
 
 EntryRefusal check_removed_off(const RemovedMachine& machine, const RemovedMachineOff& off) {

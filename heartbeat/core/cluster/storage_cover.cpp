@@ -79,4 +79,10 @@ std::string storage_fence_gap(const ClusterState& state, const FenceDevice& devi
     return "";
 }
 
+bool covers_disk_of(const FenceDevice& device, const GuardedVm& vm) {
+    return std::ranges::any_of(device.covers, [&](const std::string& name) {
+        return std::ranges::count(vm.settings.disks, digest_of(name), &AgreedDisk::storage) > 0;
+    });
+}
+
 }  // namespace inquest

@@ -15,6 +15,8 @@ namespace inquest {
 std::string storage_fence_gap(const ClusterState& state, const FenceDevice& device,
                               MemberId member);
 
+bool covers_disk_of(const FenceDevice& device, const GuardedVm& vm);
+
 /// The outlets, keys or addresses in that member's plug. They point into the device.
 std::vector<std::string_view> plug_words(const FenceDevice& device, MemberId member);
 bool is_ip_address(std::string_view word);

@@ -103,7 +103,8 @@ void StorageDevices::finish(const fencing::DeviceCommand& order, bool is_good,
             journal_.log(Level::notice, fmt::format("storage: {} unfenced this node: {}",
                                                     order.device.name, reply.text));
         else if (trouble != logged_trouble_)
-            journal_.log(Level::error, "storage: no VM is placed on this node: " + trouble);
+            journal_.log(Level::error,
+                         "storage: this node takes no VM on that storage: " + trouble);
         logged_trouble_ = trouble;
         if (is_good && own_access().has_access() && awaits_boot_unfencing_ == true) {
             awaits_boot_unfencing_ = false;

@@ -42,6 +42,15 @@ void check_vm(const GuardedVm& vm, const wire::VmStatus& seen, api::Checks& chec
             "`inquest vm guard " + shell_word(vm.name) + "` here assigns it to this node"});
 }
 
+void check_storage_access(const AgreementRunner& runner, api::Checks& checks) {
+    const std::string error = runner.storage_access().error();
+    if (error.empty()) return;
+    checks.push_back(api::Check{
+        "unfencing", api::Check::warning, error,
+        "this node takes only VMs on other storage; check that storage, and `inquest fence status`"}
+                         .coded("standby-no-storage"));
+}
+
 /// Could this node take them all over?
 void check_preflight(const ReplyContext& k, const ClusterState& state, MemberId self,
                      api::Checks& checks) {
@@ -223,6 +232,7 @@ void check_guard(const ReplyContext& k, api::Checks& checks) {
     checks.push_back(api::Check{"guard", api::Check::ok,
                                 fmt::format("connected to the hypervisor; {} of {} MiB are free",
                                             room->memory_free_mib, room->memory_mib)});
+    check_storage_access(*runner, checks);
     check_preflight(k, state, self, checks);
     if (k.preflight != nullptr) check_nfs_locks(*k.preflight, checks);
     check_placement(k, *member, checks);

@@ -4,6 +4,7 @@
 #include "heartbeat/core/cluster/fence_story.hpp"
 #include "heartbeat/core/settings/text_format.hpp"
 #include "heartbeat/daemon/host/wall_time.hpp"
+#include "heartbeat/fencing/vm_holds.hpp"
 #include "heartbeat/service/clocks.hpp"
 #include "heartbeat/wire/bus/history_message.hpp"
 
@@ -84,13 +85,13 @@ void AgreementRunner::set_self_fencing(const std::optional<Watchdog>& watchdog, 
     fence_.storage().step();
 }
 
-/// A node that cannot reach its storage takes no VM, however healthy its hypervisor is.
+/// A node that cannot reach the storage of any VM takes none, however healthy its hypervisor is.
 void AgreementRunner::take(GuardReports guard) {
     if (guard.status && guard.status->error.empty()) {
-        guard.status->error = fence_.storage().own_access().error();
+        guard.status->error = fencing::node_hold(storage_access(), agreement_.state());
         if (!guard.status->error.empty()) guard.status->error_kind = wire::HostError::other;
     }
-    vms_.take(std::move(guard));
+    vms_.take(std::move(guard), storage_access());
 }
 
 std::optional<std::string> AgreementRunner::error() const {

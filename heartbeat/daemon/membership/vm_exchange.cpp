@@ -1,6 +1,7 @@
 #include "heartbeat/daemon/membership/vm_exchange.hpp"
 
 #include "heartbeat/core/cluster/vm_rules.hpp"
+#include "heartbeat/fencing/vm_holds.hpp"
 #include "heartbeat/guests/service_report.hpp"
 #include "heartbeat/service/clocks.hpp"
 #include "heartbeat/wire/bus/released_sentences.hpp"
@@ -23,7 +24,7 @@ VmExchange::VmExchange(LedgerPort& port)
            .progress =
                [this](RequestId request) { return port_.agreement().request_status(request); }}) {}
 
-void VmExchange::take(GuardReports guard) {
+void VmExchange::take(GuardReports guard, const fencing::Unfencing& access) {
     std::optional<wire::GuardStatus>& status = guard.status;
     guard_heard_at_ = read_clocks().now;
     const MemberId self = port_.identity().self;
@@ -35,6 +36,7 @@ void VmExchange::take(GuardReports guard) {
             port_.state(), self, {*status, guard.preflight, *guard.uplinks, hosts, guard_heard_at_},
             report);
     }
+    fencing::report_holds(access, port_.state(), report);
     port_.step(report);
     if (status && guard.guard_protocol < 2)
         status->moves = guests::move_ends_for_guard_0_3(port_.state().vms, *status);

@@ -7,6 +7,7 @@
 
 #include "heartbeat/bus/carrier.hpp"
 #include "heartbeat/daemon/membership/ledger_port.hpp"
+#include "heartbeat/fencing/unfencing.hpp"
 #include "heartbeat/guests/backlog.hpp"
 #include "heartbeat/guests/report_filter.hpp"
 #include "heartbeat/guests/uplinks.hpp"
@@ -33,7 +34,7 @@ class VmExchange {
  public:
     explicit VmExchange(LedgerPort& port);
 
-    void take(GuardReports guard);
+    void take(GuardReports guard, const fencing::Unfencing& access);
     /// Returns true if the message holds a question or an answer for this node's guard.
     [[nodiscard]] bool take(const bus::Message& message);
     void propose(const wire::DefinitionProposal& proposal);

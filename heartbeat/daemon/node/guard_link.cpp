@@ -1,6 +1,7 @@
 #include "heartbeat/daemon/node/guard_link.hpp"
 
 #include "heartbeat/core/detector/full_size.hpp"
+#include "heartbeat/fencing/vm_holds.hpp"
 #include "heartbeat/guests/migration_paths.hpp"
 #include "heartbeat/guests/restart_budget.hpp"
 #include "heartbeat/guests/service_report.hpp"
@@ -29,6 +30,8 @@ GuardClient::Callbacks GuardLink::callbacks() {
             .complete =
                 [this](auto& desired) {
                     membership_.runner()->acknowledge_failures(desired);
+                    fencing::bar_held_starts(membership_.runner()->storage_access(),
+                                             membership_.runner()->agreement().state(), desired);
                     add_migration_paths(desired);
                     guests::mark_spent_restarts(membership_.runner()->agreement().state(),
                                                 read_clocks().realtime / std::chrono::seconds(1),

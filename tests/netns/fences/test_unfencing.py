@@ -90,7 +90,8 @@ def test_unfencing_a_node_that_was_cut_off_is_let_in_by_its_next_boot(lab: Lab) 
 
     lab.start("n3")
     why = eventually(
-        lambda: (told := room(lab, "n1", "n3"))["trouble"].startswith("its storage is still")
+        lambda: (told := room(lab, "n1", "n3"))["trouble"].startswith("its storage access")
+        and "exit code" in told["trouble"]
         and told,
         "n1 knows why n3 takes no VM",
         bound=120.0,
@@ -100,7 +101,7 @@ def test_unfencing_a_node_that_was_cut_off_is_let_in_by_its_next_boot(lab: Lab) 
     expect(cause in why["trouble"], f"in full: {why}")
     expect(not why["ready"], "and that it takes none")
     found = lab.run("n3", "inquest", "doctor").out
-    expect("its storage is still cut off" in found, f"its own doctor says so: {found}")
+    expect("storage access is not confirmed" in found, f"its own doctor says so: {found}")
 
     eventually(lambda: room(lab, "n1", "n3")["ready"], "it takes VMs again", bound=120.0)
     expect(let_in(lab) == ["done", "refused", "refused", "done"], f"once let in: {asked(lab)}")

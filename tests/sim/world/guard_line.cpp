@@ -19,7 +19,7 @@ GuardLine::GuardLine(guests::ThisBoot here, guests::VmReports::Requests requests
       silent_until_(silent_until) {}
 
 void GuardLine::exchange(Moment now, Guard& guard, const agreement::Agreement& agreement,
-                         const Leases& leases, const std::string& storage_error,
+                         const Leases& leases, const fencing::Unfencing& access,
                          Duration realtime) {
     const wire::LeaseUpdate& lease = leases.for_duty;
     const ClusterState& state = agreement.state();
@@ -28,7 +28,7 @@ void GuardLine::exchange(Moment now, Guard& guard, const agreement::Agreement& a
     for (wire::GuardReport& report : guard.take_reports()) {
         if (auto* presence = std::get_if<wire::GuardStatus>(&report)) {
             presence_ = std::move(*presence);
-            if (presence_->error.empty()) presence_->error = storage_error;
+            if (presence_->error.empty()) presence_->error = fencing::node_hold(access, state);
             has_news = true;
             reports_.take(presence_);
             pressed_index_ = 0;
@@ -51,6 +51,7 @@ void GuardLine::exchange(Moment now, Guard& guard, const agreement::Agreement& a
         guests::add_service_report(
             state, here_.self,
             {*presence_, &preflight_, uplinks_, agreement.vm_hosts(), lease.read.now}, *news_);
+        fencing::report_holds(access, state, *news_);
     }
     level_ = state.level;
     const bool is_due = lease.read.now >= duty_due_ || state.index != duty_index_ ||
@@ -62,7 +63,7 @@ void GuardLine::exchange(Moment now, Guard& guard, const agreement::Agreement& a
     if (agreement.is_caught_up() && lease.left > Duration::zero()) silent_until_ = {};
     const bool may_tell = lease.read.now >= silent_until_;
     if (agreement.is_caught_up() && may_tell)
-        return send_duty(now, guard, agreement, lease, realtime);
+        return send_duty(now, guard, agreement, lease, access, realtime);
     if (may_tell || leases.bare.left > Duration::zero() || !lease.is_enforced)
         guard.hear(leases.bare, now);
 }
@@ -102,7 +103,8 @@ guests::Uplink GuardLine::judge_silent_bond(Instant local) {
 }
 
 void GuardLine::send_duty(Moment now, Guard& guard, const agreement::Agreement& agreement,
-                          const wire::LeaseUpdate& lease, Duration realtime) {
+                          const wire::LeaseUpdate& lease, const fencing::Unfencing& access,
+                          Duration realtime) {
     wire::DesiredState duty =
         guests::desired_state_of(agreement.state(), here_, digests_, agreement.vm_hosts());
     if (std::ranges::count(duty.vms, wire::VmGoal::leave, &wire::DesiredVm::goal) > 0) {
@@ -119,6 +121,7 @@ void GuardLine::send_duty(Moment now, Guard& guard, const agreement::Agreement& 
     duty.disk_report = view_.disk_report_for(here_.self, lease.read.now);
     duty.vote_needed = view_.is_another_stopping(here_.self, lease.read.now);
     reports_.acknowledge_failures(duty);
+    fencing::bar_held_starts(access, agreement.state(), duty);
     guests::mark_spent_restarts(agreement.state(), realtime / 1s, duty);
     guests::mark_lost_uplinks(preflight_, uplinks_, duty);
     guard.hear(duty, now);

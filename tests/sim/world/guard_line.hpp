@@ -5,6 +5,7 @@
 #include "heartbeat/agreement/agreement.hpp"
 #include "heartbeat/core/detector/full_size.hpp"
 #include "heartbeat/core/node/node.hpp"
+#include "heartbeat/fencing/vm_holds.hpp"
 #include "heartbeat/guests/desired_state.hpp"
 #include "heartbeat/guests/outage_watch.hpp"
 #include "heartbeat/guests/port_evidence.hpp"
@@ -37,7 +38,7 @@ class GuardLine {
     };
     /// Reads the guard's reports, and sends it a duty or the bare lease if one is due.
     void exchange(Moment now, Guard& guard, const agreement::Agreement& agreement,
-                  const Leases& leases, const std::string& storage_error, Duration realtime);
+                  const Leases& leases, const fencing::Unfencing& access, Duration realtime);
     bool has_only_own_vms(const ClusterState& state) const {
         return reports_.has_only_own_vms(state);
     }
@@ -64,7 +65,8 @@ class GuardLine {
     void observe_uplink(const Hypervisor& hypervisor, Moment now, Instant local);
     guests::Uplink judge_silent_bond(Instant local);
     void send_duty(Moment now, Guard& guard, const agreement::Agreement& agreement,
-                   const wire::LeaseUpdate& lease, Duration realtime);
+                   const wire::LeaseUpdate& lease, const fencing::Unfencing& access,
+                   Duration realtime);
 
     guests::ThisBoot here_;
     guests::VmReports reports_;

@@ -93,8 +93,8 @@ void Host::tick_vms(Moment now, Actions& out) {
     if (!may_run_vms(*self, life_.incarnation, card_.reported()) ||
         storage_->own_access().holds_starts())
         lease.left = {};
-    guard_line_->exchange(now, *guard_, scribe_.agreement(), {lease, bare},
-                          storage_->own_access().error(), clock_.realtime(now));
+    guard_line_->exchange(now, *guard_, scribe_.agreement(), {lease, bare}, storage_->own_access(),
+                          clock_.realtime(now));
     const auto& presence = guard_line_->presence();
     RunningVms guests = presence ? presence->guests : RunningVms::unknown;
     if (guests == RunningVms::unknown && guard_->is_idle()) guests = RunningVms::none;

@@ -1,4 +1,6 @@
 // When a node restores its own storage access, and what waits for that.
+#include "heartbeat/core/settings/digest.hpp"
+#include "heartbeat/fencing/vm_holds.hpp"
 #include "tests/unit/fencing/storage_node.hpp"
 
 #include <doctest/doctest.h>
@@ -49,7 +51,9 @@ TEST_CASE("unfencing: which boot orders it") {
             StorageNode node(level);
             row.is(node);
             CHECK(node.look() == row.orders);
-            CHECK(node.access().holds_starts() == row.holds_starts);
+            CHECK(node.access().holds_starts() == (row.holds_starts && level < 3));
+            const auto hold = node.access().hold_on({});
+            CHECK((hold && hold->bars_start) == (row.holds_starts && level >= 3));
         }
     }
 }
@@ -81,11 +85,11 @@ TEST_CASE("unfencing: a boot waits until it is accepted, and its first VM until 
     node.told.accept(guarded(1));
     node.told.accept(given(1, 3, 1, 5));
     CHECK(node.look().empty());
-    CHECK(node.access().holds_starts());
-    CHECK(node.access().error() == "its storage may still be cut off: san has not unfenced it yet");
+    CHECK(node.access().hold_on({}).value().bars_start);
+    CHECK(node.access().error() == "its storage access is not confirmed yet: san has not answered");
     node.answer(Outcome::switched);
     CHECK(node.look().empty());
-    CHECK_FALSE(node.access().holds_starts());
+    CHECK_FALSE(node.access().hold_on({}));
     CHECK(node.access().error().empty());
 }
 
@@ -124,7 +128,7 @@ TEST_CASE("unfencing: a success ends the open order, and a failure is tried agai
         node.now += 4s;
         CHECK(node.look().empty());
         CHECK(open() == 1);
-        CHECK(node.access().error() == "its storage is still cut off: san: no route");
+        CHECK(node.access().error() == "its storage access is not confirmed yet: san: no route");
         node.now += 1s;
     }
     node.unfence();
@@ -149,7 +153,7 @@ TEST_CASE("unfencing: a condemnation, or another plan, cancels the order") {
     SUBCASE("another plan") {
         node.told.told.accept(FencePlanSet{id(3), plan({"bmc-n3"})});
         CHECK(node.look() == "cancel");
-        CHECK_FALSE(node.access().holds_starts());
+        CHECK_FALSE(node.access().hold_on({}));
     }
 }
 
@@ -247,6 +251,47 @@ TEST_CASE("unfencing: each boot orders it once") {
         if (row.boot == 5) next.told.told.accept(IncarnationBegun{id(3), Incarnation(5), 41U});
         CHECK(next.look() == row.orders);
     }
+}
+
+TEST_CASE("unfencing: it holds only the VMs on its storage") {
+    StorageNode node(3);
+    REQUIRE(node.look() == "on");
+    ClusterState state = node.state();
+    wire::DesiredState desired;
+    for (const int number : {1, 2}) {
+        CHECK(fencing::node_hold(node.access(), state) == node.access().error());
+        state.vms.list.push_back({.uuid = uuid(number)});
+        state.vms.list.back().settings.disks = {
+            {1, digest_of(number == 1 ? "nfs:san" : "nfs:nas")}};
+        desired.vms.push_back({.uuid = uuid(number)});
+    }
+    CHECK(fencing::node_hold(node.access(), state).empty());
+    placement::HypervisorStatus report;
+    fencing::report_holds(node.access(), state, report);
+    REQUIRE(report.findings.size() == 1);
+    CHECK(report.findings[0].vms == std::vector{uuid(1)});
+    fencing::bar_held_starts(node.access(), state, desired);
+    CHECK_FALSE(desired.vms[0].is_allowed);
+    CHECK(desired.vms[1].is_allowed);
+}
+
+TEST_CASE("unfencing: that of a boot goes on beside VMs, if they are known to be its own") {
+    StorageNode node(3);
+    REQUIRE(node.look() == "on");
+    node.answer(Outcome::failed);
+    node.now += 5s;
+    node.guests = RunningVms::unknown;
+    node.has_only_own_vms = false;
+    CHECK(node.look().empty());
+    node.guests = RunningVms::some;
+    node.has_only_own_vms = true;
+    CHECK(node.look() == "on");
+
+    StorageNode next_run(3, 3, 4, node.access().saved());
+    next_run.guests = RunningVms::some;
+    REQUIRE(next_run.look() == "status");
+    next_run.answer(Outcome::failed);
+    CHECK(next_run.look() == "on");
 }
 
 }  // namespace inquest::test::unfencing_test
