@@ -2,6 +2,7 @@
 // all of them, and it never guards a VM that ha-manager is working on.
 #include "heartbeat/base/assert.hpp"
 #include "heartbeat/cli/import/plan/ha_plan.hpp"
+#include "vmguard/proxmox/config/node_request.hpp"
 
 #include <array>
 #include <cstddef>
@@ -23,6 +24,7 @@ HaCluster cluster_of(const std::string& input) {
                  .rules = parse_ha_file(HaFile::rules, rules),
                  .status = parse_manager_status(status).value_or(ManagerStatus{})};
     parse_lrm_status(status);
+    inquest::proxmox::is_maintenance_requested(status, "n1");
     ha.survey.online = {"n1", "n2"};
     ha.survey.nodes = {{"n1", {}}, {"n2", {}}, {"n3", {}}};
     std::istringstream startups(startup);

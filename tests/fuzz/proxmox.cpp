@@ -1,8 +1,10 @@
 // The files of /etc/pve, the output of qm, the titles of tasks, and QEMU's monitor.
 #include "tests/fuzz/formats.hpp"
 #include "vmguard/proxmox/config/assessment.hpp"
+#include "vmguard/proxmox/config/boot_setting.hpp"
 #include "vmguard/proxmox/config/protection.hpp"
 #include "vmguard/proxmox/config/qm_output.hpp"
+#include "vmguard/proxmox/config/startup.hpp"
 #include "vmguard/proxmox/config/task_record.hpp"
 #include "vmguard/proxmox/qmp_message.hpp"
 
@@ -23,6 +25,9 @@ void check_guest(Input input) {
     INQUEST_ASSERT(stored.disks.size() <= summary.disks.size());
     INQUEST_ASSERT(protecting_arguments(settings, proxmox::MayChain::yes).size() % 2 == 0);
     INQUEST_ASSERT(proxmox::restoring_arguments(settings, true).size() % 2 == 0);
+    const VmStartup startup = proxmox::startup_in(settings);
+    INQUEST_ASSERT(std::max(startup.up_seconds, startup.down_seconds) <= startup_seconds_max);
+    INQUEST_ASSERT(proxmox::with_onboot(std::string(file)).size() == file.size());
     const std::string script = proxmox::value_of(settings, "hookscript");
     if (const auto hook = proxmox::hook_with(script))
         INQUEST_ASSERT(proxmox::chained_script(*hook) == script);

@@ -3,7 +3,10 @@
 #include "vmguard/hook/asking.hpp"
 
 #include <algorithm>
+#include <array>
 #include <cstdlib>
+#include <spawn.h>
+#include <sys/wait.h>
 #include <unistd.h>
 #include <vector>
 
@@ -41,8 +44,24 @@ bool is_called_by(const std::string& text) {
 
 /// That service starts and stops all guests with their node.
 bool is_called_by_pve_guests() {
+    const char* const log_id = std::getenv("PVE_LOG_ID");
+    if (log_id != nullptr && log_id == "pve-guests"s) return true;
     return text_in("/proc/self/cgroup").value_or("").find("/pve-guests.service") !=
            std::string::npos;
+}
+
+/// The datacenter's bulk action calls the API, so only the cluster's task list shows it.
+bool is_datacenter_shutting_down() {
+    constexpr const char* script =
+        "alarm 5; PVE::Cluster::cfs_update(); exit !grep { $_->{upid} =~ /:bulk-shutdown:/ && "
+        "!$_->{endtime} } @{PVE::Cluster::get_tasklist()}";
+    const std::array<const char*, 5> words{"perl", "-MPVE::Cluster", "-e", script, nullptr};
+    pid_t child = 0;
+    int status = -1;
+    if (::posix_spawnp(&child, words[0], nullptr, nullptr, const_cast<char* const*>(words.data()),
+                       environ) == 0)
+        ::waitpid(child, &status, 0);
+    return status == 0;
 }
 
 TaskRecord record_of(bool is_automatic) {
@@ -90,14 +109,21 @@ std::string calling_task_type() {
     return "";
 }
 
+bool is_bulk_shutdown() {
+    if (!calling_task_type().ends_with("shutdown")) return false;
+    return is_called_by(":stopall:") || is_datacenter_shutting_down();
+}
+
 /// `qm cleanup` makes the second half of a reboot. A backup in stop mode that has failed unlocks
 /// the VM, and then starts it with --skiplock; any other start below vzdump is from a user's
 /// script.
 TaskRecord starting_task(const std::string& id) {
     const bool ends_backup =
         !backup_name().empty() && is_called_by("\0start\0"s + id + "\0--skiplock\0"s);
+    // After a Bulk Shutdown the node's boot requests the start, as a user does.
+    const bool is_bulk_stopped = ::access((proxmox::bulk_stop_marks + id).c_str(), F_OK) == 0;
     return record_of(is_backup(id) || ends_backup || is_called_by("\0cleanup\0"s + id + '\0') ||
-                     is_called_by_pve_guests());
+                     (is_called_by_pve_guests() && !is_bulk_stopped));
 }
 
 TaskRecord stopping_task(const std::string& id) {

@@ -19,4 +19,7 @@ std::string calling_task_type();
 proxmox::TaskRecord starting_task(const std::string& id);
 proxmox::TaskRecord stopping_task(const std::string& id);
 
+/// True for the Bulk Shutdown of a node or of the datacenter.
+bool is_bulk_shutdown();
+
 }  // namespace inquest::hook

@@ -13,6 +13,7 @@
 #include <cstdlib>
 #include <fcntl.h>
 #include <filesystem>
+#include <fstream>
 #include <optional>
 #include <sys/file.h>
 #include <thread>
@@ -99,11 +100,26 @@ int before_start(const std::string& id) {
     return refuse(id.c_str(), why);
 }
 
+/// The node may be switched off before its guard has looked, so the hook leaves the mark.
+void mark_bulk_stop(const std::string& id) {
+    std::error_code ignored;
+    std::filesystem::remove(proxmox::bulk_stop_marks + id, ignored);
+    const std::string node = std::filesystem::read_symlink("/etc/pve/local", ignored).filename();
+    if (node.empty() || !is_bulk_shutdown() ||
+        !write_record(proxmox::bulk_stop_records, id, node).is_open())
+        return;
+    std::filesystem::create_directories(proxmox::bulk_stop_marks, ignored);
+    std::ofstream(proxmox::bulk_stop_marks + id) << node;
+}
+
 /// Proxmox VE stops the VM whatever this returns.
 int before_stop(const std::string& id) {
     if (!backup_name().empty()) write_record(stopping_backups, id, backup_name());
     const auto task = is_container(id) ? begin_container_stop(id) : stopping_task(id);
-    if (write_record(proxmox::stop_records, id, to_text(task)).is_open()) return 0;
+    if (write_record(proxmox::stop_records, id, to_text(task)).is_open()) {
+        if (task.kind == proxmox::TaskRecord::Kind::by_user) mark_bulk_stop(id);
+        return 0;
+    }
     std::fprintf(stderr, "inquest: %s is not writable, so Inquest starts %s again\n",
                  proxmox::stop_records, id.c_str());
     return 1;

@@ -104,6 +104,7 @@ std::optional<Error> carried_out(const Connection& connection, const ActionReque
     if (!domain && is_unguarded && is_no_such_domain()) return std::nullopt;
     if (!domain) return Error{libvirt_error()};
     switch (request.action) {
+        // Without flags libvirt asks the guest agent, and presses the button if that fails.
         case VmAction::shut_down: return error_unless(virDomainShutdown(domain.get()) == 0);
         case VmAction::pause: return error_unless(virDomainSuspend(domain.get()) == 0);
         case VmAction::resume: return resume(domain);

@@ -48,7 +48,7 @@ vmguard::ListedVm ContainerLister::listed(const Context& context, const Survey& 
                          .may_be_starting = is_orphan_starting(here),
                          .monitor = container.monitor(),
                          .has_processes = has_container_processes(id)};
-    vm.autostart = sight.file.is_here && is_on(guest.settings, "onboot");
+    vm.autostart = sight.file.is_here && guest.starts_itself();
     if (!is_container_listed(here, sight)) return vm;
     const Assessment assessment = assess(cluster, id);
     if (!guest.settings.empty()) vm.defined = to_text(assessment.summary);

@@ -174,7 +174,7 @@ void examine_keys(const Context& context, const Survey& cluster, const VmUuid& u
     if (!settings.contains("hookscript"))
         add(What::unfit, "its file names no hook script",
             "the guard sets one as soon as the file is writable");
-    if (is_on(settings, "onboot")) add(What::starts_itself, "");
+    if (cluster.guest(id_of(uuid)).starts_itself()) add(What::starts_itself, "");
 }
 
 }  // namespace

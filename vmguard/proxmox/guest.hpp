@@ -13,7 +13,4 @@ vmguard::GuestState guest_state(const Context& context, const std::string& id);
 /// The cards of VM 101 are tap101i0, tap101i1 and so on; its `stem` is `tap101`.
 std::uint64_t sent_packets(const std::string& stem);
 
-/// Asks the guest agent behind that socket.
-vmguard::GuestState::Agent ask_agent(const std::string& socket, Duration patience);
-
 }  // namespace inquest::proxmox

@@ -12,11 +12,13 @@
 #include "vmguard/proxmox/host_guest.hpp"
 #include "vmguard/proxmox/lister.hpp"
 #include "vmguard/proxmox/move.hpp"
+#include "vmguard/proxmox/node_maintenance.hpp"
 #include "vmguard/proxmox/removals.hpp"
 #include "vmguard/proxmox/rules/hook_answer.hpp"
 #include "vmguard/proxmox/rules/starts.hpp"
 #include "vmguard/proxmox/runtime.hpp"
 #include "vmguard/proxmox/start.hpp"
+#include "vmguard/proxmox/start_at_boot.hpp"
 #include "vmguard/proxmox/task.hpp"
 #include "vmguard/proxmox/upkeep.hpp"
 #include "vmguard/proxmox/user_tasks.hpp"
@@ -150,6 +152,8 @@ class ProxmoxHypervisor final : public vmguard::Hypervisor {
                 context.log("systemd=not-reloaded why=\"" + error->message + "\"");
         });
         once("sweep", [sweeper = sweeper_](Context& context) { sweeper->sweep(context); });
+        once("bulk stops", follow_bulk_stops);
+        once("maintenance", follow_node_maintenance);
         once("mappings",
              [sweeper = mapping_sweeper_](Context& context) { sweeper->sweep_mappings(context); });
         run(

@@ -2,7 +2,9 @@
 
 #include "heartbeat/service/clocks.hpp"
 #include "vmguard/proxmox/config/assessment.hpp"
+#include "vmguard/proxmox/config/boot_setting.hpp"
 #include "vmguard/proxmox/config/protection.hpp"
+#include "vmguard/proxmox/config/startup.hpp"
 #include "vmguard/proxmox/host_guest.hpp"
 #include "vmguard/proxmox/user_tasks.hpp"
 #include "vmguard/proxmox/without_quorum.hpp"
@@ -49,6 +51,20 @@ std::string hold_of(const Context::View& view, const wire::DesiredState& desired
     return start_blocker_of(way_to_start(cluster, desired.off, allowed_here(cluster)));
 }
 
+/// An outdated reading would undo what the file's new node reports.
+std::vector<VmStartupChanged> startups_of(const Context::View& view,
+                                          const std::set<std::string>& guarded, Instant now) {
+    std::vector<VmStartupChanged> all;
+    if (view.error || !view.cluster.is_quorate || now - view.read > 3s) return all;
+    for (const std::string& id : guarded) {
+        const Guest& guest = view.cluster.guest(id);
+        if (guest.node == view.cluster.self && all.size() < guarded_vms_max)
+            all.push_back(
+                {*vmguard::parse_uuid(domain::uuid_of_id(id)), startup_in(guest.settings)});
+    }
+    return all;
+}
+
 }  // namespace
 
 std::optional<Error> VmLister::find_processes(const std::set<std::string>& guarded) {
@@ -90,7 +106,7 @@ vmguard::ListedVm VmLister::listed(const Context& context, const Context::View& 
     const Guest& guest = view.cluster.guest(id);
     const bool is_filed = guest.node == view.cluster.self;
     vmguard::ListedVm vm{.uuid = *vmguard::parse_uuid(domain::uuid_of_id(id)), .name = id};
-    vm.autostart = is_filed && is_on(guest.settings, "onboot");
+    vm.autostart = is_filed && guest.starts_itself();
     if (!guest.settings.empty() && (is_filed || known.qemu)) {
         const Assessment assessment = assess(view.cluster, id);
         vm.defined = to_text(assessment.summary);
@@ -151,9 +167,9 @@ vmguard::Listing VmLister::take(const Context& context, Instant asked) {
     }
     for (auto& [id, vm] : all) {
         const Guest& guest = view.cluster.guest(id);
-        vm.marked =
-            guarded.contains(id) && (guest.node != view.cluster.self ||
-                                     protecting_arguments(guest.settings, may_chain).empty());
+        vm.marked = guarded.contains(id) &&
+                    (guest.node != view.cluster.self ||
+                     protecting_arguments(settings_to_protect(guest), may_chain).empty());
         if (vm.run_state != RunState::off || !vm.defined.empty() ||
             (!is_surveyed && !vm.ended_by.empty()))
             listing.vms.push_back(std::move(vm));
@@ -162,6 +178,7 @@ vmguard::Listing VmLister::take(const Context& context, Instant asked) {
               [](const auto& a, const auto& b) { return a.uuid < b.uuid; });
     const auto desired = context.desired();
     listing.start_blocker = hold_of(view, desired ? *desired : wire::DesiredState{}, asked);
+    listing.startups = startups_of(view, guarded, asked);
     listing.memory = memory_of(view.cluster, listing.vms, lxc);
     listing.vcpus = static_cast<std::uint16_t>(std::thread::hardware_concurrency());
     return listing;

@@ -2,6 +2,7 @@
 
 #include "heartbeat/files/reading.hpp"
 #include "heartbeat/service/shortage_watch.hpp"
+#include "vmguard/proxmox/config/boot_setting.hpp"
 #include "vmguard/proxmox/config/protection.hpp"
 #include "vmguard/proxmox/context.hpp"
 
@@ -24,8 +25,7 @@ std::optional<Error> save_original(const std::string& id, const Keys& settings) 
     static std::mutex saving;
     const std::lock_guard lock(saving);
     const Keys saved = original_of(id);
-    const bool had_onboot =
-        is_on(settings, "onboot") || (is_on(saved, "onboot") && !is_other_vm(saved, settings));
+    const bool had_onboot = starts_at_boot(saved, settings);
     std::string text = had_onboot ? "onboot: 1\n" : "onboot: 0\n";
     for (const auto& [key, value] : identity_of(settings))
         text.append(key).append(": " + value + "\n");

@@ -12,7 +12,8 @@ namespace inquest::proxmox {
 
 /// Empty: none is saved.
 Keys original_of(const std::string& id);
-/// Keeps an `onboot` that is saved for the same VM. Returns the error, if any.
+/// Keeps an `onboot` that is saved for the same VM, unless `settings` lack that key. Returns the
+/// error, if any.
 std::optional<Error> save_original(const std::string& id, const Keys& settings);
 void remove_original(const std::string& id);
 

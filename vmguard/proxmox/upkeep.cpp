@@ -3,6 +3,7 @@
 #include "heartbeat/files/reading.hpp"
 #include "heartbeat/service/clocks.hpp"
 #include "vmguard/domain/guest_names.hpp"
+#include "vmguard/proxmox/config/boot_setting.hpp"
 #include "vmguard/proxmox/config/protection.hpp"
 #include "vmguard/proxmox/container.hpp"
 #include "vmguard/proxmox/container_leftovers.hpp"
@@ -14,6 +15,7 @@
 #include "vmguard/proxmox/removals.hpp"
 #include "vmguard/proxmox/rules/locks.hpp"
 #include "vmguard/proxmox/start.hpp"
+#include "vmguard/proxmox/start_at_boot.hpp"
 #include "vmguard/proxmox/tag_requests.hpp"
 #include "vmguard/proxmox/task.hpp"
 #include "vmguard/proxmox/user_tasks.hpp"
@@ -119,8 +121,12 @@ std::optional<Error> secure(Context& context, const std::string& id) {
     if (is_destroyed(context, *cluster, id)) return Error{"a new VM has taken its ID"};
     if (unguard_if_untagged(context, *cluster, id)) return std::nullopt;
     if (auto error = save_original(id, guest.settings)) return error;
-    return set_keys(*cluster, id,
-                    protecting_arguments(guest.settings, MayChain(context.is_cluster_upgraded())));
+    auto error = set_keys(
+        *cluster, id,
+        protecting_arguments(settings_to_protect(guest), MayChain(context.is_cluster_upgraded())));
+    if (!error && guest.starts_itself() && has_our_tag(guest.settings))
+        explain_onboot(context, guest, id);
+    return error;
 }
 
 std::optional<Error> unmark(Context& context, const std::string& id) {
@@ -131,7 +137,7 @@ std::optional<Error> unmark(Context& context, const std::string& id) {
     std::error_code ignored;
     if (guest.node == cluster->self) {
         const Keys original = original_of(id);
-        const bool had_onboot = is_on(original, "onboot") && !is_other_vm(original, guest.settings);
+        const bool had_onboot = starts_at_boot(original, guest.settings);
         if (auto why = set_keys(*cluster, id, restoring_arguments(guest.settings, had_onboot)))
             return why;
     }
@@ -142,6 +148,7 @@ std::optional<Error> unmark(Context& context, const std::string& id) {
     if (has_files) {
         std::filesystem::remove(dead_lock_file(id), ignored);
         forget_tag_request(id);
+        forget_bulk_stop(id);
     }
     std::filesystem::remove(mark_file(id), ignored);
     for (const Flags& flags : {arrivals, departed, unfiled, interruptions, announced_stops})

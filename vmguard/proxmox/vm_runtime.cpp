@@ -1,4 +1,5 @@
 // The Runtime of a VM: QMP and signals.
+#include "vmguard/proxmox/agent.hpp"
 #include "vmguard/proxmox/guest.hpp"
 #include "vmguard/proxmox/host_guest.hpp"
 #include "vmguard/proxmox/qemu.hpp"
@@ -38,7 +39,11 @@ class VmRuntime final : public Runtime {
         return has_process(id) || is_stopping();
     }
 
-    std::optional<Error> shut_down(Id id) const override { return run_qmp(id, "system_powerdown"); }
+    /// As `qm shutdown`, which waits as long for the agent.
+    std::optional<Error> shut_down(Id id) const override {
+        if (shut_down_by_agent(qemu_folder + id + ".qga", 3s)) return std::nullopt;
+        return run_qmp(id, "system_powerdown");
+    }
 
     std::optional<Error> destroy(const Context&, Id id) const override {
         if (const auto qemu = Qemu::of(id)) {

@@ -144,7 +144,7 @@ struct Listing {
 
 enum class VmAction : std::uint8_t {
     start,
-    shut_down,  ///< presses the power button; the guest may delay or ignore it
+    shut_down,  ///< by the guest's agent, or else the power button; the guest may ignore it
     destroy,    ///< a forced power-off
     pause,
     resume,

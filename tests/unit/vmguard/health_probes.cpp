@@ -3,7 +3,7 @@
 #include "tests/unit/vmguard/tree.hpp"
 #include "tests/unit/vmguard/worlds.hpp"
 #include "vmguard/health_probe.hpp"
-#include "vmguard/proxmox/guest.hpp"
+#include "vmguard/proxmox/agent.hpp"
 #include "vmguard/rules/guest_state.hpp"
 #include "vmguard/screenshots.hpp"
 
@@ -101,6 +101,19 @@ TEST_CASE("health: Proxmox's guest agent is asked past the answers to earlier cl
         CHECK(proxmox::ask_agent(path, 1min) ==
               (state == "frozen" ? Agent::frozen : Agent::answers));
     }
+    for (const std::string answer : {"", "{\"error\": {\"class\": \"CommandNotFound\"}}\n"}) {
+        std::string command;
+        std::jthread agent = serve(listener, [&](const std::string& request) {
+            command = request;
+            if (request.find("guest-sync") == request.npos) return std::string(answer);
+            return "{\"return\": " +
+                   std::to_string(std::stol(request.substr(request.rfind(':') + 1))) + "}\n";
+        });
+        CHECK(proxmox::shut_down_by_agent(path, 2s) == answer.empty());
+        agent.join();
+        CHECK(command == "{\"execute\":\"guest-shutdown\"}\n");
+    }
+    CHECK(!proxmox::shut_down_by_agent(path, 50ms));
     CHECK(proxmox::ask_agent(path, 50ms) == Agent::silent);
 }
 

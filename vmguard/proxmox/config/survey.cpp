@@ -2,6 +2,7 @@
 
 #include "heartbeat/files/reading.hpp"
 #include "vmguard/domain/summary.hpp"
+#include "vmguard/proxmox/config/task_record.hpp"
 
 #include <nlohmann/json.hpp>
 
@@ -41,6 +42,16 @@ void read_guest(const std::string& id, Guest& guest) {
     guest.dead_lock = read_pve(dead_lock_file(id), Missing::is_empty);
 }
 
+void read_bulk_stops(Survey& found) {
+    std::error_code error;
+    for (std::filesystem::directory_iterator mark(bulk_stop_marks, error), end;
+         !error && mark != end; mark.increment(error)) {
+        const auto guest = found.guests.find(mark->path().filename());
+        if (guest != found.guests.end())
+            guest->second.bulk_stopped_on = read_pve(mark->path(), Missing::is_empty);
+    }
+}
+
 /// A stopped pmxcfs leaves an empty folder. It lacks .members, so it never reads as "no VMs".
 Survey read_all(const std::function<bool(const std::string&)>& wanted) {
     using nlohmann::json;
@@ -77,6 +88,7 @@ Survey read_all(const std::function<bool(const std::string&)>& wanted) {
         Guest& guest = found.guests[id] = {place.at("node"), place.at("type") != "qemu"};
         if (guest.node == found.self || wanted(id)) read_guest(id, guest);
     }
+    read_bulk_stops(found);
     return found;
 }
 

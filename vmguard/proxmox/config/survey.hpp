@@ -20,8 +20,11 @@ struct Guest {
     Keys settings{};                   ///< empty: not read
     std::int64_t changed_seconds = 0;  ///< of a locked file, since 1970; 0: not known
     std::string dead_lock{};           ///< of a locked file: the text of dead_lock_file()
+    std::string bulk_stopped_on{};     ///< the node whose Bulk Shutdown has stopped it; empty: none
 
     const GuestKind& kind() const { return is_container ? container_kind : vm_kind; }
+    /// True if it has an `onboot` that the guard must take over.
+    bool starts_itself() const { return bulk_stopped_on.empty() && is_on(settings, "onboot"); }
     std::string name() const { return value_of(settings, kind().name_key); }
 };
 

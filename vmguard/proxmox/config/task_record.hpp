@@ -18,6 +18,10 @@ inline constexpr const char* stop_records = "/run/inquest/proxmox/stops/";
 inline constexpr const char* start_records = "/run/inquest/proxmox/waiting-starts/";
 /// Written at `pre-stop`: the process ID and the title of the backup that has stopped the guest.
 inline constexpr const char* stopping_backups = "/run/inquest/proxmox/stopping-backups/";
+/// Written at `pre-stop` of a Bulk Shutdown, with the node's name. The record ends with this boot,
+/// and the mark lasts until the guest runs again (start_at_boot.hpp).
+inline constexpr const char* bulk_stop_records = "/run/inquest/proxmox/bulk-stops/";
+inline constexpr const char* bulk_stop_marks = "/etc/pve/inquest/bulk-stops/";
 /// The guard sets it to the VM's ID for its own `qm start`, which never waits.
 inline constexpr const char* own_start_variable = "INQUEST_OWN_START";
 /// A chained script gets it as `ID PHASE`, and may call the hook once more without effect.
