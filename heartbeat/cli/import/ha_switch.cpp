@@ -157,7 +157,7 @@ class Switch {
         return false;
     }
 
-    /// The steps after the VM is guarded, but for its `--after`.
+    /// The steps after the VM is guarded.
     Done complete(Item& item) {
         Record record = *ha_.record(item.vm);
         if (record.step != Step::importing) return {};
@@ -168,7 +168,7 @@ class Switch {
         if (needs_start(record, *guarded)) {
             if (const Done started = start(item); !started) return started;
         }
-        record.step = item.order.after.empty() ? Step::imported : Step::ordering;
+        record.step = Step::imported;
         return save(item.vm, record);
     }
 
@@ -268,33 +268,6 @@ class Switch {
     HaCluster& ha_;
 };
 
-/// Sets `--after` for the VMs of all nodes, as far as the VMs that they wait for are guarded.
-void set_start_orders(const Command& command, Plan& results) {
-    const auto now = read_situation(command);
-    for (Item& result : results.items) {
-        if (!now) {
-            if (result.action == Action::done && !result.order.after.empty())
-                block(result, "its --after is not set: " + now.error());
-            continue;
-        }
-        const auto item = std::ranges::find(now->plan.items, result.resource, &Item::resource);
-        const Record* found = now->ha.record(result.vm);
-        if (item == now->plan.items.end() || item->action != Action::guard ||
-            item->manager != Manager::inquest || found == nullptr || found->step != Step::ordering)
-            continue;
-        const StartOrder known{now->inquest.guarded_among(item->order.after),
-                               item->order.delay_seconds};
-        Done done;
-        if (!known.after.empty())
-            done = as_done(run_vm_command(command, "guard", item->vm, options_of(known)));
-        if (done && known.after == item->order.after)
-            done = write_record(item->vm, {Step::imported, found->state, found->identity});
-        if (done) continue;
-        result.is_selected = true;
-        block(result, "its --after is not set: " + done.error());
-    }
-}
-
 Items work_of(Plan& plan, const std::string& node) {
     Items items;
     for (Item& item : plan.items) {
@@ -357,7 +330,6 @@ void switch_here(const Command& command, const std::string& self, Plan& plan) {
     if (!items.empty()) say(self + ": switching " + listing(resources_of(items)) + "\n");
     if (command.importing.undo) return Switch(command, *now).give_back(items);
     Switch(command, *now).take_over(items);
-    set_start_orders(command, plan);
 }
 
 }  // namespace inquest::cli::importing

@@ -60,8 +60,7 @@ InquestCluster read_inquest(const Command& command) {
     }
     for (const api::Vm& vm : reply->vms)
         cluster.view.vms[vm.name] = {vm.owner.value_or(""), vm.state,
-                                     vm.wanted == TargetRole::running, vm.moving_to.has_value(),
-                                     vm.service ? vm.service->after : Words()};
+                                     vm.wanted == TargetRole::running, vm.moving_to.has_value()};
     if (cluster_level(command) < 3)
         cluster.obstacles.emplace_back(
             "an import needs release 0.4 on all nodes; `inquest status` shows the versions");

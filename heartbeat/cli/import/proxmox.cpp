@@ -105,12 +105,6 @@ void update_managers(const Command& command, Plan& plan) {
     for (Item& item : plan.items) {
         if (now && item.action == Action::blocked)
             item.manager = manager_of(now->ha, now->inquest, item.vm);
-        if (!now || item.action != Action::done) continue;
-        Words missing = item.order.after;
-        std::erase_if(missing,
-                      [&](const std::string& vm) { return now->inquest.vm(vm) != nullptr; });
-        if (!missing.empty() && !command.importing.local)
-            item.notes.push_back("--after names " + listing(missing) + " only after that import");
     }
 }
 

@@ -9,14 +9,8 @@
 namespace inquest::cli::importing {
 namespace {
 
-Words all_options(const Item& item) {
-    Words options = item.options;
-    for (std::string& option : options_of(item.order)) options.push_back(std::move(option));
-    return options;
-}
-
 std::string item_text(const Report& report, const Item& item) {
-    const std::string options = join(all_options(item), " ");
+    const std::string options = join(item.options, " ");
     const bool is_imported = item.action == Action::done && item.why.empty() && !report.is_undo;
     Words lines;
     if (item.action == Action::guard || is_imported) {
@@ -138,7 +132,7 @@ Json report_json(const Report& report) {
                              {"managed_by", word(item.manager)},
                              {"action", word(item.action)},
                              {"why", item.why},
-                             {"options", all_options(item)},
+                             {"options", item.options},
                              {"notes", item.notes}});
     }
     return {{"source", report.source},          {"undo", report.is_undo},
@@ -157,7 +151,7 @@ std::vector<Item*> merge_report(const Json& report, const std::string& node, Pla
     std::vector<Item*> missing;
     for (Item& item : plan.items) {
         const bool is_expected = item.has_work() && item.node == node;
-        // A node also reports another node's VM whose --after it has failed to set.
+        // A node of 0.4 also reports another node's VM whose --after it has failed to set.
         if (update_from_json(report, item))
             item.is_selected = true;
         else if (is_expected)

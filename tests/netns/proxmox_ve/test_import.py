@@ -155,8 +155,9 @@ def test_from_ha_manager_and_back(lab: Lab) -> None:
     expect("guard" not in by_resource(after, "action").values(), f"nothing is left to do: {after}")
     web = ask(lab, "n2", "vm", "show", "101")
     options = [web[key] for key in ("nodes", "priority", "restarts")]
-    options += [web["service"][key] for key in ("prefer", "failback", "after", "after_delay_ms")]
-    expect(options == [["n1", "n3"], 998, 5, ["n1"], True, ["102"], 5000], f"{web}")
+    options += [web["service"][key] for key in ("prefer", "failback", "after")]
+    expect(options == [["n1", "n3"], 0, 5, ["n1"], True, []], f"{web}")
+    await_words(lab, "n2", "inquest vm show 102", "order=1,up=5")
     expect(ask(lab, "n2", "vm", "show", "102")["group"] == "ha-apart", "the rule is a group")
     expect(not hosts(lab, "vm3"), "the disabled VM stays stopped")
 

@@ -237,22 +237,6 @@ std::string lower_case(std::string text) {
     return text;
 }
 
-std::optional<Startup> parse_startup(const std::string& text) {
-    Startup startup;
-    std::istringstream parts(text);
-    for (std::string part; std::getline(parts, part, ',');) {
-        if (trimmed(part).empty()) continue;
-        const std::size_t equals = part.find('=');
-        const std::string key = equals == part.npos ? "order" : part.substr(0, equals);
-        const auto number = whole_number(part.substr(equals + 1));
-        if (!number || !is_among(key, "order up down")) return std::nullopt;
-        if (key == "order") startup.order = number;
-        if (key == "up") startup.up_seconds = *number;
-        if (key == "down") startup.down_seconds = *number;
-    }
-    return startup;
-}
-
 std::optional<ManagerStatus> parse_manager_status(const std::string& text) {
     using nlohmann::json;
     if (text.empty()) return ManagerStatus{};

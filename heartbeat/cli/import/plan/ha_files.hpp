@@ -40,15 +40,6 @@ std::map<std::string, std::uint64_t> parse_node_list(std::string_view list);
 
 std::string lower_case(std::string text);
 
-/// The key `startup` of a guest.
-struct Startup {
-    std::optional<std::uint64_t> order{};
-    std::uint64_t up_seconds = 0;
-    std::uint64_t down_seconds = 0;
-};
-/// Nothing where Proxmox rejects it.
-std::optional<Startup> parse_startup(const std::string& text);
-
 /// ha/manager_status, which the CRM writes after each of its rounds.
 struct ManagerStatus {
     struct Service {
@@ -75,6 +66,7 @@ std::optional<LrmStatus> parse_lrm_status(const std::string& text);
 
 /// It is written before the VM is touched, and removed when the VM is back.
 struct Record {
+    /// Only release 0.4 writes `ordering`, which counts as `imported`.
     enum class Step : std::uint8_t { importing, ordering, imported, returning };
 
     Step step = Step::importing;

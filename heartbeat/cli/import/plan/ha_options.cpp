@@ -3,6 +3,7 @@
 #include "heartbeat/core/cluster/service_options.hpp"
 #include "heartbeat/core/settings/text_format.hpp"
 #include "heartbeat/vm_options/values.hpp"
+#include "vmguard/proxmox/config/startup.hpp"
 
 #include <fmt/format.h>
 
@@ -13,17 +14,10 @@
 namespace inquest::cli::importing {
 namespace {
 
-constexpr std::uint64_t day_seconds = shutdown_timeout_max / std::chrono::seconds(1);
-/// Order 0 gets this priority. A VM without an order keeps priority 0, and starts last in both.
-constexpr std::uint64_t first_priority = 1000;
 constexpr std::uint64_t default_restarts = RestartLimit{}.most;
 
 void add_option(Item& item, const std::string& name, const std::string& value) {
     item.options.insert(item.options.end(), {vm_options::option_named(name).flag(), value});
-}
-
-std::optional<Startup> startup_of(const HaCluster& ha, const std::string& id) {
-    return parse_startup(proxmox::value_of(ha.survey.guest(id).settings, "startup"));
 }
 
 /// ha-manager counts only failed starts. Inquest counts crashes too, so it never gets a lower
@@ -121,12 +115,6 @@ OptionMapper::OptionMapper(const HaCluster& ha, const InquestView& inquest, Word
             break;
         }
     }
-    for (const Section& resource : ha.resources.sections) {
-        const auto startup = startup_of(ha, resource.name);
-        if (ha.original_state(resource.name) == "started" && startup && startup->order &&
-            startup->up_seconds > 0)
-            delaying_[resource.name] = *startup;
-    }
 }
 
 std::string OptionMapper::map(const Section& resource, Item& item) const {
@@ -148,7 +136,9 @@ std::string OptionMapper::map(const Section& resource, Item& item) const {
     if (!group.empty() && std::ranges::count(ha_.groups.sections, group, &Section::name) == 0)
         item.notes.push_back("its group " + group + " does not exist");
     map_restarts(resource, item);
-    map_startup(item);
+    // The guard follows `startup` by itself. An option would override its later edits.
+    if (!proxmox::parse_startup(proxmox::value_of(ha_.survey.guest(item.vm).settings, "startup")))
+        item.notes.emplace_back("its `startup` is invalid, and is left out");
     if (!resource.unknown_keys.empty())
         item.notes.push_back("no counterpart for " + listing(resource.unknown_keys));
     return obstacle;
@@ -203,35 +193,6 @@ void OptionMapper::map_affinity(std::size_t index, Item& item) const {
             left.push_back(other);
     }
     if (!left.empty()) item.notes.push_back(title + " no longer ties it to " + listing(left));
-}
-
-void OptionMapper::map_startup(Item& item) const {
-    const auto startup = startup_of(ha_, item.vm);
-    if (!startup) return item.notes.push_back("its `startup` is invalid, and is left out");
-    if (startup->down_seconds > 0)
-        add_option(item, "shutdown_timeout",
-                   fmt::format("{}s", std::min(startup->down_seconds, day_seconds)));
-    if (!startup->order) {
-        if (startup->up_seconds > 0)
-            item.notes.emplace_back("a startup delay without an order has no counterpart");
-        return;
-    }
-    add_option(item, "priority",
-               std::to_string(first_priority - std::min(*startup->order, first_priority - 1)));
-    // Only the nearest earlier order with a delay counts: its VMs wait for the ones before.
-    std::optional<std::uint64_t> nearest;
-    for (const auto& [id, other] : delaying_) {
-        if (*other.order < *startup->order) nearest = std::max(nearest, other.order);
-    }
-    for (const auto& [id, other] : delaying_) {
-        if (other.order != nearest) continue;
-        if (item.order.after.size() == start_dependencies_max)
-            return item.notes.push_back(
-                fmt::format("it can wait for only {} VMs", start_dependencies_max));
-        item.order.after.push_back(id);
-        item.order.delay_seconds =
-            std::max(item.order.delay_seconds, std::min(other.up_seconds, day_seconds - 60));
-    }
 }
 
 }  // namespace inquest::cli::importing

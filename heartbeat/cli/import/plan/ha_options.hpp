@@ -1,4 +1,4 @@
-// Turns a resource's settings, rules and start order into options of `inquest vm guard`.
+// Turns a resource's settings and rules into options of `inquest vm guard`.
 #pragma once
 
 #include "heartbeat/cli/import/plan/ha_cluster.hpp"
@@ -17,14 +17,13 @@ class OptionMapper {
  public:
     OptionMapper(const HaCluster& ha, const InquestView& inquest, Words& warnings);
 
-    /// Fills the item's options, order and notes. Returns why its rules keep it from being
+    /// Fills the item's options and notes. Returns why its rules keep it from being
     /// guarded on its node; empty: they do not.
     std::string map(const Section& resource, Item& item) const;
 
  private:
     std::string map_nodes(const Rule& rule, const Section& resource, Item& item) const;
     void map_affinity(std::size_t index, Item& item) const;
-    void map_startup(Item& item) const;
 
     const HaCluster& ha_;
     const InquestView& inquest_;
@@ -33,7 +32,6 @@ class OptionMapper {
     std::size_t
         first_inferred_;  ///< in `rules_`, so that the configured ones get their options first
     Words flags_;         ///< for each rule between resources: its option; empty: it has none
-    std::map<std::string, Startup> delaying_;  ///< the started VMs with an order and a delay
 };
 
 }  // namespace inquest::cli::importing

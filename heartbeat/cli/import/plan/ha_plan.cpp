@@ -92,17 +92,12 @@ std::string unfit_obstacle(const HaCluster& ha, Item& item) {
     return join(domain::defect_lines(assessment.problems), "; ");
 }
 
-Item plan_guarded(const HaCluster& ha, const InquestView& inquest, Item item) {
+Item plan_guarded(const HaCluster& ha, Item item) {
     const Record* record = ha.record(item.vm);
     const Record::Step step = record == nullptr ? Record::Step::imported : record->step;
-    const Words known = inquest.guarded_among(item.order.after);
-    const Words& set = inquest.vm(item.vm)->after;
-    const bool has_order_to_set =
-        known == item.order.after || !std::ranges::is_permutation(known, set);
-    if (step == Record::Step::importing || (step == Record::Step::ordering && has_order_to_set))
+    if (step == Record::Step::importing)
         return decided(item, Action::guard, "it is guarded; this finishes its import");
     item.options.clear();
-    item.order = {};
     item.notes.clear();
     return decided(item, Action::done, "it is guarded");
 }
@@ -124,7 +119,7 @@ Item plan_resource(const HaCluster& ha, const InquestView& inquest, const Option
     if (item.manager == Manager::nobody && (record == nullptr || !record->is_unfinished()))
         return decided(item, Action::stays, "ha-manager ignores it, so it is not imported");
     const std::string rule_obstacle = mapper.map(resource, item);
-    if (item.manager == Manager::inquest) return plan_guarded(ha, inquest, item);
+    if (item.manager == Manager::inquest) return plan_guarded(ha, item);
     if (ha.original_state(id) != "started") item.notes.emplace_back("it stays stopped");
     if (const std::string why = offline_obstacle(ha, item); !why.empty())
         return decided(item, Action::blocked, why);
@@ -193,10 +188,10 @@ void warn_of_cluster_settings(const HaCluster& ha, Words& warnings) {
     }
     for (const auto& [node, state] : ha.status.nodes) {
         if (state == "maintenance")
-            warnings.push_back(fmt::format(
-                "{} is in ha-manager's maintenance mode; run `inquest maintenance on {}` too, or "
-                "VMs may move there",
-                node, lower_case(node)));
+            warnings.push_back(
+                fmt::format("{} is in ha-manager's maintenance mode, so its guard runs `inquest "
+                            "maintenance on {}`",
+                            node, lower_case(node)));
     }
 }
 

@@ -45,12 +45,6 @@ constexpr std::string_view word(Manager manager) {
     return "?";
 }
 
-/// `--after` accepts only guarded VMs, so it is set once those are imported.
-struct StartOrder {
-    Words after{};
-    std::uint64_t delay_seconds = 0;
-};
-
 struct Item {
     std::string resource;  ///< the other manager's name for it
     std::string vm{};      ///< Inquest's
@@ -60,8 +54,7 @@ struct Item {
     Action action = Action::stays;
     std::string why{};
     Words options{};  ///< of `inquest vm guard`
-    StartOrder order{};
-    Words notes{};  ///< what differs afterwards, or has no counterpart
+    Words notes{};    ///< what differs afterwards, or has no counterpart
     bool is_selected = true;
 
     bool has_work() const {
@@ -82,7 +75,6 @@ struct InquestView {
         api::Word<api::VmState> state{};
         bool is_wanted = false;  ///< it should run
         bool is_moving = false;
-        Words after{};
     };
 
     bool is_known = false;
@@ -92,14 +84,9 @@ struct InquestView {
 
     /// nullptr: it is not guarded.
     const Vm* vm(const std::string& name) const;
-    /// Those of `names` that are guarded.
-    Words guarded_among(Words names) const;
 };
 
 /// Is this reason of `InquestView::hosts` the maintenance mode?
 inline bool is_maintenance(std::string_view obstacle) { return obstacle.ends_with("maintenance"); }
-
-/// The options of `inquest vm guard` for it.
-Words options_of(const StartOrder& order);
 
 }  // namespace inquest::cli::importing

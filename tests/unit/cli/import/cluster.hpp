@@ -57,7 +57,6 @@ struct TestCluster {
 
     std::string options(const std::string& id) const {
         Words all = item(id).options;
-        for (const std::string& one : options_of(item(id).order)) all.push_back(one);
         return join(all, " ");
     }
     std::string notes(const std::string& id) const { return join(item(id).notes, "\n"); }

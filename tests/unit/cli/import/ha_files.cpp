@@ -66,18 +66,6 @@ TEST_CASE("a repeated section replaces the first") {
     CHECK(file.sections[0].keys.empty());
 }
 
-TEST_CASE("the key startup") {
-    const auto full = parse_startup("order=2,up=30,down=120");
-    REQUIRE(full);
-    CHECK(full->order == 2U);
-    CHECK(full->up_seconds == 30);
-    CHECK(full->down_seconds == 120);
-    CHECK(parse_startup("7")->order == 7U);
-    CHECK(!parse_startup("up=5")->order);
-    for (const char* text : {"order=any", "first", "up=", "wait=3", "order=-1"})
-        CHECK(!parse_startup(text));
-}
-
 TEST_CASE("the status of the CRM and of an LRM") {
     const auto status = parse_manager_status(
         R"({"timestamp":1700000000,"master_node":"n1","node_status":{"n1":"online"},

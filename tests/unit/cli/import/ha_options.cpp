@@ -184,25 +184,18 @@ TEST_CASE("the restart limit never falls below the default, since crashes count 
           "--max-restarts 15/1h");
 }
 
-TEST_CASE("the start order becomes a priority, and a delay makes later VMs wait") {
-    TestCluster cluster("vm: 101\n\nvm: 102\n\nvm: 103\n\nvm: 104\n\tstate stopped\n\nvm: 105\n");
+TEST_CASE("the start order becomes no option, so that its later edits count") {
+    TestCluster cluster("vm: 101\n");
     cluster.settings("101")["startup"] = "order=1,up=30,down=300";
-    cluster.settings("102")["startup"] = "2";
-    cluster.settings("104")["startup"] = "order=3,up=99";
-    cluster.settings("103")["startup"] = "order=9999";
-    const std::string after = " --after 101 --after-delay 30s --after-timeout 90s";
-    CHECK(cluster.options("101") == "--shutdown-timeout 300s --priority 999");
-    CHECK(cluster.options("102") == "--priority 998" + after);
-    CHECK(cluster.options("103") == "--priority 1" + after);
-    CHECK(cluster.options("105") == "");
+    CHECK(cluster.options("101") == "");
 }
 
 TEST_CASE("settings without a counterpart are named") {
     TestCluster cluster("vm: 101\n\tgroup gone\n\tauto-rebalance 0\n");
-    cluster.settings("101")["startup"] = "up=20";
+    cluster.settings("101")["startup"] = "up=soon";
     cluster.ha.datacenter = {{"ha", "shutdown_policy=freeze"}, {"crs", "ha=static"}};
     cluster.ha.status.nodes["n3"] = "maintenance";
-    for (const char* part : {"gone does not exist", "auto-rebalance", "delay without an order"})
+    for (const char* part : {"gone does not exist", "auto-rebalance", "`startup` is invalid"})
         CHECK(mentions(cluster.notes("101"), part));
     for (const char* part : {"shutdown_policy=freeze", "ha=static", "inquest maintenance on n3"})
         CHECK(mentions(cluster.warnings(), part));

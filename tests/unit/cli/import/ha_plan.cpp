@@ -119,18 +119,10 @@ TEST_CASE("a guarded VM is finished once, and an unguarded one is not imported a
     expect(cluster.item("101"), Action::stays, "ignores it");
 }
 
-TEST_CASE("a start order is set when the earlier VM has been imported") {
-    TestCluster cluster("vm: 101\n\nvm: 102\n\tstate ignored\n");
-    cluster.settings("101")["startup"] = "order=1,up=5";
-    cluster.settings("102")["startup"] = "order=2";
-    cluster.ha.records["102"] = Record{Step::ordering};
-    cluster.guard("102");
-    expect(cluster.item("102"), Action::done, "");
-    cluster.ha.resources.sections[0].keys["state"] = "ignored";
-    cluster.ha.records["101"] = Record{Step::imported};
+TEST_CASE("an import of release 0.4 that has left only its start order is done") {
+    TestCluster cluster = ignored_at(Step::ordering);
     cluster.guard("101");
-    expect(cluster.item("102"), Action::guard, "finishes");
-    CHECK(cluster.item("102").order.after == Words{"101"});
+    expect(cluster.item("101"), Action::done, "");
 }
 
 TEST_CASE("the way back takes imported VMs that are at rest") {
