@@ -98,6 +98,7 @@ void describe(Fields& field, Vm& vm) {
     field("storage", vm.storage);
     field("storage_full", vm.storage_full);
     field("awaits_order", vm.awaits_order);
+    field("stops_with_cluster", vm.stops_with_cluster);
     field("reason", vm.reason);
     // A daemon before 0.5 sends only sentences.
     if (field.is_reading() && vm.reason.empty()) {

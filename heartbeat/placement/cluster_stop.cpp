@@ -1,7 +1,6 @@
 #include "heartbeat/placement/cluster_stop.hpp"
 
 #include "heartbeat/core/cluster/vm_rules.hpp"
-#include "heartbeat/core/cluster/vm_startup.hpp"
 #include "heartbeat/placement/stop_order.hpp"
 
 #include <algorithm>
@@ -9,8 +8,15 @@
 namespace inquest::placement {
 namespace {
 
-/// For the forced power-off and the release that follow a VM's shutdown time.
-constexpr Duration release_allowance = std::chrono::seconds(30);
+/// Covers the VM's shutdown time on any platform, and then its forced power-off and its release.
+Duration stop_time_max(const GuardedVm& vm) {
+    using std::chrono::seconds;
+    constexpr seconds longest_default{180};
+    constexpr seconds release_allowance{30};
+    const Duration option = vm.settings.shutdown_timeout;
+    const Duration platform = std::max(seconds(vm.startup.down_seconds), longest_default);
+    return (option > Duration::zero() ? option : platform) + release_allowance;
+}
 
 bool awaits_its_stop(const GuardedVm& vm) {
     return vm.stops_with_cluster && vm.target_role == TargetRole::running;
@@ -37,7 +43,7 @@ bool ClusterStop::holds_others(const ClusterState& state, const GuardedVm& vm, I
         return vm.stops_with_cluster && has_living_owner(state, vm);
     }
     const Instant since = waits_.try_emplace({vm.uuid, vm.epoch}, now).first->second;
-    return now - since < shutdown_time(vm) + release_allowance;
+    return now - since < stop_time_max(vm);
 }
 
 std::optional<VmTargetSet> ClusterStop::next(const ClusterState& state, Instant now) {

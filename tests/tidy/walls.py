@@ -25,7 +25,10 @@ MAY_INCLUDE = {
     "cli": ["cli_drill", "cli_import", "cli_setup", "netconsole"],
     "cli_arguments": ["config", "notify", "vm_options"],
     "cli_client": ["api_client", "cli_arguments", "cli_text", "health_host", "service"],
-    "cli_commands": ["cli_client", "cli_vm_file", "machine", "proxmox_config", "rdma", "watchdog"],
+    "cli_commands": [
+        "cli_client", "cli_vm_file", "machine", "proxmox_config", "rdma", "watchdog",
+        "placement",
+    ],
     "cli_drill": ["cli_commands"],
     "cli_import": ["cli_commands", "cli_import_pacemaker"],
     "cli_import_pacemaker": ["cli_import_plan", "config"],

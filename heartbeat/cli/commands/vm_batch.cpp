@@ -1,10 +1,12 @@
 #include "heartbeat/cli/commands/vm_batch.hpp"
 
 #include "heartbeat/base/shell_word.hpp"
+#include "heartbeat/cli/client/agreed_config.hpp"
 #include "heartbeat/cli/client/asking.hpp"
 #include "heartbeat/cli/client/catching_up.hpp"
 #include "heartbeat/cli/commands/vm_steps.hpp"
 #include "heartbeat/core/settings/text_format.hpp"
+#include "heartbeat/placement/stop_order.hpp"
 
 #include <algorithm>
 #include <limits>
@@ -111,18 +113,12 @@ class VmBatch {
 };
 
 /// A VM waits only for those that are requested before it.
-VmList in_start_order(VmList vms) {
-    std::ranges::stable_sort(vms, {}, [](const api::Vm& vm) {
-        return std::pair(!vm.start_order.has_value(), vm.start_order);
+VmList in_start_order(const ClusterState& state, VmList vms) {
+    const auto ranks = placement::stop_ranks(state);
+    std::ranges::stable_sort(vms, {}, [&](const api::Vm& vm) {
+        const GuardedVm* known = state.vms.vm(std::string_view(exact_name(vm)));
+        return known == nullptr ? placement::StopRank{} : ranks.at(known->uuid);
     });
-    for (auto next = vms.begin(); next != vms.end(); ++next) {
-        const auto ready = std::find_if(next, vms.end(), [&](const api::Vm& vm) {
-            return !vm.service || std::none_of(next, vms.end(), [&](const api::Vm& other) {
-                return std::ranges::count(vm.service->after, other.name) > 0;
-            });
-        });
-        if (ready != vms.end()) std::rotate(next, ready, ready + 1);
-    }
     return vms;
 }
 
@@ -184,8 +180,10 @@ wire::Exit run_for_several_vms(const Command& command) {
         if (vm == nullptr) return refused(not_guarded(what, name));
         if (std::ranges::count(named, vm->uuid, &api::Vm::uuid) == 0) named.push_back(*vm);
     }
+    const Or<ClusterState> state = agreed_state(command);
+    if (!state) return refused(state.error());
     Command about_one = command;
-    for (const api::Vm& vm : in_start_order(std::move(named))) {
+    for (const api::Vm& vm : in_start_order(*state, std::move(named))) {
         about_one.vm.name = exact_name(vm);
         const Or<Agreed> agreed = request_vm_state(about_one, batch.goal());
         if (agreed)

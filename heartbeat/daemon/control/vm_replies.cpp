@@ -209,7 +209,7 @@ api::Vm full_vm(const VmSnapshot& known, const guests::VmOverview& picture,
     full.storage_full = standing.is_storage_full;
     full.reason = standing.reason;
     full.wanted = vm.target_role;
-    full.awaits_order = std::ranges::any_of(picture.plan.waiting, [&](const auto& one) {
+    full.awaits_order = std::ranges::any_of(picture.waiting, [&](const auto& one) {
         return one.vm == vm.uuid && one.blocker == placement::VmBlocker::awaits_order;
     });
     if (vm.home != no_member_id) full.home = name_of(state, vm.home);

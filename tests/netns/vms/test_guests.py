@@ -72,6 +72,7 @@ def test_a_vm_is_guarded_started_moved_and_stopped(lab: Lab) -> None:
         expect(guards[other].duty.vms["web"]["part"] == "foreign", f"{other} knows whose it is")
         entry = next(one for one in status(lab, "n3")["vms"] if one["name"] == "web")
         promised = {"name": "web", "owner": where[0], "epoch": 1, "state": "running", "why": ""}
+        promised["stops_with_cluster"] = False
         expect(
             entry == promised | {"guest_name": "", "down_ms": None, "seen_ms": None},
             f"the contract of `inquest status --json`: {entry}",
@@ -93,6 +94,32 @@ def test_a_vm_is_guarded_started_moved_and_stopped(lab: Lab) -> None:
         expect(runs_at(guards, "web") == [], "it is stopped")
         lab.must("n1", "inquest", "vm", "unguard", "web")
         expect(not vm(lab, "web", "n2"), "and guarded no more")
+
+
+@needs(bound=400, **MEMBERS)
+def test_several_vms_and_the_cluster_are_stopped_and_started(lab: Lab) -> None:
+    with guarded(lab) as guards:
+        def running() -> list[str]:
+            return [name for name in ("db", "web") if runs_at(guards, name)]
+
+        lab.must("n1", "inquest", "vm", "guard", "db")
+        lab.must("n1", "inquest", "vm", "guard", "web", "--after", "db")
+        refused(lab, "n2", "dns", "start", "web", "dns")
+        expect(vm(lab, "web")["wanted"] == "stopped", "a wrong name changes nothing")
+        started = ask(lab, "n2", "vm", "start", "web", "db", "web")["vms"]
+        expect([one["name"] for one in started] == ["db", "web"], f"in their order: {started}")
+
+        for node in ("n3", "n1"):
+            lab.must(node, "inquest", "cluster", "stop")
+            expect(running() == [], f"all are off when the command ends on {node}")
+        for words in (["status"], ["health"], ["vm", "list"]):
+            text = " ".join(lab.run("n1", "inquest", *words).out.split())
+            expect("inquest cluster st" in text, f"{words} shows it: {text}")
+        lab.must("n1", "inquest", "vm", "stop", "web")
+        lab.must("n2", "inquest", "cluster", "start")
+        expect(running() == ["db"], "a VM that a person has stopped stays off")
+        lab.must("n3", "inquest", "vm", "stop", "db", "web")
+        expect(running() == [], "both are off")
 
 
 @needs(bound=400, **MEMBERS)

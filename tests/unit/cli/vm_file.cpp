@@ -38,6 +38,15 @@ std::string outcome(const std::string& text, const Cluster& cluster,
     return join(words, ", ");
 }
 
+TEST_CASE("vm start and vm stop take and complete several names") {
+    const auto names = [](const Command&) { return Values{"db", "web"}; };
+    CHECK(completions({"vm", "stop", "db", "w"}, names) == Values{"web"});
+    CHECK(completions({"vm", "show", "db", "w"}, names).empty());
+    CHECK(parse_command({"vm", "stop", "db", "web"})->vm.names == Values{"db", "web"});
+    CHECK(parse_command({"vm", "stop", "[a,b]"})->vm.name == "[a,b]");
+    CHECK_FALSE(parse_command({"vm", "start", "db", "web", "--override-veto"}));
+}
+
 TEST_CASE("the VM file has a key for each option of vm guard") {
     const Values options = completions({"vm", "guard", "--"}, {});
     std::set<std::string> keys{"--help", "--json", "--timeout"};
