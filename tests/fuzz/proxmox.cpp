@@ -2,6 +2,7 @@
 #include "tests/fuzz/formats.hpp"
 #include "vmguard/proxmox/config/assessment.hpp"
 #include "vmguard/proxmox/config/boot_setting.hpp"
+#include "vmguard/proxmox/config/needs.hpp"
 #include "vmguard/proxmox/config/protection.hpp"
 #include "vmguard/proxmox/config/qm_output.hpp"
 #include "vmguard/proxmox/config/startup.hpp"
@@ -19,6 +20,14 @@ void check_guest(Input input) {
     INQUEST_ASSERT(proxmox::parse_vm_file(std::string(file) + "\n[old]\nscsi0: a:b\n") == settings);
     proxmox::Survey cluster{.storages = proxmox::parse_sections(std::string(storages))};
     cluster.guests["100"] = {"n1", settings.contains("rootfs"), settings};
+    cluster.guests["100"].pending = proxmox::parse_pending(std::string(file));
+    assess_next_start(cluster, "100");
+    host_files_of(cluster, settings);
+    for (const proxmox::Medium& medium : media_of(cluster, settings)) {
+        const std::string emptied =
+            proxmox::with_value(std::string(file), medium.drive, medium.value, medium.emptied());
+        INQUEST_ASSERT(proxmox::parse_vm_file(emptied).at(medium.drive).starts_with("none"));
+    }
     const domain::Summary summary = assess(cluster, "100").summary;
     const domain::Summary stored = domain::parse_summary(to_text(summary));
     INQUEST_ASSERT(stored.id == "100" && stored.memory_mib == summary.memory_mib);

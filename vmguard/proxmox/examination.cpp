@@ -5,11 +5,14 @@
 #include "vmguard/proxmox/config/container_group.hpp"
 #include "vmguard/proxmox/config/protection.hpp"
 #include "vmguard/proxmox/guest_links.hpp"
+#include "vmguard/proxmox/media.hpp"
 #include "vmguard/proxmox/originals.hpp"
 #include "vmguard/proxmox/runtime.hpp"
 #include "vmguard/proxmox/without_quorum.hpp"
+#include "vmguard/storage/base_images.hpp"
 #include "vmguard/storage/disk_read.hpp"
 #include "vmguard/storage/identify.hpp"
+#include "vmguard/storage/presence.hpp"
 
 #include <algorithm>
 #include <cerrno>
@@ -49,18 +52,9 @@ bool is_mounted(const std::string& path) {
 
 /// Why this node cannot use the storage; nothing if it can.
 std::optional<domain::Defect> storage_fault(const Survey& cluster, const std::string& name) {
-    if (!cluster.storages.contains(name)) {
-        if (name == "local") return std::nullopt;
-        return domain::Defect{"does not exist", "add it with `pvesm add`"};
-    }
-    const Keys& storage = cluster.storages.at(name);
-    const std::string nodes = value_of(storage, "nodes");
-    if (!nodes.empty() && ("," + nodes + ",").find("," + cluster.self + ",") == std::string::npos)
-        return domain::Defect{"is limited to " + nodes,
-                              "add this node with `pvesm set " + name + " --nodes`"};
-    if (is_on(storage, "disable"))
-        return domain::Defect{"is disabled", "run `pvesm set " + name + " --disable 0`"};
-    const std::string mount = mount_point(storage);
+    if (auto denial = storage_denial(cluster, name)) return denial;
+    const std::string mount =
+        cluster.storages.contains(name) ? mount_point(cluster.storages.at(name)) : "";
     if (mount.empty() || is_mounted(mount)) return std::nullopt;
     return domain::Defect{"is not mounted at " + mount, "see `pvesm status`"};
 }
@@ -122,18 +116,67 @@ std::optional<domain::Defect> container_obstacle(const Survey& cluster) {
     return std::nullopt;
 }
 
+void examine_files(const Survey& cluster, const Keys& settings, const Assessment& vm,
+                   const VmUuid& uuid, std::vector<wire::VmFault>& faults) {
+    std::vector<domain::HostPath> files = host_files_of(cluster, settings);
+    for (const auto& [name, image] : vm.image_files) {
+        if (!image.path.ends_with(".qcow2") || storage_denial(cluster, name)) continue;
+        const domain::Disk disk{.target = image.path.substr(image.path.rfind('/') + 1),
+                                .format = "qcow2",
+                                .source = image};
+        std::ranges::copy(storage::base_images(disk), std::back_inserter(files));
+    }
+    for (const domain::HostPath& file : files) {
+        if (const auto lack = storage::lack_of(file))
+            faults.push_back({lack->fails_start ? What::unusable : What::unfit, lack->defect.what,
+                              uuid, lack->defect.remedy});
+    }
+    for (const Medium& medium : media_of(cluster, settings)) {
+        if (is_missing(medium, storage::examination_patience))
+            faults.push_back({What::no_medium, medium.volume, uuid});
+    }
+}
+
+/// Proxmox VE counts all of a VM's sockets and cores, also those that `vcpus` leaves unplugged.
+std::optional<domain::Defect> processor_obstacle(const Assessment& vm) {
+    const long here = ::sysconf(_SC_NPROCESSORS_ONLN);
+    if (here <= 0 || vm.summary.vcpus <= here) return std::nullopt;
+    return domain::Defect{"it has " + std::to_string(vm.summary.vcpus) +
+                              " processors, and this node only " + std::to_string(here),
+                          "give it fewer, or name the larger nodes with --nodes"};
+}
+
+/// The findings of `next` that the current settings do not have.
+std::vector<domain::Defect> pending_findings(const Assessment& now, const Assessment& next) {
+    std::vector<domain::Defect> all = next.problems;
+    all.insert(all.end(), next.notes.begin(), next.notes.end());
+    std::erase_if(all, [&](const domain::Defect& one) {
+        return std::ranges::count(now.problems, one) + std::ranges::count(now.notes, one) > 0;
+    });
+    return all;
+}
+
+/// Why a guest that runs here cannot migrate live. A migration applies no pending change.
+std::string restart_reason(const Guest& guest, const Assessment& now, const Assessment& next) {
+    if (guest.kind().restart_reason != nullptr) return guest.kind().restart_reason;
+    if (!now.local_resources.empty())
+        return "Proxmox VE does not migrate a VM with " + now.local_resources;
+    return !now.ties.empty() && next.ties.empty() ? now.ties.front().what : "";
+}
+
 void examine_one(const Survey& cluster, const vmguard::Examined& examined,
                  wire::Preflight& preflight) {
     const auto add = [&](What what, const std::string& about, const std::string& remedy = "") {
         preflight.faults.push_back({what, about, examined.uuid, remedy});
     };
     const std::string id = id_of(examined.uuid);
-    const Keys& settings = cluster.guest(id).settings;
-    if (settings.empty())
+    const Guest& guest = cluster.guest(id);
+    if (guest.settings.empty())
         return add(What::unusable, "Proxmox VE has no such VM", "run `inquest vm unguard`");
-    const Assessment vm = assess(cluster, id);
-    const bool is_filed = cluster.guest(id).node == cluster.self;
-    for (const auto& findings : {vm.problems, vm.notes}) {
+    const Keys settings = guest.next_settings();
+    const Assessment now = assess(cluster, id), vm = assess_next_start(cluster, id);
+    const bool is_filed = guest.node == cluster.self;
+    for (const auto& findings : {now.problems, now.notes, pending_findings(now, vm)}) {
         for (const domain::Defect& finding : findings) {
             const bool is_tied_elsewhere = !is_filed && std::ranges::count(vm.ties, finding) > 0;
             add(is_tied_elsewhere ? What::unusable : What::unfit, finding.what, finding.remedy);
@@ -146,16 +189,21 @@ void examine_one(const Survey& cluster, const vmguard::Examined& examined,
     for (const std::string& bridge : vm.bridges) {
         if (::if_nametoindex(bridge.c_str()) == 0) add(What::no_link, bridge);
     }
-    for (const wire::GuestLink& link : guest_links_of(examined.uuid, settings))
+    const bool runs_here = !examined.live.empty();
+    for (const wire::GuestLink& link :
+         guest_links_of(examined.uuid, runs_here ? guest.settings : settings))
         preflight.links.push_back(link);
     examine_storage(cluster, vm, examined.uuid, preflight);
-    if (!examined.live.empty() && !vm.local_resources.empty())
-        add(What::needs_restart, "Proxmox VE does not migrate a VM with " + vm.local_resources);
-    const GuestKind& kind = cluster.guest(id).kind();
-    if (!examined.live.empty() && kind.restart_reason != nullptr)
-        add(What::needs_restart, kind.restart_reason);
-    if (const auto why =
-            cluster.guest(id).is_container ? container_obstacle(cluster) : std::nullopt)
+    // The running guest still writes a disk that a pending change removes.
+    for (const domain::Disk& disk : now.summary.disks) {
+        if (!guest.pending.contains(disk.target)) continue;
+        const domain::Identity identity = storage::identify(disk.source);
+        if (identity.is_known()) preflight.storages.push_back(identity.storage);
+    }
+    examine_files(cluster, settings, vm, examined.uuid, preflight.faults);
+    if (const std::string why = restart_reason(guest, now, vm); runs_here && !why.empty())
+        add(What::needs_restart, why);
+    if (const auto why = guest.is_container ? container_obstacle(cluster) : processor_obstacle(vm))
         add(What::unusable, why->what, why->remedy);
     if (const auto kib = huge_page_kib(value_of(settings, "hugepages"), vm.summary.memory_mib))
         preflight.huge_pages.push_back({examined.uuid, kib});
@@ -187,6 +235,12 @@ vmguard::Candidate candidate(Context& context, const std::string& id) {
         return {id, Error{"Proxmox VE has no VM with this ID, or not exactly one with this name"}};
     if (guest.node != cluster->self) return {id, Error{"it is on " + guest.node}};
     Assessment vm = assess(*cluster, id);
+    std::ranges::copy(pending_findings(vm, assess_next_start(*cluster, id)),
+                      std::back_inserter(vm.notes));
+    for (const domain::HostPath& file : host_files_of(*cluster, guest.next_settings())) {
+        if (file.use == domain::HostPath::Use::unknown)
+            vm.notes.push_back(domain::unknown_path_warning(file));
+    }
     if (guest.is_container && !context.is_cluster_upgraded())
         vm.problems.push_back(
             {"a container needs release 0.4 on all nodes", "finish the upgrade first"});

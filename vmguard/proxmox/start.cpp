@@ -4,6 +4,7 @@
 #include "vmguard/proxmox/departure.hpp"
 #include "vmguard/proxmox/format.hpp"
 #include "vmguard/proxmox/host_guest.hpp"
+#include "vmguard/proxmox/media.hpp"
 #include "vmguard/proxmox/rules/locks.hpp"
 #include "vmguard/proxmox/rules/starts.hpp"
 #include "vmguard/proxmox/runtime.hpp"
@@ -11,6 +12,7 @@
 #include "vmguard/proxmox/user_tasks.hpp"
 #include "vmguard/proxmox/without_quorum.hpp"
 #include "vmguard/storage/identify.hpp"
+#include "vmguard/storage/presence.hpp"
 
 #include <filesystem>
 #include <sys/stat.h>
@@ -22,11 +24,12 @@ namespace {
 using namespace std::chrono_literals;
 
 /// An internal interface of Proxmox VE: `migratedfrom` reads another node's file, and writes none.
+/// `offline_volumes` replaces the volumes of drives for this run.
 /// systemd-run would expand a dollar sign.
 constexpr const char* start_in_perl =
     "use PVE::QemuServer; use PVE::RPCEnvironment; PVE::RPCEnvironment->setup_default_cli_env(); "
     "PVE::QemuServer::vm_start(PVE::Storage::config(), shift, {skiplock => 1}, {migratedfrom => "
-    "shift});";
+    "shift, offline_volumes => {@ARGV}});";
 
 /// Why the VM cannot start here at all.
 std::optional<Error> obstacle(const Survey& cluster, const vmguard::ActionRequest& request,
@@ -41,8 +44,18 @@ std::optional<Error> obstacle(const Survey& cluster, const vmguard::ActionReques
         if (domain::is_another_disk(storage::identify(disk.source), request.disks))
             return Error{disk.source.path + " is another disk on this node"};
     }
-    if (vm.ties.empty()) return std::nullopt;
-    return Error{vm.ties.front().line()};
+    const std::vector<domain::Defect> ties = assess_next_start(cluster, id).ties;
+    if (ties.empty()) return std::nullopt;
+    return Error{ties.front().line()};
+}
+
+/// Proxmox's message about a failed start often has only an exit code. Empty: no file is missing.
+std::string missing_file(const Survey& cluster, const std::string& id) {
+    for (const domain::HostPath& file : host_files_of(cluster, cluster.guest(id).next_settings())) {
+        if (const auto lack = storage::lack_of(file); lack && lack->fails_start)
+            return lack->defect.what;
+    }
+    return "";
 }
 
 class Start {
@@ -65,7 +78,7 @@ class Start {
         if (const auto why = add_assertion(id_, guest)) return finished(why);
         if (const auto why = install_chain(value_of(guest.settings, "hookscript")))
             return finished(why);
-        if (task) return admit(runtime, *task);
+        if (task) return explained(*cluster, admit(*cluster, *task));
         if (const auto why = runtime.start_blocker(id_)) return in_use(why->message);
         switch (way_to_start(*cluster, context_.desired()->off, allowed_here(*cluster))) {
             case StartWay::none: return later("corosync has no quorum");
@@ -74,7 +87,7 @@ class Start {
             case StartWay::ordinary: break;
         }
         if (const auto why = fetch_file(context_, *cluster, id_)) return later(why->message);
-        return permitted({guest.kind().tool, "start", id_});
+        return start_filed(*cluster);
     }
 
  private:
@@ -92,6 +105,31 @@ class Start {
     }
     vmguard::ActionResult failed(const vmguard::ActionError& error) const {
         return {request_.action, request_.uuid, error};
+    }
+
+    /// Names the file that a failed start has lacked, or the media that a good one has left out.
+    vmguard::ActionResult explained(const Survey& cluster, vmguard::ActionResult result,
+                                    const std::vector<Medium>& left_out = {}) const {
+        for (const Medium& medium : left_out) result.missing_media.push_back(medium.volume);
+        if (!result.has_error(Kind::failed)) return result;
+        if (const std::string missing = missing_file(cluster, id_); !missing.empty())
+            result.error->message.insert(0, missing + "; ");
+        return result;
+    }
+
+    /// The next try may be on a node that has the media, so a failed start puts them back.
+    vmguard::ActionResult start_filed(const Survey& cluster) {
+        const std::vector<Medium> missing = missing_media(cluster, id_);
+        if (const auto why = eject(cluster, id_, missing)) return later(why->message);
+        for (const Medium& medium : missing)
+            context_.log("vm=" + id_ + " drive=" + medium.drive + " missing=" + medium.volume);
+        const vmguard::ActionResult result =
+            permitted({cluster.guest(id_).kind().tool, "start", id_});
+        if (result.error && !missing.empty() && !runtime_of(id_).has_started(id_)) {
+            if (const auto why = put_back(cluster, id_, missing))
+                context_.log("vm=" + id_ + " media=ejected why=\"" + why->message + "\"");
+        }
+        return explained(cluster, result, missing);
     }
 
     vmguard::ActionResult lower_votes(const Survey& cluster) {
@@ -114,14 +152,20 @@ class Start {
             return finished(
                 Error{"this node's copy of its file names other disks than the ledger"});
         context_.log("vm=" + id_ + " start=without-quorum");
+        const std::vector<Medium> missing = missing_media(cluster, id_);
+        std::vector<std::string> words{"perl", "-e", start_in_perl, id_, cluster.guest(id_).node};
+        for (const Medium& medium : missing) words.insert(words.end(), {medium.drive, "none"});
         unfiled.set(id_);
-        return permitted({"perl", "-e", start_in_perl, id_, cluster.guest(id_).node});
+        return explained(cluster, permitted(words), missing);
     }
 
-    vmguard::ActionResult admit(const Runtime& runtime, const TaskRecord& task) {
+    vmguard::ActionResult admit(const Survey& cluster, const TaskRecord& task) {
         if (const auto why = give_permit(here_)) return failed(*why);
-        const bool has_started = runtime.await_start(id_);
+        const bool has_started = runtime_of(cluster.guest(id_)).await_start(id_);
         permits.clear(id_);
+        // That task has read the file already. The guard's own start then empties the drive.
+        if (!has_started && !missing_media(cluster, id_).empty())
+            return later(task.text + " has failed, and a medium is missing");
         vmguard::ActionResult result =
             finished(has_started ? std::nullopt
                                  : std::optional(Error{task.text + " has failed; see its log"}));

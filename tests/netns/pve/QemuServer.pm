@@ -6,7 +6,8 @@ sub PVE::Storage::config { return {}; }
 
 sub vm_start {
     my ($storages, $id, $settings, $migration) = @_;
-    exec 'qm', 'vm_start', $id, %$settings, %$migration;
+    my $volumes = delete $migration->{offline_volumes} // {};
+    exec 'qm', 'vm_start', $id, %$settings, %$migration, %$volumes;
 }
 
 1;

@@ -38,14 +38,44 @@ def path_of(drive: Options) -> str:
     if not storage:
         path = drive["file"]
     elif folder := re.search(r"\tpath (\S+)", storage_section(storage)):
-        path = f"{folder[1]}/{'template' if volume.startswith('iso/') else 'images'}/{volume}"
+        content = {"iso": "template/", "snippets": ""}.get(volume.partition("/")[0], "images/")
+        path = f"{folder[1]}/{content}{volume}"
     elif first := re.fullmatch(r"vm-(\d+)-disk-0", volume):
         path = f"/run/lab/disks/vm{int(first[1]) - 100}"
     else:
         path = f"/run/lab/disks/{volume}"
-    if storage and not Path(path).exists():
+    return path
+
+
+def existing_path(drive: Options) -> str:
+    path = path_of(drive)
+    if storage_of(drive) and path.startswith("/") and not Path(path).exists():
         raise Refused(f"volume '{drive['file']}' does not exist")
     return path
+
+
+def is_cloud_init(drive: Options) -> bool:
+    return bool(re.search(r"vm-\d+-cloudinit(\.raw)?$", drive["file"]))
+
+
+def write_cloud_init(conf: Options) -> None:
+    """Only a VM with such a drive reads `cicustom`. The image is a raw file with the snippets."""
+    for drive in filter(is_cloud_init, drives(conf).values()):
+        volumes = re.findall(r"=([^,]+)", conf.get("cicustom", ""))
+        data = b"".join(Path(existing_path({"file": one})).read_bytes() for one in volumes)
+        image = Path(path_of(drive))
+        if not image.is_absolute():
+            raise Refused("the stand-in writes no cloud-init image to RBD")
+        print("generating cloud-init ISO")
+        image.parent.mkdir(parents=True, exist_ok=True)
+        image.write_bytes(data.ljust(4096, b"\0"))
+
+
+def need_no_local_medium(conf: Options) -> None:
+    for drive in drives(conf).values():
+        is_shared = re.search(r"^(nfs|rbd):|\tshared 1", storage_section(storage_of(drive)))
+        if drive.get("media") == "cdrom" and not is_shared and not is_cloud_init(drive):
+            raise Refused(f"can't migrate local disk '{drive['file']}': local cdrom image")
 
 
 def default_aio(drive: Options, cache: str) -> str:
@@ -56,7 +86,7 @@ def default_aio(drive: Options, cache: str) -> str:
 
 def drive_argument(key: str, drive: Options) -> str:
     """Proxmox VE builds its QEMU with image locks off. The guest sees only virtio disks."""
-    is_medium, path = drive.get("media") == "cdrom", path_of(drive)
+    is_medium, path = drive.get("media") == "cdrom", existing_path(drive)
     cache = drive.get("cache", "writeback" if is_medium or key == "efidisk0" else "none")
     parts = ["if=virtio" if key.startswith("virtio") else f"if=none,id=drive-{key}"]
     parts.append("format=qcow2" if path.endswith(".qcow2") else "format=raw")

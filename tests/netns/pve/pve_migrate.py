@@ -10,6 +10,7 @@ import time
 from collections.abc import Callable
 from pathlib import Path
 
+from pve_drives import need_no_local_medium
 from pve_node import NODE, PVE, Refused, change, conf_file, locked, members, pid_of, qmp, remote_qm
 from pve_power import Options, end, need_storage, unlocked
 
@@ -122,6 +123,7 @@ def migration_task(vm: str, options: Options) -> None:
             conf = unlocked(vm, {})
             need_no_local_devices(conf)
             need_storage(conf, target)
+            need_no_local_medium(conf)
             need_ssh(target, address)
         except Refused as refusal:
             log(f"ERROR: migration aborted (duration 00:00:00): {refusal}")

@@ -12,7 +12,9 @@ import sys
 import time
 from pathlib import Path
 
-from pve_drives import drive_arguments, drives, storage_of, storage_section
+from pve_drives import (
+    drive_arguments, drives, path_of, storage_of, storage_section, write_cloud_init,
+)
 from pve_node import (
     NODE, RUN, Refused, change, conf_file, is_quorate, load, locked, pid_of, qmp, save, sections,
 )
@@ -28,9 +30,20 @@ def list_failed_task(refusal: Exception) -> None:
             print(name, *str(refusal).split(), file=tasks)
 
 
+def is_hot_pluggable(key: str, value: str, old: str) -> bool:
+    """Not the size, a disk on IDE or SATA, or another cache mode."""
+    if re.fullmatch(r"(ide|sata|efidisk)\d+", key):
+        return "media=cdrom" in value
+    caches = [re.findall(r"cache=\w+", text) for text in (value, old or value)]
+    return key not in ("memory", "cores", "sockets") and caches[0] == caches[1]
+
+
 def defer_changes(vm: str, options: Options) -> Options:
-    """A running VM keeps its size until it stops. Returns the keys that change at once."""
-    pending = {key: options[key] for key in ("memory", "cores") if key in options and pid_of(vm)}
+    """Returns the keys that change at once. The others wait for the VM's stop or start."""
+    pending = {
+        key: value for key, value in options.items()
+        if pid_of(vm) and not is_hot_pluggable(key, value, load(vm).get(key, ""))
+    }
     if pending:
         save(vm, sections(vm) | {"PENDING": sections(vm).get("PENDING", {}) | pending})
     return {key: value for key, value in options.items() if key not in pending}
@@ -38,8 +51,15 @@ def defer_changes(vm: str, options: Options) -> Options:
 
 def apply_pending(vm: str) -> None:
     parts = sections(vm)
-    if pending := parts.pop("PENDING", None):
-        save(vm, parts | {"": parts[""] | pending})
+    if pending := parts.pop("PENDING", None) or parts.pop("pve:pending", None):
+        deleted = dict.fromkeys(re.findall(r"[\w-]+", pending.pop("delete", "")), "")
+        save(vm, parts | {"": parts[""] | deleted | pending})
+
+
+def need_processors(conf: Options) -> None:
+    allowed = os.sysconf("SC_NPROCESSORS_ONLN")
+    if int(conf.get("cores", 1)) * int(conf.get("sockets", 1)) > allowed:
+        raise Refused(f"MAX {allowed} vcpus allowed per VM on this node")
 
 
 def need_quorum() -> None:
@@ -66,13 +86,19 @@ def need_storage(conf: Options, node: str) -> None:
 
 def run_hook(vm: str, conf: Options, phase: str) -> None:
     """Only `pre-start` can refuse."""
-    script = conf.get("hookscript", "").replace("local:", "/var/lib/vz/")
-    call = [script, vm, phase]
-    if not script or (os.access(script, os.X_OK) and subprocess.call(call, stderr=sys.stdout) == 0):
+    if not (volume := conf.get("hookscript")):
+        return
+    script = path_of({"file": volume})
+    if not os.access(script, os.X_OK):
+        why = f"script '{volume}' "
+        why += "is not executable" if Path(script).exists() else "does not exist"
+    elif code := subprocess.call([script, vm, phase], stderr=sys.stdout):
+        why = f"command '{script} {vm} {phase}' failed: exit code {code}"
+    else:
         return
     if phase == "pre-start":
-        raise Refused(f"hookscript error for {vm} on {phase}")
-    print(f"hookscript error for {vm} on {phase}", file=sys.stderr)
+        raise Refused(f"hookscript error for {vm} on {phase}: {why}")
+    print(f"hookscript error for {vm} on {phase}: {why}", file=sys.stderr)
 
 
 def pass_assertion(vm: str) -> None:
@@ -125,9 +151,14 @@ def start_under_lock(vm: str, options: Options) -> None:
     if not is_hibernated and "migratedfrom" not in options:
         apply_pending(vm)
         conf = load(vm)
-    need_storage(conf, NODE)
+    if "migratedfrom" not in options:
+        write_cloud_init(conf)
+    for key in drives(conf).keys() & options.keys():  # offline_volumes
+        conf[key] = conf[key].replace(drives(conf)[key]["file"], options[key])
     os.environ["PVE_MIGRATED_FROM"] = options.get("migratedfrom", "")
     run_hook(vm, conf, "pre-start")
+    need_storage(conf, NODE)
+    need_processors(conf)
     pass_assertion(vm)
     launch(vm, conf, options)
     if is_hibernated:

@@ -76,9 +76,8 @@ TEST_CASE("proxmox: the summary has the current disks, and no secret") {
     CHECK(summary_format().differing_disks(text, moved) == vmguard::Targets{"scsi0"});
 }
 
-TEST_CASE("proxmox: local disks and media tie a VM to its node, and a cloud-init drive does not") {
-    for (const char* line : {"scsi0: tank:a", "tpmstate0: file=tank:a", "sata1: gone:a",
-                             "ide2: local:iso/a.iso,media=cdrom", "ide2: cdrom,media=cdrom"})
+TEST_CASE("proxmox: local disks tie a VM to its node, and a cloud-init drive does not") {
+    for (const char* line : {"scsi0: tank:a", "tpmstate0: file=tank:a", "sata1: gone:a"})
         CHECK_MESSAGE(assessed(line).ties.size() == 1, std::string(line));
     CHECK(assessed("ide2: tank:vm-100-cloudinit,media=cdrom").problems.empty());
     CHECK(assessed("scsi0: mapped:a,cache=writeback").problems.size() == 1);

@@ -2,6 +2,7 @@
 
 #include "vmguard/domain/extra_disks.hpp"
 #include "vmguard/domain/raw_arguments.hpp"
+#include "vmguard/proxmox/config/needs.hpp"
 #include "vmguard/proxmox/config/protection.hpp"
 
 #include <algorithm>
@@ -13,11 +14,6 @@ namespace inquest::proxmox {
 namespace {
 
 using domain::Source;
-
-bool is_numbered(const std::string& key, std::initializer_list<std::string_view> stems) {
-    const std::size_t digits = key.find_last_not_of("0123456789") + 1;
-    return digits < key.size() && std::count(stems.begin(), stems.end(), key.substr(0, digits)) > 0;
-}
 
 /// As @SHARED_STORAGE in pve-storage's Plugin.pm. Only Proxmox VE 8 has GlusterFS.
 bool is_shared_storage(const Keys& storage) {
@@ -66,9 +62,10 @@ Source host_source(const Keys& storage, const std::string& volume) {
         return {.kind = Source::Kind::block};
     const Keys folders = parse_options(value_of(storage, "content-dirs"), "");
     const std::string images = folders.contains("images") ? folders.at("images") : "images";
-    return {.kind = Source::Kind::file,
-            .path = storage.at("path") + "/" + images + "/" +
-                    volume.substr(volume.rfind('/', name - 1) + 1)};
+    std::string image = volume.substr(volume.rfind('/', name - 1) + 1);
+    // Btrfs has a subvolume for each raw image.
+    if (type == "btrfs" && image.ends_with(".raw")) image.insert(image.rfind('.'), "/disk");
+    return {.kind = Source::Kind::file, .path = storage.at("path") + "/" + images + "/" + image};
 }
 
 /// A storage without `monhost` lies on the nodes' own Ceph.
@@ -100,25 +97,44 @@ domain::Disk host_disk(const std::string& drive, const Keys& options, const Keys
     return disk;
 }
 
+void add_local_resource(const std::string& name, Assessment& vm) {
+    vm.local_resources += (vm.local_resources.empty() ? "" : ", ") + name;
+}
+
+/// A medium ties no VM to its node, because the guard empties a drive whose medium is missing.
+void add_cd_drive(const Survey& cluster, const std::string& drive, const std::string& file,
+                  Assessment& vm) {
+    const std::string name = file.substr(0, file.find(':'));
+    if (is_cloud_init(file)) vm.storages.insert(name);
+    if (cluster.storages.contains(name) && is_shared_storage(cluster.storages.at(name))) return;
+    if (!is_cloud_init(file)) return add_local_resource("a local medium in " + drive, vm);
+    vm.notes.push_back({drive + " is a local cloud-init drive, which a failover makes again",
+                        "keep its storage enabled on every node"});
+}
+
 void add_drive(const Survey& cluster, const std::string& drive, const Keys& options,
                Assessment& vm) {
-    const std::string file = value_of(options, options.contains("volume") ? "volume" : "file");
-    const bool is_medium = value_of(options, "media") == "cdrom";
+    const std::string file = volume_of(options);
     if (file == "none" || file.empty()) return;
-    const bool is_path = file.starts_with('/') || file == "cdrom";
+    if (value_of(options, "media") == "cdrom") return add_cd_drive(cluster, drive, file, vm);
+    const bool is_path = file.starts_with('/');
     const std::string name = is_path ? "" : file.substr(0, file.find(':'));
     const Keys storage = cluster.storages.contains(name) ? cluster.storages.at(name) : Keys();
     if (!is_path) vm.storages.insert(name);
-    const bool is_local = is_path ? is_medium : !is_shared_storage(storage);
-    if (is_local && file.find("-cloudinit") != std::string::npos && is_medium)
-        return vm.notes.push_back(
-            {drive + " is a local cloud-init drive, which a failover makes again",
-             "keep its storage enabled on every node"});
+    const bool is_local = !is_path && !is_shared_storage(storage);
     if (is_local)
         vm.ties.push_back(
             {drive + " (" + file + ") is not on shared storage" + replication_note(storage),
-             (is_medium ? "eject it" : "move it with `qm disk move`")});
-    if (is_medium || is_on(options, "ro")) return;
+             "move it with `qm disk move`"});
+    const std::string type = value_of(storage, "type");
+    const Source on_host = host_source(storage, file.substr(file.find(':') + 1));
+    if (!is_local && on_host.kind == Source::Kind::file &&
+        (type == "dir" || type == "nfs" || type == "cifs"))
+        vm.image_files.emplace(name, on_host);
+    if (is_on(options, "ro")) {
+        if (is_path) vm.host_paths.push_back(file);
+        return;
+    }
     domain::Disk disk{.target = drive, .cache = value_of(options, "cache")};
     disk.source = is_path ? Source{.kind = Source::Kind::block, .path = file}
                           : source_on(storage, name, file.substr(file.find(':') + 1));
@@ -127,11 +143,6 @@ void add_drive(const Survey& cluster, const std::string& drive, const Keys& opti
                              .login = ceph_login(storage, name),
                              .is_mapped = is_on(storage, "krbd") || drive.starts_with("tpmstate")});
     vm.host_disks.push_back(host_disk(drive, options, storage, file));
-    const std::string type = value_of(storage, "type");
-    const Source on_host = host_source(storage, file.substr(file.find(':') + 1));
-    if (!is_local && on_host.kind == Source::Kind::file &&
-        (type == "dir" || type == "nfs" || type == "cifs"))
-        vm.image_files.emplace(name, on_host);
     // librbd's cache ends with QEMU.
     if (disk.cache.empty() || (disk.source.protocol == "rbd" && !is_on(storage, "krbd")))
         disk.cache = "none";
@@ -157,8 +168,7 @@ bool is_local_resource(const Survey& cluster, const std::string& key, const std:
            key == "intel-tdx";
 }
 
-Assessment assess_vm(const Survey& cluster, const std::string& id) {
-    const Keys& settings = cluster.guest(id).settings;
+Assessment assess_vm(const Survey& cluster, const std::string& id, const Keys& settings) {
     Assessment vm{{.id = id,
                    .memory_mib = count_of(parse_options(value_of(settings, "memory"), "current"),
                                           "current", 512),
@@ -166,7 +176,8 @@ Assessment assess_vm(const Survey& cluster, const std::string& id) {
                                                        count_of(settings, "sockets", 1))}};
     for (const auto& [key, value] : settings) {
         const Keys options = parse_options(value, "file");
-        if (is_numbered(key, {"ide", "sata", "scsi", "virtio", "efidisk", "tpmstate"}))
+        if (key == "cdrom" ||
+            is_numbered(key, {"ide", "sata", "scsi", "virtio", "efidisk", "tpmstate"}))
             add_drive(cluster, key, options, vm);
         if (is_numbered(key, {"net"}) && options.contains("bridge"))
             vm.bridges.insert(options.at("bridge"));
@@ -174,8 +185,7 @@ Assessment assess_vm(const Survey& cluster, const std::string& id) {
             vm.devices.push_back("device " + key);
         if (is_numbered(key, {"serial", "parallel"}) && value.starts_with('/'))
             vm.host_paths.push_back(value);
-        if (is_local_resource(cluster, key, value))
-            vm.local_resources += (vm.local_resources.empty() ? "" : ", ") + key;
+        if (is_local_resource(cluster, key, value)) add_local_resource(key, vm);
     }
     return vm;
 }
@@ -237,8 +247,7 @@ void add_volume(const Survey& cluster, const std::string& key, const Keys& optio
 }
 
 /// One without `cores` may use all processors, and counts as one.
-Assessment assess_container(const Survey& cluster, const std::string& id) {
-    const Keys& settings = cluster.guest(id).settings;
+Assessment assess_container(const Survey& cluster, const std::string& id, const Keys& settings) {
     Assessment container{{.id = id,
                           .memory_mib = count_of(settings, "memory", 512),
                           .vcpus = static_cast<std::uint16_t>(count_of(settings, "cores", 1))}};
@@ -301,12 +310,9 @@ std::vector<domain::Disk> extra_disks_of(const Survey& cluster, const Keys& sett
     return disks;
 }
 
-}  // namespace
-
-Assessment assess(const Survey& cluster, const std::string& id) {
-    const Keys& settings = cluster.guest(id).settings;
-    Assessment vm =
-        cluster.guest(id).is_container ? assess_container(cluster, id) : assess_vm(cluster, id);
+Assessment assess_with(const Survey& cluster, const std::string& id, const Keys& settings) {
+    Assessment vm = cluster.guest(id).is_container ? assess_container(cluster, id, settings)
+                                                   : assess_vm(cluster, id, settings);
     vm.extra_disks = extra_disks_of(cluster, settings);
     vm.problems.insert(vm.problems.end(), vm.ties.begin(), vm.ties.end());
     if (cluster.in_ha.contains(id)) vm.problems.push_back(ha_conflict(cluster, id));
@@ -319,6 +325,26 @@ Assessment assess(const Survey& cluster, const std::string& id) {
              "backups may fail",
              "use only letters, digits, `.`, `_` and `-`"});
     return vm;
+}
+
+}  // namespace
+
+Assessment assess(const Survey& cluster, const std::string& id) {
+    return assess_with(cluster, id, cluster.guest(id).settings);
+}
+
+Assessment assess_next_start(const Survey& cluster, const std::string& id) {
+    Assessment next = assess_with(cluster, id, cluster.guest(id).next_settings());
+    if (cluster.guest(id).pending.empty()) return next;
+    const Assessment now = assess(cluster, id);
+    for (const auto list : {&Assessment::ties, &Assessment::problems, &Assessment::notes}) {
+        for (domain::Defect& finding : next.*list) {
+            if (std::ranges::count(now.*list, finding) > 0) continue;
+            finding.what.insert(0, "after a pending change, ");
+            finding.remedy.insert(0, "revert the change, or ");
+        }
+    }
+    return next;
 }
 
 bool is_cached(const domain::Disk& disk) {

@@ -33,6 +33,9 @@ struct Assessment {
 };
 
 Assessment assess(const Survey& cluster, const std::string& id);
+/// The same with its pending changes, which the next start applies, also in a failover. A finding
+/// that only they cause says so.
+Assessment assess_next_start(const Survey& cluster, const std::string& id);
 
 /// May its last writes outlast QEMU in the host's cache?
 bool is_cached(const domain::Disk& disk);

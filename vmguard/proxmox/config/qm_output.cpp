@@ -74,6 +74,11 @@ bool says_unreachable(std::string_view output) {
 
 bool names_missing_thing(std::string_view message) {
     return has_any(message, {"does not exist",
+                             ") does not answer",
+                             "is not executable",
+                             "vcpus allowed per VM",
+                             "failed to find romfile",
+                             "does not support content-type",
                              "is not available on node",
                              "' is disabled",
                              "is not online",

@@ -16,8 +16,6 @@
 namespace inquest::proxmox {
 namespace {
 
-constexpr std::size_t pve_file_bytes_max = 1024 * 1024;
-
 struct Unreadable {
     std::string why;
 };
@@ -35,7 +33,9 @@ std::string read_pve(const std::string& file, Missing missing = Missing::fails) 
 /// The time is read after the lock, so a new lock never gets the time of an older one.
 void read_guest(const std::string& id, Guest& guest) {
     const std::string file = vm_file(guest.node, id, guest.kind());
-    guest.settings = parse_vm_file(read_pve(file));
+    const std::string text = read_pve(file);
+    guest.settings = parse_vm_file(text);
+    guest.pending = parse_pending(text);
     if (!guest.settings.contains("lock")) return;
     struct stat facts {};
     if (::stat(file.c_str(), &facts) == 0) guest.changed_seconds = facts.st_mtime;
@@ -93,6 +93,13 @@ Survey read_all(const std::function<bool(const std::string&)>& wanted) {
 }
 
 }  // namespace
+
+Keys Guest::next_settings() const {
+    Keys next = pending;
+    next.insert(settings.begin(), settings.end());
+    std::erase_if(next, [](const auto& one) { return one.second.empty(); });
+    return next;
+}
 
 const Guest& Survey::guest(const std::string& id) const {
     static const Guest none;

@@ -14,6 +14,9 @@
 
 namespace inquest::proxmox {
 
+/// pmxcfs stores no longer file.
+inline constexpr std::size_t pve_file_bytes_max = 1024 * 1024;
+
 struct Guest {
     std::string node;  ///< in whose folder its file is
     bool is_container = false;
@@ -21,7 +24,10 @@ struct Guest {
     std::int64_t changed_seconds = 0;  ///< of a locked file, since 1970; 0: not known
     std::string dead_lock{};           ///< of a locked file: the text of dead_lock_file()
     std::string bulk_stopped_on{};     ///< the node whose Bulk Shutdown has stopped it; empty: none
+    Keys pending{};                    ///< as parse_pending() returns them
 
+    /// The settings that its next start uses.
+    Keys next_settings() const;
     const GuestKind& kind() const { return is_container ? container_kind : vm_kind; }
     /// True if it has an `onboot` that the guard must take over.
     bool starts_itself() const { return bulk_stopped_on.empty() && is_on(settings, "onboot"); }

@@ -1,7 +1,9 @@
 #include "vmguard/proxmox/config/syntax.hpp"
 
+#include <algorithm>
 #include <charconv>
 #include <sstream>
+#include <strings.h>
 
 namespace inquest::proxmox {
 
@@ -21,7 +23,19 @@ unsigned count_of(const Keys& keys, const std::string& key, unsigned otherwise) 
     return otherwise;
 }
 
+bool is_numbered(const std::string& key, std::initializer_list<std::string_view> stems) {
+    const std::size_t digits = key.find_last_not_of("0123456789") + 1;
+    return digits < key.size() && std::count(stems.begin(), stems.end(), key.substr(0, digits)) > 0;
+}
+
 namespace {
+
+/// The second form is a container's.
+bool begins_pending(const std::string& line) {
+    const std::string head = line.substr(0, line.find(']') + 1);
+    return ::strcasecmp(head.c_str(), "[pending]") == 0 ||
+           ::strcasecmp(head.c_str(), "[pve:pending]") == 0;
+}
 
 /// A line's first word without its colon, and the rest.
 std::pair<std::string, std::string> key_and_value(std::string line) {
@@ -46,6 +60,40 @@ Keys parse_vm_file(const std::string& text) {
             keys[key] = value;
     }
     return keys;
+}
+
+Keys parse_pending(const std::string& text) {
+    std::string section;
+    bool is_inside = false;
+    std::istringstream lines(text);
+    for (std::string line; std::getline(lines, line);) {
+        if (line.starts_with('['))
+            is_inside = begins_pending(line);
+        else if (is_inside)
+            section += line + "\n";
+    }
+    Keys changes = parse_vm_file(section);
+    std::string deleted = value_of(changes, "delete");
+    changes.erase("delete");
+    // An exclamation mark makes Proxmox VE destroy the volume too.
+    for (const char separator : {',', ';', '!'}) std::ranges::replace(deleted, separator, ' ');
+    std::istringstream keys(deleted);
+    for (std::string key; keys >> key;) changes.try_emplace(key);
+    return changes;
+}
+
+std::string with_value(const std::string& text, const std::string& key, const std::string& from,
+                       const std::string& to) {
+    const std::string replacement = key + ": " + to;
+    std::string changed;
+    bool is_in_snapshot = false;
+    std::istringstream lines(text);
+    for (std::string line; std::getline(lines, line);) {
+        if (line.starts_with('[')) is_in_snapshot = !begins_pending(line);
+        const bool matches = !is_in_snapshot && key_and_value(line) == std::pair(key, from);
+        changed += (matches ? replacement : line) + "\n";
+    }
+    return changed;
 }
 
 Keys parse_options(const std::string& text, const std::string& first) {
