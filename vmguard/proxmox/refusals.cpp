@@ -101,8 +101,10 @@ std::optional<Error> install_chain(const std::string& hookscript) {
 }
 
 std::optional<Error> add_assertion(const std::string& id, const Guest& guest) {
-    if (auto error =
-            keep_file(assertion_file(id), "[Unit]\nAssertPathExists=/run/inquest/starts/%N\n"))
+    // While pve-guests still starts, nothing else keeps a shutdown from killing the scope at once.
+    if (auto error = keep_file(
+            assertion_file(id),
+            "[Unit]\nBefore=inquest-guardd.service\nAssertPathExists=/run/inquest/starts/%N\n"))
         return error;
     if (guest.is_container) return add_container_assertion(id);
     if (!guest.node.empty()) remove_container_assertion(id);
