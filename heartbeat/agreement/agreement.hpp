@@ -64,6 +64,10 @@ class Agreement {
     /// Until then the state may name this node as the owner of a VM that it has lost, so the
     /// caller starts no VM.
     bool is_caught_up() const { return replica_.is_caught_up(); }
+    /// True while the coordinator answers this node, which has applied an entry of its term.
+    bool follows_coordinator() const {
+        return reporter_.has_coordinator(replica_) && replica_.has_applied_own_term();
+    }
     /// True while this node runs on a copy of its disk, and does not have the newest ledger.
     bool lacks_entries() const { return replica_.lacks_entries; }
     std::vector<MemberId> awaited_voters() const { return restored_.awaited(replica_); }

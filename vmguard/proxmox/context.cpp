@@ -55,6 +55,13 @@ bool Context::has_lease() const {
     return all && wire::remaining(all->lease, read_clocks().reading()) > Duration::zero();
 }
 
+bool Context::may_unmark() const {
+    constexpr Duration current_for = std::chrono::seconds(3);
+    const auto all = desired();
+    return has_lease() ||
+           (all && all->may_unmark && read_clocks().now - all->lease.read.now < current_for);
+}
+
 bool Context::is_cluster_upgraded() const {
     const auto all = desired();
     return all && vmguard::is_cluster_upgraded(*all);

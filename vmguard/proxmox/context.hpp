@@ -56,6 +56,8 @@ class Context {
     /// How long this guard has known that the VM is guarded.
     Duration guarded_for(const VmUuid& uuid) const;
     bool has_lease() const;
+    /// True if a VM that the desired state lacks is no longer guarded.
+    bool may_unmark() const;
     bool is_cluster_upgraded() const;
     /// True if that is this node's goal for the VM, and the node holds a lease.
     bool has_goal(const std::string& id, wire::VmGoal goal) const;

@@ -264,7 +264,7 @@ class ProxmoxHypervisor final : public vmguard::Hypervisor {
         std::set<VmUuid> listed;
         for (const wire::DesiredVm& vm : desired.vms) listed.insert(vm.uuid);
         for (const VmUuid& uuid : std::exchange(guarded_, std::move(listed))) {
-            if (guarded_.contains(uuid) || !context_->has_lease()) continue;
+            if (guarded_.contains(uuid) || !context_->may_unmark()) continue;
             if (const std::string id = id_of(uuid); !id.empty())
                 once("unmark " + id, [id](Context& context) { unmark(context, id); });
         }

@@ -223,7 +223,7 @@ void Sweeper::sweep(Context& context) {
     // An old reading may lack a VM that has been created and guarded since.
     const bool is_current = is_recent(view);
     for (const std::string& id : protected_ids(cluster)) {
-        if (lasts("unguarded " + id, context.has_lease() && !context.desired_of(id), 5s))
+        if (lasts("unguarded " + id, context.may_unmark() && !context.desired_of(id), 5s))
             unmark(context, id);
         if (lasts("destroyed " + id, is_current && is_destroyed(context, cluster, id), 3s))
             unguard_destroyed(context, id);

@@ -33,6 +33,8 @@ GuardClient::Callbacks GuardLink::callbacks() {
                     fencing::bar_held_starts(membership_.runner()->storage_access(),
                                              membership_.runner()->agreement().state(), desired);
                     add_migration_paths(desired);
+                    desired.may_unmark = membership_.runner()->agreement().follows_coordinator() &&
+                                         core_.node().guests() == RunningVms::none;
                     guests::mark_spent_restarts(membership_.runner()->agreement().state(),
                                                 read_clocks().realtime / std::chrono::seconds(1),
                                                 desired);

@@ -191,6 +191,9 @@ struct DesiredState {  // NOLINT(clang-analyzer-optin.performance.Padding): a pr
     bool is_in_maintenance = false;  ///< from line level 3 on
     std::string announcement{};      ///< for a person: why VMs go down
     bool is_undecided = false;  ///< this machine shuts down, and may yet announce that VMs go down
+    /// The guard may hand back unguarded VMs without a lease: this node's ledger is current, and no
+    /// guest runs here that only its mark ties to the watchdog.
+    bool may_unmark = false;
 
     friend bool operator==(const DesiredState&, const DesiredState&) = default;
 };
