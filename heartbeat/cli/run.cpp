@@ -243,8 +243,8 @@ wire::Exit run(const Command& typed) {
     if (const auto refusal = permission_refusal(typed)) return refused(*refusal);
     Command command = typed;
     command.vm.name = proxmox_id(typed.vm.name);
-    if (typed.vm.names.size() > 1) {
-        std::ranges::transform(typed.vm.names, command.vm.names.begin(), proxmox_id);
+    if (!typed.vm.more_names.empty()) {
+        std::ranges::transform(typed.vm.more_names, command.vm.more_names.begin(), proxmox_id);
         return run_for_several_vms(command);
     }
     if (const auto after = command.vm.patch.find("after"); after != command.vm.patch.end()) {

@@ -38,7 +38,7 @@ Words values_of(const CLI::Option& option, const CLI::App& verb, const Command& 
     if ((name == "node" && verb.get_name() != "invite") || name == "--nodes") {
         for (const MemberConfig& member : cluster.members) names.push_back(member.name);
     }
-    if (name == "name" || verb.get_name() == "explain") {
+    if (name == "name" || name == "more" || verb.get_name() == "explain") {
         for (std::string& vm : vm_names(command)) names.push_back(std::move(vm));
     }
     for (const PathConfig& path : cluster.paths) {

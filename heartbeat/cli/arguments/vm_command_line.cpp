@@ -21,10 +21,14 @@ void add_name(CLI::App* verb, VmOptions& typed) {
     verb->add_option("name", typed.name, "the VM's name; on Proxmox VE also its ID")->required();
 }
 
+/// CLI11 would take a further name in brackets for a list of other VMs.
 void add_names(CLI::App* verb, VmOptions& typed) {
-    verb->add_option("name", typed.names, "the names of the VMs; on Proxmox VE also their IDs")
-        ->each([&typed](const std::string& name) { typed.name = name; })
-        ->required();
+    add_name(verb, typed);
+    verb->validate_positionals();
+    verb->add_option("more", typed.more_names, "further VMs")
+        ->check([](const std::string& name) -> std::string {
+            return name.starts_with('[') && name.ends_with(']') ? "must be the first name" : "";
+        });
 }
 
 void add_timeout(CLI::App* verb, VmOptions& typed) {
@@ -119,7 +123,8 @@ void describe_running(CLI::App& vm, Command& command) {
         "Several VMs stop at the same time. Without --timeout it also waits for their shutdown.");
     for (CLI::App* one : {start, stop}) add_names(one, typed);
     start->callback([&command] {
-        if (command.vm.names.size() > 1 && (command.vm.override_veto || command.vm.discard_drift))
+        if (!command.vm.more_names.empty() &&
+            (command.vm.override_veto || command.vm.discard_drift))
             throw CLI::ValidationError("--override-veto and --from-agreed take one VM");
         command.verb = Verb::vm_start;
     });

@@ -9,7 +9,7 @@ namespace inquest::cli {
 
 struct VmOptions {
     std::string name;                          ///< the VM that is meant
-    std::vector<std::string> names;            ///< start, stop: all that were typed
+    std::vector<std::string> more_names;       ///< start, stop
     std::map<std::string, std::string> patch;  ///< guard: as in wire::VmGuardChange
     std::string to;                            ///< move: the node
     std::string keep_on;                       ///< unguard: the node that keeps its definition

@@ -82,10 +82,11 @@ class VmBatch {
         if (open_.empty()) return "";
         VmList left;
         for (const api::Vm& before : open_) left.push_back(*vm_by_uuid(reply, before.uuid));
-        const auto queued = std::ranges::stable_partition(left, [&](const api::Vm& vm) {
+        const auto queued = std::stable_partition(left.begin(), left.end(), [&](const api::Vm& vm) {
             return stops_ ? vm.wanted == TargetRole::stopped : !vm.awaits_order;
         });
-        if (!command_.vm.has_timeout) prolong(left, queued.size(), waiting);
+        if (!command_.vm.has_timeout)
+            prolong(left, static_cast<std::size_t>(left.end() - queued), waiting);
         return (left.size() > 1 ? std::to_string(left.size()) + " VMs, first for " : "") +
                vm_blocker(left.front(), {goal()}).value_or("");
     }
@@ -174,8 +175,10 @@ wire::Exit run_for_several_vms(const Command& command) {
     if (const auto behind = catch_up(command, what, waiting)) return refused(*behind);
     const auto reply = ask<api::Vms>(command);
     if (!reply) return refused(reply.error());
+    std::vector<std::string> names = command.vm.more_names;
+    names.insert(names.begin(), command.vm.name);
     VmList named;
-    for (const std::string& name : command.vm.names) {
+    for (const std::string& name : names) {
         const api::Vm* vm = find_vm(*reply, name);
         if (vm == nullptr) return refused(not_guarded(what, name));
         if (std::ranges::count(named, vm->uuid, &api::Vm::uuid) == 0) named.push_back(*vm);

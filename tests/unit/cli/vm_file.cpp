@@ -40,10 +40,11 @@ std::string outcome(const std::string& text, const Cluster& cluster,
 
 TEST_CASE("vm start and vm stop take and complete several names") {
     const auto names = [](const Command&) { return Values{"db", "web"}; };
-    CHECK(completions({"vm", "stop", "db", "w"}, names) == Values{"web"});
+    CHECK(completions({"vm", "stop", "a", "db", "w"}, names) == Values{"web"});
     CHECK(completions({"vm", "show", "db", "w"}, names).empty());
-    CHECK(parse_command({"vm", "stop", "db", "web"})->vm.names == Values{"db", "web"});
+    CHECK(parse_command({"vm", "stop", "db", "web"})->vm.more_names == Values{"web"});
     CHECK(parse_command({"vm", "stop", "[a,b]"})->vm.name == "[a,b]");
+    CHECK_FALSE(parse_command({"vm", "stop", "db", "[a,b]"}));
     CHECK_FALSE(parse_command({"vm", "start", "db", "web", "--override-veto"}));
 }
 
