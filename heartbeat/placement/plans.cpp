@@ -195,9 +195,10 @@ VmPlan plan_vms(const ClusterState& state, const Hosts& hosts, std::int64_t wall
         const Choice choice = choose(state, *scheduler, *vm);
         plan.waiting.push_back({vm->uuid, choice.blocker});
         if (choice.member == no_member_id) continue;
-        if (const GuardedVm* first = is_start ? awaited_turn(turns, *scheduler, *vm) : nullptr) {
+        if (const GuardedVm* first =
+                is_start ? awaited_turn(state, turns, *scheduler, *vm) : nullptr) {
             plan.waiting.back() = {vm->uuid, VmBlocker::awaits_order, first->uuid};
-            scheduler->reserve(*vm, choice.member);
+            scheduler->keep_room(*vm, choice.member);
             continue;
         }
         const std::uint16_t priority = vm->settings.priority;

@@ -44,14 +44,15 @@ std::vector<const GuardedVm*> unfinished_turns(const ClusterState& state,
     return all;
 }
 
-const GuardedVm* awaited_turn(const std::vector<const GuardedVm*>& unfinished,
+const GuardedVm* awaited_turn(const ClusterState& state,
+                              const std::vector<const GuardedVm*>& unfinished,
                               const Scheduler& scheduler, const GuardedVm& vm) {
     // The platform's Start button names the node. It knows no order, and its bulk start has its
     // own.
     const bool is_single_start = vm.is_started_by_hand && vm.destination != no_member_id;
     if (is_single_start || restarts_for_move(scheduler, vm)) return nullptr;
     const auto first = std::ranges::find_if(
-        unfinished, [&](const GuardedVm* other) { return starts_before(*other, vm); });
+        unfinished, [&](const GuardedVm* other) { return starts_before(state, *other, vm); });
     return first == unfinished.end() ? nullptr : *first;
 }
 

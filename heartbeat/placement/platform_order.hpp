@@ -24,7 +24,8 @@ std::vector<const GuardedVm*> unfinished_turns(const ClusterState& state,
                                                const std::set<VmUuid>& passed_over);
 
 /// The one of `unfinished` that holds this start; nullptr: none does.
-const GuardedVm* awaited_turn(const std::vector<const GuardedVm*>& unfinished,
+const GuardedVm* awaited_turn(const ClusterState& state,
+                              const std::vector<const GuardedVm*>& unfinished,
                               const Scheduler& scheduler, const GuardedVm& vm);
 
 /// The coordinator's stopwatches for the VMs whose turn it is, and that do not run.

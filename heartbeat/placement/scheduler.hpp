@@ -79,6 +79,8 @@ class Scheduler {
     /// The nodes other than its owner's that fit.
     std::vector<MemberId> destinations(const GuardedVm& vm) const;
     void reserve(const GuardedVm& vm, MemberId member);
+    /// The same for a later start, which does not make the node busy.
+    void keep_room(const GuardedVm& vm, MemberId member) { allocate(loads_.at(member), vm, true); }
 
     /// The member whose shutdown takes the VM down (going_down.hpp), or `no_member_id`.
     MemberId takes_down(const GuardedVm& vm) const;

@@ -140,7 +140,7 @@ std::vector<const GuardedVm*> awaited_dependencies(const ClusterState& state,
 std::vector<const GuardedVm*> predecessors_of(const ClusterState& state, const GuardedVm& vm) {
     std::vector<const GuardedVm*> all = dependencies_of(state, vm);
     for (const GuardedVm& other : state.vms.list) {
-        if (other.startup.order < vm.startup.order && starts_before(other, vm))
+        if (other.startup.order < vm.startup.order && starts_before(state, other, vm))
             all.push_back(&other);
     }
     return all;

@@ -98,6 +98,10 @@ MoveState Mover::follow(Watched& watched, const api::Vms& vms, Waiting& waiting)
             return {Stage::arrived};
         return {Stage::waiting, watched.move.vm + " to resume on " + watched.move.to};
     }
+    if (vm->state == api::VmState::stopping && !command_.vm.has_timeout) {
+        if (!watched.stopping_since) watched.stopping_since = now;
+        if (now - *watched.stopping_since < vm->shutdown_time) waiting.renew();
+    }
     if (state.stage != Stage::migrating) return state;
     // The guard aborts a migration that takes too long, so this wait ends.
     if (std::exchange(watched.progress, state.text) != state.text && !command_.vm.has_timeout)

@@ -62,6 +62,7 @@ class Mover {
         std::string printed{};
         std::chrono::steady_clock::time_point progress_due{};
         std::optional<std::chrono::steady_clock::time_point> paused_since{};
+        std::optional<std::chrono::steady_clock::time_point> stopping_since{};
     };
 
     bool may_restart(const Move& move) const;

@@ -11,6 +11,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <utility>
 
 namespace inquest::cli {
 namespace {
@@ -26,11 +27,14 @@ constexpr const char* start_awaited = "5s";
 void await_arrival(const Command& command) {
     Waiting moving(command.vm.timeout);
     std::optional<Waiting> starting;
+    bool is_prolonged = false;
     for (;;) {
         const auto reply = ask<api::Vms>(command);
         const api::Vm* vm = reply ? find_vm(*reply, command.vm.name) : nullptr;
         if (vm == nullptr) return;
         if (vm->moving_to) {
+            const bool restarts = vm->state == api::VmState::stopping && !command.vm.has_timeout;
+            if (restarts && !std::exchange(is_prolonged, true)) moving.extend(vm->shutdown_time);
             if (!moving.goes_on("its move to " + *vm->moving_to)) return;
             continue;
         }

@@ -1,5 +1,6 @@
 #include "heartbeat/core/cluster/vm_startup.hpp"
 
+#include "heartbeat/core/cluster/last_node.hpp"
 #include "heartbeat/core/cluster/service_options.hpp"
 
 namespace inquest {
@@ -7,12 +8,8 @@ namespace {
 
 bool has_own_order(const GuardedVm& vm) { return !service_options(vm.settings).after.empty(); }
 
-MemberId present_or_last_node(const GuardedVm& vm) {
-    return vm.owner ? vm.owner->member : vm.last_owner;
-}
-
-bool is_listed_before(const GuardedVm& first, const GuardedVm& second) {
-    const bool share_a_node = present_or_last_node(first) == present_or_last_node(second);
+bool is_listed_before(const ClusterState& state, const GuardedVm& first, const GuardedVm& second) {
+    const bool share_a_node = last_node_of(state, first) == last_node_of(state, second);
     // Within one order Proxmox VE goes by the IDs, with which the uuids ascend.
     if (first.startup.order == second.startup.order)
         return share_a_node && first.startup.up_seconds > 0 && first.uuid < second.uuid;
@@ -46,9 +43,10 @@ bool may_lead_others(const GuardedVm& vm) {
     return (vm.startup.order != no_start_order || vm.startup.up_seconds > 0) && !has_own_order(vm);
 }
 
-bool starts_before(const GuardedVm& first, const GuardedVm& second) {
-    return is_listed_before(first, second) && first.settings.priority >= second.settings.priority &&
-           !has_own_order(first) && !has_own_order(second);
+bool starts_before(const ClusterState& state, const GuardedVm& first, const GuardedVm& second) {
+    return is_listed_before(state, first, second) &&
+           first.settings.priority >= second.settings.priority && !has_own_order(first) &&
+           !has_own_order(second);
 }
 
 }  // namespace inquest

@@ -24,6 +24,6 @@ bool may_lead_others(const GuardedVm& vm);
 /// True if the platform starts `first` before `second`. Proxmox VE orders the guests of each node.
 /// A failover scatters those, so two different orders count in the whole cluster. No VM follows one
 /// of a lower priority.
-bool starts_before(const GuardedVm& first, const GuardedVm& second);
+bool starts_before(const ClusterState& state, const GuardedVm& first, const GuardedVm& second);
 
 }  // namespace inquest

@@ -207,8 +207,8 @@ class Guest(unittest.TestCase):
         self.assertEqual(broken(replace(history, passes=[(99, "vm1", "n2")])), [])
 
     def test_a_hung_container_has_its_time_to_shut_down(self):
-        self.assertEqual(broken(replace(restarted(90, HUNG), containers=("vm1",))), [])
-        self.assertEqual(broken(replace(restarted(110, HUNG), containers=("vm1",))), ["runs"])
+        self.assertEqual(broken(replace(restarted(210, HUNG), containers=("vm1",))), [])
+        self.assertEqual(broken(replace(restarted(230, HUNG), containers=("vm1",))), ["runs"])
 
     def test_a_container_may_obey_its_button_just_after_its_hang(self):
         def hung(begin: int, end: int, *containers: str) -> list[str]:

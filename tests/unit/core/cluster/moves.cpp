@@ -1,5 +1,7 @@
 // The rules of level 3 for moves, for what uses a restart, and for names and options.
+#include "heartbeat/core/cluster/service_options.hpp"
 #include "heartbeat/core/cluster/vm_options.hpp"
+#include "heartbeat/core/cluster/vm_startup.hpp"
 #include "tests/unit/core/cluster/vm_states.hpp"
 
 #include <doctest/doctest.h>
@@ -111,6 +113,26 @@ TEST_CASE("restarts: from level 4 on crashes and health checks keep their own re
     Owned old(3);
     old.accept(failed(1, 1, 1, What::unhealthy));
     CHECK(recent_failures(old.vm(1)) == 1);
+}
+
+TEST_CASE("startup: a platform's order counts from level 4 on, unless an option overrides it") {
+    const VmStartupChanged change{uuid(1), {.order = 1, .up_seconds = 5}};
+    CHECK(Owned(3).tell(change) == "old-level");
+    Owned cluster(4);
+    cluster.accept(change);
+    const GuardedVm& first = cluster.vm(1);
+    GuardedVm second = first;
+    second.uuid = uuid(2);
+    const ClusterState state;
+    CHECK(starts_before(state, first, second));
+    CHECK_FALSE(starts_before(state, second, first));
+    second.owner->member = id(2);
+    CHECK_FALSE(starts_before(state, first, second));
+    second.startup.order = 2;
+    CHECK(starts_before(state, first, second));
+    SUBCASE("--priority") { ++second.settings.priority; }
+    SUBCASE("--after") { set_service_options(second.settings, {.after = {uuid(3)}}); }
+    CHECK_FALSE(starts_before(state, first, second));
 }
 
 TEST_CASE("progress: it outlasts a migration, and no new start") {
