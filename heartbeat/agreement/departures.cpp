@@ -31,10 +31,22 @@ void Departures::keep_announcement(placement::HypervisorStatus& own, Instant now
     announced_at_ = now;
 }
 
-void Departures::update_from(const Replica& replica, placement::HypervisorStatus& own) {
-    for (const MemberId member : replica.reachability.heard) last_heard_[member] = replica.now;
-    if (replica.now >= after(announced_at_, departure_time_max))
+void Departures::expire_announcement(placement::HypervisorStatus& own, Instant now) const {
+    if (now >= after(announced_at_, departure_time_max))
         std::erase_if(own.findings, tells_of_shutdown);
+}
+
+void Departures::update_from(const Replica& replica) {
+    if (replica.now < update_due_) return;
+    update_due_ = after(replica.now, replica.settings.report_interval);
+    for (const MemberId member : replica.reachability.heard) last_heard_[member] = replica.now;
+}
+
+/// A new daemon counts from its own start.
+Instant Departures::last_heard(const Replica& replica, MemberId member) const {
+    if (ledger::contains(replica.reachability.heard, member)) return replica.now;
+    const auto found = last_heard_.find(member);
+    return found == last_heard_.end() ? replica.started : found->second;
 }
 
 placement::QuorumOutlook Departures::outlook(const Replica& replica,
@@ -44,8 +56,7 @@ placement::QuorumOutlook Departures::outlook(const Replica& replica,
     for (const AgreedMember& member : replica.state.members) {
         const auto host = std::ranges::find(hosts, member.id, &placement::Host::member);
         if (member.votes == Vote::no || (host != hosts.end() && host->is_leaving)) continue;
-        const auto heard = last_heard_.find(member.id);
-        const Instant since = heard == last_heard_.end() ? replica.started : heard->second;
+        const Instant since = last_heard(replica, member.id);
         if (ledger::contains(replica.reachability.heard, member.id))
             ++staying;
         else if (replica.now < after(since, placement::restart_silence_max))
@@ -59,10 +70,10 @@ placement::QuorumOutlook Departures::outlook(const Replica& replica,
 
 void Departures::complete(const Replica& replica, placement::Hosts& hosts) const {
     for (placement::Host& host : hosts) {
-        // A host that has booted again is heard before its guard reports.
+        // A host that has booted again is heard long after its last report.
         host.is_leaving = finding_of(host, placement::Finding::Kind::shuts_down) != nullptr &&
-                          (host.age <= placement::report_age_max ||
-                           !ledger::contains(replica.reachability.heard, host.member));
+                          host.age - (replica.now - last_heard(replica, host.member)) <=
+                              placement::report_age_max;
     }
     if (std::ranges::none_of(hosts, &placement::Host::is_leaving)) return;
     const placement::QuorumOutlook quorum = outlook(replica, hosts);

@@ -14,15 +14,19 @@ class Departures {
     /// A machine goes on shutting down after its guard has ended. So this remembers the last
     /// guard's announcement, and repeats it in a status without a guard.
     void keep_announcement(placement::HypervisorStatus& own, Instant now);
-    /// Call it before each report. It drops that announcement if the machine has stayed up.
-    void update_from(const Replica& replica, placement::HypervisorStatus& own);
+    /// Drops that announcement if the machine has stayed up. Call it before each report.
+    void expire_announcement(placement::HypervisorStatus& own, Instant now) const;
+    /// Notes whom this node hears.
+    void update_from(const Replica& replica);
     /// Sets Host::is_leaving and Host::quorum.
     void complete(const Replica& replica, placement::Hosts& hosts) const;
 
  private:
+    Instant last_heard(const Replica& replica, MemberId member) const;
     placement::QuorumOutlook outlook(const Replica& replica, const placement::Hosts& hosts) const;
 
     std::map<MemberId, Instant> last_heard_;
+    Instant update_due_{};
     placement::Findings announced_;
     Instant announced_at_{};
 };

@@ -141,9 +141,10 @@ void VmOwnership::report_if_due(Step& step, const ProgressReporter& reporter) {
     const Instant now = step.now();
     const bool has_coordinator = reporter.has_coordinator(replica);
     if (!std::exchange(had_coordinator_, has_coordinator) && has_coordinator) report_due_ = now;
+    departures_.update_from(replica);
     if (!hypervisor_ || now < report_due_) return;
     report_due_ = now + replica.settings.report_interval;
-    departures_.update_from(replica, *hypervisor_);
+    departures_.expire_announcement(*hypervisor_, now);
     // The coordinator would mistake a clone's report for one of the old machine.
     if (replica.status != Replica::Status::member || replica.is_on_another_machine()) return;
     if (now - hypervisor_updated_ > placement::report_age_max) hypervisor_->ready = false;

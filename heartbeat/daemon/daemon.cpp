@@ -234,9 +234,11 @@ void Daemon::wait_for_signal() {
         if (error) return;
         if (signal == SIGHUP) {
             reload_->ask();
-        } else if (!loop_->is_shutting_down()) {
-            event_log_->leave(signal);
-            loop_->shut_down();
+        } else if (!stay_ && !loop_->is_shutting_down()) {
+            stay_ = std::make_unique<WitnessStay>(io_, *membership_, journal_, [this, signal] {
+                event_log_->leave(signal);
+                loop_->shut_down();
+            });
         }
         wait_for_signal();
     });

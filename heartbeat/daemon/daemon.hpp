@@ -34,6 +34,7 @@
 #include "heartbeat/daemon/node/lease_enforcer.hpp"
 #include "heartbeat/daemon/node/panic_listener.hpp"
 #include "heartbeat/daemon/node/systemd_status.hpp"
+#include "heartbeat/daemon/node/witness_stay.hpp"
 #include "heartbeat/daemon/reload.hpp"
 #include "heartbeat/daemon/supervisor/supervisor_line.hpp"
 #include "heartbeat/daemon/supervisor/watchdog_control.hpp"
@@ -109,6 +110,7 @@ class Daemon {
     std::unique_ptr<SystemdStatus> systemd_;
     std::unique_ptr<ControlRequests> requests_;
     std::unique_ptr<EventLoop> loop_;
+    std::unique_ptr<WitnessStay> stay_;  ///< from the first signal to stop
 };
 
 }  // namespace inquest::daemon

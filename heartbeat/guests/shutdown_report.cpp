@@ -5,6 +5,7 @@
 #include "heartbeat/core/cluster/vm_startup.hpp"
 #include "heartbeat/core/settings/digest.hpp"
 #include "heartbeat/guests/needed_members.hpp"
+#include "heartbeat/guests/shutdown_time.hpp"
 #include "heartbeat/placement/going_down.hpp"
 
 #include <algorithm>
@@ -13,6 +14,9 @@
 
 namespace inquest::guests {
 namespace {
+
+/// systemd forces a shutdown after 30 minutes.
+constexpr Duration witness_stay_max = std::chrono::minutes(25);
 
 /// The ledger has only the digest of a disk's storage. A fence device names the file systems.
 std::set<std::uint64_t> storages_behind(const ClusterState& state, const wire::Quorum& quorum) {
@@ -101,6 +105,26 @@ void add_shutdowns(const ClusterState& state, const placement::Hosts& hosts,
                 state, *std::ranges::find(hosts, going_down.at(vm.uuid), &placement::Host::member));
     }
     desired.is_undecided = placement::is_undecided(state, hosts, desired.member);
+}
+
+std::optional<placement::HypervisorStatus> witness_report(const ClusterState& state, MemberId self,
+                                                          const placement::Hosts& hosts,
+                                                          Duration elapsed) {
+    if (state.level < 4 || state.armed == Armed::no || state.vms.list.empty()) return std::nullopt;
+    // Within that second it learns of a host that shuts down at the same moment.
+    Duration stay = placement::is_undecided(state, hosts, self) ? wire::undecided_time_max
+                                                                : std::chrono::seconds(1);
+    Duration all_times = wire::undecided_time_max;
+    bool has_guest = false;
+    for (const auto& [uuid, announcer] : placement::vms_going_down(state, hosts)) {
+        const GuardedVm& vm = *state.vms.vm(uuid);
+        if (vm.target_role == TargetRole::running || vm.owner) all_times += shutdown_time(vm);
+        has_guest = has_guest || host_of_guest(state, hosts, vm) != nullptr;
+    }
+    if (has_guest) stay = std::min(all_times, witness_stay_max);
+    if (elapsed >= stay) return std::nullopt;
+    return placement::HypervisorStatus{
+        .findings = shutdown_findings(state, self, hosts, {.shuts_down = true})};
 }
 
 }  // namespace inquest::guests

@@ -5,6 +5,8 @@
 #include "heartbeat/placement/host_report.hpp"
 #include "heartbeat/wire/local/guard_line.hpp"
 
+#include <optional>
+
 namespace inquest::guests {
 
 /// Of the kinds `shuts_down`, `ends_quorum` and `ends_storage`. A reboot ends no storage: a guest
@@ -16,5 +18,11 @@ placement::Findings shutdown_findings(const ClusterState& state, MemberId self,
 /// Sets the announcement, the VMs that go down or depart, and the order of all VMs.
 void add_shutdowns(const ClusterState& state, const placement::Hosts& hosts,
                    wire::DesiredState& desired);
+
+/// A witness has no guard, so its inquestd announces the shutdown and stays. Returns its report
+/// after it has stayed for `elapsed`, or nothing once it may leave.
+std::optional<placement::HypervisorStatus> witness_report(const ClusterState& state, MemberId self,
+                                                          const placement::Hosts& hosts,
+                                                          Duration elapsed);
 
 }  // namespace inquest::guests

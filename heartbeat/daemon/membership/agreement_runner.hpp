@@ -101,6 +101,7 @@ class AgreementRunner final : private LedgerPort {
         bus_.add_unknown_peer(sender, lane, agreement_);
     }
     void take(const Proposals& proposals) { step(proposals); }
+    void announce(const placement::HypervisorStatus& report) { step(report); }
     void take(agreement::PanicAnnounced panic) { step(panic); }
     void update_from(const Reachability& reachability) {
         if (reachability == agreement_.reachability()) return;

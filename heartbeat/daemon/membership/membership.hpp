@@ -82,6 +82,9 @@ class Membership {
     void take(GuardReports reports) {
         if (runner_ && !removed()) runner_->take(std::move(reports));
     }
+    void announce(const placement::HypervisorStatus& report) {
+        if (runner_ && !removed()) runner_->announce(report);
+    }
     void take(agreement::PanicAnnounced panic) {
         if (runner_ && !removed()) runner_->take(panic);
     }

@@ -70,6 +70,7 @@ void Host::power_off() {
     end_vms();
     power_ = Power::off;
     shutdown_ = Shutdown::none;
+    stays_since_.reset();
 }
 
 void Host::start_daemon(Moment now) {

@@ -197,6 +197,8 @@ class Host {
     // What it is.
     Power power() const { return power_; }
     Shutdown shutdown() const { return shutdown_; }
+    /// As heartbeat/daemon/node/witness_stay.cpp. Nothing: the daemon may stop.
+    std::optional<placement::HypervisorStatus> witness_report(Moment now);
     /// systemd stops inquestd, Ceph and corosync once the guard has ended.
     bool stops_services() {
         return shutdown_ != Shutdown::none && (guard() == nullptr || guard()->has_ended());
@@ -277,6 +279,7 @@ class Host {
     HostClock clock_;
     Power power_ = Power::off;
     Shutdown shutdown_ = Shutdown::none;
+    std::optional<Moment> stays_since_;
     Level installed_;
     Level program_ = installed_;
     Stored stored_;

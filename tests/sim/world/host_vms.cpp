@@ -3,6 +3,7 @@
 #include "heartbeat/agreement/self_reports.hpp"
 #include "heartbeat/core/cluster/self_fencing_rules.hpp"
 #include "heartbeat/core/cluster/vm_rules.hpp"
+#include "heartbeat/guests/shutdown_report.hpp"
 #include "tests/sim/world/guard_line.hpp"
 #include "tests/sim/world/host.hpp"
 
@@ -46,6 +47,14 @@ void Host::crash_guard(Moment now, Actions& out) {
     const RunningVms guests = guard_ && guard_->is_idle() ? RunningVms::none : RunningVms::unknown;
     if (is_member())
         node_->step(clock_.since_boot(now), RunningVmsUpdate{guests, !enforces_lease_}, out);
+}
+
+std::optional<placement::HypervisorStatus> Host::witness_report(Moment now) {
+    if (guard_ || !scribe_.runs()) return std::nullopt;
+    if (!stays_since_) stays_since_ = now;
+    const agreement::Agreement& agreed = scribe_.agreement();
+    return guests::witness_report(agreed.state(), papers_.self, agreed.vm_hosts(),
+                                  now - *stays_since_);
 }
 
 void Host::end_vms() {

@@ -123,7 +123,14 @@ void World::go_on_stopping(std::size_t place) {
     if (is_its_turn) leave_platform(place);
     if (is_its_turn && !host.runs())
         return put(Due::Kind::stopped, now_ + 15s, place, host.boot_tag());
-    if (is_its_turn && host.leaves_at() == end_of_time) befall(place, Verb::stop);
+    if (is_its_turn && host.leaves_at() == end_of_time) {
+        if (const auto report = host.witness_report(now_)) {
+            step_agreement(place, *report);
+            if (host.runs()) arm_agreement(place);
+        } else {
+            befall(place, Verb::stop);
+        }
+    }
     put(Due::Kind::stopping, now_ + 200ms, place, host.boot_tag());
 }
 
