@@ -23,6 +23,8 @@ std::string availability_text(const Availability& all) {
         fmt::format("one-owner: a second guest has executed behind a storage cut for {:.1f} s\n",
                     std::chrono::duration<double>(all.behind_cut).count());
     text += fmt::format("start-order: {} starts with --after\n", all.ordered_starts);
+    text += fmt::format("way-down: {} guests shut down with the cluster\n", all.orderly_stops);
+    text += fmt::format("way-back: {} starts with the last node back\n", all.returns);
     text += fmt::format("wishes: {} starts with a wish, {} failbacks, {} moves to stay together\n",
                         all.wished_starts, all.failbacks, all.affinity_moves);
     return text + fmt::format("truth: {} states compared, {} unknown or stopping; {} alerts due\n",

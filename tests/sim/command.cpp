@@ -38,6 +38,8 @@ void describe_seeds(CLI::App& verb, SeedsOrder& seeds) {
         ->capture_default_str();
     verb.add_option("--level", seeds.level, "keep the ledger of every world at this level")
         ->check(CLI::Range(unsigned{oldest_level}, unsigned{supported_level}));
+    verb.add_flag("--chassis", seeds.only_chassis, "only worlds whose nodes all go down and return")
+        ->excludes("--level", "--nodes", "--minutes");
 }
 
 void describe_swarm(CLI::App& app, Command& command) {
@@ -64,6 +66,8 @@ void describe_swarm(CLI::App& app, Command& command) {
     draw->add_option("--minutes", command.seeds.minutes, "as for swarm")->capture_default_str();
     draw->add_option("--level", command.seeds.level, "as for swarm")
         ->check(CLI::Range(unsigned{oldest_level}, unsigned{supported_level}));
+    draw->add_flag("--chassis", command.seeds.only_chassis, "as for swarm")
+        ->excludes("--level", "--nodes", "--minutes");
     draw->callback([&command] { command.verb = Command::Verb::draw; });
 }
 

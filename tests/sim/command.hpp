@@ -30,6 +30,7 @@ struct SeedsOrder {
     std::string nodes = "3..7";
     double minutes = 1;
     unsigned level = supported_level;
+    bool only_chassis = false;
     unsigned jobs = 1;
     bool trace = false;
     int shrink = 5;          ///< so many failed seeds are shrunk and kept

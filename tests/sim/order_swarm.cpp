@@ -24,7 +24,7 @@ constexpr double minutes_max = 600;
 
 /// `5` or `3..7`.
 std::optional<Drawing> drawing_of(const SeedsOrder& order) {
-    Drawing drawing{.level = static_cast<Level>(order.level)};
+    Drawing drawing{.level = static_cast<Level>(order.level), .only_chassis = order.only_chassis};
     const char* const end = order.nodes.data() + order.nodes.size();
     auto read = std::from_chars(order.nodes.data(), end, drawing.nodes_min);
     drawing.nodes_max = drawing.nodes_min;

@@ -52,6 +52,12 @@ def test_more_worlds(binaries):
     print(succeeds(binaries / "inquest-sim", *SWARM, *options))
 
 
+@pytest.mark.worlds
+def test_chassis_worlds(binaries):
+    options = ("--chassis", "--seeds", 100, "--jobs", os.cpu_count())
+    print(succeeds(binaries / "inquest-sim", *SWARM, *options))
+
+
 @pytest.mark.sim
 @pytest.mark.parametrize("name", RUNS)
 def test_large_world(binaries, name):

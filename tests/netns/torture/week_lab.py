@@ -11,6 +11,7 @@ import power
 import proxmox
 from check import await_all, eventually, expect
 from guests import await_boot, hosts
+from host_shutdown import BEGIN_SHUTDOWN
 from laboratory import Lab, Output
 from plan import Plan
 from ticker import last_tick, twins
@@ -26,8 +27,6 @@ COMMANDS = {
     Button.BACKUP: "dump --mode {}",
     Button.REMOVE: "destroy",
 }
-BEGIN_SHUTDOWN = """mkdir -p /run/systemd/system; touch /run/systemd/stopping
-ln -sf /usr/sbin/systemd-run /usr/sbin/systemctl"""
 
 
 def guest_name(guest: str) -> str:

@@ -27,6 +27,7 @@ enum class Downtime : std::uint8_t {
     held_writes,
     stale_watch,
     move_limit,
+    going_down,
     no_cause,
 };
 
@@ -47,6 +48,7 @@ constexpr std::string_view word(Downtime downtime) {
         case Downtime::held_writes: return "the storage holds writes and answers reads";
         case Downtime::stale_watch: return "Ceph still counts a dead client";
         case Downtime::move_limit: return "three moves within an hour";
+        case Downtime::going_down: return "the cluster goes down";
         case Downtime::no_cause: return "NO CAUSE";
     }
     return "?";
@@ -58,6 +60,7 @@ enum class HarmReason : std::uint8_t {
     condemned,
     person_asked,
     shutdown,
+    going_down,
     misplaced,
     host_stood_still,
     lost_storage,
@@ -72,6 +75,7 @@ constexpr std::string_view word(HarmReason reason) {
         case HarmReason::condemned: return "a condemned owner is fenced";
         case HarmReason::person_asked: return "a person has asked";
         case HarmReason::shutdown: return "the machine shuts down";
+        case HarmReason::going_down: return "a shutdown takes its lease or its storage";
         case HarmReason::misplaced: return "it runs where it must not";
         case HarmReason::host_stood_still: return "the host has stood still";
         case HarmReason::lost_storage: return "the host has lost its storage";
@@ -94,6 +98,8 @@ struct Availability {
     std::uint64_t alerts = 0;          ///< alerts that were due on a node, one for each outage
     std::uint64_t ordered_starts = 0;  ///< of VMs with --after
     std::uint64_t wished_starts = 0;   ///< of VMs with a wish for placement
+    std::uint64_t orderly_stops = 0;   ///< of VMs that go down with the cluster
+    std::uint64_t returns = 0;         ///< starts of VMs whose last node is back
     std::uint64_t failbacks = 0;
     std::uint64_t affinity_moves = 0;
 
@@ -112,6 +118,8 @@ struct Availability {
         alerts += other.alerts;
         ordered_starts += other.ordered_starts;
         wished_starts += other.wished_starts;
+        orderly_stops += other.orderly_stops;
+        returns += other.returns;
         failbacks += other.failbacks;
         affinity_moves += other.affinity_moves;
     }

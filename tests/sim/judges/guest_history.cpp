@@ -20,6 +20,8 @@ constexpr Duration failure_reported = 2min;
 /// The manual's 5 s, less the time between two heartbeats.
 constexpr Duration shortest_network_outage = 4s;
 constexpr Duration longest_retransmission = 2min;
+/// The definitions are libvirt's in every world, and so is this default.
+constexpr Duration default_time_to_stop = 1min;
 
 bool reaches_a_peer(const World& world, std::size_t host, PathId path) {
     for (std::size_t peer = 0; peer < world.size(); ++peer) {
@@ -43,6 +45,10 @@ void GuestHistory::read_ledger(const World& world) {
         Record& record = vms_[vm.uuid];
         record.known.at.resize(world.size());
         record.known.asked = service_options(vm.settings);
+        record.shutdown_timeout = vm.settings.shutdown_timeout;
+        if (std::exchange(record.has_stopped_with_cluster, vm.stops_with_cluster) &&
+            !vm.stops_with_cluster && vm.target_role == TargetRole::running)
+            forget_failures(record);
         if (std::exchange(record.epoch, vm.epoch) != vm.epoch) {
             record.known.owner_changed = world.now();
             if (vm.owner) record.known.owners.add(world.now());
@@ -55,8 +61,13 @@ void GuestHistory::read_ledger(const World& world) {
 
 void GuestHistory::sampled(const World& world) {
     read_ledger(world);
+    if (vms_.empty()) return;
+    for (std::size_t host = 0; host < world.size(); ++host) {
+        if (truth_.is_in_quorum(host)) shut_down_.erase(host);
+        if (world.host(host).shutdown() != Host::Shutdown::none) shut_down_.insert(host);
+    }
     for (auto& [uuid, record] : vms_) {
-        record.known.service = service_of(world, uuid);
+        follow_guest(world, uuid, record);
         for (std::size_t host = 0; host < world.size(); ++host) {
             if (world.host(host).guard() != nullptr) follow(world, uuid, host, record);
         }
@@ -67,8 +78,25 @@ void GuestHistory::sampled(const World& world) {
             record.open_move.reset();
         }
     }
-    if (vms_.empty()) return;
     for (std::size_t host = 0; host < world.size(); ++host) follow_network(world, host);
+}
+
+void GuestHistory::follow_guest(const World& world, const VmUuid& vm, Record& record) const {
+    OfVm& known = record.known;
+    known.time_to_stop = record.shutdown_timeout;
+    if (known.time_to_stop == 0s) known.time_to_stop = known.startup.down_seconds * 1s;
+    if (known.time_to_stop == 0s) known.time_to_stop = default_time_to_stop;
+    known.service = service_of(world, vm);
+    if (!known.service.host) return;
+    known.executed = world.now();
+    if (!known.home || !shut_down_.contains(*known.home)) known.home = known.service.host;
+    if (const auto* domain = hypervisor_at(world, *known.service.host).active_domain(vm))
+        known.booted = domain->guest.booted;
+}
+
+bool GuestHistory::has_lower_order(const VmUuid& vm, const VmUuid& other) const {
+    return of(vm).startup.order < of(other).startup.order && of(vm).asked.after.empty() &&
+           of(other).asked.after.empty();
 }
 
 void GuestHistory::follow_network(const World& world, std::size_t host) {
@@ -136,6 +164,10 @@ void GuestHistory::planned(const World& world, const Event& event) {
 }
 
 void GuestHistory::happened(const World& world, const Event& event) {
+    if (event.verb == Verb::qm_startup) {
+        for (const std::size_t vm : event.vms)
+            vms_.at(vm_uuid(vm)).known.startup = startup_of(event).value();
+    }
     if (event.verb != Verb::stuck_read) return;
     for (auto& [uuid, record] : vms_) {
         for (const std::size_t host : event.nodes) record.known.at[host].read_stuck = world.now();
@@ -158,7 +190,10 @@ void GuestHistory::agreed(const World& world, std::size_t, const agreement::Acti
     }
     const auto* wanted = std::get_if<VmTargetSet>(&applied->entry.body);
     if (wanted == nullptr || wanted->target_role != TargetRole::running) return;
-    Record& record = vms_.at(wanted->uuid);
+    forget_failures(vms_.at(wanted->uuid));
+}
+
+void GuestHistory::forget_failures(Record& record) {
     record.crashes.clear();
     record.known.has_crashed_too_often = false;
     record.known.restarts = 0;

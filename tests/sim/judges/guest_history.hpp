@@ -9,6 +9,7 @@
 
 #include <map>
 #include <optional>
+#include <set>
 #include <vector>
 
 namespace inquest::sim {
@@ -34,7 +35,13 @@ class GuestHistory : public Watcher {
     };
     struct OfVm {
         Service service{};
-        ServiceOptions asked{};  ///< the options that a person has set
+        ServiceOptions asked{};   ///< the options that a person has set
+        VmStartup startup{};      ///< as a person has set it in Proxmox VE
+        Duration time_to_stop{};  ///< from its power button until its power may be cut
+        /// Where it has last executed. A host that has shut down stays its home until it returns.
+        std::optional<std::size_t> home{};
+        Moment booted{};  ///< its last guest
+        Moment executed{};
         std::vector<AtHost> at{};
         Moment owner_changed{};
         Moment migrated{};  ///< the last sample of a migration
@@ -60,6 +67,9 @@ class GuestHistory : public Watcher {
 
     /// Pre: the world was founded with that VM.
     const OfVm& of(const VmUuid& vm) const { return vms_.at(vm).known; }
+    const Images& images(const VmUuid& vm) const { return vms_.at(vm).images; }
+    /// By the orders of Proxmox VE, which `--after` overrides. A VM without one comes last.
+    bool has_lower_order(const VmUuid& vm, const VmUuid& other) const;
     /// Has its owner had a process of it, or told its hypervisor to start one?
     bool may_have_begun(const World& world, const VmUuid& vm, std::size_t owner) const;
     /// TCP is as late as the host's own network was away, for two minutes at most.
@@ -71,6 +81,8 @@ class GuestHistory : public Watcher {
         VmDefinition definition;
         Images images;  ///< of that definition
         std::uint64_t epoch = 0;
+        Duration shutdown_timeout{};  ///< the option of Inquest
+        bool has_stopped_with_cluster = false;
         std::size_t unreported_panics = 0;
         std::vector<Moment> crashes;
         Moment met_fault{};         ///< one that no report of a failure has used yet
@@ -84,6 +96,8 @@ class GuestHistory : public Watcher {
     };
 
     void read_ledger(const World& world);
+    void follow_guest(const World& world, const VmUuid& vm, Record& record) const;
+    static void forget_failures(Record& record);
     void follow_network(const World& world, std::size_t host);
     bool meets_fault(const World& world, const VmUuid& vm) const;
     void take_report(const World& world, const VmFailed& failed);
@@ -94,6 +108,7 @@ class GuestHistory : public Watcher {
     std::uint64_t state_read_ = 0;
     std::uint64_t entry_seen_ = 0;
     std::map<std::size_t, HostNetwork> networks_;
+    std::set<std::size_t> shut_down_;  ///< until they are in the quorum again
 };
 
 }  // namespace inquest::sim

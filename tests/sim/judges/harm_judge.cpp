@@ -151,6 +151,18 @@ bool HarmJudge::had_refuge(std::size_t host, const Harm& harm) {
     });
 }
 
+/// The end of a lease is another reason, since that guest gets no button.
+bool HarmJudge::goes_down_with_cluster(const World& world, std::size_t host,
+                                       const Harm& harm) const {
+    const Moment doomed_until = departures_.doomed(harm.vm).end;
+    const bool has_had_button =
+        harm.action == vmguard::VmAction::shut_down || harm.first_ordered < harm.ordered;
+    return doomed_until != Moment{} && harm.first_ordered < doomed_until + noticing_takes &&
+           has_had_button &&
+           (world.host(host).shutdown() != Host::Shutdown::none ||
+            !departures_.may_run_on(*truth_.state().vms.vm(harm.vm)));
+}
+
 /// By the host's own ledger: a committed wish remains a reason until the host hears of the next.
 void HarmJudge::applied(const World& world, std::size_t host) {
     const Host& machine = world.host(host);
@@ -214,6 +226,7 @@ HarmReason HarmJudge::reason_for(const World& world, std::size_t host, const Har
     }
     if (machine.shutdown() != Host::Shutdown::none && !had_refuge(host, harm))
         return HarmReason::shutdown;
+    if (goes_down_with_cluster(world, host, harm)) return HarmReason::going_down;
     const ClusterState& state = truth_.state();
     const AgreedMember* member = state.member(machine.self());
     if (member != nullptr && member->condemnation)

@@ -6,6 +6,7 @@
 #pragma once
 
 #include "tests/sim/judges/circumstances.hpp"
+#include "tests/sim/judges/departures.hpp"
 #include "tests/sim/judges/findings.hpp"
 #include "tests/sim/judges/health_judge.hpp"
 
@@ -20,9 +21,11 @@ class HarmJudge : public Watcher {
  public:
     /// All must outlive it.
     HarmJudge(const Circumstances& circumstances, const GuestHistory& history,
-              const SteadyHosts& steady, HealthJudge& health, Findings& findings)
+              const Departures& departures, const SteadyHosts& steady, HealthJudge& health,
+              Findings& findings)
         : truth_(circumstances),
           history_(history),
+          departures_(departures),
           steady_(steady),
           health_(health),
           findings_(findings) {}
@@ -63,6 +66,7 @@ class HarmJudge : public Watcher {
     void watch_arrivals(const World& world, std::size_t host);
     void watch_shutdown(const World& world, std::size_t host);
     Duration able_to_hand_over_for(const World& world, std::size_t host) const;
+    bool goes_down_with_cluster(const World& world, std::size_t host, const Harm& harm) const;
     bool had_refuge(std::size_t host, const Harm& harm);
     bool condemnation_explains(const World& world, std::size_t host, const Harm& harm) const;
     HarmReason reason_for(const World& world, std::size_t host, const Harm& harm);
@@ -72,6 +76,7 @@ class HarmJudge : public Watcher {
 
     const Circumstances& truth_;
     const GuestHistory& history_;
+    const Departures& departures_;
     const SteadyHosts& steady_;
     HealthJudge& health_;
     Findings& findings_;

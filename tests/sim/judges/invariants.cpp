@@ -142,6 +142,11 @@ const std::vector<Invariant> list{
      "a VM waits until its timeout for those of its --after that are on their way up, and for "
      "one of a higher priority",
      ""},
+    {"way-down",
+     "where no fault has a part, a guest gets its power button, in order, with its full time and "
+     "its disks",
+     ""},
+    {"way-back", "a VM returns to its last node if that is there, in the platform's order", ""},
     {"wishes",
      "a VM starts where its wish says if it can, and fails back or joins its group in time, and "
      "not "

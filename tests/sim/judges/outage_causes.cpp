@@ -28,6 +28,9 @@ Duration pause_after(int rounds) {
 
 /// The manual's time for which a start holds lower priorities back.
 constexpr Duration priority_holds_back = 10s;
+/// The manual's waits for a VM's last node, and for VMs of a lower order that do not start.
+constexpr Duration last_node_awaited = 20s;
+constexpr Duration lower_orders_awaited = 30s;
 
 /// Has the member committed that a trusted watchdog enforces its lease?
 bool has_trusted_watchdog(const AgreedMember& member) {
@@ -74,7 +77,7 @@ std::optional<Downtime> OutageCauses::cause_at_owner(const GuardedVm& vm, std::s
     // The guard cannot tell whether a QEMU exists behind a hypervisor that does not answer.
     if (guard.hypervisor().hangs(world_.now())) return Downtime::persons_turn;
     const AgreedMember& member = *state_.member(vm.owner->member);
-    if (!member.condemnation && stays_cut_off(owner)) return Downtime::persons_turn;
+    if (!member.condemnation && stays_cut_off(vm, owner)) return Downtime::persons_turn;
     // A person has had it cut off while it did not enforce its lease, and no level powers it off.
     const bool is_cut_by_hand = member.condemnation && !member.condemnation->requested_by.empty() &&
                                 !guard.hypervisor().cut().empty();
@@ -136,7 +139,7 @@ bool OutageCauses::fits(const GuardedVm& vm, std::size_t host) const {
     if (member->condemnation && !hypervisor.cut().empty()) return false;
     return machine.shutdown() == Host::Shutdown::none && takes_orders(world_, host) &&
            guests_.of(vm.uuid).at[host].disks == Disks::answer &&
-           hypervisor.lack(vm.uuid).empty() && !stays_cut_off(host) &&
+           hypervisor.lack(vm.uuid).empty() && !stays_cut_off(vm, host) &&
            (vm.drift.what == VmDrift::What::none || vm.drift.member == member->id);
 }
 
@@ -162,17 +165,24 @@ bool OutageCauses::is_reserved(const GuardedVm& vm, std::size_t host) const {
 }
 
 /// A SCSI reservation needs a registration after every boot, so a new boot counts as cut off.
-bool OutageCauses::needs_unfencing(std::size_t host) const {
+/// That holds only the VMs that may have a disk behind the device.
+bool OutageCauses::needs_unfencing(const GuardedVm& vm, std::size_t host) const {
     const Guard* guard = world_.host(host).guard();
-    const bool has_device =
-        std::ranges::count(state_.devices, FenceProof::storage, &FenceDevice::proves) > 0;
+    const bool are_disks_known = state_.level >= 3 && vm.drift.what == VmDrift::What::none;
+    const bool has_device = std::ranges::any_of(state_.devices, [&](const FenceDevice& device) {
+        const auto is_covered = [&](const std::string& image) {
+            return !are_disks_known || std::ranges::count(device.covers, storage_of(image)) > 0;
+        };
+        return device.proves == FenceProof::storage &&
+               std::ranges::any_of(guests_.images(vm.uuid), is_covered);
+    });
     return guard != nullptr && has_device &&
            (!guard->hypervisor().cut().empty() || !truth_.is_unfenced(host));
 }
 
 /// A cut that the host could lift with a working device is no excuse.
-bool OutageCauses::stays_cut_off(std::size_t host) const {
-    if (!needs_unfencing(host)) return false;
+bool OutageCauses::stays_cut_off(const GuardedVm& vm, std::size_t host) const {
+    if (!needs_unfencing(vm, host)) return false;
     const FenceYard& yard = world_.fences();
     const Host& machine = world_.host(host);
     bool can_unfence = false;
@@ -336,10 +346,10 @@ Duration OutageCauses::open_orders_time() const {
 }
 
 /// A node checks its storage access once a minute, asks its device twice, and resumes its guests.
-Duration OutageCauses::unfencing_time() const {
+Duration OutageCauses::unfencing_time(const GuardedVm& vm) const {
     Duration longest{};
     for (std::size_t host = 0; host < world_.size(); ++host) {
-        if (!truth_.is_in_quorum(host) || !needs_unfencing(host)) continue;
+        if (!truth_.is_in_quorum(host) || !needs_unfencing(vm, host)) continue;
         const bool is_cut = !world_.host(host).guard()->hypervisor().cut().empty();
         const Duration takes = std::min(world_.fences().takes(host), longest_timeout());
         longest = std::max(longest, (is_cut ? 70s : 0s) + 3 * takes);
@@ -359,7 +369,7 @@ Duration OutageCauses::destination_time(const GuardedVm& vm, Moment since) const
     if (copy == guard.hypervisor().domains().end() || !is_active(copy->second.seen.run_state))
         return Duration::zero();
     const bool is_away =
-        !guard.runs() || guard.hypervisor().is_blocked(world_.now()) || needs_unfencing(*host);
+        !guard.runs() || guard.hypervisor().is_blocked(world_.now()) || needs_unfencing(vm, *host);
     if (!is_away) return Duration::zero();
     return std::max(Duration::zero(), truth_.coordinator_started() - since) + destination_awaited;
 }
@@ -386,6 +396,37 @@ Duration OutageCauses::priority_time(const GuardedVm& vm) const {
            });
 }
 
+/// A VM waits for a last node that may be booting, and lower priorities wait with it.
+Duration OutageCauses::last_node_time(const GuardedVm& vm) const {
+    const bool is_awaited = std::ranges::any_of(state_.vms.list, [&](const GuardedVm& other) {
+        const GuestHistory::OfVm& guest = guests_.of(other.uuid);
+        if ((other.uuid != vm.uuid && other.settings.priority <= vm.settings.priority) ||
+            guest.service.host || !guest.home)
+            return false;
+        const Host& home = world_.host(*guest.home);
+        const AgreedMember* member = state_.member(home.self());
+        return member != nullptr && !member->condemnation &&
+               (home.power() == Host::Power::off || truth_.booted(*guest.home) > guest.executed);
+    });
+    return is_awaited ? last_node_awaited : Duration::zero();
+}
+
+/// Proxmox VE starts the earlier VMs first, and waits for the `up` of each.
+Duration OutageCauses::turn_time(const GuardedVm& vm) const {
+    Duration ups{}, wait{};
+    for (const GuardedVm& other : state_.vms.list) {
+        const GuestHistory::OfVm& guest = guests_.of(other.uuid);
+        const Duration up = guest.startup.up_seconds * 1s;
+        const bool is_earlier = guests_.has_lower_order(other.uuid, vm.uuid) ||
+                                (up > 0s && other.uuid < vm.uuid &&
+                                 guest.startup.order == guests_.of(vm.uuid).startup.order);
+        if (!is_earlier || other.target_role != TargetRole::running) continue;
+        if (!guest.service.host) wait = lower_orders_awaited;
+        if (!guest.service.host || world_.now() - guest.booted < up) ups += up + answering_takes;
+    }
+    return ups + wait;
+}
+
 Duration OutageCauses::longest_timeout() const {
     Duration longest{};
     for (const FenceDevice& device : state_.devices) longest = std::max(longest, device.timeout);
@@ -393,10 +434,11 @@ Duration OutageCauses::longest_timeout() const {
 }
 
 Duration OutageCauses::bound(const GuardedVm& vm, Moment since) const {
-    const Duration starting =
-        starting_takes + open_orders_time() + unfencing_time() + priority_time(vm);
+    const Duration starting = starting_takes + open_orders_time() + unfencing_time(vm) +
+                              priority_time(vm) + turn_time(vm);
     const auto owner = owner_of(world_, state_, vm);
-    if (!owner) return starting + destination_time(vm, since) + restart_delay_time(vm);
+    if (!owner)
+        return starting + destination_time(vm, since) + restart_delay_time(vm) + last_node_time(vm);
     const AgreedMember& member = *state_.member(vm.owner->member);
     if (truth_.is_in_quorum(*owner) && !member.condemnation)
         return remedy_time(vm, *owner, since) + starting;

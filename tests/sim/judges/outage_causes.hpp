@@ -48,8 +48,8 @@ class OutageCauses {
     bool fits(const GuardedVm& vm, std::size_t host) const;
     /// Pre: the VM fits the host.
     bool is_reserved(const GuardedVm& vm, std::size_t host) const;
-    bool needs_unfencing(std::size_t host) const;
-    bool stays_cut_off(std::size_t host) const;
+    bool needs_unfencing(const GuardedVm& vm, std::size_t host) const;
+    bool stays_cut_off(const GuardedVm& vm, std::size_t host) const;
     bool is_rightly_held(const AgreedMember& member) const;
     bool is_missing(const AgreedMember& member) const;
     LevelOutlook outlook(const GuardedVm& vm, std::size_t owner, const FenceLevel& level) const;
@@ -58,7 +58,9 @@ class OutageCauses {
                                          Moment since) const;
     Duration detection_time(std::size_t owner, Moment since) const;
     Duration open_orders_time() const;
-    Duration unfencing_time() const;
+    Duration unfencing_time(const GuardedVm& vm) const;
+    Duration last_node_time(const GuardedVm& vm) const;
+    Duration turn_time(const GuardedVm& vm) const;
     Duration destination_time(const GuardedVm& vm, Moment since) const;
     Duration restart_delay_time(const GuardedVm& vm) const;
     Duration priority_time(const GuardedVm& vm) const;

@@ -16,6 +16,8 @@
 #include "tests/sim/judges/truth_judge.hpp"
 #include "tests/sim/judges/vm_oracle.hpp"
 #include "tests/sim/judges/vm_state.hpp"
+#include "tests/sim/judges/way_back_judge.hpp"
+#include "tests/sim/judges/way_down_judge.hpp"
 #include "tests/sim/judges/wish_judge.hpp"
 #include "tests/sim/world/world.hpp"
 
@@ -83,16 +85,20 @@ Outcome run(const Scenario& scenario, Authentication authentication,
     Findings findings;
     SteadyHosts steady(circumstances);
     GuestHistory history(circumstances);
+    Departures departures(circumstances, history);
+    WayDownJudge way_down(circumstances, history, departures, findings);
+    WayBackJudge way_back(circumstances, history, departures, findings);
     RemedyJudge remedies(circumstances, history, findings);
     HealthJudge health(circumstances, history, steady, findings);
     StartOrderJudge order(circumstances, history, steady, findings);
     MoveBudgetJudge moves(findings);
     WishJudge wishes(circumstances, steady, moves, findings);
-    RunsJudge runs(circumstances, history, order, findings);
-    HarmJudge harm(circumstances, history, steady, health, findings);
+    RunsJudge runs(circumstances, history, departures, order, findings);
+    HarmJudge harm(circumstances, history, departures, steady, health, findings);
     TruthJudge truth(circumstances, steady, findings);
-    watchers.insert(watchers.end(), {&circumstances, &steady, &history, &remedies, &health, &order,
-                                     &moves, &wishes, &runs, &harm, &truth});
+    watchers.insert(watchers.end(),
+                    {&circumstances, &steady, &history, &departures, &way_down, &way_back,
+                     &remedies, &health, &order, &moves, &wishes, &runs, &harm, &truth});
     watchers.insert(watchers.end(), more.begin(), more.end());
 
     World world(setup_of(scenario, authentication), std::move(watchers));

@@ -120,7 +120,9 @@ void RunsJudge::sampled(const World& world) {
 
 void RunsJudge::judge(const World& world, const GuardedVm& vm, Outage& outage) {
     const OutageCauses causes(world, truth_, guests_, fences_);
-    if (const auto cause = causes.cause(vm)) {
+    std::optional<Downtime> cause = causes.cause(vm);
+    if (!cause && departures_.doomed(vm.uuid).has(world.now())) cause = Downtime::going_down;
+    if (cause) {
         outage = {.counts_from = world.now(), .booked = *cause};
         return;
     }

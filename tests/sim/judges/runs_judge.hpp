@@ -5,6 +5,7 @@
 // itself never restarts it, so a loop of resets or of failed starts is found.
 #pragma once
 
+#include "tests/sim/judges/departures.hpp"
 #include "tests/sim/judges/findings.hpp"
 #include "tests/sim/judges/outage_causes.hpp"
 #include "tests/sim/judges/start_order_judge.hpp"
@@ -20,8 +21,12 @@ class RunsJudge : public Watcher {
  public:
     /// All must outlive it.
     RunsJudge(const Circumstances& circumstances, const GuestHistory& guests,
-              const StartOrderJudge& order, Findings& findings)
-        : truth_(circumstances), guests_(guests), order_(order), findings_(findings) {}
+              const Departures& departures, const StartOrderJudge& order, Findings& findings)
+        : truth_(circumstances),
+          guests_(guests),
+          departures_(departures),
+          order_(order),
+          findings_(findings) {}
 
     void sampled(const World& world) override;
     void planned(const World&, const Event& event) override;
@@ -49,6 +54,7 @@ class RunsJudge : public Watcher {
 
     const Circumstances& truth_;
     const GuestHistory& guests_;
+    const Departures& departures_;
     const StartOrderJudge& order_;
     Findings& findings_;
     std::map<VmUuid, Outage> outages_;

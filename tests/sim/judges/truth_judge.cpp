@@ -160,7 +160,9 @@ void TruthJudge::judge_vagueness(const World& world, std::size_t host, const Gua
     Period& vague = vms_[vm.uuid].vague[host];
     vague = {now - vague.end > asked_every ? now : vague.begin, now};
     // A guest has a minute to obey its power button, unless a person has set another time.
-    const Duration button = std::max<Duration>(1min, vm.settings.shutdown_timeout) * 11 / 10;
+    const Duration button =
+        std::max<Duration>({1min, vm.settings.shutdown_timeout, vm.startup.down_seconds * 1s}) *
+        11 / 10;
     const Duration bound = 2 * may_lag + (shown == "stopping" ? 2 * button : 0s);
     if (now - vague.begin > bound)
         findings_.note({now, "truth",

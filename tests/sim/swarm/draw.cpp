@@ -3,6 +3,7 @@
 #include "tests/sim/swarm/dice.hpp"
 #include "tests/sim/swarm/draw_administrator.hpp"
 #include "tests/sim/swarm/draw_bypasses.hpp"
+#include "tests/sim/swarm/draw_chassis.hpp"
 #include "tests/sim/swarm/draw_cluster.hpp"
 #include "tests/sim/swarm/draw_disk.hpp"
 #include "tests/sim/swarm/draw_equipment.hpp"
@@ -129,8 +130,15 @@ Scenario draw_other_world(std::uint64_t seed, const Drawing& drawing) {
 
 Scenario draw(std::uint64_t seed, const Drawing& drawing) {
     Dice dice(seed ^ ceph_salt);
-    const bool has_ceph = dice.chance(50) && drawing.level == supported_level &&
-                          drawing.nodes_min <= 4 && drawing.nodes_max >= 3;
+    const bool may_have_ceph =
+        drawing.level == supported_level && drawing.nodes_min <= 4 && drawing.nodes_max >= 3;
+    if (may_have_ceph && (drawing.only_chassis || seed % chassis_every == 0)) {
+        Scenario chassis = draw_chassis(dice, drawing);
+        chassis.name = fmt::format("seed-{}", seed);
+        chassis.seed = seed;
+        return chassis;
+    }
+    const bool has_ceph = dice.chance(50) && may_have_ceph;
     Scenario scenario = has_ceph ? draw_ceph_world(seed, drawing) : draw_other_world(seed, drawing);
     scenario.name = fmt::format("seed-{}", seed);
     const Duration length = drawing.length;

@@ -16,7 +16,11 @@ struct Drawing {
     int nodes_max = 7;
     Duration length = std::chrono::seconds(60);  ///< of faults; then all heals, and must be well
     Level level = supported_level;  ///< below that, no node is upgraded and the ledger stays there
+    bool only_chassis = false;
 };
+
+/// The multiples of this seed switch the chassis off and on (draw_chassis.hpp).
+inline constexpr std::uint64_t chassis_every = 25;
 
 /// The scenario of a seed. The same seed and drawing give the same scenario, on every machine.
 Scenario draw(std::uint64_t seed, const Drawing& drawing);

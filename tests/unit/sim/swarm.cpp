@@ -63,7 +63,7 @@ TEST_CASE("half of the worlds are three or four nodes of Proxmox VE with Ceph an
     int count = 0;
     for (std::uint64_t seed = 1; seed <= 200; ++seed) {
         const Scenario scenario = draw(seed, drawing);
-        if (!scenario.ceph) continue;
+        if (!scenario.ceph || seed % chassis_every == 0) continue;
         ++count;
         CHECK(scenario.bond.has_value());
         CHECK(scenario.cluster.members.size() <= 4);
