@@ -1,8 +1,8 @@
 #include "vmguard/proxmox/media.hpp"
 
 #include "heartbeat/files/reading.hpp"
+#include "heartbeat/service/clocks.hpp"
 #include "vmguard/proxmox/config/assessment.hpp"
-#include "vmguard/proxmox/context.hpp"
 #include "vmguard/proxmox/task.hpp"
 #include "vmguard/storage/presence.hpp"
 

@@ -1,0 +1,71 @@
+"""A VM starts without a missing medium, and waits for a missing need without using a restart."""
+
+from __future__ import annotations
+
+import proxmox
+from check import ask, eventually, expect, needs
+from guests import await_boot, start_guarded
+from laboratory import Lab
+
+SNIPPETS = "/var/lib/vz/snippets"
+FILES_OF_N1 = f"""install -D /bin/true {SNIPPETS}/own; echo users: >{SNIPPETS}/user.yaml
+install -D /dev/null /var/lib/vz/template/iso/tools.iso"""
+KEYS = """cicustom: user=local:snippets/user.yaml
+hookscript: local:snippets/own
+ide0: local:101/vm-101-cloudinit.raw,media=cdrom
+ide2: local:iso/tools.iso,media=cdrom
+"""
+#: Each key is the name that the event gives to its medium.
+MEDIA = {
+    "/run/gone.iso": "type='file'><source file='/run/gone.iso'/><target dev='hda'/>",
+    "isos/gone": "type='volume'><source pool='isos' volume='gone'/><target dev='hdb'/>",
+    "nbd gone": "type='network'><source protocol='nbd' name='gone'>"
+    "<host transport='unix' socket='/run/gone.sock'/></source><target dev='hdc'/>",
+}
+
+
+def await_words(lab: Lab, node: str, command: str, *words: str) -> None:
+    def said() -> str:
+        return " ".join(lab.run(node, "inquest", *command.split()).out.split())
+
+    eventually(lambda: all(map(said().count, words)), f"{command} says {words}", 60, seen=said)
+
+
+def expect_no_restart_used(lab: Lab, guest: str) -> None:
+    failures = ask(lab, "n2", "vm", "show", guest)["failures"]
+    expect({one["uses_restart"] for one in failures} == {False}, f"all were free: {failures}")
+
+
+@needs(nodes=2, vms=1, proxmox=True, members="ledger", on_request=True)
+def test_proxmox_waits_for_snippets_and_not_for_a_medium(lab: Lab) -> None:
+    lab.must("n1", "sh", "-ec", FILES_OF_N1)
+    file = proxmox.file_of(lab.name, "vm1")
+    file.write_text(file.read_text() + KEYS)
+    start_guarded(lab, "n1", "vm1")
+    await_words(lab, "n2", "doctor", "own (hookscript)", "user.yaml (cicustom)", "tools.iso")
+
+    lab.must("n1", "inquest", "vm", "stop", "101", "--force")
+    lab.must("n1", "sh", "-ec", f"rm {SNIPPETS}/own /var/lib/vz/template/iso/tools.iso")
+    lab.must("n1", "inquest", "vm", "start", "101", "--no-wait")
+    await_words(lab, "n2", "vm show 101", "for its start on n1", "for its start on n2")
+    expect("tools.iso" in proxmox.file_of(lab.name, "vm1").read_text(), "it keeps its medium")
+
+    lab.must("n1", "install", "/bin/true", f"{SNIPPETS}/own")
+    await_boot(lab, "vm1", 2)
+    await_words(lab, "n2", "vm show 101", "this node lacks local:iso/tools.iso")
+    expect_no_restart_used(lab, "101")
+
+    lab.must("n1", "qm", "set", "101", "--cores", "4096")
+    await_words(lab, "n2", "doctor", "it has 4096 processors")
+
+
+@needs(nodes=2, vms=1, members="ledger", on_request=True)
+def test_libvirt_starts_without_a_medium_of_any_type(lab: Lab) -> None:
+    drives = "".join(f"<disk device='cdrom' {drive}</disk>" for drive in MEDIA.values())
+    lab.must("n1", "sed", "-i", f"s#</devices>#{drives}&#", "/etc/libvirt/vm1.xml")
+    lab.must("n1", "virsh", "define", "/etc/libvirt/vm1.xml")
+    lab.must("n1", "inquest", "vm", "guard", "vm1")
+    lab.must("n1", "inquest", "vm", "start", "vm1", "--no-wait")
+    await_boot(lab, "vm1", 1)
+    await_words(lab, "n2", "vm show vm1", "a drive is empty", *MEDIA)
+    expect_no_restart_used(lab, "vm1")
