@@ -5,6 +5,7 @@
 #include "heartbeat/core/cluster/cluster_entry.hpp"
 #include "heartbeat/core/cluster/cluster_state.hpp"
 #include "heartbeat/wire/bus/disk_report.hpp"
+#include "heartbeat/wire/bus/startup_fields.hpp"
 #include "heartbeat/wire/bytes/packing.hpp"
 
 #include <algorithm>
@@ -140,21 +141,6 @@ void fields(Pack& pack, typename Pack::template Of<VmOwner>& owner) {
     pack.number(owner.incarnation);
     pack.number(owner.boot_tag);
     pack.number(owner.index);
-}
-
-template <typename Pack>
-void fields(Pack& pack, typename Pack::template Of<VmStartup>& startup) {
-    pack.number(startup.order);
-    pack.number(startup.up_seconds);
-    pack.number(startup.down_seconds);
-    pack.must(startup.up_seconds <= startup_seconds_max &&
-              startup.down_seconds <= startup_seconds_max);
-}
-
-template <typename Pack>
-void fields(Pack& pack, typename Pack::template Of<VmStartupChanged>& change) {
-    pack.fixed(change.uuid);
-    fields(pack, change.startup);
 }
 
 template <typename Pack>

@@ -6,6 +6,7 @@
 #include "heartbeat/core/cluster/service_options.hpp"
 #include "heartbeat/core/cluster/vm_options.hpp"
 #include "heartbeat/wire/bus/memory_fields.hpp"
+#include "heartbeat/wire/bus/startup_fields.hpp"
 #include "heartbeat/wire/bytes/packing.hpp"
 #include "heartbeat/wire/local/guard_line.hpp"
 
