@@ -93,7 +93,7 @@ std::string meaning(const Event& event, const ClusterConfig& cluster) {
         case Verb::container: return "the guest is a container";
         case Verb::libvirt_hang:
             return who + "'s hypervisor answers nothing for " + span(event.length);
-        case Verb::shutdown: return who + " shuts down, and hands its VMs over";
+        case Verb::shutdown: return "systemd stops " + who;
         case Verb::reboot: return who + " hands its VMs over, and reboots";
         case Verb::upgrade: return who + " gets a new release";
         case Verb::memory: return fmt::format("{} has {} MiB for guests", who, event.bytes);

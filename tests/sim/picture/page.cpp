@@ -1,5 +1,6 @@
 #include "tests/sim/picture/page.hpp"
 
+#include "tests/sim/picture/guest_rows.hpp"
 #include "tests/sim/picture/lanes.hpp"
 #include "tests/sim/picture/palette.hpp"
 #include "tests/sim/picture/rows.hpp"
@@ -18,6 +19,7 @@ constexpr double right_margin = 24;
 
 constexpr Font heading{.size = 18, .weight = Font::Weight::bold};
 constexpr Font under_heading{.size = 11.5, .colour = faint_ink};
+constexpr Font legend_title{.size = 10.5, .weight = Font::Weight::bold};
 constexpr Font axis_word{.size = 10.5, .colour = faint_ink, .anchor = Font::Anchor::middle};
 
 std::string counted(std::size_t count, const std::string& noun) {
@@ -51,6 +53,7 @@ std::string Page::document() {
     axis();
     strip();
     const double top = y_;
+    y_ = draw_guest_rows(recording_, scale_, over_, y_);
     lanes();
     const double bottom = y_;
     shade(top - 4, bottom);
@@ -129,27 +132,31 @@ double Page::legend_word(double x, const std::string& words) {
     return x + text_width(words, font) + 16;
 }
 
-void Page::legend() {
-    const Font bold{.size = 10.5, .weight = Font::Weight::bold};
-    y_ += 4;
-    over_.line(page_margin, y_, scale_.right(), y_, {.colour = "#999999"});
-    y_ += 10;
-    over_.text(page_margin, y_ + 10, "Bars: the verdict", bold);
+void Page::legend_of_bars(std::string_view what, const std::vector<Colour>& colours) {
+    over_.text(page_margin, y_ + 10, what, legend_title);
     double x = gutter;
-    for (const Colour& colour : verdict_colours()) {
+    for (const Colour& colour : colours) {
         over_.box({x, y_, 22, 12}, colour.fill);
         x = legend_word(x + 27, std::string(colour.meaning));
     }
     y_ += 19;
-    over_.text(page_margin, y_ + 10, "Bands: each path", bold);
-    x = gutter;
+}
+
+void Page::legend() {
+    y_ += 4;
+    over_.line(page_margin, y_, scale_.right(), y_, {.colour = "#999999"});
+    y_ += 10;
+    if (!recording_.guests().empty()) legend_of_bars("What runs", guest_colours());
+    legend_of_bars("Bars: the verdict", verdict_colours());
+    over_.text(page_margin, y_ + 10, "Bands: each path", legend_title);
+    double x = gutter;
     for (const Colour& colour : path_colours()) {
         const double height = band_thickness(colour.word) * 10;
         over_.box({x, y_ + 6 - height / 2, 22, height}, colour.fill);
         x = legend_word(x + 27, std::string(colour.meaning));
     }
     y_ += 19;
-    over_.text(page_margin, y_ + 10, "Marks", bold);
+    over_.text(page_margin, y_ + 10, "Marks", legend_title);
     over_.disc(gutter + 8, y_ + 6, 7.5, fault);
     x = legend_word(gutter + 27, "a fault, and its line through the lanes");
     over_.box({x, y_, 22, 12}, broken_time);

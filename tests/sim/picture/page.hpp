@@ -1,6 +1,7 @@
 // The whole picture: title, axis, the strip of faults, the lanes, the legend.
 #pragma once
 
+#include "tests/sim/picture/palette.hpp"
 #include "tests/sim/picture/recording.hpp"
 #include "tests/sim/picture/scale.hpp"
 #include "tests/sim/picture/svg.hpp"
@@ -33,6 +34,7 @@ class Page {
     void grid(double top, double bottom);
     void marks(double bottom);
     void legend();
+    void legend_of_bars(std::string_view what, const std::vector<Colour>& colours);
     double legend_word(double x, const std::string& words);
     std::string when(const Trouble& trouble) const;
     Duration end_of(const Trouble& trouble) const;

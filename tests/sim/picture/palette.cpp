@@ -50,6 +50,20 @@ const std::vector<Colour>& path_colours() {
     return colours;
 }
 
+const std::vector<Colour>& guest_colours() {
+    static const std::vector<Colour> colours = {
+        {"runs", "#8fd0b5", 0, "runs"},
+        {"shuts down", "#7db8e8", 2, "shuts down"},
+        {"stalls", "#f2b54a", 3, "stalls: its disks do not answer"},
+        {"down", "#e2e2e2", 1, "down"},
+    };
+    return colours;
+}
+
+const Colour& guest_colour(std::string_view word) {
+    return find(guest_colours(), word.substr(0, word.find(" on ")));
+}
+
 const Colour& verdict_colour(std::string_view word) { return find(verdict_colours(), word); }
 const Colour& path_colour(std::string_view word) { return find(path_colours(), word); }
 const Colour& condition_colour(std::string_view word) { return find(condition_colours(), word); }

@@ -18,8 +18,11 @@ struct Colour {
 const Colour& verdict_colour(std::string_view word);
 const Colour& path_colour(std::string_view word);
 const Colour& condition_colour(std::string_view word);
+/// The word may name the host: `runs on n1`.
+const Colour& guest_colour(std::string_view word);
 
 /// For the legend, in its order.
+const std::vector<Colour>& guest_colours();
 const std::vector<Colour>& verdict_colours();
 const std::vector<Colour>& path_colours();
 

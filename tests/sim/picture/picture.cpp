@@ -22,6 +22,8 @@ void Picture::told(const World& world, std::size_t host, const Transition& trans
 
 void Picture::woke(const World& world, std::size_t) { recording_->look(world); }
 
+void Picture::sampled(const World& world) { recording_->look_at_guests(world); }
+
 std::string Picture::svg() const { return picture::Page(name_, seed_, *recording_).document(); }
 
 }  // namespace inquest::sim

@@ -20,6 +20,7 @@ class Picture : public Watcher {
     explicit Picture(const Scenario& scenario);
     ~Picture() override;
 
+    void sampled(const World& world) override;
     void happened(const World& world, const Event& event) override;
     void told(const World& world, std::size_t host, const Transition& transition) override;
     void woke(const World& world, std::size_t host) override;

@@ -1,5 +1,7 @@
 #include "tests/sim/picture/recording.hpp"
 
+#include "tests/sim/world/guard.hpp"
+#include "tests/sim/world/vms.hpp"
 #include "tests/sim/world/world.hpp"
 
 #include <algorithm>
@@ -27,6 +29,19 @@ std::string_view condition(const World& world, std::size_t place, const Lane& la
     if (!host.awake(world.now())) return "paused";
     if (world.verdict(place, place) == Verdict::isolated) return "isolated";
     return lane.unfit ? "cannot testify" : runs;
+}
+
+std::string guest_condition(const World& world, const VmUuid& vm) {
+    const Nodes hosts = world.executing(vm);
+    if (hosts.empty()) return "down";
+    const std::string where = " on " + host_name(world, hosts.front());
+    const Hypervisor& hypervisor = world.host(hosts.front()).guard()->hypervisor();
+    // A guest on the former machine of a clone has no domain here.
+    if (const Hypervisor::Domain* domain = hypervisor.active_domain(vm)) {
+        if (!hypervisor.has_disks(domain->images, world.now())) return "stalls" + where;
+        if (domain->guest.halts_at != end_of_time) return "shuts down" + where;
+    }
+    return "runs" + where;
 }
 
 template <typename List>
@@ -121,6 +136,20 @@ void Recording::look(const World& world, std::size_t host) {
         start_over(lane, host, now, machine.runs());
     }
     lane.condition.become(first ? 0ns : now, condition(world, host, lane));
+}
+
+void Recording::look_at_guests(const World& world) {
+    if (now_of(world) > length_) return;
+    for (std::size_t vm = 1; vm <= world.vms(); ++vm) {
+        if (guests_.size() < vm) guests_.push_back({vm_name(vm)});
+        guests_[vm - 1].history.become(now_of(world), guest_condition(world, vm_uuid(vm)));
+    }
+    if (world.ceph() == nullptr) return;
+    if (guests_.size() == world.vms()) guests_.push_back({"Ceph"});
+    bool serves = false;
+    for (std::size_t host = 0; host < world.size(); ++host)
+        serves = serves || world.ceph()->serves(host);
+    guests_.back().history.become(now_of(world), serves ? "runs" : "down");
 }
 
 void Recording::start_over(Lane& lane, std::size_t host, Duration now, bool runs_now) {

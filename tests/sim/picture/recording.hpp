@@ -1,5 +1,5 @@
 // What the picture remembers of a run: of each node how it fared and what it said of each other,
-// as lists of changes. The ledger's leases and the guests get a list each when they exist.
+// and what each guest did, as lists of changes.
 #pragma once
 
 #include "heartbeat/core/node/transition.hpp"
@@ -57,6 +57,11 @@ struct Lane {
     bool unfit = false;           ///< it has said that it cannot testify
 };
 
+struct GuestRow {
+    std::string name;
+    History history{};
+};
+
 /// A node that runs and has nothing to complain of.
 inline constexpr std::string_view runs = "runs";
 
@@ -68,10 +73,12 @@ class Recording {
     void told(const World& world, std::size_t host, const Transition& transition);
     /// Notices what no callback tells: that a daemon has ended or begun, or a pause is over.
     void look(const World& world);
+    void look_at_guests(const World& world);
 
     const ClusterConfig& cluster() const { return cluster_; }
     Duration length() const { return length_; }
-    const std::vector<Lane>& lanes() const { return lanes_; }  ///< by place
+    const std::vector<Lane>& lanes() const { return lanes_; }        ///< by place
+    const std::vector<GuestRow>& guests() const { return guests_; }  ///< the VMs, and then Ceph
     const std::vector<Trouble>& troubles() const { return troubles_.all(); }
 
  private:
@@ -81,6 +88,7 @@ class Recording {
     ClusterConfig cluster_;
     Duration length_;
     std::vector<Lane> lanes_;
+    std::vector<GuestRow> guests_;
     Troubles troubles_;
 };
 

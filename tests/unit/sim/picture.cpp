@@ -38,7 +38,9 @@ Scenario scenario_of(int nodes, Duration length, Events events) {
 
 std::string drawn(const Scenario& scenario) {
     Picture picture(scenario);
-    World world({.cluster = scenario.cluster, .seed = scenario.seed}, {&picture});
+    World world(
+        {.cluster = scenario.cluster, .guests = scenario.furniture.vms, .seed = scenario.seed},
+        {&picture});
     world.plan(scenario.events);
     world.power_on_all();
     world.run(dawn + scenario.length);
@@ -209,6 +211,19 @@ TEST_CASE("a fault lasts until all that it did is undone") {
     happens({.when = 7s, .verb = Verb::power_off, .nodes = {1}});
     troubles.runs_again(1, 8s);
     CHECK(troubles.all()[4].to == Duration(8s));
+}
+
+TEST_CASE("a guest has a row that shows its host and its shutdown") {
+    Scenario scenario =
+        scenario_of(3, 12s,
+                    {{.when = 1s, .verb = Verb::guest_slow, .length = 3s, .vms = {2}},
+                     {.when = 6s, .verb = Verb::vm_stop, .vms = {2}}});
+    scenario.furniture.vms = 2;
+    const std::string svg = drawn(scenario);
+    CHECK(contains(svg, "vm1: runs on n1"));
+    CHECK(contains(svg, "vm2: shuts down on n2, 6."));
+    CHECK(contains(svg, "vm2: down, 9."));
+    CHECK(!contains(drawn(one_way_deafness()), "What runs"));
 }
 
 }  // namespace inquest::sim::picture_test
