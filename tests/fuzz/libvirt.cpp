@@ -23,6 +23,7 @@ void read_parts(Input xml, Input other) {
     domain::extra_disks_of(xml);
     for (const domain::HostPath& file : vmguard::host_paths_of(xml))
         INQUEST_ASSERT(file.path.starts_with('/'));
+    vmguard::tls_folders_of(xml, other);
     vmguard::open_chains_of(xml);
     vmguard::without_media(xml, vmguard::blamed_media(xml, other));
     vmguard::filters_of(xml);

@@ -96,6 +96,11 @@ std::vector<Disk> extra_disks_of(std::string_view xml) {
     const pugi::xml_node nvram = root.child("os").child("nvram");
     if (nvram.child("source") && !nvram.child("source").attribute("file"))
         disks.push_back(extra_disk("<nvram>", source_or_unknown(nvram)));
+    const pugi::xml_node loader = root.child("os").child("loader");
+    if (std::string_view(loader.attribute("type").value()) == "pflash" &&
+        !loader.attribute("readonly").as_bool(true))
+        disks.push_back(
+            extra_disk("<loader>", path_or_unknown(Source::Kind::file, loader.child_value())));
     return disks;
 }
 

@@ -252,6 +252,8 @@ class Examiner {
 
     void examine_paths(const Examined& vm, std::vector<wire::VmFault>& faults) {
         std::vector<domain::HostPath> files = host_paths_of(vm.definition);
+        for (const auto& [path, fallback] : tls_folders_of(vm.definition, qemu_conf_))
+            files.push_back({"TLS", (is_there(path) ? path : fallback) + "/ca-cert.pem"});
         for (const domain::Disk& image : open_chains_of(vm.definition))
             std::ranges::copy(storage::base_images(image), std::back_inserter(files));
         for (const domain::HostPath& file : files) {

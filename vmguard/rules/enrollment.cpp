@@ -49,14 +49,20 @@ std::string note_on(const Need& need, const domain::Identify& identify) {
 }
 
 /// Only the definition of a running VM is sure to name its base images.
-void add_local_images(const DriverTraits& format, const Candidate& vm,
-                      const domain::Identify& identify, std::vector<std::string>& notes) {
+void add_image_notes(const DriverTraits& format, const Candidate& vm,
+                     const domain::Identify& identify, std::vector<std::string>& notes) {
     for (const domain::Disk& disk : format.disks_of(vm.live.empty() ? vm.definition : vm.live)) {
         if (disk.is_drive() && identify(disk.source).kind == DiskKind::local_file)
             notes.push_back(fmt::format(
                 "The medium in {} is a file of this node. A node that lacks it starts the VM with "
                 "an empty drive.",
                 disk.target));
+        if (disk.device == domain::Disk::Device::floppy && !disk.is_readonly &&
+            disk.source != domain::Source{})
+            notes.push_back(
+                fmt::format("The guest may write the floppy in {}, which no storage cut covers: "
+                            "make it read-only.",
+                            disk.target));
         for (const domain::Source& base : disk.backing) {
             if (identify(base).kind != DiskKind::local_file) continue;
             notes.push_back(fmt::format(
@@ -109,7 +115,7 @@ wire::VmLookupResult assess_enrollment(const DriverTraits& format, const Enrollm
     }
     for (const Need& need : format.things_needed(enrollment.candidate.definition))
         add(answer.notes, note_on(need, identify));
-    add_local_images(format, enrollment.candidate, identify, answer.notes);
+    add_image_notes(format, enrollment.candidate, identify, answer.notes);
     add_extra_disks(format, enrollment, identify, answer);
     return answer;
 }

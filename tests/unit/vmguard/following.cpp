@@ -437,6 +437,10 @@ TEST_CASE("offer: names what hinders a domain, and what other nodes would lack")
     const Row rows[] = {
         {disk("/local/web"), "/local/web is on this node alone", ""},
         {drive("/local/cloud-init.iso"), "", "with an empty drive"},
+        {"<disk type='file' device='floppy'><source file='/srv/a'/></disk>", "", "read-only"},
+        {"<novelty image='/a'/>", "", "cannot tell whether a start needs /a"},
+        {"</devices><os><loader type='pflash' readonly='no'>/a</loader></os><devices>", "",
+         "it writes /a"},
         {drive("/srv/cloud-init.iso"), "", ""},
         {"<filesystem><source dir='/projects'/><readonly/></filesystem>", "", "/projects"},
         {"<filesystem><source dir='/srv/projects'/></filesystem>", "", "no storage cut"},

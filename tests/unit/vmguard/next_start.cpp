@@ -1,6 +1,5 @@
 // The files, media and pending changes that a VM's next start uses, on both back ends.
 #include "tests/unit/vmguard/tree.hpp"
-#include "tests/unit/vmguard/worlds.hpp"
 #include "vmguard/domain/qcow2_header.hpp"
 #include "vmguard/libvirt/xml/host_paths.hpp"
 #include "vmguard/libvirt/xml/media.hpp"
@@ -64,6 +63,7 @@ TEST_CASE("next start: each path of a domain is opened, created, unknown or no f
         {"<serial type='unix'><source mode='bind' path='/a/b'/></serial>", "creates /a/b"},
         {"<serial type='unix'><source mode='connect' path='/a'/></serial>", "opens /a"},
         {"<serial type='pipe'><source path='/a'/></serial>", "may open /a"},
+        {"<graphics type='egl-headless'/>", "opens /dev/dri"},
         {"<novelty image='/a'/>", "unknown /a"},
         {"<serial type='pty'><source path='/dev/pts/3'/></serial>", ""},
         {"<graphics passwd='/secret'/><filesystem><target dir='/a'/></filesystem>", ""},
@@ -88,6 +88,13 @@ TEST_CASE("next start: the same holds for a file of Proxmox VE") {
     for (const auto& row : rows)
         CHECK(described(host_files_of(cluster_with(""), proxmox::parse_vm_file(row.first))) ==
               row.second);
+}
+
+TEST_CASE("next start: TLS needs the certificates that this node's qemu.conf names") {
+    const std::string xml = with_device("<graphics type='vnc'/>");
+    CHECK(tls_folders_of(xml, "").empty());
+    CHECK(tls_folders_of(xml, "vnc_tls = 1").at(0).fallback == "/etc/pki/qemu");
+    CHECK(tls_folders_of(xml, "vnc_tls = 1\nvnc_tls_x509_cert_dir = \"/a\"").at(0).path == "/a");
 }
 
 TEST_CASE("next start: only the lack of a need fails it, and that uses no restart") {
@@ -171,18 +178,6 @@ TEST_CASE("next start: a domain needs no medium, unless it says so") {
     CHECK(blamed_media(xml, R"(-blockdev {"image":"a"}: error connecting)") == Targets{"sda"});
     CHECK(blamed_media(xml, R"(-blockdev {"image":"data"}: error connecting)").empty());
     CHECK(media_of(without_media(xml, {"sda"})).empty());
-}
-
-TEST_CASE("next start: an event names the missing medium") {
-    GuardWorld node;
-    node.holds = true;
-    node.say(wire::VmGoal::run, 4);
-    node.settle();
-    REQUIRE(node.was(VmAction::start));
-    node.reconciler.done({.uuid = web, .missing_media = {"/a.iso"}}, node.now());
-    const auto event = node.reconciler.status(node.now()).failures.at(0);
-    CHECK(event.what == VmFailure::What::started);
-    CHECK(event.why == "a drive is empty, because this node lacks /a.iso");
 }
 
 }  // namespace

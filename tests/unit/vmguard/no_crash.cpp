@@ -37,6 +37,18 @@ struct Owner : GuardWorld {
     }
 };
 
+TEST_CASE("an event names the medium that a start has left out") {
+    GuardWorld node;
+    node.holds = true;
+    node.say(wire::VmGoal::run, 4);
+    node.settle();
+    REQUIRE(node.was(VmAction::start));
+    node.reconciler.done({.uuid = web, .missing_media = {"/a.iso"}}, node.now());
+    const auto event = node.reconciler.status(node.now()).failures.at(0);
+    CHECK(event.what == VmFailure::What::started);
+    CHECK(event.why == "a drive is empty, because this node lacks /a.iso");
+}
+
 TEST_CASE("no crash: each end is reported as what it is, and the VM starts again") {
     for (const auto& [end, what] : {std::pair{End::unknown, What::crashed},
                                     {End::shut_down, What::shut_down},

@@ -73,9 +73,29 @@ void add_host_path(const pugi::xml_node& element, const std::string& key, std::s
     if (is_in(keys_of_created)) use = PathUse::created;
     if (is_in(keys_of_optional)) use = PathUse::optional;
     if (key == "source@path") use = use_of_source(element);
+    // A program passes the descriptors of such an image, and the path is only a label.
+    if (element.attribute("fdgroup")) use = PathUse::unknown;
     const bool is_known = std::ranges::count(paths, value, &domain::HostPath::path) > 0;
     if (!use || (is_known && use != PathUse::opened)) return;
     paths.push_back({full_key.substr(0, full_key.find('@')), std::string(value), *use});
+}
+
+/// The paths that libvirt assumes where a device names none. It also finds a helper elsewhere.
+void add_default_paths(const pugi::xml_node& device, std::vector<domain::HostPath>& paths) {
+    const std::string name = device.name(), type = device.attribute("type").value();
+    const std::string mode = device.attribute("mode").value();
+    const std::string backend = device.child("backend").attribute("type").value();
+    const pugi::xml_node gl = device.child("gl"), server = device.child("server");
+    if (mode == "host-certificates" && !device.child("database"))
+        paths.push_back({name, "/etc/pki/nssdb"});
+    if (name == "shmem" && server && !server.attribute("path"))
+        paths.push_back({name, "/var/lib/libvirt/shmem-" +
+                                   std::string(device.attribute("name").value()) + "-sock"});
+    const bool renders =
+        type == "egl-headless" || (type != "sdl" && gl.attribute("enable").as_bool());
+    if (renders && !gl.attribute("rendernode")) paths.push_back({name, "/dev/dri"});
+    if (backend == "emulator") paths.push_back({name, "/usr/bin/swtpm", PathUse::optional});
+    if (backend == "passt") paths.push_back({name, "/usr/bin/passt", PathUse::optional});
 }
 
 void add_host_paths(const pugi::xml_node& parent, std::vector<domain::HostPath>& paths) {
@@ -100,6 +120,8 @@ std::vector<domain::HostPath> host_paths_of(std::string_view xml) {
         arguments.emplace_back(argument.attribute("value").value());
     std::vector<domain::HostPath> paths = domain::paths_in_arguments(arguments);
     add_host_paths(read.root, paths);
+    for (const pugi::xml_node& device : read.root.child("devices").children())
+        add_default_paths(device, paths);
     return paths;
 }
 

@@ -111,6 +111,28 @@ std::string fixed_processor(const pugi::xml_node& processor) {
     return text.str();
 }
 
+/// The services of qemu.conf through which the domain uses TLS.
+std::set<std::string> tls_services(std::string_view xml, std::map<std::string, std::string> conf) {
+    std::set<std::string> services;
+    const auto use = [&](const std::string& service, std::string_view wish) {
+        if (wish == "yes" || (wish != "no" && conf[service + "_tls"] == "1"))
+            services.insert(service);
+    };
+    const XmlDocument read(xml);
+    each_element(read.root.child("devices"), [&](const pugi::xml_node& element) {
+        const std::string name = element.name(), type = element.attribute("type").value();
+        const pugi::xml_node source = element.child("source");
+        const std::string_view wish = source.attribute("tls").value();
+        if (name == "graphics" && type == "vnc") use("vnc", "");
+        if (type == "spice" &&
+            (element.attribute("tlsPort") || element.attribute("autoport").as_bool()))
+            use("spice", "");
+        if (type == "tcp" && name != "interface" && source) use("chardev", wish);
+        if (std::string_view(source.attribute("protocol").value()) == "nbd") use("nbd", wish);
+    });
+    return services;
+}
+
 struct Policy {
     const char* event;
     std::string_view action;
@@ -166,23 +188,27 @@ std::set<std::string> tls_secrets_of(std::string_view xml, std::string_view qemu
     if (qemu_conf.find("_tls_x509_secret_uuid") == std::string_view::npos) return {};
     std::map<std::string, std::string> conf = conf_settings(qemu_conf);
     std::set<std::string> secrets;
-    const auto use = [&](const std::string& service, std::string_view wish) {
-        if (wish == "no" || (wish != "yes" && conf[service + "_tls"] != "1")) return;
+    for (const std::string& service : tls_services(xml, conf)) {
         std::string uuid = conf[service + "_tls_x509_secret_uuid"];
         if (uuid.empty() && conf[service + "_tls_x509_cert_dir"].empty())
             uuid = conf["default_tls_x509_secret_uuid"];
-        if (!uuid.empty()) secrets.insert(uuid);
-    };
-    const XmlDocument read(xml);
-    each_element(read.root.child("devices"), [&](const pugi::xml_node& element) {
-        const std::string_view name = element.name(), type = element.attribute("type").value();
-        const pugi::xml_node source = element.child("source");
-        const std::string_view wish = source.attribute("tls").value();
-        if (name == "graphics" && type == "vnc") use("vnc", "");
-        if (type == "tcp" && name != "interface" && source) use("chardev", wish);
-        if (std::string_view(source.attribute("protocol").value()) == "nbd") use("nbd", wish);
-    });
+        // SPICE takes no encrypted key.
+        if (!uuid.empty() && service != "spice") secrets.insert(uuid);
+    }
     return secrets;
+}
+
+std::vector<TlsFolder> tls_folders_of(std::string_view xml, std::string_view qemu_conf) {
+    std::map<std::string, std::string> conf = conf_settings(qemu_conf);
+    conf.try_emplace("default_tls_x509_cert_dir", "/etc/pki/qemu");
+    std::vector<TlsFolder> folders;
+    for (const std::string& service : tls_services(xml, conf)) {
+        const std::string own = conf[service + "_tls_x509_cert_dir"];
+        folders.push_back(own.empty() ? TlsFolder{"/etc/pki/libvirt-" + service,
+                                                  conf["default_tls_x509_cert_dir"]}
+                                      : TlsFolder{own, own});
+    }
+    return folders;
 }
 
 /// libvirt writes the size in KiB. Of several sizes the first counts.

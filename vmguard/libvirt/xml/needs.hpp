@@ -39,6 +39,12 @@ std::set<std::string> filters_of(std::string_view xml);
 /// The uuids of the secrets that open the TLS keys of its disks, ports and console. `qemu_conf` is
 /// the text of this node's /etc/libvirt/qemu.conf, which names them.
 std::set<std::string> tls_secrets_of(std::string_view xml, std::string_view qemu_conf);
+/// Where libvirt looks for the certificates of one such service.
+struct TlsFolder {
+    std::string path;
+    std::string fallback;  ///< if `path` does not exist
+};
+std::vector<TlsFolder> tls_folders_of(std::string_view xml, std::string_view qemu_conf);
 /// Nothing: it runs on ordinary memory. 0: on huge pages of the host's default size.
 std::optional<std::uint32_t> huge_page_kib_of(std::string_view xml);
 

@@ -38,7 +38,7 @@ bool names_missing_thing(std::string_view message) {
         "no such file or directory", "no such device", "cannot access", "stale file handle",
         "input/output error", "transport endpoint is not connected", "connection timed out",
         "no route to host", "error connecting", "unknown protocol", "unknown driver",
-        "did not find usb device", "failed to find romfile",
+        "did not find usb device", "failed to find romfile", "no drm render nodes",
         // Objects of libvirt.
         "network not found", "pool not found", "volume not found", "secret not found",
         "filter not found", "referenced filter", "is not active", "does not have a value",
