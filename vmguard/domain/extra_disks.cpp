@@ -97,8 +97,8 @@ std::vector<Disk> extra_disks_of(std::string_view xml) {
     if (nvram.child("source") && !nvram.child("source").attribute("file"))
         disks.push_back(extra_disk("<nvram>", source_or_unknown(nvram)));
     const pugi::xml_node loader = root.child("os").child("loader");
-    if (std::string_view(loader.attribute("type").value()) == "pflash" &&
-        !loader.attribute("readonly").as_bool(true))
+    if (std::string_view(loader.attribute("type").value()) == "pflash" && !loader.text().empty() &&
+        !loader.attribute("readonly").as_bool())
         disks.push_back(
             extra_disk("<loader>", path_or_unknown(Source::Kind::file, loader.child_value())));
     return disks;
