@@ -2,7 +2,6 @@
 
 #include "heartbeat/core/cluster/service_options.hpp"
 #include "heartbeat/core/cluster/vm_rules.hpp"
-#include "heartbeat/core/cluster/vm_startup.hpp"
 #include "heartbeat/placement/recovery.hpp"
 
 #include <algorithm>
@@ -134,15 +133,6 @@ std::vector<const GuardedVm*> awaited_dependencies(const ClusterState& state,
     std::vector<const GuardedVm*> all = missing_dependencies(state, scheduler, vm);
     std::erase_if(all,
                   [&](const GuardedVm* other) { return !is_on_its_way(state, scheduler, *other); });
-    return all;
-}
-
-std::vector<const GuardedVm*> predecessors_of(const ClusterState& state, const GuardedVm& vm) {
-    std::vector<const GuardedVm*> all = dependencies_of(state, vm);
-    for (const GuardedVm& other : state.vms.list) {
-        if (other.startup.order < vm.startup.order && starts_before(state, other, vm))
-            all.push_back(&other);
-    }
     return all;
 }
 

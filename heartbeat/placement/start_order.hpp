@@ -19,9 +19,6 @@ std::vector<const GuardedVm*> missing_dependencies(const ClusterState& state,
 std::vector<const GuardedVm*> awaited_dependencies(const ClusterState& state,
                                                    const Scheduler& scheduler, const GuardedVm& vm);
 
-/// The VMs that shut down after it: those of its `--after`, or of a lower order on its platform.
-std::vector<const GuardedVm*> predecessors_of(const ClusterState& state, const GuardedVm& vm);
-
 /// True if it is on its way up, and has not yet run for `delay`.
 bool is_coming_up(const ClusterState& state, const Scheduler& scheduler, const GuardedVm& vm,
                   Duration delay);
