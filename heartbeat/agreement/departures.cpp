@@ -1,6 +1,5 @@
 #include "heartbeat/agreement/departures.hpp"
 
-#include "heartbeat/core/settings/quorum.hpp"
 #include "heartbeat/ledger/membership.hpp"
 #include "heartbeat/placement/going_down.hpp"
 
@@ -62,10 +61,11 @@ placement::QuorumOutlook Departures::outlook(const Replica& replica,
         else if (replica.now < after(since, placement::restart_silence_max))
             ++restarting;
     }
-    const auto voters = static_cast<int>(replica.state.votes());
-    if (has_quorum(staying, voters)) return placement::QuorumOutlook::kept;
-    return has_quorum(staying + restarting, voters) ? placement::QuorumOutlook::doubtful
-                                                    : placement::QuorumOutlook::ends;
+    // The guests need only the lease quorum, which is two of four votes.
+    const auto needed = static_cast<int>((replica.state.votes() + 1) / 2);
+    if (staying >= needed) return placement::QuorumOutlook::kept;
+    return staying + restarting >= needed ? placement::QuorumOutlook::doubtful
+                                          : placement::QuorumOutlook::ends;
 }
 
 void Departures::complete(const Replica& replica, placement::Hosts& hosts) const {

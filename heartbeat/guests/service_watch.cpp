@@ -86,6 +86,17 @@ std::optional<VmFinding> of_early_start(const ClusterState& state,
 
 constexpr const char* going_down_remedy = "it starts again by itself once enough nodes are back";
 
+std::string shutdown_event_text(const ClusterState& state, const placement::Hosts& hosts,
+                                const placement::Host& host) {
+    if (const std::string text = placement::announcement_of(state, host); !text.empty())
+        return text + "; it waits for the guests that must shut down first";
+    if (!placement::leaves_half(state, hosts, host)) return "";
+    return fmt::format(
+        "the shutdown of {} ends the cluster's quorum; the guests keep their leases, "
+        "but none can start or fail over",
+        name_of(state, host.member));
+}
+
 std::optional<VmFinding> of_going_down(const VmOverview& overview, const GuardedVm& vm) {
     const placement::Host* host = overview.scheduler.host(overview.scheduler.takes_down(vm));
     if (host == nullptr || vm.target_role != TargetRole::running) return std::nullopt;
@@ -198,13 +209,12 @@ void ServiceWatch::watch_shutdowns(const ClusterState& state, const placement::H
                                    std::vector<Change>& changes) {
     std::map<std::string, std::string> ended = std::exchange(announced_, {});
     for (const placement::Host& host : hosts) {
-        const std::string text = placement::announcement_of(state, host);
+        const std::string text = shutdown_event_text(state, hosts, host);
         if (text.empty()) continue;
         const std::string node = name_of(state, host.member);
         announced_[node] = text;
         if (const auto before = ended.extract(node); !before || before.mapped() != text)
-            changes.push_back({"going-down", node, node, false,
-                               text + "; it waits for the guests that must shut down first"});
+            changes.push_back({"going-down", node, node, false, text});
     }
     for (const auto& [node, text] : ended)
         changes.push_back({"going-down", node, node, true,

@@ -107,6 +107,18 @@ void add_shutdowns(const ClusterState& state, const placement::Hosts& hosts,
     desired.is_undecided = placement::is_undecided(state, hosts, desired.member);
 }
 
+void mark_ended_guests(const ClusterState& state, const VmView& view, Instant now,
+                       wire::DesiredState& desired) {
+    for (wire::DesiredVm& one : desired.vms) {
+        const GuardedVm* vm = one.is_departing ? state.vms.vm(one.uuid) : nullptr;
+        // The guest of a VM that moves may live on at its destination.
+        if (vm == nullptr || !vm->owner || vm->destination != no_member_id) continue;
+        const wire::VmStatus* seen = view.vm(vm->owner->member, vm->uuid, now);
+        if (seen != nullptr && seen->epoch == vm->epoch && seen->state == wire::VmState::gone)
+            one.is_departing = false;
+    }
+}
+
 std::optional<placement::HypervisorStatus> witness_report(const ClusterState& state, MemberId self,
                                                           const placement::Hosts& hosts,
                                                           Duration elapsed) {
@@ -116,10 +128,14 @@ std::optional<placement::HypervisorStatus> witness_report(const ClusterState& st
                                                                 : std::chrono::seconds(1);
     Duration all_times = wire::undecided_time_max;
     bool has_guest = false;
+    std::map<MemberId, int> unreleased;
     for (const auto& [uuid, announcer] : placement::vms_going_down(state, hosts)) {
         const GuardedVm& vm = *state.vms.vm(uuid);
         if (vm.target_role == TargetRole::running || vm.owner) all_times += shutdown_time(vm);
-        has_guest = has_guest || host_of_guest(state, hosts, vm) != nullptr;
+        // An owner counts a guest that has ended as `starting`, until its release is committed.
+        const placement::Host* host = host_of_guest(state, hosts, vm);
+        if (host != nullptr && ++unreleased[host->member] > host->resources.starting)
+            has_guest = true;
     }
     if (has_guest) stay = std::min(all_times, witness_stay_max);
     if (elapsed >= stay) return std::nullopt;

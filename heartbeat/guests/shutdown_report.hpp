@@ -2,6 +2,7 @@
 // (placement/going_down.hpp).
 #pragma once
 
+#include "heartbeat/guests/vm_view.hpp"
 #include "heartbeat/placement/host_report.hpp"
 #include "heartbeat/wire/local/guard_line.hpp"
 
@@ -18,6 +19,11 @@ placement::Findings shutdown_findings(const ClusterState& state, MemberId self,
 /// Sets the announcement, the VMs that go down or depart, and the order of all VMs.
 void add_shutdowns(const ClusterState& state, const placement::Hosts& hosts,
                    wire::DesiredState& desired);
+
+/// Clears DesiredVm::is_departing where the owner reports the guest as gone. Half of the votes
+/// cannot commit its release.
+void mark_ended_guests(const ClusterState& state, const VmView& view, Instant now,
+                       wire::DesiredState& desired);
 
 /// A witness has no guard, so its inquestd announces the shutdown and stays. Returns its report
 /// after it has stayed for `elapsed`, or nothing once it may leave.

@@ -59,6 +59,20 @@ std::string announcement_of(const ClusterState& state, const Host& host) {
     return storage == nullptr ? "" : lead + " stops " + storage->text;
 }
 
+bool leaves_half(const ClusterState& state, const Hosts& hosts, const Host& host) {
+    if (!is_announcing(state, host) || !host.is_heard() || !host.is_vote_needed ||
+        state.member(host.member)->votes == Vote::no)
+        return false;
+    const auto stays = [&](const AgreedMember& member) {
+        const auto other = std::ranges::find(hosts, member.id, &Host::member);
+        return member.votes == Vote::yes &&
+               (other == hosts.end() ? member.role == Role::witness
+                                     : other->is_heard() && !other->is_leaving);
+    };
+    return 2 * static_cast<std::size_t>(std::ranges::count_if(state.members, stays)) ==
+           state.votes();
+}
+
 bool is_undecided(const ClusterState& state, const Hosts& hosts, MemberId member) {
     const auto host = std::ranges::find(hosts, member, &Host::member);
     if (host == hosts.end() || !host->is_leaving || ends_quorum(state, *host)) return false;

@@ -20,6 +20,10 @@ const Finding* finding_of(const Host& host, Finding::Kind kind);
 /// "the shutdown of n2 ends the cluster's quorum"; empty: it ends nothing.
 std::string announcement_of(const ClusterState& state, const Host& host);
 
+/// True if exactly half of the votes stay after that host's shutdown. They renew the leases, and
+/// commit nothing.
+bool leaves_half(const ClusterState& state, const Hosts& hosts, const Host& host);
+
 /// True while a member that shuts down cannot tell yet what ends with it.
 bool is_undecided(const ClusterState& state, const Hosts& hosts, MemberId member);
 

@@ -5,6 +5,7 @@
 #include "heartbeat/guests/migration_paths.hpp"
 #include "heartbeat/guests/restart_budget.hpp"
 #include "heartbeat/guests/service_report.hpp"
+#include "heartbeat/guests/shutdown_report.hpp"
 #include "heartbeat/service/clocks.hpp"
 
 namespace inquest::daemon {
@@ -33,6 +34,9 @@ GuardClient::Callbacks GuardLink::callbacks() {
                     fencing::bar_held_starts(membership_.runner()->storage_access(),
                                              membership_.runner()->agreement().state(), desired);
                     add_migration_paths(desired);
+                    guests::mark_ended_guests(membership_.runner()->agreement().state(),
+                                              membership_.runner()->vm_view(), read_clocks().now,
+                                              desired);
                     desired.may_unmark = membership_.runner()->agreement().follows_coordinator() &&
                                          core_.node().guests() == RunningVms::none;
                     guests::mark_spent_restarts(membership_.runner()->agreement().state(),

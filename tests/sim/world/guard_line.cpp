@@ -3,6 +3,7 @@
 #include "heartbeat/guests/migration_paths.hpp"
 #include "heartbeat/guests/restart_budget.hpp"
 #include "heartbeat/guests/service_report.hpp"
+#include "heartbeat/guests/shutdown_report.hpp"
 
 #include <algorithm>
 #include <utility>
@@ -120,6 +121,7 @@ void GuardLine::send_duty(Moment now, Guard& guard, const agreement::Agreement& 
     duty.lease = lease;
     duty.disk_report = view_.disk_report_for(here_.self, lease.read.now);
     duty.vote_needed = view_.is_another_stopping(here_.self, lease.read.now);
+    guests::mark_ended_guests(agreement.state(), view_, lease.read.now, duty);
     reports_.acknowledge_failures(duty);
     fencing::bar_held_starts(access, agreement.state(), duty);
     guests::mark_spent_restarts(agreement.state(), realtime / 1s, duty);

@@ -200,9 +200,7 @@ class Host {
     /// As heartbeat/daemon/node/witness_stay.cpp. Nothing: the daemon may stop.
     std::optional<placement::HypervisorStatus> witness_report(Moment now);
     /// systemd stops inquestd, Ceph and corosync once the guard has ended.
-    bool stops_services() {
-        return shutdown_ != Shutdown::none && (guard() == nullptr || guard()->has_ended());
-    }
+    bool stops_services() const;
     /// The newest level that its daemon reads.
     Level program() const { return program_; }
     /// Its kernel runs, with or without a daemon.

@@ -57,6 +57,10 @@ std::optional<placement::HypervisorStatus> Host::witness_report(Moment now) {
                                   now - *stays_since_);
 }
 
+bool Host::stops_services() const {
+    return shutdown_ != Shutdown::none && (!guard_ || guard_->has_ended());
+}
+
 void Host::end_vms() {
     if (guard_) guard_->power_off();
     handed_on_ = {};
