@@ -53,7 +53,6 @@ EntryRefusal begin_incarnation(ClusterState& state, const IncarnationBegun& begu
     member->condemnation.reset();
     member->self_fencing.reset();
     member->enforcement = Enforcement::on;
-    member->departure = Departure::none;
     member->reported_on.clear();
     member->bmc = {};
     if (begun.machine != member->machine) {
@@ -65,6 +64,7 @@ EntryRefusal begin_incarnation(ClusterState& state, const IncarnationBegun& begu
     member->machine = begun.machine;
     forget_earlier_boots(state, *member);
     clear_fenced_ownerships(state, begun.member);
+    member->departure = Departure::none;
     return Refusal::none;
 }
 
