@@ -74,7 +74,7 @@ class Switch {
         }
     }
 
-    /// All VMs are unguarded first, since the guard needs some seconds for any number of them.
+    /// All VMs are unguarded first, so that one wait for the other nodes serves them all.
     void give_back(const Items& items) {
         Items unguarded;
         for (Item* item : items) {

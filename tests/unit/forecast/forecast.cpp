@@ -178,12 +178,13 @@ TEST_SUITE("forecast") {
         CHECK(waiting(0) == Words{"mail"});
     }
 
-    TEST_CASE_FIXTURE(Rack, "a pool that the cut does not cover is the first advice") {
+    TEST_CASE_FIXTURE(Rack, "it advises to cover a pool that was added later") {
         add_ceph("192.0.2.11");
         CHECK_FALSE(advises("cover"));
         state.vms.list[0].settings.disks = {{2, digest_of("rbd:fast")}};
         inputs.vms[0].is_on_rbd = true;
-        CHECK(advice().at(0).starts_with("cover "));
+        CHECK(after(Fault::power_and_bmc).starts_with("40: "));
+        CHECK(std::ranges::count(advice(), "cover 12") == 1);
     }
 
     TEST_CASE_FIXTURE(Rack, "a device that no member reaches is not ready") {
