@@ -27,6 +27,7 @@ void extend_to(Period& period, Moment now) {
 
 void Departures::planned(const World& world, const Event& event) {
     if (!is_fault(event.verb) || std::ranges::count(orderly_verbs, event.verb) > 0) return;
+    if (event.verb == Verb::maintenance && event.word == "off") return;
     const bool passes = std::ranges::count(passing_faults, event.verb) > 0;
     calm_from_ =
         passes ? std::max(calm_from_, world.now() + event.length + fault_settles_in) : end_of_time;

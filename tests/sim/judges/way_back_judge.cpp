@@ -29,6 +29,12 @@ void WayBackJudge::sampled(const World& world) {
     }
 }
 
+void WayBackJudge::applied(const World& world, std::size_t) {
+    for (const AgreedMember& member : truth_.state().members) {
+        if (member.maintenance == Maintenance::on) in_maintenance_[member.id] = world.now();
+    }
+}
+
 bool WayBackJudge::is_hindered(const World& world, const GuardedVm& vm) const {
     const auto owner = owner_of(world, truth_.state(), vm);
     const FencesBegun no_fences;
@@ -43,6 +49,7 @@ void WayBackJudge::judge_place(const World& world, const GuardedVm& vm, std::siz
     const ServiceOptions& asked = guest.asked;
     const auto back = truth_.in_quorum_since(home);
     if (!back || *back + arriving_takes > world.now() || departures_.leaving(home).end > *back ||
+        in_maintenance_[world.host(home).self()] + arriving_takes > guest.owner_changed ||
         !asked.prefer.empty() || !asked.spread.empty() || !asked.together.empty() ||
         !is_wanted_on(truth_.state(), vm, world.host(home).self()))
         return;

@@ -19,6 +19,7 @@ class WayBackJudge : public Watcher {
         : truth_(circumstances), guests_(guests), departures_(departures), findings_(findings) {}
 
     void sampled(const World& world) override;
+    void applied(const World& world, std::size_t host) override;
 
  private:
     struct OfVm {
@@ -35,6 +36,7 @@ class WayBackJudge : public Watcher {
     const Departures& departures_;
     Findings& findings_;
     std::map<VmUuid, OfVm> vms_;
+    std::map<MemberId, Moment> in_maintenance_;  ///< at the last entry that found it so
 };
 
 }  // namespace inquest::sim

@@ -34,6 +34,8 @@ class ChassisDrawer {
             add({.verb = Verb::container, .vms = {dice_.pick(vms_)}});
         now_ = 3s;
         add({.verb = Verb::recovery});
+        // The clients leave these hosts alone, so that no maintenance keeps a VM from its last one.
+        add({.verb = Verb::maintenance, .nodes = hosts_, .word = "off"});
         const bool has_orders = dice_.chance(70);
         const bool has_startup = has_proxmox_ && dice_.chance(70);
         for (const std::size_t vm : vms_) {

@@ -63,8 +63,11 @@ void World::step_platform() {
 
 void World::follow_platform() {
     HostSet living;
-    for (std::size_t place = 0; place < hosts_.size(); ++place)
-        living[place] = hosts_[place].is_up(now_) && !hosts_[place].stops_services();
+    for (std::size_t place = 0; place < hosts_.size(); ++place) {
+        if (!hosts_[place].is_up(now_)) continue;
+        living[place] = !hosts_[place].stops_services();
+        if (!living[place]) leave_platform(place);
+    }
     if (corosync_) follow_corosync(*corosync_, living);
     if (!ceph_ || !setup_.ceph) return;
     // Ceph needs full-size frames, and loss only slows it down.
