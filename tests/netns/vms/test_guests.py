@@ -103,7 +103,8 @@ def test_several_vms_and_the_cluster_are_stopped_and_started(lab: Lab) -> None:
             return [name for name in ("db", "web") if runs_at(guards, name)]
 
         lab.must("n1", "inquest", "vm", "guard", "db")
-        lab.must("n1", "inquest", "vm", "guard", "web", "--after", "db")
+        # These guards report no progress of a guest, so only the timeout ends the wait.
+        lab.must("n1", "inquest", "vm", "guard", "web", "--after", "db", "--after-timeout", "2s")
         refused(lab, "n2", "dns", "start", "web", "dns")
         expect(vm(lab, "web")["wanted"] == "stopped", "a wrong name changes nothing")
         started = ask(lab, "n2", "vm", "start", "web", "db", "web")["vms"]
