@@ -39,7 +39,7 @@ def test_edits_bulk_actions_and_node_maintenance(lab: Lab) -> None:
 
 @needs(nodes=3, vms=2, proxmox=True, members="ledger", slow=True, bound=400)
 def test_a_boot_starts_only_what_bulk_shutdown_has_stopped(lab: Lab) -> None:
-    proxmox.make_container(lab, "vm2")
+    proxmox.make_container(lab.name, "vm2")
     for guest, tool in (("vm1", "qm"), ("vm2", "pct")):
         proxmox.place(lab.name, guest, "n1")
         lab.must("n1", tool, "set", proxmox.vm_id(guest), "--onboot", "1")
