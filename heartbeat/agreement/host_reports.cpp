@@ -5,6 +5,24 @@
 #include <utility>
 
 namespace inquest::agreement {
+namespace {
+
+/// A lack that comes and goes makes its VM wait only once in this time.
+constexpr Duration lack_remembered = placement::last_node_wait + placement::report_age_max;
+
+using Lacks = std::set<std::pair<VmUuid, placement::Finding::Kind>>;
+
+Lacks lacks_in(const placement::Findings* findings) {
+    Lacks all;
+    if (findings == nullptr) return all;
+    for (const placement::Finding& finding : *findings) {
+        if (!placement::is_lack(finding.kind)) continue;
+        for (const VmUuid& vm : finding.vms) all.emplace(vm, finding.kind);
+    }
+    return all;
+}
+
+}  // namespace
 
 std::uint64_t digest_of_findings(const placement::Findings& findings) {
     Digest digest;
@@ -23,10 +41,15 @@ void HostReports::complete(Known& known) {
     const bool has_all =
         known.arriving_digest == report.findings_digest && known.arriving.size() == report.findings;
     if (report.findings > 0 && !has_all) return;
+    const Lacks before = lacks_in(known.findings.get());
     known.findings_digest = report.findings_digest;
     known.findings = report.findings == 0 ? nullptr
                                           : std::make_shared<const placement::Findings>(
                                                 known.arriving.begin(), known.arriving.end());
+    const Lacks left = lacks_in(known.findings.get());
+    for (const auto& lack : before) {
+        if (!left.contains(lack)) known.lacked.try_emplace(lack.first, known.heard);
+    }
 }
 
 void HostReports::take(MemberId from, const ResourceReport& report, Instant now) {
@@ -40,12 +63,7 @@ void HostReports::take(MemberId from, const ResourceReport& report, Instant now)
     if (report.has_coordinator) known.had_coordinator = now;
     complete(known);
     std::erase_if(known.lacked,
-                  [&](const auto& one) { return now - one.second >= placement::last_node_wait; });
-    if (!known.findings) return;
-    for (const placement::Finding& finding : *known.findings) {
-        if (!placement::is_lack(finding.kind)) continue;
-        for (const VmUuid& vm : finding.vms) known.lacked[vm] = now;
-    }
+                  [&](const auto& one) { return now - one.second >= lack_remembered; });
 }
 
 void HostReports::take(MemberId from, const FindingReport& report) {
@@ -71,7 +89,7 @@ placement::Hosts HostReports::hosts(Instant now) const {
                        .since_ready = known.ready ? now - *known.ready : Duration::max(),
                        .ready_for = known.ready ? *known.ready - known.ready_since : Duration()});
         for (const auto& [vm, when] : known.lacked) {
-            if (when < known.heard) all.back().lately_lacking.push_back(vm);
+            if (now - when < placement::last_node_wait) all.back().lately_lacking.push_back(vm);
         }
     }
     return all;

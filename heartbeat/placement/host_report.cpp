@@ -46,8 +46,7 @@ HostResources resources_of(const ClusterState& state, MemberId self, const Hyper
         const bool runs = running.contains(vm.uuid);
         const bool is_ours = is_owned(state, vm) && vm.owner->member == self;
         if (is_ours && !runs && shall_run_at(vm, self)) {
-            // A VM that waits for its storage must not keep others from this node.
-            if (std::ranges::count(seen.stalled, vm.uuid) == 0) ++resources.starting;
+            ++resources.starting;
             take_memory(resources.memory, page_kib_of(seen.findings, vm.uuid),
                         vm.settings.memory_mib);
         }

@@ -25,7 +25,7 @@ bool has_dropped_out(const Hosts& hosts, MemberId member, const Host& other) {
 /// Otherwise the node is busy only with reservations, which may last for minutes.
 bool may_be_starting(const ClusterState& state, const Hosts& hosts, MemberId member) {
     const HostResources& resources = std::ranges::find(hosts, member, &Host::member)->resources;
-    return resources.starting > 0 || resources.as_of < state.index;
+    return resources.starting_priority || resources.as_of < state.index;
 }
 
 bool has_just_failed_on(const GuardedVm& vm, MemberId member) {

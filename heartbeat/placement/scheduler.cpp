@@ -107,6 +107,8 @@ Scheduler::Scheduler(const ClusterState& state, const Hosts& hosts)
     for (const Host& host : hosts) {
         if (!host.is_heard()) continue;
         HostLoad& load = loads_[host.member] = {host, host.resources.vcpus};
+        // Starts that have stalled, as for their storage, must not keep other VMs from the node.
+        if (state.level >= 3 && !host.resources.starting_priority) load.host.resources.starting = 0;
         if (!host.findings) continue;
         for (const Finding& finding : *host.findings) {
             for (const VmUuid& vm : finding.vms) load.findings.emplace(vm, &finding);

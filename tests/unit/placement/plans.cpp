@@ -521,8 +521,13 @@ TEST_CASE("placement: a start that waits for its storage does not make its node 
     VmsTold guests;
     guests.accept(guarded(1));
     guests.accept(given(1, 3));
-    CHECK(resources_of(guests.told.state, id(3), {}).starting == 1);
-    CHECK(resources_of(guests.told.state, id(3), {.stalled = {uuid(1)}}).starting == 0);
+    guests.told.accept(LevelSet{3, "0"});
+    guests.accept(VmReleased{uuid(1), id(3), Incarnation(4), 1});
+    Hosts hosts{host(3)};
+    hosts[0].resources.starting = starts_at_once_max;
+    CHECK(next_of(guests, hosts) == "vm1->n3");
+    hosts[0].resources.starting_priority = 0;
+    CHECK(next_of(guests, hosts) == "vm1 starts-first");
 }
 
 }  // namespace inquest::test::plans_test
