@@ -127,6 +127,7 @@ def expect_crashed_guest_to_start(lab: Lab) -> None:
 def follow(lab: Lab, section: str, *codes: int) -> None:
     for command, code in zip(manual.commands(f"{PAGE}#{section}"), codes, strict=True):
         done = lab.run(command.node, *command.text.split(), timeout=240)
+        print(command.text, done.out, done.err, sep="\n")
         expect(done.code == code, f"{command}: {done}")
 
 
