@@ -179,7 +179,11 @@ void Oracle::Memory::judge_gone(const World& world, std::size_t peer,
     std::optional<std::size_t> first;
     for (const std::size_t host : running) {
         const Verdict verdict = world.verdict(host, peer).value_or(Verdict::unknown);
-        const bool right = verdict == Verdict::lost || (has_left && verdict == Verdict::left);
+        // A daemon that has started later knows only that the peer was on its way down.
+        const bool was_leaving =
+            gone.ending_boot == world.host(peer).boot_tag() && !facts.host(host).ears[peer].ever;
+        const bool right =
+            verdict == Verdict::lost || ((has_left || was_leaving) && verdict == Verdict::left);
         if (!right)
             broken(world, Rule::agreement,
                    fmt::format("{} is gone and {} says of it: {}", name(peer), name(host),

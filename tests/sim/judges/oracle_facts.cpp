@@ -62,6 +62,7 @@ void Facts::happened(const World& world, const Event& event) {
         if (event.verb == Verb::drift || event.verb == Verb::clock_step) host.clock_changed = now;
     }
     note_runs(world, event);
+    note_shutdowns(world);
     note_delay(world);
     note_links(world);
 }
@@ -75,6 +76,23 @@ void Facts::note_runs(const World& world, const Event& event) {
         if (event.verb == Verb::crash) host.crashed = true;
         if (event.verb == Verb::crash || (event.verb == Verb::start && new_run && !host.crashed))
             host.started_after = world.now();
+    }
+}
+
+void Facts::note_shutdowns(const World& world) {
+    std::size_t leaving = 0, staying = 0;
+    for (std::size_t place = 0; place < hosts_.size(); ++place) {
+        const Host& host = world.host(place);
+        if (host.shutdown() != Host::Shutdown::none)
+            ++leaving;
+        else if (host.runs())
+            ++staying;
+    }
+    for (std::size_t place = 0; leaving > 0 && place < hosts_.size(); ++place) {
+        const Host& host = world.host(place);
+        if (host.shutdown() != Host::Shutdown::none ||
+            (host.runs() && 2 * staying <= hosts_.size()))
+            hosts_[place].ending_boot = host.boot_tag();
     }
 }
 

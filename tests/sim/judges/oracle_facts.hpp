@@ -86,6 +86,8 @@ struct HostFacts {
     /// Whoever heard a majority without it when that goodbye first reached anybody: it may have
     /// judged by itself, and may take the goodbye for a recording when it learns of it.
     Nodes majority_then;
+    /// The boot in which it began to shut down, or in which shutdowns left it without a majority.
+    std::optional<std::uint32_t> ending_boot;
 
     // Of this run of its daemon.
     std::uint32_t run = 0;
@@ -138,6 +140,7 @@ class Facts {
     void meet_members(const World& world, std::size_t host);
     bool hears_majority(const World& world, std::size_t host, std::size_t without) const;
     void note_runs(const World& world, const Event& event);
+    void note_shutdowns(const World& world);
     void note_delay(const World& world);
     void note_links(const World& world);
 
