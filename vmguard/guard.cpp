@@ -195,6 +195,11 @@ void Guard::act() {
 void Guard::carry_out(const Tasks& tasks) {
     for (const std::string& line : tasks.lines) log_(line);
     if (!tasks.announcement.empty()) announce(tasks.announcement);
+    if (!tasks.unguarded_stops.empty())
+        hypervisor_->stop_unguarded(tasks.unguarded_stops, [this, guests = tasks.unguarded_stops] {
+            reconciler_.stopped_unguarded(guests);
+            act_soon();
+        });
     if (tasks.needs_listing) hypervisor_->look();
     write_claims(tasks.claims);
     for (const ActionRequest& request : tasks.requests) {

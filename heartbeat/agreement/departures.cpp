@@ -1,5 +1,6 @@
 #include "heartbeat/agreement/departures.hpp"
 
+#include "heartbeat/core/node/lease.hpp"
 #include "heartbeat/ledger/membership.hpp"
 #include "heartbeat/placement/going_down.hpp"
 
@@ -62,7 +63,7 @@ placement::QuorumOutlook Departures::outlook(const Replica& replica,
             ++restarting;
     }
     // The guests need only the lease quorum, which is two of four votes.
-    const auto needed = static_cast<int>((replica.state.votes() + 1) / 2);
+    const auto needed = static_cast<int>(lease_quorum(replica.state.votes()));
     if (staying >= needed) return placement::QuorumOutlook::kept;
     return staying + restarting >= needed ? placement::QuorumOutlook::doubtful
                                           : placement::QuorumOutlook::ends;

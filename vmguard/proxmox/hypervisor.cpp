@@ -109,6 +109,22 @@ class ProxmoxHypervisor final : public vmguard::Hypervisor {
 
     void begin_shutdown() override { context_->is_shutting_down = true; }
 
+    /// pve-guests makes the same call. It skips stopped guests and those of ha-manager.
+    void stop_unguarded(const std::vector<VmUuid>& guests,
+                        const std::function<void()>& done) override {
+        std::string ids;
+        for (const VmUuid& uuid : guests) ids += (ids.empty() ? "" : ",") + id_of(uuid);
+        run(
+            "stopall " + ids,
+            [ids](Context& context) {
+                context.log("unguarded=" + ids + " action=stopall");
+                if (const auto error = Task({"pvenode", "stopall", "--vms", ids}).finish())
+                    context.log("unguarded=" + ids + " failed=\"" + error->message + "\"");
+                return true;
+            },
+            [done](bool) { done(); });
+    }
+
     std::optional<Error> answer(const vmguard::HookRequest& question, const Rules& rules) override {
         const service::NoWaiting on_event_loop;
         try {

@@ -65,6 +65,20 @@ std::vector<VmStartupChanged> startups_of(const Context::View& view,
     return all;
 }
 
+std::vector<VmStartupChanged> unguarded_startups(const Survey& cluster,
+                                                 const std::set<std::string>& guarded) {
+    constexpr std::uint32_t stopall_seconds = 180;
+    std::vector<VmStartupChanged> all;
+    for (const auto& [id, guest] : cluster.guests) {
+        const auto uuid = vmguard::parse_uuid(domain::uuid_of_id(id));
+        if (!uuid || guest.node != cluster.self || guarded.contains(id)) continue;
+        VmStartup startup = startup_in(guest.settings);
+        if (startup.down_seconds == 0) startup.down_seconds = stopall_seconds;
+        all.push_back({*uuid, startup});
+    }
+    return all;
+}
+
 }  // namespace
 
 std::optional<Error> VmLister::find_processes(const std::set<std::string>& guarded) {
@@ -179,6 +193,7 @@ vmguard::Listing VmLister::take(const Context& context, Instant asked) {
     const auto desired = context.desired();
     listing.start_blocker = hold_of(view, desired ? *desired : wire::DesiredState{}, asked);
     listing.startups = startups_of(view, guarded, asked);
+    listing.unguarded_startups = unguarded_startups(view.cluster, guarded);
     listing.memory = memory_of(view.cluster, listing.vms, lxc);
     listing.vcpus = static_cast<std::uint16_t>(std::thread::hardware_concurrency());
     return listing;

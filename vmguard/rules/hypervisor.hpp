@@ -140,6 +140,8 @@ struct Listing {
     /// How transient VMs have ended lately; `vms` no longer has them.
     std::vector<std::pair<VmUuid, ListedVm::End>> vanished{};
     std::vector<VmStartupChanged> startups{};  ///< as in wire::GuardStatus
+    /// The same for this node's other guests, running or not.
+    std::vector<VmStartupChanged> unguarded_startups{};
 };
 
 enum class VmAction : std::uint8_t {
@@ -305,6 +307,12 @@ class Hypervisor {
 
     /// The machine shuts down, and the guard hands its VMs over.
     virtual void begin_shutdown() {}
+    /// Lets the platform end these guests of Listing::unguarded_startups, as it would after the
+    /// guard.
+    virtual void stop_unguarded(const std::vector<VmUuid>& /*guests*/,
+                                const std::function<void()>& done) {
+        done();
+    }
 
     /// Returns the reason for a refusal, or nothing to admit the operation. `rules` decide.
     using Rules = std::function<std::optional<Error>(const HookRequest&)>;

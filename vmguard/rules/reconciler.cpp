@@ -282,7 +282,7 @@ Tasks Reconciler::step(const Clocks& now) {
     if (desired_ && wire::remaining(desired_->lease, now.reading()) == Duration::zero())
         admits_vms_ = false;
     announce(now.now, tasks);
-    plan_stops(host);
+    plan_stops(host, tasks);
     if (shutdown_busy_at_ && has_shutdown_work(host)) shutdown_busy_at_ = now.now;
     drop_gone_vms(now.now);
     finish_unguard(now, tasks);

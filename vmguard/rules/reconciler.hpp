@@ -91,6 +91,7 @@ class Reconciler {
     void begin_enrollment(const Candidate& candidate, const Clocks& now);
     /// systemd stops the machine: every VM moves or stops, and is released.
     void shut_down(const Clocks& now, const MachineStop& stop = {});
+    void stopped_unguarded(const std::vector<VmUuid>& guests);
     /// The machine stays up after all.
     void cancel_shutdown();
     /// The machine shuts down, and the guard has nothing left to wait for.
@@ -188,7 +189,10 @@ class Reconciler {
     // reconciler_shutdown.cpp
     void announce(Instant now, Tasks& tasks);
     std::vector<DepartingGuest> departing_guests(const HostContext& host) const;
-    void plan_stops(const HostContext& host);
+    std::vector<wire::DesiredVm> unguarded_guests(const HostContext& host) const;
+    bool is_stopping_unguarded() const;
+    std::map<VmUuid, DepartingGuest> take_turns(const HostContext& host, Tasks& tasks);
+    void plan_stops(const HostContext& host, Tasks& tasks);
     bool is_lease_renewed(Instant now) const;
     bool has_shutdown_work(const HostContext& host) const;
     void note_renewal(const wire::LeaseUpdate& lease);
@@ -219,6 +223,7 @@ class Reconciler {
     std::map<std::string, Instant> enrolling_;  ///< running VMs that no DesiredState lists yet
     Instant votes_until_;
     MachineStop machine_stop_;
+    std::map<VmUuid, bool> unguarded_stops_;  ///< true: the platform has finished
     GuestWait stay_;  ///< of this machine, for the guests that go down with it
     std::string announced_;
     Instant announced_at_;

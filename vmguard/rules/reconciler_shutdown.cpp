@@ -66,6 +66,8 @@ bool admits_vms(const wire::DesiredState& desired) {
 bool Reconciler::is_idle() const {
     if (!desired_ || !last_listed_ || !enrolling_.empty()) return false;
     if (has_daemon_ && admits_vms_) return false;
+    // pve-guests would go on, fail on the lock of such a guest, and leave it to be killed.
+    if (is_stopping_unguarded()) return false;
     return std::none_of(entries_.begin(), entries_.end(), [](const auto& one) {
         return one.second.vm.is_guarded() && one.second.vm.might_be_active();
     });
@@ -126,12 +128,57 @@ std::vector<DepartingGuest> Reconciler::departing_guests(const HostContext& host
     return all;
 }
 
-void Reconciler::plan_stops(const HostContext& host) {
+/// The platform stops its own guests only after the guarded ones. Where those cannot migrate, that
+/// would break the order, and the others would lose their storage first.
+std::vector<wire::DesiredVm> Reconciler::unguarded_guests(const HostContext& host) const {
+    const auto ends_here = [&](const auto& one) {
+        const LocalVm& vm = one.second.vm;
+        return vm.desired && is_ours(*vm.desired) && vm.is_active() &&
+               (vm.desired->goes_down || host.ready_peers.empty() || vm.in<phase::ShuttingDown>());
+    };
+    std::vector<wire::DesiredVm> all;
+    if (!shutdown_began_ || std::ranges::none_of(entries_, ends_here)) return all;
+    for (const auto& [uuid, startup] : listing_.unguarded_startups) {
+        if (is_guarded(uuid) || (unguarded_stops_.contains(uuid) && unguarded_stops_.at(uuid)))
+            continue;
+        all.push_back({.uuid = uuid,
+                       .owner = desired_->node,
+                       .shutdown_timeout = std::chrono::seconds(startup.down_seconds),
+                       .start_order = startup.order});
+    }
+    return all;
+}
+
+void Reconciler::stopped_unguarded(const std::vector<VmUuid>& guests) {
+    for (const VmUuid& uuid : guests) unguarded_stops_[uuid] = true;
+}
+
+bool Reconciler::is_stopping_unguarded() const {
+    return std::ranges::any_of(unguarded_stops_, [](const auto& one) { return !one.second; });
+}
+
+/// Stops the unguarded guests whose turn it is, and returns the guarded ones.
+std::map<VmUuid, DepartingGuest> Reconciler::take_turns(const HostContext& host, Tasks& tasks) {
+    const std::vector<wire::DesiredVm> unguarded = unguarded_guests(host);
+    std::vector<DepartingGuest> all = departing_guests(host);
+    for (const wire::DesiredVm& vm : unguarded)
+        all.push_back({&vm, vm.shutdown_timeout + release_time});
+    std::map<VmUuid, DepartingGuest> guarded;
+    for (const DepartingGuest& guest : in_stop_order(std::move(all))) {
+        const VmUuid& uuid = guest.vm->uuid;
+        if (is_guarded(uuid))
+            guarded[uuid] = guest;
+        else if (guest.delay == Duration::zero() && unguarded_stops_.try_emplace(uuid).second)
+            tasks.unguarded_stops.push_back(uuid);
+    }
+    return guarded;
+}
+
+void Reconciler::plan_stops(const HostContext& host, Tasks& tasks) {
     const Instant began = shutdown_began_.value_or(announced_at_);
-    std::map<VmUuid, DepartingGuest> guests;
+    const std::map<VmUuid, DepartingGuest> guests = take_turns(host, tasks);
     Duration stay{};
-    for (const DepartingGuest& guest : in_stop_order(departing_guests(host))) {
-        guests[guest.vm->uuid] = guest;
+    for (const auto& [uuid, guest] : guests) {
         if (guest.vm->goes_down) stay = std::max(stay, guest.delay + guest.time);
     }
     // The machine also stays through a break in the renewals, which hides the other nodes' guests.
@@ -167,6 +214,9 @@ std::span<const wire::MigrationPeer> Reconciler::ready_peers(Instant now) const 
 
 bool Reconciler::has_shutdown_work(const HostContext& host) const {
     if (host.now < stay_.ends()) return true;
+    if (is_stopping_unguarded() &&
+        host.now < after(shutdown_began_.value(), machine_stop_.guards_share()))
+        return true;
     const bool may_announce = host.leased && desired_->is_undecided && !desired_->vms.empty();
     if (may_announce && host.now < after(shutdown_began_.value(), wire::undecided_time_max))
         return true;

@@ -62,6 +62,7 @@ struct Tasks {
     /// To be on the disk soon; nothing: to be removed.
     std::map<VmUuid, std::optional<Definition>> definitions;
     std::optional<domain::Claims> claims;  ///< for libvirt's hook
+    std::vector<VmUuid> unguarded_stops;   ///< answered by `stopped_unguarded`
     std::string announcement;              ///< for the people who are logged in
     std::vector<std::string> lines;        ///< of the log
 };

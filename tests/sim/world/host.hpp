@@ -278,6 +278,7 @@ class Host {
     Power power_ = Power::off;
     Shutdown shutdown_ = Shutdown::none;
     std::optional<Moment> stays_since_;
+    bool vms_outlive_lease_ = false;
     Level installed_;
     Level program_ = installed_;
     Stored stored_;

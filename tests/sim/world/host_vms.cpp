@@ -111,8 +111,12 @@ void Host::tick_vms(Moment now, Actions& out) {
     const auto& presence = guard_line_->presence();
     RunningVms guests = presence ? presence->guests : RunningVms::unknown;
     if (guests == RunningVms::unknown && guard_->is_idle()) guests = RunningVms::none;
-    if (guests != node_->guests() || enforces_lease_ != enforced_before)
-        node_->step(lease.read.now, RunningVmsUpdate{guests, !enforces_lease_}, out);
+    const bool outlive =
+        presence &&
+        guests::all_outlive_lease(state, *presence, {papers_.self, life_.incarnation, boot_tag_});
+    if (std::exchange(vms_outlive_lease_, outlive) != outlive || guests != node_->guests() ||
+        enforces_lease_ != enforced_before)
+        node_->step(lease.read.now, RunningVmsUpdate{guests, !enforces_lease_ || outlive}, out);
 }
 
 /// The daemon opens it only when it may feed it.

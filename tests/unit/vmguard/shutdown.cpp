@@ -216,6 +216,30 @@ TEST_CASE("shutdown: a guest gets its button while its time still fits into syst
     CHECK(node.was(VmAction::shut_down));
 }
 
+TEST_CASE("shutdown: an unguarded guest that starts later stops before a guarded one") {
+    Stopping node;
+    const VmUuid client{std::byte{201}};
+    const VmUuid router{std::byte{202}};
+    node.duty.vms[0].goes_down = true;
+    node.duty.vms[0].start_order = 2;
+    node.reconciler.receive(node.duty, node.now());
+    node.clock += 1s;
+    node.reconciler.receive_listing(
+        {.asked = node.now().now,
+         .vms = {{.uuid = node.duty.vms[0].uuid,
+                  .run_state = ListedVm::RunState::running,
+                  .marked = true}},
+         .unguarded_startups = {{client, {.order = 3}}, {router, {.order = 1}}}},
+        node.now());
+    const Tasks first = node.reconciler.step(node.now());
+    CHECK(first.unguarded_stops == std::vector{client});
+    CHECK(first.requests.empty());
+    node.reconciler.stopped_unguarded({client});
+    const Tasks second = node.reconciler.step(node.now());
+    CHECK(second.unguarded_stops.empty());
+    CHECK(second.requests.at(0).action == VmAction::shut_down);
+}
+
 TEST_CASE("shutdown: guests take their turns in the reverse order of their starts") {
     const wire::DesiredVm router{.name = "router", .owner = "n1", .start_order = 1};
     const wire::DesiredVm db{.name = "db", .owner = "n2", .start_order = 2};
