@@ -77,6 +77,20 @@ TEST_CASE("availability: only the time in the period in which the VM was to run 
     CHECK(all[2].causes.at("node").length / 1s == 10);
 }
 
+TEST_CASE("availability: the cluster's start counts for the VMs that stopped with it") {
+    const auto entry = [](Duration at, const char* facts) {
+        return Event{.time = zero + at, .kind = "agreed", .to = "accepted", .facts = facts};
+    };
+    const auto all = vm_availability(
+        {entry(10s, "entry=vm-target-set wanted=stopped was=running vm=db"),
+         entry(10s, "entry=vm-target-set wanted=stopped was=running with=cluster vm=web"),
+         entry(80s, "entry=cluster-started")},
+        {{"db", false}, {"web", true}}, zero, zero + 100s);
+    REQUIRE(all.size() == 2);
+    CHECK(all[0].wanted / 1s == 10);
+    CHECK(all[1].wanted / 1s == 30);
+}
+
 TEST_CASE("availability: the sentences of 0.3 count, and a renamed VM keeps its past") {
     const auto all = vm_availability(
         {agreed(0s, "guards web, which runs on n3"), downtime(20s, "running", "node", 10000),
