@@ -109,7 +109,7 @@ class ProxmoxHypervisor final : public vmguard::Hypervisor {
 
     void begin_shutdown() override { context_->is_shutting_down = true; }
 
-    /// pve-guests makes the same call. It skips stopped guests and those of ha-manager.
+    /// pve-guests makes the same call. It skips stopped guests.
     void stop_unguarded(const std::vector<VmUuid>& guests,
                         const std::function<void()>& done) override {
         std::string ids;

@@ -72,6 +72,8 @@ std::vector<VmStartupChanged> unguarded_startups(const Survey& cluster,
     for (const auto& [id, guest] : cluster.guests) {
         const auto uuid = vmguard::parse_uuid(domain::uuid_of_id(id));
         if (!uuid || guest.node != cluster.self || guarded.contains(id)) continue;
+        // A `stopall` that names a guest of ha-manager would keep it off for good.
+        if (cluster.in_ha.contains(id)) continue;
         VmStartup startup = startup_in(guest.settings);
         if (startup.down_seconds == 0) startup.down_seconds = stopall_seconds;
         all.push_back({*uuid, startup});
