@@ -351,6 +351,7 @@ TEST_CASE("placement: only a missing thing is overridden, and only where no node
         CHECK(next_of(guests, {finds(1, kind)}) == "vm1 no-node");
     Host busy = host(2);
     busy.resources.starting = starts_at_once_max;
+    busy.resources.starting_priority = 0;
     CHECK(next_of(guests, {finds(1, Kind::missing), busy}) == "vm1 starts-first");
 }
 
