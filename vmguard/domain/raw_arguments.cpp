@@ -156,21 +156,21 @@ std::vector<Source> option_sources(const std::string& option, const std::string&
 
 HostPath::Use use_of(const std::string& option, const std::string& key,
                      const Properties& properties) {
-    using Use = HostPath::Use;
     if (key == "logfile" || key == "mem-path" || is_listed(option, " D pidfile "))
-        return Use::created;
+        return HostPath::Use::created;
     if (option == "chardev") {
         const bool creates = std::ranges::any_of(properties.all(), [](const auto& one) {
             return one.key.empty() && is_listed(one.value, " file server ");
         });
-        return creates || properties.is_on("server") ? Use::created : Use::optional;
+        return creates || properties.is_on("server") ? HostPath::Use::created
+                                                     : HostPath::Use::optional;
     }
     const bool opens =
         is_listed(option, image_options) || key == "romfile" || key == "evdev" ||
         is_listed(option, " bios cdrom dtb fsdev initrd kernel readconfig virtfs ") ||
         (is_listed(option, " acpitable blockdev drive fw_cfg smbios ") &&
          is_listed(key, " data file filename "));
-    return opens ? Use::opened : Use::unknown;
+    return opens ? HostPath::Use::opened : HostPath::Use::unknown;
 }
 
 /// The options that have a value, each with that value.

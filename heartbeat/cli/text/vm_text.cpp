@@ -239,7 +239,7 @@ std::string vm_text(const Screen& screen, const api::Vm& vm) {
         if (!value.empty())
             text += paragraph(padded(std::string(name) + " ", indent), value, screen.width);
     return text + history(vm.failures, "Failures and unplanned stops") +
-           history(vm.actions, "Actions by hand");
+           history(vm.actions, "Actions by hand, and other events");
 }
 
 std::optional<std::string> vm_blocker(const api::Vm& vm, const Awaited& awaited) {
