@@ -10,9 +10,6 @@
 namespace inquest::agreement {
 namespace {
 
-/// systemd has forced any shutdown by then.
-constexpr Duration departure_time_max = std::chrono::minutes(30);
-
 bool tells_of_shutdown(const placement::Finding& finding) {
     return finding.kind == placement::Finding::Kind::shuts_down ||
            finding.kind == placement::Finding::Kind::ends_quorum ||
@@ -32,7 +29,7 @@ void Departures::keep_announcement(placement::HypervisorStatus& own, Instant now
 }
 
 void Departures::expire_announcement(placement::HypervisorStatus& own, Instant now) const {
-    if (now >= after(announced_at_, departure_time_max))
+    if (now >= after(announced_at_, placement::departure_time_max))
         std::erase_if(own.findings, tells_of_shutdown);
 }
 
@@ -76,6 +73,7 @@ void Departures::complete(const Replica& replica, placement::Hosts& hosts) const
                           host.age - (replica.now - last_heard(replica, host.member)) <=
                               placement::report_age_max;
     }
+    forget_returned_witnesses(replica.state, hosts);
     if (std::ranges::none_of(hosts, &placement::Host::is_leaving)) return;
     const placement::QuorumOutlook quorum = outlook(replica, hosts);
     for (placement::Host& host : hosts) host.quorum = quorum;

@@ -2,6 +2,7 @@
 
 #include "heartbeat/core/settings/digest.hpp"
 
+#include <algorithm>
 #include <utility>
 
 namespace inquest::agreement {
@@ -20,6 +21,12 @@ Lacks lacks_in(const placement::Findings* findings) {
         for (const VmUuid& vm : finding.vms) all.emplace(vm, finding.kind);
     }
     return all;
+}
+
+bool announces_shutdown(const placement::Findings* findings) {
+    using placement::Finding;
+    return findings != nullptr &&
+           std::ranges::count(*findings, Finding::Kind::shuts_down, &Finding::kind) > 0;
 }
 
 }  // namespace
@@ -54,6 +61,14 @@ void HostReports::complete(Known& known) {
 
 void HostReports::take(MemberId from, const ResourceReport& report, Instant now) {
     Known& known = known_[from];
+    // The host may have booted since. Its old announcement would shut guests down if it stood in
+    // for a new set that lacks a datagram.
+    if (announces_shutdown(known.findings.get()) &&
+        report.findings_digest != known.findings_digest &&
+        now - known.heard > placement::report_age_max) {
+        known.findings = nullptr;
+        known.findings_digest = 0;
+    }
     known.report = report;
     known.heard = now;
     if (report.resources.ready) {

@@ -1,6 +1,7 @@
 #include "heartbeat/guests/needed_members.hpp"
 
 #include "heartbeat/config/ceph_device.hpp"
+#include "heartbeat/placement/going_down.hpp"
 #include "heartbeat/wire/bytes/sanitize.hpp"
 
 #include <algorithm>
@@ -49,6 +50,14 @@ bool counts_as_gone(const ClusterState& state, const placement::Hosts& hosts, Me
     return member->maintenance == Maintenance::on || member->condemnation ||
            (host != hosts.end() &&
             (!host->is_heard() || host->resources.evacuates || host->is_leaving));
+}
+
+/// Ceph needs half a minute to miss a host that has died. One that it still counts much later runs
+/// without its inquestd.
+bool is_missed_soon(const ClusterState& state, const placement::Host& host) {
+    constexpr Duration missed_within = std::chrono::minutes(2);
+    if (host.is_leaving) return host.age < placement::departure_time_max;
+    return !host.is_heard() && state.member(host.member)->condemnation && host.age < missed_within;
 }
 
 std::vector<MemberId> needed_by(const ClusterState& state, const placement::Hosts& hosts,
@@ -133,10 +142,7 @@ bool ends_with(const ClusterState& state, const placement::Hosts& hosts, const w
     for (const wire::Quorum::Voter& voter : quorum.voters) {
         const MemberId id = member_of_voter(state, voter);
         const auto host = std::ranges::find(hosts, id, &placement::Host::member);
-        // Ceph needs half a minute to miss a host that has died.
-        const bool leaves =
-            host != hosts.end() &&
-            (host->is_leaving || (!host->is_heard() && state.member(id)->condemnation));
+        const bool leaves = host != hosts.end() && is_missed_soon(state, *host);
         (id == self ? own : leaves ? leaving : staying) += voter.votes;
     }
     return own > 0 && staying < quorum.needed && own + leaving + staying >= quorum.needed;

@@ -45,6 +45,14 @@ bool ends_storage(const Host& host, const GuardedVm& vm) {
 
 }  // namespace
 
+void forget_returned_witnesses(const ClusterState& state, Hosts& hosts) {
+    std::erase_if(hosts, [&](const Host& host) {
+        const AgreedMember* member = state.member(host.member);
+        return member != nullptr && member->role == Role::witness && !host.is_leaving &&
+               finding_of(host, Finding::Kind::shuts_down) != nullptr;
+    });
+}
+
 const Finding* finding_of(const Host& host, Finding::Kind kind) {
     if (!host.findings) return nullptr;
     const auto found = std::ranges::find(*host.findings, kind, &Finding::kind);

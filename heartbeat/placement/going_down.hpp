@@ -14,6 +14,13 @@ namespace inquest::placement {
 /// A daemon that restarts is heard again within this time.
 inline constexpr Duration restart_silence_max = std::chrono::seconds(15);
 
+/// systemd has forced any shutdown by then.
+inline constexpr Duration departure_time_max = std::chrono::minutes(30);
+
+/// A witness reports only while it shuts down. Once it is back, that report would make it look
+/// silent.
+void forget_returned_witnesses(const ClusterState& state, Hosts& hosts);
+
 /// The host's first finding of that kind, or null.
 const Finding* finding_of(const Host& host, Finding::Kind kind);
 

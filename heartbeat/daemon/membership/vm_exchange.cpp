@@ -35,8 +35,8 @@ void VmExchange::take(GuardReports guard, const fencing::Unfencing& access) {
         guests::add_service_report(
             port_.state(), self, {*status, guard.preflight, *guard.uplinks, hosts, guard_heard_at_},
             report);
+        fencing::report_holds(access, port_.state(), report);
     }
-    fencing::report_holds(access, port_.state(), report);
     port_.step(report);
     if (status && guard.guard_protocol < 2)
         status->moves = guests::move_ends_for_guard_0_3(port_.state().vms, *status);

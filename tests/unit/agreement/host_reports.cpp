@@ -27,6 +27,23 @@ TEST_CASE("host reports: a lost datagram keeps the last whole set of findings") 
     CHECK(findings() == nullptr);
 }
 
+TEST_CASE("host reports: a lost datagram revives no announcement of an earlier boot") {
+    const MemberId n2(2);
+    const Finding announcement{Finding::Kind::shuts_down};
+    const std::uint64_t digest = digest_of_findings({announcement});
+    HostReports reports;
+    const auto stands_after = [&](std::uint64_t reported, int seconds) {
+        const Instant now = Instant() + std::chrono::seconds(seconds);
+        reports.take(n2, ResourceReport{{}, true, reported, 1}, now);
+        return reports.hosts(now).at(0).findings != nullptr;
+    };
+    reports.take(n2, FindingReport{digest, announcement});
+    CHECK(stands_after(digest, 0));
+    CHECK(stands_after(digest, 10));
+    CHECK(stands_after(7, 11));
+    CHECK_FALSE(stands_after(8, 100));
+}
+
 TEST_CASE("host reports: the longest ones fit a datagram, and read back") {
     ResourceReport report{.is_detailed = true};
     report.resources.copies.resize(placement::copies_max);

@@ -77,4 +77,33 @@ TEST_CASE("going down: the end of a pool takes only its own VMs along") {
     CHECK(cluster.goes_down(1) == still_goes_down);
 }
 
+TEST_CASE("going down: a host that Ceph counts long after its daemon has gone keeps the pool") {
+    Leaving cluster;
+    wire::Quorum& pool = cluster.status.quorums.emplace_back(
+        wire::Quorum{.name = "Ceph's pool vms", .needed = 2, .storages = {"rbd:vms"}});
+    for (const char* name : {"n1", "n2", "n3"}) pool.voters.push_back({{name}});
+    SUBCASE("it is condemned") { cluster.state.member(id(3))->condemnation = Condemnation{}; }
+    SUBCASE("it has rebooted") { cluster.host(3).is_leaving = true; }
+    cluster.host(3).age = 20s;
+    cluster.announce(QuorumOutlook::kept);
+    CHECK(cluster.goes_down(1));
+    cluster.host(3).age = 1h;
+    cluster.announce(QuorumOutlook::kept);
+    CHECK_FALSE(cluster.goes_down(1));
+}
+
+TEST_CASE("going down: a witness that is back leaves no silent host behind") {
+    Leaving cluster;
+    cluster.announce(QuorumOutlook::kept);
+    const auto remains = [&](Role role, bool is_leaving) {
+        cluster.state.member(id(2))->role = role;
+        cluster.host(2).is_leaving = is_leaving;
+        forget_returned_witnesses(cluster.state, cluster.hosts);
+        return cluster.hosts.size() == 3;
+    };
+    CHECK(remains(cluster.state.member(id(1))->role, false));
+    CHECK(remains(Role::witness, true));
+    CHECK_FALSE(remains(Role::witness, false));
+}
+
 }  // namespace inquest::test::going_down_test
