@@ -79,13 +79,16 @@ bool Departures::ends_leases(const World& world) const {
 /// Ceph bears the loss of one host. Its clients can wait for one that only reboots.
 bool Departures::ends_ceph(const World& world) const {
     if (world.ceph() == nullptr) return false;
-    std::size_t gone = 0;
+    std::size_t going = 0, gone = 0;
     bool is_for_good = false;
     for (std::size_t host = 0; host < world.size(); ++host) {
-        gone += leaving(host).has(world.now()) || !world.ceph()->has(host) ? 1 : 0;
+        if (leaving(host).has(world.now()))
+            ++going;
+        else if (!world.ceph()->has(host))
+            ++gone;
         is_for_good = is_for_good || world.host(host).shutdown() == Host::Shutdown::power_off;
     }
-    return is_for_good && gone > 1;
+    return is_for_good && gone <= 1 && going + gone > 1;
 }
 
 }  // namespace inquest::sim

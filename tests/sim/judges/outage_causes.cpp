@@ -396,6 +396,16 @@ Duration OutageCauses::priority_time(const GuardedVm& vm) const {
            });
 }
 
+bool OutageCauses::has_long_had_a_host(const GuardedVm& vm) const {
+    for (std::size_t host = 0; host < world_.size(); ++host) {
+        if (!fits(vm, host)) continue;
+        const Moment able =
+            std::max(truth_.in_quorum_since(host).value(), guests_.of(vm.uuid).at[host].outage.end);
+        if (world_.now() - able > last_node_awaited + starting_takes) return true;
+    }
+    return false;
+}
+
 /// A VM waits for a last node that may be booting, and lower priorities wait with it.
 Duration OutageCauses::last_node_time(const GuardedVm& vm) const {
     const bool is_awaited = std::ranges::any_of(state_.vms.list, [&](const GuardedVm& other) {
@@ -403,6 +413,7 @@ Duration OutageCauses::last_node_time(const GuardedVm& vm) const {
         if ((other.uuid != vm.uuid && other.settings.priority <= vm.settings.priority) ||
             guest.service.host || !guest.home)
             return false;
+        if (has_long_had_a_host(other)) return false;
         const Host& home = world_.host(*guest.home);
         const AgreedMember* member = state_.member(home.self());
         return member != nullptr && !member->condemnation &&
@@ -411,16 +422,25 @@ Duration OutageCauses::last_node_time(const GuardedVm& vm) const {
     return is_awaited ? last_node_awaited : Duration::zero();
 }
 
+/// Two different orders count in the whole cluster, and all else only on one node.
+bool OutageCauses::comes_earlier(const GuardedVm& other, const GuardedVm& vm) const {
+    const GuestHistory::OfVm& first = guests_.of(other.uuid);
+    const GuestHistory::OfVm& second = guests_.of(vm.uuid);
+    const bool share_a_node = first.home == second.home;
+    if (other.settings.priority < vm.settings.priority) return false;
+    if (first.startup.order == second.startup.order)
+        return share_a_node && first.startup.up_seconds > 0 && other.uuid < vm.uuid;
+    return guests_.has_lower_order(other.uuid, vm.uuid) &&
+           (share_a_node || second.startup.order != no_start_order);
+}
+
 /// Proxmox VE starts the earlier VMs first, and waits for the `up` of each.
 Duration OutageCauses::turn_time(const GuardedVm& vm) const {
     Duration ups{}, wait{};
     for (const GuardedVm& other : state_.vms.list) {
         const GuestHistory::OfVm& guest = guests_.of(other.uuid);
         const Duration up = guest.startup.up_seconds * 1s;
-        const bool is_earlier = guests_.has_lower_order(other.uuid, vm.uuid) ||
-                                (up > 0s && other.uuid < vm.uuid &&
-                                 guest.startup.order == guests_.of(vm.uuid).startup.order);
-        if (!is_earlier || other.target_role != TargetRole::running) continue;
+        if (!comes_earlier(other, vm) || other.target_role != TargetRole::running) continue;
         if (!guest.service.host) wait = lower_orders_awaited;
         if (!guest.service.host || world_.now() - guest.booted < up) ups += up + answering_takes;
     }

@@ -59,6 +59,8 @@ class OutageCauses {
     Duration detection_time(std::size_t owner, Moment since) const;
     Duration open_orders_time() const;
     Duration unfencing_time(const GuardedVm& vm) const;
+    bool has_long_had_a_host(const GuardedVm& vm) const;
+    bool comes_earlier(const GuardedVm& other, const GuardedVm& vm) const;
     Duration last_node_time(const GuardedVm& vm) const;
     Duration turn_time(const GuardedVm& vm) const;
     Duration destination_time(const GuardedVm& vm, Moment since) const;
