@@ -36,7 +36,8 @@ bool write_maintenance_mark(const std::filesystem::path& mark, const char* text)
 /// True once the cluster has agreed, also if a VM could not move. The task list has the details.
 bool set_maintenance(const Context& context, const std::string& node, Maintenance wanted) {
     const bool is_on = wanted == Maintenance::on;
-    Task task({"inquest", "maintenance", is_on ? "on" : "off"});
+    // ha-manager restarts a container to move it, but never a VM.
+    Task task({"inquest", "maintenance", is_on ? "on" : "off", "--live", "--restart-containers"});
     const auto error = task.finish();
     log_task(context, "inquest-maintenance", node, {error, task.output()});
     if (!error || context.desired()->is_in_maintenance == is_on) return true;
@@ -50,6 +51,8 @@ void follow_node_maintenance(const Context& context) {
     const std::string node = context.with_survey(
         [](const Survey& cluster) { return cluster.is_quorate ? cluster.self : ""; });
     if (node.empty() || !context.has_lease() || context.is_shutting_down) return;
+    // An older cluster refuses --live.
+    if (!context.is_cluster_upgraded()) return;
     const std::string mark = mark_file(node + ".maintenance");
     const auto status = shared_text("/etc/pve/ha/manager_status", "{}");
     const auto is_requested = is_maintenance_requested(status.value_or(""), node);

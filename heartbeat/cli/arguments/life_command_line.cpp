@@ -247,6 +247,10 @@ void describe_settings(CLI::App& app, Command& command) {
     maintenance->add_option("node", typed.name, "the node's name (default: this node)");
     add_timeout(maintenance, typed);
     add_move_flags(*maintenance, command.vm);
+    maintenance
+        ->add_flag("--restart-containers", command.vm.restart_containers,
+                   "still move containers, by a restart")
+        ->needs("--live");
 }
 
 void describe_condemned(CLI::App& app, Command& command) {

@@ -16,6 +16,7 @@ struct VmOptions {
     bool override_veto = false;                ///< start: though it gives signs of life elsewhere
     bool discard_drift = false;                ///< start: although it has drifted
     bool live = false;                         ///< every command that moves VMs: never restart one
+    bool restart_containers = false;           ///< maintenance: an exception to `live`
     bool incoming = false;     ///< move: a task of Proxmox VE migrates the VM already
     bool restart = false;      ///< the same: restart without asking where a migration is impossible
     bool cancel = false;       ///< move

@@ -1,11 +1,13 @@
 #include "heartbeat/cli/commands/proxmox_host.hpp"
 
+#include "heartbeat/cli/client/conversation.hpp"
 #include "heartbeat/cli/text/reply.hpp"
 #include "heartbeat/core/settings/text_format.hpp"
 #include "heartbeat/files/reading.hpp"
 #include "heartbeat/service/program_output.hpp"
 #include "vmguard/domain/summary.hpp"
 #include "vmguard/proxmox/config/survey.hpp"
+#include "vmguard/proxmox/config/task_record.hpp"
 
 #include <algorithm>
 #include <cctype>
@@ -122,6 +124,17 @@ std::string proxmox_node_of(const std::string& id) {
     for (char& letter : node)
         letter = static_cast<char>(std::tolower(static_cast<unsigned char>(letter)));
     return node;
+}
+
+void cancel_start_at_boot(const std::string& id) {
+    if (!proxmox::is_installed()) return;
+    const proxmox::Surveyed cluster = proxmox::survey_in_time();
+    if (!cluster || cluster->guest(id).bulk_stopped_on.empty()) return;
+    std::error_code error;
+    std::filesystem::remove(proxmox::bulk_stop_marks + id, error);
+    if (error)
+        say("warning: " + id +
+            " may start at the next boot; stop it again once /etc/pve is writable\n");
 }
 
 }  // namespace inquest::cli

@@ -25,4 +25,7 @@ api::Checks missing_member_checks(const std::vector<std::string>& members);
 /// The node that has the file of the VM with that ID, in lower case; empty: there is none.
 std::string proxmox_node_of(const std::string& id);
 
+/// Keeps a guest that Bulk Shutdown has stopped from starting at its node's next boot.
+void cancel_start_at_boot(const std::string& id);
+
 }  // namespace inquest::cli

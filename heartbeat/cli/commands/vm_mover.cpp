@@ -10,6 +10,7 @@
 #include "heartbeat/cli/text/vm_text.hpp"
 #include "heartbeat/wire/bus/released_sentences.hpp"
 #include "heartbeat/wire/bus/vm_status.hpp"
+#include "vmguard/proxmox/config/guest_kind.hpp"
 
 #include <fmt/format.h>
 
@@ -34,6 +35,11 @@ bool is_paused_by_hand(const api::Vm& vm) {
 bool is_own_failure(const EndedMove& ended) {
     return !ended.move.is_under_way &&
            (ended.state.stage == Stage::failed || ended.state.stage == Stage::needs_restart);
+}
+
+bool forbids_restart(const Command& command, const std::string& reason) {
+    const bool is_container = reason.ends_with(proxmox::container_kind.restart_reason);
+    return command.vm.live && !(command.vm.restart_containers && is_container);
 }
 
 std::vector<EndedMove> once_unlocked(const Command& command, std::vector<EndedMove> ended) {
@@ -62,10 +68,10 @@ bool Mover::may_restart(const Move& move) const {
 }
 
 bool Mover::confirm_restarts(const std::vector<Move>& moves) {
-    if (command_.vm.live) return true;
     std::set<std::string> named;
     for (const Move& move : moves) {
         if (move.restart_reason.empty() || restartable_.contains(move.uuid)) continue;
+        if (forbids_restart(command_, move.restart_reason)) continue;
         say(fmt::format("only a restart can move {} to {}: {}\n", move.label, move.to,
                         move.restart_reason));
         named.insert(move.uuid);
@@ -210,9 +216,10 @@ Or<std::vector<EndedMove>> Mover::run(std::vector<Move> moves, const Planner& pl
 
 Or<std::vector<EndedMove>> Mover::restart_rest(Or<std::vector<EndedMove>> ended,
                                                const std::string& what, Waiting& waiting) {
-    if (!ended || command_.vm.live) return ended;
-    const auto wants_restart = [](const EndedMove& one) {
-        return one.state.stage == Stage::needs_restart && !one.move.is_under_way;
+    if (!ended) return ended;
+    const auto wants_restart = [this](const EndedMove& one) {
+        return one.state.stage == Stage::needs_restart && !one.move.is_under_way &&
+               !forbids_restart(command_, one.state.text);
     };
     std::vector<Move> again;
     for (const EndedMove& one : *ended) {

@@ -1,6 +1,7 @@
 // inquest vm start, stop, move: what is wanted is agreed on, and then waited for.
 #include "heartbeat/api/vms.hpp"
 #include "heartbeat/base/shell_word.hpp"
+#include "heartbeat/cli/client/agreed_config.hpp"
 #include "heartbeat/cli/client/agreeing.hpp"
 #include "heartbeat/cli/client/asking.hpp"
 #include "heartbeat/cli/client/catching_up.hpp"
@@ -11,6 +12,8 @@
 #include "heartbeat/cli/commands/vm_steps.hpp"
 #include "heartbeat/cli/text/vm_text.hpp"
 #include "heartbeat/config/duration.hpp"
+#include "heartbeat/core/cluster/last_node.hpp"
+#include "heartbeat/core/cluster/vm_startup.hpp"
 
 #include <algorithm>
 #include <map>
@@ -67,6 +70,7 @@ Or<VmAnswer> have(const Command& command, const wire::VmTargetChange& change,
     if (!before) return before;
     const Or<Agreed> agreed = agree(command, change, what, waiting);
     if (!agreed) return tl::unexpected(agreed.error());
+    if (awaited.state == Awaited::State::stopped) cancel_start_at_boot(before->name);
     const bool ends_first =
         awaited.state == Awaited::State::stopped || before->state == api::VmState::stopping;
     if (ends_first && !command.vm.has_timeout) waiting = waiting_for_shutdown(command, *before);
@@ -253,6 +257,17 @@ Or<std::string> requested_node(const Command& command, const api::Vm& vm, const 
     return node;
 }
 
+/// A start that names its node skips the platform's order. A VM returns to its last node anyway.
+bool returns_in_its_turn(const Command& command, const std::string& node) {
+    const Or<ClusterState> state = agreed_state(command);
+    const GuardedVm* vm = state ? state->vms.vm(std::string_view(command.vm.name)) : nullptr;
+    const AgreedMember* last = vm == nullptr ? nullptr : state->member(last_node_of(*state, *vm));
+    if (last == nullptr || last->name != node) return false;
+    return std::ranges::any_of(state->vms.list, [&](const GuardedVm& other) {
+        return other.target_role == TargetRole::running && starts_before(*state, other, *vm);
+    });
+}
+
 /// Empty: the cluster chooses. On Proxmox VE a stopped VM starts where the web page shows it.
 Or<std::string> node_to_start_on(const Command& command, const std::string& what) {
     Or<std::string> edited = command.vm.discard_drift ? "" : node_of_edit(command, what);
@@ -265,7 +280,8 @@ Or<std::string> node_to_start_on(const Command& command, const std::string& what
         !service.prefer.empty() || !service.together.empty() || !service.spread.empty();
     if (vm->state != api::VmState::stopped || has_wish) return "";
     const std::string node = proxmox_node_of(command.vm.name);
-    return std::ranges::count(vm->fits, node) > 0 ? node : "";
+    return std::ranges::count(vm->fits, node) > 0 && !returns_in_its_turn(command, node) ? node
+                                                                                         : "";
 }
 
 std::string not_in_state(const std::string& name, Awaited::State state) {
@@ -306,7 +322,10 @@ Or<Agreed> request_vm_state(const Command& command, Awaited::State state) {
     if (!node) return tl::unexpected(node.error());
     Waiting waiting(command.vm.timeout);
     const TargetRole role = starts ? TargetRole::running : TargetRole::stopped;
-    return agree(command, wire::VmTargetChange{command.vm.name, role, *node}, what, waiting);
+    Or<Agreed> agreed =
+        agree(command, wire::VmTargetChange{command.vm.name, role, *node}, what, waiting);
+    if (agreed && !starts) cancel_start_at_boot(command.vm.name);
+    return agreed;
 }
 
 Or<void> await_vm_state(const Command& command, Awaited::State state) {

@@ -52,3 +52,41 @@ def test_a_boot_starts_only_what_bulk_shutdown_has_stopped(lab: Lab) -> None:
     await_boot(lab, "vm2", 2, bound=180)
     await_words(lab, "n1", "cat /etc/pve/lxc/102.conf", "onboot: 0")
     expect_stays_off(lab)
+
+
+def guard_vm_and_container(lab: Lab, *vm_keys: str) -> None:
+    proxmox.make_container(lab.name, "vm2")
+    for guest in ("vm1", "vm2"):
+        proxmox.place(lab.name, guest, "n1")
+    lab.must("n1", "qm", "set", "101", *vm_keys)
+    for guest in ("vm1", "vm2"):
+        start_guarded(lab, "n1", guest)
+
+
+@needs(nodes=3, vms=2, proxmox=True, members="ledger", slow=True, bound=300)
+def test_commands_after_a_bulk_shutdown(lab: Lab) -> None:
+    guard_vm_and_container(lab, "--onboot", "1", "--startup", "order=1,up=600")
+    lab.must("n1", "pvenode", "stopall")
+    await_words(lab, "n1", FILE.format(101), "onboot: 1")
+    lab.must("n2", "inquest", "vm", "stop", "101", "102")
+    await_words(lab, "n1", FILE.format(101), "onboot: 0")
+    lab.must("n1", "pvenode", "startall")
+    expect_stays_off(lab)
+
+    lab.must("n1", "inquest", "vm", "start", "101")
+    lab.run("n1", "inquest", "vm", "start", "102", "--timeout", "10s")
+    expect(not hosts(lab, "vm2"), "the container waits for the VM's delay")
+    lab.must("n1", "qm", "set", "101", "--startup", "order=1")
+    eventually(lambda: hosts(lab, "vm2") == ["n1"], "then it starts on its node", 60)
+
+
+@needs(nodes=3, vms=2, proxmox=True, members="ledger", slow=True, bound=300)
+def test_node_maintenance_restarts_only_containers(lab: Lab) -> None:
+    lab.must("n1", "truncate", "-s", "1M", "/var/lib/vz/a.iso")
+    guard_vm_and_container(lab, "--ide2", "/var/lib/vz/a.iso,media=cdrom")
+    await_fit(lab, "n2")
+    power.launch(lab.record(), "n1", "pve-ha-lrm", "/var/log/pve-ha-lrm.log")
+    lab.must("n2", "ha-manager", "crm-command", "node-maintenance", "enable", "n1")
+    await_boot(lab, "vm2", 2, bound=120)
+    await_words(lab, "n1", "cat /var/log/pve-tasks", "inquest-maintenance")
+    expect(settled(lab, 1) == "n1", "the VM with a local medium runs on")

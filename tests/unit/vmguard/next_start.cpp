@@ -82,6 +82,9 @@ TEST_CASE("next start: the same holds for a file of Proxmox VE") {
          "opens /var/lib/vz/snippets/a"},
         {"hostpci0: 01:00,romfile=a.rom", "opens /usr/share/kvm/a.rom"},
         {"args: -bios /a -D /b/log -novelty /c -append /d", "opens /a, creates /b/log, unknown /c"},
+        {"args: -fw_cfg name=a,file=/a -D /b/log\nhookscript: local:snippets/inquest+nas+own.pl",
+         "may open /a, may open /b, runs /nas/bits/own.pl"},
+        {"args: -fw_cfg name=a,file=/a\nhookscript: local:snippets/inquest", "opens /a"},
         {"novelty: image=nas:100/a.raw", "unknown /nas/images/100/a.raw"},
         {"unused0: nas:100/a.raw\ncipassword: /secret\nmp0: nas:100/b.raw,mp=/data", ""},
     };

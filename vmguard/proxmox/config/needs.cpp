@@ -141,6 +141,13 @@ std::vector<Medium> media_of(const Survey& cluster, const Keys& settings) {
 
 std::vector<domain::HostPath> host_files_of(const Survey& cluster, const Keys& settings) {
     auto files = domain::paths_in_arguments(domain::split_arguments(value_of(settings, "args")));
+    // The user's script runs before QEMU, and may make these, as it often does an Ignition file.
+    const std::string script = value_of(settings, "hookscript");
+    const bool has_own_script = !chained_script(script).value_or(script).empty();
+    for (domain::HostPath& file : files) {
+        if (has_own_script && file.is_needed())
+            file = {file.key, domain::prerequisite_of(file), Use::optional};
+    }
     for (const auto& [key, value] : settings) {
         const auto [names, use] = names_under(cluster, settings, key);
         for (const auto& [option, name] : names) {
