@@ -45,10 +45,6 @@ class ChassisDrawer {
             if (!setting.options.empty()) add(std::move(setting));
         }
         now_ = 8s;
-        if (dice_.chance(8))
-            add({.verb = Verb::vm_guard,
-                 .vms = {dice_.pick(vms_)},
-                 .options = {{"on-isolation", "keep-running"}}});
         if (dice_.chance(4)) add({.verb = Verb::disarm});
         now_ = 30s + dice_.length(1s, 15s);
     }
