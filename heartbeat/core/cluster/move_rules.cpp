@@ -7,6 +7,16 @@
 #include <utility>
 
 namespace inquest {
+namespace {
+
+/// True if the node that a drain has chosen has shut down too, before the VM arrived there.
+bool is_drain_overtaken(const ClusterState& state, const GuardedVm& vm) {
+    const AgreedMember* destination = state.member(vm.destination);
+    return vm.move.is_drain && !vm.owner && !vm.last_migration && destination != nullptr &&
+           destination->departure != Departure::none;
+}
+
+}  // namespace
 
 std::ptrdiff_t failure_rank(const GuardedVm& vm, MemberId target) {
     const auto found = std::ranges::find(vm.failed_targets, target);
@@ -59,6 +69,10 @@ void forget_migrations_to(ClusterState& state, MemberId member) {
     for (GuardedVm& vm : state.vms.list) {
         if (vm.last_migration && vm.last_migration->member == member && !vm.owner)
             vm.last_migration.reset();
+        if (is_drain_overtaken(state, vm)) {
+            vm.destination = no_member_id;
+            vm.move = {};
+        }
         // The move has become an ordinary start, which keeps the order of `--after`.
         if (state.level >= 4 && vm.destination == member && !vm.owner) vm.move = {};
     }

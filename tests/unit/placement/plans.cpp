@@ -518,6 +518,20 @@ TEST_CASE("placement: a VM that a shutdown has handed on keeps its node while th
     CHECK(last_node_of(state, guests.vm(1)) == id(1));
 }
 
+TEST_CASE("placement: only a person's destination outlasts the shutdown of that node") {
+    for (const MemberId from : {id(3), no_member_id}) {
+        VmsTold guests;
+        guests.told.accept(LevelSet{4, "0"});
+        guests.accept(guarded(1));
+        guests.accept(given(1, 3));
+        guests.accept(VmTargetSet{.uuid = uuid(1), .destination = id(1), .from = from});
+        guests.told.accept(ShutdownSet{id(1), guests.told.state.member(id(1))->incarnation});
+        guests.accept(VmReleased{uuid(1), id(3), Incarnation(4), 1});
+        guests.told.accept(IncarnationBegun{id(3), Incarnation(5), 41U});
+        CHECK(guests.vm(1).destination == (from == no_member_id ? id(1) : no_member_id));
+    }
+}
+
 TEST_CASE("placement: a start that waits for its storage does not make its node busy") {
     VmsTold guests;
     guests.accept(guarded(1));
