@@ -57,13 +57,15 @@ Step OffOperation::on_agent_exit(const ProcessEnd& end, Duration left) {
                                 wire::PowerReply::already_off};
             return become(State::switching, left);
         case State::verifying_monitor:
-            if (end.was_good()) return Conclude{AgentOutcome::off, "status said off"};
+            if (end.was_good()) return switched_off();
             if (!is_cut_short(end, left))
                 last_ = described(fmt::format("{}, and monitor", doubt), end);
             return not_off(left);
         case State::switching:
             // The node may be off anyway. The next order can check the status first.
             if (!end.was_good()) return Conclude{AgentOutcome::failed, described("off", end)};
+            // An agent of fence-agents reads the status itself, and else prints "Already OFF".
+            was_on_ = was_on_ || end.output.find("Success: Powered OFF") != std::string::npos;
             off_took_ = end.took;
             last_ = "off succeeded, but no time was left to check the status";
             return left > Duration::zero() ? become(State::verifying, left) : not_off(left);
@@ -76,18 +78,25 @@ Step OffOperation::on_status(const ProcessEnd& end, Duration left) {
     const bool was_polled = std::exchange(was_polled_, !precheck);
     switch (agent_status(end)) {
         case AgentStatus::off:
-            if (!precheck) return Conclude{AgentOutcome::off, "status said off"};
+            if (!precheck) return switched_off();
             return Conclude{AgentOutcome::off, wire::was_off_before, wire::PowerReply::already_off};
         case AgentStatus::off_by_code_alone:
             last_ = doubt;
             return become(precheck ? State::precheck_monitor : State::verifying_monitor, left);
-        case AgentStatus::on: last_ = "off succeeded, but status says on"; break;
+        case AgentStatus::on:
+            was_on_ = true;
+            last_ = "off succeeded, but status says on";
+            break;
         case AgentStatus::unclear:
             if (!was_polled || !is_cut_short(end, left))
                 last_ = described("off succeeded, but status", end);
             break;
     }
     return precheck ? become(State::switching, left) : not_off(left);
+}
+
+Step OffOperation::switched_off() const {
+    return Conclude{AgentOutcome::off, was_on_ ? wire::was_on_before : "status said off"};
 }
 
 Step OffOperation::not_off(Duration left) {

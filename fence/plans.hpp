@@ -61,12 +61,14 @@ class OffOperation {
 
     Step become(State state, Duration left);
     Step on_status(const ProcessEnd& end, Duration left);
+    Step switched_off() const;
     Step not_off(Duration left);
 
     wire::CheckFirst check_first_;
     State state_ = State::precheck;
     Duration pause_ = pause_min;
     Duration off_took_{};      ///< the agent's `off`
+    bool was_on_ = false;      ///< the device has said so during this order
     bool was_polled_ = false;  ///< a status call has followed `off`
     std::string last_;         ///< the last status, for the error message
 };

@@ -6,10 +6,15 @@
 
 from __future__ import annotations
 
+import struct
+import uuid
+
 from ceph_client import Client, Json, public_addresses
 
 # `rbd pool init` and removed images leave a little metadata behind.
 EMPTY_POOL_BYTES = 64 * 1024
+# Ceph numbers its file systems from 1. A mount that names none reports -1.
+FILE_SYSTEM_IDS = (*range(1, 33), 0xFFFFFFFF)
 
 
 def voter(daemon: Json, host: str, votes: int = 1) -> Json:
@@ -48,8 +53,22 @@ def empty_pools(client: Client) -> set[int]:
     return {one["id"] for one in listed if one["stats"]["stored"] < EMPTY_POOL_BYTES}
 
 
-def storage_name(pool: Json) -> str:
-    return "cephfs:" if "cephfs" in pool["application_metadata"] else f"rbd:{pool['pool_name']}"
+def cephfs_names(fsid: str) -> list[str]:
+    """The names that a mount of this cluster can have, by the kernel's `f_fsid`.
+
+    The caps allow no list of the file systems, and a mount may hang. Before Linux 5.16 all file
+    systems of a cluster have one name.
+    """
+    first, second = struct.unpack("<2Q", uuid.UUID(fsid).bytes)
+    wide = first ^ second
+    narrow = (wide >> 32) ^ (wide & 0xFFFFFFFF)
+    return [f"cephfs:{wide}", *(f"cephfs:{number << 32 | narrow}" for number in FILE_SYSTEM_IDS)]
+
+
+def storage_names(pools: list[Json], osd_map: Json) -> list[str]:
+    plain = [one for one in pools if "cephfs" not in one["application_metadata"]]
+    names = [f"rbd:{one['pool_name']}" for one in plain]
+    return names if plain == pools else [*names, "cephfs:", *cephfs_names(osd_map["fsid"])]
 
 
 def pool_quorums(client: Client, osd_map: Json) -> list[Json]:
@@ -88,7 +107,7 @@ def pool_quorums(client: Client, osd_map: Json) -> list[Json]:
             "name": f"Ceph's pool {alike[0]['pool_name']}",
             "needed": len(hosts) - impaired - count,
             "voters": voters,
-            "storages": [storage_name(one) for one in alike],
+            "storages": storage_names(alike, osd_map),
         }
         for count, alike in by_spare.items()
     ]
@@ -96,5 +115,5 @@ def pool_quorums(client: Client, osd_map: Json) -> list[Json]:
 
 def quorums(client: Client, _question: Json, answer: Json) -> None:
     osd_map = client.command("osd dump")
-    storages = [storage_name(one) for one in osd_map["pools"]]
+    storages = storage_names(osd_map["pools"], osd_map)
     answer["quorums"] = [{**monitors(client), "storages": storages}, *pool_quorums(client, osd_map)]

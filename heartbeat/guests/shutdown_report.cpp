@@ -18,7 +18,8 @@ namespace {
 /// systemd forces a shutdown after 30 minutes.
 constexpr Duration witness_stay_max = std::chrono::minutes(25);
 
-/// The ledger has only the digest of a disk's storage. A fence device names the file systems.
+/// The ledger has only the digest of a disk's storage. The count names the usual file systems,
+/// and a fence device may name more.
 std::set<std::uint64_t> storages_behind(const ClusterState& state, const wire::Quorum& quorum) {
     std::set<std::uint64_t> all;
     for (const std::string& name : quorum.storages) all.insert(digest_of(name));

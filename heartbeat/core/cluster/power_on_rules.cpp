@@ -32,6 +32,20 @@ EntryRefusal end_power_on(AgreedMember& member, const PowerOn& step) {
     return EntryRefusal::none;
 }
 
+/// A BMC that has lost its power is silent at first, and later finds its host booting.
+bool was_on_when_switched(const ClusterState& state, const Condemnation& condemnation) {
+    if (state.level < 4 || condemnation.cause != Cause::silence) return false;
+    bool was_on = false;
+    for (const FenceAttempt* attempt : attempts_of(condemnation)) {
+        for (const FenceTask& task : attempt->tasks) {
+            if (task.proves != FenceProof::power || task.result != FenceStatus::done) continue;
+            if (task.why != found_on_remark) return false;
+            was_on = true;
+        }
+    }
+    return was_on;
+}
+
 }  // namespace
 
 std::vector<const FenceDevice*> devices_to_power_on(const ClusterState& state,
@@ -86,7 +100,7 @@ std::string_view why_stays_off(const ClusterState& state, const AgreedMember& me
     if (member.condemnation->cause == Cause::lost_storage) return "it was fenced for its storage";
     if (!member.condemnation->requested_by.empty()) return "an administrator has switched it off";
     if (!recovery_policy(state).power_on) return "recovery.power_on is not set";
-    if (!member.condemnation->was_found_on)
+    if (!member.condemnation->was_found_on && !was_on_when_switched(state, *member.condemnation))
         return "Inquest has not found it on before it switched it off";
     if (member.maintenance == Maintenance::on) return "it is in maintenance mode";
     if (std::ranges::count_if(member.failures, is_recent) >= 2)

@@ -22,6 +22,10 @@ namespace inquest {
 /// A host is powered on automatically once in this time, and not after its second failure in it.
 inline constexpr Duration power_on_window = std::chrono::hours(24);
 
+/// The `why` of a fence task whose device has found its target on, and has switched it off. It is
+/// stored in ledgers, and so never changes.
+inline constexpr const char* found_on_remark = "was on";
+
 /// The devices that have switched the member off, or else those of its first level with power
 /// devices.
 std::vector<const FenceDevice*> devices_to_power_on(const ClusterState& state,

@@ -3,8 +3,10 @@
 #include "heartbeat/base/descriptor.hpp"
 #include "heartbeat/config/fence_objections.hpp"
 #include "heartbeat/core/cluster/fence_planning.hpp"
+#include "heartbeat/core/cluster/power_on_rules.hpp"
 #include "heartbeat/service/clocks.hpp"
 #include "heartbeat/service/local_socket.hpp"
+#include "heartbeat/wire/bus/released_sentences.hpp"
 #include "heartbeat/wire/local/fence_identity.hpp"
 
 #include <boost/asio/post.hpp>
@@ -318,8 +320,9 @@ void Fencing::finish(std::uint64_t number, bool succeeded, const std::string& wh
     journal_.log(succeeded ? Level::notice : Level::error,
                  fmt::format("fence: {} {} {}: {}", finished.device,
                              succeeded ? "has fenced" : "has not fenced", finished.node, shown));
+    const std::string remark = why == wire::was_on_before ? found_on_remark : "";
     answered_({finished.id, succeeded ? FenceStatus::done : FenceStatus::failed,
-               succeeded ? "" : shown, succeeded && power == wire::PowerReply::already_off});
+               succeeded ? remark : shown, succeeded && power == wire::PowerReply::already_off});
 }
 
 /// inquest-fenced enforces its own time limits; this covers one that hangs or was suspended. It

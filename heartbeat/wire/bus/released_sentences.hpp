@@ -39,6 +39,7 @@ inline constexpr const char* needs_power_device =
 // a FenceDeviceReport, a PowerReply travels as one of these four values of `why`.
 inline constexpr const char* status_on = "status says on";
 inline constexpr const char* status_off = "status says off";
+inline constexpr const char* was_on_before = "status said off, and it was on before";
 inline constexpr const char* was_off_before = "status said off before anything was switched";
 inline constexpr const char* was_preempted = "preempted by a power-off";
 

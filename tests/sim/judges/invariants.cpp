@@ -15,7 +15,8 @@ const std::vector<Invariant> list{
      "no machine loses its power without a committed attempt on a condemnation that stands", ""},
     {"no-guests-without-lease",
      "a node without a lease executes no guarded VM past the watchdog time, unless it has "
-     "committed that it does not enforce its lease",
+     "committed that it does not enforce its lease, or the VM has keep-running and each fencing "
+     "level cuts the power",
      ""},
     {"heard-is-not-condemned",
      "a node heard within condemn_after by the observer, or by a member that the observer hears, "

@@ -1,5 +1,6 @@
 #include "tests/sim/judges/vm_oracle.hpp"
 
+#include "tests/sim/world/guard.hpp"
 #include "tests/sim/world/world.hpp"
 
 #include <fmt/format.h>
@@ -10,6 +11,26 @@ namespace inquest::sim {
 namespace {
 
 using namespace std::chrono_literals;
+
+/// `receipt-is-true` and `one-owner` still object if the cluster takes such a guest for ended.
+bool runs_only_exempt_guests(const Host& machine) {
+    const ClusterState& state = machine.scribe().agreement().state();
+    const AgreedMember* member = state.member(machine.self());
+    if (member == nullptr || member->fence.levels.empty()) return false;
+    const auto cuts_power = [&](const FenceLevel& level) {
+        return std::ranges::any_of(level, [&](const FenceMethod& part) {
+            const FenceDevice* device = state.device(part.device);
+            return device != nullptr && device->proves == FenceProof::power;
+        });
+    };
+    const auto keeps_running = [&](const VmUuid& uuid) {
+        const GuardedVm* vm = state.vms.vm(uuid);
+        return vm != nullptr && vm->settings.on_isolation == OnIsolation::keep_running;
+    };
+    const Hypervisor& hypervisor = machine.guard()->hypervisor();
+    return !hypervisor.has_late_writes() && std::ranges::all_of(member->fence.levels, cuts_power) &&
+           std::ranges::all_of(hypervisor.guests(), keeps_running);
+}
 
 }  // namespace
 
@@ -29,7 +50,8 @@ void VmOracle::woke(const World& world, std::size_t host) {
     const auto waiver = waivers_.find(machine.self());
     const bool has_waived =
         waiver != waivers_.end() && waiver->second == machine.life().incarnation;
-    if (!machine.runs_vms() || holds || has_waived) {
+    if (!machine.runs_vms() || holds || has_waived ||
+        (machine.runs() && runs_only_exempt_guests(machine))) {
         leased.last = world.now() + left;
         return;
     }

@@ -29,6 +29,7 @@ struct FenceWork {
     bool dropped = false;   ///< nobody waits for it
     bool refused = false;   ///< the device has failed it at once
     bool was_off = false;   ///< the device had nothing to do
+    bool was_on = false;    ///< the device has taken the power of a machine
     bool is_probe = false;  ///< a routine question for its status
 };
 

@@ -1,5 +1,6 @@
 // Fence devices at work: what a daemon asks of them, what they do, and what it hears. This is
 // heartbeat/daemon/clients/fencing.cpp and inquest-fenced with the world's devices.
+#include "heartbeat/core/cluster/power_on_rules.hpp"
 #include "tests/sim/world/guard.hpp"
 #include "tests/sim/world/world.hpp"
 
@@ -51,6 +52,7 @@ void World::switch_off_by_fence(std::uint32_t number) {
         if (former.place == switched) former.ends_at = std::min(former.ends_at, now_);
     }
     stays_off_[switched] = true;
+    fences_.work(number).was_on = hosts_[switched].power() != Host::Power::off;
     if (hosts_[switched].power() != Host::Power::off) befall(switched, Verb::power_off);
 }
 
@@ -64,9 +66,10 @@ void World::record_fence_result(std::uint32_t number) {
     const bool late = work.takes > work.order.device.timeout;
     const bool done = !fences_.fails(work.by, work.target, device) && !late && !work.refused;
     const char* why = work.refused ? "the device refuses" : "the device does not answer";
+    const char* remark = work.was_on ? found_on_remark : "";
     const agreement::FenceResult result{work.order.id,
                                         done ? FenceStatus::done : FenceStatus::failed,
-                                        done ? "" : why, done && work.was_off};
+                                        done ? remark : why, done && work.was_off};
     if (host.storage() != nullptr) host.storage()->take(result);
     step_agreement(work.by, result);
     tell_fence(work.by);

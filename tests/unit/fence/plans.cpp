@@ -40,6 +40,19 @@ std::string course(CheckFirst look, const std::vector<std::optional<ProcessEnd>>
     return steps;
 }
 
+TEST_CASE("a power-off reports whether it has found the node on") {
+    const auto finds_on = [](CheckFirst look, const std::vector<ProcessEnd>& ends) {
+        OffOperation plan(look);
+        plan.begin(60s);
+        for (const ProcessEnd& end : ends) plan.on_agent_exit(end, 50s);
+        return why(plan.on_agent_exit(off(), 50s)).ends_with("it was on before");
+    };
+    CHECK(finds_on(CheckFirst::no, {code(0, "Success: Powered OFF")}));
+    CHECK(finds_on(CheckFirst::yes, {on(), code(0)}));
+    CHECK_FALSE(finds_on(CheckFirst::no, {code(0, "Success: Already OFF")}));
+    CHECK_FALSE(finds_on(CheckFirst::yes, {cut(), code(0)}));
+}
+
 TEST_CASE("a power-off, step by step") {
     struct Row {
         const char* why;
