@@ -78,6 +78,7 @@ void Guard::shut_down(const MachineStop& stop) {
 }
 
 void Guard::cancel_shutdown() {
+    hypervisor_->cancel_shutdown();
     reconciler_.cancel_shutdown();
     act_soon();
 }

@@ -67,6 +67,8 @@ void hand_over(boost::asio::io_context& io, Guard& guard) {
             ask_systemd(io, ask_system_state) == SystemState::staying_up) {
             log_event("machine=running: its shutdown was cancelled");
             guard.cancel_shutdown();
+            if (!ask_systemd(io, queue_own_start))
+                log_event("restart=refused: run systemctl start inquest-guardd");
             io.run_for(std::chrono::seconds(1));
             break;
         }

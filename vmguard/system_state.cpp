@@ -93,4 +93,14 @@ MachineStop ask_machine_stop() {
     return {};
 }
 
+/// A unit of its own waits for the stop jobs that are left, which a direct start may not replace.
+bool queue_own_start() {
+    const service::ProgramOutput output =
+        service::output_of({"systemd-run", "--quiet", "--no-block", "--collect",
+                            "--property=After=inquest-guardd.service inquestd.service", "systemctl",
+                            "start", "inquestd.service", "inquest-guardd.service"},
+                           systemd_timeout);
+    return !output.has_failed && !output.is_late;
+}
+
 }  // namespace inquest::vmguard

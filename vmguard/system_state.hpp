@@ -14,4 +14,8 @@ SystemState ask_system_state();
 /// Without an answer it returns a power-off within systemd's default time.
 MachineStop ask_machine_stop();
 
+/// systemd restarts no unit that it has begun to stop. This queues a start of Inquest's services,
+/// which follows the guard's exit. False: systemd has refused.
+bool queue_own_start();
+
 }  // namespace inquest::vmguard

@@ -8,6 +8,7 @@
 #include "vmguard/libvirt/examination.hpp"
 #include "vmguard/libvirt/firmware_state.hpp"
 #include "vmguard/libvirt/guest.hpp"
+#include "vmguard/libvirt/guests_service.hpp"
 #include "vmguard/libvirt/move.hpp"
 #include "vmguard/libvirt/peer.hpp"
 #include "vmguard/libvirt/rbd_images.hpp"
@@ -291,6 +292,22 @@ void LibvirtHypervisor::autostart_if_unfenced() {
     });
 }
 
+void LibvirtHypervisor::stop_unguarded(const std::vector<VmUuid>& /*guests*/,
+                                       const std::function<void()>& done) {
+    has_stopped_unguarded_ = true;
+    // A machine that shuts down starts no guest, so this worker is free.
+    starting_.take([dispatcher = dispatcher_, done, log = settings_.log](const Connection&,
+                                                                         const std::string&) {
+        const std::optional<Error> error = stop_libvirt_guests();
+        if (error && log) log("unguarded=all failed=\"" + error->message + "\"");
+        dispatcher->post(done);
+    });
+}
+
+void LibvirtHypervisor::cancel_shutdown() {
+    if (std::exchange(has_stopped_unguarded_, false)) restart_libvirt_guests();
+}
+
 void LibvirtHypervisor::look() {
     if (dispatcher_->will_look.exchange(true)) return;
     autostart_if_unfenced();
@@ -308,6 +325,7 @@ void LibvirtHypervisor::look() {
         if (!listing.error)
             listing.hook =
                 proof->update_from(connection, [dispatcher] { dispatcher->look_soon(); });
+        listing.stop_awaits_guard = true;
         dispatcher->dispatch(&Callbacks::listed, listing);
     });
 }

@@ -40,6 +40,9 @@ class LibvirtHypervisor : public Hypervisor {
     ~LibvirtHypervisor() override;
 
     std::optional<Error> answer(const HookRequest& question, const Rules& rules) override;
+    void stop_unguarded(const std::vector<VmUuid>& guests,
+                        const std::function<void()>& done) override;
+    void cancel_shutdown() override;
     void look() override;
     void carry_out(const ActionRequest& request) override;
     void find(const std::string& name) override;
@@ -64,6 +67,7 @@ class LibvirtHypervisor : public Hypervisor {
     void autostart_if_unfenced();
 
     Settings settings_;
+    bool has_stopped_unguarded_ = false;
     std::shared_ptr<Dispatcher> dispatcher_;
     std::shared_ptr<Migrations> migrations_ = std::make_shared<Migrations>();
     std::shared_ptr<DomainLister> lister_;

@@ -108,6 +108,7 @@ class ProxmoxHypervisor final : public vmguard::Hypervisor {
     void lose_daemon() override { guarded_.clear(); }
 
     void begin_shutdown() override { context_->is_shutting_down = true; }
+    void cancel_shutdown() override { context_->is_shutting_down = false; }
 
     /// pve-guests makes the same call. It skips stopped guests.
     void stop_unguarded(const std::vector<VmUuid>& guests,

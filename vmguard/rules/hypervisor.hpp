@@ -142,6 +142,8 @@ struct Listing {
     std::vector<VmStartupChanged> startups{};  ///< as in wire::GuardStatus
     /// The same for this node's other guests, running or not.
     std::vector<VmStartupChanged> unguarded_startups{};
+    /// The platform stops its guests all together, and by itself only after the guard's exit.
+    bool stop_awaits_guard = false;
 };
 
 enum class VmAction : std::uint8_t {
@@ -307,8 +309,8 @@ class Hypervisor {
 
     /// The machine shuts down, and the guard hands its VMs over.
     virtual void begin_shutdown() {}
-    /// Lets the platform end these guests of Listing::unguarded_startups, as it would after the
-    /// guard.
+    virtual void cancel_shutdown() {}
+    /// Lets the platform end these unguarded guests, as it would after the guard.
     virtual void stop_unguarded(const std::vector<VmUuid>& /*guests*/,
                                 const std::function<void()>& done) {
         done();

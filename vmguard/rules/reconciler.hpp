@@ -190,6 +190,10 @@ class Reconciler {
     void announce(Instant now, Tasks& tasks);
     std::vector<DepartingGuest> departing_guests(const HostContext& host) const;
     std::vector<wire::DesiredVm> unguarded_guests(const HostContext& host) const;
+    bool ends_guests_here(const HostContext& host) const;
+    std::vector<VmUuid> remaining_unguarded() const;
+    void stop_remaining_unguarded(const HostContext& host, Tasks& tasks);
+    bool owes_unguarded_stops(Instant now) const;
     bool is_stopping_unguarded() const;
     std::map<VmUuid, DepartingGuest> take_turns(const HostContext& host, Tasks& tasks);
     void plan_stops(const HostContext& host, Tasks& tasks);
@@ -223,6 +227,7 @@ class Reconciler {
     std::map<std::string, Instant> enrolling_;  ///< running VMs that no DesiredState lists yet
     Instant votes_until_;
     MachineStop machine_stop_;
+    bool has_delayed_unguarded_ = false;
     std::map<VmUuid, bool> unguarded_stops_;  ///< true: the platform has finished
     GuestWait stay_;  ///< of this machine, for the guests that go down with it
     std::string announced_;

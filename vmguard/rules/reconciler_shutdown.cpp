@@ -67,7 +67,7 @@ bool Reconciler::is_idle() const {
     if (!desired_ || !last_listed_ || !enrolling_.empty()) return false;
     if (has_daemon_ && admits_vms_) return false;
     // pve-guests would go on, fail on the lock of such a guest, and leave it to be killed.
-    if (is_stopping_unguarded()) return false;
+    if (is_stopping_unguarded() && !listing_.stop_awaits_guard) return false;
     return std::none_of(entries_.begin(), entries_.end(), [](const auto& one) {
         return one.second.vm.is_guarded() && one.second.vm.might_be_active();
     });
@@ -105,6 +105,7 @@ void Reconciler::shut_down(const Clocks& now, const MachineStop& stop) {
 
 void Reconciler::cancel_shutdown() {
     shutdown_busy_at_ = shutdown_began_ = std::nullopt;
+    has_delayed_unguarded_ = false;
     for (auto& [uuid, entry] : entries_) entry.vm.tried_nodes.clear();
 }
 
@@ -128,16 +129,20 @@ std::vector<DepartingGuest> Reconciler::departing_guests(const HostContext& host
     return all;
 }
 
-/// The platform stops its own guests only after the guarded ones. Where those cannot migrate, that
-/// would break the order, and the others would lose their storage first.
-std::vector<wire::DesiredVm> Reconciler::unguarded_guests(const HostContext& host) const {
+bool Reconciler::ends_guests_here(const HostContext& host) const {
     const auto ends_here = [&](const auto& one) {
         const LocalVm& vm = one.second.vm;
         return vm.desired && is_ours(*vm.desired) && vm.is_active() &&
                (vm.desired->goes_down || host.ready_peers.empty() || vm.in<phase::ShuttingDown>());
     };
+    return std::ranges::any_of(entries_, ends_here);
+}
+
+/// The platform stops its own guests only after the guarded ones. Where those cannot migrate, that
+/// would break the order, and the others would lose their storage first.
+std::vector<wire::DesiredVm> Reconciler::unguarded_guests(const HostContext& host) const {
     std::vector<wire::DesiredVm> all;
-    if (!shutdown_began_ || std::ranges::none_of(entries_, ends_here)) return all;
+    if (!shutdown_began_ || !ends_guests_here(host)) return all;
     for (const auto& [uuid, startup] : listing_.unguarded_startups) {
         if (is_guarded(uuid) || (unguarded_stops_.contains(uuid) && unguarded_stops_.at(uuid)))
             continue;
@@ -155,6 +160,40 @@ void Reconciler::stopped_unguarded(const std::vector<VmUuid>& guests) {
 
 bool Reconciler::is_stopping_unguarded() const {
     return std::ranges::any_of(unguarded_stops_, [](const auto& one) { return !one.second; });
+}
+
+std::vector<VmUuid> Reconciler::remaining_unguarded() const {
+    std::vector<VmUuid> all;
+    for (const VmStartupChanged& guest : listing_.unguarded_startups) all.push_back(guest.uuid);
+    for (const ListedVm& vm : listing_.vms) {
+        if (listing_.stop_awaits_guard && is_active(vm.run_state)) all.push_back(vm.uuid);
+    }
+    std::erase_if(all, [&](const VmUuid& uuid) {
+        return is_guarded(uuid) || unguarded_stops_.contains(uuid);
+    });
+    return all;
+}
+
+/// The other hosts leave with their storage when this guard does. So a guard that has delayed the
+/// platform's stop runs it to its end.
+void Reconciler::stop_remaining_unguarded(const HostContext& host, Tasks& tasks) {
+    if (!shutdown_began_ || !desired_) return;
+    const bool stays =
+        desired_->vote_needed || std::ranges::any_of(desired_->vms, &wire::DesiredVm::goes_down);
+    if (ends_guests_here(host) || (stays && listing_.stop_awaits_guard))
+        has_delayed_unguarded_ = true;
+    const auto is_awaited = [&](const auto& one) { return is_on_its_way(one.second.vm, host); };
+    if (!owes_unguarded_stops(host.now) || is_stopping_unguarded() ||
+        std::ranges::any_of(entries_, is_awaited))
+        return;
+    tasks.unguarded_stops = remaining_unguarded();
+    for (const VmUuid& uuid : tasks.unguarded_stops) unguarded_stops_[uuid] = false;
+}
+
+bool Reconciler::owes_unguarded_stops(Instant now) const {
+    return has_delayed_unguarded_ &&
+           now < after(shutdown_began_.value(), machine_stop_.guards_share()) &&
+           (is_stopping_unguarded() || !remaining_unguarded().empty());
 }
 
 /// Stops the unguarded guests whose turn it is, and returns the guarded ones.
@@ -195,6 +234,7 @@ void Reconciler::plan_stops(const HostContext& host, Tasks& tasks) {
         vm.turn.update(has_time ? guest.delay : Duration(), host.now, latest);
         set_must_stop(vm, vm.desired->goes_down || (shutdown_began_ && host.now >= latest), host);
     }
+    stop_remaining_unguarded(host, tasks);
 }
 
 void Reconciler::note_renewal(const wire::LeaseUpdate& lease) {
@@ -214,9 +254,7 @@ std::span<const wire::MigrationPeer> Reconciler::ready_peers(Instant now) const 
 
 bool Reconciler::has_shutdown_work(const HostContext& host) const {
     if (host.now < stay_.ends()) return true;
-    if (is_stopping_unguarded() &&
-        host.now < after(shutdown_began_.value(), machine_stop_.guards_share()))
-        return true;
+    if (owes_unguarded_stops(host.now)) return true;
     const bool may_announce = host.leased && desired_->is_undecided && !desired_->vms.empty();
     if (may_announce && host.now < after(shutdown_began_.value(), wire::undecided_time_max))
         return true;

@@ -29,6 +29,12 @@ SYSTEMCTL = """#!/bin/sh
 mkdir /run/asked-once 2>/dev/null && kill $$
 echo stopping
 """
+CANCELLING_SYSTEMCTL = """#!/bin/sh
+mkdir /run/was-stopping 2>/dev/null && echo stopping || echo running
+"""
+RECORDING_SYSTEMD_RUN = """#!/bin/sh
+echo "$*" >>/run/queued
+"""
 
 
 def shell(lab: Lab, node: str, command: str) -> str:
@@ -70,6 +76,14 @@ def test_restarts_keep_a_vm_and_a_shutdown_moves_it(lab: Lab) -> None:
     expect_running_on(lab, boot=1)
     expect(hosts(lab, "vm1") in (["n1"], ["n2"]), "vm1 has moved live")
     expect(not condemned(lab, "n1", "n3"), "and nothing is held against n3")
+
+    (idle,) = {"n1", "n2"} - set(hosts(lab, "vm1"))
+    for name, text in (("systemctl", CANCELLING_SYSTEMCTL), ("systemd-run", RECORDING_SYSTEMD_RUN)):
+        lab.write(idle, name, text)
+        shell(lab, idle, f"install /etc/inquest/{name} /usr/sbin")
+    stop_guard(lab, idle)
+    queued = shell(lab, idle, "cat /run/queued")
+    expect("systemctl start inquestd" in queued, f"a cancelled shutdown restarts it: {queued}")
     expect_no_twins(lab)
 
 

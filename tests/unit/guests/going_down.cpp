@@ -2,6 +2,7 @@
 #include "heartbeat/placement/going_down.hpp"
 
 #include "heartbeat/core/settings/digest.hpp"
+#include "heartbeat/guests/desired_state.hpp"
 #include "heartbeat/guests/service_watch.hpp"
 #include "heartbeat/guests/shutdown_report.hpp"
 #include "tests/unit/placement/service.hpp"
@@ -104,6 +105,20 @@ TEST_CASE("going down: a witness that is back leaves no silent host behind") {
     CHECK(remains(cluster.state.member(id(1))->role, false));
     CHECK(remains(Role::witness, true));
     CHECK_FALSE(remains(Role::witness, false));
+}
+
+TEST_CASE("coming back: only the node that lacks something gives it as a VM's obstacle") {
+    Service cluster;
+    cluster.add(1, 0);
+    cluster.report(1, Service::Fact::no_answer, 1, "ceph has cut it off");
+    const auto obstacle_at = [&](int member) {
+        guests::DefinitionDigests digests;
+        return guests::desired_state_of(cluster.told.state, {id(member)}, digests, cluster.hosts)
+            .vms.at(0)
+            .start_obstacle;
+    };
+    CHECK(obstacle_at(1) == "ceph has cut it off");
+    CHECK(obstacle_at(2).empty());
 }
 
 }  // namespace inquest::test::going_down_test

@@ -240,6 +240,33 @@ TEST_CASE("shutdown: an unguarded guest that starts later stops before a guarded
     CHECK(second.requests.at(0).action == VmAction::shut_down);
 }
 
+TEST_CASE("shutdown: the guard stays for the unguarded guests that it has delayed") {
+    Stopping node;
+    Listing listing{.vms = {{.uuid = web, .run_state = ListedVm::RunState::running, .marked = true},
+                            {.uuid = mail, .run_state = ListedVm::RunState::running}}};
+    SUBCASE("libvirt-guests") { listing.stop_awaits_guard = true; }
+    SUBCASE("the last in Proxmox's order") { listing.unguarded_startups = {{mail, {.order = 1}}}; }
+    node.adjust = [](wire::DesiredVm& vm) { vm.start_order = 2; };
+    const auto stops_after = [&](Duration time, Goal goal) {
+        node.clock += time;
+        node.say(goal, 4, 1h);
+        node.clock += 1ms;
+        listing.asked = node.now().now;
+        node.reconciler.receive_listing(listing, node.now());
+        return node.step().unguarded_stops;
+    };
+    CHECK(stops_after(1s, Goal::run).empty());
+    listing.vms[0].run_state = ListedVm::RunState::off;
+    std::vector<VmUuid> stops;
+    for (int round = 0; round < 5 && stops.empty(); ++round) stops = stops_after(1s, Goal::unowned);
+    CHECK(stops == std::vector{mail});
+    CHECK(stops_after(1min, Goal::unowned).empty());
+    CHECK_FALSE(node.reconciler.is_shutdown_done(node.now()));
+    node.reconciler.stopped_unguarded({mail});
+    CHECK(stops_after(20s, Goal::unowned).empty());
+    CHECK(node.reconciler.is_shutdown_done(node.now()));
+}
+
 TEST_CASE("shutdown: guests take their turns in the reverse order of their starts") {
     const wire::DesiredVm router{.name = "router", .owner = "n1", .start_order = 1};
     const wire::DesiredVm db{.name = "db", .owner = "n2", .start_order = 2};
