@@ -35,12 +35,20 @@ void add_data_stores(const pugi::xml_node& element, std::vector<Disk>& disks) {
     }
 }
 
+void add_floppy(const Disk& drive, std::vector<Disk>& disks) {
+    if (drive.device == Disk::Device::floppy && drive.source != Source{})
+        disks.push_back(extra_disk("the floppy in " + drive.target, drive.source));
+}
+
 void add_device_storage(const pugi::xml_node& device, std::vector<Disk>& disks) {
     if (device.child("readonly") || device.child("target").child("readonly")) return;
     const std::string_view name = device.name(), type = device.attribute("type").value();
     const pugi::xml_node source = device.child("source");
     const std::string path = source.child_value("path");
-    if (name == "disk") add_data_stores(device, disks);
+    if (name == "disk") {
+        add_data_stores(device, disks);
+        add_floppy(disk_of(device), disks);
+    }
     if (name == "memory" && !path.empty() && !holds_no_data(path))
         disks.push_back(extra_disk(device.attribute("model").value(),
                                    {.kind = Source::Kind::file, .path = path}));

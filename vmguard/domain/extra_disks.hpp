@@ -1,5 +1,6 @@
 // Extra disks: what a guest writes besides its drives. That is the data file of a qcow2 image,
-// persistent memory, a shared folder, a SCSI device of the host, and storage in raw arguments.
+// persistent memory, a writable floppy, a shared folder, a SCSI device of the host, and storage in
+// raw arguments.
 //
 // A storage cut must cover them, and their writes must have ended before the next start. They are
 // never a reason to refuse a VM, or to mark it as drifted. Pure.

@@ -235,8 +235,9 @@ vmguard::Candidate candidate(Context& context, const std::string& id) {
         return {id, Error{"Proxmox VE has no VM with this ID, or not exactly one with this name"}};
     if (guest.node != cluster->self) return {id, Error{"it is on " + guest.node}};
     Assessment vm = assess(*cluster, id);
-    std::ranges::copy(pending_findings(vm, assess_next_start(*cluster, id)),
-                      std::back_inserter(vm.notes));
+    const Assessment next = assess_next_start(*cluster, id);
+    std::ranges::copy(pending_findings(vm, next), std::back_inserter(vm.notes));
+    std::ranges::copy(volume_chain_warnings(next), std::back_inserter(vm.notes));
     for (const domain::HostPath& file : host_files_of(*cluster, guest.next_settings())) {
         if (file.use == domain::HostPath::Use::unknown)
             vm.notes.push_back(domain::unknown_path_warning(file));

@@ -1,9 +1,14 @@
 #include "vmguard/proxmox/removals.hpp"
 
+#include "heartbeat/files/reading.hpp"
+#include "heartbeat/service/clocks.hpp"
 #include "vmguard/proxmox/config/protection.hpp"
 #include "vmguard/proxmox/originals.hpp"
+#include "vmguard/proxmox/refusals.hpp"
+#include "vmguard/proxmox/runtime.hpp"
 #include "vmguard/proxmox/task.hpp"
 
+#include <algorithm>
 #include <thread>
 
 namespace inquest::proxmox {
@@ -11,12 +16,56 @@ namespace {
 
 /// An editor that saves a file removes or empties it for less than this.
 constexpr std::chrono::milliseconds saving_takes{300};
+/// `qm create` waits 5 s for the VM's lock, and `qm start` 10 s.
+constexpr std::chrono::seconds removal_hold_max{3};
+/// pmxcfs reports no changes, so the watch reads one file after each such pause.
+constexpr std::chrono::milliseconds removal_poll_pause{50};
+constexpr std::chrono::seconds removal_watch_max{30};
 
 /// A restore over the guest replaces its settings for a while, under the lock `create`.
 bool is_surely_destroyed(const Context& context, const Survey& cluster, const std::string& id) {
     const Guest& guest = cluster.guest(id);
     const bool is_in_flux = guest.settings.empty() || guest.settings.contains("lock");
     return (guest.node.empty() || !is_in_flux) && is_destroyed(context, cluster, id);
+}
+
+/// Changes with the goals of all guarded guests, and with the files of the unowned ones of `filed`.
+Keys poll_guests(const Context& context, const Survey& cluster,
+                 const std::set<std::string>& filed) {
+    Keys seen;
+    const auto desired = context.desired();
+    if (!desired) return seen;
+    for (const wire::DesiredVm& vm : desired->vms) {
+        seen[vm.name] = std::to_string(static_cast<int>(vm.goal));
+        if (vm.goal != wire::VmGoal::unowned || !filed.contains(vm.name)) continue;
+        std::this_thread::sleep_for(removal_poll_pause);
+        const std::string file = vm_file(cluster.self, vm.name, cluster.guest(vm.name).kind());
+        seen[vm.name] += files::read_start(file).value_or("");
+    }
+    return seen;
+}
+
+/// Holds `lock` until the assertion is gone, but no longer than qm waits for it.
+void unguard_under(Descriptor lock, const Context& context, const std::string& id) {
+    Task task({"inquest", "vm", "unguard", id, "--timeout", "10s"});
+    const Instant end = boot_now() + removal_hold_max;
+    while (lock.is_open() && boot_now() < end && asserted_ids().contains(id))
+        std::this_thread::sleep_for(removal_poll_pause);
+    lock = Descriptor();
+    const auto error = task.finish();
+    context.log("vm=" + id + " destroyed=yes unguard=" +
+                (error ? "failed why=\"" + error->message + "\"" : "done"));
+}
+
+/// A new VM has no hook in which its start could wait, so it waits for qm's lock.
+void confirm_removal(Context& context, const Guest& guest, const std::string& id) {
+    // The guard's own `qm set` needs that lock to take its keys from a template.
+    const bool may_hold = context.has_lease() && !is_on(guest.settings, "template");
+    Descriptor lock = may_hold ? lock_vm(id, saving_takes) : Descriptor();
+    std::this_thread::sleep_for(saving_takes);
+    const Surveyed cluster = context.read();
+    if (cluster && is_surely_destroyed(context, *cluster, id))
+        unguard_under(std::move(lock), context, id);
 }
 
 }  // namespace
@@ -30,30 +79,44 @@ bool is_destroyed(const Context& context, const Survey& cluster, const std::stri
 }
 
 void unguard_destroyed(const Context& context, const std::string& id) {
-    const auto error = Task({"inquest", "vm", "unguard", id, "--timeout", "10s"}).finish();
-    context.log("vm=" + id + " destroyed=yes unguard=" +
-                (error ? "failed why=\"" + error->message + "\"" : "done"));
+    unguard_under(Descriptor(), context, id);
 }
 
 void RemovalWatch::look(Context& context, Instant asked) {
-    const Context::View view = context.view(asked, std::chrono::seconds(1));
+    Context::View view = context.view(asked, std::chrono::seconds(1));
+    if (view.read < asked) return;
+    judge(context, view.cluster);
+    const auto runs = [&](const std::string& id) {
+        return runtime_of(view.cluster.guest(id)).has_process(id);
+    };
+    if (std::ranges::all_of(filed_here_, runs)) return;
+    Keys judged;
+    const Instant end = boot_now() + removal_watch_max;
+    while (!filed_here_.empty() && boot_now() < end) {
+        std::this_thread::sleep_for(removal_poll_pause);
+        Keys seen = poll_guests(context, view.cluster, filed_here_);
+        if (seen == judged) continue;
+        judged = std::move(seen);
+        const Surveyed cluster = context.read();
+        if (!cluster) return;
+        view.cluster = *cluster;
+        judge(context, view.cluster);
+    }
+}
+
+void RemovalWatch::judge(Context& context, const Survey& cluster) {
     const auto desired = context.desired();
-    if (view.read < asked || !desired) return;
+    if (!desired) return;
     std::set<std::string> filed;
     for (const wire::DesiredVm& vm : desired->vms) {
-        const std::string& node = view.cluster.guest(vm.name).node;
-        if (node == view.cluster.self || (node.empty() && filed_here_.contains(vm.name)))
+        const std::string& node = cluster.guest(vm.name).node;
+        if (node == cluster.self || (node.empty() && filed_here_.contains(vm.name)))
             filed.insert(vm.name);
     }
     filed_here_ = filed;
-    std::erase_if(filed, [&](const std::string& id) {
-        return !is_surely_destroyed(context, view.cluster, id);
-    });
-    if (filed.empty()) return;
-    std::this_thread::sleep_for(saving_takes);
     for (const std::string& id : filed) {
-        const Surveyed cluster = context.read();
-        if (cluster && is_surely_destroyed(context, *cluster, id)) unguard_destroyed(context, id);
+        if (is_surely_destroyed(context, cluster, id))
+            confirm_removal(context, cluster.guest(id), id);
     }
 }
 

@@ -19,10 +19,13 @@ void unguard_destroyed(const Context& context, const std::string& id);
 /// behind /etc/pve. One thread at a time.
 class RemovalWatch {
  public:
-    /// Judges the first survey that begins after `asked`.
+    /// Judges the first survey that begins after `asked`. While a guarded guest of this node is
+    /// stopped, it stays for up to half a minute, and judges each change at once.
     void look(Context& context, Instant asked);
 
  private:
+    void judge(Context& context, const Survey& cluster);
+
     std::set<std::string> filed_here_;  ///< the guarded guests whose file was last seen here
 };
 

@@ -25,9 +25,12 @@ using namespace std::chrono_literals;
 
 /// An internal interface of Proxmox VE: `migratedfrom` reads another node's file, and writes none.
 /// `offline_volumes` replaces the volumes of drives for this run.
+/// To apply pending changes Proxmox VE would write the file, so the wrapper hides them from it.
 /// systemd-run would expand a dollar sign.
 constexpr const char* start_in_perl =
     "use PVE::QemuServer; use PVE::RPCEnvironment; PVE::RPCEnvironment->setup_default_cli_env(); "
+    "*start = \\&PVE::QemuServer::vm_start_nolock; "
+    "*PVE::QemuServer::vm_start_nolock = sub { (@_)[2]->{pending} = {}; start(@_) }; "
     "PVE::QemuServer::vm_start(PVE::Storage::config(), shift, {skiplock => 1}, {migratedfrom => "
     "shift, offline_volumes => {@ARGV}});";
 
@@ -143,7 +146,10 @@ class Start {
     }
 
     /// Without a quorum this node's copy of /etc/pve may be outdated. The ledger is not.
-    vmguard::ActionResult start_unfiled(const Survey& cluster) {
+    vmguard::ActionResult start_unfiled(Survey cluster) {
+        // This start uses the current settings, which may have a local disk that the next lack.
+        cluster.guests.at(id_).pending.clear();
+        if (const auto why = obstacle(cluster, request_, id_)) return finished(why);
         if (cluster.guest(id_).kind().needs_quorum)
             return finished(Error{container_needs_quorum().line()});
         if (!summary_format()

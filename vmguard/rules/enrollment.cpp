@@ -57,12 +57,6 @@ void add_image_notes(const DriverTraits& format, const Candidate& vm,
                 "The medium in {} is a file of this node. A node that lacks it starts the VM with "
                 "an empty drive.",
                 disk.target));
-        if (disk.device == domain::Disk::Device::floppy && !disk.is_readonly &&
-            disk.source != domain::Source{})
-            notes.push_back(
-                fmt::format("The guest may write the floppy in {}, which no storage cut covers: "
-                            "make it read-only.",
-                            disk.target));
         for (const domain::Source& base : disk.backing) {
             if (identify(base).kind != DiskKind::local_file) continue;
             notes.push_back(fmt::format(

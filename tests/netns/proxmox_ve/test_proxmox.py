@@ -127,6 +127,7 @@ def test_a_start_through_the_api_cannot_use_the_permit_of_a_migration(lab: Lab) 
 @needs(nodes=3, vms=1, proxmox=True, members="ledger")
 def test_a_node_is_lost_while_corosync_has_no_quorum(lab):
     guard(lab, "n3")
+    lab.must("n3", "qm", "set", "101", "--memory", "24")
     allow(lab, "n1", "lower_expected_votes")
     lab.cut_switch("sw-a")
     stays(lab, 2, lambda: not ticks(lab, "vm1", 5), "it runs on")
@@ -140,6 +141,7 @@ def test_a_node_is_lost_while_corosync_has_no_quorum(lab):
     await_words(lab, "n3", "pvecm expected 1; qm start 101", "n2 owns it")
     lab.heal_all()
     expect(settled(lab, 2) == "n2", "its file has followed")
+    await_words(lab, "n2", "cat /etc/pve/nodes/n2/qemu-server/101.conf", "[PENDING]")
 
 
 @needs(nodes=3, vms=1, proxmox=True, members="ledger")

@@ -148,7 +148,8 @@ def start_under_lock(vm: str, options: Options) -> None:
     if pid_of(vm):
         raise Refused(f"VM {vm} already running")
     (RUN / f"{vm}.reboot").unlink(missing_ok=True)
-    if not is_hibernated and "migratedfrom" not in options:
+    has_pending = "PENDING" in sections(vm, options.get("migratedfrom", NODE))
+    if has_pending and not is_hibernated and not options.keys() & {"stateuri", "skippending"}:
         apply_pending(vm)
         conf = load(vm)
     if "migratedfrom" not in options:

@@ -437,7 +437,10 @@ TEST_CASE("offer: names what hinders a domain, and what other nodes would lack")
     const Row rows[] = {
         {disk("/local/web"), "/local/web is on this node alone", ""},
         {drive("/local/cloud-init.iso"), "", "with an empty drive"},
-        {"<disk type='file' device='floppy'><source file='/srv/a'/></disk>", "", "read-only"},
+        {"<disk type='file' device='floppy'><source file='/srv/a'/></disk>", "",
+         "a storage cut must also cover"},
+        {"<disk type='file' device='floppy'><source file='/srv/a'/><readonly/></disk>", "", ""},
+        {"<disk type='file' device='floppy'/>", "", ""},
         {"<novelty image='/a'/>", "", "cannot tell whether a start needs /a"},
         {"</devices><os><loader type='pflash' readonly='no'>/a</loader></os><devices>", "",
          "it writes /a"},

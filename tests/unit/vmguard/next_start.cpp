@@ -8,6 +8,7 @@
 #include "vmguard/proxmox/config/needs.hpp"
 #include "vmguard/proxmox/config/qm_output.hpp"
 #include "vmguard/storage/base_images.hpp"
+#include "vmguard/storage/disk_read.hpp"
 #include "vmguard/storage/presence.hpp"
 
 #include <doctest/doctest.h>
@@ -136,6 +137,26 @@ TEST_CASE("next start: headers name the base images, unless a guest may have wri
     const std::string disk = "<disk type='file'><driver type='qcow2'/><source file='/a'/>";
     CHECK(open_chains_of(with_device(disk + "</disk>")).at(0).format == "qcow2");
     CHECK(open_chains_of(with_device(disk + "<backingStore/></disk>")).empty());
+}
+
+TEST_CASE("next start: a chain on LVM gets a warning, and its inactive volumes are no need") {
+    auto cluster = cluster_with(
+        "scsi0: san:vm-100-disk-0\nscsi1: san:vm-100-disk-1.qcow2\nscsi2: nas:100/a.qcow2\n");
+    cluster.storages["san"] = {{"type", "lvm"}, {"vgname", "fast"}, {"shared", "1"}};
+    const proxmox::Assessment vm = assess(cluster, "100");
+    const auto warnings = volume_chain_warnings(vm);
+    REQUIRE(warnings.size() == 1);
+    CHECK(warnings[0].what.find("scsi1") != std::string::npos);
+    CHECK(warnings[0].remedy.ends_with("/dev/fast"));
+    CHECK_FALSE(vm.image_files.contains("san"));
+}
+
+TEST_CASE("next start: a local file does not prove that this node has the VM's disk") {
+    const storage::Tree tree;
+    tree.put("disk", "an outdated copy");
+    const domain::DiskRead read = storage::read_disk(tree.root / "disk");
+    CHECK(read.outcome == domain::DiskRead::Outcome::untested);
+    CHECK_FALSE(read.is_exempt);
 }
 
 TEST_CASE("next start: pending changes count, and snapshots do not") {

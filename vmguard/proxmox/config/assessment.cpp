@@ -347,6 +347,19 @@ Assessment assess_next_start(const Survey& cluster, const std::string& id) {
     return next;
 }
 
+std::vector<domain::Defect> volume_chain_warnings(const Assessment& vm) {
+    std::vector<domain::Defect> warnings;
+    for (const domain::Disk& disk : vm.host_disks) {
+        const std::string& path = disk.source.path;
+        if (!path.starts_with("/dev/") || !path.ends_with(".qcow2")) continue;
+        warnings.push_back({"Inquest cannot check the base images of " + disk.target +
+                                ", which only a start activates",
+                            "make sure that every node has the whole volume group " +
+                                path.substr(0, path.rfind('/'))});
+    }
+    return warnings;
+}
+
 bool is_cached(const domain::Disk& disk) {
     return disk.cache != "none" && disk.cache != "directsync";
 }

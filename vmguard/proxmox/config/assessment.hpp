@@ -37,6 +37,10 @@ Assessment assess(const Survey& cluster, const std::string& id);
 /// that only they cause says so.
 Assessment assess_next_start(const Survey& cluster, const std::string& id);
 
+/// The warnings of `inquest vm guard` about qcow2 volumes on LVM. Only the start activates such a
+/// volume and its base images, so no other node can read its header or look for their devices.
+std::vector<domain::Defect> volume_chain_warnings(const Assessment& vm);
+
 /// May its last writes outlast QEMU in the host's cache?
 bool is_cached(const domain::Disk& disk);
 
