@@ -74,6 +74,9 @@ const placement::Host* host_of_guest(const ClusterState& state, const placement:
     return host != hosts.end() && host->age <= placement::restart_silence_max ? &*host : nullptr;
 }
 
+/// A second finding of this kind. The other hosts that shut down keep their storage up for it.
+placement::Finding stops_unguarded() { return {placement::Finding::Kind::shuts_down, "", 2}; }
+
 }  // namespace
 
 placement::Findings shutdown_findings(const ClusterState& state, MemberId self,
@@ -82,6 +85,7 @@ placement::Findings shutdown_findings(const ClusterState& state, MemberId self,
     if (!status.shuts_down || state.level < 4 || state.member(self) == nullptr) return {};
     placement::Findings findings{{placement::Finding::Kind::shuts_down, "",
                                   status.powers_off && status.is_counting ? 1U : 0U}};
+    if (status.owes_unguarded_stops) findings.push_back(stops_unguarded());
     const auto own = std::ranges::find(hosts, self, &placement::Host::member);
     if (own == hosts.end()) return findings;
     if (own->quorum == placement::QuorumOutlook::ends && state.member(self)->votes == Vote::yes)
@@ -106,6 +110,10 @@ void add_shutdowns(const ClusterState& state, const placement::Hosts& hosts,
                 state, *std::ranges::find(hosts, going_down.at(vm.uuid), &placement::Host::member));
     }
     desired.is_undecided = placement::is_undecided(state, hosts, desired.member);
+    desired.vote_needed = std::ranges::any_of(hosts, [&](const placement::Host& host) {
+        return host.member != desired.member && host.age <= placement::report_age_max &&
+               host.findings && std::ranges::count(*host.findings, stops_unguarded()) > 0;
+    });
 }
 
 void mark_ended_guests(const ClusterState& state, const VmView& view, Instant now,

@@ -137,6 +137,7 @@ wire::GuardStatus Reconciler::status(const Clocks& now) const {
     status.disk_report = disk_report_;
     status.shuts_down = shutdown_busy_at_.has_value();
     status.powers_off = status.shuts_down && !machine_stop_.is_reboot;
+    status.owes_unguarded_stops = owes_unguarded_stops(now.now);
     status.unguards_done = unguards_done();
     return status;
 }

@@ -160,7 +160,7 @@ void GuardClient::send_desired_state() {
         timer_.set(now + std::min(interval_of_move, update_interval(*state)));
     desired.lease = lease;
     desired.disk_report = callbacks_.disk_report();
-    desired.vote_needed = callbacks_.vote_needed();
+    desired.vote_needed = desired.vote_needed || callbacks_.vote_needed();
     callbacks_.complete(desired);
     std::erase_if(overridden_, [&](const auto& one) {
         return std::ranges::count(desired.vms, one.first, &wire::DesiredVm::uuid) == 0;

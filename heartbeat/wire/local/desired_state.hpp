@@ -178,7 +178,7 @@ struct DesiredState {  // NOLINT(clang-analyzer-optin.performance.Padding): a pr
     std::vector<DesiredVm> vms;        ///< every guarded VM of the cluster, ascending by uuid
     bool syncs_definitions = false;    ///< the cluster's level accepts a DefinitionProposal
     DiskReport disk_report{};          ///< questions and answers of the other nodes' guards
-    /// Another node is shutting down its VMs, and needs this node's vote to keep its lease.
+    /// Another node is shutting down its VMs, and needs this node's vote or storage.
     bool vote_needed = false;
     std::vector<std::string> off{};  ///< the nodes that a receipt proves to be off or reset
     std::uint16_t disks_max = inline_disks_max;  ///< of one VM, at the cluster's level

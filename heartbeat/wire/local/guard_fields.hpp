@@ -305,6 +305,7 @@ void fields(Pack& pack, typename Pack::template Of<GuardStatus>& status) {
     pack.word(status.error_kind, word_count<HostError>());
     pack.word(status.powers_off, truth_values);
     pack.word(status.is_counting, truth_values);
+    pack.word(status.owes_unguarded_stops, truth_values);
     if (pack.level() >= 3)
         pack.list(status.quorums, quorum_items_max, [&](auto& quorum) { fields(pack, quorum); });
     pack.list(status.startups, guarded_vms_max, [&](auto& one) { fields(pack, one); });

@@ -140,6 +140,8 @@ struct GuardStatus {  // NOLINT(clang-analyzer-optin.performance.Padding): one f
     std::vector<VmStartupChanged> startups{};
     bool powers_off = false;   ///< with `shuts_down`: it is no reboot
     bool is_counting = false;  ///< `quorums` has no recent count yet
+    /// Its shutdown has delayed that of unguarded guests, and the platform has yet to end them.
+    bool owes_unguarded_stops = false;
 
     friend bool operator==(const GuardStatus&, const GuardStatus&) = default;
 };

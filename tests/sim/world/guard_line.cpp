@@ -120,7 +120,7 @@ void GuardLine::send_duty(Moment now, Guard& guard, const agreement::Agreement& 
     }
     duty.lease = lease;
     duty.disk_report = view_.disk_report_for(here_.self, lease.read.now);
-    duty.vote_needed = view_.is_another_stopping(here_.self, lease.read.now);
+    duty.vote_needed = duty.vote_needed || view_.is_another_stopping(here_.self, lease.read.now);
     guests::mark_ended_guests(agreement.state(), view_, lease.read.now, duty);
     reports_.acknowledge_failures(duty);
     fencing::bar_held_starts(access, agreement.state(), duty);

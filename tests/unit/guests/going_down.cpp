@@ -56,6 +56,22 @@ TEST_CASE("going down: the end of the quorum takes all VMs along, and none moves
     CHECK(events().at(0).is_over);
 }
 
+TEST_CASE("going down: the other hosts stay for unguarded guests that a guard has delayed") {
+    Leaving cluster;
+    const auto stays = [&](int member) {
+        cluster.announce(QuorumOutlook::ends);
+        wire::DesiredState desired{.member = id(member)};
+        guests::add_shutdowns(cluster.state, cluster.hosts, desired);
+        return desired.vote_needed;
+    };
+    CHECK_FALSE(stays(1));
+    cluster.status.owes_unguarded_stops = true;
+    CHECK(stays(1));
+    CHECK_FALSE(stays(2));
+    cluster.host(2).age = 10s;
+    CHECK_FALSE(stays(1));
+}
+
 TEST_CASE("going down: the end of a pool takes only its own VMs along") {
     Leaving cluster;
     wire::Quorum& pool = cluster.status.quorums.emplace_back(
