@@ -102,7 +102,12 @@ wire::MoveParameters move_parameters(const ClusterState& state, const GuardedVm&
     // A guard of release 0.3 reports no preflight checks.
     parameters.can_share =
         state.level >= 3 && host != hosts.end() && host->resources.reports_preflight;
-    const placement::Obstacles obstacles = scheduler.obstacles(vm, vm.destination);
+    const bool may_migrate = vm.move.cause != MoveCause::storage;
+    // The guard must not answer a failed migration with a restart that would fail too.
+    if (may_migrate && scheduler.lacks_for_start(vm, vm.destination))
+        parameters.request.is_live_only = true;
+    const placement::Obstacles obstacles = scheduler.obstacles(
+        vm, vm.destination, may_migrate ? placement::Transfer::live : placement::Transfer::start);
     const placement::Obstacle* block = first_block(obstacles, placement::Purpose::requested);
     // A hypervisor may be just restarting, new disks are soon agreed on, and a finding from before
     // the move may be outdated.

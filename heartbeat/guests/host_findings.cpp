@@ -39,6 +39,7 @@ bool is_lacking(What what) {
         case What::unusable:
         case What::no_answer:
         case What::backing_off:
+        case What::start_only:
         case What::no_machine:
         case What::no_processor: return true;
         case What::starts_itself:
@@ -112,6 +113,9 @@ api::Check finding(const domain::BackEnd& back_end, const wire::VmFault& fault,
         case What::no_answer: return cannot(about, fault.remedy);
         case What::backing_off:
         case What::needs_restart: break;
+        case What::start_only:
+            return host_warning(fmt::format("{} cannot start here: {}", vms, about), fault.remedy,
+                                "vm-no-failover");
         case What::unfit: return host_warning(vms + ": " + about, fault.remedy);
         case What::uncovered:
             return host_warning(vms + ": " + about, fault.remedy, "storage-uncovered");

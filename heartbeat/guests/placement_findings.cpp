@@ -56,7 +56,7 @@ class Causes {
         if (texts.size() < causes_of_a_kind_max) texts.insert(text);
         if (!texts.contains(text)) text = "see `inquest doctor` there";
         // Placement needs only one obstacle of each kind. A second one helps the user.
-        if (++counts_[{kind, vm}] <= 2) vms_[{kind, std::move(text), number}].insert(vm);
+        if (++counts_[{kind, number, vm}] <= 2) vms_[{kind, std::move(text), number}].insert(vm);
     }
 
     placement::Findings findings() const {
@@ -75,7 +75,7 @@ class Causes {
  private:
     std::map<std::tuple<FindingKind, std::string, std::uint32_t>, std::set<VmUuid>> vms_;
     std::map<FindingKind, std::set<std::string>> texts_;
-    std::map<std::pair<FindingKind, VmUuid>, int> counts_;
+    std::map<std::tuple<FindingKind, std::uint32_t, VmUuid>, int> counts_;
 };
 
 }  // namespace
@@ -87,7 +87,10 @@ placement::Findings placement_findings(const wire::Preflight& preflight, const C
         const auto kind = finding_kind(fault.what);
         const GuardedVm* vm = kind ? state.vms.vm(fault.vm) : nullptr;
         if (vm != nullptr && (is_allowed_on(*vm, self) || kind == FindingKind::needs_restart))
-            causes.add(*kind, cause_of(fault), 0, fault.vm);
+            causes.add(
+                *kind, cause_of(fault),
+                fault.what == wire::VmFault::What::start_only ? placement::only_for_start : 0,
+                fault.vm);
     }
     for (const wire::HugePageUse& use : preflight.huge_pages)
         causes.add(FindingKind::huge_pages, "", use.page_kib, use.vm);

@@ -59,6 +59,8 @@ struct Finding {
     friend auto operator<=>(const Finding&, const Finding&) = default;
 };
 inline constexpr std::size_t finding_kinds = 22;
+/// The `number` of a `missing` thing that a live migration does not need. Release 0.4 ignores it.
+inline constexpr std::uint32_t only_for_start = 1;
 /// With these limits a finding fits one datagram. More VMs take several findings.
 inline constexpr std::size_t finding_text_bytes_max = 200;
 inline constexpr std::size_t finding_vms_max = 48;

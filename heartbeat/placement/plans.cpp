@@ -122,10 +122,10 @@ enum class MayStay : bool { no, yes };
 
 /// Reserves resources for each of these VMs in turn. A VM that may stay gives up no uplink.
 std::vector<Move> moves_of(Scheduler scheduler, const std::vector<const GuardedVm*>& vms,
-                           MayStay may_stay, MemberId only = no_member_id) {
+                           MayStay may_stay, Transfer transfer, MemberId only = no_member_id) {
     std::vector<Move> moves;
     for (const GuardedVm* vm : vms) {
-        std::vector<MemberId> nodes = scheduler.destinations(*vm);
+        std::vector<MemberId> nodes = scheduler.destinations(*vm, transfer);
         std::erase_if(nodes, [&](MemberId node) { return only != no_member_id && node != only; });
         const std::size_t without_uplink = std::erase_if(nodes, [&](MemberId node) {
             return may_stay == MayStay::yes && node != vm->destination &&
@@ -222,14 +222,15 @@ VmPlan plan_vms(const ClusterState& state, const Hosts& hosts, std::int64_t wall
 }
 
 std::vector<Move> plan_drain(const ClusterState& state, const Hosts& hosts, MemberId member) {
-    return moves_of(Scheduler(state, hosts), vms_of(state, member), MayStay::yes);
+    return moves_of(Scheduler(state, hosts), vms_of(state, member), MayStay::yes, Transfer::live);
 }
 
 std::vector<Move> plan_return(const ClusterState& state, const Hosts& hosts, MemberId member) {
     const auto is_away = [&](const GuardedVm& vm) {
         return vm.home == member && is_owned(state, vm) && vm.owner->member != member;
     };
-    return moves_of(Scheduler(state, hosts), by_priority(state, is_away), MayStay::yes, member);
+    return moves_of(Scheduler(state, hosts), by_priority(state, is_away), MayStay::yes,
+                    Transfer::live, member);
 }
 
 std::vector<Shortage> capacity(const ClusterState& state, const Hosts& hosts) {
@@ -238,7 +239,8 @@ std::vector<Shortage> capacity(const ClusterState& state, const Hosts& hosts) {
     for (const AgreedMember& lost : state.members) {
         if (now.host(lost.id) == nullptr || !owns_any(state, lost.id)) continue;
         Shortage& shortage = all.emplace_back(Shortage{lost.id, {}});
-        for (const Move& move : moves_of(now, vms_of(state, lost.id), MayStay::no)) {
+        for (const Move& move :
+             moves_of(now, vms_of(state, lost.id), MayStay::no, Transfer::start)) {
             if (move.to == no_member_id) shortage.unplaced.push_back(move.vm);
         }
     }
@@ -249,7 +251,7 @@ std::vector<VmTargetSet> plan_evacuation(const ClusterState& state, const Hosts&
                                          MemberId leaving) {
     std::vector<VmTargetSet> all;
     for (const Move& move :
-         moves_of(Scheduler(state, hosts), vms_of(state, leaving), MayStay::no)) {
+         moves_of(Scheduler(state, hosts), vms_of(state, leaving), MayStay::no, Transfer::live)) {
         if (move.to == no_member_id || !shall_run_at(*state.vms.vm(move.vm), leaving)) continue;
         all.push_back({.uuid = move.vm,
                        .destination = move.to,

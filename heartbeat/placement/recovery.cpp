@@ -113,7 +113,8 @@ class HostRecovery {
         if (candidates.empty()) return "no other node reports its VMs";
         std::set<std::string> reasons;
         std::erase_if(candidates, [&](MemberId other) {
-            const Obstacles obstacles = scheduler_.obstacles(vm, other);
+            const Obstacles obstacles =
+                scheduler_.obstacles(vm, other, is_live ? Transfer::live : Transfer::start);
             const AgreedMember& there = *state_.member(other);
             if (const Obstacle* block = first_block(obstacles, Purpose::automatic)) {
                 reasons.insert(there.name + " " + describe(*block, vm, there));
@@ -191,7 +192,7 @@ class HostRecovery {
     bool has_spare_try(const GuardedVm& vm, const std::vector<MemberId>& candidates) const {
         const auto untried = std::ranges::count_if(candidates, [&](MemberId other) {
             return recent_failure_rank(vm, other, wall_) == 0 &&
-                   scheduler_.fits(vm, other, Purpose::automatic) &&
+                   scheduler_.fits(vm, other, Purpose::automatic, Transfer::live) &&
                    scheduler_.restart_reason(vm, other).empty();
         });
         const auto used = std::ranges::count_if(vm.automatic_moves, [&](const AutomaticMove& move) {
@@ -210,8 +211,7 @@ class HostRecovery {
         if (!host_.resources.ready) return "the hypervisor of " + member().name + " is not ready";
         std::string why;
         for (const MemberId other : candidates) {
-            if (first_block(scheduler_.obstacles(vm, other), Purpose::automatic) != nullptr)
-                continue;
+            if (!scheduler_.fits(vm, other, Purpose::automatic, Transfer::live)) continue;
             why = scheduler_.restart_reason(vm, other);
             if (why.empty()) return has_spare_try(vm, candidates) ? "" : last_failure(vm);
         }

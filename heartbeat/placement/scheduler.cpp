@@ -66,6 +66,10 @@ std::tuple<bool, bool, bool, std::ptrdiff_t> rank_after_failed_move(const Cluste
             scheduler.is_sound_for(vm, member), -failure_rank(vm, member)};
 }
 
+bool is_only_for_start(const Finding* finding) {
+    return finding->kind == Finding::Kind::missing && finding->number == only_for_start;
+}
+
 bool is_owner(const ClusterState& state, const GuardedVm& vm, MemberId member) {
     return is_owned(state, vm) && vm.owner->member == member;
 }
@@ -145,7 +149,7 @@ void Scheduler::reserve_moves(const Hosts& hosts) {
     for (const auto& [index, vm] : moves) {
         // Such a source may stay so for hours, and other VMs can use the memory meanwhile.
         if (is_source_stuck(*state_, hosts, *vm) && !has_copy(*vm, vm->destination)) continue;
-        if (fits(*vm, vm->destination, Purpose::requested))
+        if (fits(*vm, vm->destination, Purpose::requested, Transfer::live))
             allocate(loads_.at(vm->destination), *vm, !has_copy(*vm, vm->destination));
     }
 }
@@ -282,7 +286,11 @@ void Scheduler::add_resource_obstacles(const HostLoad& load, const GuardedVm& vm
             {.kind = Kind::overcommit, .free_mib = std::max<std::int64_t>(uncommitted, 0)});
 }
 
-Obstacles Scheduler::obstacles(const GuardedVm& vm, MemberId member) const {
+bool Scheduler::lacks_for_start(const GuardedVm& vm, MemberId member) const {
+    return std::ranges::any_of(findings(member, vm, Finding::Kind::missing), is_only_for_start);
+}
+
+Obstacles Scheduler::obstacles(const GuardedVm& vm, MemberId member, Transfer transfer) const {
     Obstacles all;
     const bool is_there = has_copy(vm, member);
     const EntryRefusal refusal = check_owner(
@@ -299,7 +307,10 @@ Obstacles Scheduler::obstacles(const GuardedVm& vm, MemberId member) const {
         all.push_back({.kind = Kind::going_down, .text = leaving->name});
     const HostLoad& load = found->second;
     if (!load.allocated.contains(vm.uuid)) add_resource_obstacles(load, vm, all);
+    const bool migrates =
+        transfer == Transfer::live && is_owned(*state_, vm) && restart_reason(vm, member).empty();
     for (auto [one, end] = load.findings.equal_range(vm.uuid); one != end; ++one) {
+        if (migrates && is_only_for_start(one->second)) continue;
         if (const auto kind = obstacle_of(one->second->kind))
             all.push_back({.kind = *kind, .text = one->second->text});
     }
@@ -349,23 +360,24 @@ MemberId Scheduler::best(const GuardedVm& vm, const std::vector<MemberId>& candi
     const MemberId last_node = is_owned(*state_, vm) ? no_member_id : last_node_of(*state_, vm);
     const auto rank = [&](MemberId member) {
         const std::ptrdiff_t failed_start = failed_start_rank(vm, member, last_node);
-        return std::make_tuple(
-            member == vm.destination,
-            finding(member, vm, Finding::Kind::storage_doubtful) == nullptr,
-            rank_after_failed_move(*state_, *this, vm, member), failed_start == 0,
-            is_sound_for(vm, member), restart_reason(vm, member).empty(), -failed_start,
-            affinity(vm, member), -static_cast<std::int64_t>(spread_conflicts(vm, member)),
-            prefer.end() - std::ranges::find(prefer, member), member == last_node,
-            loads_.at(member).vcpus >= vm.settings.vcpus, uncommitted_mib(member),
-            -int{member.value});
+        return std::make_tuple(member == vm.destination,
+                               finding(member, vm, Finding::Kind::storage_doubtful) == nullptr,
+                               rank_after_failed_move(*state_, *this, vm, member),
+                               failed_start == 0, is_sound_for(vm, member),
+                               restart_reason(vm, member).empty(), -failed_start,
+                               !lacks_for_start(vm, member), affinity(vm, member),
+                               -static_cast<std::int64_t>(spread_conflicts(vm, member)),
+                               prefer.end() - std::ranges::find(prefer, member),
+                               member == last_node, loads_.at(member).vcpus >= vm.settings.vcpus,
+                               uncommitted_mib(member), -int{member.value});
     };
     return candidates.empty() ? no_member_id : std::ranges::max(candidates, {}, rank);
 }
 
-std::vector<MemberId> Scheduler::destinations(const GuardedVm& vm) const {
+std::vector<MemberId> Scheduler::destinations(const GuardedVm& vm, Transfer transfer) const {
     std::vector<MemberId> candidates;
     for (const auto& [member, load] : loads_) {
-        if (!is_owner(*state_, vm, member) && fits(vm, member, Purpose::automatic))
+        if (!is_owner(*state_, vm, member) && fits(vm, member, Purpose::automatic, transfer))
             candidates.push_back(member);
     }
     return candidates;

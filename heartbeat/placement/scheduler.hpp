@@ -50,6 +50,12 @@ enum class Purpose : std::uint8_t {
     requested,  ///< an administrator has chosen the start or the node: `overcommit`
 };
 
+/// How the VM would get to a node.
+enum class Transfer : std::uint8_t {
+    start,
+    live,  ///< counts as `start` if the VM has no owner, or cannot migrate there
+};
+
 /// `busy` only delays a start, and never blocks.
 bool blocks(const Obstacle& obstacle, Purpose purpose);
 /// True if a person may start the VM on a node of their choice that has too little free memory. The
@@ -67,17 +73,22 @@ class Scheduler {
     Scheduler(const ClusterState& state, const Hosts& hosts);
 
     /// All obstacles, the most permanent first.
-    Obstacles obstacles(const GuardedVm& vm, MemberId member) const;
-    bool fits(const GuardedVm& vm, MemberId member, Purpose purpose) const {
-        return first_block(obstacles(vm, member), purpose) == nullptr;
+    Obstacles obstacles(const GuardedVm& vm, MemberId member,
+                        Transfer transfer = Transfer::start) const;
+    bool fits(const GuardedVm& vm, MemberId member, Purpose purpose,
+              Transfer transfer = Transfer::start) const {
+        return first_block(obstacles(vm, member, transfer), purpose) == nullptr;
     }
     /// Ranks by the requested node, disks that answer, no failed move, no failed start, working
-    /// storage and network, live migration, the wishes --together, --spread and --prefer, its last
-    /// node, free processors, and free memory.
+    /// storage and network, live migration, what a start reads, the wishes --together, --spread
+    /// and --prefer, its last node, free processors, and free memory.
     /// Returns `no_member_id` if there are no candidates.
     MemberId best(const GuardedVm& vm, const std::vector<MemberId>& candidates) const;
     /// The nodes other than its owner's that fit.
-    std::vector<MemberId> destinations(const GuardedVm& vm) const;
+    std::vector<MemberId> destinations(const GuardedVm& vm,
+                                       Transfer transfer = Transfer::start) const;
+    /// True if that member lacks something that only a start of the VM reads.
+    bool lacks_for_start(const GuardedVm& vm, MemberId member) const;
     void reserve(const GuardedVm& vm, MemberId member);
     /// The same for a later start, which does not make the node busy.
     void keep_room(const GuardedVm& vm, MemberId member) { allocate(loads_.at(member), vm, true); }

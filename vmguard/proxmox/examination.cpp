@@ -1,5 +1,6 @@
 #include "vmguard/proxmox/examination.hpp"
 
+#include "heartbeat/wire/local/fault_effect.hpp"
 #include "vmguard/domain/extra_disks.hpp"
 #include "vmguard/proxmox/config/assessment.hpp"
 #include "vmguard/proxmox/config/container_group.hpp"
@@ -164,6 +165,47 @@ std::string restart_reason(const Guest& guest, const Assessment& now, const Asse
     return !now.ties.empty() && next.ties.empty() ? now.ties.front().what : "";
 }
 
+/// `vm` is the assessment of `settings`.
+void examine_needs(const Survey& cluster, const Keys& settings, const Assessment& vm,
+                   const VmUuid& uuid, wire::Preflight& preflight) {
+    for (const std::string& path : vm.host_paths) {
+        if (is_absent(path)) preflight.faults.push_back({What::no_file, path, uuid});
+    }
+    for (const std::string& bridge : vm.bridges) {
+        if (::if_nametoindex(bridge.c_str()) == 0)
+            preflight.faults.push_back({What::no_link, bridge, uuid});
+    }
+    examine_storage(cluster, vm, uuid, preflight);
+    examine_files(cluster, settings, vm, uuid, preflight.faults);
+    const bool is_container = cluster.guest(id_of(uuid)).is_container;
+    if (const auto why = is_container ? container_obstacle(cluster) : processor_obstacle(vm))
+        preflight.faults.push_back({What::unusable, why->what, uuid, why->remedy});
+}
+
+/// A migration applies no pending change, and keeps the cloud-init image. True if it differs from a
+/// start in that way, and this node has all that it needs.
+bool lacks_only_for_start(const Survey& cluster, const VmUuid& uuid) {
+    const Guest& guest = cluster.guest(id_of(uuid));
+    Keys settings = guest.settings;
+    const bool has_snippets = settings.erase("cicustom") > 0;
+    if (guest.is_container || (!has_snippets && guest.pending.empty())) return false;
+    const Assessment now = assess(cluster, id_of(uuid));
+    wire::Preflight found;
+    examine_needs(cluster, settings, now, uuid, found);
+    return now.ties.empty() && std::ranges::all_of(found.faults, [](const wire::VmFault& fault) {
+               return wire::effect_of(fault.what) == wire::FaultEffect::none;
+           });
+}
+
+void mark_start_only(wire::VmFault& fault) {
+    if (fault.what == What::no_link) fault.about.insert(0, "the bridge ");
+    if (fault.what != What::unusable) {
+        fault.about = "after a pending change, " + fault.about + " is missing";
+        fault.remedy = "revert the change, or provide it here";
+    }
+    fault.what = What::start_only;
+}
+
 void examine_one(const Survey& cluster, const vmguard::Examined& examined,
                  wire::Preflight& preflight) {
     const auto add = [&](What what, const std::string& about, const std::string& remedy = "") {
@@ -183,28 +225,19 @@ void examine_one(const Survey& cluster, const vmguard::Examined& examined,
         }
     }
     for (const std::string& device : vm.devices) add(What::host_device, device);
-    for (const std::string& path : vm.host_paths) {
-        if (is_absent(path)) add(What::no_file, path);
-    }
-    for (const std::string& bridge : vm.bridges) {
-        if (::if_nametoindex(bridge.c_str()) == 0) add(What::no_link, bridge);
-    }
     const bool runs_here = !examined.live.empty();
     for (const wire::GuestLink& link :
          guest_links_of(examined.uuid, runs_here ? guest.settings : settings))
         preflight.links.push_back(link);
-    examine_storage(cluster, vm, examined.uuid, preflight);
+    examine_needs(cluster, settings, vm, examined.uuid, preflight);
     // The running guest still writes a disk that a pending change removes.
     for (const domain::Disk& disk : now.summary.disks) {
         if (!guest.pending.contains(disk.target)) continue;
         const domain::Identity identity = storage::identify(disk.source);
         if (identity.is_known()) preflight.storages.push_back(identity.storage);
     }
-    examine_files(cluster, settings, vm, examined.uuid, preflight.faults);
     if (const std::string why = restart_reason(guest, now, vm); runs_here && !why.empty())
         add(What::needs_restart, why);
-    if (const auto why = guest.is_container ? container_obstacle(cluster) : processor_obstacle(vm))
-        add(What::unusable, why->what, why->remedy);
     if (const auto kib = huge_page_kib(value_of(settings, "hugepages"), vm.summary.memory_mib))
         preflight.huge_pages.push_back({examined.uuid, kib});
 }
@@ -271,13 +304,25 @@ vmguard::Candidate candidate(Context& context, const std::string& id) {
             .extra_disks = vm.extra_disks};
 }
 
+void examine_guest(const Survey& cluster, const vmguard::Examined& vm, wire::Preflight& preflight) {
+    examine_one(cluster, vm, preflight);
+    const auto is_lack = [&](const wire::VmFault& fault) {
+        return fault.vm == vm.uuid && wire::effect_of(fault.what) == wire::FaultEffect::missing;
+    };
+    if (std::ranges::none_of(preflight.faults, is_lack) || !lacks_only_for_start(cluster, vm.uuid))
+        return;
+    for (wire::VmFault& fault : preflight.faults) {
+        if (is_lack(fault)) mark_start_only(fault);
+    }
+}
+
 vmguard::PreflightResult examination(Context& context, const std::vector<vmguard::Examined>& vms) {
     const Surveyed cluster = context.read();
     if (!cluster) return std::nullopt;
     wire::Preflight preflight;
     preflight.corosync_address = sole_corosync_address(*cluster);
     for (const vmguard::Examined& vm : vms) {
-        examine_one(*cluster, vm, preflight);
+        examine_guest(*cluster, vm, preflight);
         examine_keys(context, *cluster, vm.uuid, preflight);
     }
     const std::set<std::string> storages(preflight.storages.begin(), preflight.storages.end());

@@ -13,4 +13,7 @@ vmguard::Candidate candidate(Context& context, const std::string& id);
 /// May hang with a storage.
 vmguard::PreflightResult examination(Context& context, const std::vector<vmguard::Examined>& vms);
 
+/// Adds what this node lacks for one guest.
+void examine_guest(const Survey& cluster, const vmguard::Examined& vm, wire::Preflight& preflight);
+
 }  // namespace inquest::proxmox

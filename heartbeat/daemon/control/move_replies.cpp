@@ -29,7 +29,8 @@ std::string fit_text(const guests::VmOverview& picture, const GuardedVm& vm,
                      const AgreedMember& member) {
     std::vector<std::string> blocking;
     std::string warning;
-    for (const placement::Obstacle& obstacle : picture.scheduler.obstacles(vm, member.id)) {
+    for (const placement::Obstacle& obstacle :
+         picture.scheduler.obstacles(vm, member.id, placement::Transfer::live)) {
         const std::string text = guests::obstacle_text(picture, vm, member, obstacle);
         const bool is_waived =
             obstacle.kind == placement::Obstacle::Kind::memory &&

@@ -25,6 +25,7 @@ constexpr FaultEffect effect_of(VmFault::What what) {
         case What::no_processor:
         case What::no_device:
         case What::unusable:
+        case What::start_only:
         case What::backing_off: return FaultEffect::missing;
         case What::own_disk:
         case What::other_disk: return FaultEffect::wrong_disk;

@@ -39,7 +39,9 @@ void split_off_remedy(VmFault& fault) {
 void append_remedy(VmFault& fault) {
     using What = VmFault::What;
     if (fault.what == What::uncovered) fault.remedy = needs_power_device;
-    if (fault.what == What::uncovered || fault.what == What::full_pool) fault.what = What::unfit;
+    if (fault.what == What::uncovered || fault.what == What::full_pool ||
+        fault.what == What::start_only)
+        fault.what = What::unfit;
     if (!fault.remedy.empty()) fault.about.append(before_remedy).append(fault.remedy);
 }
 

@@ -44,9 +44,10 @@ struct VmFault {
         no_answer,      ///< a disk or the hypervisor hangs or fails when it is examined
         backing_off,    ///< a start has just failed here for a missing thing
         needs_restart,  ///< it runs here and cannot migrate live; `about` is the reason alone
-        // From line level 3 on. Both are like `unfit`.
-        uncovered,  ///< no storage cut frees it; that matters only if a device cuts storage
-        full_pool,  ///< a Ceph pool of its disks is full
+        // From line level 3 on. All are like `unfit`.
+        uncovered,   ///< no storage cut frees it; that matters only if a device cuts storage
+        full_pool,   ///< a Ceph pool of its disks is full
+        start_only,  ///< a start here would fail, but a live migration would not
     };
     What what = What::no_network;
     std::string about;  ///< cut to vm_fault_bytes_max
@@ -55,7 +56,7 @@ struct VmFault {
 
     friend auto operator<=>(const VmFault&, const VmFault&) = default;
 };
-inline constexpr std::size_t vm_faults = 27;
+inline constexpr std::size_t vm_faults = 28;
 inline constexpr std::size_t vm_faults_of_level_2 = 25;
 inline constexpr std::size_t vm_faults_of_level_1 = 21;
 inline constexpr std::size_t vm_faults_of_level_0 = 14;

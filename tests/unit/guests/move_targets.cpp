@@ -61,6 +61,18 @@ TEST_CASE("move targets: only the loss of its own storage on the target alone en
     CHECK(node.desired().move.destination == wire::DestinationState::unconfirmed);
 }
 
+TEST_CASE("move targets: a node that could not start the VM gets it only live") {
+    Source node;
+    node.drain_to(2);
+    CHECK_FALSE(node.desired().move.request.is_live_only);
+    node.host(2).findings = std::make_shared<const placement::Findings>(
+        placement::Findings{{Fact::missing, "no snippet", placement::only_for_start, {uuid(1)}}});
+    CHECK(node.desired().move.destination == wire::DestinationState::ready);
+    CHECK(node.desired().move.request.is_live_only);
+    node.report(1, Fact::needs_restart, 1, "usb0");
+    CHECK(node.desired().move.destination == wire::DestinationState::unfit);
+}
+
 TEST_CASE("move targets: a start passes only to a node whose disks answer") {
     Source node;
     node.host(1).resources.starting = 1;

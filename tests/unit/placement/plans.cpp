@@ -468,6 +468,22 @@ TEST_CASE("placement: a copy that has arrived is never refused") {
     CHECK(next_of(guests, {host(1), destination}) == "vm1->n1");
 }
 
+TEST_CASE("placement: what only a start reads hinders no live move") {
+    Level3 guests;
+    guests.add(1, 1);
+    const ClusterState& state = guests.told.state;
+    const Host lacking =
+        with(host(2, 8192), {{Finding::Kind::missing, "no snippet", only_for_start, {uuid(1)}}});
+    const auto drained_to = [&](const Hosts& hosts) {
+        return plan_drain(state, hosts, id(1)).at(0).to;
+    };
+    CHECK(drained_to({host(1), lacking}) == id(2));
+    CHECK(drained_to({host(1), lacking, host(3)}) == id(3));
+    CHECK(drained_to({finds(1, Finding::Kind::needs_restart), lacking}) == no_member_id);
+    CHECK(plan_evacuation(state, {host(1), lacking}, id(1)).size() == 1);
+    CHECK(capacity(state, {host(1), lacking}).at(0).unplaced.size() == 1);
+}
+
 TEST_CASE("placement: a drain knows groups, findings and restarts") {
     Level3 guests;
     guests.add(1, 1, "db");

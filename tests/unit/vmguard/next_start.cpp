@@ -7,6 +7,8 @@
 #include "vmguard/proxmox/config/assessment.hpp"
 #include "vmguard/proxmox/config/needs.hpp"
 #include "vmguard/proxmox/config/qm_output.hpp"
+#include "vmguard/proxmox/examination.hpp"
+#include "vmguard/rules/vm_record.hpp"
 #include "vmguard/storage/base_images.hpp"
 #include "vmguard/storage/disk_read.hpp"
 #include "vmguard/storage/presence.hpp"
@@ -171,6 +173,23 @@ TEST_CASE("next start: pending changes count, and snapshots do not") {
     CHECK(next.summary.vcpus == 6);
     CHECK(assess(cluster, "100").ties.at(0).what.starts_with("scsi1"));
     CHECK(proxmox::parse_pending("[pve:pending]\nmp0: a:b") == proxmox::Keys{{"mp0", "a:b"}});
+}
+
+TEST_CASE("next start: a migration needs neither snippets of cloud-init nor pending changes") {
+    const auto start_only_faults = [](const std::string& file) {
+        wire::Preflight found;
+        proxmox::examine_guest(cluster_with("cores: 1\n" + file),
+                               {.uuid = parse_uuid(domain::uuid_of_id("100")).value()}, found);
+        return std::ranges::count(found.faults, wire::VmFault::What::start_only,
+                                  &wire::VmFault::what);
+    };
+    const std::string snippet =
+        "cicustom: user=local:snippets/absent\nide2: local:cloudinit,media=cdrom\n";
+    const std::string card = "net0: bridge=absent0\n";
+    CHECK(start_only_faults(snippet) == 1);
+    CHECK(start_only_faults("[PENDING]\ncores: 9999\nsata1: local:100/a.raw\n" + card) == 3);
+    CHECK(start_only_faults(snippet + card) == 0);
+    CHECK(start_only_faults(card + "[PENDING]\nnet0: bridge=absent1\n") == 0);
 }
 
 TEST_CASE("next start: a medium ties no VM of Proxmox VE to its node") {

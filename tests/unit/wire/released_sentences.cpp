@@ -60,6 +60,9 @@ TEST_CASE("codes: a remedy is a field, and release 0.4 gets it after a semicolon
     using What = VmFault::What;
     const Preflight odd{{{What::unusable, "/srv/a; b is gone", {}, "mount it"}}};
     CHECK(from_guard(odd, 3) == odd);
+    const Preflight snippet{{{What::start_only, "no snippet", {}, "copy it"}}};
+    CHECK(from_guard(snippet, 3) == snippet);
+    CHECK(from_guard(snippet, 2).faults.at(0).what == What::unfit);
     const Preflight folder{{{What::uncovered, "a folder", {}, reworded}}};
     const Preflight old{
         {{What::unfit, "a folder; its failover needs a power device or a trusted watchdog"}}};
