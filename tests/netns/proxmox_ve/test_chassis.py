@@ -10,6 +10,7 @@ import os
 import signal
 import time
 from collections.abc import Callable
+from typing import Any
 
 import ceph_lab
 import ceph_line
@@ -24,7 +25,7 @@ from lab_steps.output import said
 from laboratory import Lab, each
 
 GUARDED, TWIN = "vm1", "vm2"
-CHASSIS = {"members": "ledger", "proxmox": True}
+CHASSIS: dict[str, Any] = {"members": "ledger", "proxmox": True}
 LEVELS = ("strip+ceph", "strip", "ceph", "self")
 LONGER_THAN_A_LEASE = 350  # ticks
 

@@ -221,7 +221,7 @@ class CephAgents(unittest.TestCase):
             answers["df"] = {"pools": [{"id": 4, "stats": {"stored": stored}}]}
             self.assertEqual(spare(), [0, *hosts_to_spare])
             self.assertEqual(self.ask("quorums")["quorums"][-1]["storages"], ["rbd:vms"])
-        files = {**pool(5, "files"), "application_metadata": {"cephfs": {}}}
+        files: object = {**pool(5, "files"), "application_metadata": {"cephfs": {}}}
         answers["osd dump"]["pools"].append(files)
         answers["osd dump"]["fsid"] = "01000000-0200-0000-0400-000008000000"
         mounts = {f"cephfs:{one}" for one in (0x1_0000000F, 0xFFFFFFFF_0000000F, 0xA_00000005)}
