@@ -5,6 +5,7 @@
 #include "heartbeat/placement/start_order.hpp"
 
 #include <algorithm>
+#include <optional>
 
 namespace inquest::placement {
 namespace {
@@ -29,6 +30,39 @@ bool has_had_its_turn(const ClusterState& state, const GuardedVm& vm) {
     return last.epoch == vm.epoch || (is_failed_start(last.what) && last.epoch + 1 == vm.epoch);
 }
 
+bool has_no_node_with_disks(const ClusterState& state, const Scheduler& scheduler,
+                            const GuardedVm& vm) {
+    bool is_lacked = false;
+    for (const AgreedMember& member : state.members) {
+        if (member.role == Role::witness || scheduler.host(member.id) == nullptr) continue;
+        const auto finds = [&](Finding::Kind kind) {
+            return scheduler.finding(member.id, vm, kind) != nullptr;
+        };
+        const bool is_lost = finds(Finding::Kind::storage_unreadable) ||
+                             finds(Finding::Kind::storage_hung) ||
+                             finds(Finding::Kind::storage_failed);
+        if (!is_lost && !finds(Finding::Kind::storage_doubtful)) return false;
+        is_lacked = is_lacked || is_lost;
+    }
+    return is_lacked;
+}
+
+bool uses_storages_of(const GuardedVm& vm, const GuardedVm& other) {
+    return std::ranges::all_of(other.settings.disks, [&](const AgreedDisk& disk) {
+        return std::ranges::count(vm.settings.disks, disk.storage, &AgreedDisk::storage) > 0;
+    });
+}
+
+/// A storage that is down holds only its users, and their turns begin when it returns. It is back
+/// once the disks of any user answer.
+bool is_storage_down(const ClusterState& state, const Scheduler& scheduler, const GuardedVm& vm) {
+    return has_no_node_with_disks(state, scheduler, vm) &&
+           std::ranges::all_of(state.vms.list, [&](const GuardedVm& user) {
+               return user.target_role != TargetRole::running || !uses_storages_of(user, vm) ||
+                      has_no_node_with_disks(state, scheduler, user);
+           });
+}
+
 }  // namespace
 
 std::vector<const GuardedVm*> unfinished_turns(const ClusterState& state,
@@ -51,18 +85,24 @@ const GuardedVm* awaited_turn(const ClusterState& state,
     // own.
     const bool is_single_start = vm.is_started_by_hand && vm.destination != no_member_id;
     if (is_single_start || restarts_for_move(scheduler, vm)) return nullptr;
-    const auto first = std::ranges::find_if(
-        unfinished, [&](const GuardedVm* other) { return starts_before(state, *other, vm); });
+    const bool may_have_disks = !has_no_node_with_disks(state, scheduler, vm);
+    const auto first = std::ranges::find_if(unfinished, [&](const GuardedVm* other) {
+        return starts_before(state, *other, vm) &&
+               !(may_have_disks && is_storage_down(state, scheduler, *other));
+    });
     return first == unfinished.end() ? nullptr : *first;
 }
 
 void TurnWatch::follow(const ClusterState& state, const Hosts& hosts, const VmPlan& plan,
                        Instant now) {
     std::set<VmUuid> due;
+    std::optional<Scheduler> scheduler;
     for (const GuardedVm& vm : state.vms.list) {
         if (!may_lead_others(vm) || vm.target_role != TargetRole::running) continue;
         const Duration length = turn_length(state, hosts, vm);
         if (vm.progress && length == turn_with_node) continue;
+        if (!scheduler) scheduler.emplace(state, hosts);
+        if (is_storage_down(state, *scheduler, vm)) continue;
         due.insert(vm.uuid);
         began_.try_emplace({vm.uuid, length}, now);
     }

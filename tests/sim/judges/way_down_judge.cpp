@@ -82,8 +82,11 @@ void WayDownJudge::judge_button(const World& world, std::size_t host, const Guar
     if (!is_known_to_stop(vm, host, world.now())) return;
     ++findings_.availability.orderly_stops;
     for (const GuardedVm& later : truth_.state().vms.list) {
+        // Proxmox VE stops a guest without an order ahead of only those of its own node.
+        const bool is_in_line = guests_.of(later.uuid).startup.order != no_start_order ||
+                                world.host(host).executes(later.uuid, world.now());
         const bool follows = std::ranges::count(guests_.of(later.uuid).asked.after, vm.uuid) > 0 ||
-                             guests_.has_lower_order(vm.uuid, later.uuid);
+                             (is_in_line && guests_.has_lower_order(vm.uuid, later.uuid));
         if (follows && !world.executing(later.uuid).empty() &&
             is_known_to_stop(later, host, world.now()))
             object(world, fmt::format("{} gets its button while {} runs, which starts after it",
