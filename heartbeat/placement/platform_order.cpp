@@ -30,21 +30,25 @@ bool has_had_its_turn(const ClusterState& state, const GuardedVm& vm) {
     return last.epoch == vm.epoch || (is_failed_start(last.what) && last.epoch + 1 == vm.epoch);
 }
 
-bool has_no_node_with_disks(const ClusterState& state, const Scheduler& scheduler,
-                            const GuardedVm& vm) {
-    bool is_lacked = false;
-    for (const AgreedMember& member : state.members) {
-        if (member.role == Role::witness || scheduler.host(member.id) == nullptr) continue;
-        const auto finds = [&](Finding::Kind kind) {
-            return scheduler.finding(member.id, vm, kind) != nullptr;
-        };
-        const bool is_lost = finds(Finding::Kind::storage_unreadable) ||
-                             finds(Finding::Kind::storage_hung) ||
-                             finds(Finding::Kind::storage_failed);
-        if (!is_lost && !finds(Finding::Kind::storage_doubtful)) return false;
-        is_lacked = is_lacked || is_lost;
-    }
-    return is_lacked;
+/// A probe has timed out or failed.
+bool is_loss_of_disks(Finding::Kind kind) {
+    return kind == Finding::Kind::storage_unreadable || kind == Finding::Kind::storage_hung ||
+           kind == Finding::Kind::storage_failed;
+}
+
+bool hinders_start(Finding::Kind kind) { return is_lack(kind) || is_loss_of_disks(kind); }
+
+using FindingTest = bool (*)(Finding::Kind);
+
+bool do_all_nodes_find(const ClusterState& state, const Scheduler& scheduler, const GuardedVm& vm,
+                       FindingTest test) {
+    return std::ranges::all_of(state.members, [&](const AgreedMember& member) {
+        const Host* host = scheduler.host(member.id);
+        if (host == nullptr || member.role == Role::witness) return true;
+        return host->findings && std::ranges::any_of(*host->findings, [&](const Finding& finding) {
+                   return test(finding.kind) && std::ranges::count(finding.vms, vm.uuid) > 0;
+               });
+    });
 }
 
 bool uses_storages_of(const GuardedVm& vm, const GuardedVm& other) {
@@ -53,13 +57,23 @@ bool uses_storages_of(const GuardedVm& vm, const GuardedVm& other) {
     });
 }
 
-/// A storage that is down holds only its users, and their turns begin when it returns. It is back
-/// once the disks of any user answer.
+/// The storage is back once the disks of any of its users answer.
 bool is_storage_down(const ClusterState& state, const Scheduler& scheduler, const GuardedVm& vm) {
-    return has_no_node_with_disks(state, scheduler, vm) &&
+    return do_all_nodes_find(state, scheduler, vm, is_loss_of_disks) &&
            std::ranges::all_of(state.vms.list, [&](const GuardedVm& user) {
                return user.target_role != TargetRole::running || !uses_storages_of(user, vm) ||
-                      has_no_node_with_disks(state, scheduler, user);
+                      do_all_nodes_find(state, scheduler, user, hinders_start);
+           });
+}
+
+/// True while neither the VM nor any that waits behind it could start. Its turn begins afterwards,
+/// so that the users of a storage keep their order when it returns.
+bool is_queue_blocked(const ClusterState& state, const Scheduler& scheduler, const GuardedVm& vm) {
+    return do_all_nodes_find(state, scheduler, vm, hinders_start) &&
+           std::ranges::all_of(state.vms.list, [&](const GuardedVm& later) {
+               return later.target_role != TargetRole::running || is_with_its_owner(state, later) ||
+                      !starts_before(state, vm, later) ||
+                      do_all_nodes_find(state, scheduler, later, hinders_start);
            });
 }
 
@@ -85,7 +99,8 @@ const GuardedVm* awaited_turn(const ClusterState& state,
     // own.
     const bool is_single_start = vm.is_started_by_hand && vm.destination != no_member_id;
     if (is_single_start || restarts_for_move(scheduler, vm)) return nullptr;
-    const bool may_have_disks = !has_no_node_with_disks(state, scheduler, vm);
+    // A storage that is down holds only its users.
+    const bool may_have_disks = !do_all_nodes_find(state, scheduler, vm, hinders_start);
     const auto first = std::ranges::find_if(unfinished, [&](const GuardedVm* other) {
         return starts_before(state, *other, vm) &&
                !(may_have_disks && is_storage_down(state, scheduler, *other));
@@ -102,7 +117,7 @@ void TurnWatch::follow(const ClusterState& state, const Hosts& hosts, const VmPl
         const Duration length = turn_length(state, hosts, vm);
         if (vm.progress && length == turn_with_node) continue;
         if (!scheduler) scheduler.emplace(state, hosts);
-        if (is_storage_down(state, *scheduler, vm)) continue;
+        if (is_queue_blocked(state, *scheduler, vm)) continue;
         due.insert(vm.uuid);
         began_.try_emplace({vm.uuid, length}, now);
     }
