@@ -45,6 +45,13 @@ void add_ended_storage(const ClusterState& state, const wire::Quorum& quorum,
     }
 }
 
+/// Ceph answers no count while its monitors elect, as they do when the host before has just gone.
+bool awaits_count(const wire::GuardStatus& status) {
+    return status.is_counting ||
+           std::ranges::any_of(status.quorums,
+                               [](const wire::Quorum& quorum) { return !quorum.error.empty(); });
+}
+
 /// A count that fails withdraws nothing.
 placement::Findings ended_storages(const ClusterState& state, const placement::Hosts& hosts,
                                    const placement::Host& self, const wire::GuardStatus& status) {
@@ -84,7 +91,7 @@ placement::Findings shutdown_findings(const ClusterState& state, MemberId self,
                                       const wire::GuardStatus& status) {
     if (!status.shuts_down || state.level < 4 || state.member(self) == nullptr) return {};
     placement::Findings findings{{placement::Finding::Kind::shuts_down, "",
-                                  status.powers_off && status.is_counting ? 1U : 0U}};
+                                  status.powers_off && awaits_count(status) ? 1U : 0U}};
     if (status.owes_unguarded_stops) findings.push_back(stops_unguarded());
     const auto own = std::ranges::find(hosts, self, &placement::Host::member);
     if (own == hosts.end()) return findings;

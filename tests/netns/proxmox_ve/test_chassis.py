@@ -36,9 +36,11 @@ def nodes(lab: Lab) -> list[str]:
 
 def start_pair(lab: Lab) -> None:
     home = nodes(lab)[-1]
+    # A guest on a busy machine ticks several times slower.
+    down = 30 + lab.record().plan.shutdown_ticks // 3
     for guest in (GUARDED, TWIN):
         with proxmox.file_of(lab.name, guest).open("a") as file:
-            file.write("startup: order=1,up=1,down=90\n")
+            file.write(f"startup: order=1,up=1,down={down}\n")
         proxmox.place(lab.name, guest, home)
         lab.must(home, "qm", "set", proxmox.vm_id(guest), "--onboot", "1")
     lab.must(home, "qm", "start", proxmox.vm_id(TWIN))
@@ -129,7 +131,14 @@ def test_four_ways_down_and_a_power_cut(lab):
 def test_ceph_ends_before_the_quorum_of_four_nodes(lab):
     fence_by(lab, *LEVELS)
     start_pair(lab)
-    down_and_back(lab, one_after_another)
+    await_ready(lab)
+    shut_down(lab, "n1")
+    shut_down(lab, "n2")
+    expect(not hosts(lab, GUARDED), "n2 has kept Ceph up until the guarded VM was off")
+    shut_down(lab, "n3")
+    shut_down(lab, "n4")
+    come_back(lab, 2)
+    expect(ticker.last_shutdown(lab.name, GUARDED) == 50, "it has finished its shutdown")
 
 
 @needs(**CHASSIS, nodes=3, vms=3, ceph="apart", slow=True, bound=600)

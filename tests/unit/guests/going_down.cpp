@@ -94,6 +94,16 @@ TEST_CASE("going down: the end of a pool takes only its own VMs along") {
     CHECK(cluster.goes_down(1) == still_goes_down);
 }
 
+TEST_CASE("going down: a host whose count fails waits for the next one") {
+    Leaving cluster;
+    cluster.status.powers_off = true;
+    cluster.status.quorums = {{.name = "Ceph", .error = "no answer"}};
+    const MemberId self = cluster.state.members.front().id;
+    CHECK(guests::shutdown_findings(cluster.state, self, {}, cluster.status).at(0).number == 1);
+    cluster.status.quorums.front().error.clear();
+    CHECK(guests::shutdown_findings(cluster.state, self, {}, cluster.status).at(0).number == 0);
+}
+
 TEST_CASE("going down: a host that Ceph counts long after its daemon has gone keeps the pool") {
     Leaving cluster;
     wire::Quorum& pool = cluster.status.quorums.emplace_back(
