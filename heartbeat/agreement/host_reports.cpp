@@ -55,7 +55,10 @@ void HostReports::complete(Known& known) {
                                                 known.arriving.begin(), known.arriving.end());
     const Lacks left = lacks_in(known.findings.get());
     for (const auto& lack : before) {
-        if (!left.contains(lack)) known.lacked.try_emplace(lack.first, known.heard);
+        // The wait begins when this node could start the VM, as after the lift of its storage cut.
+        const bool is_blocked = left.contains({lack.first, placement::Finding::Kind::missing}) ||
+                                left.contains({lack.first, placement::Finding::Kind::no_answer});
+        if (!is_blocked && !left.contains(lack)) known.lacked.try_emplace(lack.first, known.heard);
     }
 }
 

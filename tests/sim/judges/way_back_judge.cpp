@@ -13,6 +13,8 @@ using namespace std::chrono_literals;
 
 /// A node that has worked with the quorum for this long has reported that it is ready.
 constexpr Duration arriving_takes = 5s;
+/// The manual's 20 s, less a margin.
+constexpr Duration home_awaited = 18s;
 
 }  // namespace
 
@@ -55,6 +57,11 @@ void WayBackJudge::judge_place(const World& world, const GuardedVm& vm, std::siz
         return;
     ++findings_.availability.returns;
     if (guest.service.host == home) return;
+    // A device may answer one node much later than another.
+    const Moment able = unfenced_[guest.service.host.value()];
+    if (able > vms_[vm.uuid].hindered - home_awaited && world.now() > able + home_awaited &&
+        (!truth_.is_unfenced(home) || unfenced_[home] > able + home_awaited))
+        return;
     findings_.note(
         {world.now(), "way-back",
          fmt::format("{} starts on {}, although its last node {} is back", vm.name,

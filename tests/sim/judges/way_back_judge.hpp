@@ -20,6 +20,9 @@ class WayBackJudge : public Watcher {
 
     void sampled(const World& world) override;
     void applied(const World& world, std::size_t host) override;
+    void unfencing(const World& world, const StorageWork& work) override {
+        unfenced_[work.target] = world.now();
+    }
 
  private:
     struct OfVm {
@@ -36,6 +39,7 @@ class WayBackJudge : public Watcher {
     const Departures& departures_;
     Findings& findings_;
     std::map<VmUuid, OfVm> vms_;
+    std::map<std::size_t, Moment> unfenced_;
     std::map<MemberId, Moment> in_maintenance_;  ///< at the last entry that found it so
 };
 
