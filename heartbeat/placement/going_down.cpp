@@ -43,6 +43,15 @@ bool ends_storage(const Host& host, const GuardedVm& vm) {
     });
 }
 
+/// A host that has gone withdraws nothing, and one that has come since may have revived the
+/// storage.
+bool is_replaced(const Hosts& hosts, const Host& gone) {
+    return gone.age > report_age_max && std::ranges::any_of(hosts, [&](const Host& other) {
+               return other.is_heard() && other.resources.ready && !other.is_leaving &&
+                      other.ready_for + report_age_max < gone.age;
+           });
+}
+
 }  // namespace
 
 void forget_returned_witnesses(const ClusterState& state, Hosts& hosts) {
@@ -96,6 +105,7 @@ std::map<VmUuid, MemberId> vms_going_down(const ClusterState& state, const Hosts
     for (const Host& host : hosts) {
         if (!is_announcing(state, host)) continue;
         const bool ends_leases = ends_quorum(state, host);
+        if (!ends_leases && is_replaced(hosts, host)) continue;
         for (const GuardedVm& vm : state.vms.list) {
             if ((ends_leases && !outlives_lease(state, vm)) ||
                 (ends_storage(host, vm) && !is_left_running(state, hosts, vm)))

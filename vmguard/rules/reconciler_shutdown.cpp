@@ -28,6 +28,13 @@ Instant latest_press(Instant began, const MachineStop& stop, Duration needed) {
     return after(began, std::max(stop.guards_share() - needed, stop.guards_share() / 5));
 }
 
+/// A guest that is paused for its disks obeys no button. On a host that stays it keeps its memory,
+/// for as long as the lease lasts.
+bool can_go_down(const LocalVm& vm, const HostContext& host) {
+    if (host.shutdown_began || vm.must_stop || !vm.is_active()) return true;
+    return vm.actual->run_state != ListedVm::RunState::io_error;
+}
+
 void set_must_stop(LocalVm& vm, bool must_stop, const HostContext& host) {
     const bool is_spared = std::exchange(vm.must_stop, must_stop) && !must_stop;
     if (is_spared && !host.shutdown_began && vm.in<phase::ShuttingDown>())
@@ -232,7 +239,8 @@ void Reconciler::plan_stops(const HostContext& host, Tasks& tasks) {
                               vm.desired->when_isolated == wire::WhenIsolated::keep_running;
         const Instant latest = latest_press(began, machine_stop_, guest.time);
         vm.turn.update(has_time ? guest.delay : Duration(), host.now, latest);
-        set_must_stop(vm, vm.desired->goes_down || (shutdown_began_ && host.now >= latest), host);
+        const bool goes_down = vm.desired->goes_down && can_go_down(vm, host);
+        set_must_stop(vm, goes_down || (shutdown_began_ && host.now >= latest), host);
     }
     stop_remaining_unguarded(host, tasks);
 }
