@@ -32,7 +32,10 @@ Instant latest_press(Instant began, const MachineStop& stop, Duration needed) {
 /// for as long as the lease lasts.
 bool can_go_down(const LocalVm& vm, const HostContext& host) {
     if (host.shutdown_began || vm.must_stop || !vm.is_active()) return true;
-    return vm.actual->run_state != ListedVm::RunState::io_error;
+    // It runs for a moment after each try to resume it.
+    const bool is_tried =
+        vm.storage.seen != Instant() && host.now < after(vm.storage.seen, storage_recovery_time);
+    return vm.actual->run_state != ListedVm::RunState::io_error && !is_tried;
 }
 
 void set_must_stop(LocalVm& vm, bool must_stop, const HostContext& host) {
