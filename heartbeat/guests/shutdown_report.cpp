@@ -81,8 +81,9 @@ const placement::Host* host_of_guest(const ClusterState& state, const placement:
     return host != hosts.end() && host->age <= placement::restart_silence_max ? &*host : nullptr;
 }
 
-/// A second finding of this kind. The other hosts that shut down keep their storage up for it.
-placement::Finding stops_unguarded() { return {placement::Finding::Kind::shuts_down, "", 2}; }
+placement::Finding stops_unguarded() {
+    return {placement::Finding::Kind::shuts_down, "", placement::shutdown_stops_unguarded};
+}
 
 }  // namespace
 
@@ -90,8 +91,9 @@ placement::Findings shutdown_findings(const ClusterState& state, MemberId self,
                                       const placement::Hosts& hosts,
                                       const wire::GuardStatus& status) {
     if (!status.shuts_down || state.level < 4 || state.member(self) == nullptr) return {};
-    placement::Findings findings{{placement::Finding::Kind::shuts_down, "",
-                                  status.powers_off && awaits_count(status) ? 1U : 0U}};
+    placement::Findings findings{
+        {placement::Finding::Kind::shuts_down, "",
+         status.powers_off && awaits_count(status) ? placement::shutdown_awaits_count : 0U}};
     if (status.owes_unguarded_stops) findings.push_back(stops_unguarded());
     const auto own = std::ranges::find(hosts, self, &placement::Host::member);
     if (own == hosts.end()) return findings;

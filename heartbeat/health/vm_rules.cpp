@@ -16,7 +16,7 @@ Finding of_vm(const api::BriefVm& vm, const std::string& predicate) {
     return {.subject = vm.name,
             .node = vm.owner.value_or(""),
             .what = label(vm) + " " + predicate,
-            .cause = vm.why.empty() ? "its state is " + vm.state.text() : vm.why,
+            .cause = vm.why.empty() ? "its node reports no cause" : vm.why,
             .remedy = "See `inquest explain " + shell_word(vm.name) + "`.",
             .vms = {vm.name}};
 }

@@ -94,7 +94,7 @@ bool is_undecided(const ClusterState& state, const Hosts& hosts, MemberId member
     const auto host = std::ranges::find(hosts, member, &Host::member);
     if (host == hosts.end() || !host->is_leaving || ends_quorum(state, *host)) return false;
     const Finding* own = finding_of(*host, Finding::Kind::shuts_down);
-    if (own != nullptr && own->number == 1) return true;
+    if (own != nullptr && own->number == shutdown_awaits_count) return true;
     const AgreedMember* agreed = state.member(member);
     return state.armed == Armed::yes && host->quorum != QuorumOutlook::kept && agreed != nullptr &&
            agreed->votes == Vote::yes;

@@ -21,6 +21,11 @@ inline constexpr Duration departure_time_max = std::chrono::minutes(30);
 /// silent.
 void forget_returned_witnesses(const ClusterState& state, Hosts& hosts);
 
+/// The `number` of a finding `shuts_down` while its host does not know whether Ceph can spare it.
+inline constexpr unsigned shutdown_awaits_count = 1;
+/// That of a second such finding, while the host stops unguarded guests that need its peers' disks.
+inline constexpr unsigned shutdown_stops_unguarded = 2;
+
 /// The host's first finding of that kind, or null.
 const Finding* finding_of(const Host& host, Finding::Kind kind);
 

@@ -161,7 +161,7 @@ wire::Exit run_cluster(const Command& command) {
     if (batch.stops())
         note_unguarded_guests(*marked);
     else if (agreed->news == Agreed::News::no)
-        say("note: no VM is stopped with the cluster\n");
+        say("note: nothing to start: `inquest cluster stop` has left no VM stopped\n");
     const wire::Exit exit = batch.finish(waiting);
     if (exit == wire::Exit::healthy && batch.stops() && !command.json)
         print("No guarded VM runs. `inquest cluster start` starts those that ran.\n");
