@@ -82,8 +82,13 @@ def come_back(lab: Lab, boot: int) -> None:
     for node in reversed(nodes(lab)):
         lab.start(node)
     await_all(lab, "alive")
-    await_boot(lab, TWIN, boot, bound=180)
+    # This read returns when the storage does, and the minute counts from then.
+    ticker.last_tick(lab.name, GUARDED)
     await_boot(lab, GUARDED, boot, bound=60)
+    # Proxmox VE does not repeat a start that a late Ceph has failed.
+    if lab.record().plan.ceph == "nodes" and not hosts(lab, TWIN):
+        lab.run(nodes(lab)[-1], "qm", "start", proxmox.vm_id(TWIN))
+    await_boot(lab, TWIN, boot)
     where = hosts(lab, GUARDED)
     expect(where == hosts(lab, TWIN), f"the guarded VM is beside its twin, not on {where}")
     expect(not guarding.resets(lab.name), "no watchdog has reset a node")

@@ -440,7 +440,14 @@ Duration OutageCauses::turn_time(const GuardedVm& vm) const {
     for (const GuardedVm& other : state_.vms.list) {
         const GuestHistory::OfVm& guest = guests_.of(other.uuid);
         const Duration up = guest.startup.up_seconds * 1s;
-        if (!comes_earlier(other, vm) || other.target_role != TargetRole::running) continue;
+        // The VM also waits behind an earlier one that waits for its own turn.
+        const auto is_between = [&](const GuardedVm& next) {
+            return next.target_role == TargetRole::running && !guests_.of(next.uuid).service.host &&
+                   comes_earlier(other, next) && comes_earlier(next, vm);
+        };
+        if (other.target_role != TargetRole::running ||
+            (!comes_earlier(other, vm) && std::ranges::none_of(state_.vms.list, is_between)))
+            continue;
         if (!guest.service.host) wait = lower_orders_awaited;
         if (!guest.service.host || world_.now() - guest.booted < up) ups += up + answering_takes;
     }
