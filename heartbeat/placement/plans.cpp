@@ -195,6 +195,10 @@ VmPlan plan_vms(const ClusterState& state, const Hosts& hosts, std::int64_t wall
         const Choice choice = choose(state, *scheduler, *vm);
         plan.waiting.push_back({vm->uuid, choice.blocker});
         if (choice.member == no_member_id) continue;
+        if (is_start && is_storage_down_for_both(state, *scheduler, *vm, choice.member)) {
+            plan.waiting.back().blocker = VmBlocker::no_node;
+            continue;
+        }
         if (const GuardedVm* first =
                 is_start ? awaited_turn(state, turns, *scheduler, *vm) : nullptr) {
             plan.waiting.back() = {vm->uuid, VmBlocker::awaits_order, first->uuid};

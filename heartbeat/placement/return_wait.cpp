@@ -52,4 +52,17 @@ bool awaits_last_node(const ClusterState& state, const Hosts& hosts, const Sched
             std::ranges::binary_search(other.lately_lacking, vm.uuid));
 }
 
+bool is_storage_down_for_both(const ClusterState& state, const Scheduler& scheduler,
+                              const GuardedVm& vm, MemberId chosen) {
+    const MemberId last = last_node_of(state, vm);
+    if (last == chosen || vm.destination != no_member_id ||
+        scheduler.finding(chosen, vm, Finding::Kind::storage_doubtful) == nullptr)
+        return false;
+    const Obstacles obstacles = scheduler.obstacles(vm, last);
+    return std::ranges::all_of(obstacles, ends_as_node_comes_up) &&
+           first_block(obstacles, Purpose::automatic) != nullptr &&
+           std::ranges::count(obstacles, Obstacle::Kind::silent, &Obstacle::kind) == 0 &&
+           scheduler.finding(last, vm, Finding::Kind::storage_doubtful) != nullptr;
+}
+
 }  // namespace inquest::placement

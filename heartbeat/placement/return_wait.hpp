@@ -13,4 +13,9 @@ namespace inquest::placement {
 bool awaits_last_node(const ClusterState& state, const Hosts& hosts, const Scheduler& scheduler,
                       const GuardedVm& vm, MemberId chosen);
 
+/// True if the VM's last node is back and waits for its storage, which does not answer on `chosen`
+/// either. A start there would only hang, and keep the VM from returning.
+bool is_storage_down_for_both(const ClusterState& state, const Scheduler& scheduler,
+                              const GuardedVm& vm, MemberId chosen);
+
 }  // namespace inquest::placement
