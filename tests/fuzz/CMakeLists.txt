@@ -88,6 +88,8 @@ target_link_libraries(fuzz_state_files PRIVATE inquest_domain)
 fuzz_sources(timeline tests/sim/story event_reader fence_levels header_lines margin name_reader
              names quantity question_reader role_reader scenario_reader timeline_line timeline_text
              topology_reader verbs)
+fuzz_sources(timeline tests/sim/world vms_startup)
+fuzz_sources(timeline vmguard/proxmox/config startup)
 
 fuzz_sources(user_files heartbeat/cli setup/answers vm_file/format
              vm_file/keys)

@@ -22,12 +22,12 @@ FOLDERS = (
 # Header and source of each: the pure part of a module, and the worlds of the unit tests.
 PAIRS = (
     "heartbeat/machine/marks", "tests/unit/ledger/world", "tests/unit/ledger/trouble",
-    "tests/unit/agreement/world", "heartbeat/watchdog/drivers",
+    "tests/unit/agreement/world", "heartbeat/watchdog/drivers", "vmguard/proxmox/config/startup",
 )
 # Further sources of those worlds, and single headers.
 PARTS = (
     "tests/unit/agreement/world_invariants.cpp", "heartbeat/api/check.hpp",
-    "vmguard/ceph/caps_schedule.hpp",
+    "vmguard/ceph/caps_schedule.hpp", "vmguard/proxmox/config/syntax.hpp",
     "vmguard/proxmox/config/guest_kind.hpp", "vmguard/proxmox/config/task_record.hpp",
 )
 # Unit tests of rules that no simulated world reaches: all its members run one release, and

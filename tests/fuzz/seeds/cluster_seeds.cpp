@@ -140,6 +140,9 @@ std::vector<std::pair<std::string, ClusterEntry::Body>> sentences() {
         {"vm_released", VmReleased{web, second, Incarnation(2), 3}},
         {"vm_failed",
          VmFailed{web, second, Incarnation(2), 3, VmFailure::What::start_failed, 1000}},
+        {"cluster_target_set", ClusterTargetSet{TargetRole::stopped}},
+        {"vm_startup_changed", VmStartupChanged{web, {1, 20, 600}}},
+        {"shutdown_set", ShutdownSet{second, Incarnation(2)}},
     };
 }
 

@@ -69,6 +69,8 @@ def test_operations(lab):
         for step in (lab.stop_daemon, lab.kill, lab.start):
             for node in THREE:
                 step(node)
+        await_all(lab, "alive", THREE)
+        eventually(lambda: ledger(lab, "n1")["quorate"], "the quorum is back")
 
     lab.make_cluster(THREE)
     lab.guard_cluster(THREE)
@@ -78,8 +80,8 @@ def test_operations(lab):
         "inquest remove": new_machine,
         "inquest config show": configure_address,
         "inquest config diff": lambda: shell(lab, "n1", edit),
-        "inquest status": power_cycle,
     })
+    follow(lab, "docs/guides/power.md", {"inquest cluster start": power_cycle})
     expect(names(lab, "n1") == THREE, "n4 has left")
     expect('"12s"' in shell(lab, "n3", "inquest config show"), "the new setting is in force")
     expect(len(hosts(lab, "vm1")) == 1, "the VM runs again")

@@ -1,8 +1,6 @@
 #include "tests/sim/world/vms.hpp"
 
-#include "heartbeat/config/duration.hpp"
 #include "tests/sim/world/images.hpp"
-#include "vmguard/proxmox/config/startup.hpp"
 
 #include <algorithm>
 
@@ -56,17 +54,6 @@ GuardedVms founded_vms(std::size_t count, const ClusterConfig& machines, const N
         vms.list.push_back(std::move(vm));
     }
     return vms;
-}
-
-std::optional<VmStartup> startup_of(const Event& event) {
-    std::string setting;
-    for (const auto& [name, value] : event.options) {
-        const auto time = config::parse_duration(value);
-        const bool is_time = name != "order" && time;
-        setting +=
-            name + "=" + (is_time ? std::to_string(*time / std::chrono::seconds(1)) : value) + ",";
-    }
-    return proxmox::parse_startup(setting);
 }
 
 }  // namespace inquest::sim
