@@ -55,9 +55,9 @@ void HostReports::complete(Known& known) {
                                                 known.arriving.begin(), known.arriving.end());
     const Lacks left = lacks_in(known.findings.get());
     for (const auto& lack : before) {
-        // The wait begins when this node could start the VM, as after the lift of its storage cut.
-        const bool is_blocked = left.contains({lack.first, placement::Finding::Kind::missing}) ||
-                                left.contains({lack.first, placement::Finding::Kind::no_answer});
+        // The wait begins when this node could get the VM, as after the lift of its storage cut.
+        // A missing thing does not keep a VM that is down from being tried here.
+        const bool is_blocked = left.contains({lack.first, placement::Finding::Kind::no_answer});
         if (!is_blocked && !left.contains(lack)) known.lacked.try_emplace(lack.first, known.heard);
     }
 }
