@@ -44,6 +44,20 @@ TEST_CASE("host reports: a lost datagram revives no announcement of an earlier b
     CHECK_FALSE(stands_after(8, 100));
 }
 
+TEST_CASE("host reports: the wait for a last node begins while a pool still reads as silent") {
+    const MemberId n2(2);
+    const Finding pool{Finding::Kind::missing, "the pool does not answer", 0, {VmUuid{}}};
+    const Finding cut{Finding::Kind::no_answer, "its cut is not lifted", 0, {VmUuid{}}};
+    HostReports reports;
+    reports.take(n2, FindingReport{1, pool});
+    reports.take(n2, FindingReport{1, cut});
+    reports.take(n2, ResourceReport{{}, true, 1, 2}, Instant());
+    CHECK(reports.hosts(Instant()).at(0).lately_lacking.empty());
+    reports.take(n2, FindingReport{2, pool});
+    reports.take(n2, ResourceReport{{}, true, 2, 1}, Instant());
+    CHECK(reports.hosts(Instant()).at(0).lately_lacking.size() == 1);
+}
+
 TEST_CASE("host reports: the longest ones fit a datagram, and read back") {
     ResourceReport report{.is_detailed = true};
     report.resources.copies.resize(placement::copies_max);
