@@ -137,11 +137,11 @@ def test_a_node_is_lost_while_corosync_has_no_quorum(lab):
     allow(lab, "n2", "start_without_quorum")
     await_boot(lab, "vm1", 2)
     await_words(lab, "n2", "inquest vm show 101", "it follows by itself")
+    await_words(lab, "n2", "cat /etc/pve/nodes/n3/qemu-server/101.conf", "[PENDING]")
     lab.start("n3")
     await_words(lab, "n3", "pvecm expected 1; qm start 101", "n2 owns it")
     lab.heal_all()
     expect(settled(lab, 2) == "n2", "its file has followed")
-    await_words(lab, "n2", "cat /etc/pve/nodes/n2/qemu-server/101.conf", "[PENDING]")
 
 
 @needs(nodes=3, vms=1, proxmox=True, members="ledger")
