@@ -142,6 +142,7 @@ class Drawing {
             case Shape::vms_options:
                 event.vms = vms();
                 event.options = {{"health", "agent"}, {"priority", chance(2) ? "0" : "65535"}};
+                if (event.verb == Verb::qm_startup) event.options = {{"order", "2"}, {"up", "20s"}};
                 break;
             case Shape::vms_node:
                 event.nodes = {random_.next() % cluster_.members.size()};

@@ -36,6 +36,7 @@ const std::string copying =
 std::string first_disk(const std::string& xml) { return domain::disks_of(xml).at(0).source.path; }
 
 domain::Identity identity_of(const domain::Source& source) {
+    if (source == domain::Source{}) return {};
     if (source.path == "/vms/top")
         return {domain::Identity::Kind::shared, "nfs:/vms#1", "nfs:/vms", {"nfs:/iso", "nfs:/vms"}};
     const bool is_shared = source.path.starts_with("/srv/");
