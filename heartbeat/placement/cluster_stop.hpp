@@ -15,7 +15,7 @@ namespace inquest::placement {
 class ClusterStop {
  public:
     /// A VM that does not end delays the others only a little beyond its shutdown time. A new
-    /// coordinator counts that time anew.
+    /// coordinator counts that time from zero.
     std::optional<VmTargetSet> next(const ClusterState& state, Instant now);
 
  private:

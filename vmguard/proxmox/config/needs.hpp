@@ -13,7 +13,7 @@ namespace inquest::proxmox {
 
 /// The volume ID or the path in the options of a drive.
 std::string volume_of(const Keys& drive);
-/// True for the image that each start writes anew.
+/// True for the image that each start regenerates.
 bool is_cloud_init(const std::string& volume);
 
 /// Why storage.cfg denies the storage to this node, as the end of a sentence about it.
