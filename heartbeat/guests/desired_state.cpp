@@ -10,6 +10,7 @@
 #include "heartbeat/guests/shutdown_report.hpp"
 #include "heartbeat/guests/shutdown_time.hpp"
 #include "heartbeat/placement/remedy.hpp"
+#include "heartbeat/placement/return_wait.hpp"
 #include "heartbeat/placement/scheduler.hpp"
 #include "heartbeat/placement/start_order.hpp"
 
@@ -152,7 +153,8 @@ bool may_await_start(const GuardedVm& vm, const placement::Hosts& hosts) {
 std::string next_node_name(const ClusterState& state, const GuardedVm& vm,
                            const placement::Scheduler& scheduler) {
     const AgreedMember* next = state.member(placement::next_node(scheduler, vm));
-    return next == nullptr || state.level < 3 ? "" : next->name;
+    if (next == nullptr || state.level < 3) return "";
+    return placement::stays_with_last_node(scheduler, vm, next->id) ? "" : next->name;
 }
 
 wire::MigratedIn migrated_in(const GuardedVm& vm, const ThisBoot& here) {

@@ -195,7 +195,7 @@ VmPlan plan_vms(const ClusterState& state, const Hosts& hosts, std::int64_t wall
         const Choice choice = choose(state, *scheduler, *vm);
         plan.waiting.push_back({vm->uuid, choice.blocker});
         if (choice.member == no_member_id) continue;
-        if (is_start && is_storage_down_for_both(state, *scheduler, *vm, choice.member)) {
+        if (is_start && awaits_storage(state, *scheduler, *vm, choice.member)) {
             plan.waiting.back().blocker = VmBlocker::no_node;
             continue;
         }

@@ -32,6 +32,11 @@ bool has_just_failed_on(const GuardedVm& vm, MemberId member) {
     return has_failed_to_start(vm) && vm.failures.back().member == member;
 }
 
+bool has_just_become_able(const Host& host, const GuardedVm& vm) {
+    return host.ready_for < last_node_wait ||
+           std::ranges::binary_search(host.lately_lacking, vm.uuid);
+}
+
 }  // namespace
 
 bool awaits_last_node(const ClusterState& state, const Hosts& hosts, const Scheduler& scheduler,
@@ -47,17 +52,23 @@ bool awaits_last_node(const ClusterState& state, const Hosts& hosts, const Sched
         return !obstacles.empty() && may_be_starting(state, hosts, last) &&
                scheduler.best(vm, {last, chosen}) == last;
     const Host& other = *scheduler.host(chosen);
-    return !has_dropped_out(hosts, last, other) &&
-           (other.ready_for < last_node_wait ||
-            std::ranges::binary_search(other.lately_lacking, vm.uuid));
+    return !has_dropped_out(hosts, last, other) && has_just_become_able(other, vm);
 }
 
-bool is_storage_down_for_both(const ClusterState& state, const Scheduler& scheduler,
-                              const GuardedVm& vm, MemberId chosen) {
+bool stays_with_last_node(const Scheduler& scheduler, const GuardedVm& vm, MemberId next) {
+    return shall_run_at(vm, vm.last_node) && vm.owner->member == vm.last_node &&
+           has_just_become_able(*scheduler.host(next), vm);
+}
+
+bool awaits_storage(const ClusterState& state, const Scheduler& scheduler, const GuardedVm& vm,
+                    MemberId chosen) {
     const MemberId last = last_node_of(state, vm);
     if (last == chosen || vm.destination != no_member_id ||
         scheduler.finding(chosen, vm, Finding::Kind::storage_doubtful) == nullptr)
         return false;
+    // A late read alone must not delay a failover, so a second finding has to confirm it.
+    if (last != no_member_id && scheduler.finding(chosen, vm, Finding::Kind::missing) != nullptr)
+        return true;
     const Obstacles obstacles = scheduler.obstacles(vm, last);
     return std::ranges::all_of(obstacles, ends_as_node_comes_up) &&
            first_block(obstacles, Purpose::automatic) != nullptr &&

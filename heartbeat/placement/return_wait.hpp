@@ -13,9 +13,13 @@ namespace inquest::placement {
 bool awaits_last_node(const ClusterState& state, const Hosts& hosts, const Scheduler& scheduler,
                       const GuardedVm& vm, MemberId chosen);
 
-/// True if the VM's last node is back and waits for its storage, which does not answer on `chosen`
-/// either. A start there would only hang, and keep the VM from returning.
-bool is_storage_down_for_both(const ClusterState& state, const Scheduler& scheduler,
-                              const GuardedVm& vm, MemberId chosen);
+/// The same wait for a VM that its last node owns already, but cannot start yet.
+/// Pre: the VM has an owner, and fits `next`.
+bool stays_with_last_node(const Scheduler& scheduler, const GuardedVm& vm, MemberId next);
+
+/// True if the VM's storage is down on `chosen`, which is not its last node. A start there would
+/// only hang, and keep the VM from a last node that is back before the storage is.
+bool awaits_storage(const ClusterState& state, const Scheduler& scheduler, const GuardedVm& vm,
+                    MemberId chosen);
 
 }  // namespace inquest::placement
