@@ -29,6 +29,8 @@ SETTINGS = {
     # A request to a dead OSD waits for a newer map. The defaults ask for one after 10 to 15 s.
     "objecter_timeout": "0.5",
     "objecter_tick_interval": "0.5",
+    # The default waits up to 15 s before it connects to an OSD again.
+    "ms_max_backoff": "1",
 }
 
 

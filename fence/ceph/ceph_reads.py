@@ -6,17 +6,18 @@ its read has ended, which may be never: a Ceph that does not answer is the findi
 
 from __future__ import annotations
 
-import contextlib
 import errno
 import json
 import os
 import sys
 import threading
+import time
 from collections.abc import Mapping
 
 from ceph_client import Client, Json, Refused, library
 
 BLOCK_BYTES = 4096
+LOGIN_SECONDS = 1.5  # less than a round of the guard's reads
 STATES = {errno.ENOENT: "missing", errno.ESHUTDOWN: "blocked"}
 
 
@@ -29,17 +30,24 @@ class Login:
                       if key != "conf" or os.path.exists(value)}
         self.connecting = threading.Lock()
         self.client: Client | None = None
+        self.unanswered_since: float | None = None
 
     def connect(self) -> None:
-        with self.connecting, contextlib.suppress(Refused):
-            client = Client(self.login)
-            # The default waits up to 15 s before it connects to an OSD again.
-            client.rados.conf_set("ms_max_backoff", "1")
-            self.client = client
+        with self.connecting:
+            self.unanswered_since = self.unanswered_since or time.monotonic()
+            try:
+                self.client = Client(self.login)
+            except Refused as refusal:
+                if refusal.number != errno.ETIMEDOUT:
+                    self.unanswered_since = None
 
     def begin_connecting(self) -> None:
         if not self.connecting.locked():
             threading.Thread(target=self.connect, daemon=True).start()
+
+    def is_late(self) -> bool:
+        since = self.unanswered_since
+        return since is not None and time.monotonic() - since >= LOGIN_SECONDS
 
     def read(self, name: str) -> Json:
         """Each read opens the image read-only: that has no cache yet, and adds no watcher."""
@@ -48,7 +56,7 @@ class Login:
         client = self.client
         if client is None:
             self.begin_connecting()
-            return {"state": "unknown"}
+            return {"state": "silent" if self.is_late() else "unknown"}
         try:
             with client.rados.open_ioctx(pool) as context:
                 context.set_namespace("/".join(namespace))

@@ -133,7 +133,8 @@ std::pair<std::uint64_t, domain::DiskRead> read_result(const std::string& line) 
                             : is == Is::missing ? Outcome::missing
                             : is == Is::blocked ? Outcome::failed
                                                 : Outcome::untested;
-    return {answer.at("number").get<std::uint64_t>(), {outcome, answer.value("why", "")}};
+    return {answer.at("number").get<std::uint64_t>(),
+            {.outcome = outcome, .why = answer.value("why", ""), .awaits_login = is == Is::silent}};
 } catch (const json::exception&) {
     return {};
 }

@@ -38,6 +38,8 @@ struct DiskRead {
     /// Of `failed`: the check of a dead QEMU's writes would get this error too, and prove nothing.
     bool hides_writes = false;
     bool is_exempt = false;  ///< of `untested`: the disk is here, and no node reads its kind
+    /// Of `untested`: Ceph's monitors do not answer. That holds up a start, but no running guest.
+    bool awaits_login = false;
 };
 
 /// The requests of a guest to one disk that have succeeded. QEMU counts failed ones apart, and open

@@ -42,6 +42,10 @@ bool has_working_guest(const LocalVm& vm) {
     return is_ours(*vm.desired) && vm.is_active() && !has_io_error(vm);
 }
 
+bool needs_login(const LocalVm& vm) {
+    return !vm.is_active() && !(is_ours(*vm.desired) && may_have_begun(vm));
+}
+
 bool has_written(const domain::ProbedDisk& disk, const domain::WriteCounts& before,
                  const domain::WriteCounts& later) {
     if (disk.target.empty() || !before.contains(disk.target) || !later.contains(disk.target))
@@ -58,7 +62,7 @@ Duration StorageProbes::Disk::silence(Instant now) const {
 }
 
 bool StorageProbes::Disk::is_in_doubt(Instant now) const {
-    return is_late(now) || last.outcome == ReadOutcome::failed;
+    return is_late(now) || last.outcome == ReadOutcome::failed || last.awaits_login;
 }
 
 /// The first comes in time to prevent the verdict. Then the pauses double.
@@ -316,6 +320,8 @@ std::optional<StorageProbes::Verdict> StorageProbes::judge(const LocalVm& vm,
     const bool counts = disk->last.outcome == ReadOutcome::failed || has_io_error(vm);
     const bool fails =
         disk->bad_since && counts && now - silence - disk->answered < good_read_lifetime;
+    if (disk->last.awaits_login && !disk->is_late(now) && needs_login(vm))
+        return Verdict{Fault::doubtful, "Ceph's monitors do not answer"};
     if (!fails && !disk->is_late(now)) return std::nullopt;
     if (is_refuted(vm, place.storage, timeout, now)) return std::nullopt;
     if (silence >= (place.is_on_san ? timeout + path_failover_allowance : timeout))

@@ -62,8 +62,8 @@ struct Node {
             const std::optional<Outcome> outcome = answers.at(name);
             if (!outcome || now < due) return false;
             const bool hides = hides_writes || name == soft_mounted;
-            relieved +=
-                probes.take(probe, {*outcome, "an error", hides, name == exempt}, now).size();
+            const domain::DiskRead said{*outcome, "an error", hides, name == exempt, awaits_login};
+            relieved += probes.take(probe, said, now).size();
             return true;
         });
     }
@@ -106,6 +106,7 @@ struct Node {
     std::map<std::string, std::optional<Outcome>> answers{{"own", Outcome::good},
                                                           {"other", Outcome::good}};
     bool hides_writes = false;
+    bool awaits_login = false;
     std::string soft_mounted;  ///< only the errors of this disk hide writes
     std::map<std::string, Duration> latencies;
     std::vector<domain::ProbedDisk> own_disks;
@@ -423,6 +424,19 @@ TEST_CASE("storage probes: the name of a storage") {
     CHECK(name("/dev/vg0/web") == "/dev/vg0 on a SAN");
     CHECK(name("/dev/mapper/mpatha") == "/dev/mapper/mpatha on a SAN");
     CHECK(name("/absent/cluster/web.img") == "/absent/cluster on a SAN");
+}
+
+TEST_CASE("storage probes: a login that hangs counts only against a VM that has yet to start") {
+    Node node;
+    node.set_all(Outcome::untested);
+    node.awaits_login = true;
+    CHECK(node.faults_during(60s).empty());
+    CHECK(node.probes.fault_of(node.vms.back(), 20s, node.now).value().state ==
+          wire::DiskFault::State::doubtful);
+    node.set_all(Outcome::good);
+    node.awaits_login = false;
+    node.run(2s);
+    CHECK_FALSE(node.probes.fault_of(node.vms.back(), 20s, node.now).has_value());
 }
 
 }  // namespace inquest::vmguard::storage_probes_test
