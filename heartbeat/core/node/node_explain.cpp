@@ -259,10 +259,9 @@ Explanation Node::explain_peer(std::size_t index, Instant now) const {
         const Instant due = std::max(peer.since, silent_since(peer) + limits_.condemn);
         if (!peer.evidence.ever_heard())
             root.because.push_back(
-                {.claim = fmt::format(
-                     "this daemon has never heard it, so its silence counts only from the end of "
-                     "boot_grace, {}",
-                     format_duration(timing_.boot_grace))});
+                {.claim = fmt::format("this inquestd has not heard it since it started, so the "
+                                      "silence counts only from the end of boot_grace, {}",
+                                      format_duration(timing_.boot_grace))});
         root.because.push_back(explain_failover(due, timing_, ledger_.armed, now));
     } else if (auto reach = explain_reach(index, now)) {
         root.because.push_back(std::move(*reach));

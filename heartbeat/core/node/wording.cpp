@@ -169,7 +169,7 @@ std::string headline(const PeerAssessment& assessment, Verdict verdict, const st
             return fmt::format("{} is alive: heard on every path by {}.", name, hearing);
         case Verdict::suspect:
             return fmt::format(
-                "{} is suspect: its heartbeats have stopped, but no majority has confirmed that.",
+                "{} is suspect: its heartbeats are missing, but no majority has confirmed that.",
                 name);
         case Verdict::partitioned:
             return fmt::format(
@@ -199,7 +199,8 @@ std::string headline(const PeerAssessment& assessment, Verdict verdict, const st
 Explanation explain_last_beat(std::optional<Instant> last, const std::string& name, Instant now) {
     Explanation heard;
     if (!last) {
-        heard.claim = fmt::format("no node of this partition has ever heard {}", name);
+        heard.claim = fmt::format(
+            "no node of this partition has heard {} since its own inquestd started", name);
         return heard;
     }
     heard.claim = fmt::format("last heartbeat from {}", name);

@@ -103,6 +103,17 @@ TEST_SUITE("core.explain") {
         check_complete(cluster, "n1", "n3", Verdict::lost);
     }
 
+    TEST_CASE("a new daemon claims nothing about the time before its start") {
+        Cluster cluster({.nodes = 5, .paths = 2, .power = Cluster::Power::off});
+        cluster.power_on("n1");
+        cluster.power_on("n2");
+        cluster.run(41s);
+        check_complete(cluster, "n1", "n3", Verdict::suspect);
+        const Explanation tree = cluster.explanation("n1", "n3");
+        CHECK(tree.claim.starts_with("n3 is suspect: its heartbeats are missing"));
+        CHECK(tree.because.front().claim.ends_with("heard n3 since its own inquestd started"));
+    }
+
     TEST_CASE("left") {
         Cluster cluster({.nodes = 3, .paths = 2});
         cluster.run(5s);
