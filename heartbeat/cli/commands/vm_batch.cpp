@@ -5,10 +5,11 @@
 #include "heartbeat/cli/client/asking.hpp"
 #include "heartbeat/cli/client/catching_up.hpp"
 #include "heartbeat/cli/commands/vm_steps.hpp"
+#include "heartbeat/core/cluster/stop_order.hpp"
 #include "heartbeat/core/settings/text_format.hpp"
-#include "heartbeat/placement/stop_order.hpp"
 
 #include <algorithm>
+#include <functional>
 #include <limits>
 #include <utility>
 #include <vector>
@@ -72,7 +73,10 @@ class VmBatch {
             results_.push_back(vm_json(reply, *vm));
         else
             print(result_line(*vm));
-        if (stops_) warn_of_last_stop(*vm);
+        if (stops_)
+            warn_of_last_stop(*vm);
+        else
+            warn_of_stopped_dependencies(reply, *vm);
         return true;
     }
 
@@ -115,10 +119,14 @@ class VmBatch {
 
 /// A VM waits only for those that are requested before it.
 VmList in_start_order(const ClusterState& state, VmList vms) {
-    const auto ranks = placement::stop_ranks(state);
-    std::ranges::stable_sort(vms, {}, [&](const api::Vm& vm) {
+    std::vector<StoppingGuest> guests;
+    guests.reserve(state.vms.list.size());
+    for (const GuardedVm& vm : state.vms.list)
+        guests.push_back(stopping_guest(state, vm, std::chrono::seconds(1)));
+    const auto delays = stop_delays(std::move(guests));
+    std::ranges::stable_sort(vms, std::greater(), [&](const api::Vm& vm) {
         const GuardedVm* known = state.vms.vm(std::string_view(exact_name(vm)));
-        return known == nullptr ? placement::StopRank{} : ranks.at(known->uuid);
+        return known == nullptr ? Duration() : delays.at(known->uuid);
     });
     return vms;
 }

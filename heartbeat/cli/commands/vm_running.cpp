@@ -301,6 +301,17 @@ void warn_of_last_stop(const api::Vm& vm) {
     if (!vm.last_stop.empty()) say("warning: " + vm.name + ": " + vm.last_stop + "\n");
 }
 
+void warn_of_stopped_dependencies(const api::Vms& vms, const api::Vm& started) {
+    if (!started.service) return;
+    for (const api::Vm& other : vms.vms) {
+        if (other.wanted == TargetRole::stopped &&
+            std::ranges::count(started.service->after, other.name) > 0)
+            say("warning: " + api::label(started) + " runs without " + api::label(other) +
+                " (--after), which is stopped; `inquest vm start " + shell_word(other.name) +
+                "` starts it\n");
+    }
+}
+
 std::string result_line(const api::Vm& vm) {
     const std::string owner = vm.owner.value_or("");
     if (owner.empty())
@@ -359,7 +370,9 @@ wire::Exit run_vm_start(const Command& command) {
              {Awaited::State::runs, ""}, what, waiting);
     if (!vm) return refused(vm.error());
     warn_of_overcommit(name, warnings[vm->owner.value_or("")]);
-    say(reserve_warning(ask_or_empty<api::Vms>(command)));
+    const auto vms = ask_or_empty<api::Vms>(command);
+    warn_of_stopped_dependencies(vms, *vm);
+    say(reserve_warning(vms));
     return wire::Exit::healthy;
 }
 

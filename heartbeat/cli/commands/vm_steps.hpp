@@ -36,6 +36,8 @@ Or<void> await_vm_state(const Command& command, Awaited::State state);
 /// The command's timeout, and the VM's time to shut down. Pre: --timeout was not typed.
 Waiting waiting_for_shutdown(const Command& command, const api::Vm& vm);
 void warn_of_last_stop(const api::Vm& vm);
+/// A start does not wait for a VM of its --after that is to stay stopped.
+void warn_of_stopped_dependencies(const api::Vms& vms, const api::Vm& started);
 /// "web runs on n1", as a line.
 std::string result_line(const api::Vm& vm);
 wire::ErrorReply not_guarded(const std::string& what, const std::string& name);

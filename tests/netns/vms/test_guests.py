@@ -122,6 +122,11 @@ def test_several_vms_and_the_cluster_are_stopped_and_started(lab: Lab) -> None:
         lab.must("n3", "inquest", "vm", "stop", "db", "web")
         expect(running() == [], "both are off")
 
+        for start in (["vm", "start", "web"], ["cluster", "start"]):
+            said = lab.must("n2", "inquest", *start).err
+            expect("web runs without db" in said, f"{start} names the stopped VM: {said}")
+            lab.must("n2", "inquest", "cluster", "stop")
+
 
 @needs(bound=400, **MEMBERS)
 def test_what_runs_already_goes_on_and_is_recovered(lab: Lab) -> None:
