@@ -25,24 +25,39 @@ std::string no_node(const std::string& name) {
     return refusal("there is no node " + name, "see `inquest status` for their names");
 }
 
+/// The command has said already that this node cannot take the VM.
+std::string bare_cause(const guests::VmOverview& picture, const GuardedVm& vm,
+                       const AgreedMember& member, const placement::Obstacle& obstacle) {
+    using Why = placement::Obstacle::Kind;
+    const Why why = obstacle.kind;
+    if (why == Why::wrong_disk || why == Why::no_answer || why == Why::missing ||
+        why == Why::backing_off) {
+        if (!obstacle.text.empty()) return obstacle.text;
+    } else if (why == Why::silent || why == Why::not_ready) {
+        const auto* room = picture.view.room(member.id, picture.now);
+        if (room != nullptr && !room->ready && !room->error.empty()) return room->error;
+    }
+    return member.name + " " + guests::obstacle_text(picture, vm, member, obstacle);
+}
+
 std::string fit_text(const guests::VmOverview& picture, const GuardedVm& vm,
                      const AgreedMember& member) {
     std::vector<std::string> blocking;
     std::string warning;
     for (const placement::Obstacle& obstacle :
          picture.scheduler.obstacles(vm, member.id, placement::Transfer::live)) {
-        const std::string text = guests::obstacle_text(picture, vm, member, obstacle);
+        const std::string text = bare_cause(picture, vm, member, obstacle);
         const bool is_waived =
             obstacle.kind == placement::Obstacle::Kind::memory &&
             placement::may_exceed_free_memory(picture.state, vm, obstacle.page_kib);
         if (blocks(obstacle, placement::Purpose::requested) && !is_waived)
             blocking.push_back(text);
         else if (blocks(obstacle, placement::Purpose::automatic))
-            warning = member.name + " " + text;
+            warning = text;
     }
     const bool lacks_uplink =
         picture.scheduler.finding(member.id, vm, placement::Finding::Kind::no_uplink) != nullptr;
-    return dump({{"obstacle", blocking.empty() ? "" : member.name + " " + join(blocking, "; it ")},
+    return dump({{"obstacle", join(blocking, "; ")},
                  {"warning", warning},
                  {"lacks_uplink", lacks_uplink},
                  {"restart_reason", picture.scheduler.restart_reason(vm, member.id)}});

@@ -71,6 +71,7 @@ def test_unfit_vms_and_a_backup(lab):
     await_words(lab, "n1", "inquest doctor", "vmbr7")
     refusal = said(lab, "n1", "qm set 101 --lock backup; qm start 101 --skiplock 1; qm unlock 101")
     expect("n1 could not take it" in refusal, f"a lock alone is no backup: {refusal}")
+    expect("take it now: no bridge" in refusal, f"the cause follows at once: {refusal}")
     power.launch(lab.record(), "n1", "sh -c 'vzdump 101; echo ended $?'", "/tmp/backup")
     eventually(lambda: hosts(lab, "vm1"), "the backup of the stopped VM runs")
     lab.must("n2", "inquest", "vm", "start", "101")
