@@ -288,8 +288,9 @@ class HostRecovery {
         for (const std::size_t position : lost) {
             const Trouble& trouble = plan_.troubles[position];
             if (trouble.outlook != Outlook::moves && trouble.outlook != Outlook::fences)
-                return state_.vms.vm(trouble.vm)->name +
-                       " would be lost too, and cannot be recovered";
+                return fmt::format(
+                    "{0} would be lost too, and cannot be recovered; stop {0} to free the others",
+                    state_.vms.vm(trouble.vm)->name);
         }
         return "";
     }

@@ -66,6 +66,19 @@ TEST_CASE("storage fence: the leftover copy of a stopped VM does not hold it bac
     CHECK(scene.helps());
 }
 
+TEST_CASE("storage fence: a VM that no other node reads holds it back until it is stopped") {
+    Scene scene;
+    scene.add(2, 3, {.on_storage_loss = OnStorageLoss::recover});
+    scene.report(3, Scene::Fact::storage_hung, 2, "/srv");
+    CHECK_FALSE(scene.helps());
+    const auto plan = placement::plan_recovery(scene.told.state, scene.hosts, scene.wall);
+    CHECK(std::ranges::any_of(plan.troubles, [](const placement::Trouble& trouble) {
+        return trouble.blocker.ends_with("stop vm2 to free the others");
+    }));
+    scene.accept(VmTargetSet{uuid(2), TargetRole::stopped});
+    CHECK(scene.recover() == "fence");
+}
+
 TEST_CASE("storage fence: an acquitted host can be condemned again at once") {
     Scene scene;
     scene.owner().failures = {scene.wall};
