@@ -60,12 +60,15 @@ std::optional<domain::Defect> storage_fault(const Survey& cluster, const std::st
     return domain::Defect{"is not mounted at " + mount, "see `pvesm status`"};
 }
 
+bool has_page_size(std::uint32_t kib) {
+    return !is_absent("/sys/kernel/mm/hugepages/hugepages-" + std::to_string(kib) + "kB");
+}
+
 /// 0: the VM uses none.
 std::uint32_t huge_page_kib(const std::string& setting, std::uint32_t memory_mib) {
     if (setting.empty()) return 0;
     constexpr std::uint32_t small_kib = 2 * 1024, large_kib = 1024 * 1024;
-    const bool fits_large =
-        memory_mib % 1024 == 0 && !is_absent("/sys/kernel/mm/hugepages/hugepages-1048576kB");
+    const bool fits_large = memory_mib % 1024 == 0 && has_page_size(large_kib);
     return setting == "1024" || (setting == "any" && fits_large) ? large_kib : small_kib;
 }
 
@@ -206,6 +209,43 @@ void mark_start_only(wire::VmFault& fault) {
     fault.what = What::start_only;
 }
 
+std::set<std::string> disk_paths(const Survey& cluster, const Assessment& vm) {
+    std::set<std::string> paths;
+    for (const auto& [name, image] : vm.image_files) {
+        if (!storage_denial(cluster, name)) paths.insert(image.path);
+    }
+    for (const domain::Disk& disk : vm.summary.disks) paths.insert(disk.source.path);
+    paths.erase("");
+    return paths;
+}
+
+/// An examination that hung on such a disk would rule out a migration too. Empty: there is none.
+std::string silent_pending_disk(const Survey& cluster, const Assessment& now,
+                                const Assessment& next) {
+    const std::set<std::string> in_use = disk_paths(cluster, now);
+    for (const std::string& path : disk_paths(cluster, next)) {
+        if (!in_use.contains(path) && storage::is_disk_silent(path, storage::start_patience))
+            return path;
+    }
+    return "";
+}
+
+/// Proxmox VE makes huge pages out of ordinary memory, but only of the sizes that the kernel has.
+void examine_huge_pages(const Guest& guest, const Assessment& now, const Assessment& next,
+                        const VmUuid& uuid, wire::Preflight& preflight) {
+    const auto in_use =
+        huge_page_kib(value_of(guest.settings, "hugepages"), now.summary.memory_mib);
+    auto kib = huge_page_kib(value_of(guest.next_settings(), "hugepages"), next.summary.memory_mib);
+    if (kib != 0 && kib != in_use && !has_page_size(kib)) {
+        preflight.faults.push_back(
+            {What::unusable,
+             "after a pending change, it needs huge pages of " + std::to_string(kib) + " KiB", uuid,
+             "revert the change, or enable that size here"});
+        kib = in_use;
+    }
+    if (kib != 0) preflight.huge_pages.push_back({uuid, kib});
+}
+
 void examine_one(const Survey& cluster, const vmguard::Examined& examined,
                  wire::Preflight& preflight) {
     const auto add = [&](What what, const std::string& about, const std::string& remedy = "") {
@@ -229,7 +269,13 @@ void examine_one(const Survey& cluster, const vmguard::Examined& examined,
     for (const wire::GuestLink& link :
          guest_links_of(examined.uuid, runs_here ? guest.settings : settings))
         preflight.links.push_back(link);
-    examine_needs(cluster, settings, vm, examined.uuid, preflight);
+    if (const std::string disk = silent_pending_disk(cluster, now, vm); !disk.empty()) {
+        add(What::unusable, "after a pending change, it needs " + disk + ", which does not answer",
+            "revert the change, or check its storage on this node");
+        examine_needs(cluster, guest.settings, now, examined.uuid, preflight);
+    } else {
+        examine_needs(cluster, settings, vm, examined.uuid, preflight);
+    }
     // The running guest still writes a disk that a pending change removes.
     for (const domain::Disk& disk : now.summary.disks) {
         if (!guest.pending.contains(disk.target)) continue;
@@ -238,8 +284,7 @@ void examine_one(const Survey& cluster, const vmguard::Examined& examined,
     }
     if (const std::string why = restart_reason(guest, now, vm); runs_here && !why.empty())
         add(What::needs_restart, why);
-    if (const auto kib = huge_page_kib(value_of(settings, "hugepages"), vm.summary.memory_mib))
-        preflight.huge_pages.push_back({examined.uuid, kib});
+    examine_huge_pages(guest, now, vm, examined.uuid, preflight);
 }
 
 /// A finding outlasts its cause until the next examination, so the guard first gets time to set its

@@ -10,6 +10,7 @@
 #include <sys/vfs.h>
 #include <system_error>
 #include <thread>
+#include <utility>
 
 namespace inquest::storage {
 namespace {
@@ -27,29 +28,38 @@ Presence look_for(const std::string& path) {
     return is_storage_failure(errno) ? Presence::silent : Presence::there;
 }
 
+Presence try_to_read(const std::string& path) {
+    const bool fails = read_error({.kind = domain::Source::Kind::file, .path = path}).has_value();
+    return fails ? Presence::silent : Presence::there;
+}
+
+enum class Depth : std::uint8_t { name, content };
+
 struct PathQuestion {
     std::chrono::steady_clock::time_point asked;
     std::shared_future<Presence> answer;
 };
 
 /// A path that hangs keeps one thread, however often the guard asks.
-PathQuestion question_about(const std::string& path) {
+PathQuestion question_about(const std::string& path, Depth depth) {
     static std::mutex mutex;
-    static std::map<std::string, PathQuestion> unanswered;
+    static std::map<std::pair<std::string, Depth>, PathQuestion> unanswered;
     const std::lock_guard lock(mutex);
     std::erase_if(unanswered, [](const auto& one) {
         return one.second.answer.wait_for(Duration::zero()) == std::future_status::ready;
     });
-    if (unanswered.contains(path)) return unanswered.at(path);
-    std::packaged_task task([path] { return look_for(path); });
+    const std::pair key(path, depth);
+    if (unanswered.contains(key)) return unanswered.at(key);
+    std::packaged_task task(
+        [path, depth] { return depth == Depth::name ? look_for(path) : try_to_read(path); });
     const PathQuestion question{std::chrono::steady_clock::now(), task.get_future()};
     std::thread(std::move(task)).detach();
-    return unanswered[path] = question;
+    return unanswered[key] = question;
 }
 
-Presence seen_presence(const std::string& path, Duration patience) {
+Presence seen_presence(const std::string& path, Duration patience, Depth depth = Depth::name) {
     try {
-        const auto [asked, answer] = question_about(path);
+        const auto [asked, answer] = question_about(path, depth);
         const bool is_answered = answer.wait_until(asked + patience) == std::future_status::ready;
         return is_answered ? answer.get() : Presence::silent;
     } catch (const std::system_error&) {
@@ -68,6 +78,10 @@ bool lacks_execute_bits(const std::string& path) {
 
 Presence presence_of(const std::string& path, Duration patience) {
     return is_hidden(path) ? Presence::there : seen_presence(path, patience);
+}
+
+bool is_disk_silent(const std::string& path, Duration patience) {
+    return seen_presence(path, patience, Depth::content) == Presence::silent;
 }
 
 std::optional<Lack> lack_of(const domain::HostPath& file) {

@@ -23,6 +23,9 @@ inline constexpr Duration start_patience = std::chrono::seconds(5);
 /// `patience` counts from the oldest unanswered question about this path.
 Presence presence_of(const std::string& path, Duration patience);
 
+/// True if a read of the disk at this path fails or hangs. A missing disk is not silent.
+bool is_disk_silent(const std::string& path, Duration patience);
+
 struct Lack {
     domain::Defect defect;
     bool fails_start = false;
