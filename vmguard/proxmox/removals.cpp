@@ -29,19 +29,18 @@ bool is_surely_destroyed(const Context& context, const Survey& cluster, const st
     return (guest.node.empty() || !is_in_flux) && is_destroyed(context, cluster, id);
 }
 
-/// Changes with the goals of all guarded guests, and with the files of the unowned ones of `filed`.
-Keys poll_guests(const Context& context, const Survey& cluster,
-                 const std::set<std::string>& filed) {
+/// Changes with the goals of all guarded guests. While one of `filed` is unowned, it also changes
+/// with the file of any guest: .vmlist begins with a version that counts their changes.
+Keys poll_guests(const Context& context, const std::set<std::string>& filed) {
     Keys seen;
     const auto desired = context.desired();
     if (!desired) return seen;
+    bool may_be_removed = false;
     for (const wire::DesiredVm& vm : desired->vms) {
         seen[vm.name] = std::to_string(static_cast<int>(vm.goal));
-        if (vm.goal != wire::VmGoal::unowned || !filed.contains(vm.name)) continue;
-        std::this_thread::sleep_for(removal_poll_pause);
-        const std::string file = vm_file(cluster.self, vm.name, cluster.guest(vm.name).kind());
-        seen[vm.name] += files::read_start(file).value_or("");
+        if (vm.goal == wire::VmGoal::unowned && filed.contains(vm.name)) may_be_removed = true;
     }
+    if (may_be_removed) seen[".vmlist"] = files::read_start("/etc/pve/.vmlist").value_or("");
     return seen;
 }
 
@@ -83,7 +82,7 @@ void unguard_destroyed(const Context& context, const std::string& id) {
 }
 
 void RemovalWatch::look(Context& context, Instant asked) {
-    Context::View view = context.view(asked, std::chrono::seconds(1));
+    const Context::View view = context.view(asked, std::chrono::seconds(1));
     if (view.read < asked) return;
     judge(context, view.cluster);
     const auto runs = [&](const std::string& id) {
@@ -94,13 +93,12 @@ void RemovalWatch::look(Context& context, Instant asked) {
     const Instant end = boot_now() + removal_watch_max;
     while (!filed_here_.empty() && boot_now() < end) {
         std::this_thread::sleep_for(removal_poll_pause);
-        Keys seen = poll_guests(context, view.cluster, filed_here_);
+        Keys seen = poll_guests(context, filed_here_);
         if (seen == judged) continue;
         judged = std::move(seen);
         const Surveyed cluster = context.read();
         if (!cluster) return;
-        view.cluster = *cluster;
-        judge(context, view.cluster);
+        judge(context, *cluster);
     }
 }
 
