@@ -1,7 +1,7 @@
 #include "heartbeat/placement/cluster_stop.hpp"
 
+#include "heartbeat/core/cluster/stop_order.hpp"
 #include "heartbeat/core/cluster/vm_rules.hpp"
-#include "heartbeat/placement/stop_order.hpp"
 
 #include <algorithm>
 
@@ -51,14 +51,15 @@ std::optional<VmTargetSet> ClusterStop::next(const ClusterState& state, Instant 
         waits_.clear();
         return std::nullopt;
     }
-    const std::map<VmUuid, StopRank> ranks = stop_ranks(state);
-    StopRank turn;
+    std::vector<StoppingGuest> guests;
     for (const GuardedVm& vm : state.vms.list) {
-        if (holds_others(state, vm, now)) turn = std::max(turn, ranks.at(vm.uuid));
+        const Duration time = holds_others(state, vm, now) ? stop_time_max(vm) : Duration();
+        guests.push_back(stopping_guest(state, vm, time));
     }
+    const std::map<VmUuid, Duration> delays = stop_delays(std::move(guests));
     for (const GuardedVm& vm : state.vms.list) {
         // A VM that is down stops at once, so that it does not fail over first.
-        const bool has_turn = ranks.at(vm.uuid) == turn && !is_between_owners(vm);
+        const bool has_turn = delays.at(vm.uuid) == Duration::zero() && !is_between_owners(vm);
         if (awaits_its_stop(vm) && (has_turn || !holds_others(state, vm, now)))
             return VmTargetSet{
                 .uuid = vm.uuid, .target_role = TargetRole::stopped, .is_cluster_stop = true};

@@ -27,7 +27,6 @@ MAY_INCLUDE = {
     "cli_client": ["api_client", "cli_arguments", "cli_text", "health_host", "service"],
     "cli_commands": [
         "cli_client", "cli_vm_file", "machine", "proxmox_config", "rdma", "watchdog",
-        "placement",
     ],
     "cli_drill": ["cli_commands"],
     "cli_import": ["cli_commands", "cli_import_pacemaker"],

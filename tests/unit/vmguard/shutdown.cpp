@@ -268,11 +268,12 @@ TEST_CASE("shutdown: the guard stays for the unguarded guests that it has delaye
 }
 
 TEST_CASE("shutdown: guests take their turns in the reverse order of their starts") {
-    const wire::DesiredVm router{.name = "router", .owner = "n1", .start_order = 1};
-    const wire::DesiredVm db{.name = "db", .owner = "n2", .start_order = 2};
-    const wire::DesiredVm app{.uuid = {std::byte{1}}, .name = "app", .owner = "n2"};
-    const wire::DesiredVm web{.name = "web", .owner = "n3", .starts_after = {app.uuid}};
-    const wire::DesiredVm other{.name = "other", .owner = "n3"};
+    const auto id = [](std::uint8_t number) { return VmUuid{std::byte{number}}; };
+    const wire::DesiredVm router{.uuid = id(1), .name = "router", .owner = "n1", .start_order = 1};
+    const wire::DesiredVm db{.uuid = id(2), .name = "db", .owner = "n2", .start_order = 2};
+    const wire::DesiredVm app{.uuid = id(3), .name = "app", .owner = "n2"};
+    const wire::DesiredVm web{.uuid = id(4), .name = "web", .owner = "n3", .starts_after = {id(3)}};
+    const wire::DesiredVm other{.uuid = id(5), .name = "other", .owner = "n3"};
     std::map<std::string, Duration> delays;
     for (const DepartingGuest& guest :
          in_stop_order({{&router, 1s}, {&db, 2s}, {&app, 4s}, {&web, 8s}, {&other, 1h}}))
