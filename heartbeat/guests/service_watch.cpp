@@ -90,6 +90,12 @@ std::string shutdown_event_text(const ClusterState& state, const placement::Host
                                 const placement::Host& host) {
     if (const std::string text = placement::announcement_of(state, host); !text.empty())
         return text + "; it waits for the guests that must shut down first";
+    const placement::Finding* stage = finding_of(host, placement::Finding::Kind::shuts_down);
+    if (stage != nullptr && stage->number == placement::shutdown_awaits_disks && host.is_heard())
+        return fmt::format(
+            "the reboot of {} would end the guests' leases; it waits for their storage, "
+            "which may return with another node",
+            name_of(state, host.member));
     if (!placement::leaves_half(state, hosts, host)) return "";
     return fmt::format(
         "the shutdown of {} ends the cluster's quorum; the guests keep their leases, "

@@ -81,8 +81,45 @@ const placement::Host* host_of_guest(const ClusterState& state, const placement:
     return host != hosts.end() && host->age <= placement::restart_silence_max ? &*host : nullptr;
 }
 
+/// True while the host may be booting, or starting its part of a storage.
+bool may_bring_storage(const placement::Host& host) {
+    constexpr Duration boot_time_max = std::chrono::minutes(10);
+    constexpr Duration storage_start_max = std::chrono::minutes(2);
+    if (!host.is_heard()) return host.age < boot_time_max;
+    if (host.is_leaving) return false;
+    return host.resources.ready ? host.ready_for < storage_start_max
+                                : host.since_ready < boot_time_max;
+}
+
+/// The end of its lease would cut the power of a guest that cannot shut down yet.
+bool awaits_disks(const ClusterState& state, const placement::Hosts& hosts,
+                  const wire::GuardStatus& status) {
+    const auto has_guest = [&](const wire::DiskFault& fault) {
+        const GuardedVm* vm = state.vms.vm(fault.vm);
+        return vm != nullptr && host_of_guest(state, hosts, *vm) != nullptr;
+    };
+    return !status.powers_off && state.armed == Armed::yes &&
+           std::ranges::any_of(hosts, may_bring_storage) &&
+           (std::ranges::any_of(status.disk_faults, has_guest) ||
+            std::ranges::any_of(status.unreadable, has_guest));
+}
+
 placement::Finding stops_unguarded() {
     return {placement::Finding::Kind::shuts_down, "", placement::shutdown_stops_unguarded};
+}
+
+/// Half of the votes keep the leases, but neither Ceph nor the turns of `inquest cluster stop`. So
+/// the host that leaves them alone stays for the guests that a person is stopping there.
+void add_requested_stops(const ClusterState& state, const placement::Hosts& hosts,
+                         wire::DesiredState& desired) {
+    const auto self = std::ranges::find(hosts, desired.member, &placement::Host::member);
+    if (self == hosts.end() || !placement::leaves_half(state, hosts, *self)) return;
+    for (wire::DesiredVm& one : desired.vms) {
+        const GuardedVm& vm = *state.vms.vm(one.uuid);
+        const placement::Host* host = host_of_guest(state, hosts, vm);
+        if (host != nullptr && host != &*self && (one.is_stopped || vm.stops_with_cluster))
+            one.goes_down = one.is_departing = true;
+    }
 }
 
 }  // namespace
@@ -97,8 +134,12 @@ placement::Findings shutdown_findings(const ClusterState& state, MemberId self,
     if (status.owes_unguarded_stops) findings.push_back(stops_unguarded());
     const auto own = std::ranges::find(hosts, self, &placement::Host::member);
     if (own == hosts.end()) return findings;
-    if (own->quorum == placement::QuorumOutlook::ends && state.member(self)->votes == Vote::yes)
-        findings.push_back({placement::Finding::Kind::ends_quorum});
+    if (own->quorum == placement::QuorumOutlook::ends && state.member(self)->votes == Vote::yes) {
+        if (awaits_disks(state, hosts, status))
+            findings.front().number = placement::shutdown_awaits_disks;
+        else
+            findings.push_back({placement::Finding::Kind::ends_quorum});
+    }
     if (status.powers_off)
         std::ranges::move(ended_storages(state, hosts, *own, status), std::back_inserter(findings));
     return findings;
@@ -118,6 +159,7 @@ void add_shutdowns(const ClusterState& state, const placement::Hosts& hosts,
             desired.announcement = placement::announcement_of(
                 state, *std::ranges::find(hosts, going_down.at(vm.uuid), &placement::Host::member));
     }
+    add_requested_stops(state, hosts, desired);
     desired.is_undecided = placement::is_undecided(state, hosts, desired.member);
     desired.vote_needed = std::ranges::any_of(hosts, [&](const placement::Host& host) {
         return host.member != desired.member && host.age <= placement::report_age_max &&

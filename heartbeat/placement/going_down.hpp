@@ -25,6 +25,8 @@ void forget_returned_witnesses(const ClusterState& state, Hosts& hosts);
 inline constexpr unsigned shutdown_awaits_count = 1;
 /// That of a second such finding, while the host stops unguarded guests that need its peers' disks.
 inline constexpr unsigned shutdown_stops_unguarded = 2;
+/// That of the first again, while a reboot waits for the guests' disks to return with another host.
+inline constexpr unsigned shutdown_awaits_disks = 3;
 
 /// The host's first finding of that kind, or null.
 const Finding* finding_of(const Host& host, Finding::Kind kind);

@@ -44,6 +44,29 @@ void set_must_stop(LocalVm& vm, bool must_stop, const HostContext& host) {
         vm.apply(event::DesiredChanged{vm.desired->goal != wire::VmGoal::stop});
 }
 
+/// A machine that reboots has time to learn what ends with it, as when the guests' storage returns
+/// with another host (guests/shutdown_report.cpp). One that powers off may be running on a battery.
+bool is_reboot_postponed(const std::optional<wire::DesiredState>& desired, const MachineStop& stop,
+                         const HostContext& host) {
+    return host.shutdown_began && stop.is_reboot && desired && desired->is_undecided &&
+           desired->announcement.empty() && !desired->vms.empty() &&
+           host.now < after(*host.shutdown_began, stop.guards_share());
+}
+
+/// True if this machine can keep the guest until its disks answer again.
+bool can_await_disks(const LocalVm& vm, const MachineStop& stop, const HostContext& host) {
+    if (vm.desired->goal == wire::VmGoal::stop) return false;
+    if (!host.shutdown_began) return vm.must_stop;
+    return stop.is_reboot && !host.ready_peers.empty() &&
+           host.now < after(*host.shutdown_began, evacuation_tries_max);
+}
+
+/// A guest cannot shut down without its disks, so its time begins again when they answer.
+void restart_time_without_disks(LocalVm& vm, Instant now) {
+    auto* down = std::get_if<phase::ShuttingDown>(&vm.phase);
+    if (down != nullptr && vm.disk_fault) down->began = now;
+}
+
 /// Every step but a migration has a time limit. A QEMU that outlives them all cannot be ended.
 bool is_on_its_way(const LocalVm& vm, const HostContext& host) {
     if (!vm.desired || !vm.might_be_active()) return false;
@@ -134,7 +157,10 @@ std::vector<DepartingGuest> Reconciler::departing_guests(const HostContext& host
         const bool departs = is_ours(*vm.desired)
                                  ? vm.is_active() || vm.pending.has(VmAction::start)
                                  : vm.desired->is_departing && is_lease_renewed(host.now);
-        if (departs) all.push_back({&*vm.desired, shutdown_timeout(vm, host) + release_time});
+        if (departs)
+            all.push_back({&*vm.desired, shutdown_timeout(vm, host) + release_time});
+        else if (!vm.desired->starts_after.empty())
+            all.push_back({&*vm.desired});
     }
     return all;
 }
@@ -233,6 +259,8 @@ void Reconciler::plan_stops(const HostContext& host, Tasks& tasks) {
     // The machine also stays through a break in the renewals, which hides the other nodes' guests.
     if (shutdown_began_ && (is_lease_renewed(host.now) || !host.leased))
         stay_.update(stay, host.now, after(began, machine_stop_.guards_share()));
+    const bool is_postponed =
+        is_lease_renewed(host.now) && is_reboot_postponed(desired_, machine_stop_, host);
     for (auto& [uuid, entry] : entries_) {
         LocalVm& vm = entry.vm;
         if (!vm.desired) continue;
@@ -241,7 +269,11 @@ void Reconciler::plan_stops(const HostContext& host, Tasks& tasks) {
         const bool has_time = is_lease_renewed(host.now) || !lease_.is_enforced ||
                               vm.desired->when_isolated == wire::WhenIsolated::keep_running;
         const Instant latest = latest_press(began, machine_stop_, guest.time);
-        vm.turn.update(has_time ? guest.delay : Duration(), host.now, latest);
+        const Duration delay = is_postponed ? machine_stop_.guards_share() : guest.delay;
+        vm.turn.update(has_time ? delay : Duration(), host.now, latest);
+        if (is_postponed) vm.last_try_ended = host.now;
+        if (host.now < latest && (is_postponed || can_await_disks(vm, machine_stop_, host)))
+            restart_time_without_disks(vm, host.now);
         const bool goes_down = vm.desired->goes_down && can_go_down(vm, host);
         set_must_stop(vm, goes_down || (shutdown_began_ && host.now >= latest), host);
     }
@@ -266,6 +298,8 @@ std::span<const wire::MigrationPeer> Reconciler::ready_peers(Instant now) const 
 bool Reconciler::has_shutdown_work(const HostContext& host) const {
     if (host.now < stay_.ends()) return true;
     if (owes_unguarded_stops(host.now)) return true;
+    if (is_lease_renewed(host.now) && is_reboot_postponed(desired_, machine_stop_, host))
+        return true;
     const bool may_announce = host.leased && desired_->is_undecided && !desired_->vms.empty();
     if (may_announce && host.now < after(shutdown_began_.value(), wire::undecided_time_max))
         return true;

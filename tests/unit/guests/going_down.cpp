@@ -94,6 +94,22 @@ TEST_CASE("going down: the end of a pool takes only its own VMs along") {
     CHECK(cluster.goes_down(1) == still_goes_down);
 }
 
+TEST_CASE("going down: a reboot ends no lease while another host may bring a guest's disks back") {
+    Leaving cluster;
+    cluster.status.powers_off = false;
+    cluster.status.unreadable = {{.vm = uuid(1)}};
+    cluster.host(1).ready_for = 1h;
+    cluster.host(3).age = 5min;
+    cluster.announce(QuorumOutlook::ends);
+    CHECK(is_undecided(cluster.state, cluster.hosts, id(2)));
+    CHECK_FALSE(cluster.goes_down(1));
+    SUBCASE("the disks answer") { cluster.status.unreadable.clear(); }
+    SUBCASE("the other host stays away") { cluster.host(3).age = 10min; }
+    SUBCASE("it is a power-off") { cluster.status.powers_off = true; }
+    cluster.announce(QuorumOutlook::ends);
+    CHECK(cluster.goes_down(1));
+}
+
 TEST_CASE("going down: a host whose count fails waits for the next one") {
     Leaving cluster;
     cluster.status.powers_off = true;
