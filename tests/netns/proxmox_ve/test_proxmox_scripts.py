@@ -49,6 +49,17 @@ def test_a_new_vm_starts_under_the_id_of_a_destroyed_one(lab: Lab) -> None:
         expect(not ask(lab, node, "vm", "list")["vms"], "the new VM is not guarded")
 
 
+@needs(bound=900, nodes=2, vms=1, proxmox=True, members="ledger", on_request=True)
+def test_a_vm_is_replaced_among_many_stopped_ones(lab: Lab) -> None:
+    for vm in range(200, 230):
+        script(lab, "n1", f"qm create {vm} --memory 16 --virtio0 san:vm-{vm}-disk-0")
+        script(lab, "n1", f"inquest vm guard {vm}")
+    script(lab, "n1", f"qm destroy 101; {CREATE}")
+    for _ in range(3):
+        script(lab, "n1", "inquest vm guard 101; qm stop 101")
+        script(lab, "n1", f"qm destroy 101; {CREATE}; qm start 101")
+
+
 @needs(nodes=2, vms=1, proxmox=True, members="ledger")
 def test_a_container_starts_on_a_full_node_and_after_unguard(lab: Lab) -> None:
     proxmox.make_container(lab.name, "vm1")
