@@ -174,7 +174,7 @@ def test_edits_are_kept(lab: Lab) -> None:
     expect(kept.startswith("vm1."), f"and is kept aside: {kept}")
 
 
-@needs(**CLUSTER)
+@needs(bound=900, **CLUSTER)
 def test_nvram_and_tpm_go_with_the_vm(lab: Lab) -> None:
     tpm = "<tpm model='tpm-crb'><backend type='emulator' version='2.0'/></tpm></devices>"
     folder = ticker.shared_folder(lab.name)
@@ -197,7 +197,9 @@ def test_nvram_and_tpm_go_with_the_vm(lab: Lab) -> None:
     copy = next(folder.glob(".inquest/*.NVRAM"))
     factory = copy.read_bytes()
     must(lab, "n1", "resume", "vm1")
-    eventually(lambda: copy.read_bytes() != factory, "the variables that UEFI writes are saved")
+    # Emulated firmware is slow on a busy machine. Only the second wait is for Inquest.
+    eventually(lambda: state_on("n1", nvram) != factory, "UEFI writes its variables", 600)
+    eventually(lambda: copy.read_bytes() != factory, "they are saved")
     expect(copy.stat().st_mode & 0o077 == 0, "for root alone")
     lab.kill("n1")
     eventually(lambda: shown(lab, "n2", "vm1")["owner"] in ("n2", "n3"), "another node gets it")
