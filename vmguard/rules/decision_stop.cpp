@@ -65,8 +65,10 @@ Decision shut_down(const LocalVm& vm, const HostContext& host, const std::string
                          down.move_error.empty()
                              ? ""
                              : "its power was cut; no live migration: " + down.move_error);
+    // Its time has begun again with the return of its disks, and it may have missed the last press.
+    const bool is_pressed = down.pressed && (*down.pressed >= down.began || vm.disk_fault);
     const Instant due =
-        runs && down.pressed ? after(*down.pressed, shutdown_repeat_interval) : host.now;
+        runs && is_pressed ? after(*down.pressed, shutdown_repeat_interval) : host.now;
     Decision decision{.state = State::stopping,
                       .why = progress_text(down, host, ends - host.now),
                       .recheck_at = std::min(std::max(due, host.now), ends)};
