@@ -118,6 +118,24 @@ class CephAgents(unittest.TestCase):
                 recovery.call_election("socket", {LOST})
         return mock.call("socket", "quorum enter") in asked.call_args_list
 
+    def test_only_an_unanswered_login_makes_a_read_silent(self):
+        reads, connect = sys.modules["ceph_reads"], sys.modules["rados"].Rados().connect
+        self.enterContext(mock.patch.object(reads.Login, "begin_connecting"))
+        clock = self.enterContext(mock.patch("time.monotonic", return_value=100))
+        login = reads.Login({})
+        self.image.size.return_value = 1
+
+        def state_after(number: int) -> str:
+            connect.side_effect = OSError(number, "") if number else None
+            login.connect()
+            return str(login.read("vms/web")["state"])
+
+        self.assertEqual(state_after(errno.ETIMEDOUT), "unknown")
+        clock.return_value += 2
+        self.assertEqual(state_after(errno.ETIMEDOUT), "silent")
+        self.assertEqual(state_after(errno.EACCES), "unknown")
+        self.assertEqual(state_after(0), "ready")
+
     def test_the_first_remaining_monitor_calls_the_election(self):
         self.assertTrue(self.calls_election(mon_status()))
         second = mon_status(rank=1, state="peon")
