@@ -62,9 +62,10 @@ void VmReports::evacuate(const ClusterState& state, const placement::Hosts& host
     if (!guard_status_ || !guard_status_->shuts_down) return shuts_down_since_.reset();
     if (!shuts_down_since_) shuts_down_since_ = now;
     if (now < after(*shuts_down_since_, others_report_within)) return;
-    if (placement::is_undecided(state, hosts, here_.self) &&
-        now < after(*shuts_down_since_, wire::undecided_time_max))
-        return;
+    // A reboot is postponed for as long as it is undecided.
+    const bool has_time =
+        !guard_status_->powers_off || now < after(*shuts_down_since_, wire::undecided_time_max);
+    if (has_time && placement::is_undecided(state, hosts, here_.self)) return;
     std::erase_if(evacuating_, [&](const auto& one) { return !is_waiting(one.second); });
     for (const VmTargetSet& entry : placement::plan_evacuation(state, hosts, here_.self)) {
         if (evacuating_.size() >= pending_requests_max) return;
