@@ -154,7 +154,7 @@ std::string next_node_name(const ClusterState& state, const GuardedVm& vm,
                            const placement::Scheduler& scheduler) {
     const AgreedMember* next = state.member(placement::next_node(scheduler, vm));
     if (next == nullptr || state.level < 3) return "";
-    return placement::stays_with_last_node(scheduler, vm, next->id) ? "" : next->name;
+    return placement::stays_with_last_node(scheduler, vm) ? "" : next->name;
 }
 
 wire::MigratedIn migrated_in(const GuardedVm& vm, const ThisBoot& here) {

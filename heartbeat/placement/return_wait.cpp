@@ -55,9 +55,12 @@ bool awaits_last_node(const ClusterState& state, const Hosts& hosts, const Sched
     return !has_dropped_out(hosts, last, other) && has_just_become_able(other, vm);
 }
 
-bool stays_with_last_node(const Scheduler& scheduler, const GuardedVm& vm, MemberId next) {
-    return shall_run_at(vm, vm.last_node) && vm.owner->member == vm.last_node &&
-           has_just_become_able(*scheduler.host(next), vm);
+bool stays_with_last_node(const Scheduler& scheduler, const GuardedVm& vm) {
+    if (vm.owner->member != vm.last_node || !shall_run_at(vm, vm.last_node)) return false;
+    return std::ranges::all_of(scheduler.destinations(vm), [&](MemberId other) {
+        return scheduler.finding(other, vm, Finding::Kind::storage_doubtful) != nullptr ||
+               has_just_become_able(*scheduler.host(other), vm);
+    });
 }
 
 bool awaits_storage(const ClusterState& state, const Scheduler& scheduler, const GuardedVm& vm,
@@ -66,12 +69,14 @@ bool awaits_storage(const ClusterState& state, const Scheduler& scheduler, const
     if (last == chosen || vm.destination != no_member_id ||
         scheduler.finding(chosen, vm, Finding::Kind::storage_doubtful) == nullptr)
         return false;
-    // A late read alone must not delay a failover, so a second finding has to confirm it.
-    if (last != no_member_id && scheduler.finding(chosen, vm, Finding::Kind::missing) != nullptr)
-        return true;
     const Obstacles obstacles = scheduler.obstacles(vm, last);
+    if (last == no_member_id || first_block(obstacles, Purpose::automatic) == nullptr) return false;
+    // A late read alone must not delay a failover, so a second finding has to confirm it. After a
+    // failed start the nodes take turns.
+    if (!has_failed_to_start(vm) &&
+        scheduler.finding(chosen, vm, Finding::Kind::missing) != nullptr)
+        return true;
     return std::ranges::all_of(obstacles, ends_as_node_comes_up) &&
-           first_block(obstacles, Purpose::automatic) != nullptr &&
            std::ranges::count(obstacles, Obstacle::Kind::silent, &Obstacle::kind) == 0 &&
            scheduler.finding(last, vm, Finding::Kind::storage_doubtful) != nullptr;
 }

@@ -14,8 +14,8 @@ bool awaits_last_node(const ClusterState& state, const Hosts& hosts, const Sched
                       const GuardedVm& vm, MemberId chosen);
 
 /// The same wait for a VM that its last node owns already, but cannot start yet.
-/// Pre: the VM has an owner, and fits `next`.
-bool stays_with_last_node(const Scheduler& scheduler, const GuardedVm& vm, MemberId next);
+/// Pre: the VM has an owner.
+bool stays_with_last_node(const Scheduler& scheduler, const GuardedVm& vm);
 
 /// True if the VM's storage is down on `chosen`, which is not its last node. A start there would
 /// only hang, and keep the VM from a last node that is back before the storage is.
