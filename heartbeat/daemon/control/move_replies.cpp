@@ -32,7 +32,7 @@ std::string bare_cause(const guests::VmOverview& picture, const GuardedVm& vm,
     const Why why = obstacle.kind;
     if (why == Why::wrong_disk || why == Why::no_answer || why == Why::missing ||
         why == Why::backing_off) {
-        if (!obstacle.text.empty()) return obstacle.text;
+        if (!obstacle.text.empty()) return std::string(obstacle.text);
     } else if (why == Why::silent || why == Why::not_ready) {
         const auto* room = picture.view.room(member.id, picture.now);
         if (room != nullptr && !room->ready && !room->error.empty()) return room->error;
