@@ -13,6 +13,7 @@ from console import PATIENCE, Line
 from shell import LabError, run
 
 PROMPT = r"root@[nw]\d:~# "
+ASKS_MAX = 4
 KERNEL_OPTIONS = (
     "console=ttyS0 quiet mitigations=off no_timer_check cryptomgr.notests printk.devkmsg=on"
 )
@@ -157,8 +158,12 @@ class Node:
             self.must(f"echo {coded[start:start + 3000]} | base64 -d | {into}")
 
     def ask(self, verb: str) -> Any:
-        """Returns the answer of `inquest VERB --json`."""
-        _, output = self.run(f"inquest {verb} --json")
+        """Returns the answer of `inquest VERB --json`. An emulated machine can stand still for
+        longer than the command waits, so only a daemon that stays silent is an error."""
+        for _ in range(ASKS_MAX):
+            _, output = self.run(f"inquest {verb} --json")
+            if "inquestd does not answer" not in output:
+                break
         if not output.startswith("{"):
             raise LabError(f"inquest {verb}: {output}")
         return json.loads(output)
