@@ -102,6 +102,7 @@ struct Command {
     bool follow = false;
     std::vector<std::string> packages;  ///< upgrade: files to install; none: from apt's sources
     bool no_install = false;            ///< upgrade
+    bool all_nodes = false;             ///< upgrade, notify secret
     std::vector<std::string> parts;     ///< drill: the kinds of tests to run; none: all
     HealthOptions health;
     NotifyOptions notify;
