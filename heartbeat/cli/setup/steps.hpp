@@ -8,6 +8,9 @@
 
 namespace inquest::cli::setup {
 
+/// Takes all steps on this node.
+wire::Exit take_steps(const Session& session);
+
 /// Writes the files of a new cluster's first node, or of a node that joins. Starts nothing.
 void create_cluster(const Session& session);
 void join_cluster(const Session& session);

@@ -1,0 +1,71 @@
+// The order of the steps that set up one node.
+#include "heartbeat/cli/client/becoming_member.hpp"
+#include "heartbeat/cli/setup/steps.hpp"
+
+namespace inquest::cli::setup {
+namespace {
+
+void write_first_files(const Session& session) {
+    const Traces found = traces(folders(session.command));
+    if (found.removed)
+        stop("this node was removed from its cluster", "run `inquest reset-node` first");
+    if (found.member && found.node.empty())
+        stop("this node is a member, but its configuration is invalid",
+             "see `inquest config check`; a restart of inquestd restores cluster.toml");
+    const bool is_joining = found.begun == Traces::Begun::joining;
+    if (!is_joining &&
+        (found.member || (found.begun == Traces::Begun::founding && !found.node.empty())))
+        return tell("This is the node " + found.node + " of the cluster " + found.cluster + ".");
+    if (const auto why = is_joining ? std::nullopt : occupied(found, Traces::Begun::founding))
+        stop(why->why, why->remedy);
+    heading("Cluster");
+    if (is_joining || is_appliance()) return join_cluster(session);
+    tell("The first node creates the cluster, and prints a token for each other node.");
+    if (session.ask({"action", "Create a cluster, or join one? (create/join)",
+                     session.has_answer("token")     ? "join"
+                     : session.has_answer("cluster") ? "create"
+                                                     : ""}) == "join")
+        join_cluster(session);
+    else
+        create_cluster(session);
+}
+
+}  // namespace
+
+wire::Exit take_steps(const Session& session) {
+    if (!session.is_scripted())
+        tell("Enter takes the answer in [brackets]. Ctrl-C stops; `inquest setup` continues.");
+    write_first_files(session);
+    ask_fence_passwords(session);
+    offer_panic_messages(session);
+    offer_firewall_rules(session);
+    heading("Starting inquestd and testing the paths");
+    must(become_member(session.command, ""));
+    const config::HostConfig host = session.host();
+    const bool runs_vms = host.member(host.self).role != Role::witness;
+    if (runs_vms) {
+        choose_timing(session);
+        choose_watchdog(session);
+    }
+    set_up_fencing(session);
+    set_up_notifications(session);
+    if (!runs_vms) {
+        tell("This witness is ready. Run `inquest setup` on another node to arm the cluster.");
+        return wire::Exit::healthy;
+    }
+    set_up_ceph(session);
+    offer_live_migration(session);
+    offer_guarding_by_tag(session);
+    invite_nodes(session);
+    set_fence_levels(session);
+    offer_panic_delay(session);
+    offer_bond_mending(session);
+    const std::optional<Duration> usual_lease = offer_long_lease(session);
+    if (!offer_arming(session)) return wire::Exit::healthy;
+    offer_vms(session);
+    if (usual_lease) recheck_long_lease(session, *usual_lease);
+    conclude(session);
+    return wire::Exit::healthy;
+}
+
+}  // namespace inquest::cli::setup
