@@ -33,10 +33,13 @@ void describe_drill(CLI::App& app, Command& command) {
 
 void describe_setup(CLI::App& app, Command& command) {
     CLI::App* setup =
-        add_verb(app, command, "setup", Verb::setup, "create or join a cluster, step by step",
-                 "Run it on the first node, then on each other node with its token.\n"
+        add_verb(app, command, "setup", Verb::setup, "set up the cluster, or add or replace a node",
+                 "Run it once, on one node. It reaches the others by ssh, and shows a plan.\n"
                  "Stop it with Ctrl-C at any question; the next run continues from there.");
     setup->add_option("--answers", command.life.file, "take all answers from this TOML file");
+    setup->add_flag("--this-node", command.life.this_node,
+                    "set up only this node, with tokens instead of ssh");
+    setup->add_option("--part", command.life.part)->group("");
     add_step_timeout(setup, command, "90s");
 }
 

@@ -20,6 +20,8 @@ struct LifeOptions {
     std::string timeout = "30s";
     std::optional<std::filesystem::path> output;  ///< invite: the token goes there
     std::string file;  ///< join: "-" is standard input; config; ledger backup; disk: what is meant
+    std::string part;  ///< setup: the part of a plan that another `inquest setup` asks for
+    bool this_node = false;  ///< setup: without ssh and a plan
     bool no_vote = false;
     bool no_start = false;
     bool guided = false;  ///< `inquest setup` runs the command, and names the next step itself
