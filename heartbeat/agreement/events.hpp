@@ -12,7 +12,10 @@
 #include "heartbeat/ledger/event.hpp"
 #include "heartbeat/placement/host_report.hpp"
 
+#include <array>
+#include <cstddef>
 #include <cstdint>
+#include <optional>
 #include <span>
 #include <string>
 #include <variant>
@@ -32,6 +35,8 @@ struct Heard {
 /// The deadline has come, and every socket is drained. Only this event fires timeouts.
 struct Wake {
     std::int64_t wall_seconds = 0;  ///< since 1970, for the coordinator's entries
+    /// New secret random bytes, in case the coordinator needs a key.
+    std::optional<std::array<std::byte, cluster_key_bytes>> spare_key{};
 };
 
 /// Submits the request `entry.request`. It is retried until it is applied, or until the deadline;

@@ -115,6 +115,7 @@ struct Reinvited {
     Vote may_vote = Vote::yes;
     SecretDigest invitation{};
     std::vector<PathAddress> addresses;
+    std::int64_t token_expires = 0;
 
     friend bool operator==(const Reinvited&, const Reinvited&) = default;
 };

@@ -240,6 +240,7 @@ struct AgreedMember {
     BmcIdentity confirmed_bmc{};  ///< another identity, which an administrator has accepted
     std::vector<Contradiction> contradictions{};
     Departure departure = Departure::none;  ///< of `incarnation`; from level 4 on
+    std::int64_t token_expires = 0;         ///< in seconds since 1970; 0: unknown
 
     friend bool operator==(const AgreedMember&, const AgreedMember&) = default;
 };
@@ -332,6 +333,7 @@ struct ClusterState {
     std::vector<NotifyTarget> notify_targets{};
     std::vector<RemovedMachine> removed_machines{};  ///< oldest first
     std::vector<FindingMuted> mutes{};
+    std::vector<KeyNumber> token_keys{};  ///< those of `keys` that a join token may hold
 
     bool founded() const { return generation > 0; }
     const AgreedMember* member(MemberId id) const;

@@ -28,7 +28,8 @@
 //                  the recovery policy can mend bonds, and restart a VM for a lost uplink;
 //                  a health check has its own restarts; a stricter restart limit stops no VM;
 //                  an owner reports how far a start has come; a VM lists its failed targets;
-//                  a change of a VM names the settings that it is based on
+//                  a change of a VM names the settings that it is based on;
+//                  an invitation has an expiry, and the keys that tokens hold are replaced
 #pragma once
 
 #include "heartbeat/base/ids.hpp"
