@@ -276,6 +276,7 @@ struct Status {
     std::vector<ContradictedDevice> contradicted{};
     std::vector<CutOffMachine> removed_machines{};
     std::vector<Warning> fence_warnings{};
+    bool token_holds_key = false;
     PathMatrix matrix{};
     std::vector<BriefVm> vms{};
     std::optional<std::vector<Warning>> machine_faults{};  ///< only the CLI fills it

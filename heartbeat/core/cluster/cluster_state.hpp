@@ -334,6 +334,8 @@ struct ClusterState {
     std::vector<RemovedMachine> removed_machines{};  ///< oldest first
     std::vector<FindingMuted> mutes{};
     std::vector<KeyNumber> token_keys{};  ///< those of `keys` that a join token may hold
+    /// The key of the members that were removed last. It gets a sender its removal notice, no more.
+    std::optional<AgreedKey> notice_key{};
 
     bool founded() const { return generation > 0; }
     const AgreedMember* member(MemberId id) const;

@@ -56,7 +56,7 @@ struct InviteChange {
     Role role = Role::voter;
     Vote vote = Vote::yes;
     std::map<std::string, std::string> addresses;  ///< by path
-    Duration token_life = std::chrono::hours(1);
+    std::optional<Duration> token_life{};
 
     friend bool operator==(const InviteChange&, const InviteChange&) = default;
 };
