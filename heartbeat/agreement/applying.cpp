@@ -79,7 +79,7 @@ void Agreement::apply_entry(Step& step, const ledger::Entry& entry) {
     const KeyNumber key_waiting = state().key_waiting;
     applied.outcome = apply(replica_.state, entry.index.value, *read, entry.bytes);
     if (state().key_waiting != key_waiting) {
-        keys_.keys_changed(state().index);
+        keys_.keys_changed(replica_);
         reporter_.hurry();
     }
     notify_parts(entry, applied);
@@ -121,7 +121,7 @@ void Agreement::install(Step& step, const ledger::Snapshot& snapshot) {
     replica_.state = std::move(*read);
     if (const auto submitted = requests_.on_snapshot(replica_, applied_before))
         orders_.confirm(replica_, *submitted);
-    keys_.keys_changed(state().index);
+    keys_.keys_changed(replica_);
     vms_.on_snapshot(state());
     condemnations_.on_snapshot(step.now());
     attempts_.holds().update_from(state(), step.now());

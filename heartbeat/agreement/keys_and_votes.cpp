@@ -48,6 +48,11 @@ bool has_keys_of_state(const Replica& replica) {
                                [&](const AgreedKey& key) { return has_key(current, key); });
 }
 
+void KeysAndVotes::keys_changed(const Replica& replica) {
+    changed_at_ = replica.state.index;
+    changed_when_ = replica.now;
+}
+
 std::vector<ClusterEntry::Body> KeysAndVotes::due(const Replica& replica,
                                                   const Followers& followers) const {
     std::vector<ClusterEntry::Body> all = vote_changes(replica, followers);

@@ -27,7 +27,7 @@ class KeysAndVotes {
  public:
     explicit KeysAndVotes(std::uint64_t index) : changed_at_(index) {}
 
-    void keys_changed(std::uint64_t index) { changed_at_ = index; }
+    void keys_changed(const Replica& replica);
 
     /// The entries that the coordinator should propose, the most urgent first.
     std::vector<ClusterEntry::Body> due(const Replica& replica, const Followers& followers) const;
@@ -38,12 +38,14 @@ class KeysAndVotes {
  private:
     std::vector<ClusterEntry::Body> vote_changes(const Replica& replica,
                                                  const Followers& followers) const;
+    bool shall_replace_token_key(const Replica& replica, const Followers& followers) const;
     bool outruns_keys(const Replica& replica, const Followers& followers,
                       const ClusterEntry& entry) const;
     bool keeps_quorum(const Replica& replica, const Followers& followers,
                       const ClusterEntry& entry) const;
 
     std::uint64_t changed_at_;  ///< the index of the last key change, or a later one
+    Instant changed_when_{};
 };
 
 }  // namespace inquest::agreement
