@@ -14,7 +14,7 @@ from __future__ import annotations
 
 import json
 import sys
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from pathlib import Path
 
 # ---- Words and their colours: where observers differ, the later word is shown --------------------
@@ -43,6 +43,7 @@ FENCEABLE = NONE | {
 STANDING = {"no majority": "red", "member": "green", "coordinator": "dark-green"}
 WATCHDOG = {"closed": GRAY, "starved": "red", "fed": "green"}
 LEG = {"broken": "red", "stands by": "light-green", "in use": "green"}
+HEALTH = {"ok": "green", "warning": "orange", "critical": "red", "no node answers": "dark-red"}
 UP = {"down": "red", "up": "green"}
 
 # ---- Parts of queries ----------------------------------------------------------------------------
@@ -58,6 +59,14 @@ OF_LEGS = (f'and on (instance, device) label_replace(inquest_bond_leg_up {HERE},
            '"leg", "(.+)")')
 CLUSTER = "* on (instance) group_left (cluster) inquest_node_info"
 ZERO = "0 * count by (cluster) (inquest_node_info)"
+QUORATE = "and on (instance) (inquest_quorate == 1)"
+# A node that does not answer has no series. These remember it.
+KNOWN = f"topk by (instance) (1, last_over_time({INFO}[1d]))"
+KNOWN_NODE = f"* on (instance, job) group_left (node) {KNOWN}"
+WAS_HERE = f"and on (instance) last_over_time({INFO}[$__range])"
+CLUSTERS = "group by (cluster) (last_over_time(inquest_node_info[$__range]))"
+# Each node lists all members in inquest_maintenance.
+MEMBERS = f"group by (node) (inquest_maintenance {HERE} or on () {KNOWN})"
 
 
 def number_of(metric: str, label: str, words: dict[str, str], more: str = "") -> str:
@@ -71,6 +80,22 @@ def new_in(span: str, counter: str) -> str:
     return f"(increase({counter}[{span}]) > 0 or {counter} > 0 unless {counter} offset {span})"
 
 
+def added(counter: str) -> str:
+    """Growth in one step. increase() extrapolates, and misses what grew while scrapes failed."""
+    now = f"last_over_time({counter}[$__interval])"
+    before = f"last_over_time({counter}[1h] offset $__interval)"
+    return f"({now} - {before} >= 0 or 1 * {now} < {before})"
+
+
+def total_by_vm(counter: str) -> str:
+    return f"max by (vm) (increase({counter}[$__range]) {WAS_HERE})"
+
+
+def findings(labels: str) -> str:
+    return (f"(inquest_finding{{{labels}}} {QUORATE}"
+            f' or inquest_finding{{code=~"no-quorum|node-removed", {labels}}})')
+
+
 VERDICT = number_of("inquest_peer_verdict", "verdict", VERDICTS)
 PATH_STATE = number_of("inquest_path_state", "state", PATH_STATES, ', path=~"$path"')
 VM_STATE = number_of("inquest_vm_state", "state", VM_STATES)
@@ -79,6 +104,16 @@ MISSED = 'inquest_peer_verdict{verdict=~"suspect|lost|hung|held|fenced"}'
 DOWN = 'inquest_vm_state{state=~"unknown|starting|waiting|vetoed|paused|failed"}'
 UNFENCEABLE = 'inquest_node_fenceable{state="unfenceable"}'
 ALERTS = 'ALERTS{alertname=~"Inquest.+", alertstate="firing", cluster=~"$cluster|"}'
+WARNINGS = findings('severity="warning", muted="false"')
+CRITICAL = findings('severity="critical", muted="false"')
+WORST = f"(max by (cluster) ((2 * {CRITICAL} or {WARNINGS}) {CLUSTER}) or {ZERO} or 3 * {CLUSTERS})"
+VMS_DOWN = (f"(sum by (cluster) (max by (cluster, vm) ({DOWN} {CLUSTER} {QUORATE}))"
+            f" or 0 * count by (cluster) (inquest_node_info {QUORATE}))")
+CHOSEN = 'and on (cluster) label_replace(vector(1), "cluster", "$cluster", "", "")'
+OUTAGES = 'inquest_vm_outages_total{planned="no"}'
+DOWNTIME = 'inquest_vm_downtime_seconds_total{planned="no"}'
+PLANNED_DOWNTIME = 'inquest_vm_downtime_seconds_total{planned="yes"}'
+FLAPS = 'inquest_path_flaps_total{path=~"$path"}'
 
 
 @dataclass(frozen=True)
@@ -93,6 +128,9 @@ class Panel:
     words: dict[str, str] = field(default_factory=dict)
     columns: dict[str, dict[str, str]] = field(default_factory=dict)  # their words; {}: no colour
     steps: dict[str, float | None] = field(default_factory=dict)
+    units: dict[str, str] = field(default_factory=dict)  # of columns that differ from `unit`
+    sort: str = ""  # a table's column; with "-" before it, the greatest value comes first
+    axis: tuple[float | None, float | None] = (0, None)
     empty: str = ""
     for_each: str = ""  # a variable: one such panel for each of its values
 
@@ -103,44 +141,60 @@ FIRING = Panel(
     {"{{alertname}} {{node}}{{peer}}{{path}}{{vm}}{{code}} {{subject}}":
      f"max by (alertname, node, peer, path, vm, code, subject) ({ALERTS})"},
     height=5, words=NONE | {"firing": "red"}, empty="No alert")
+SCRAPES = Panel(
+    "timeline", "Scrapes", 24,
+    "A scrape fails while the node is off or cut off, and while its inquestd is stalled.",
+    {"{{node}}": f"min by (node) ((min_over_time(up[$__interval]) or up) {KNOWN_NODE})"},
+    height=5, words={"failed": "red", "answered": "green"})
+DOWNTIMES = Panel(
+    "bars", "Unplanned downtime", 12,
+    "Each outage at the time it ended. Inquest measures it, so one between two scrapes counts too.",
+    {"{{vm}}": f"max by (vm) ({added(DOWNTIME)} {HERE}) > 0"}, unit="s", empty="No outage ended")
 
 # ---- The dashboards: file, title, what it is for, panels -----------------------------------------
 
 DASHBOARDS = {
-    "overview": ("Inquest: fleet", "Every cluster in a line, then the nodes and VMs of one.", [
-        Panel("table", "Clusters", 24,
-              "Counted by members with a majority. Choose a cluster above to see more of it.", {
-                  "majority": f"max by (cluster) (inquest_quorate {CLUSTER})",
-                  "mode": f"max by (cluster) (inquest_armed {CLUSTER})",
-                  "nodes that answer": "count by (cluster) (inquest_node_info)",
-                  "nodes missed": f"sum by (cluster) (max by (cluster, peer) ({MISSED} {CLUSTER}"
-                                  " and on (instance) (inquest_quorate == 1)))",
-                  "paths dead": "sum by (cluster) (1 - max by (cluster, path)"
-                                f" (inquest_path_up {CLUSTER}))",
-                  "not fenceable": f"sum by (cluster) (max by (cluster, node) ({UNFENCEABLE}"
-                                   f" {CLUSTER})) or {ZERO}",
-                  "VMs down": f"sum by (cluster) (max by (cluster, vm) ({DOWN} {CLUSTER}"
-                              f" and on (instance) (inquest_quorate == 1))) or {ZERO}",
-              }, height=6,
-              columns={"majority": NO_YES, "mode": OBSERVES_ARMED, "nodes that answer": {}},
-              steps={"transparent": None, "orange": 1}),
+    "overview": ("Inquest: overview", "One cluster's health, VMs and nodes; then all clusters.", [
+        Panel("figure", "Health", 6, "The worst item of `inquest health` that is not muted.",
+              {"health": f"{WORST} {CHOSEN}"}, height=4, words=HEALTH, steps={GRAY: None}),
+        Panel("figure", "VMs down now", 6,
+              "Guarded VMs that should run and do not. Only a majority knows.",
+              {"VMs": f"{VMS_DOWN} {CHOSEN}"},
+              height=4, steps={GRAY: None, "green": 0, "red": 1}, empty="unknown"),
+        Panel("figure", "Outages", 6, "Unplanned outages of VMs that ended in the time shown.",
+              {"outages": f"sum(round({total_by_vm(OUTAGES)}))"},
+              height=4, steps={GRAY: None, "green": 0, "orange": 1}, empty="No VM is guarded"),
+        Panel("figure", "Most downtime of a VM", 6, "The sum of its unplanned outages that ended "
+              "in the time shown.", {"downtime": f"max({total_by_vm(DOWNTIME)})"}, height=4,
+              unit="s", steps={GRAY: None, "green": 0, "orange": 0.001}, empty="No VM is guarded"),
         Panel("table", "Findings", 24,
               "The items of `inquest health`, which also has their causes and remedies.",
-              {"": f"max by (severity, code, subject, muted) (inquest_finding {MAJORITY}"
-                   f' or inquest_finding{{code=~"no-quorum|node-removed"}} {HERE})'},
-              height=6, empty="None"),
+              {"": f"max by (severity, code, subject, muted) ({findings('')} {HERE})"},
+              height=6, sort="code", empty="None reported"),
+        Panel("table", "Downtime by VM", 12,
+              "Outages that ended in the time shown, by the node that saw the most. `inquest "
+              "report` joins what all nodes saw, and has the causes.", {
+                  "outages": f"round({total_by_vm(OUTAGES)})",
+                  "unplanned": total_by_vm(DOWNTIME),
+                  "planned": total_by_vm(PLANNED_DOWNTIME),
+              }, unit="s", units={"outages": "short"}, sort="-unplanned", empty="No VM is guarded"),
+        DOWNTIMES,
+        Panel("table", "Nodes", 24, "The majority's verdict, then what the node says of itself.", {
+            "verdict": f'max by (node) (label_replace({VERDICT} {MAJORITY}, "node", "$1", "peer",'
+                       f' "(.+)")) or {list(VERDICTS).index("unknown")} * {MEMBERS}',
+            "answers": f"group by (node) ({INFO}) or 0 * {MEMBERS}",
+            "majority": f"max by (node) (inquest_quorate {NODE})",
+            "coordinates": f"max by (node) (inquest_coordinator {NODE})",
+            "isolated": f"max by (node) (inquest_isolated {NODE})",
+            "lease left": f"max by (node) (inquest_lease_remaining_seconds {NODE})",
+            "watchdog": f"max by (node) ((inquest_watchdog_open + inquest_watchdog_fed) {NODE})",
+        }, columns={"verdict": VERDICTS, "answers": NO_YES, "majority": NO_YES,
+                    "coordinates": NONE | {"yes": "green"}, "isolated": NONE | {"yes": "red"},
+                    "watchdog": WATCHDOG}, units={"lease left": "s"}, sort="node"),
         FIRING,
         Panel("timeline", "Verdicts", 24,
               "What members with a majority say of each node; the worst where they differ.",
               {"{{peer}}": f"max by (peer) ({VERDICT} {MAJORITY})"}, words=VERDICTS),
-        Panel("table", "Nodes", 24, "What each node says of itself.", {
-            "majority": f"inquest_quorate {NODE}",
-            "coordinates": f"inquest_coordinator {NODE}",
-            "isolated": f"inquest_isolated {NODE}",
-            "lease left (s)": f"inquest_lease_remaining_seconds {NODE}",
-            "watchdog": f"(inquest_watchdog_open + inquest_watchdog_fed) {NODE}",
-        }, columns={"majority": NO_YES, "coordinates": NONE | {"yes": "green"},
-                    "isolated": NONE | {"yes": "red"}, "watchdog": WATCHDOG}),
         Panel("lines", "Guarded VMs by state", 12, "Each VM is counted once.",
               {"{{state}}":
                f"sum by (state) (max by (vm, state) (inquest_vm_state {MAJORITY})) > 0"},
@@ -149,15 +203,38 @@ DASHBOARDS = {
               {"{{node}}":
                f"count by (node) (max by (vm, node) (inquest_vm_owner_info {MAJORITY}))"},
               empty="No VM is guarded"),
+        Panel("table", "Clusters", 24,
+              "Counted by members with a majority. Choose a cluster above to see more of it.", {
+                  "health": WORST,
+                  "VMs down": VMS_DOWN,
+                  "majority": f"max by (cluster) (inquest_quorate {CLUSTER})",
+                  "mode": f"max by (cluster) (inquest_armed {CLUSTER})",
+                  "nodes that answer": f"count by (cluster) (inquest_node_info) or 0 * {CLUSTERS}",
+                  "nodes missed": f"sum by (cluster) (max by (cluster, peer) ({MISSED} {CLUSTER}"
+                                  f" {QUORATE}))",
+                  "paths dead": "sum by (cluster) (1 - max by (cluster, path)"
+                                f" (inquest_path_up {CLUSTER}))",
+                  "not fenceable": f"sum by (cluster) (max by (cluster, node) ({UNFENCEABLE}"
+                                   f" {CLUSTER})) or {ZERO}",
+              }, height=6, sort="-health", steps={"transparent": None, "orange": 1},
+              columns={"health": HEALTH, "majority": NO_YES, "mode": OBSERVES_ARMED,
+                       "nodes that answer": {}}),
     ]),
 
     "paths": ("Inquest: paths", "Who hears whom, on which path, and how well.", [
         Panel("matrix", "Who hears whom on $path", 8,
               "A row listens, a column speaks. A whole row in red: that node's receiving side. A "
               "whole column: its sending side. All of it: the switch.",
-              {"node peer": f"max by (node, peer) ({PATH_STATE} {NODE})"},
+              {"node peer": f"max by (node, peer) ({PATH_STATE} {NODE})"
+                            f' or label_replace(0 * {MEMBERS}, "peer", "$1", "node", "(.+)")'},
               words=PATH_STATES, for_each="path"),
-        Panel("history", "States", 24, "The same over time: the worst within each block.",
+        Panel("timeline", "Early warnings", 24,
+              "The path still works, but is getting worse. `inquest paths` names the peer or port.",
+              {"{{path}} on {{node}}: {{cause}}":
+               'max by (path, node, cause) (max_over_time(inquest_path_warning{path=~"$path"}'
+               f"[$__rate_interval]) {NODE}) > 0"},
+              height=5, words=NONE | {"warning": "orange"}, empty="No warning"),
+        Panel("history", "States", 24, "Who hears whom, over time: the worst within each block.",
               {"{{path}}: {{node}} hears {{peer}}":
                "max by (path, node, peer) (max_over_time("
                f"({PATH_STATE} {NODE})[$__rate_interval:]))"}, height=14, words=PATH_STATES),
@@ -176,9 +253,7 @@ DASHBOARDS = {
                            f'inquest_path_rtt_seconds_bucket{{path=~"$path"}}[$__rate_interval])'
                            f" {HERE}))"}, unit="s"),
         Panel("bars", "Flaps", 12, "How often a path fell silent.",
-              {"{{path}} to {{peer}}":
-               'max by (path, peer) (increase(inquest_path_flaps_total{path=~"$path"}'
-               f"[$__rate_interval]) {HERE})"}),
+              {"{{path}} to {{peer}}": f"max by (path, peer) ({added(FLAPS)} {HERE})"}),
         Panel("lines", "Time left before a verdict", 12,
               "The least that any observer had left before it would have missed the node on all "
               "paths. A dip to 0 is a verdict; dips near it are luck.",
@@ -190,6 +265,7 @@ DASHBOARDS = {
 
     "incident": ("Inquest: incident", "What happened, one line under the other. Prometheus looks "
                  "every few seconds only: `inquest events` has each step, with its reason.", [
+        replace(DOWNTIMES, width=24, height=6),
         FIRING,
         Panel("timeline", "Each node of itself", 24, "Is it with a majority, and who leads?",
               {"{{node}}": f"(inquest_quorate + inquest_coordinator) {NODE}"}, height=5,
@@ -212,13 +288,13 @@ DASHBOARDS = {
                f"{new_in('$__rate_interval', 'inquest_fence_attempts_total')} {HERE})"},
               empty="No device was asked"),
         Panel("bars", "Starts of guarded VMs", 12, "Each time that a VM was given to a node.",
-              {"{{vm}}": "max by (vm) (increase(inquest_vm_starts_total[$__rate_interval])"
-                         f" {HERE}) > 0"}, empty="No VM was started"),
-        Panel("bars", "Stalls", 24,
-              "Time in which a node's inquestd did not run. It abstains from verdicts then.",
-              {"{{node}}":
-               f"increase(inquest_scheduling_gap_seconds_total[$__rate_interval]) {NODE}"},
+              {"{{vm}}": f"max by (vm) ({added('inquest_vm_starts_total')} {HERE}) > 0"},
+              empty="No VM was started"),
+        Panel("bars", "Stalls", 24, "Time in which a node's inquestd did not run, shown when it "
+              "ran again. It abstains from verdicts then.",
+              {"{{node}}": f"{added('inquest_scheduling_gap_seconds_total')} {KNOWN_NODE}"},
               unit="s"),
+        SCRAPES,
     ]),
 
     "fencing": ("Inquest: fence readiness", "Could each node be switched off, if it had to be?", [
@@ -234,7 +310,7 @@ DASHBOARDS = {
         Panel("bars of now", "VMs without a place, if this node was lost", 12,
               "By memory, groups and allowed nodes. `inquest capacity` names them.",
               {"{{node}}": f"max by (node) (inquest_vm_homeless_if_lost {HERE})"},
-              steps={"green": None, "orange": 1}, empty="No VM is guarded"),
+              steps={"green": None, "orange": 1}, axis=(0, 10), empty="No VM is guarded"),
         Panel("timeline", "Watchdogs", 12, "Starved: the machine is reset unless it is fed soon. "
               "Closed is as it should be while the cluster only observes.",
               {"{{node}}": f"(inquest_watchdog_open + inquest_watchdog_fed) {NODE}"},
@@ -242,7 +318,7 @@ DASHBOARDS = {
         Panel("lines", "Leases, as a part of their length", 12,
               "Near 1 all the time: enough voters hear the node.",
               {"{{node}}": "(inquest_lease_remaining_seconds / (inquest_lease_length_seconds > 0))"
-                           f" {NODE}"}, unit="percentunit"),
+                           f" {NODE}"}, unit="percentunit", axis=(0, 1)),
         Panel("table", "Devices asked to switch off", 12, "In the time that is shown.",
               {"times": "max by (node, device, result) ("
                         f"{new_in('$__range', 'inquest_fence_attempts_total')} {HERE})"},
@@ -253,7 +329,8 @@ DASHBOARDS = {
               {"{{node}}":
                "max by (node) (inquest_fence_duration_seconds_sum"
                f" / (inquest_fence_duration_seconds_count > 0) {HERE})"},
-              unit="s", steps={"green": None, "orange": 60}, empty="No node was fenced"),
+              unit="s", steps={"green": None, "orange": 60}, axis=(0, 60),
+              empty="No node was fenced"),
     ]),
 
     "interconnect": ("Inquest: interconnect", "Bonds, Ethernet and InfiniBand of the hosts: what "
@@ -272,7 +349,7 @@ DASHBOARDS = {
                   f"rate(node_network_receive_bytes_total[$__rate_interval]) {OF_LEGS}",
                   "{{instance}} {{device}} out":
                   f"-rate(node_network_transmit_bytes_total[$__rate_interval]) {OF_LEGS}",
-              }, unit="Bps", empty="No bond, or no node_exporter"),
+              }, unit="Bps", axis=(None, None), empty="No bond, or no node_exporter"),
         Panel("lines", "Frames damaged or dropped", 12,
               "On all that lies below a path. Damaged when received: cable, transceiver, port. "
               "Dropped: too little room.", {
@@ -306,7 +383,7 @@ DASHBOARDS = {
         Panel("table", "Daemons", 12, "One version everywhere, but during an upgrade; and one "
               "configuration.",
               {"": "max by (node, version, hash) (inquest_build_info"
-                   f" * on (instance) group_left (hash) inquest_config_info {NODE})"}),
+                   f" * on (instance) group_left (hash) inquest_config_info {NODE})"}, sort="node"),
         Panel("lines", "Votes together", 12,
               "How many voters are together, as each node sees it. With fewer than are needed "
               "nothing can be agreed on.", {"{{node}}": f"inquest_votes_together {NODE}",
@@ -328,9 +405,10 @@ DASHBOARDS = {
                            f" and (inquest_bus_link_up == 1) {HERE})"},
               unit="s", empty="No link of the bus is up"),
         Panel("bars", "Stalls", 12, "How often inquestd woke late.",
-              {"{{node}}": f"increase(inquest_scheduling_gaps_total[$__rate_interval]) {NODE}"}),
+              {"{{node}}": f"{added('inquest_scheduling_gaps_total')} {KNOWN_NODE}"}),
         Panel("lines", "Longest stall", 12, "Since inquestd was started.",
               {"{{node}}": f"inquest_scheduling_gap_seconds_max {NODE}"}, unit="s"),
+        SCRAPES,
         Panel("lines", "Datagrams refused", 12,
               "By reason; docs/internals/faults.md explains them.",
               {"{{node}}: {{reason}}":
@@ -352,7 +430,14 @@ ROWS = {"showValue": "auto", "rowHeight": 0.9, "legend": LEGEND,
         "tooltip": {"mode": "single", "sort": "none"}}
 NOW = {"reduceOptions": {"calcs": ["lastNotNull"], "fields": "", "values": False}}
 CELL = {"align": "left", "cellOptions": {"type": "color-background", "mode": "basic"},
-        "inspect": False}
+        "inspect": False, "minWidth": 60}
+# Without these, a cell without a value shows the text that is meant for an empty panel.
+EMPTY_CELLS = [{"type": "special", "options": {
+    "match": match, "result": {"text": "-", "color": "transparent"}}}
+    for match in ("empty", "null")]
+FIGURE = {"colorMode": "background", "graphMode": "none", "justifyMode": "center",
+          "textMode": "value", "orientation": "auto", "wideLayout": True,
+          "showPercentChange": False, "percentChangeColorMode": "standard"}
 TABLE = {"showHeader": True, "frameIndex": 0}
 HEAT = {"calculate": False, "yAxis": {"unit": "s"}, "showValue": "auto", "legend": {"show": True},
         "tooltip": {"mode": "single"}, "exemplars": {"color": "rgba(255,0,255,0.7)"},
@@ -364,11 +449,13 @@ GAUGE = {"orientation": "horizontal", "displayMode": "basic", "valueMode": "colo
 # kind: Grafana's panel type, its options, and what it wants of each field
 KINDS = {
     "lines": ("timeseries", GRAPH, {"fillOpacity": 5, "lineInterpolation": "stepAfter"}),
-    "bars": ("timeseries", GRAPH, {"drawStyle": "bars", "fillOpacity": 80}),
+    "bars": ("timeseries", GRAPH,
+             {"drawStyle": "bars", "fillOpacity": 80, "stacking": {"mode": "normal"}}),
     "timeline": ("state-timeline", ROWS | {"mergeValues": True}, BLOCKS),
     "history": ("status-history", ROWS, BLOCKS),
     "heat": ("heatmap", HEAT, {}),
     "bars of now": ("bargauge", NOW | GAUGE, {}),
+    "figure": ("stat", NOW | FIGURE, {}),
     "table": ("table", TABLE, CELL),
     "matrix": ("table", TABLE, CELL),
 }
@@ -380,20 +467,44 @@ def mappings(words: dict[str, str]) -> list[dict]:
     return [{"type": "value", "options": options}] if words else []
 
 
+def has_placeholder(panel: Panel) -> bool:
+    """Older timelines ignore `noValue`, so an empty one gets a row of that name, at -1."""
+    return panel.kind == "timeline" and bool(panel.empty)
+
+
+def default_mappings(panel: Panel) -> list[dict]:
+    made = mappings(panel.words)
+    if has_placeholder(panel):
+        made[0]["options"]["-1"] = {"index": len(panel.words), "text": "", "color": "transparent"}
+    return made + EMPTY_CELLS if panel.kind in ("table", "matrix") else made
+
+
 def targets(panel: Panel) -> list[dict]:
-    now = panel.kind in ("table", "matrix", "bars of now")
+    now = panel.kind in ("table", "matrix", "bars of now", "figure")
     form = {"table": "table", "matrix": "table", "heat": "heatmap"}.get(panel.kind, "time_series")
-    return [{"refId": chr(ord("A") + n), "datasource": SOURCE, "expr": expr, "legendFormat": legend,
+    made = [{"refId": chr(ord("A") + n), "datasource": SOURCE, "expr": expr, "legendFormat": legend,
              "format": form, "instant": now, "range": not now}
             for n, (legend, expr) in enumerate(panel.queries.items())]
+    if has_placeholder(panel):
+        made.append(made[0] | {
+            "refId": "placeholder", "legendFormat": panel.empty, "instant": True, "range": False,
+            "expr": f"-absent_over_time(({made[0]['expr']})[$__range:$__interval])"})
+    return made
+
+
+def sorted_by(column: str) -> dict:
+    order = {"field": column.removeprefix("-"), "desc": column.startswith("-")}
+    return {"id": "sortBy", "options": {"sort": [order]}}
 
 
 def transformations(panel: Panel) -> list[dict]:
     """Queries become columns of one table; or one query a matrix of two of its labels."""
     if panel.kind == "matrix":
         row, column = next(iter(panel.queries)).split()
-        return [{"id": "groupingToMatrix",
-                 "options": {"rowField": row, "columnField": column, "valueField": "Value"}}]
+        return [sorted_by(column),
+                {"id": "groupingToMatrix",
+                 "options": {"rowField": row, "columnField": column, "valueField": "Value"}},
+                sorted_by(f"{row}\\{column}")]
     if panel.kind != "table":
         return []
     names = {f"Value #{chr(ord('A') + n)}": title for n, title in enumerate(panel.queries)}
@@ -402,7 +513,25 @@ def transformations(panel: Panel) -> list[dict]:
     hidden = ["Time", "instance", "job"] + [name for name, title in names.items() if not title]
     return [{"id": "merge", "options": {}},
             {"id": "organize", "options": {"excludeByName": dict.fromkeys(hidden, True),
-                                           "renameByName": names}}]
+                                           "renameByName": names}},
+            *([sorted_by(panel.sort)] if panel.sort else [])]
+
+
+def override(matcher: str, chosen: str, option: str, value: object) -> dict:
+    return {"matcher": {"id": matcher, "options": chosen},
+            "properties": [{"id": option, "value": value}]}
+
+
+def overrides(panel: Panel) -> list[dict]:
+    if panel.kind not in ("table", "matrix"):
+        return []
+    return [
+        override("byType", "string", "unit", "string"),  # or the VM 101 would read "1.68 mins"
+        *(override("byName", column, "unit", unit) for column, unit in panel.units.items()),
+        *(override("byName", column, "mappings", mappings(words) + EMPTY_CELLS) if words
+          else override("byName", column, "custom.cellOptions", {"type": "auto"})
+          for column, words in panel.columns.items()),
+    ]
 
 
 def panel_json(panel: Panel, number: int, x: int, y: int) -> dict:
@@ -414,23 +543,21 @@ def panel_json(panel: Panel, number: int, x: int, y: int) -> dict:
     defaults = {
         "unit": panel.unit,
         "custom": custom,
-        "mappings": mappings(panel.words),
+        "mappings": default_mappings(panel),
         "color": {"mode": "fixed", "fixedColor": GRAY} if coloured
         else {"mode": "palette-classic" if panel.kind in ("lines", "bars") else "thresholds"},
         "thresholds": {"mode": "absolute", "steps": [
             {"color": colour, "value": value} for colour, value in steps.items()]},
     }
+    if panel.kind in ("lines", "bars", "bars of now"):
+        defaults |= {end: at for end, at in zip(("min", "max"), panel.axis) if at is not None}
     if panel.empty:
         defaults["noValue"] = panel.empty
     made = {
         "id": number, "type": grafana_type, "title": panel.title, "description": panel.about,
         "datasource": SOURCE, "gridPos": {"x": x, "y": y, "w": panel.width, "h": panel.height},
         "targets": targets(panel), "transformations": transformations(panel), "options": options,
-        "fieldConfig": {"defaults": defaults, "overrides": [
-            {"matcher": {"id": "byName", "options": column},
-             "properties": [{"id": "mappings", "value": mappings(words)} if words else
-                            {"id": "custom.cellOptions", "value": {"type": "auto"}}]}
-            for column, words in panel.columns.items()]},
+        "fieldConfig": {"defaults": defaults, "overrides": overrides(panel)},
     }
     if panel.kind == "history":
         made["maxDataPoints"] = BLOCKS_MAX
@@ -457,17 +584,26 @@ def variable(name: str, label: str, query: str, **more: object) -> dict:
             "query": {"query": query, "refId": name}, "sort": 1, **more}
 
 
-def dashboard(title: str, about: str, panels: list[Panel]) -> dict:
+def outage_marks() -> dict:
+    return {"name": "Outages of VMs", "datasource": SOURCE, "enable": True, "iconColor": "red",
+            "expr": f"max by (vm) ({added(OUTAGES)} {HERE}) > 0", "step": "15s",
+            "titleFormat": "An outage of {{vm}} ended"}
+
+
+def dashboard(name: str, title: str, about: str, panels: list[Panel]) -> dict:
     variables = [
         {"name": "datasource", "label": "Prometheus", "type": "datasource", "query": "prometheus"},
         variable("cluster", "Cluster", "label_values(inquest_node_info, cluster)"),
     ]
     if any("$path" in query for panel in panels for query in panel.queries.values()):
         variables.append(variable(
-            "path", "Path", "label_values(inquest_path_up, path)", multi=True, includeAll=True,
+            "path", "Path",
+            f"query_result(group by (path) (last_over_time(inquest_path_up[$__range]) {WAS_HERE}))",
+            regex='/path="([^"]+)"/', multi=True, includeAll=True,
             current={"text": ["All"], "value": ["$__all"]}))
     return {
-        "id": None, "title": title, "description": about, "tags": ["inquest"],
+        "id": None, "uid": f"inquest-{name}", "title": title, "description": about,
+        "tags": ["inquest"], "annotations": {"list": [outage_marks()]},
         "schemaVersion": 38, "editable": True, "graphTooltip": 1,
         "refresh": "30s", "time": {"from": "now-3h", "to": "now"},
         "links": [{"type": "dashboards", "title": "Inquest", "tags": ["inquest"],
@@ -479,7 +615,7 @@ def dashboard(title: str, about: str, panels: list[Panel]) -> dict:
 
 def main() -> int:
     folder = Path(__file__).resolve().parent
-    texts = {folder / f"{name}.json": json.dumps(dashboard(*parts), indent=1) + "\n"
+    texts = {folder / f"{name}.json": json.dumps(dashboard(name, *parts), indent=1) + "\n"
              for name, parts in DASHBOARDS.items()}
     if "--check" not in sys.argv[1:]:
         for path, text in texts.items():

@@ -4,6 +4,8 @@ import type * as bargauge from
   "@grafana/schema/dist/esm/raw/composable/bargauge/panelcfg/x/BarGaugePanelCfg_types.gen.js";
 import type * as heatmap from
   "@grafana/schema/dist/esm/raw/composable/heatmap/panelcfg/x/HeatmapPanelCfg_types.gen.js";
+import type * as stat from
+  "@grafana/schema/dist/esm/raw/composable/stat/panelcfg/x/StatPanelCfg_types.gen.js";
 import type * as statetimeline from
   "@grafana/schema/dist/esm/raw/composable/statetimeline/panelcfg/x/StateTimelinePanelCfg_types.gen.js";
 import type * as statushistory from
@@ -25,6 +27,12 @@ interface Query extends grafana.DataQuery {
   range: boolean;
 }
 
+interface Annotation extends grafana.AnnotationQuery {
+  expr: string;
+  step: string;
+  titleFormat: string;
+}
+
 /** Grafana's Panel takes any options; this one takes only those of its type. */
 interface Panel<Type extends string, Options, Custom>
   extends Omit<grafana.Panel, "options" | "fieldConfig" | "targets"> {
@@ -39,9 +47,15 @@ interface Panel<Type extends string, Options, Custom>
 type AnyPanel =
   | Panel<"bargauge", bargauge.Options, Record<string, never>>
   | Panel<"heatmap", heatmap.Options, heatmap.FieldConfig>
+  | Panel<"stat", stat.Options, Record<string, never>>
   | Panel<"state-timeline", statetimeline.Options, statetimeline.FieldConfig>
   | Panel<"status-history", statushistory.Options, statushistory.FieldConfig>
   | Panel<"table", table.Options, table.FieldConfig>
   | Panel<"timeseries", timeseries.Options, timeseries.FieldConfig>;
 
-export type Dashboard = Plain<Omit<grafana.Dashboard, "panels"> & { panels: AnyPanel[] }>;
+export type Dashboard = Plain<
+  Omit<grafana.Dashboard, "panels" | "annotations"> & {
+    panels: AnyPanel[];
+    annotations: { list: Annotation[] };
+  }
+>;

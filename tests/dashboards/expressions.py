@@ -24,8 +24,8 @@ from urllib.parse import urlencode
 from urllib.request import urlopen
 
 FOLDER = Path(__file__).resolve().parents[2] / "dashboards" / "grafana"
-BUILT_IN = {"__rate_interval": "1m", "__interval": "15s", "__range": "15m"}
-LOOK_BACK_S, STEP_S = 900, 15
+BUILT_IN = {"__rate_interval": "1m", "__interval": "2s", "__range": "15m"}
+LOOK_BACK_S, STEP_S = 900, 2
 
 
 @dataclass(frozen=True)
@@ -52,15 +52,23 @@ def get(url: str, path: str, **parameters: object) -> dict:
         raise ValueError(json.load(refused).get("error", str(refused))) from None
 
 
+def choices(url: str, variable: dict, variables: dict[str, str]) -> list[str]:
+    """What the variable's menu offers."""
+    asked = filled(variable["query"]["query"], variables)
+    if listed := re.fullmatch(r"label_values\((.+), (\w+)\)", asked):
+        return list(get(url, f"label/{listed[2]}/values", **{"match[]": listed[1]}))
+    result = get(url, "query", query=re.fullmatch(r"query_result\((.+)\)", asked)[1])["result"]
+    labels = [f'{name}="{value}"' for one in result for name, value in one["metric"].items()]
+    return sorted(re.findall(variable["regex"].strip("/"), ",".join(labels)))
+
+
 def values(url: str, dashboard: dict) -> dict[str, str]:
     """What Grafana would put in place of each variable: of clusters the first, of paths all."""
     found = dict(BUILT_IN)
     for variable in dashboard["templating"]["list"]:
         if variable["type"] != "query":
             continue
-        asked = variable["query"]["query"]
-        metric, label = re.fullmatch(r"label_values\((.+), (\w+)\)", asked).groups()
-        known = get(url, f"label/{label}/values", **{"match[]": metric}) or ["(none)"]
+        known = choices(url, variable, found) or ["(none)"]
         found[variable["name"]] = f"({'|'.join(known)})" if variable.get("multi") else known[0]
     return found
 
@@ -69,14 +77,19 @@ def filled(expression: str, variables: dict[str, str]) -> str:
     return re.sub(r"\$(\w+)", lambda name: variables.get(name[1], name[0]), expression)
 
 
-def count(url: str, target: dict, expression: str) -> int:
-    """How many series there are with at least one number."""
+def answer(url: str, target: dict, variables: dict[str, str], now: float) -> list[dict]:
+    """Each series has its labels in `metric`, and `values`."""
+    query = filled(target["expr"], variables)
     if target["instant"]:
-        result = get(url, "query", query=expression)["result"]
-        return sum(series["value"][1] != "NaN" for series in result)
-    now = time.time()
-    result = get(url, "query_range", query=expression, start=now - LOOK_BACK_S, end=now,
-                 step=STEP_S)["result"]
+        result = get(url, "query", query=query, time=now)["result"]
+        return [{"metric": one["metric"], "values": [one["value"]]} for one in result]
+    end = now // STEP_S * STEP_S
+    return get(url, "query_range", query=query, start=end - LOOK_BACK_S, end=end,
+               step=STEP_S)["result"]
+
+
+def count(result: list[dict]) -> int:
+    """How many series there are with at least one number."""
     return sum(any(value != "NaN" for _, value in series["values"]) for series in result)
 
 
@@ -89,8 +102,8 @@ def ask_all(url: str, everything: bool = False) -> Iterator[Row]:
             for target in panel["targets"]:
                 row = (file.stem, panel["title"], target["legendFormat"])
                 try:
-                    found = count(url, target, filled(target["expr"], variables))
-                    yield Row(*row, found, quiet)
+                    found = count(answer(url, target, variables, time.time()))
+                    yield Row(*row, found, quiet or target["refId"] == "placeholder")
                 except ValueError as error:
                     yield Row(*row, 0, quiet, str(error))
 

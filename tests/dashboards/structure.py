@@ -27,6 +27,10 @@ def panel_faults(panel: dict) -> Iterator[str]:
         yield "no unit"
     if not defaults["thresholds"]["steps"]:
         yield "no thresholds"
+    if defaults["custom"].get("drawStyle") == "bars" and "stacking" not in defaults["custom"]:
+        yield "bars that hide each other"
+    if panel["type"] == "bargauge" and not {"min", "max"} <= defaults.keys():
+        yield "a gauge without a scale"
     if any(source != SOURCE for source in
            (panel["datasource"], *(target["datasource"] for target in panel["targets"]))):
         yield "a data source other than the variable"
@@ -34,9 +38,11 @@ def panel_faults(panel: dict) -> Iterator[str]:
         yield "wider than the page"
 
 
-def faults(dashboard: dict) -> Iterator[str]:
-    if dashboard["id"] is not None or "uid" in dashboard:
+def faults(name: str, dashboard: dict) -> Iterator[str]:
+    if dashboard["id"] is not None:
         yield "an id of the Grafana that it was made in"
+    if dashboard.get("uid") != f"inquest-{name}":
+        yield f"its uid is not inquest-{name}, which links to it use"
     if "inquest" not in dashboard["tags"] or not dashboard["description"]:
         yield "no tag `inquest`, or no description"
     if dashboard["templating"]["list"][0]["type"] != "datasource":
@@ -53,7 +59,7 @@ def faults(dashboard: dict) -> Iterator[str]:
 def main() -> int:
     files = sorted(FOLDER.glob("*.json"))
     found = [f"{file.name}: {fault}"
-             for file in files for fault in faults(json.loads(file.read_text()))]
+             for file in files for fault in faults(file.stem, json.loads(file.read_text()))]
     print("\n".join(found) or f"{len(files)} dashboards are sound")
     return 1 if found or not files else 0
 

@@ -16,9 +16,11 @@ from urllib.request import urlopen
 import pytest
 
 import expressions
+import story_panels
 from check import await_all, ask, eventually, expect, needs
 from guests import await_boot, expect_no_twins, start_guarded
 from laboratory import Lab
+from panels import Grafana
 
 TREE = Path(__file__).resolve().parents[2]
 ROOM = TREE / "build/web"
@@ -32,6 +34,7 @@ class Watchers:
     def __init__(self, lab: Lab) -> None:
         self.page = f"http://{lab.serve_pages()['n1']}/"
         self.prometheus = f"http://{lab.start_prometheus()}"
+        self.grafana = Grafana(self.prometheus)
 
     def look(self, name: str) -> dict:
         """What the page answers, with a picture of it."""
@@ -72,6 +75,7 @@ def all_is_well(lab: Lab, watchers: Watchers) -> None:
     wrong = [row for row in expressions.ask_all(watchers.prometheus) if row.fault]
     expect(not wrong, f"every panel shows something: {wrong}")
     expect(not watchers.alerts() - {"InquestSchedulingGaps"}, f"no alert: {watchers.alerts()}")
+    story_panels.all_is_well(watchers.grafana)
 
 
 def a_switch_dies(lab: Lab, watchers: Watchers) -> None:
@@ -79,6 +83,7 @@ def a_switch_dies(lab: Lab, watchers: Watchers) -> None:
     said = watchers.await_items("2-switch", "path-down lan-a")
     expect("lan-a" in said, f"the page names the path: {said}")
     watchers.await_alert("InquestPathDead")
+    story_panels.a_switch_is_dead(lab, watchers.grafana)
     lab.heal_switch("sw-a")
     await_all(lab, "alive")
 
@@ -89,6 +94,7 @@ def a_cable_dies(lab: Lab, watchers: Watchers) -> None:
     said = watchers.await_items("3-cable", "path-down lan-b")
     expect("n2" in said and "lan-b" in said, f"the page names node and path: {said}")
     watchers.await_alert("InquestNodeOffPath")
+    story_panels.a_cable_is_dead(watchers.grafana)
     lab.heal("n2", "lan-b")
     await_all(lab, "alive")
 
@@ -103,6 +109,7 @@ def a_node_dies(lab: Lab, watchers: Watchers) -> None:
     with urlopen(f"{watchers.page}api/health", timeout=30) as reply:
         codes = [item["code"] for item in json.load(reply)["findings"]]
     expect(codes == ["node-fenced"], f"/api/health has the same item: {codes}")
+    story_panels.a_node_is_dead(watchers.grafana)
     expect_no_twins(lab)
 
 
@@ -151,5 +158,8 @@ def test_all_tell_the_same_story(lab: Lab) -> None:
     for node, guest in (("n3", "vm1"), ("n2", "vm2")):
         start_guarded(lab, node, guest)
     watchers = Watchers(lab)
-    for step in STEPS:
-        step(lab, watchers)
+    with watchers.grafana as grafana:
+        for step in STEPS:
+            step(lab, watchers)
+        story_panels.a_node_stalls(lab, grafana)
+        story_panels.all_nodes_die(lab, grafana)

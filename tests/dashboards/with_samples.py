@@ -18,6 +18,7 @@ from pathlib import Path
 from urllib.error import URLError
 
 import expressions
+from panels import Grafana, texts
 
 HERE = Path(__file__).resolve().parent
 RULES = HERE.parents[1] / "dashboards" / "prometheus"
@@ -53,6 +54,17 @@ def wait_for_scrapes(url: str) -> None:
     sys.exit(f"Prometheus has not scraped {SCRAPES} times within {DEADLINE_S} s")
 
 
+def read_panels(url: str) -> None:
+    """What the lab of test_story.py does not have."""
+    with Grafana(url) as grafana:
+        warnings = grafana.series("paths", "Early warnings")
+        assert texts(warnings) == {"lan-a on n1: loss": {"warning"}}, warnings
+        downtime = grafana.table("overview", "Downtime by VM")
+        assert ["101", "-", "-", "0 s"] in downtime, downtime
+        gauge = grafana.series("fencing", "Time to switch it off")["n3"].cells[0]
+        assert 0 < gauge.filled < 1, gauge
+
+
 def main() -> int:
     node_port, port = free_port(), free_port()
     url = f"http://127.0.0.1:{port}"
@@ -68,6 +80,7 @@ def main() -> int:
             process = cleanup.enter_context(subprocess.Popen(command, stdout=log, stderr=log))
             cleanup.callback(process.terminate)
         wait_for_scrapes(url)
+        read_panels(url)
         return expressions.report(expressions.ask_all(url, everything=True))
 
 
