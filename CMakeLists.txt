@@ -7,7 +7,7 @@ project(inquest VERSION 0.5.0 DESCRIPTION "Liveness and failover for KVM cluster
 
 set(INQUEST_SANITIZE "" CACHE STRING "Sanitizers of the whole build, for example address,undefined")
 option(INQUEST_FUZZ "Build the fuzz targets (needs clang)" OFF)
-option(INQUEST_WEB "Build inquest-webd and inquest-notifyd (need prometheus-cpp and libcurl)" ON)
+option(INQUEST_WEB "Build inquest-webd and -notifyd (need prometheus-cpp, libcurl, OpenSSL)" ON)
 option(INQUEST_TESTS "Build the simulator and the tests (needs INQUEST_WEB)" ON)
 option(INQUEST_QUICK "Build soon, not well: no hardening and no walls (needs clang and lld)" OFF)
 option(INQUEST_UNITY "Compile each module as one file (docs/internals/build.md)" ON)
@@ -306,6 +306,7 @@ install(PROGRAMS $<TARGET_FILE:inquest-hook> DESTINATION /etc/libvirt/hooks/qemu
 install(PROGRAMS packaging/proxmox/inquest-notify-proxmox DESTINATION ${CMAKE_INSTALL_SBINDIR})
 # The prefix does not apply to Proxmox VE's folder either.
 install(DIRECTORY packaging/proxmox/templates/ DESTINATION /usr/share/pve-manager/templates/default)
+install(FILES packaging/proxmox/inquest.html DESTINATION /usr/share/pve-manager/js)
 install(FILES packaging/systemd/inquestd.service packaging/systemd/inquest-fenced.service
               packaging/systemd/inquest-guardd.service packaging/systemd/inquest-webd.service
               packaging/systemd/inquest-netconsole.service packaging/systemd/inquest-notifyd.service

@@ -2,8 +2,6 @@
 
 #include "heartbeat/service/fair_share.hpp"
 
-#include <boost/asio/write.hpp>
-
 #include <algorithm>
 #include <chrono>
 #include <string_view>
@@ -13,7 +11,6 @@ namespace inquest::web {
 namespace {
 
 using namespace std::chrono_literals;
-namespace asio = boost::asio;
 
 constexpr auto picture_interval = 1s;
 constexpr auto write_time_max = 20s;
@@ -42,15 +39,17 @@ std::string message(std::string_view kind, const std::string& json) {
 
 class Live::Watcher : public std::enable_shared_from_this<Live::Watcher> {
  public:
-    Watcher(boost::beast::tcp_stream stream, std::string visitor)
-        : stream_(std::move(stream)), visitor_(std::move(visitor)) {}
+    Watcher(Connection stream, std::string visitor, Deadline until)
+        : stream_(std::move(stream)), visitor_(std::move(visitor)), until_(until) {}
 
     const std::string& visitor() const { return visitor_; }
     bool is_gone() const { return is_gone_; }
 
     void write(std::string_view text) {
         if (waiting_.size() + text.size() > backlog_bytes_max) return leave();
-        waiting_ += text;
+        if (is_ending_) return;
+        is_ending_ = std::chrono::steady_clock::now() >= until_;
+        waiting_ += is_ending_ ? "retry: 100\n\n" : text;
         if (!is_writing_) flush();
     }
 
@@ -61,35 +60,37 @@ class Live::Watcher : public std::enable_shared_from_this<Live::Watcher> {
 
  private:
     void flush() {
+        if (waiting_.empty() && is_ending_) return leave();
         if (waiting_.empty() || is_gone_) return;
         is_writing_ = true;
         written_ = std::exchange(waiting_, {});
         stream_.expires_after(write_time_max);
-        asio::async_write(
-            stream_, asio::buffer(written_),
-            [self = shared_from_this()](boost::system::error_code error, std::size_t) {
-                self->is_writing_ = false;
-                if (error) return self->leave();
-                self->flush();
-            });
+        stream_.write(written_,
+                      [self = shared_from_this()](boost::system::error_code error, std::size_t) {
+                          self->is_writing_ = false;
+                          if (error) return self->leave();
+                          self->flush();
+                      });
     }
 
-    boost::beast::tcp_stream stream_;
+    Connection stream_;
     std::string visitor_;
+    Deadline until_;
     std::string written_;
     std::string waiting_;
     bool is_writing_ = false;
+    bool is_ending_ = false;
     bool is_gone_ = false;
 };
 
-void Live::join(boost::beast::tcp_stream stream, std::string visitor) {
+void Live::join(Connection stream, std::string visitor, Deadline until) {
     if (watchers_.size() >= watchers_max) {
         const auto loser = service::over_fair_share(watchers_, visitor, &Watcher::visitor);
         if (loser == watchers_.end()) return;
         (*loser)->leave();
         watchers_.erase(loser);
     }
-    watchers_.push_back(std::make_shared<Watcher>(std::move(stream), std::move(visitor)));
+    watchers_.push_back(std::make_shared<Watcher>(std::move(stream), std::move(visitor), until));
     watchers_.back()->write(head);
     if (!std::exchange(showing_, true)) show_picture();
 }

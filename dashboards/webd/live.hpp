@@ -1,11 +1,12 @@
 // The page that moves by itself: server-sent events to all who stay (HTML Living Standard, 9.2).
 #pragma once
 
+#include "dashboards/webd/connection.hpp"
 #include "dashboards/webd/picture.hpp"
 
 #include <boost/asio/steady_timer.hpp>
-#include <boost/beast/core/tcp_stream.hpp>
 
+#include <chrono>
 #include <cstddef>
 #include <memory>
 #include <string>
@@ -15,12 +16,15 @@ namespace inquest::web {
 
 class Live {
  public:
+    using Deadline = std::chrono::steady_clock::time_point;
+
     static constexpr std::size_t watchers_max = 64;
 
     Live(boost::asio::io_context& io, Pictures& pictures) : pictures_(pictures), next_(io) {}
 
     /// Takes the connection over. Beyond watchers_max, the visitor with the most loses one.
-    void join(boost::beast::tcp_stream stream, std::string visitor);
+    /// After `until` it gets no more news, and the browser is told to come again at once.
+    void join(Connection stream, std::string visitor, Deadline until);
     /// An event, as JSON.
     void happened(const std::string& event);
 

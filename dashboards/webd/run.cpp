@@ -7,17 +7,18 @@
 #include "dashboards/webd/site.hpp"
 #include "heartbeat/config/files.hpp"
 #include "heartbeat/config/http_names.hpp"
+#include "heartbeat/config/proxmox_page.hpp"
 #include "heartbeat/service/failure.hpp"
 #include "heartbeat/service/instance_lock.hpp"
 #include "heartbeat/service/log_line.hpp"
 
 #include <boost/asio/io_context.hpp>
 #include <boost/asio/signal_set.hpp>
-#include <fmt/format.h>
 #include <systemd/sd-daemon.h>
 
 #include <csignal>
 #include <cstdio>
+#include <optional>
 
 namespace inquest::web {
 namespace {
@@ -42,7 +43,8 @@ int run(const Folders& folders) {
                           : nullptr;
     const config::HostConfig host = host_config_of(folders.etc);
     const auto& endpoint = host.http;
-    if (!endpoint) {
+    const auto tls_endpoint = config::proxmox_page(folders.etc).endpoint;
+    if (!endpoint && !tls_endpoint) {
         service::log_line(program, "http is off in node.toml: nothing is served");
         ::sd_notify(0, "READY=1");
         return 0;
@@ -57,10 +59,15 @@ int run(const Folders& folders) {
         tallies.happened(event);
         live.happened(text);
     });
-    Server server(io, *endpoint, {endpoint->address, config::http_names(folders.etc)}, site, live);
+    ProxmoxLogin login(io);
+    std::optional<Server> plain;
+    std::optional<Server> behind_login;
+    if (endpoint)
+        plain.emplace(io, *endpoint, HostCheck(endpoint->address, config::http_names(folders.etc)),
+                      site, live);
+    if (tls_endpoint) behind_login.emplace(io, *tls_endpoint, login, site, live);
     boost::asio::signal_set stop(io, SIGTERM, SIGINT);
     stop.async_wait([&](boost::system::error_code, int) { io.stop(); });
-    service::log_line(program, fmt::format("serves http://{}/", to_text(*endpoint)));
     ::sd_notify(0, "READY=1");
     io.run();
     return 0;

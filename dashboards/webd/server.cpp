@@ -1,19 +1,21 @@
 #include "dashboards/webd/server.hpp"
 
+#include "dashboards/webd/login_page.hpp"
 #include "dashboards/webd/visitor.hpp"
 #include "heartbeat/service/failure.hpp"
 #include "heartbeat/service/fair_share.hpp"
+#include "heartbeat/service/log_line.hpp"
 
 #include <boost/asio/ip/address.hpp>
 #include <boost/asio/steady_timer.hpp>
 #include <boost/beast/core/flat_buffer.hpp>
-#include <boost/beast/core/tcp_stream.hpp>
 #include <boost/beast/http.hpp>
 #include <fmt/format.h>
 
 #include <algorithm>
 #include <chrono>
 #include <optional>
+#include <sstream>
 #include <string_view>
 #include <utility>
 
@@ -29,6 +31,9 @@ constexpr std::uint32_t header_bytes_max = 8 * 1024;
 /// For a request from its first byte to its last, and for the rest between two of them.
 constexpr auto request_time_max = 10s;
 constexpr auto response_time_max = 30s;
+/// A live stream behind the log-in ends after this, so that the browser shows its ticket again.
+constexpr auto admitted_stream_time = 30s;
+constexpr auto listen_interval = 5s;
 
 /// The page is its own files and nothing else; nobody frames it.
 constexpr std::string_view policy =
@@ -42,12 +47,24 @@ constexpr const char* unknown_host =
 
 class Server::Session : public std::enable_shared_from_this<Session> {
  public:
-    Session(tcp::socket socket, std::string visitor, Server& server)
-        : stream_(std::move(socket)), visitor_(std::move(visitor)), server_(server) {}
+    Session(Connection stream, std::string visitor, Server& server)
+        : stream_(std::move(stream)), visitor_(std::move(visitor)), server_(server) {}
 
     const std::string& visitor() const { return visitor_; }
     bool awaits_answer() const { return awaits_answer_; }
     void close() { stream_.close(); }
+
+    void start() {
+        stream_.expires_after(request_time_max);
+        stream_.shake_hands([self = shared_from_this()](beast::error_code error, std::size_t) {
+            if (!error) self->read();
+        });
+    }
+
+ private:
+    std::string_view target() const { return parser_->get().target(); }
+    std::string_view header(http::field name) const { return parser_->get()[name]; }
+    bool is_head() const { return parser_->get().method() == http::verb::head; }
 
     void read() {
         parser_.emplace();
@@ -60,25 +77,39 @@ class Server::Session : public std::enable_shared_from_this<Session> {
                          });
     }
 
- private:
     void take(beast::error_code error) {
         if (error) return refuse(error);
-        const auto& request = parser_->get();
-        const bool is_head = request.method() == http::verb::head;
-        if (request.method() != http::verb::get && !is_head)
+        if (parser_->get().method() != http::verb::get && !is_head())
             return write({405, "text/plain", "this server is read-only\n"});
-        const std::string_view target(request.target().data(), request.target().size());
-        const auto host = request[http::field::host];
-        if (!server_.hosts_.allows({host.data(), host.size()}, target))
+        if (server_.login_ != nullptr) return check_login();
+        if (!server_.hosts_->allows(header(http::field::host), target()))
             return write({421, "text/plain", unknown_host});
-        if (target == "/api/live" && !is_head)
-            return server_.live_.join(std::move(stream_), visitor_);
+        answer(Live::Deadline::max());
+    }
+
+    void check_login() {
+        if (target() == login_style_target) return write(login_style());
         awaits_answer_ = true;
-        const Reply reply = [self = shared_from_this()](Response response) {
+        server_.login_->check(header(http::field::cookie), visitor_,
+                              [self = shared_from_this()](Access access) { self->follow(access); });
+    }
+
+    void follow(Access access) {
+        awaits_answer_ = false;
+        if (access != Access::granted)
+            return write(login_refusal(access, header(http::field::host), target()));
+        answer(std::chrono::steady_clock::now() + admitted_stream_time);
+    }
+
+    void answer(Live::Deadline stream_until) {
+        if (target() == "/api/live" && !is_head())
+            return server_.live_.join(std::move(stream_), visitor_, stream_until);
+        awaits_answer_ = true;
+        const Reply reply = [self = shared_from_this()](const Response& response) {
             self->awaits_answer_ = false;
-            self->write(std::move(response));
+            self->write(response);
         };
-        server_.site_.answer(target, reply, visitor_);
+        server_.site_.answer(target(), reply, visitor_);
     }
 
     /// What is no HTTP gets one answer; who has gone, or took too long, gets none.
@@ -94,35 +125,39 @@ class Server::Session : public std::enable_shared_from_this<Session> {
         write({is_long ? 431U : 400U, "text/plain", "unsupported request\n"});
     }
 
-    void write(Response response) {
-        const auto& request = parser_->get();
-        response_ = {};
-        response_.result(response.status);
-        response_.version(11);
-        response_.keep_alive(!is_last_ && request.keep_alive());
-        response_.set(http::field::content_type, response.type);
-        response_.set(http::field::cache_control, "no-store");
-        response_.set("Content-Security-Policy", policy);
-        response_.set("X-Content-Type-Options", "nosniff");
-        response_.set("Referrer-Policy", "no-referrer");
-        if (response.status == 405) response_.set(http::field::allow, "GET, HEAD");
-        response_.content_length(response.body.size());
-        if (request.method() != http::verb::head) response_.body() = std::move(response.body);
-        stream_.expires_after(response_time_max);
-        http::async_write(stream_, response_,
-                          [self = shared_from_this()](beast::error_code error, std::size_t) {
-                              if (!error && self->response_.keep_alive()) return self->read();
-                              beast::error_code ignored;
-                              self->stream_.socket().shutdown(tcp::socket::shutdown_send, ignored);
-                          });
+    std::string header_for(const Response& response) const {
+        http::response<http::empty_body> fields;
+        fields.result(response.status);
+        fields.keep_alive(!is_last_);
+        fields.set(http::field::content_type, response.type);
+        fields.set(http::field::cache_control, "no-store");
+        fields.set("Content-Security-Policy", policy);
+        fields.set("X-Content-Type-Options", "nosniff");
+        fields.set("Referrer-Policy", "no-referrer");
+        if (response.status == 405) fields.set(http::field::allow, "GET, HEAD");
+        fields.content_length(response.body.size());
+        std::ostringstream text;
+        text << fields.base();
+        return text.str();
     }
 
-    beast::tcp_stream stream_;
+    void write(const Response& response) {
+        is_last_ = is_last_ || !parser_->get().keep_alive();
+        response_ = header_for(response);
+        if (!is_head()) response_ += response.body;
+        stream_.expires_after(response_time_max);
+        stream_.write(response_, [self = shared_from_this()](beast::error_code error, std::size_t) {
+            if (!error && !self->is_last_) return self->read();
+            self->stream_.end_sending();
+        });
+    }
+
+    Connection stream_;
     std::string visitor_;
     Server& server_;
     beast::flat_buffer buffer_{header_bytes_max};
     std::optional<http::request_parser<http::empty_body>> parser_;
-    http::response<http::string_body> response_;
+    std::string response_;
     bool awaits_answer_ = false;
     bool is_last_ = false;
 };
@@ -130,17 +165,45 @@ class Server::Session : public std::enable_shared_from_this<Session> {
 Server::Server(boost::asio::io_context& io, const config::HttpEndpoint& endpoint, HostCheck hosts,
                Site& site, Live& live)
     : listening_(io), hosts_(std::move(hosts)), site_(site), live_(live) {
+    if (const auto error = listen(endpoint))
+        throw service::Failure(
+            fmt::format("{}: {}: set another `http` in node.toml, unless inquest-webd runs already",
+                        to_text(endpoint), error.message()));
+}
+
+Server::Server(boost::asio::io_context& io, const config::HttpEndpoint& endpoint,
+               ProxmoxLogin& login, Site& site, Live& live)
+    : listening_(io), certificate_(std::in_place), login_(&login), site_(site), live_(live) {
+    const auto error = listen(endpoint);
+    if (!error) return;
+    service::log_warning(
+        "inquest-webd",
+        fmt::format("{}: {}: waiting for it; or set another `proxmox_page` in node.toml",
+                    to_text(endpoint), error.message()));
+    listen_later(endpoint);
+}
+
+void Server::listen_later(const config::HttpEndpoint& endpoint) {
+    listening_.close();
+    next_try_.expires_after(listen_interval);
+    next_try_.async_wait([this, endpoint](boost::system::error_code error) {
+        if (!error && listen(endpoint)) listen_later(endpoint);
+    });
+}
+
+boost::system::error_code Server::listen(const config::HttpEndpoint& endpoint) {
     boost::system::error_code error;
     const tcp::endpoint here(boost::asio::ip::make_address(endpoint.address), endpoint.port);
     listening_.open(here.protocol(), error);
     if (!error) listening_.set_option(tcp::acceptor::reuse_address(true), error);
     if (!error) listening_.bind(here, error);
     if (!error) listening_.listen(tcp::acceptor::max_listen_connections, error);
-    if (error)
-        throw service::Failure(
-            fmt::format("{}: {}: set another `http` in node.toml, unless inquest-webd runs already",
-                        to_text(endpoint), error.message()));
+    if (error) return error;
+    service::log_line(
+        "inquest-webd",
+        fmt::format("serves {}://{}/", certificate_ ? "https" : "http", to_text(endpoint)));
     accept();
+    return {};
 }
 
 void Server::accept() {
@@ -153,11 +216,14 @@ void Server::accept() {
 }
 
 void Server::admit(tcp::socket socket) {
+    TlsContext* const tls = certificate_ ? certificate_->context() : nullptr;
+    if (certificate_ && tls == nullptr) return;
     std::string visitor = visitor_of(socket);
     if (!make_room(visitor)) return;
-    const auto session = std::make_shared<Session>(std::move(socket), std::move(visitor), *this);
+    const auto session =
+        std::make_shared<Session>(Connection(std::move(socket), tls), std::move(visitor), *this);
     sessions_.push_back(session);
-    session->read();
+    session->start();
 }
 
 /// The visitor with the most connections loses the oldest. That may be the newcomer itself: a proxy

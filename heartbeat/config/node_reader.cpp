@@ -3,7 +3,9 @@
 #include "heartbeat/config/duration.hpp"
 #include "heartbeat/config/http_names.hpp"
 #include "heartbeat/config/migration_reader.hpp"
+#include "heartbeat/config/mux_times.hpp"
 #include "heartbeat/config/netconsole_reader.hpp"
+#include "heartbeat/config/proxmox_page.hpp"
 #include "heartbeat/config/proxmox_table.hpp"
 #include "heartbeat/config/section.hpp"
 #include "heartbeat/config/suggestion.hpp"
@@ -25,10 +27,6 @@ constexpr std::string_view node_file = "node.toml";
 
 constexpr std::string_view mux_device = "watchdog-mux";
 constexpr std::string_view mux_socket = "/run/watchdog-mux.sock";
-/// As watchdog-mux of pve-ha-manager is built: it feeds a device for clients that were heard within
-/// the first, and has set the device to the second.
-constexpr Duration mux_client_timeout{60s};
-constexpr Duration mux_device_timeout{10s};
 constexpr std::size_t reason_bytes_max = 200;
 constexpr std::size_t watchdog_path_max = 100;  ///< a socket's name takes no more
 
@@ -45,11 +43,12 @@ class NodeReader {
 
     void read() {
         root_.complain_of_unknown({"node", "http", "http_names", "interface", "device", "watchdog",
-                                   "alerts", "proxmox", "netconsole", "migration"});
+                                   "alerts", "proxmox", "proxmox_page", "netconsole", "migration"});
         config_.interfaces.resize(config_.cluster.paths.size());
         config_.devices.resize(config_.cluster.paths.size());
         read_self();
         read_http();
+        read_proxmox_page(root_.value(), complaints_);
         read_http_names(root_.value(), complaints_);
         if (const Value* table = root_.table("interface")) {
             read_interfaces({node_file, "interface", *table, complaints_});

@@ -50,7 +50,7 @@ fuzz_sources(host vmguard/storage block_device identify nfs_locks pool_volume sh
 fuzz_sources(host vmguard/writes image_locks lent_locks open_disks smb_handles unsent_data)
 target_link_libraries(fuzz_host PRIVATE reply_reader inquest_domain PkgConfig::NETLINK)
 
-fuzz_sources(http dashboards/webd address host_check route)
+fuzz_sources(http dashboards/webd address host_check login_headers route)
 target_link_libraries(fuzz_http PRIVATE Boost::headers)
 
 fuzz_sources(libvirt vmguard hook_request rules/vm_record)

@@ -1,6 +1,7 @@
 // The parts of a request that inquest-webd parses itself.
 #include "dashboards/webd/address.hpp"
 #include "dashboards/webd/host_check.hpp"
+#include "dashboards/webd/login_headers.hpp"
 #include "dashboards/webd/route.hpp"
 #include "heartbeat/core/cluster/vm_state.hpp"
 #include "tests/fuzz/formats.hpp"
@@ -26,6 +27,9 @@ void check_host(Input input) {
     static const web::HostCheck hosts("127.0.0.1", {"n1.example.org"});
     INQUEST_ASSERT(hosts.allows(input, "/metrics"));
     hosts.allows(input, "/");
+    INQUEST_ASSERT(web::proxmox_url(input).find_first_of("\"<>&@ ") == Input::npos);
+    const std::string cookies = std::string(input).append("; PVEAuthCookie=").append(input);
+    INQUEST_ASSERT(web::ticket_in(cookies).find_first_of("\r\n; ") == Input::npos);
     const bool is_name = !has_control(input) && input.find_first_of("[:") == Input::npos;
     if (is_name) INQUEST_ASSERT(!hosts.allows(std::string(input) + ".foreign.example", "/"));
 }

@@ -1,5 +1,7 @@
 // Offers rules for the firewall of Proxmox VE. Without them it passes only the answers to this
 // node's own datagrams, and drops panic messages and the keeper's heartbeats.
+#include "heartbeat/cli/setup/node_facts.hpp"
+#include "heartbeat/cli/setup/step_page.hpp"
 #include "heartbeat/cli/setup/steps.hpp"
 #include "heartbeat/cli/text/reply.hpp"
 #include "heartbeat/config/netconsole_reader.hpp"
@@ -11,6 +13,7 @@
 #include <algorithm>
 #include <filesystem>
 #include <set>
+#include <sstream>
 #include <string>
 #include <vector>
 
@@ -22,6 +25,7 @@ constexpr std::uint16_t firewall_bus_port = 7741;
 struct FirewallRule {
     std::string source;
     std::string ports;
+    std::string protocol = "udp";
 };
 
 Json firewall_part(const char* path) {
@@ -40,44 +44,76 @@ bool is_firewall_on() {
 }
 
 /// Each address of a member gets its own rule, so a node that joins only adds rules.
-std::vector<FirewallRule> missing_firewall_rules(const Session& session) {
+std::vector<FirewallRule> member_firewall_rules(const Session& session) {
     const config::HostConfig host = session.host();
     const std::uint16_t panic_port =
         config::netconsole_port(session.command.etc).value_or(config::netconsole_port_default);
-    const Json present = firewall_part("/cluster/firewall/rules");
-    std::vector<FirewallRule> missing;
-    if (!present.is_array()) return missing;
+    std::vector<FirewallRule> rules;
     for (const config::Endpoint& endpoint : host.endpoints) {
         if (!config::is_ip(endpoint.address)) continue;
         const std::set ports{host.ports.at(endpoint.path.value), firewall_bus_port, panic_port};
-        const FirewallRule rule{endpoint.address.text, fmt::format("{}", fmt::join(ports, ","))};
-        const auto is_same = [&](const Json& one) {
-            return text_of(one, "source") == rule.source && text_of(one, "dport") == rule.ports;
-        };
-        if (std::none_of(present.begin(), present.end(), is_same)) missing.push_back(rule);
+        rules.push_back({endpoint.address.text, fmt::format("{}", fmt::join(ports, ","))});
     }
-    return missing;
+    return rules;
+}
+
+/// Those who reach Proxmox's own page. Its IP set `management` includes the local network, but a
+/// rule can name that set only where the administrator has made it.
+std::string management_source() {
+    for (const Json& set : firewall_part("/cluster/firewall/ipset")) {
+        if (text_of(set, "name") == "management") return "+dc/management";
+    }
+    std::istringstream words(
+        service::output_of({"pve-firewall", "localnet"}, std::chrono::minutes(1)).text);
+    for (std::string word; words >> word;) {
+        if (word == "local_network:" && words >> word) return word;
+    }
+    return "";
+}
+
+void offer_missing_rules(const Session& session, std::vector<FirewallRule> rules,
+                         const char* dropped) {
+    const Json present = firewall_part("/cluster/firewall/rules");
+    if (!present.is_array()) return;
+    std::erase_if(rules, [&](const FirewallRule& rule) {
+        return std::any_of(present.begin(), present.end(), [&](const Json& one) {
+            return text_of(one, "source") == rule.source && text_of(one, "dport") == rule.ports;
+        });
+    });
+    if (rules.empty()) return;
+    heading("Firewall");
+    tell(
+        fmt::format("The firewall of Proxmox VE is on. By default it drops {}. These rules for the "
+                    "datacenter let them pass:",
+                    dropped));
+    for (const FirewallRule& rule : rules)
+        tell(fmt::format("IN ACCEPT -source {} -p {} -dport {}", rule.source, rule.protocol,
+                         rule.ports));
+    if (!session.offers("firewall", "Add these rules?")) return;
+    for (const FirewallRule& rule : rules) {
+        if (!service::succeeds({"pvesh", "create", "/cluster/firewall/rules", "--type", "in",
+                                "--action", "ACCEPT", "--proto", rule.protocol, "--source",
+                                rule.source, "--dport", rule.ports, "--enable", "1", "--comment",
+                                "Inquest"}))
+            return tell("warning: pvesh has failed; add the rules under Datacenter > Firewall.");
+    }
 }
 
 }  // namespace
 
 void offer_firewall_rules(const Session& session) {
+    if (is_firewall_on())
+        offer_missing_rules(session, member_firewall_rules(session),
+                            "panic messages and some heartbeats");
+}
+
+void offer_page_firewall_rules(const Session& session, const std::string& port) {
     if (!is_firewall_on()) return;
-    const std::vector<FirewallRule> rules = missing_firewall_rules(session);
-    if (rules.empty()) return;
-    heading("Firewall");
-    tell(
-        "The firewall of Proxmox VE is on. By default it drops panic messages and some "
-        "heartbeats. These rules for the datacenter let them pass:");
-    for (const FirewallRule& rule : rules)
-        tell(fmt::format("IN ACCEPT -source {} -p udp -dport {}", rule.source, rule.ports));
-    if (!session.offers("firewall", "Add these rules?")) return;
-    for (const FirewallRule& rule : rules) {
-        if (!service::succeeds({"pvesh", "create", "/cluster/firewall/rules", "--type", "in",
-                                "--action", "ACCEPT", "--proto", "udp", "--source", rule.source,
-                                "--dport", rule.ports, "--enable", "1", "--comment", "Inquest"}))
-            return tell("warning: pvesh has failed; add the rules under Datacenter > Firewall.");
-    }
+    const std::string source = management_source();
+    if (source.empty())
+        return tell("warning: `pve-firewall localnet` has failed; allow TCP port " + port +
+                    " yourself.");
+    offer_missing_rules(session, {{source, port, "tcp"}}, "requests for the status page");
 }
 
 }  // namespace inquest::cli::setup

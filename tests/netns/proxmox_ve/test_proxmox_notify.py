@@ -18,8 +18,7 @@ PROGRAM = "/usr/sbin/inquest-notify-proxmox"
 def install(lab: Lab, node: str) -> None:
     program = (PACKAGING / "inquest-notify-proxmox").read_text()
     lab.must(node, "install", "-m", "755", "/dev/stdin", PROGRAM, text=program)
-    modules = [f"{proxmox.INSIDE}/{name}.pm" for name in ("Cluster", "Notify")]
-    lab.must(node, "ln", "-s", *modules, "/etc/perl/PVE")
+    lab.must(node, "ln", "-s", f"{proxmox.INSIDE}/Notify.pm", "/etc/perl/PVE")
     folder = proxmox.store(lab.name) / "notification-templates/default"
     folder.mkdir(parents=True)
     for template in (PACKAGING / "templates").iterdir():

@@ -15,4 +15,29 @@ sub cfs_update {
     $cluster_info = { cluster => { name => 'lab' } };
 }
 
+my %formats;
+
+sub cfs_register_file {
+    my ($name, $parser, $writer) = @_;
+    $formats{$name} = { parser => $parser, writer => $writer };
+}
+
+sub cfs_read_file {
+    my ($name) = @_;
+    my $is_there = open my $file, '<', "/etc/pve/$name";
+    return $formats{$name}{parser}->($is_there ? join('', <$file>) : '');
+}
+
+sub cfs_write_file {
+    my ($name, $data) = @_;
+    open my $file, '>', "/etc/pve/$name" or die "unable to open file '$name' - $!\n";
+    print $file $formats{$name}{writer}->($data);
+}
+
+# Leaves an error in $@, like the real one, but takes no lock.
+sub cfs_lock_file {
+    my ($name, $timeout, $code) = @_;
+    return eval { $code->() };
+}
+
 1;

@@ -1,0 +1,113 @@
+#include "dashboards/webd/proxmox_login.hpp"
+
+#include "dashboards/webd/login_headers.hpp"
+#include "dashboards/webd/visitor.hpp"
+
+#include <boost/asio/read.hpp>
+#include <boost/asio/steady_timer.hpp>
+#include <boost/asio/write.hpp>
+#include <fmt/format.h>
+#include <nlohmann/json.hpp>
+
+#include <chrono>
+#include <memory>
+#include <utility>
+
+namespace inquest::web {
+namespace {
+
+constexpr std::uint16_t pvedaemon_port = 85;
+constexpr std::chrono::seconds check_time_max{8};
+constexpr std::size_t permissions_bytes_max = 64 * 1024;
+
+/// With HTTP/1.0 the response has no chunks, and ends with the connection.
+std::string permissions_request(std::string_view ticket) {
+    return fmt::format(
+        "GET /api2/json/access/permissions?path=/ HTTP/1.0\r\n"
+        "Host: localhost\r\nConnection: close\r\nCookie: PVEAuthCookie={}\r\n\r\n",
+        ticket);
+}
+
+Access access_in(std::string_view response) {
+    const std::size_t body = response.find("\r\n\r\n");
+    if (!response.starts_with("HTTP/1.") || body == std::string_view::npos)
+        return Access::unchecked;
+    const std::string_view status = response.substr(std::string_view("HTTP/1.0").size(), 5);
+    if (status == " 401 ") return Access::no_login;
+    const auto json = nlohmann::json::parse(std::string(response.substr(body)), nullptr, false);
+    if (status != " 200 " || !json.contains("data")) return Access::unchecked;
+    // A privilege's value says only whether it propagates.
+    const auto& paths = json.at("data");
+    return paths.contains("/") && paths.at("/").contains("Sys.Audit") ? Access::granted
+                                                                      : Access::no_privilege;
+}
+
+/// One request to pvedaemon. Lives as long as it waits for something.
+class TicketCheck : public std::enable_shared_from_this<TicketCheck> {
+ public:
+    TicketCheck(boost::asio::io_context& io, std::string request, ProxmoxLogin::Decided decided)
+        : socket_(io), timer_(io), request_(std::move(request)), decided_(std::move(decided)) {}
+
+    void start() {
+        timer_.expires_after(check_time_max);
+        timer_.async_wait([self = shared_from_this()](Code) { self->end(Access::unchecked); });
+        socket_.async_connect(api_, [self = shared_from_this()](Code error) {
+            if (error || !is_served_by_root(self->api_)) return self->end(Access::unchecked);
+            self->send();
+        });
+    }
+
+ private:
+    using Code = boost::system::error_code;
+
+    void send() {
+        boost::asio::async_write(socket_, boost::asio::buffer(request_),
+                                 [self = shared_from_this()](Code error, std::size_t) {
+                                     if (error) return self->end(Access::unchecked);
+                                     self->receive();
+                                 });
+    }
+
+    void receive() {
+        boost::asio::async_read(socket_,
+                                boost::asio::dynamic_buffer(response_, permissions_bytes_max),
+                                [self = shared_from_this()](Code, std::size_t) {
+                                    self->end(access_in(self->response_));
+                                });
+    }
+
+    void end(Access access) {
+        timer_.cancel();
+        Code ignored;
+        socket_.close(ignored);
+        if (const auto decided = std::exchange(decided_, nullptr)) decided(access);
+    }
+
+    boost::asio::ip::tcp::endpoint api_{boost::asio::ip::address_v4::loopback(), pvedaemon_port};
+    boost::asio::ip::tcp::socket socket_;
+    boost::asio::steady_timer timer_;
+    std::string request_;
+    std::string response_;
+    ProxmoxLogin::Decided decided_;  ///< empty: it is over
+};
+
+}  // namespace
+
+void ProxmoxLogin::check(std::string_view cookies, const std::string& visitor,
+                         const Decided& decided) {
+    const std::string_view ticket = ticket_in(cookies);
+    if (ticket.empty()) return decided(Access::no_login);
+    if (waiting_.count(visitor) >= visitor_checks_max) return decided(Access::unchecked);
+    const auto place = waiting_.insert(visitor);
+    const auto asking = std::make_shared<TicketCheck>(io_, permissions_request(ticket),
+                                                      [this, place, decided](Access access) {
+                                                          waiting_.erase(place);
+                                                          turns_.finish();
+                                                          decided(access);
+                                                      });
+    if (turns_.add(visitor, [asking] { asking->start(); })) return;
+    waiting_.erase(place);
+    decided(Access::unchecked);
+}
+
+}  // namespace inquest::web
