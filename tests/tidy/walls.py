@@ -72,7 +72,7 @@ MAY_INCLUDE = {
     "threads": ["base"],
     "vm_options": ["config", "wire_local"],
     "watchdog": ["config", "files", "service", "threads", "wire"],
-    "web": ["config", "health", "incidents", "service", "wire"],
+    "web": ["config", "files", "health", "incidents", "service", "wire"],
     "wire": ["wire_beats", "wire_local"],  # a group without files of its own
     "wire_beats": ["core_node", "wire_bytes"],
     "wire_bus": ["core_cluster", "ledger", "wire_bytes"],
@@ -99,7 +99,9 @@ MAY_INCLUDE = {
     "vmguard_writes": ["files", "storage"],
     "vmguard_libvirt": ["files", "libvirt_xml", "qemu", "service", "storage"],
     "libvirt_xml": ["vmguard_rules"],
-    "proxmox": ["config", "proxmox_rules", "qemu", "service", "storage", "vmguard_lanes"],
+    "proxmox": [
+        "api_client", "config", "incidents", "proxmox_rules", "qemu", "storage", "vmguard_lanes",
+    ],
     "proxmox_rules": ["proxmox_config", "vmguard_rules"],
     "proxmox_config": ["domain", "files"],
     "vmguard_rules": ["domain", "wire"],
