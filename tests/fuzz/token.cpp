@@ -3,6 +3,7 @@
 #include "heartbeat/base/assert.hpp"
 #include "heartbeat/base/saved_text.hpp"
 #include "heartbeat/wire/bus/join_token.hpp"
+#include "heartbeat/wire/bus/token_note.hpp"
 #include "heartbeat/wire/bytes/binary_text.hpp"
 
 #include <sodium.h>
@@ -20,7 +21,7 @@ using namespace inquest::wire;
 void try_text(std::string_view text) {
     const auto token = decode_token(text);
     if (!token) return;
-    const std::string again = encode(*token);
+    const std::string again = encode_with_note(*token, note_of_token(text));
     INQUEST_ASSERT(inquest::without_layout(text) == again);
     INQUEST_ASSERT(decode_token(again) == *token);
 }

@@ -2,12 +2,14 @@
 
 #include "heartbeat/base/saved_text.hpp"
 #include "heartbeat/wire/bus/cluster_codec.hpp"
+#include "heartbeat/wire/bus/token_note.hpp"
 #include "heartbeat/wire/bytes/binary_text.hpp"
 #include "heartbeat/wire/bytes/keys.hpp"
 #include "heartbeat/wire/bytes/seal.hpp"
 
 #include <sodium.h>
 
+#include <algorithm>
 #include <optional>
 #include <span>
 
@@ -44,16 +46,32 @@ std::optional<JoinToken> decode_fields(std::span<const std::byte> bytes) {
     return token;
 }
 
+/// `body`: what follows the version.
+std::string_view note_in(std::string_view body) {
+    const std::size_t end = body.find('.');
+    return body.substr(0, end == std::string_view::npos ? 0 : end);
+}
+
+Seal seal_with_note(std::span<const std::byte> fields, std::string_view note) {
+    Bytes bytes(fields.size() + note.size());
+    std::ranges::copy(std::as_bytes(std::span(note)), std::ranges::copy(fields, bytes.begin()).out);
+    const Seal seal = seal_of(bytes);
+    sodium_memzero(bytes.data(), bytes.size());
+    return seal;
+}
+
 tl::expected<JoinToken, TokenRefusal> decode_token_line(std::string_view text) {
     if (!text.starts_with(token_mark)) return tl::unexpected(TokenRefusal::no_token);
     text.remove_prefix(token_mark.size());
     if (token_version.starts_with(text)) return tl::unexpected(TokenRefusal::truncated);
     if (!text.starts_with(token_version)) return tl::unexpected(TokenRefusal::version);
     text.remove_prefix(token_version.size());
+    const std::string_view note = note_in(text);
+    if (!note.empty()) text.remove_prefix(note.size() + 1);
     const auto bytes = from_base64(text);
     if (!bytes || bytes->size() < sizeof(Seal)) return tl::unexpected(TokenRefusal::truncated);
     const auto fields = std::span(*bytes).first(bytes->size() - sizeof(Seal));
-    const Seal seal = seal_of(fields);
+    const Seal seal = seal_with_note(fields, note);
     if (!std::equal(seal.begin(), seal.end(), bytes->end() - sizeof(Seal)))
         return tl::unexpected(TokenRefusal::truncated);
     auto token = decode_fields(fields);
@@ -73,16 +91,19 @@ std::string_view word(TokenRefusal refusal) {
     return "?";
 }
 
-std::string encode(const JoinToken& token) {
+std::string encode(const JoinToken& token) { return encode_with_note(token, ""); }
+
+std::string encode_with_note(const JoinToken& token, std::string_view note) {
     Bytes bytes;
     Writer writer(bytes);
     head(writer, token);
     const Bytes cluster = encode(token.cluster);
     bytes.insert(bytes.end(), cluster.begin(), cluster.end());
-    const Seal seal = seal_of(bytes);
+    const Seal seal = seal_with_note(bytes, note);
     bytes.insert(bytes.end(), seal.begin(), seal.end());
     std::string text(token_mark);
     text += token_version;
+    if (!note.empty()) text.append(note).append(".");
     text += base64(bytes);
     sodium_memzero(bytes.data(), bytes.size());
     return text;
@@ -94,6 +115,14 @@ tl::expected<JoinToken, TokenRefusal> decode_token(std::string_view text) {
     auto token = decode_token_line(line);
     wipe(line);
     return token;
+}
+
+std::string note_of_token(std::string_view text) {
+    std::string line = without_layout(text);
+    std::string note(
+        note_in(std::string_view(line).substr(token_mark.size() + token_version.size())));
+    wipe(line);
+    return note;
 }
 
 SecretDigest digest(const Secret& secret) { return seal_of(secret); }

@@ -2,6 +2,7 @@
 #include "heartbeat/wire/bus/join_token.hpp"
 
 #include "heartbeat/wire/bus/cluster_codec.hpp"
+#include "heartbeat/wire/bus/token_note.hpp"
 #include "heartbeat/wire/bytes/binary_text.hpp"
 #include "tests/unit/agreement/agreed_cluster.hpp"
 
@@ -33,6 +34,16 @@ TEST_CASE("a token is the same on both sides") {
     REQUIRE(decoded.has_value());
     CHECK(*decoded == token());
     CHECK(decode_token(" \r\n" + text + "\n") == token());
+}
+
+TEST_CASE("a token's note arrives unchanged, or the token is refused") {
+    std::string text = encode_with_note(token(), "Pt");
+    CHECK(decode_token(text) == token());
+    CHECK(note_of_token(" \n" + text) == "Pt");
+    CHECK(note_of_token(encode(token())).empty());
+    const std::size_t place = text.find("Pt.");
+    CHECK_FALSE(decode_token(text.replace(place, 2, "PT")).has_value());
+    CHECK_FALSE(decode_token(text.erase(place, 3)).has_value());
 }
 
 TEST_CASE("a token that was cut off anywhere is refused") {

@@ -1,0 +1,18 @@
+// A token may carry a note of the inviting node's wizard: "inquest-join-1.NOTE.FIELDS". The seal
+// covers it. Releases before 0.5 cannot read such a token, so only a cluster of level 4 makes one.
+#pragma once
+
+#include "heartbeat/wire/bus/join_token.hpp"
+
+#include <string>
+#include <string_view>
+
+namespace inquest::wire {
+
+/// Pre: the note has only letters. An empty one gives the plain token.
+std::string encode_with_note(const JoinToken& token, std::string_view note);
+
+/// Pre: decode_token() accepts the text.
+std::string note_of_token(std::string_view text);
+
+}  // namespace inquest::wire
