@@ -75,6 +75,14 @@ bool means_yes(const std::string& answer) {
     return answer.starts_with('y') || answer.starts_with('Y');
 }
 
+Result<std::string> answers_text(const std::string& file) {
+    if (file != "-") return files::read_start(file, file_bytes_max + 1);
+    std::string text(file_bytes_max + 1, '\0');
+    std::cin.read(text.data(), std::ssize(text));
+    text.resize(static_cast<std::size_t>(std::cin.gcount()));
+    return text;
+}
+
 }  // namespace
 
 void stop(const std::string& why, const std::string& remedy) {
@@ -87,7 +95,9 @@ void heading(const std::string& title) { print("\n== " + title + "\n"); }
 
 Dialogue::Dialogue(std::string file) : file_(std::move(file)) {
     if (file_.empty()) return;
-    const auto text = files::read_start(file_, file_bytes_max + 1);
+    const auto text = answers_text(file_);
+    const bool is_file = file_ != "-";
+    if (!is_file) file_ = "standard input";
     if (!text) stop(file_ + ": " + text.error().message(), "name a readable file");
     if (text->size() > file_bytes_max)
         stop(file_ + " is larger than 256 KiB", "name the file with the answers");
@@ -95,8 +105,8 @@ Dialogue::Dialogue(std::string file) : file_(std::move(file)) {
     if (!answers) stop(to_string(answers.error()), "");
     answers_ = std::move(*answers);
     using std::filesystem::perms;
-    const bool is_public =
-        (std::filesystem::status(file_).permissions() & perms::others_read) != perms::none;
+    const bool is_public = is_file && (std::filesystem::status(file_).permissions() &
+                                       perms::others_read) != perms::none;
     for (const auto& [key, answer] : answers_) {
         const bool names_file = key == "token" && answer.text.starts_with('/');
         if (is_public && is_secret(key) && !names_file)
@@ -112,7 +122,15 @@ Dialogue::Dialogue(std::string file) : file_(std::move(file)) {
 
 bool Dialogue::is_at_terminal() const { return !is_scripted() && ::isatty(STDIN_FILENO) != 0; }
 
+void Dialogue::inherit(Answers choices) {
+    if (is_at_terminal()) inherited_ = std::move(choices);
+}
+
 std::string Dialogue::ask(const Question& question) const {
+    if (const auto known = inherited_.find(question.key); known != inherited_.end()) {
+        tell(question.prompt + " As on the inviting node: " + known->second.text + ".");
+        return known->second.text;
+    }
     while (!is_scripted()) {
         std::string answer = typed_answer(question);
         const auto fault = fault_of(question, answer);

@@ -31,7 +31,7 @@ struct Question {
 
 class Dialogue {
  public:
-    /// Without a file it asks at standard input.
+    /// Without a file it asks at standard input. The file `-` is standard input.
     explicit Dialogue(std::string file);
 
     bool is_scripted() const { return !file_.empty(); }
@@ -45,6 +45,11 @@ class Dialogue {
     /// The answer file will say yes to this question.
     bool will_confirm(const std::string& key) const;
 
+    /// A terminal takes these answers of the inviting node, and is not asked for them.
+    void inherit(Answers choices);
+    /// The inviting node's wizard has asked the questions that concern the whole cluster.
+    bool follows_inviter() const { return !inherited_.empty(); }
+
     /// Asks again after a wrong answer. A wrong answer of the file ends the wizard.
     std::string ask(const Question& question) const;
     bool confirms(const Question& question) const;
@@ -55,6 +60,7 @@ class Dialogue {
  private:
     std::string file_;
     Answers answers_;
+    Answers inherited_;
 };
 
 }  // namespace inquest::cli::setup

@@ -1,11 +1,13 @@
 // The order of the steps that set up one node.
 #include "heartbeat/cli/client/becoming_member.hpp"
+#include "heartbeat/cli/setup/fence_passwords.hpp"
+#include "heartbeat/cli/setup/step_page.hpp"
 #include "heartbeat/cli/setup/steps.hpp"
 
 namespace inquest::cli::setup {
 namespace {
 
-void write_first_files(const Session& session) {
+void write_first_files(Session& session) {
     const Traces found = traces(folders(session.command));
     if (found.removed)
         stop("this node was removed from its cluster", "run `inquest reset-node` first");
@@ -19,44 +21,62 @@ void write_first_files(const Session& session) {
     if (const auto why = is_joining ? std::nullopt : occupied(found, Traces::Begun::founding))
         stop(why->why, why->remedy);
     heading("Cluster");
-    if (is_joining || is_appliance()) return join_cluster(session);
+    if (is_joining || is_appliance()) return session.inherit(join_cluster(session));
     tell("The first node creates the cluster, and prints a token for each other node.");
     if (session.ask({"action", "Create a cluster, or join one? (create/join)",
                      session.has_answer("token")     ? "join"
                      : session.has_answer("cluster") ? "create"
                                                      : ""}) == "join")
-        join_cluster(session);
+        session.inherit(join_cluster(session));
     else
         create_cluster(session);
 }
 
+bool is_vm_host(const Session& session) {
+    const config::HostConfig host = session.host();
+    return host.member(host.self).role != Role::witness;
+}
+
+void start_node(const Session& session) {
+    offer_panic_messages(session);
+    offer_firewall_rules(session);
+    // A restart of inquestd after the join would be the cluster's first incident.
+    const bool is_newcomer = !session.is_daemon_running() &&
+                             traces(folders(session.command)).begun == Traces::Begun::joining;
+    if (is_newcomer && is_vm_host(session)) choose_watchdog(session);
+    heading("Starting inquestd and testing the paths");
+    must(become_member(session.command, ""));
+    if (is_newcomer || !is_vm_host(session)) return;
+    choose_timing(session);
+    choose_watchdog(session);
+}
+
 }  // namespace
 
-wire::Exit take_steps(const Session& session) {
+void join_and_start(Session session) {
+    write_first_files(session);
+    start_node(session);
+}
+
+wire::Exit take_steps(Session session) {
     if (!session.is_scripted())
         tell("Enter takes the answer in [brackets]. Ctrl-C stops; `inquest setup` continues.");
     write_first_files(session);
-    ask_fence_passwords(session);
-    offer_panic_messages(session);
-    offer_firewall_rules(session);
-    heading("Starting inquestd and testing the paths");
-    must(become_member(session.command, ""));
-    const config::HostConfig host = session.host();
-    const bool runs_vms = host.member(host.self).role != Role::witness;
-    if (runs_vms) {
-        choose_timing(session);
-        choose_watchdog(session);
-    }
+    const std::vector<FenceDevice> asked = ask_fence_passwords(session);
+    start_node(session);
+    ask_newer_passwords(session, asked);
     set_up_fencing(session);
     set_up_notifications(session);
-    if (!runs_vms) {
+    if (!is_vm_host(session)) {
         tell("This witness is ready. Run `inquest setup` on another node to arm the cluster.");
         return wire::Exit::healthy;
     }
     set_up_ceph(session);
     offer_live_migration(session);
     offer_guarding_by_tag(session);
+    offer_proxmox_page(session);
     invite_nodes(session);
+    ask_coming_passwords(session);
     set_fence_levels(session);
     offer_panic_delay(session);
     offer_bond_mending(session);

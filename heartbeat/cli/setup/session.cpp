@@ -51,7 +51,10 @@ config::HostConfig Session::host() const {
 std::string Session::node_text() const { return config::read_texts(command.etc).node.value_or(""); }
 
 config::HostConfig Session::host_with(const std::string& node_toml) const {
-    auto read = config::read({node_toml, config::render(state())});
+    auto texts = config::read_texts(command.etc);
+    texts.node = node_toml;
+    if (is_daemon_running()) texts.cluster = config::render(state());
+    auto read = config::read(texts);
     if (!read) stop(to_string(read.error().front()), "");
     return std::move(*read);
 }

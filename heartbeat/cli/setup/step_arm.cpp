@@ -4,6 +4,7 @@
 #include "heartbeat/cli/client/waiting.hpp"
 #include "heartbeat/cli/commands/bmc_loss.hpp"
 #include "heartbeat/cli/commands/fence_retry.hpp"
+#include "heartbeat/cli/setup/fence_passwords.hpp"
 #include "heartbeat/cli/setup/lease_choice.hpp"
 #include "heartbeat/cli/setup/proxmox_hints.hpp"
 #include "heartbeat/cli/setup/steps.hpp"
@@ -15,6 +16,8 @@
 #include "heartbeat/wire/local/fence_line.hpp"
 
 #include <algorithm>
+#include <iterator>
+#include <map>
 #include <set>
 #include <sstream>
 #include <string>
@@ -71,6 +74,20 @@ void add_awaited_guards(const api::Vms& vms, Gaps& gaps) {
     }
 }
 
+/// One for each node.
+Gaps missing_passwords(const Session& session) {
+    const config::HostConfig host = session.host();
+    std::map<std::string, std::set<std::string>> by_node;
+    for (const api::FenceProbe& probe : session.status().fence) {
+        if (lacks_password(session, host, probe)) by_node[probe.from].insert(probe.device);
+    }
+    Gaps gaps;
+    for (const auto& [node, devices] : by_node)
+        gaps.push_back("the password of " + listing({devices.begin(), devices.end()}) + " on " +
+                       node + ": run `inquest setup --this-node` there");
+    return gaps;
+}
+
 /// The answers that the wizard awaits after a start. An answers file arms only once all have come,
 /// even if the list has no item for them, or a muted one.
 Gaps awaited_answers(const Session& session) {
@@ -80,7 +97,12 @@ Gaps awaited_answers(const Session& session) {
         if (peer.verdict != Verdict::alive)
             gaps.push_back("heartbeats from " + peer.name + " on every path: see `inquest paths`");
     }
+    const config::HostConfig host = session.host();
+    // Scripts run on several nodes at once, so another node may be about to store its password.
+    const bool awaits_others = session.will_confirm("arm") && session.state().armed != Armed::yes;
     for (const api::FenceProbe& probe : status.fence) {
+        const bool may_come = awaits_others && probe.from != host.member(host.self).name;
+        if (!may_come && lacks_password(session, host, probe)) continue;
         // A device that is too slow has answered, and only causes a warning.
         const bool has_answered = probe.ready == true || probe.slow == true;
         if (!has_answered || (probe.power == wire::PowerReply::off && !probe.outdated))
@@ -88,6 +110,19 @@ Gaps awaited_answers(const Session& session) {
     }
     add_awaited_guards(session.vms(), gaps);
     return gaps;
+}
+
+/// Returns the answers that have not come.
+Gaps await_answers(const Session& session, const std::string& timeout) {
+    const config::HostConfig host = session.host();
+    // The wizard may have just corrected a password.
+    must(status_after_retry(session.command, [&](const api::FenceProbe& probe) {
+        return probe.slow != true && !lacks_password(session, host, probe);
+    }));
+    Waiting waiting(timeout);
+    Gaps passing = awaited_answers(session);
+    while (!passing.empty() && waiting.goes_on(passing.front())) passing = awaited_answers(session);
+    return passing;
 }
 
 /// The last check of this node may have found what the wizard has just set up.
@@ -152,25 +187,24 @@ bool offer_arming(const Session& session) {
         state.members.begin(), state.members.end(),
         [](const AgreedMember& one) { return one.join_state == AgreedMember::JoinState::joined; });
     Gaps gaps = design_gaps(state, session);
-    // The wizard may have just corrected a password.
-    if (is_whole)
-        must(status_after_retry(session.command,
-                                [](const api::FenceProbe& probe) { return probe.slow != true; }));
-    Gaps passing = is_whole ? awaited_answers(session) : Gaps();
-    const bool will_arm = is_whole && state.armed != Armed::yes && session.will_confirm("arm");
-    Waiting waiting(gaps.empty() || will_arm ? session.command.life.timeout : "5s");
-    while (!passing.empty() && waiting.goes_on(passing.front())) passing = awaited_answers(session);
+    const bool will_arm = state.armed != Armed::yes && session.will_confirm("arm");
+    const std::string timeout = gaps.empty() || will_arm ? session.command.life.timeout : "5s";
+    Gaps passing = is_whole ? await_answers(session, timeout) : Gaps();
+    const Gaps passwords = missing_passwords(session);
+    passing.insert(passing.begin(), passwords.begin(), passwords.end());
     gaps.insert(gaps.end(), passing.begin(), passing.end());
     renew_check(session);
     const bool lacks_nothing = state.armed != Armed::yes && show_before_arming(session, gaps);
-    if (is_whole || state.armed == Armed::yes) set_up_recovery(session);
+    const bool leads = session.is_at_terminal() && !session.follows_inviter();
+    if (is_whole || state.armed == Armed::yes || leads) set_up_recovery(session);
     if (state.armed == Armed::yes) {
         tell("The cluster is armed.");
         print(forecast_text(screen_here(), session.vms()));
         return true;
     }
     if (!is_whole) {
-        tell("This node is ready. The last node's setup offers to arm the cluster.");
+        tell(std::string(passwords.empty() ? "This node is ready. " : "") +
+             "The last node's setup offers to arm the cluster.");
         return false;
     }
     set_up_placement(session);
@@ -232,6 +266,7 @@ void conclude(const Session& session) {
     const auto first = std::ranges::find_if(
         probes, [](const api::FenceProbe& one) { return !one.ready.has_value(); });
     if (first != probes.end()) gaps.push_back(awaited_probe(*first));
+    std::ranges::move(missing_passwords(session), std::back_inserter(gaps));
     if (survey.vms.vms.empty()) add_awaited_guards(survey.vms, gaps);
     for (const std::string& gap : gaps) tell("Missing: " + gap + ".");
     if (gaps.empty() && survey.list.findings.empty())

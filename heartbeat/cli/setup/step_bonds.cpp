@@ -14,6 +14,7 @@ namespace {
 bool wants_mending(const Session& session, const std::vector<LegPath>& legs, bool is_on) {
     const bool lacks_paths = !std::ranges::all_of(legs, &LegPath::is_set_up);
     if (session.is_at_terminal() && (legs.empty() || (is_on && !lacks_paths))) return false;
+    if (is_on && session.follows_inviter()) return true;
     heading("Bonds");
     tell(
         "A bond keeps a leg that has a carrier and drops frames. An armed cluster can change to "

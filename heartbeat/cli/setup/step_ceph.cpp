@@ -1,5 +1,6 @@
 // Makes Ceph's blocklist a fence device for this node. It blocks nothing.
 #include "heartbeat/cli/commands/ceph_host.hpp"
+#include "heartbeat/cli/setup/fence_passwords.hpp"
 #include "heartbeat/cli/setup/steps.hpp"
 #include "heartbeat/config/ceph_device.hpp"
 #include "heartbeat/core/cluster/fence_planning.hpp"
@@ -79,7 +80,7 @@ void report_uncovered_pools(const FenceDevice& device, const ceph::Cluster& ceph
 
 /// The timers belong to Ceph's administrator, so Enter keeps them.
 void offer_timers(const Session& session, const ceph::Cluster& ceph) {
-    if (ceph.long_timers.empty()) return;
+    if (ceph.long_timers.empty() || session.follows_inviter()) return;
     if (!session.is_at_terminal() && !session.has_answer("ceph_timers")) return;
     std::vector<std::string> changes;
     for (const ceph::Timer& timer : ceph.long_timers)

@@ -1,10 +1,10 @@
 // Makes this node's BMC a fence device, and tests the BMCs. It only asks for the power state.
 #include "heartbeat/cli/commands/bmc_port.hpp"
 #include "heartbeat/cli/setup/bmc_login.hpp"
+#include "heartbeat/cli/setup/fence_passwords.hpp"
 #include "heartbeat/cli/setup/hardware.hpp"
 #include "heartbeat/cli/setup/steps.hpp"
 #include "heartbeat/cli/setup/stored_bmc.hpp"
-#include "heartbeat/config/ceph_device.hpp"
 #include "heartbeat/config/fence_objections.hpp"
 #include "heartbeat/core/cluster/fence_planning.hpp"
 #include "heartbeat/core/cluster/fence_rules.hpp"
@@ -25,36 +25,7 @@
 namespace inquest::cli::setup {
 namespace {
 
-constexpr const char* common_secrets = "bmc";
-
-/// fence_ceph comes with Inquest, and needs ceph-common.
-bool has_agent(const std::string& agent) {
-    if (agent == config::ceph_agent) return std::filesystem::exists("/usr/bin/ceph");
-    return std::filesystem::exists("/usr/sbin/" + agent);
-}
-
-std::filesystem::path secrets_file(const Session& session, const FenceDevice& device) {
-    return session.command.etc / "fence" / device.secrets;
-}
-
-std::string password_key(const FenceDevice& device) {
-    return device.secrets == common_secrets ? "bmc.password" : "password." + device.secrets;
-}
-
-/// False: the person gives none.
-bool ask_password(const Session& session, const FenceDevice& device, const std::string& key,
-                  const char* proposal) {
-    const std::string password = session.ask(
-        {key, "Password of " + (device.secrets == common_secrets ? "the BMCs" : device.name),
-         proposal});
-    if (password == proposal) return false;
-    write_secrets(session, device, "password=" + password + "\n");
-    return true;
-}
-
-bool is_bmc(const FenceDevice& device) {
-    return device.agent == ipmi_agent || device.agent == redfish_agent;
-}
+constexpr const char* trial_secrets = "setup-trial";
 
 std::string usual_user(const ClusterState& state) {
     for (const FenceDevice& device : state.devices) {
@@ -154,19 +125,33 @@ bool is_accepted(const Session& session, Reported power, bool is_other) {
     return session.confirms({"bmc.keep_untested", "Keep this address?", "no"});
 }
 
-/// A secrets file that one of the `others` uses is never replaced.
+/// A secrets file that one of the `others` uses is never replaced. `is_common`: nothing asks.
 void ask_own_password(const Session& session, const ClusterState& others, const FenceDevice& before,
-                      FenceDevice& device) {
+                      std::optional<bool> is_common, FenceDevice& device) {
+    const bool is_anew = session.will_confirm("bmc.replace");
     const bool had_own = !before.secrets.empty() && before.secrets != common_secrets;
     device.secrets = had_own ? before.secrets : device.name;
-    if (session.confirms({"bmc.same_password", "Is one password valid for all BMCs? (yes/no)",
-                          had_own ? "no" : "yes"}))
-        device.secrets = common_secrets;
+    if (is_anew) device.secrets = bmc_name(*others.member(session.host().self));
+    if (!is_common)
+        is_common =
+            session.confirms({"bmc.same_password", "Is one password valid for all BMCs? (yes/no)",
+                              had_own || is_anew ? "no" : "yes"});
+    if (*is_common) device.secrets = common_secrets;
     if (!std::filesystem::exists(secrets_file(session, device)))
         ask_password(session, device, "bmc.password", "");
     else if (std::ranges::count(others.devices, device.secrets, &FenceDevice::secrets) == 0)
         ask_password(session, device, "bmc.password",
                      device.secrets == before.secrets ? "keep" : "");
+}
+
+std::vector<FenceOption> ipmi_options(const std::string& address, const std::string& user) {
+    const auto [host, port] = host_and_port(address);
+    return {{"ip", host},
+            {"ipport", port.empty() ? "623" : port},
+            {"lanplus", "1"},
+            {"power_wait", "0"},
+            {"privlvl", "operator"},
+            {"username", user}};
 }
 
 /// The result has the name, the runners and the timeout of `before`.
@@ -177,6 +162,8 @@ std::optional<FenceDevice> ask_own_bmc(const Session& session, const AgreedMembe
     std::string address = session.is_scripted() && !session.has_answer("bmc.password") ? "" : found;
     std::string user = usual_user(session.state());
     std::string redfish_port = "none";
+    std::optional<bool> is_common;
+    if (session.is_at_terminal() && before.secrets.empty()) is_common = has_common_password(state);
     for (;;) {
         address = session.ask({"bmc.address", "Address of this node's BMC",
                                address.empty() ? "none" : address, [&](const std::string& typed) {
@@ -190,13 +177,9 @@ std::optional<FenceDevice> ask_own_bmc(const Session& session, const AgreedMembe
                            .agent = ipmi_agent,
                            .run_by = before.run_by,
                            .timeout = before.timeout};
-        device.options = {{"ip", host},
-                          {"ipport", port.empty() ? "623" : port},
-                          {"lanplus", "1"},
-                          {"power_wait", "0"},
-                          {"privlvl", "operator"},
-                          {"username", user}};
-        ask_own_password(session, state, before, device);
+        device.options = ipmi_options(address, user);
+        // After a failed test it asks, since this BMC may be the exception.
+        ask_own_password(session, state, before, std::exchange(is_common, std::nullopt), device);
         const bool is_shared = taken_address(state, host, port, "").has_value();
         if (is_shared) redfish_port = port.empty() ? "443" : port;
         const auto tested =
@@ -282,7 +265,7 @@ bool may_get_own_secrets(const ClusterState& state, const FenceDevice& device, M
 Reported try_other_passwords(const Session& session, FenceDevice& device, const AgreedMember& node,
                              const std::string& file) {
     FenceDevice trial = device;
-    trial.secrets = "setup-trial";
+    trial.secrets = trial_secrets;
     while (ask_password(session, trial, password_key(device), "keep")) {
         const Reported power = test_login(session, trial, node, DeviceOrigin::stored);
         if (has_logged_in(power)) {
@@ -360,37 +343,6 @@ class OtherBmcs {
     std::set<std::string> replaced_;             ///< secrets files
 };
 
-void test_other_bmcs(const Session& session, const ClusterState& state, MemberId self) {
-    OtherBmcs bmcs(session, self);
-    std::vector<std::pair<const FenceDevice*, const AgreedMember*>> failed;
-    for (const AgreedMember& member : state.members) {
-        for (const FenceDevice& device : state.devices) {
-            const bool is_its_own = member.fence.levels.empty()
-                                        ? device.name == bmc_name(member)
-                                        : config::names_device(member.fence, device.name);
-            if (member.id == self || !is_its_own || !is_bmc(device) ||
-                !may_run_device(device, self))
-                continue;
-            if (!device.secrets.empty() && !std::filesystem::exists(secrets_file(session, device)))
-                tell("This node has no password for " + device.name +
-                     " yet. Run `inquest setup` again when you have it.");
-            else if (!bmcs.test(device, member))
-                failed.emplace_back(&device, &member);
-        }
-    }
-    for (const auto& [device, member] : failed) bmcs.repair(*device, *member);
-}
-
-/// Beside a witness the wizard lists the nodes that run its devices; a new node adds itself.
-bool is_left_out(const FenceDevice& device, const config::HostConfig& host) {
-    const auto& members = host.cluster.members;
-    const MemberConfig& self = host.member(host.self);
-    return device.name.starts_with("bmc-") && !may_run_device(device, self.id) &&
-           self.role != Role::witness && self.fence.levels.empty() &&
-           std::any_of(members.begin(), members.end(),
-                       [](const MemberConfig& one) { return one.role == Role::witness; });
-}
-
 void run_devices_here(const Session& session) {
     const config::HostConfig host = session.host();
     for (FenceDevice device : session.state().devices) {
@@ -430,21 +382,55 @@ std::vector<MemberId> all_but_witnesses(const ClusterState& state) {
     return members;
 }
 
-void write_secrets(const Session& session, const FenceDevice& device, const std::string& text) {
-    const std::filesystem::path file = secrets_file(session, device);
-    if (std::filesystem::create_directory(file.parent_path()))
-        std::filesystem::permissions(file.parent_path(), std::filesystem::perms::owner_all);
-    write(file, text, files::Readers::owner);
+void test_other_bmcs(const Session& session) {
+    const ClusterState state = session.state();
+    const MemberId self = session.host().self;
+    OtherBmcs bmcs(session, self);
+    std::vector<std::pair<const FenceDevice*, const AgreedMember*>> failed;
+    for (const AgreedMember& member : state.members) {
+        for (const FenceDevice& device : state.devices) {
+            const bool is_its_own = member.fence.levels.empty()
+                                        ? device.name == bmc_name(member)
+                                        : config::names_device(member.fence, device.name);
+            if (member.id == self || !is_its_own || !is_bmc(device) ||
+                !may_run_device(device, self))
+                continue;
+            if (!device.secrets.empty() && !std::filesystem::exists(secrets_file(session, device)))
+                tell("This node has no password for " + device.name +
+                     " yet. Run `inquest setup` again when you have it.");
+            else if (!bmcs.test(device, member))
+                failed.emplace_back(&device, &member);
+        }
+    }
+    for (const auto& [device, member] : failed) bmcs.repair(*device, *member);
 }
 
-void ask_fence_passwords(const Session& session) {
-    const config::HostConfig host = session.host();
-    for (const FenceDevice& device : host.cluster.devices) {
-        const bool is_needed = is_bmc(device) && has_agent(device.agent) &&
-                               !device.secrets.empty() &&
-                               (may_run_device(device, host.self) || is_left_out(device, host));
-        if (is_needed && !std::filesystem::exists(secrets_file(session, device)))
-            ask_password(session, device, password_key(device), "later");
+bool try_bmc(const Session& session, const AgreedMember& node) {
+    const std::vector<FenceDevice> stored = stored_bmcs(session, session.state(), node);
+    const std::string address = session.ask({"bmc.address", "Address of the BMC of " + node.name});
+    const std::string user = session.ask({"bmc.user", "IPMI user", usual_user(session.state())});
+    FenceDevice device{.name = stored.empty() ? bmc_name(node) : stored.front().name,
+                       .agent = ipmi_agent,
+                       .options = ipmi_options(address, user),
+                       .secrets = trial_secrets};
+    const ClusterState others = state_without(session, device.name);
+    const auto [host, port] = host_and_port(address);
+    if (const auto taken = taken_address(others, host, port)) {
+        tell("FAILED: " + taken->message + ".");
+        return false;
+    }
+    const bool is_shared = taken_address(others, host, port, "").has_value();
+    std::string redfish_port = port.empty() ? "443" : port;
+    ask_password(session, device, "bmc.password", "");
+    try {
+        const auto power =
+            find_protocol(session, node, host, user, is_shared, redfish_port, device);
+        std::filesystem::remove(secrets_file(session, device));
+        if (!power) tell("FAILED: " + power.error().message + ".");
+        return power == Reported::on;
+    } catch (const Stop&) {
+        std::filesystem::remove(secrets_file(session, device));
+        throw;
     }
 }
 
@@ -454,7 +440,7 @@ void set_up_fencing(const Session& session) {
     const AgreedMember& self = *state.member(session.host().self);
     if (self.role == Role::witness) return excuse_witness(session);
     heading("Fencing");
-    test_other_bmcs(session, state, self.id);
+    if (!session.will_confirm("bmc.replace")) test_other_bmcs(session);
     if (const std::string shared = bmc_port_here(session.command); !shared.empty())
         tell("On this node " + shared +
              ". If that cable fails, fencing needs a later level, such as the watchdog.");

@@ -1,9 +1,12 @@
 // Invites further nodes, and hands out their tokens.
+#include "heartbeat/cli/client/node_files.hpp"
 #include "heartbeat/cli/setup/path_proposals.hpp"
 #include "heartbeat/cli/setup/proxmox_hints.hpp"
+#include "heartbeat/cli/setup/shared_choices.hpp"
 #include "heartbeat/cli/setup/steps.hpp"
 #include "heartbeat/core/settings/text_format.hpp"
 #include "heartbeat/files/reading.hpp"
+#include "heartbeat/wire/bus/token_note.hpp"
 
 #include <algorithm>
 #include <ctime>
@@ -88,7 +91,14 @@ void print_and_keep_token(const Session& session, const std::string& name,
     std::filesystem::remove(file);
     invitation.insert(invitation.end(), {"--output", file.string()});
     must(session.run(invitation));
-    print(files::read_start(file, wire::token_text_max + 1).value_or(""));
+    std::string text = files::read_start(file, wire::token_text_max + 1).value_or("");
+    const auto token = wire::decode_token(text);
+    if (token && session.is_at_terminal() && session.state().level >= 4) {
+        text = wire::encode_with_note(*token, note_of_choices(session)) + "\n";
+        if (const auto kept = write_file({file, text, Readers::owner}); !kept)
+            stop(kept.error().why, kept.error().remedy);
+    }
+    print(text);
     tell("To see it again: cat " + file.string());
 }
 
@@ -123,6 +133,7 @@ void invite_nodes(const Session& session) {
         names.push_back(member.name +
                         (member.join_state == AgreedMember::JoinState::joined ? "" : " (invited)"));
     tell("The cluster has " + listing(names) + ".");
+    if (session.follows_inviter() && names.size() > 2) return;
     for (const std::string& name :
          items_of(session.ask({"invite", "Names of nodes to invite", other_hosts(session)})))
         invite(session, name, Role::voter);

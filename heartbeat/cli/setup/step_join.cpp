@@ -2,8 +2,10 @@
 #include "heartbeat/cli/client/becoming_member.hpp"
 #include "heartbeat/cli/commands/life.hpp"
 #include "heartbeat/cli/setup/hardware.hpp"
+#include "heartbeat/cli/setup/shared_choices.hpp"
 #include "heartbeat/cli/setup/steps.hpp"
 #include "heartbeat/files/reading.hpp"
+#include "heartbeat/wire/bus/token_note.hpp"
 
 #include <string>
 #include <vector>
@@ -12,12 +14,12 @@ namespace inquest::cli::setup {
 namespace {
 
 /// `answer`: a token, or the name of a file with one.
-tl::expected<wire::JoinToken, wire::TokenRefusal> token_in(const std::string& answer) {
-    return wire::decode_token(files::read_start(answer, wire::token_text_max + 1).value_or(answer));
+std::string token_in(const std::string& answer) {
+    return files::read_start(answer, wire::token_text_max + 1).value_or(answer);
 }
 
 std::optional<Error> token_fault(const std::string& answer) {
-    const auto token = token_in(answer);
+    const auto token = wire::decode_token(token_in(answer));
     if (token) return std::nullopt;
     if (token.error() == wire::TokenRefusal::no_token)
         return Error{"give the text that begins with inquest-join-, or a file that holds it"};
@@ -28,14 +30,15 @@ std::optional<Error> token_fault(const std::string& answer) {
 
 }  // namespace
 
-void join_cluster(const Session& session) {
+Answers join_cluster(const Session& session) {
     const bool has_begun = !traces(folders(session.command)).node.empty();
     const auto check = [&](const std::string& answer) {
         return has_begun && answer == "same" ? std::nullopt : token_fault(answer);
     };
-    const auto token =
+    const std::string text =
         token_in(session.ask({"token", "Token, or its file", has_begun ? "same" : "", check}));
-    if (!token) return;
+    const auto token = wire::decode_token(text);
+    if (!token) return {};
     const AgreedMember& self = *token->cluster.member(token->member);
     tell("The token makes this host the node " + self.name + " of the cluster " +
          token->cluster.name + ".");
@@ -53,6 +56,7 @@ void join_cluster(const Session& session) {
                          disks.size() == 1 ? disks.front() : ""}));
     }
     must(join_with(joining, *token));
+    return choices_in(wire::note_of_token(text));
 }
 
 }  // namespace inquest::cli::setup

@@ -1,5 +1,6 @@
 // Asks where messages about incidents go, and sends a test message.
 #include "heartbeat/cli/commands/notify.hpp"
+#include "heartbeat/cli/setup/node_facts.hpp"
 #include "heartbeat/cli/setup/steps.hpp"
 #include "heartbeat/config/program_file.hpp"
 #include "heartbeat/core/settings/text_format.hpp"
@@ -36,13 +37,12 @@ void ask_notify_secret(const Session& session, const std::string& name,
 }
 
 void offer_proxmox_target(const Session& session) {
-    const std::string program = proxmox_notify_program();
-    if (!proxmox::is_installed() || program.empty()) return;
+    if (!can_notify_proxmox()) return;
     tell(
         "Proxmox VE can pass them to the targets under Datacenter > Notifications. By default it "
         "mails them to root@pam.");
     if (session.offers("notify_proxmox", "Send them through Proxmox VE?"))
-        must(session.run({"notify", "add", "proxmox", "--program", program}));
+        must(session.run({"notify", "add", "proxmox", "--program", proxmox_notify_program()}));
 }
 
 /// "mail.example.org:587" is what people type.
@@ -91,24 +91,31 @@ bool offer_mail_target(const Session& session) {
     return true;
 }
 
-void ask_notify_secrets(const Session& session, bool also_stored) {
+/// Returns whether it has stored one.
+bool ask_notify_secrets(const Session& session, bool also_stored) {
+    bool has_stored = false;
     for (const auto& [name, target] : must(notify_targets(session.command))) {
         if (secret_kind(target).empty()) continue;
         const auto stored = read_secret(session.command.etc, name, target);
         if (session.has_answer("notify.secret." + name) ||
-            (session.is_at_terminal() && (also_stored || !stored)))
+            (session.is_at_terminal() && (also_stored || !stored))) {
             ask_notify_secret(session, name, target);
-        else if (!stored)
+            has_stored = true;
+        } else if (!stored) {
             tell("Warning about the target " + name + ": " + stored.error().message + ".");
+        }
     }
+    return has_stored;
 }
 
 }  // namespace
 
+bool can_notify_proxmox() { return proxmox::is_installed() && !proxmox_notify_program().empty(); }
+
 void set_up_notifications(const Session& session) {
     if (session.state().level < 3) return;
     const auto has_targets = [&] { return !session.state().notify_targets.empty(); };
-    const bool asks = session.is_at_terminal() && !has_targets();
+    const bool asks = session.is_at_terminal() && !has_targets() && !session.follows_inviter();
     const bool has_answers =
         session.has_answer("notify_proxmox") || session.has_answer("notify.mail");
     if (!asks && !has_answers && !has_targets()) return;
@@ -119,7 +126,8 @@ void set_up_notifications(const Session& session) {
     if (asks || session.has_answer("notify_proxmox")) offer_proxmox_target(session);
     const bool sets_mail = ((asks && !has_targets()) || session.has_answer("notify.mail")) &&
                            offer_mail_target(session);
-    ask_notify_secrets(session, false);
+    if (!ask_notify_secrets(session, false) && !asks && session.is_at_terminal())
+        return tell("`inquest notify test` sends a test message from this node.");
     if (!has_targets() || !session.offers("notify.test", "Send a test message from this node?"))
         return;
     while (session.run({"notify", "test"}) != wire::Exit::healthy && session.is_at_terminal() &&

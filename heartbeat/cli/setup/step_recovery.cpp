@@ -58,6 +58,12 @@ std::string choose_migration_path(const Session& session, const ClusterState& st
     return prefers ? rdma : other;
 }
 
+/// If not, the inviting node's wizard may have been stopped before these questions.
+bool has_any_action(const RecoveryPolicy& policy) {
+    return policy.power_on || policy.on_storage_loss == OnStorageLoss::recover ||
+           policy.on_network_loss != OnNetworkLoss::report;
+}
+
 }  // namespace
 
 bool has_level_4(const Session& session, const ClusterState& state, const std::string& key) {
@@ -71,6 +77,7 @@ void set_up_recovery(const Session& session) {
     const ClusterState state = session.state();
     if (state.level < 3) return;
     const RecoveryPolicy before = recovery_policy(state);
+    if (session.follows_inviter() && has_any_action(before)) return;
     const bool has_power_device = std::ranges::any_of(
         state.members,
         [&](const AgreedMember& member) { return !devices_to_power_on(state, member).empty(); });

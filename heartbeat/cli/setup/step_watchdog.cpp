@@ -3,15 +3,13 @@
 #include "heartbeat/cli/client/daemon_process.hpp"
 #include "heartbeat/cli/setup/hardware.hpp"
 #include "heartbeat/cli/setup/lease_choice.hpp"
+#include "heartbeat/cli/setup/node_facts.hpp"
 #include "heartbeat/cli/setup/steps.hpp"
 #include "heartbeat/cli/setup/watchdog_choice.hpp"
 #include "heartbeat/config/agreed.hpp"
 #include "heartbeat/config/files.hpp"
 #include "heartbeat/core/settings/text_format.hpp"
 #include "heartbeat/service/program_output.hpp"
-#include "heartbeat/watchdog/board.hpp"
-#include "heartbeat/watchdog/drivers.hpp"
-#include "heartbeat/watchdog/trust.hpp"
 
 #include <algorithm>
 #include <string>
@@ -34,23 +32,24 @@ void restart_with(const Session& session, const std::string& text) {
     }
 }
 
+/// An open watchdog keeps its device and its trust until the next boot.
+void apply_watchdog(const Session& session, const std::string& text) {
+    const bool is_running = session.is_daemon_running();
+    if (is_running && !session.status().watchdog.open) return restart_with(session, text);
+    if (text != session.node_text())
+        write(session.command.etc / "node.toml", text, files::Readers::everybody);
+    if (is_running)
+        tell(
+            "Left to do: the watchdog is open, so the change counts only from the next boot. "
+            "Reboot this node in maintenance mode, then run `inquest setup` again.");
+}
+
 bool is_untrusted_mux(const config::WatchdogConfig& chosen) {
     return chosen.door == WatchdogDoor::mux && chosen.trusted_because.empty();
 }
 
-/// True if only the machine's ability to sleep keeps its watchdog from counting.
-bool is_untrusted_for_sleep(const config::WatchdogConfig& chosen) {
-    return watchdog::expected_kind(chosen) == WatchdogKind::hardware &&
-           watchdog::expected_trust(chosen) == Trusted::no && !watchdog::can_be_paused();
-}
-
 bool offer_to_trust_mux(const Session& session, const config::HostConfig& host) {
-    const wire::WatchdogIsOpen mux{.kind = WatchdogKind::shared,
-                                   .timeout = host.watchdog->device_timeout,
-                                   .reset_time = host.watchdog->reset_time,
-                                   .behind = host.watchdog->client_timeout};
-    const Duration wait =
-        host.cluster.timing.lease + watchdog::promised_reset(mux, watchdog::driver_of_mux());
+    const Duration wait = host.cluster.timing.lease + configured_watchdog(*host.watchdog).reset;
     tell(
         "If you trust watchdog-mux, the other nodes assume that it has reset this node after "
         "about " +
@@ -76,24 +75,28 @@ bool offer_to_mask_sleep(const Session& session) {
     return true;
 }
 
-void add_watchdog(const Session& session) {
+/// `text`: node.toml without a watchdog.
+void add_watchdog(const Session& session, std::string text) {
     heading("Watchdog");
     tell(
         "A watchdog resets this node if it runs guarded VMs and loses the cluster. It stays off "
         "until the cluster is armed. Without one, no guarded VM runs here.");
     const std::string device = ask_watchdog_device(session);
-    if (device.empty()) return;
-    std::string text = session.node_text() + "\n[watchdog]\ndevice = " + line(device) + "\n";
+    if (device.empty() && !session.host().watchdog) return;
+    if (device.empty() && session.is_daemon_running() && session.status().watchdog.open)
+        stop("an open watchdog cannot be removed", "name another one, or disarm and reboot first");
+    if (device.empty()) return apply_watchdog(session, text);
+    text += "\n[watchdog]\ndevice = " + line(device) + "\n";
     const config::HostConfig host = session.host_with(text);
     if (is_untrusted_mux(*host.watchdog) && offer_to_trust_mux(session, host)) text += trust_line;
-    if (is_untrusted_for_sleep(*host.watchdog)) offer_to_mask_sleep(session);
+    if (configured_watchdog(*host.watchdog).needs_sleep_masked) offer_to_mask_sleep(session);
     if (host.watchdog->door != WatchdogDoor::mux &&
         host.cluster.timing.watchdog == config::old_mux_watchdog)
         tell(
             "This cluster has timing.watchdog = 141s, which slows this watchdog down and which "
             "watchdog-mux no longer needs. Once all nodes are upgraded, lower it by "
             "docs/guides/proxmox.md.");
-    restart_with(session, text);
+    apply_watchdog(session, text);
 }
 
 /// node.toml with the reason below its line `[watchdog]`.
@@ -102,7 +105,7 @@ std::string with_trust(const Session& session) {
     std::string text = session.node_text();
     const std::size_t line_end = text.find('\n', std::min(text.find(header), text.size()) + 1);
     if (line_end != std::string::npos) text.insert(line_end + 1, trust_line);
-    const auto read = config::read({text, config::render(session.state())});
+    const auto read = config::read({text, config::read_texts(session.command.etc).cluster});
     if (!read || is_untrusted_mux(*read->watchdog))
         stop("the wizard cannot edit this node.toml", "set `watchdog.trusted_because` there");
     return text;
@@ -111,15 +114,31 @@ std::string with_trust(const Session& session) {
 /// For a watchdog that node.toml names already, and that does not count.
 void offer_trust(const Session& session, const config::HostConfig& host) {
     const bool is_mux = is_untrusted_mux(*host.watchdog);
-    if (!is_mux && !is_untrusted_for_sleep(*host.watchdog)) return;
+    if (!is_mux && !configured_watchdog(*host.watchdog).needs_sleep_masked) return;
     heading("Watchdog");
     if (!(is_mux ? offer_to_trust_mux(session, host) : offer_to_mask_sleep(session))) return;
     const std::string text = is_mux ? with_trust(session) : session.node_text();
-    if (!session.status().watchdog.open) return restart_with(session, text);
-    if (is_mux) write(session.command.etc / "node.toml", text, files::Readers::everybody);
-    tell(
-        "The watchdog is open, so it counts only from the next boot. Reboot this node in "
-        "maintenance mode, then run `inquest setup` again.");
+    apply_watchdog(session, text);
+}
+
+bool wants_another_watchdog(const Session& session, const config::WatchdogConfig& present) {
+    if (!session.will_confirm("replace_watchdog")) return false;
+    if (!session.has_answer("watchdog"))
+        stop("replace_watchdog needs watchdog", "name the new one");
+    const WatchdogOffer now = configured_watchdog(present);
+    const bool ends_trust = present.door == WatchdogDoor::mux && now.counts &&
+                            session.has_answer("trust_watchdog") &&
+                            !session.will_confirm("trust_watchdog");
+    return ends_trust || session.written_answer("watchdog") != now.name;
+}
+
+std::string without_watchdog(const Session& session) {
+    std::string text = session.node_text();
+    if (const std::size_t begin = text.find("\n[watchdog]"); begin != std::string::npos)
+        text.erase(begin, text.find("\n[", begin + 1) - begin);
+    if (session.host_with(text).watchdog)
+        stop("the wizard cannot edit this node.toml", "change `watchdog.device` there");
+    return text;
 }
 
 }  // namespace
@@ -140,10 +159,12 @@ void choose_timing(const Session& session) {
 
 void choose_watchdog(const Session& session) {
     const config::HostConfig host = session.host();
-    if (host.watchdog)
-        offer_trust(session, host);
+    if (!host.watchdog)
+        add_watchdog(session, session.node_text());
+    else if (wants_another_watchdog(session, *host.watchdog))
+        add_watchdog(session, without_watchdog(session));
     else
-        add_watchdog(session);
+        offer_trust(session, host);
 }
 
 }  // namespace inquest::cli::setup

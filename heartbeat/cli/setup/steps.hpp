@@ -9,11 +9,14 @@
 namespace inquest::cli::setup {
 
 /// Takes all steps on this node.
-wire::Exit take_steps(const Session& session);
+wire::Exit take_steps(Session session);
+/// Only the first ones: afterwards this node is a member that runs, with its watchdog.
+void join_and_start(Session session);
 
 /// Writes the files of a new cluster's first node, or of a node that joins. Starts nothing.
 void create_cluster(const Session& session);
-void join_cluster(const Session& session);
+/// Returns the choices of the inviting node.
+Answers join_cluster(const Session& session);
 
 bool is_appliance();
 /// Gives the appliance the name and the addresses that its token has.
@@ -29,11 +32,12 @@ void offer_panic_messages(const Session& session);
 void offer_panic_delay(const Session& session);
 void offer_firewall_rules(const Session& session);
 
-/// Passwords never travel, so each node asks for those of the other nodes' BMCs.
-void ask_fence_passwords(const Session& session);
 void set_up_fencing(const Session& session);
+/// Completes their settings, and asks for another password where one fails.
+void test_other_bmcs(const Session& session);
+/// Tests the answers `bmc.*` as the BMC of another node, and stores nothing. True if it reports on.
+bool try_bmc(const Session& session, const AgreedMember& node);
 std::string bmc_name(const AgreedMember& member);
-void write_secrets(const Session& session, const FenceDevice& device, const std::string& text);
 /// Empty, which lets every node ask, where the cluster has no witness or only one other node.
 std::vector<MemberId> all_but_witnesses(const ClusterState& state);
 

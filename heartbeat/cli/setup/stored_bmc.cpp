@@ -41,6 +41,14 @@ bool has_written_address(const Session& session, const FenceDevice& device, Memb
     return !host.empty() && host == stored.first && (port.empty() || port == stored.second);
 }
 
+bool asks_for_another(const Session& session, const FenceDevice& device, MemberId self) {
+    const std::string written = session.written_answer("bmc.address");
+    if (!session.will_confirm("bmc.replace"))
+        return !written.empty() && written != "none" && !has_written_address(session, device, self);
+    if (written.empty()) stop("bmc.replace needs bmc.address", "give the address, or none");
+    return true;
+}
+
 /// The host reports an IPv4 address, which says nothing about a host name.
 bool host_names_another_bmc(const std::string& stored_host) {
     if (stored_host.find_first_not_of("0123456789.") != std::string::npos) return false;
@@ -81,7 +89,7 @@ StoredBmc judge_stored_bmc(const Session& session, const ClusterState& state,
     const std::string host = stored_address(device, self.id).first;
     const bool is_written = has_written_address(session, device, self.id);
     const bool is_inherited = may_be_inherited(state, self);
-    const bool wants_another = !written.empty() && written != "none" && !is_written;
+    const bool wants_another = asks_for_another(session, device, self.id);
     tell("The cluster has " + device.name + " at " + host + " as this node's BMC.");
     if (!device.plugs.empty()) {
         if (test_unchanged(session, device, self) == Reported::off || wants_another)

@@ -1,6 +1,8 @@
 #include "heartbeat/cli/setup/watchdog_choice.hpp"
 
+#include "heartbeat/cli/setup/node_facts.hpp"
 #include "heartbeat/cli/setup/session.hpp"
+#include "heartbeat/config/mux_times.hpp"
 #include "heartbeat/core/settings/text_format.hpp"
 #include "heartbeat/service/program_output.hpp"
 #include "heartbeat/watchdog/board.hpp"
@@ -14,6 +16,8 @@
 
 namespace inquest::cli::setup {
 namespace {
+
+constexpr const char* mux_answer = "watchdog-mux";
 
 struct WatchdogChoice {
     std::string name;
@@ -41,19 +45,27 @@ WatchdogChoices choices_without_mux() {
     return choices;
 }
 
-/// A script loads a blacklisted driver only by naming it. In a virtual machine the board's
-/// watchdog would not be trusted.
-WatchdogChoices choices_beside_mux(const Dialogue& dialogue) {
+bool has_watchdog_mux() { return std::filesystem::exists("/run/watchdog-mux.sock"); }
+
+/// In a virtual machine the board's watchdog would not be trusted.
+WatchdogChoices choices_beside_mux() {
     WatchdogChoices choices;
     for (const watchdog::BoardWatchdog& one : watchdog::free_beside_mux())
         choices.push_back({one.identity, by_identity(one.identity), one.module});
-    if (!choices.empty())
-        tell(
-            "The board has a watchdog that watchdog-mux does not use. With it, a failover after a "
-            "power cut is about two minutes faster than with the mux.");
-    const bool prefers_mux = !dialogue.is_at_terminal() || watchdog::can_be_paused();
-    choices.insert(prefers_mux ? choices.begin() : choices.end(), {"watchdog-mux", "watchdog-mux"});
+    choices.insert(watchdog::can_be_paused() ? choices.begin() : choices.end(),
+                   {mux_answer, mux_answer});
     return choices;
+}
+
+WatchdogChoices choices_here() {
+    return has_watchdog_mux() ? choices_beside_mux() : choices_without_mux();
+}
+
+std::string answer_for(const config::WatchdogConfig& chosen) {
+    if (chosen.door == WatchdogDoor::mux) return mux_answer;
+    const WatchdogChoices choices = choices_here();
+    const auto found = std::ranges::find(choices, chosen.path, &WatchdogChoice::device);
+    return found == choices.end() ? chosen.path : found->name;
 }
 
 WatchdogChoice ask_choice(const Dialogue& dialogue, const WatchdogChoices& choices) {
@@ -98,9 +110,51 @@ bool load_driver_beside_mux(const WatchdogChoice& choice) {
 
 }  // namespace
 
+WatchdogOffer configured_watchdog(const config::WatchdogConfig& chosen, const Timing& timing) {
+    const std::string name = answer_for(chosen);
+    wire::WatchdogIsOpen open{.kind = watchdog::expected_kind(chosen),
+                              .timeout = chosen.door == WatchdogDoor::mux
+                                             ? chosen.device_timeout
+                                             : device_timeout(timing.watchdog, chosen.reset_time),
+                              .reset_time = chosen.reset_time,
+                              .behind = chosen.client_timeout};
+    open.identity =
+        open.kind == WatchdogKind::software ? std::string(watchdog::softdog_identity) : name;
+    const bool counts = watchdog::expected_trust(chosen) == Trusted::yes;
+    return {.name = name,
+            .counts = counts,
+            .needs_sleep_masked =
+                open.kind == WatchdogKind::hardware && !counts && !watchdog::can_be_paused(),
+            .reset = watchdog::promised_reset(open, watchdog::driver_of_mux())};
+}
+
+std::vector<WatchdogOffer> watchdog_offers(const Timing& timing) {
+    std::vector<WatchdogOffer> offers;
+    for (const WatchdogChoice& choice : choices_here()) {
+        config::WatchdogConfig chosen;
+        chosen.path = choice.device;
+        if (choice.name == mux_answer) {
+            chosen.door = WatchdogDoor::mux;
+            chosen.client_timeout = config::mux_client_timeout;
+            chosen.device_timeout = config::mux_device_timeout;
+        }
+        WatchdogOffer& offer = offers.emplace_back(configured_watchdog(chosen, timing));
+        offer.counts = offer.counts || offer.needs_sleep_masked || choice.name == mux_answer;
+    }
+    return offers;
+}
+
 std::string ask_watchdog_device(const Dialogue& dialogue) {
-    const bool has_mux = std::filesystem::exists("/run/watchdog-mux.sock");
-    WatchdogChoices choices = has_mux ? choices_beside_mux(dialogue) : choices_without_mux();
+    const bool has_mux = has_watchdog_mux();
+    WatchdogChoices choices = choices_here();
+    if (has_mux && choices.size() > 1)
+        tell(
+            "The board has a watchdog that watchdog-mux does not use. With it, a failover after a "
+            "power cut is about two minutes faster than with the mux.");
+    // A script loads a blacklisted driver only by naming it.
+    if (!dialogue.is_at_terminal())
+        std::rotate(choices.begin(), std::ranges::find(choices, mux_answer, &WatchdogChoice::name),
+                    choices.end());
     choices.push_back({"none", ""});
     for (;;) {
         const WatchdogChoice choice = ask_choice(dialogue, choices);

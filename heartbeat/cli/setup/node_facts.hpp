@@ -1,0 +1,28 @@
+// What the steps would offer on this host, which may be bare. Asking changes nothing.
+#pragma once
+
+#include "heartbeat/cli/setup/session.hpp"
+
+#include <string>
+#include <vector>
+
+namespace inquest::cli::setup {
+
+struct WatchdogOffer {
+    std::string name;     ///< as the answer `watchdog`
+    bool counts = false;  ///< it is trusted once `trust_watchdog` and `forbid_sleep` are yes
+    bool needs_sleep_masked = false;
+    Duration reset{};  ///< how long the other nodes wait beyond the lease
+};
+
+/// A terminal's proposal comes first. `none` is not among them.
+std::vector<WatchdogOffer> watchdog_offers(const Timing& timing = Timing::founding());
+/// `counts` says whether it is trusted now.
+WatchdogOffer configured_watchdog(const config::WatchdogConfig& chosen,
+                                  const Timing& timing = Timing::founding());
+
+/// The name of a firewall that is on, and that the wizard can open; empty: none.
+std::string active_firewall();
+bool can_notify_proxmox();
+
+}  // namespace inquest::cli::setup
