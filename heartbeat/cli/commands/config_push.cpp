@@ -10,6 +10,7 @@
 #include "heartbeat/cli/commands/fence_check.hpp"
 #include "heartbeat/cli/commands/life.hpp"
 #include "heartbeat/config/agreed.hpp"
+#include "heartbeat/config/fence_objections.hpp"
 #include "heartbeat/config/reader.hpp"
 #include "heartbeat/config/truncation.hpp"
 #include "heartbeat/core/cluster/fence_story.hpp"
@@ -64,6 +65,16 @@ wire::Exit told(const Command& command, const Complaints& complaints) {
     return has_error(complaints) ? wire::Exit::failed : wire::Exit::healthy;
 }
 
+/// The push changes the device, or levels that have it.
+bool is_touched(const std::string& device, const config::Wanted& changes) {
+    return std::ranges::any_of(changes.changes, [&](const config::Wanted::Change& change) {
+        if (const auto* set = std::get_if<FenceDeviceSet>(&change))
+            return set->device.name == device;
+        const auto* levels = std::get_if<FencePlanSet>(&change);
+        return levels != nullptr && config::names_device(levels->plan, device);
+    });
+}
+
 /// What inquest-fenced says of the devices that would be asked from here. Nothing where none of
 /// them changes: what is agreed on was looked at before.
 Complaints device_complaints(const Command& command, config::HostConfig wanted,
@@ -79,9 +90,15 @@ Complaints device_complaints(const Command& command, config::HostConfig wanted,
         if (member.name == text_of(*here, "node")) wanted.self = member.id;
     }
     // Release 0.1 pushed the devices that inquestd now skips. `inquest setup` relies on a refusal.
-    return fence_complaints(
-        wanted, command.etc,
-        command.life.guided ? config::Severity::error : config::Severity::warning);
+    Complaints all =
+        fence_complaints(wanted, command.etc,
+                         command.life.guided ? config::Severity::error : config::Severity::warning);
+    // The fault of one device must not block the repair of another.
+    for (Complaint& complaint : all) {
+        if (!is_touched(complaint.what.substr(0, complaint.what.find(':')), changes))
+            complaint.severity = config::Severity::warning;
+    }
+    return all;
 }
 
 /// The ledger refuses a changed plan of that kind. One that was agreed before the node reported its
