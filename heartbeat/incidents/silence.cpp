@@ -1,6 +1,7 @@
 #include "heartbeat/incidents/silence.hpp"
 
 #include "heartbeat/core/detector/path_state.hpp"
+#include "heartbeat/core/detector/verdict.hpp"
 #include "heartbeat/core/node/transition.hpp"
 
 #include <algorithm>
@@ -31,26 +32,60 @@ void by_begin(std::vector<Silence>& all) {
                      [](const Silence& a, const Silence& b) { return a.begin < b.begin; });
 }
 
+/// An invited node is silent until it joins, and has no verdict. That wait is no silence.
+class SilenceReader {
+ public:
+    void take(const Event& event) {
+        if (is_path(event)) take_path(event);
+        if (event.kind == word(Transition::Kind::verdict)) take_verdict(event);
+        if (accepted_entry(event) == EntryFact::removed) judged_.erase(fact_of(event, "node"));
+    }
+
+    std::vector<Silence> all() && {
+        by_begin(all_);
+        return std::move(all_);
+    }
+
+ private:
+    void begin(const std::string& peer, const std::string& path, reboot_reason::Wall time) {
+        if (open_.try_emplace({peer, path}, all_.size()).second)
+            all_.push_back({peer, path, time, {}});
+    }
+
+    void take_path(const Event& event) {
+        if (event.to == word(PathState::frozen)) return;
+        if (event.to != word(PathState::silent)) {
+            awaited_[event.peer].erase(event.path);
+            if (auto known = open_.extract({event.peer, event.path}))
+                all_[known.mapped()].end = event.time;
+        } else if (event.from == word(PathState::blind) && !judged_.contains(event.peer)) {
+            awaited_[event.peer].try_emplace(event.path, event.time - silent_for(event));
+        } else {
+            begin(event.peer, event.path, event.time - silent_for(event));
+        }
+    }
+
+    void take_verdict(const Event& event) {
+        if (event.to == word(Verdict::unknown)) return;
+        judged_.insert(event.peer);
+        const auto paths = std::exchange(awaited_[event.peer], {});
+        if (event.to == word(Verdict::alive)) return;
+        for (const auto& [path, since] : paths)
+            begin(event.peer, path, event.to == word(Verdict::degraded) ? event.time : since);
+    }
+
+    std::vector<Silence> all_;
+    std::map<std::pair<std::string, std::string>, std::size_t> open_;
+    std::set<std::string> judged_;
+    std::map<std::string, std::map<std::string, reboot_reason::Wall>> awaited_;  ///< by peer, path
+};
+
 }  // namespace
 
 std::vector<Silence> silences_of(const std::vector<Event>& events) {
-    std::vector<Silence> all;
-    std::map<std::pair<std::string, std::string>, std::size_t> open;
-    for (const Event& event : events) {
-        if (!is_path(event)) continue;
-        const auto which = std::pair(event.peer, event.path);
-        const auto known = open.find(which);
-        if (event.to == word(PathState::silent)) {
-            if (known != open.end()) continue;
-            open[which] = all.size();
-            all.push_back({event.peer, event.path, event.time - silent_for(event), {}});
-        } else if (known != open.end() && event.to != word(PathState::frozen)) {
-            all[known->second].end = event.time;
-            open.erase(known);
-        }
-    }
-    by_begin(all);
-    return all;
+    SilenceReader reader;
+    for (const Event& event : events) reader.take(event);
+    return std::move(reader).all();
 }
 
 std::vector<Silence> whole_silences_of(const std::vector<Event>& events) {

@@ -307,6 +307,16 @@ TEST_SUITE("incidents") {
     }
 }
 
+TEST_CASE("incidents: the wait for an invited node is no silence") {
+    Event unheard = lan_a(0s, "n3", "silent");
+    unheard.from = "blind";
+    CHECK(silences_of({unheard}).empty());
+    CHECK(silences_of({unheard, lan_a(90s, "n3", "fresh"), verdict(90s, "n3", "alive")}).empty());
+    CHECK(silences_of({unheard, verdict(90s, "n3", "degraded")}).at(0).begin == midnight + 90s);
+    CHECK(silences_of({unheard, verdict(10s, "n3", "lost")}).at(0).begin == midnight);
+    CHECK(silences_of({verdict(0s, "n3", "alive"), unheard}).size() == 1);
+}
+
 TEST_CASE("incidents: a silence begins with the last beat, in whatever unit its age is written") {
     const auto age = [](const std::string& written) {
         const Event event{.time = midnight,
