@@ -288,17 +288,27 @@ std::string obstacle_text(const VmOverview& overview, const GuardedVm& vm,
 std::string obstacles_of_hosts(const VmOverview& overview, const GuardedVm& vm) {
     constexpr std::size_t named_max = 4;
     const MemberId owner = is_owned(overview.state, vm) ? vm.owner->member : no_member_id;
-    std::multimap<placement::Obstacle::Kind, std::string, std::greater<>> all;
+    struct Blocked {
+        std::vector<std::string> nodes;
+        std::string why;
+    };
+    std::multimap<placement::Obstacle::Kind, Blocked, std::greater<>> all;
     for (const AgreedMember& member : overview.state.members) {
         const placement::Obstacles obstacles = overview.scheduler.obstacles(vm, member.id);
         const placement::Obstacle* block = placement::first_block(obstacles, Purpose::automatic);
-        if (block != nullptr && member.role != Role::witness && member.id != owner)
-            all.emplace(block->kind,
-                        member.name + " " + obstacle_text(overview, vm, member, *block));
+        if (block == nullptr || member.role == Role::witness || member.id == owner) continue;
+        const std::string why = obstacle_text(overview, vm, member, *block);
+        const auto same =
+            std::ranges::find_if(all, [&](const auto& one) { return one.second.why == why; });
+        // The other texts are short, and their verbs fit only one node.
+        if (same != all.end() && why.starts_with("cannot"))
+            same->second.nodes.push_back(member.name);
+        else
+            all.emplace(block->kind, Blocked{{member.name}, why});
     }
     std::vector<std::string> texts;
-    for (const auto& [kind, text] : all) {
-        if (texts.size() < named_max) texts.push_back(text);
+    for (const auto& [kind, blocked] : all) {
+        if (texts.size() < named_max) texts.push_back(listing(blocked.nodes) + " " + blocked.why);
     }
     if (all.size() > named_max) texts.emplace_back("`inquest explain` lists the other nodes");
     return join(texts, "; ");

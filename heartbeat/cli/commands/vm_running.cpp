@@ -251,9 +251,12 @@ Or<std::string> requested_node(const Command& command, const api::Vm& vm, const 
         return refusal(owner + " owns it", "use `inquest vm move " + name + " " + node + "`");
     const Or<Json> fit = fit_of(command, vm, node);
     if (!fit) return refusal(fit.error().error.why, fit.error().error.remedy);
+    const bool fits_elsewhere = std::ssize(vm.fits) > std::ranges::count(vm.fits, node);
     if (const std::string obstacle = text_of(*fit, "obstacle"); !obstacle.empty())
         return refusal(node + " could not take it now: " + obstacle,
-                       "`inquest vm start " + name + "` chooses another node");
+                       fits_elsewhere
+                           ? "`inquest vm start " + name + "` chooses another node"
+                           : "no other node fits either: see `inquest explain " + name + "`");
     return node;
 }
 

@@ -72,6 +72,7 @@ def test_unfit_vms_and_a_backup(lab):
     refusal = said(lab, "n1", "qm set 101 --lock backup; qm start 101 --skiplock 1; qm unlock 101")
     expect("n1 could not take it" in refusal, f"a lock alone is no backup: {refusal}")
     expect("take it now: no bridge" in refusal, f"the cause follows at once: {refusal}")
+    await_words(lab, "n1", "qm start 101", "no other node fits either")
     power.launch(lab.record(), "n1", "sh -c 'vzdump 101; echo ended $?'", "/tmp/backup")
     eventually(lambda: hosts(lab, "vm1"), "the backup of the stopped VM runs")
     lab.must("n2", "inquest", "vm", "start", "101")

@@ -270,6 +270,15 @@ TEST_CASE("guest story: explain names every obstacle of each node") {
     CHECK(fitting_members(picture, scene.told.vm(1)) == std::vector{id(1)});
 }
 
+TEST_CASE("guest story: a cause that several nodes share is named once") {
+    Scene scene;
+    for (placement::Host& host : scene.hosts)
+        host.findings = std::make_shared<placement::Findings>(
+            placement::Findings{{.text = "no bridge br0", .vms = {uuid(1)}}});
+    CHECK(obstacles_of_hosts(scene.picture(0s), scene.told.vm(1)) ==
+          "n1, n2 and n3 cannot run it (no bridge br0)");
+}
+
 TEST_CASE("guest view: a member's words count for five seconds, and for one boot") {
     VmView view;
     const VmsTold told;
