@@ -146,7 +146,8 @@ def test_the_wizard_recommends_four_levels(lab):
         token = tokens_on(at_terminal(lab, "n1", {"Create": "create", **login, **place}))
         expect(election_timeout(lab) == 5, "Enter keeps Ceph's timers")
         login = {"this node's BMC": bmc["n2"], "Password": PASSWORD}
-        at_terminal(lab, "n2", {"Create": "join", "Token": token, **login, "timers": "yes"})
+        at_terminal(lab, "n2", {"Create": "join", "Token": token, **login})
+        at_terminal(lab, "n2", {"timers": "yes"})
         expect(election_timeout(lab) == 2, "yes shortens them")
         for node in tomllib.loads(lab.must("n1", "inquest", "config", "show").out)["node"]:
             own = f"bmc-{node['name']}"
