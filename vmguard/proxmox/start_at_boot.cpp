@@ -1,6 +1,7 @@
 #include "vmguard/proxmox/start_at_boot.hpp"
 
 #include "heartbeat/files/reading.hpp"
+#include "heartbeat/service/program_output.hpp"
 #include "vmguard/proxmox/config/boot_setting.hpp"
 #include "vmguard/proxmox/config/startup.hpp"
 #include "vmguard/proxmox/originals.hpp"
@@ -55,6 +56,15 @@ void return_onboot(const Guest& guest, const std::string& id) {
     save_original(id, settings);
 }
 
+/// pve-guests has yet to try this guest. Of two `qm start` one would fail as "already running".
+bool awaits_pve_guests(const Guest& guest, const std::string& id) {
+    const bool has_tried = Flags(start_records).has(id) && !waiting_start(id);
+    if (has_tried || !is_on(guest.settings, "onboot")) return false;
+    const service::ProgramOutput job =
+        service::output_of({"systemctl", "show", "-P", "Job", "pve-guests.service"}, 5s);
+    return !job.has_failed && job.text.find_first_of("123456789") != std::string::npos;
+}
+
 /// The cluster goes on with the start after the command's timeout.
 void request_boot_start(const Context& context, const std::string& id) {
     const auto error = Task({"inquest", "vm", "start", id, "--timeout", "2s"}).finish();
@@ -80,7 +90,9 @@ void follow_bulk_stop(const Context& context, const Guest& guest, const std::str
     switch (next_step(stop)) {
         case BulkStopStep::wait: return;
         case BulkStopStep::return_onboot: return return_onboot(guest, id);
-        case BulkStopStep::start: return request_boot_start(context, id);
+        case BulkStopStep::start:
+            if (!awaits_pve_guests(guest, id)) request_boot_start(context, id);
+            return;
         case BulkStopStep::forget: return forget_bulk_stop(id);
     }
 }

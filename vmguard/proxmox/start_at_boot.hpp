@@ -1,6 +1,6 @@
 // A guest that Bulk Shutdown has stopped gets its "Start at boot" back until it runs again, so that
 // `pvenode startall` finds it. At a boot Proxmox VE tries only once, and often before the node has
-// a lease, so the guard requests that start too.
+// a lease, so the guard requests the start if that try has failed.
 #pragma once
 
 #include "vmguard/proxmox/context.hpp"

@@ -6,7 +6,7 @@ import power
 import proxmox
 from check import ask, eventually, expect, needs
 from guests import await_boot, hosts, start_guarded
-from lab_steps.output import await_words
+from lab_steps.output import await_words, said
 from lab_steps.proxmox import FILE, await_fit, expect_no_failure, expect_stays_off, guard, settled
 from laboratory import Lab
 
@@ -52,6 +52,23 @@ def test_a_boot_starts_only_what_bulk_shutdown_has_stopped(lab: Lab) -> None:
     await_boot(lab, "vm2", 2, bound=180)
     await_words(lab, "n1", "cat /etc/pve/lxc/102.conf", "onboot: 0")
     expect_stays_off(lab)
+
+
+@needs(nodes=3, vms=2, proxmox=True, members="ledger", slow=True, bound=400)
+def test_the_guard_leaves_the_start_at_boot_to_pve_guests(lab: Lab) -> None:
+    """An unguarded guest with a delay holds pve-guests until the node has its lease."""
+    lab.must("n1", "qm", "set", "102", "--onboot", "1", "--startup", "order=1,up=20")
+    lab.must("n1", "qm", "set", "101", "--onboot", "1")
+    guard(lab, "n1")
+    lab.must("n1", "pvenode", "stopall")
+    await_words(lab, "n1", FILE.format(101), "onboot: 1")
+    await_words(lab, "n2", "inquest events", "101 was stopped")
+    lab.kill("n1")
+    lab.start("n1")
+    await_boot(lab, "vm1", 2, bound=180)
+    await_words(lab, "n1", "ls /run/inquest/proxmox/waiting-starts", "101")
+    tasks = said(lab, "n1", "cat /var/log/pve-tasks")
+    expect("already running" not in tasks, f"only one task has started it: {tasks}")
 
 
 def guard_vm_and_container(lab: Lab, *vm_keys: str) -> None:
