@@ -19,6 +19,7 @@
 #include "vmguard/proxmox/runtime.hpp"
 #include "vmguard/proxmox/start.hpp"
 #include "vmguard/proxmox/start_at_boot.hpp"
+#include "vmguard/proxmox/story_tasks.hpp"
 #include "vmguard/proxmox/task.hpp"
 #include "vmguard/proxmox/upkeep.hpp"
 #include "vmguard/proxmox/user_tasks.hpp"
@@ -88,9 +89,11 @@ std::string permit_of(const std::string& id) {
 
 class ProxmoxHypervisor final : public vmguard::Hypervisor {
  public:
-    ProxmoxHypervisor(boost::asio::io_context& io, Callbacks callbacks, Context::Log log)
+    ProxmoxHypervisor(boost::asio::io_context& io, Callbacks callbacks,
+                      const std::filesystem::path& run_folder, Context::Log log)
         : callbacks_(std::move(callbacks)),
           context_(std::make_shared<Context>(std::move(log))),
+          stories_(std::make_shared<StoryTasks>(run_folder)),
           lanes_(io) {
         revoke_permits();
         for (const std::string& id : departures.ids())
@@ -171,6 +174,7 @@ class ProxmoxHypervisor final : public vmguard::Hypervisor {
         once("sweep", [sweeper = sweeper_](Context& context) { sweeper->sweep(context); });
         once("bulk stops", follow_bulk_stops);
         once("maintenance", follow_node_maintenance);
+        once("stories", [stories = stories_](Context& context) { stories->look(context); });
         once("mappings",
              [sweeper = mapping_sweeper_](Context& context) { sweeper->sweep_mappings(context); });
         run(
@@ -338,6 +342,7 @@ class ProxmoxHypervisor final : public vmguard::Hypervisor {
     std::shared_ptr<Sweeper> sweeper_ = std::make_shared<Sweeper>();
     std::shared_ptr<Sweeper> mapping_sweeper_ = std::make_shared<Sweeper>();
     std::shared_ptr<RemovalWatch> removals_ = std::make_shared<RemovalWatch>();
+    std::shared_ptr<StoryTasks> stories_;
     vmguard::StorageLanes lanes_;
     std::map<std::string, int> queued_;
     std::set<VmUuid> guarded_;  ///< by the last DesiredState of this inquestd
@@ -351,8 +356,8 @@ class ProxmoxHypervisor final : public vmguard::Hypervisor {
 
 std::unique_ptr<vmguard::Hypervisor> make_hypervisor(
     boost::asio::io_context& io, const vmguard::Hypervisor::Callbacks& callbacks,
-    std::function<void(const std::string&)> log) {
-    return std::make_unique<ProxmoxHypervisor>(io, callbacks, std::move(log));
+    const std::filesystem::path& run, std::function<void(const std::string&)> log) {
+    return std::make_unique<ProxmoxHypervisor>(io, callbacks, run, std::move(log));
 }
 
 }  // namespace inquest::proxmox

@@ -6,15 +6,16 @@
 
 #include <boost/asio/io_context.hpp>
 
+#include <filesystem>
 #include <functional>
 #include <memory>
 #include <string>
 
 namespace inquest::proxmox {
 
-/// The callbacks run on the thread of `io`, `log` on any.
+/// The callbacks run on the thread of `io`, `log` on any. `run` has the socket of inquestd.
 std::unique_ptr<vmguard::Hypervisor> make_hypervisor(
     boost::asio::io_context& io, const vmguard::Hypervisor::Callbacks& callbacks,
-    std::function<void(const std::string&)> log);
+    const std::filesystem::path& run, std::function<void(const std::string&)> log);
 
 }  // namespace inquest::proxmox

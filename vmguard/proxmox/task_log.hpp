@@ -14,8 +14,9 @@ struct TaskOutcome {
     std::string output{};        ///< its log
 };
 
-/// The entry also appears in the guest's Task History, and in the guard's journal.
-void log_task(const Context& context, const std::string& type, const std::string& id,
+/// The entry also appears in the guest's Task History, and in the guard's journal. False: Proxmox
+/// VE has not listed it.
+bool log_task(const Context& context, const std::string& type, const std::string& id,
               const TaskOutcome& outcome);
 
 }  // namespace inquest::proxmox

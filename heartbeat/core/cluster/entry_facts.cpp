@@ -38,8 +38,12 @@ class EntryFactWriter {
     static EntryFact take(const PowerOnSet&) { return EntryFact::power_on; }
     static EntryFact take(const NotifyTarget&) { return EntryFact::notify_target; }
     static EntryFact take(const DefinitionPart&) { return EntryFact::definition_part; }
-    static EntryFact take(const VmAssigned&) { return EntryFact::vm_assigned; }
 
+    /// An owner that has not released the VM was fenced, or has rebooted.
+    EntryFact take(const VmAssigned&) {
+        if (vm_ != nullptr && vm_->owner) add_node("from", vm_->owner->member);
+        return EntryFact::vm_assigned;
+    }
     EntryFact take(const Recovered& body) {
         add_node("node", body.survivor);
         return EntryFact::recovered;
