@@ -4,6 +4,7 @@
 #include "heartbeat/files/reading.hpp"
 
 #include <algorithm>
+#include <strings.h>
 
 namespace inquest::cli::remote {
 
@@ -18,7 +19,8 @@ std::vector<Host> proxmox_hosts() {
     std::vector<Host> hosts;
     for (const auto& node : nodes.items()) {
         const std::string ip = text_of(node.value(), "ip");
-        hosts.push_back({node.key(), {ip.empty() ? node.key() : ip}, node.key() == self});
+        hosts.push_back(
+            {node.key(), {ip.empty() ? node.key() : ip}, node.key() == self, node.key()});
     }
     if (hosts.empty() && !self.empty()) hosts.push_back(this_host(self));
     std::ranges::sort(hosts, {}, &Host::name);
@@ -27,7 +29,8 @@ std::vector<Host> proxmox_hosts() {
 
 Host host_named(const std::string& name) {
     for (const Host& host : proxmox_hosts()) {
-        if (host.name == name) return host;
+        // A member's name is in lower case.
+        if (::strcasecmp(host.name.c_str(), name.c_str()) == 0) return host;
     }
     return {name, {name}};
 }
@@ -35,12 +38,17 @@ Host host_named(const std::string& name) {
 Host member_host(const config::HostConfig& config, const std::string& name) {
     if (config.member(config.self).name == name) return this_host(name);
     Host host = host_named(name);
+    if (host.is_local) host = {name, {name}};
+    host.name = name;
     for (const config::Endpoint& endpoint : config.endpoints) {
         const config::Address& address = endpoint.address;
         if (config.member(endpoint.member).name == name && config::is_ip(address) &&
             !config::is_loopback(address) && std::ranges::count(host.addresses, address.text) == 0)
             host.addresses.push_back(address.text);
     }
+    // The cluster knows its addresses better than DNS does.
+    if (host.proxmox_name.empty())
+        std::rotate(host.addresses.begin(), host.addresses.begin() + 1, host.addresses.end());
     return host;
 }
 

@@ -12,6 +12,7 @@ struct Host {
     std::string name;                      ///< for messages
     std::vector<std::string> addresses{};  ///< or host names, in the order in which they are tried
     bool is_local = false;                 ///< commands run without ssh
+    std::string proxmox_name{};            ///< empty: /etc/pve does not have its host key
 };
 
 Host this_host(const std::string& name);

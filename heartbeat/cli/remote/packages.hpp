@@ -11,7 +11,8 @@ namespace inquest::cli::remote {
 tl::expected<Words, Failure> missing_packages(const Host& host);
 
 /// Installs this node's version of each: from the host's apt sources if they have it, else as a
-/// copy from this node. Says on standard error what it does.
+/// copy from this node. Other packages than Inquest's come from apt, in any version. Says on
+/// standard error what it does.
 std::optional<wire::ErrorReply> install_packages(const Host& host, const Words& packages);
 
 }  // namespace inquest::cli::remote

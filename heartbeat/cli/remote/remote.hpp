@@ -40,6 +40,7 @@ struct Outcome {
 };
 
 struct Failure {
+    /// The first four are in the order of a log-in's steps.
     enum class Kind : std::uint8_t {
         unreachable,
         unknown_key,
@@ -60,6 +61,14 @@ std::optional<Failure> connect(const Host& host);
 
 /// Never starts the command twice. Threads may call it at the same time, after connect().
 tl::expected<Outcome, Failure> run(const Host& host, const Call& call);
+
+/// The standard output of a command that must exit with 0. `what` begins the refusal otherwise.
+tl::expected<std::string, wire::ErrorReply> output_on(const Host& host, const Call& call,
+                                                      const std::string& what);
+
+/// Runs an `inquest` command for as long as it takes, with its standard output on the descriptor
+/// `output`. At a terminal it can ask the person.
+tl::expected<wire::Exit, Failure> run_attached(const Host& host, const Words& words, int output);
 
 /// `inquest ARGUMENTS...`: here this program with the folders of `command`, elsewhere the node's
 /// own program with its default folders.
