@@ -210,6 +210,20 @@ void check_room(const api::Room& room, const api::Status& status, Raised& raise)
                   .remedy = "Choose one with `inquest setup` on " + name + "."});
 }
 
+Finding key_in_token(const api::Status& status) {
+    Finding finding{.what = "a join token holds the cluster key",
+                    .cause = "the key changes by itself once all members are up",
+                    .remedy = "Keep all tokens secret until then, also the used ones."};
+    for (const api::Peer& peer : status.peers) {
+        if (peer.standing != api::Standing::invited) continue;
+        finding.cause += ", and no invitation is open";
+        finding.remedy += " `inquest remove " + peer.name + "` withdraws that node's invitation.";
+        break;
+    }
+    if (status.level < 4) finding.cause = "the key changes by itself after the upgrade";
+    return finding;
+}
+
 }  // namespace
 
 void check_nodes(const Replies& replies, Raised& raise) {
@@ -226,12 +240,13 @@ void check_nodes(const Replies& replies, Raised& raise) {
                       .cause = "its heartbeats arrive, and its reports do not",
                       .remedy = "Run `inquest doctor` on " + report.node + "."});
     }
+    if (status.token_holds_key) raise("token-holds-key", key_in_token(status));
     if (status.ledger && status.level < supported_level)
         raise(
             "upgrade-unfinished",
             {.what = "the upgrade is not finished",
              .cause = "some node runs an older release, and this list lacks that node's own faults",
-             .remedy = "Run `inquest upgrade` on each node that `inquest status` shows as older."});
+             .remedy = "Run `inquest upgrade --all`."});
 }
 
 }  // namespace inquest::health

@@ -47,7 +47,7 @@ void describe_upkeep(CLI::App& app, Command& command) {
     describe_drill(app, command);
 
     CLI::App* upgrade = add_verb(
-        app, command, "upgrade", Verb::upgrade, "upgrade this node while the cluster runs",
+        app, command, "upgrade", Verb::upgrade, "upgrade this node, or all, while the cluster runs",
         "Moves the guarded VMs away, installs the packages, restarts the daemons, waits until the "
         "node is\n"
         "healthy, takes the VMs back, and names the next node. After a failure, run it again.");
@@ -58,6 +58,8 @@ void describe_upkeep(CLI::App& app, Command& command) {
     upgrade
         ->add_flag("--no-install", command.no_install, "restart into the version that is installed")
         ->excludes(files);
+    upgrade->add_flag("--all", command.all_nodes,
+                      "each node in turn, by root's ssh; stops at the first trouble");
     upgrade->add_flag("--keep-vms", command.life.keep_vms,
                       "let the guarded VMs run here meanwhile");
     upgrade->add_flag("--force", command.life.anyway, "go on even if the cluster is not healthy");

@@ -48,8 +48,10 @@ void describe_notify(CLI::App& app, Command& command) {
             "See docs/guides/notifications.md."),
         command.notify.target);
     verb("remove", Action::remove, "remove a target from the cluster", "");
-    verb("secret", Action::secret, "store a target's password, token or URL on this node",
-         "Reads it from the terminal or from standard input. Secrets never leave their node.");
+    verb("secret", Action::secret, "store a target's password, token or URL",
+         "Reads it from the terminal or from standard input. Each node keeps it in a file.\n"
+         "With --all, an empty input stands for the secret that this node has.")
+        ->add_flag("--all", command.all_nodes, "also on the other nodes, by root's ssh");
     verb("test", Action::test, "send a test message from this node",
          "Without a name it tries each target, and the program of `[alerts] notify`.");
 }

@@ -77,9 +77,9 @@ void check_usage(CLI::Option& flag, const vm_options::Option& row) {
 void describe_guard(CLI::App& vm, Command& command) {
     VmOptions& typed = command.vm;
     CLI::App* guard = add_verb(
-        vm, command, "guard", Verb::vm_guard, "make a VM of this node highly available",
+        vm, command, "guard", Verb::vm_guard, "make a VM highly available",
         "A guarded VM runs on one node at a time and restarts elsewhere if that node fails.\n"
-        "Run this on the node that has the VM; a running VM keeps running. Example:\n"
+        "Root's ssh reaches a VM of another node. A running VM keeps running. Example:\n"
         "  inquest vm guard web --priority 10 --probe 192.0.2.80\n"
         "Its disks must be on storage that the other nodes reach under the same names.\n"
         "The cluster starts the VM from a copy of its inactive XML, without passwords, which "

@@ -131,7 +131,7 @@ wire::Exit begin_mute(const Command& command, const health::Survey& seen, Findin
     // An older inquestd would not understand the request.
     if (seen.status.ledger && seen.status.level < level_with_mutes)
         return refused(what, "some node runs a release that has no mutes",
-                       "run `inquest upgrade` on each node");
+                       "run `inquest upgrade --all`");
     if (seen.list.mutes.size() >= mutes_max && !has_same_mute(seen.list, mute))
         return refused(what, "the cluster keeps at most " + std::to_string(mutes_max) + " mutes",
                        "end one with `inquest health unmute`");

@@ -6,10 +6,12 @@
 #include "heartbeat/cli/client/event_reading.hpp"
 #include "heartbeat/cli/client/hidden_input.hpp"
 #include "heartbeat/cli/client/terminal.hpp"
+#include "heartbeat/cli/remote/members.hpp"
 #include "heartbeat/cli/text/reply.hpp"
 #include "heartbeat/cli/text/table.hpp"
 #include "heartbeat/config/files.hpp"
 #include "heartbeat/config/program_file.hpp"
+#include "heartbeat/core/settings/text_format.hpp"
 #include "heartbeat/files/own_file.hpp"
 #include "heartbeat/service/local_socket.hpp"
 #include "heartbeat/wire/local/fence_line.hpp"
@@ -105,7 +107,8 @@ wire::Exit add_target(const Command& command) {
             target.program.empty() ? std::nullopt : config::program_fault(target.program))
         say("warning: " + clean(target.program) + ": " + fault->what + "\n");
     std::string next = command.life.guided ? "" : "; try it with `inquest notify test`";
-    if (lacks_secret) next += ", and run `inquest notify secret " + name + "` on each other node";
+    if (lacks_secret)
+        next += "; `inquest notify secret " + name + " --all` gives the other nodes its secret";
     return report_change(command, lacks_secret || agreed->news == Agreed::News::yes,
                          name + " is set to " + describe(target) + next);
 }
@@ -123,6 +126,45 @@ wire::Exit remove_target(const Command& command) {
     return report_change(command, was_set || had_secret, text);
 }
 
+/// True if that node's file has changed.
+Or<bool> send_secret(const Command& command, const std::string& node, const std::string& secret) {
+    const Or<remote::Host> host = remote::reach_member(command, node);
+    if (!host) return tl::unexpected(host.error());
+    const remote::Words words =
+        remote::inquest_words(*host, command, {"notify", "secret", command.notify.name, "--json"});
+    return remote::output_on(*host, {.words = words, .input = secret}, node + " has refused")
+        .map([](const std::string& reply) {
+            return flag_of(parse_reply(reply).value_or(Json()), "changed");
+        });
+}
+
+/// A node that is down does not keep the secret from the others.
+wire::Exit set_secret_everywhere(const Command& command, const notify::Target& target) {
+    const std::string& name = command.notify.name;
+    const auto status = ask<api::Status>(command);
+    if (!status) return refused(status.error());
+    const auto own = read_secret(command.etc, name, target);
+    if (own && ::isatty(STDIN_FILENO) != 0) say("Enter takes the one that this node has.\n");
+    std::string secret = typed_secret(name, target);
+    if (own && secret.empty()) secret = *own;
+    const Or<bool> stored = store_notify_secret(command, name, target, secret);
+    if (!stored) return refused(stored.error());
+    bool is_changed = *stored;
+    remote::Words missed;
+    for (const std::string& node : remote::other_members(*status)) {
+        const Or<bool> sent = send_secret(command, node, secret);
+        is_changed = is_changed || sent.value_or(false);
+        if (sent) continue;
+        refused(sent.error());
+        missed.push_back(node);
+    }
+    if (!missed.empty())
+        return refused("the secret is not stored on " + listing(missed), "the other nodes have it",
+                       "fix that and run the command again");
+    return report_change(command, is_changed,
+                         "stored on all nodes; try it with `inquest notify test`");
+}
+
 wire::Exit set_target_secret(const Command& command) {
     const std::string& name = command.notify.name;
     Waiting waiting(command.life.timeout);
@@ -134,6 +176,7 @@ wire::Exit set_target_secret(const Command& command) {
     const notify::Target& target = known->at(name);
     if (secret_kind(target).empty())
         return report_change(command, false, name + " needs no secret");
+    if (command.all_nodes) return set_secret_everywhere(command, target);
     const auto stored = store_notify_secret(command, name, target, typed_secret(name, target));
     if (!stored) return refused(stored.error());
     return report_change(command, *stored, "stored; try it with `inquest notify test`");

@@ -9,6 +9,7 @@
 #include "heartbeat/cli/client/becoming_member.hpp"
 #include "heartbeat/cli/client/catching_up.hpp"
 #include "heartbeat/cli/commands/life.hpp"
+#include "heartbeat/cli/commands/upgrade_all.hpp"
 #include "heartbeat/cli/commands/vm_drain.hpp"
 #include "heartbeat/cli/text/versions.hpp"
 #include "heartbeat/core/settings/text_format.hpp"
@@ -254,11 +255,13 @@ class Upgrade {
 }  // namespace
 
 wire::Exit run_upgrade(const Command& command) {
-    // A lost ssh connection must not stop dpkg, or leave half of the daemons restarted.
-    for (const int signal : {SIGHUP, SIGPIPE}) std::signal(signal, SIG_IGN);
     const auto status =
         ledger(command).and_then([&](const Json&) { return ask<api::Status>(command); });
-    return status ? Upgrade(command, *status).run() : refused(status.error());
+    if (!status) return refused(status.error());
+    if (command.all_nodes) return upgrade_all_nodes(command, *status);
+    // A lost ssh connection must not stop dpkg, or leave half of the daemons restarted.
+    for (const int signal : {SIGHUP, SIGPIPE}) std::signal(signal, SIG_IGN);
+    return Upgrade(command, *status).run();
 }
 
 }  // namespace inquest::cli

@@ -12,6 +12,7 @@
 #include "heartbeat/cli/commands/life.hpp"
 #include "heartbeat/cli/commands/proxmox_buttons.hpp"
 #include "heartbeat/cli/commands/vm_devices.hpp"
+#include "heartbeat/cli/commands/vm_elsewhere.hpp"
 #include "heartbeat/cli/commands/vm_steps.hpp"
 #include "heartbeat/cli/text/vm_text.hpp"
 #include "heartbeat/cli/vm_file/cluster.hpp"
@@ -266,6 +267,10 @@ wire::Exit run_vm_guard(const Command& command) {
         name + (known == nullptr ? " is not guarded" : " stays guarded as it was");
     const bool sets_options =
         known != nullptr && !command.vm.patch.empty() && cluster_level(command) >= 3;
+    if (!sets_options) {
+        if (const auto exit = guard_elsewhere(command, *before, what)) return *exit;
+        waiting.renew();
+    }
     if (known == nullptr && !command.json && !command.life.guided) {
         offer_failure_devices(name);
         waiting.renew();

@@ -1,6 +1,5 @@
 #include "heartbeat/cli/import/ha_host.hpp"
 
-#include "heartbeat/cli/text/reply.hpp"
 #include "heartbeat/files/reading.hpp"
 #include "vmguard/domain/summary.hpp"
 #include "vmguard/proxmox/config/container_group.hpp"
@@ -158,24 +157,6 @@ bool refuses_start(const HaCluster& ha, const std::string& id) {
         if (proxmox::chained_script(proxmox::value_of(file, "hookscript"))) return true;
     }
     return !reader.result();
-}
-
-/// The options are those of PVE::SSHInfo. Since Proxmox VE 8.2 each node has its own list of keys.
-Words ssh_command(const std::string& node) {
-    Words words{"ssh", "-e", "none"};
-    const auto add = [&](const std::string& option) { words.insert(words.end(), {"-o", option}); };
-    for (const char* option : {"BatchMode=yes", "ConnectTimeout=10", "ServerAliveInterval=10"})
-        add(option);
-    add("HostKeyAlias=" + node);
-    const std::string known_hosts = "/etc/pve/nodes/" + node + "/ssh_known_hosts";
-    if (std::error_code error; fs::exists(known_hosts, error)) {
-        add("UserKnownHostsFile=" + known_hosts);
-        add("GlobalKnownHostsFile=none");
-    }
-    const Json members = parse_reply(PveReader().text("/etc/pve/.members")).value_or(Json());
-    const std::string ip = text_of(object_of(object_of(members, "nodelist"), node.c_str()), "ip");
-    words.push_back("root@" + (ip.empty() ? node : ip));
-    return words;
 }
 
 }  // namespace inquest::cli::importing

@@ -28,7 +28,4 @@ Done remove_record(const std::string& id);
 /// Would this node still refuse a start by ha-manager?
 bool refuses_start(const HaCluster& ha, const std::string& id);
 
-/// The words that run a command on another node, as Proxmox's own tools do.
-Words ssh_command(const std::string& node);
-
 }  // namespace inquest::cli::importing

@@ -6,6 +6,7 @@
 #include "heartbeat/cli/client/asking.hpp"
 #include "heartbeat/cli/client/catching_up.hpp"
 #include "heartbeat/cli/commands/bmc_loss.hpp"
+#include "heartbeat/cli/remote/remote.hpp"
 #include "heartbeat/config/files.hpp"
 #include "heartbeat/service/program_output.hpp"
 
@@ -122,12 +123,7 @@ tl::expected<void, Failure> run_vm_command(const Command& command, const std::st
 }
 
 Words own_program(const Command& command) {
-    static const std::string path = [] {
-        std::error_code error;
-        const std::filesystem::path found = std::filesystem::read_symlink("/proc/self/exe", error);
-        return error ? std::string("inquest") : found.string();
-    }();
-    return {path, "--etc", command.etc, "--state", command.state, "--run", command.run};
+    return remote::inquest_words(remote::this_host(""), command, {});
 }
 
 tl::expected<Descriptor, std::string> lock_switching(const Command& command) {

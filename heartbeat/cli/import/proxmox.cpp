@@ -10,14 +10,11 @@
 #include "heartbeat/cli/import/inquest_side.hpp"
 #include "heartbeat/cli/import/plan/ha_plan.hpp"
 #include "heartbeat/cli/import/report.hpp"
+#include "heartbeat/cli/remote/remote.hpp"
 #include "heartbeat/core/settings/text_format.hpp"
-#include "heartbeat/service/program_output.hpp"
 
 #include <algorithm>
-#include <array>
-#include <fcntl.h>
 #include <set>
-#include <sys/wait.h>
 #include <unistd.h>
 
 namespace inquest::cli::importing {
@@ -25,25 +22,18 @@ namespace {
 
 constexpr const char* not_imported = "nothing is switched";
 
-/// The last line of its output. Its errors and its progress go to this terminal.
-std::string last_line_of(const Words& words) {
-    std::vector<const char*> arguments;
-    for (const std::string& one : words) arguments.push_back(one.c_str());
-    const Descriptor null(::open("/dev/null", O_RDONLY | O_CLOEXEC));
-    std::array<int, 2> ends{};
-    if (::pipe2(ends.data(), O_CLOEXEC) != 0) return "";
-    const Descriptor reads(ends[0]);
-    Descriptor writes(ends[1]);
-    const auto child = service::start_program(arguments, {null.get(), writes.get()});
-    writes.close();
-    if (!child) return "";
-    std::string text;
-    std::array<char, 4096> buffer{};
-    for (ssize_t got = 0; (got = ::read(reads.get(), buffer.data(), buffer.size())) > 0;)
-        text.append(buffer.data(), static_cast<std::size_t>(got));
-    ::waitpid(*child, nullptr, 0);
-    text.erase(text.find_last_not_of('\n') + 1);
-    return text.substr(text.rfind('\n') + 1);
+/// The JSON in the last line of its output. Its errors and its progress go to this terminal.
+Json report_from(const std::string& node, const Words& words) {
+    std::string last;
+    // Each step of the command has a timeout of its own.
+    const auto ended =
+        remote::run(remote::host_named(node),
+                    {.words = words,
+                     .timeout = std::chrono::hours(24),
+                     .on_output = [&](std::string_view text) { last = text; },
+                     .on_errors = [](std::string_view text) { say(std::string(text) + "\n"); }});
+    if (!ended) refused(ended.error().refusal);
+    return parse_reply(last).value_or(Json());
 }
 
 enum class Purpose : std::uint8_t { check, switch_over };
@@ -52,19 +42,17 @@ enum class Purpose : std::uint8_t { check, switch_over };
 void run_on(const Command& command, const std::string& node, Purpose purpose, Plan& plan) {
     Words typed{"import", "proxmox", "--local"};
     if (command.importing.undo) typed.emplace_back("--undo");
-    Words remote = own_program(command);
-    remote.insert(remote.end(), typed.begin(), typed.end());
-    remote.insert(remote.end(), {"--json", "--timeout", command.life.timeout});
-    if (purpose == Purpose::switch_over) remote.emplace_back("--for-real");
-    const std::size_t without_names = remote.size();
+    Words words = own_program(command);
+    words.insert(words.end(), typed.begin(), typed.end());
+    words.insert(words.end(), {"--json", "--timeout", command.life.timeout});
+    if (purpose == Purpose::switch_over) words.emplace_back("--for-real");
+    const std::size_t without_names = words.size();
     for (const Item& item : plan.items) {
-        if (item.has_work() && item.node == node) remote.push_back(item.vm);
+        if (item.has_work() && item.node == node) words.push_back(item.vm);
     }
     // An earlier node may have blocked them all, and no name would mean every VM.
-    if (remote.size() == without_names) return;
-    Words ssh = ssh_command(node);
-    for (const std::string& one : remote) ssh.push_back(shell_word(one));
-    const Json report = parse_reply(last_line_of(ssh)).value_or(Json());
+    if (words.size() == without_names) return;
+    const Json report = report_from(node, words);
     for (Item* item : merge_report(report, node, plan)) {
         item->action = Action::blocked;
         item->why = node + " gave no result over ssh; run `inquest " + join(typed, " ") + "` there";

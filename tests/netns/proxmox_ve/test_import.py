@@ -13,6 +13,7 @@ from check import ask, eventually, expect, needs, stays
 from guests import await_boot, expect_no_twins, hosts, ticks
 from lab_steps.output import await_words, said
 from laboratory import Lab
+from sshd import Sshd
 
 PAGE = "docs/guides/from-ha-manager.md"
 IMPORT = ("import", "proxmox")
@@ -60,11 +61,6 @@ def give_to_ha_manager(lab: Lab) -> None:
         (files / f"ha/{name}.cfg").write_text(text)
     for guest in ("vm1", "vm2"):
         await_boot(lab, guest, 1)
-
-
-def start_ssh(lab: Lab, node: str) -> None:
-    lab.must(node, "ln", "-s", f"{proxmox.INSIDE}/ssh", "/usr/sbin/ssh")
-    power.launch(lab.record(), node, "ssh --serve", "/var/log/ssh.log")
 
 
 def freeze_lrm_between_rounds(lab: Lab) -> None:
@@ -134,10 +130,10 @@ def follow(lab: Lab, section: str, *codes: int) -> None:
 @needs(nodes=3, vms=3, proxmox=True, members="ledger", bound=420)
 def test_from_ha_manager_and_back(lab: Lab) -> None:
     give_to_ha_manager(lab)
-    start_ssh(lab, "n1")
-    start_ssh(lab, "n3")
+    ssh = Sshd(lab)
+    ssh.stop("n2")
     await_words(lab, "n1", "inquest import proxmox 102", "n2 gave no result over ssh")
-    start_ssh(lab, "n2")
+    ssh.start("n2")
     actions = {"vm:101": "guard", "vm:102": "guard", "vm:103": "guard", "ct:200": "blocked",
                "vm:201": "blocked"}
     eventually(lambda: by_resource(plan(lab), "action") == actions, "ha-manager is at rest",
