@@ -92,7 +92,7 @@ def start(rack: Rack, addresses: dict[str, str]) -> None:
 
 def proposals(rack: Rack) -> str:
     """The wizard's screen on n1. Its input ends at the question for the paths."""
-    typed = ("script", "-qc", "inquest setup", "/dev/null")
+    typed = ("script", "-qc", "inquest setup --this-node", "/dev/null")
     return " ".join(rack.run("n1", *typed, text="create\n\n\n\x04", timeout=180).out.split())
 
 

@@ -22,7 +22,7 @@ MAY_INCLUDE = {
     "api_client": ["api", "service"],
     "base": [],
     "bus": ["threads", "wire"],
-    "cli": ["cli_drill", "cli_import", "cli_setup", "netconsole"],
+    "cli": ["cli_drill", "cli_import", "cli_rollout", "netconsole"],
     "cli_arguments": ["config", "notify", "vm_options"],
     "cli_client": ["api_client", "cli_arguments", "cli_text", "health_host", "service"],
     "cli_commands": [
@@ -32,6 +32,7 @@ MAY_INCLUDE = {
     "cli_import": ["cli_commands", "cli_import_pacemaker"],
     "cli_import_pacemaker": ["cli_import_plan", "config"],
     "cli_import_plan": ["api", "proxmox_config", "vm_options"],
+    "cli_rollout": ["cli_setup"],
     "cli_setup": ["cli_commands", "netmon"],
     "cli_text": ["api", "ceph", "config", "health", "incidents", "wire", "vm_options"],
     "cli_vm_file": ["api", "cli_arguments", "cli_text"],

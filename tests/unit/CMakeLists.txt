@@ -57,6 +57,7 @@ target_compile_definitions(unit_cli_drill PRIVATE
 unit_tests(cli/import inquest_cli_import)
 target_compile_definitions(unit_cli_import PRIVATE
     PACEMAKER_FILES="${CMAKE_CURRENT_SOURCE_DIR}/cli/import/pacemaker")
+unit_tests(cli/rollout inquest_cli_rollout)
 unit_tests(compat inquest_agreement inquest_bus inquest_store)
 unit_tests(config inquest_config inquest_core_node node_world)
 unit_tests(core/cluster inquest_placement)

@@ -127,6 +127,7 @@ constexpr Key keys[] = {
     {"power_on", yes_or_no},
     {"arm", yes_or_no},
     {"guard", any_text},
+    {"plan.yes", yes_or_no},
     {"plan.*", any_text},
     {"network.card.*", any_text},
     {"network.prefix.*",

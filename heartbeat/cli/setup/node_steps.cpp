@@ -59,8 +59,6 @@ void join_and_start(Session session) {
 }
 
 wire::Exit take_steps(Session session) {
-    if (!session.is_scripted())
-        tell("Enter takes the answer in [brackets]. Ctrl-C stops; `inquest setup` continues.");
     write_first_files(session);
     const std::vector<FenceDevice> asked = ask_fence_passwords(session);
     start_node(session);

@@ -21,9 +21,9 @@ PASSWORD = "let-me-in"
 ON_SW_A = "192.0.2.60"
 
 
-def at_terminal(lab: Lab, node: str, answers: Answers) -> str:
+def at_terminal(lab: Lab, node: str, answers: Answers, flags: str = "--this-node") -> str:
     line = Line()
-    typed = "trap : INT; inquest setup; code=$?; stty -a; echo END=$code"
+    typed = f"trap : INT; inquest setup {flags}; code=$?; stty -a; echo END=$code"
     # A shell starts its background jobs, such as this tier, with SIGINT ignored.
     script = ["env", "--default-signal=INT", "script", "-qE", "always"]
     argv, env = lab.command(node, [*script, "-c", typed, "/dev/null"])

@@ -1,0 +1,3 @@
+inquest_module(inquest_cli_rollout COLD
+               USES inquest_cli_setup
+               LIBS nlohmann_json::nlohmann_json fmt::fmt)

@@ -1,0 +1,203 @@
+#include "heartbeat/cli/rollout/apply.hpp"
+
+#include "heartbeat/cli/client/conversation.hpp"
+#include "heartbeat/cli/rollout/plan_answers.hpp"
+#include "heartbeat/cli/rollout/plan_options.hpp"
+#include "heartbeat/cli/rollout/questions.hpp"
+#include "heartbeat/cli/text/screen.hpp"
+
+#include <algorithm>
+
+namespace inquest::cli::rollout {
+namespace {
+
+using setup::tell;
+
+void show_line(std::string_view said) {
+    constexpr std::size_t width = 79;
+    print(columns(said) > width ? paragraph("", said, width) : std::string(said) + "\n");
+}
+
+class Rounds {
+ public:
+    Rounds(const setup::Dialogue& dialogue, const Nodes& nodes, Plan plan)
+        : dialogue_(dialogue), nodes_(nodes), plan_(std::move(plan)) {}
+
+    void take_all() {
+        copy_secrets();
+        retire_predecessors();
+        join_all();
+        for (PlannedNode& node : plan_.nodes) set_bmc(node);
+        await_key();
+        for (const PlannedNode& node : plan_.nodes) {
+            tell("Setting up the services of " + node.name() + "...");
+            take(node, "services");
+        }
+        for (const PlannedNode& node : plan_.nodes) take(node, "levels");
+        set_messages();
+        finish();
+    }
+
+ private:
+    const PlannedNode& first() const { return plan_.nodes.front(); }
+
+    void take(const PlannedNode& node, const std::string& part, Keys more = {}) const {
+        more.merge(answers_of(plan_, node));
+        nodes_.take(node.name(), part, more);
+    }
+
+    void collect_secrets() {
+        for (const PlannedNode& node : plan_.nodes) {
+            if (!node.facts.state || node.is_new()) continue;
+            Secrets own =
+                decode_secrets(nodes_.fetch(node.name(), part_call(nodes_.command, "give-secrets")))
+                    .value_or(Secrets{});
+            secrets_.fence.merge(own.fence);
+            secrets_.notify.merge(own.notify);
+        }
+    }
+
+    /// A node probes the devices as soon as it has joined, so it gets their passwords before.
+    void copy_secrets() {
+        collect_secrets();
+        for (const PlannedNode& node : plan_.nodes) {
+            Secrets lacking;
+            for (const std::string& file : lacking_fence_secrets(plan_, node)) {
+                if (secrets_.fence.contains(file)) lacking.fence[file] = secrets_.fence.at(file);
+            }
+            if (!lacking.fence.empty())
+                nodes_.fetch(node.name(), {.words = {"setup", "--part", "take-secrets"},
+                                           .input = encode_secrets(lacking)});
+        }
+    }
+
+    void retire_predecessors() const {
+        for (const PlannedNode& node : plan_.nodes) {
+            if (node.entry != PlannedNode::Entry::replaces) continue;
+            tell("Removing the old " + node.name() + "...");
+            nodes_.take(first().name(), "retire",
+                        {{"plan.node", node.name()},
+                         {"plan.id", std::to_string(plan_.member(node)->id.value)}});
+        }
+    }
+
+    std::string invite(const PlannedNode& node) const {
+        Names words = invitation_of(plan_, node);
+        words.insert(words.end(), {"--timeout", nodes_.command.life.timeout});
+        const Names printed = setup::items_of(nodes_.fetch(first().name(), {.words = words}));
+        return printed.empty() ? "" : printed.back();
+    }
+
+    /// All are invited first: the key then changes only once, and a later run knows their names.
+    void join_all() const {
+        std::vector<std::pair<const PlannedNode*, std::string>> tokens;
+        for (const PlannedNode& node : plan_.nodes) {
+            const bool founds = node.entry == PlannedNode::Entry::founds;
+            if (founds) tell("Creating the cluster on " + node.name() + "...");
+            if (founds || !node.is_new())
+                take(node, "join");
+            else
+                tokens.emplace_back(&node, "");
+        }
+        for (auto& [node, token] : tokens) token = invite(*node);
+        for (const auto& [node, token] : tokens) {
+            tell("Joining " + node->name() + ", and testing its paths...");
+            take(*node, "join", {{"token", token}});
+        }
+    }
+
+    static Keys bmc_answers(const PlannedNode& node) {
+        Keys answers = node.bmc;
+        answers.insert({{"plan.node", node.name()},
+                        {"bmc.replace", "yes"},
+                        {"bmc.same_password", "no"},
+                        {"bmc.keep_untested", "yes"}});
+        return answers;
+    }
+
+    bool bmc_works(const PlannedNode& node) const {
+        const std::string& tester = (&node == &first() ? plan_.nodes.back() : first()).name();
+        tell("Asking the BMC of " + node.name() + " for its power state, from " + tester + "...");
+        remote::Outcome outcome =
+            nodes_.attempt(tester, part_call(nodes_.command, "try-bmc", bmc_answers(node)));
+        if (outcome.exit == 0) return true;
+        outcome.output.erase(0, outcome.output.rfind("FAILED"));
+        show_failure(tester, outcome);
+        tell("Check the address, the login, and that IPMI over LAN or Redfish is on.");
+        return false;
+    }
+
+    void set_bmc(PlannedNode& node) {
+        if (node.bmc.empty()) return;
+        while (node.gets_bmc() && !bmc_works(node)) change_bmc(dialogue_, plan_, node);
+        for (const PlannedNode& other : plan_.nodes) {
+            if (node.gets_bmc() && &other != &node)
+                nodes_.take(other.name(), "take-password", bmc_answers(node));
+        }
+        nodes_.take(node.name(), "bmc", bmc_answers(node));
+    }
+
+    /// The certificates for live migration follow the key. It changes only while all are up.
+    void await_key() const {
+        if (!plan_.absent.empty()) return;
+        if (plan_.has_new_nodes())
+            tell("Changing the cluster's key, so that the tokens open nothing...");
+        nodes_.take(first().name(), "key");
+    }
+
+    bool test_message_is_sent() const {
+        tell("Sending a test message...");
+        remote::Outcome outcome =
+            nodes_.attempt(first().name(), part_call(nodes_.command, "messages", plan_.messages));
+        if (outcome.exit == 0)
+            outcome = nodes_.attempt(
+                first().name(), {.words = {"notify", "test"}, .timeout = std::chrono::minutes(10)});
+        if (outcome.exit != 0) show_failure(first().name(), outcome);
+        return outcome.exit == 0;
+    }
+
+    void set_messages() {
+        while (!plan_.messages.empty() && !test_message_is_sent() &&
+               dialogue_.confirms({"plan.yes", "Answer again, and repeat the test?", "yes"}))
+            change_messages(dialogue_, plan_);
+        for (const PlannedNode& node : plan_.nodes) {
+            Keys answers = plan_.messages;
+            std::erase_if(answers, [](const auto& one) { return !setup::is_secret(one.first); });
+            for (const auto& [target, secret] : secrets_.notify) {
+                if (!node.facts.notify_secrets.contains(target))
+                    answers.emplace("notify.secret." + target, secret);
+            }
+            if (!answers.empty()) nodes_.take(node.name(), "messages", answers);
+        }
+    }
+
+    void finish() const {
+        const bool arms = plan_.state.armed == Armed::no && ends_armed(plan_);
+        tell(arms ? "Checking all nodes, and arming the cluster..." : "Checking all nodes...");
+        for (const PlannedNode& node : plan_.nodes) {
+            if (&node != &first()) nodes_.fetch(node.name(), part_call(nodes_.command, "check"));
+        }
+        nodes_.fetch(first().name(), part_call(nodes_.command, "arm", answers_of(plan_, first())));
+        Keys answers;
+        if (plan_.absent.empty() && (arms || plan_.has_new_nodes())) answers["plan.settle"] = "yes";
+        remote::Call call = part_call(nodes_.command, "result", answers);
+        call.on_output = call.on_errors = show_line;
+        if (nodes_.attempt(first().name(), call).exit != 0) throw setup::Stop{};
+        for (const std::string& name : plan_.absent)
+            tell("Left to do: run `inquest setup` again when ssh reaches " + name + ".");
+    }
+
+    const setup::Dialogue& dialogue_;
+    const Nodes& nodes_;
+    Plan plan_;
+    Secrets secrets_;
+};
+
+}  // namespace
+
+void apply_plan(const setup::Dialogue& dialogue, const Nodes& nodes, Plan plan) {
+    setup::heading("Applying the plan");
+    Rounds(dialogue, nodes, std::move(plan)).take_all();
+}
+
+}  // namespace inquest::cli::rollout

@@ -1,0 +1,194 @@
+#include "heartbeat/cli/rollout/parts.hpp"
+
+#include "heartbeat/cli/client/becoming_member.hpp"
+#include "heartbeat/cli/client/terminal.hpp"
+#include "heartbeat/cli/client/waiting.hpp"
+#include "heartbeat/cli/commands/fence_retry.hpp"
+#include "heartbeat/cli/commands/notify.hpp"
+#include "heartbeat/cli/rollout/facts.hpp"
+#include "heartbeat/cli/rollout/survey.hpp"
+#include "heartbeat/cli/setup/fence_passwords.hpp"
+#include "heartbeat/cli/setup/step_page.hpp"
+#include "heartbeat/cli/setup/steps.hpp"
+#include "heartbeat/cli/text/forecast_text.hpp"
+#include "heartbeat/config/power_off_time.hpp"
+#include "heartbeat/files/reading.hpp"
+#include "heartbeat/health/host/asking.hpp"
+
+#include <algorithm>
+#include <iostream>
+#include <iterator>
+
+namespace inquest::cli::rollout {
+namespace {
+
+using setup::must;
+using setup::Session;
+
+/// The member that the answer `plan.node` names.
+AgreedMember named_member(const Session& session) {
+    const std::string name = session.written_answer("plan.node");
+    const ClusterState state = session.state();
+    const AgreedMember* member = state.member(std::string_view(name));
+    if (member == nullptr) setup::stop(name + " is no member", "see `inquest nodes`");
+    return *member;
+}
+
+void give_secrets(const Session& session) {
+    constexpr std::size_t file_bytes_max = 64 * 1024;
+    const ClusterState state = session.state();
+    Secrets secrets;
+    for (const FenceDevice& device : state.devices) {
+        if (device.secrets.empty()) continue;
+        if (const auto read =
+                files::read_start(session.command.etc / "fence" / device.secrets, file_bytes_max))
+            secrets.fence[device.secrets].assign(read->begin(), read->end());
+    }
+    if (!state.notify_targets.empty()) {
+        for (const auto& [name, target] : must(notify_targets(session.command))) {
+            const std::string secret = read_secret(session.command.etc, name, target).value_or("");
+            if (!secret.empty()) secrets.notify[name] = secret;
+        }
+    }
+    print_unfiltered(encode_secrets(secrets));
+}
+
+void take_secrets(const Session& session) {
+    const auto secrets = decode_secrets({std::istreambuf_iterator<char>(std::cin), {}});
+    if (!secrets) setup::stop("the passwords have not arrived", "run `inquest setup` again");
+    std::error_code ignored;
+    std::filesystem::create_directories(session.command.etc, ignored);
+    for (const auto& [file, bytes] : secrets->fence) {
+        if (file.find('/') != std::string::npos)
+            setup::stop(file + " is no name of a secrets file", "");
+        FenceDevice device;
+        device.secrets = file;
+        setup::write_secrets(session, device, {bytes.begin(), bytes.end()});
+    }
+}
+
+void take_bmc_password(const Session& session) {
+    FenceDevice device;
+    device.secrets = setup::bmc_name(named_member(session));
+    setup::write_secrets(session, device,
+                         "password=" + session.written_answer("bmc.password") + "\n");
+}
+
+/// Pre: a person has confirmed that the member's machine is off.
+void retire_member(const Session& session) {
+    const AgreedMember old = named_member(session);
+    const api::Status status = session.status();
+    const api::Peer* peer = find_peer(status, old.name);
+    if (peer == nullptr || is_up(*peer) ||
+        std::to_string(old.id.value) != session.written_answer("plan.id"))
+        setup::stop(old.name + " is heard, or has been replaced meanwhile", "see `inquest status`");
+    const auto owns_vms = [&] {
+        return std::ranges::count(session.vms().vms, old.name, &api::Vm::owner) > 0;
+    };
+    const Receipt receipt = old.condemnation ? old.condemnation->receipt : Receipt::none;
+    const bool may_confirm = old.condemnation || (old.maintenance == Maintenance::on && owns_vms());
+    if (may_confirm && (receipt == Receipt::none || receipt == Receipt::storage_cut))
+        must(session.run({"confirm-off", old.name, "--confirm", old.name}));
+    Waiting waiting(session.command.life.timeout);
+    while (status.armed && owns_vms() &&
+           waiting.goes_on("the VMs of " + old.name + " to fail over"))
+        continue;
+    must(session.run({"remove", old.name}));
+}
+
+void try_named_bmc(const Session& session) {
+    if (!setup::try_bmc(session, named_member(session))) throw setup::Stop{};
+}
+
+void await_new_key(const Session& session) {
+    Waiting waiting(session.command.life.timeout);
+    while (session.status().token_holds_key) {
+        if (!waiting.goes_on("the new key"))
+            return setup::tell("Warning: the key has not changed yet; see `inquest health`.");
+    }
+}
+
+void set_up_services(const Session& session) {
+    setup::set_up_ceph(session);
+    setup::offer_live_migration(session);
+    setup::offer_guarding_by_tag(session);
+    setup::offer_proxmox_page(session);
+    setup::offer_bond_mending(session);
+}
+
+/// A BMC that does not answer its own host is stored without a cipher suite.
+void complete_fencing(const Session& session) {
+    if (std::ranges::any_of(session.state().devices, config::lacks_cipher_suite))
+        setup::test_other_bmcs(session);
+    setup::set_fence_levels(session);
+}
+
+/// This node's last probes and its last check may have missed what has just been set up.
+void check_again(const Session& session) {
+    must(status_after_retry(session.command,
+                            [](const api::FenceProbe& probe) { return probe.slow != true; }));
+    if (!must(health::ask_findings(session.command.run)).checked.empty()) session.run({"doctor"});
+}
+
+void set_policy_and_arm(const Session& session) {
+    setup::offer_long_lease(session);
+    setup::offer_arming(session);
+}
+
+/// Empty once the watchdogs are open, and the list is empty.
+std::string unsettled(const Session& session) {
+    const health::Survey survey = must(health::survey(session.command.run));
+    if (!survey.list.findings.empty()) return "this to end: " + survey.list.findings.front().what;
+    const auto is_opening = [](const api::Peer& peer) {
+        return peer.role != Role::witness && !peer.terms;
+    };
+    return !survey.status.terms || std::ranges::any_of(survey.status.peers, is_opening)
+               ? "the watchdogs to open"
+               : "";
+}
+
+void show_result(const Session& session) {
+    if (session.state().armed == Armed::no) {
+        setup::heading("Result");
+        session.run({"health"});
+        return setup::tell(
+            "The cluster only observes. Arm it later with `inquest setup` or `inquest arm`.");
+    }
+    Waiting waiting(session.command.life.timeout);
+    std::string awaited = session.has_answer("plan.settle") ? unsettled(session) : "";
+    while (!awaited.empty() && waiting.goes_on(awaited)) awaited = unsettled(session);
+    const api::Vms vms = session.vms();
+    print("\n" + forecast_text({.width = 79}, vms));
+    setup::conclude(session);
+    if (vms.vms.empty())
+        setup::tell("No VM is guarded yet. Guard one with `inquest vm guard NAME`.");
+}
+
+}  // namespace
+
+void take_part(const Session& session) {
+    const std::map<std::string, void (*)(const Session&)> parts{
+        {"survey", [](const Session& own) { print_unfiltered(survey_text(own)); }},
+        {"start", [](const Session& own) { must(become_member(own.command, "")); }},
+        {"give-secrets", give_secrets},
+        {"take-secrets", take_secrets},
+        {"retire", retire_member},
+        {"join", [](const Session& own) { setup::join_and_start(own); }},
+        {"try-bmc", try_named_bmc},
+        {"take-password", take_bmc_password},
+        {"bmc", setup::set_up_fencing},
+        {"key", await_new_key},
+        {"services", set_up_services},
+        {"levels", complete_fencing},
+        {"messages", setup::set_up_notifications},
+        {"check", check_again},
+        {"arm", set_policy_and_arm},
+        {"result", show_result},
+    };
+    const auto part = parts.find(session.command.life.part);
+    if (part == parts.end())
+        setup::stop("this release has no such part", "install the same release on all nodes");
+    part->second(session);
+}
+
+}  // namespace inquest::cli::rollout

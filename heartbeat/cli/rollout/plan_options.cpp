@@ -1,0 +1,200 @@
+#include "heartbeat/cli/rollout/plan_options.hpp"
+
+#include "heartbeat/cli/rollout/plan_paths.hpp"
+#include "heartbeat/cli/setup/lease_choice.hpp"
+#include "heartbeat/core/cluster/service_options.hpp"
+
+#include <algorithm>
+
+namespace inquest::cli::rollout {
+namespace {
+
+bool is_on_in(const std::vector<Option>& options, const std::string& key) {
+    const auto found = std::ranges::find(options, key, &Option::key);
+    return found != options.end() && found->is_on;
+}
+
+class OptionList {
+ public:
+    explicit OptionList(const Plan& plan) : plan_(plan) {
+        add_fencing();
+        add_trust();
+        if (has_level(3)) add_recovery();
+        add_timing();
+        add_guests();
+    }
+
+    std::vector<Option> all;
+
+ private:
+    bool has_level(Level level) const {
+        return !plan_.state.founded() || plan_.state.level >= level;
+    }
+
+    bool any_node(bool Facts::*fact) const {
+        return std::ranges::any_of(plan_.nodes,
+                                   [&](const PlannedNode& node) { return node.facts.*fact; });
+    }
+
+    bool uses(PathKind kind) const {
+        return std::ranges::any_of(plan_.paths, [&](const PlannedPath& path) {
+            return path.is_used && path.kind == kind;
+        });
+    }
+
+    void add(Option option, bool is_proposed) {
+        const auto chosen = plan_.choices.find(option.key);
+        option.is_on = chosen == plan_.choices.end() ? is_proposed : chosen->second;
+        all.push_back(std::move(option));
+    }
+
+    void add_setting(const Option& option) { add(option, option.was_on || plan_.is_first_setup()); }
+
+    /// What one node has set up is proposed for the others too.
+    void add_feature(Option option, bool is_advised = true) {
+        std::set<bool> found;
+        for (const PlannedNode& node : plan_.nodes) {
+            if (node.facts.features.contains(option.key))
+                found.insert(node.facts.features.at(option.key));
+        }
+        if (found.empty()) return;
+        option.was_on = option.is_fixed = !found.contains(false);
+        add(std::move(option), found.contains(true) || (is_advised && plan_.is_first_setup()));
+    }
+
+    void add_fencing() {
+        add_feature({"ceph", Topic::fencing, "block a lost node in Ceph",
+                     "Ceph's blocklist fences a node without its BMC. It stops every Ceph client "
+                     "of that node until the node has rebooted."});
+        if (is_on_in(all, "ceph"))
+            add_feature(
+                {"ceph_timers", Topic::fencing, "shorten Ceph's timers",
+                 "All guests on Ceph pause when a node is lost. Shorter timers end that sooner, "
+                 "but an overloaded Ceph may repeat its elections. See docs/guides/ceph.md."},
+                /*is_advised=*/false);
+        if (has_level(3))
+            add_feature({"announce_panics", Topic::fencing, "fence at once after a kernel panic",
+                         "netconsole broadcasts the kernel's crash messages unencrypted. The host "
+                         "is then switched off before kdump can finish."},
+                        !any_node(&Facts::has_kdump));
+    }
+
+    void add_trust() {
+        const auto needs_trust = [](const PlannedNode& node) { return node.watchdog.needs_trust; };
+        const auto was_denied = [](const PlannedNode& node) {
+            return node.facts.watchdog.needs_trust;
+        };
+        const auto found = std::ranges::find_if(plan_.nodes, needs_trust);
+        if (found == plan_.nodes.end()) return;
+        const bool has_mux = std::ranges::any_of(plan_.nodes, [&](const PlannedNode& node) {
+            return needs_trust(node) && node.watchdog.name == "watchdog-mux";
+        });
+        add({"trust_watchdog", Topic::watchdogs,
+             has_mux ? "trust it like Proxmox's HA (a late reset may run a VM twice)"
+                     : "mask sleep.target",
+             has_mux ? "With a trusted watchdog, VMs fail over even if no BMC answers. But "
+                       "watchdog-mux resets late if the clock is set back, or if the host freezes "
+                       "and resumes."
+                     : "A suspended machine's watchdog stands still, so the other nodes rely on it "
+                       "only if the machine cannot sleep."},
+            std::ranges::none_of(plan_.nodes, was_denied));
+    }
+
+    void add_recovery() {
+        const RecoveryPolicy policy = recovery_policy(plan_.state);
+        add_setting({"recover_storage", Topic::recovery, "restart VMs that lose their storage",
+                     "A VM restarts on a node that still has its storage. A host whose storage "
+                     "hangs is fenced.",
+                     policy.on_storage_loss == OnStorageLoss::recover});
+        if (has_level(4))
+            add_setting({"recover_network", Topic::recovery, "recover from a lost uplink",
+                         "A VM whose bridge loses its uplink moves, by a restart if need be.",
+                         policy.on_network_loss == OnNetworkLoss::recover});
+        if (std::ranges::any_of(plan_.nodes, [&](const PlannedNode& node) {
+                return will_have_power_device(plan_, node);
+            }))
+            add_setting(
+                {"power_on", Topic::recovery, "power fenced hosts on",
+                 "A host that was fenced for silence is powered on again, once a day at most.",
+                 policy.power_on});
+        if (!has_level(4)) return;
+        if (plan_.state.founded() || uses(PathKind::l2))
+            add_feature({"mend_bonds", Topic::recovery, "mend bonds",
+                         "A bond changes to its spare leg if the active one drops frames. The "
+                         "switch ports must allow one more MAC address; see docs/guides/legs.md."});
+        if (uses(PathKind::rdma) && policy.migration_path.empty() &&
+            !any_node(&Facts::has_migration_network))
+            add_setting({"migrate_over_rdma", Topic::guests, "migrate over InfiniBand",
+                         "Live migrations take the RDMA path while it works."});
+    }
+
+    void add_timing() {
+        const ClusterState& state = plan_.state;
+        if (state.founded() && !setup::may_choose_lease(state)) return;
+        if (state.members.size() < 2 && state.timing != setup::slow_timing &&
+            any_node(&Facts::is_virtual))
+            add_setting({"timing", Topic::recovery, "use slow timing for virtual nodes",
+                         "Virtual machines pause more often than servers. Slow timing waits 30 s "
+                         "instead of 10 s before it fences a silent node."});
+        if (has_one_switch(plan_) && is_on_in(all, "ceph"))
+            add_setting(
+                {"long_lease", Topic::recovery, "outlast a switch reboot (4m lease)",
+                 "All guarded VMs stop if the only switch is away for longer than the lease. But "
+                 "after a power cut, a VM that is not on Ceph waits that long."});
+    }
+
+    void add_guests() {
+        add_feature({"live_migration", Topic::guests,
+                     "migrate live by TLS (libvirtd restarts once)",
+                     "Without it, a move restarts the VM. With it, whoever has the cluster key can "
+                     "control libvirt through TCP port 16514."});
+        add_feature({"guard_by_tag", Topic::guests, "guard by the tag `inquest`",
+                     "Everybody who may edit a guest's tags can then guard it."});
+        add_feature({"proxmox_page", Topic::guests, "serve the page to Proxmox's users",
+                     "Each node serves the read-only status page by HTTPS to whoever is logged in "
+                     "to Proxmox VE with Sys.Audit. The datacenter's Notes link to it."});
+    }
+
+    const Plan& plan_;
+};
+
+}  // namespace
+
+std::vector<Option> options_of(const Plan& plan) { return OptionList(plan).all; }
+
+bool is_on(const Plan& plan, const std::string& key) { return is_on_in(options_of(plan), key); }
+
+bool watchdog_counts(const Plan& plan, const PlannedNode& node) {
+    return node.watchdog.counts || (node.watchdog.needs_trust && is_on(plan, "trust_watchdog"));
+}
+
+Timing timing_of(const Plan& plan) {
+    Timing timing = plan.state.founded() ? plan.state.timing : Timing::founding();
+    if (is_on(plan, "timing")) timing = setup::slow_timing;
+    if (is_on(plan, "long_lease")) timing.lease = setup::switch_reboot_lease;
+    return timing;
+}
+
+std::string arming_gap(const Plan& plan) {
+    if (!plan.absent.empty()) return plan.absent.front() + " was not reached";
+    std::size_t members = plan.state.members.size();
+    for (const PlannedNode& node : plan.nodes) {
+        if (plan.member(node) == nullptr) ++members;
+        if (node.watchdog.name == "none") return node.name() + " has no watchdog";
+        const bool has_ceph = node.facts.features.contains("ceph") && is_on(plan, "ceph");
+        if (!will_have_power_device(plan, node) && !has_ceph)
+            return node.name() + " has no fence device";
+    }
+    if (members < 3) return "two nodes need a witness, which `inquest setup --this-node` invites";
+    if (has_one_switch(plan) && timing_of(plan).lease < setup::switch_reboot_lease)
+        return "a reboot of the only switch would stop all guarded VMs";
+    return "";
+}
+
+bool ends_armed(const Plan& plan) {
+    if (plan.state.armed == Armed::yes) return true;
+    if (plan.choices.contains("arm")) return plan.choices.at("arm");
+    return plan.is_first_setup() && arming_gap(plan).empty();
+}
+
+}  // namespace inquest::cli::rollout

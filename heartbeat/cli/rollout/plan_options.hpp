@@ -1,0 +1,32 @@
+// The plan's choices between yes and no: which of them apply, and what is proposed. Pure.
+#pragma once
+
+#include "heartbeat/cli/rollout/plan.hpp"
+
+namespace inquest::cli::rollout {
+
+struct Option {
+    std::string key;  ///< of the wizard's answer
+    Topic topic = Topic::nodes;
+    std::string label{};
+    std::string explanation{};  ///< for whoever changes its line
+    bool was_on = false;
+    bool is_on = false;
+    bool is_fixed = false;  ///< it is on, and the wizard cannot take it back
+};
+
+std::vector<Option> options_of(const Plan& plan);
+
+/// False also if the option does not apply.
+bool is_on(const Plan& plan, const std::string& key);
+
+/// True if the other nodes will rely on this node's watchdog.
+bool watchdog_counts(const Plan& plan, const PlannedNode& node);
+
+Timing timing_of(const Plan& plan);
+
+/// What speaks against arming; empty: nothing.
+std::string arming_gap(const Plan& plan);
+bool ends_armed(const Plan& plan);
+
+}  // namespace inquest::cli::rollout

@@ -1,0 +1,23 @@
+// Finds the networks that the nodes share, and each new node's address on them. Pure.
+#pragma once
+
+#include "heartbeat/cli/rollout/plan.hpp"
+
+namespace inquest::cli::rollout {
+
+/// A new cluster gets its founder's networks as paths. Any other keeps its own.
+void plan_paths(Plan& plan);
+
+/// By node, after the plan; also those of members that were not reached.
+Keys addresses_on(const Plan& plan, const std::string& path);
+
+std::string free_slot(const Plan& plan, const std::string& path);
+
+/// The used Ethernet paths, if only a person can tell whether they share a switch.
+Names paths_of_unknown_switches(const Plan& plan);
+void share_one_switch(Plan& plan);
+
+/// True if all used paths end at one switch.
+bool has_one_switch(const Plan& plan);
+
+}  // namespace inquest::cli::rollout

@@ -1,0 +1,225 @@
+#include "heartbeat/cli/rollout/plan_text.hpp"
+
+#include "heartbeat/cli/rollout/plan_options.hpp"
+#include "heartbeat/cli/rollout/plan_paths.hpp"
+#include "heartbeat/cli/setup/answers.hpp"
+#include "heartbeat/cli/text/reply.hpp"
+#include "heartbeat/cli/text/screen.hpp"
+#include "heartbeat/config/host_config.hpp"
+#include "heartbeat/config/netconsole_reader.hpp"
+#include "heartbeat/config/proxmox_page.hpp"
+#include "heartbeat/core/settings/text_format.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+namespace inquest::cli::rollout {
+namespace {
+
+/// Each row is a list of phrases, and wraps between them.
+using Rows = std::vector<Names>;
+
+constexpr std::size_t plan_columns = 79, title_columns = 12;
+
+std::string titled(std::string title, const Rows& rows) {
+    std::string shown;
+    for (Names row : rows) {
+        if (row.empty()) continue;
+        for (std::string& phrase : row)
+            phrase = clean(phrase) + (&phrase == &row.back() ? "" : ";");
+        const std::string lead = padded(title, title_columns);
+        const bool fits = std::ranges::all_of(row, [](const std::string& phrase) {
+            return columns(phrase) <= plan_columns - title_columns;
+        });
+        shown += fits ? paragraph_of(lead, row, plan_columns)
+                      : paragraph(lead, join(row, " "), plan_columns);
+        title.clear();
+    }
+    return shown;
+}
+
+std::string topic_text(const Plan& plan, Topic topic, const char* title, Rows rows) {
+    Names on, off;
+    for (const Option& option : options_of(plan)) {
+        if (option.topic != topic) continue;
+        (option.is_on ? on : off).push_back((option.is_on ? "" : "do not ") + option.label);
+    }
+    on.insert(on.end(), off.begin(), off.end());
+    if (rows.empty() && on.empty()) on = {"nothing to set up"};
+    rows.push_back(on);
+    return titled(fmt::format("{} {}", static_cast<int>(topic), title), rows);
+}
+
+/// "n1, n2: this", "n3: that"
+template <typename Describe>
+Names by_node(const Plan& plan, Describe describe) {
+    std::map<std::string, Names> groups;
+    for (const PlannedNode& node : plan.nodes) groups[describe(node)].push_back(node.name());
+    Names phrases;
+    for (auto& [what, names] : groups) {
+        std::ranges::sort(names);
+        phrases.push_back(join(names, ", ") + ": " + what);
+    }
+    std::ranges::sort(phrases);
+    return phrases;
+}
+
+Names node_phrases(const Plan& plan) {
+    Names phrases = by_node(plan, [](const PlannedNode& node) {
+        if (node.entry == PlannedNode::Entry::replaces) return "REPLACES the member of that name";
+        if (node.is_new()) return "new";
+        return node.facts.state ? "in the cluster" : "in the cluster, inquestd is started";
+    });
+    if (!plan.absent.empty())
+        phrases.push_back(join(plan.absent, ", ") + ": not reached, left as is");
+    return phrases;
+}
+
+/// "192.0.2.1 .2 .3"
+std::string short_addresses(const Keys& addresses) {
+    Names shown;
+    std::string last;
+    for (const auto& [node, address] : addresses) {
+        const std::size_t stem = address.find_last_of(".:");
+        const bool is_leg = address.starts_with("dev:");
+        if (is_leg && address == last) continue;
+        const bool is_alike =
+            !is_leg && stem != std::string::npos && last.starts_with(address.substr(0, stem + 1));
+        shown.push_back(is_alike ? address.substr(stem) : address);
+        last = address;
+    }
+    return join(shown, " ");
+}
+
+Names path_phrases(const Plan& plan, const PlannedPath& path) {
+    const Keys addresses = addresses_on(plan, path.name);
+    Names phrases{
+        fmt::format("{:5} through {:6} {}", path.name, path.fate, short_addresses(addresses))};
+    for (const Network& network : plan.nodes.front().facts.networks) {
+        const auto own = addresses.find(plan.nodes.front().name());
+        if (is_ip(path.kind) && own != addresses.end() && own->second == network.address)
+            phrases.front() += " (" + network.device + ")";
+    }
+    for (const PlannedNode& node : plan.nodes) {
+        if (!addresses.contains(node.name())) phrases.push_back("NOT on " + node.name());
+    }
+    return phrases;
+}
+
+Rows path_rows(const Plan& plan) {
+    Rows rows;
+    for (const PlannedPath& path : plan.paths) {
+        if (path.is_used) rows.push_back(path_phrases(plan, path));
+    }
+    return rows.empty() ? Rows{Names{"none found"}} : rows;
+}
+
+std::string bmc_phrase(const Plan& plan, const PlannedNode& node) {
+    if (!will_have_power_device(plan, node)) return "NO BMC";
+    if (!node.gets_bmc()) {
+        const FenceDevice& device = *power_device(plan, node);
+        const std::string host = option_of(device, "ip");
+        return device.name + (host.empty() ? "" : " at " + host);
+    }
+    const std::string& address = node.bmc.at("bmc.address");
+    const bool is_other =
+        !node.facts.bmc.empty() && node.facts.bmc != setup::host_and_port(address).first;
+    return "BMC " + address + (is_other ? " (but it REPORTS " + node.facts.bmc + ")" : "");
+}
+
+std::string watchdog_phrase(const PlannedNode& node) {
+    const Watchdog& chosen = node.watchdog;
+    if (chosen.name == "none") return "NONE, so no guarded VM runs there";
+    return chosen.name + (chosen.counts || chosen.needs_trust ? "" : " (not trusted)");
+}
+
+Names message_phrases(const Plan& plan) {
+    Names phrases;
+    for (const NotifyTarget& target : plan.state.notify_targets)
+        phrases.push_back("the target " + target.name);
+    if (plan.messages.contains("notify_proxmox"))
+        phrases.emplace_back("through Proxmox VE's notifications");
+    if (plan.messages.contains("notify.mail"))
+        phrases.push_back("mail to " + plan.messages.at("notify.mail") + " by " +
+                          plan.messages.at("notify.smtp"));
+    if (!plan.messages.empty()) phrases.emplace_back("one test message");
+    return phrases.empty() ? Names{"NONE: nobody is told of a failure"} : phrases;
+}
+
+Names firewall_phrases(const Plan& plan) {
+    constexpr int bus_port = 7741;
+    std::set<int> udp{bus_port, config::netconsole_port_default};
+    if (!plan.state.founded()) udp.insert(config::beat_port);
+    for (const AgreedPath& path : plan.state.paths) {
+        if (is_ip(path.kind)) udp.insert(path.port);
+    }
+    std::string ports = fmt::format("UDP {}", fmt::join(udp, ","));
+    if (is_on(plan, "live_migration")) ports += ", TCP 16514";
+    if (is_on(plan, "proxmox_page")) ports += fmt::format(", TCP {}", config::proxmox_page_port);
+    if (plan.opens_firewall) return {listing(firewalls(plan)) + ": add rules for " + ports};
+    return {"unchanged", "the nodes need " + ports};
+}
+
+Names arming_phrases(const Plan& plan) {
+    if (plan.state.armed == Armed::yes) return {"the cluster stays armed"};
+    const std::string gap = arming_gap(plan);
+    if (!ends_armed(plan))
+        return {"NO, the cluster only observes" + (gap.empty() ? "" : ": " + gap)};
+    return {gap.empty() ? "yes: a lost node is fenced, and its guarded VMs restart elsewhere"
+                        : "yes, although " + gap};
+}
+
+constexpr Duration no_failover = Duration::max();
+
+Duration power_cut_outage(const Plan& plan, const PlannedNode& node) {
+    const AgreedMember* member = node.is_new() ? nullptr : plan.member(node);
+    const bool lacks_level = member != nullptr && !member->fence.levels.empty() &&
+                             node.facts.watchdog.counts &&
+                             std::ranges::none_of(member->fence.levels, has_self_fencing);
+    if (lacks_level || !watchdog_counts(plan, node)) return no_failover;
+    const Timing timing = timing_of(plan);
+    return timing.condemn_after + timing.lease +
+           std::max<Duration>(timing.watchdog, std::chrono::seconds(node.watchdog.reset_seconds));
+}
+
+std::string outage_phrase(Duration outage) {
+    if (outage == no_failover) return "only after `inquest confirm-off`";
+    constexpr std::int64_t step = 5;
+    return fmt::format("in about {} s", (outage / std::chrono::seconds(step) + 1) * step);
+}
+
+/// For the slowest node. No device is timed yet, so the exact forecast comes at the end.
+Rows forecast_rows(const Plan& plan) {
+    Duration crash{}, power_cut{};
+    for (const PlannedNode& node : plan.nodes) {
+        const Duration by_watchdog = power_cut_outage(plan, node);
+        power_cut = std::max(power_cut, by_watchdog);
+        crash = std::max(crash, will_have_power_device(plan, node) ? timing_of(plan).condemn_after
+                                                                   : by_watchdog);
+    }
+    const std::string ceph = is_on(plan, "ceph") ? ", sooner on Ceph" : "";
+    return {Names{"a node crashes: its VMs restart " + outage_phrase(crash) +
+                  (crash == power_cut ? ceph : "")},
+            Names{"its BMC fails too: " + outage_phrase(power_cut) + ceph}};
+}
+
+}  // namespace
+
+std::string plan_text(const Plan& plan) {
+    const auto bmc = [&](const PlannedNode& node) { return bmc_phrase(plan, node); };
+    return fmt::format("== Plan for the {}cluster {}\n", plan.state.founded() ? "" : "new ",
+                       plan.cluster) +
+           topic_text(plan, Topic::nodes, "Nodes", {node_phrases(plan)}) +
+           topic_text(plan, Topic::paths, "Paths", path_rows(plan)) +
+           topic_text(plan, Topic::fencing, "Fencing", {by_node(plan, bmc)}) +
+           topic_text(plan, Topic::watchdogs, "Watchdogs", {by_node(plan, watchdog_phrase)}) +
+           topic_text(plan, Topic::recovery, "Recovery", {}) +
+           topic_text(plan, Topic::guests, "VMs", {}) +
+           topic_text(plan, Topic::messages, "Messages", {message_phrases(plan)}) +
+           topic_text(plan, Topic::firewall, "Firewall", {firewall_phrases(plan)}) +
+           topic_text(plan, Topic::arming, "Arming", {arming_phrases(plan)}) +
+           titled("  Forecast", forecast_rows(plan));
+}
+
+}  // namespace inquest::cli::rollout

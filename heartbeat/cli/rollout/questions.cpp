@@ -1,0 +1,415 @@
+#include "heartbeat/cli/rollout/questions.hpp"
+
+#include "heartbeat/cli/client/conversation.hpp"
+#include "heartbeat/cli/rollout/plan_options.hpp"
+#include "heartbeat/cli/rollout/plan_paths.hpp"
+#include "heartbeat/cli/rollout/plan_text.hpp"
+#include "heartbeat/cli/setup/proxmox_hints.hpp"
+#include "heartbeat/core/settings/text_format.hpp"
+#include "heartbeat/notify/target.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <cctype>
+
+namespace inquest::cli::rollout {
+namespace {
+
+using setup::Dialogue;
+using setup::items_of;
+using setup::tell;
+using Objection = std::optional<Error>;
+
+std::string value_in(const Keys& keys, const std::string& key, const std::string& otherwise) {
+    return keys.contains(key) ? keys.at(key) : otherwise;
+}
+
+bool says_yes(const Dialogue& dialogue, const std::string& prompt, bool is_proposed) {
+    return dialogue.confirms({"plan.yes", prompt, is_proposed ? "yes" : "no"});
+}
+
+Names ask_some_of(const Dialogue& dialogue, const std::string& prompt, const Names& all,
+                  const Names& proposal) {
+    const auto check = [&](const std::string& typed) -> Objection {
+        for (const std::string& item : items_of(typed)) {
+            if (std::ranges::count(all, item) == 0) return Error{"choose from " + join(all, ", ")};
+        }
+        return std::nullopt;
+    };
+    return items_of(dialogue.ask(
+        {"plan.some", prompt, proposal.empty() ? "none" : join(proposal, " "), check}));
+}
+
+std::vector<PlannedNode*> ask_nodes(const Dialogue& dialogue, Plan& plan,
+                                    const std::string& prompt) {
+    Names all;
+    for (const PlannedNode& node : plan.nodes) all.push_back(node.name());
+    std::vector<PlannedNode*> chosen;
+    for (const std::string& name : ask_some_of(dialogue, prompt, all, {}))
+        chosen.push_back(&*std::ranges::find(plan.nodes, name, &PlannedNode::name));
+    return chosen;
+}
+
+std::string usual_bmc_user(const Plan& plan) {
+    for (const FenceDevice& device : plan.state.devices) {
+        if (device.name.starts_with("bmc-")) return option_of(device, "username");
+    }
+    return "";
+}
+
+/// Enter takes `known`, which the prompt calls `word`.
+std::string ask_bmc_password(const Dialogue& dialogue, const PlannedNode& node,
+                             const std::string& known, const std::string& word) {
+    const std::string typed = dialogue.ask(
+        {"bmc.password", "Password of the BMC of " + node.name(), known.empty() ? "" : word});
+    return !known.empty() && typed == word ? known : typed;
+}
+
+/// One question for all nodes that do not report the address of their BMC.
+Keys ask_bmc_addresses(const Dialogue& dialogue, const Names& nodes) {
+    const auto check = [&](const std::string& typed) -> Objection {
+        const Names addresses = items_of(typed);
+        if (typed != "none" && addresses.size() != nodes.size())
+            return Error{"give one address, or none, for each of " + listing(nodes)};
+        for (const std::string& address : addresses) {
+            if (auto fault = setup::config_error_of("bmc.address", address)) return fault;
+        }
+        return std::nullopt;
+    };
+    const std::string prompt =
+        nodes.size() == 1 ? "BMC address of " + nodes.front() + " (or none)"
+                          : "BMC addresses of " + listing(nodes) + " (in this order, or none)";
+    Names typed = items_of(dialogue.ask({"plan.bmcs", prompt, "", check}));
+    typed.resize(nodes.size(), "none");
+    Keys addresses;
+    for (std::size_t i = 0; i < nodes.size(); ++i) addresses[nodes[i]] = typed[i];
+    return addresses;
+}
+
+void ask_bmc_logins(const Dialogue& dialogue, const Plan& plan,
+                    const std::vector<PlannedNode*>& nodes) {
+    const std::string user =
+        dialogue.ask({"bmc.user", "IPMI user (or none for no BMC)", usual_bmc_user(plan)});
+    std::string password, previous;
+    for (PlannedNode* node : nodes) {
+        if (user == "none") {
+            node->bmc["bmc.address"] = "none";
+            continue;
+        }
+        password = ask_bmc_password(dialogue, *node, password, "as for " + previous);
+        previous = node->name();
+        node->bmc["bmc.user"] = user;
+        node->bmc["bmc.password"] = password;
+    }
+}
+
+void ask_missing_bmcs(const Dialogue& dialogue, Plan& plan) {
+    std::vector<PlannedNode*> lacking;
+    for (PlannedNode& node : plan.nodes) {
+        const bool is_open =
+            node.is_new() || plan.is_first_setup() || plan.member(node)->fence.levels.empty();
+        if (is_open && power_device(plan, node) == nullptr) lacking.push_back(&node);
+    }
+    if (lacking.empty()) return;
+    std::ranges::sort(lacking, {}, &PlannedNode::name);
+    tell("The cluster powers a lost node off through its BMC before it restarts its VMs.");
+    Names unknown;
+    for (const PlannedNode* node : lacking) {
+        if (node->facts.bmc.empty()) unknown.push_back(node->name());
+    }
+    const Keys typed = unknown.empty() ? Keys{} : ask_bmc_addresses(dialogue, unknown);
+    for (PlannedNode* node : lacking)
+        node->bmc["bmc.address"] = value_in(typed, node->name(), node->facts.bmc);
+    std::erase_if(lacking,
+                  [](const PlannedNode* node) { return node->bmc.at("bmc.address") == "none"; });
+    if (!lacking.empty()) ask_bmc_logins(dialogue, plan, lacking);
+}
+
+void ask_redfish(const Dialogue& dialogue, const Keys& before, Keys& bmc) {
+    const auto ask_for = [&](const char* key, const char* prompt, const char* proposal) {
+        return bmc[key] = dialogue.ask({key, prompt, value_in(before, key, proposal)});
+    };
+    if (ask_for("bmc.redfish_port", "HTTPS port for Redfish, or none for IPMI", "none") == "none")
+        return;
+    tell(
+        "A BMC that manages several machines needs the URI of this one. Otherwise it may power off "
+        "the wrong machine.");
+    if (says_yes(dialogue, "Does this BMC manage only one machine?",
+                 before.contains("bmc.one_machine")))
+        bmc["bmc.one_machine"] = "yes";
+    else
+        ask_for("bmc.systems_uri", "URI of this machine (such as /redfish/v1/Systems/1)", "");
+    tell(
+        "Most BMCs sign their own certificate. Without its check, another machine on that network "
+        "could pose as the BMC and learn its password.");
+    ask_for("bmc.ssl_insecure", "Skip the check of the certificate?", "no");
+}
+
+/// The answers that would give the node's stored BMC, without its password.
+Keys stored_bmc_answers(const Plan& plan, const PlannedNode& node) {
+    const FenceDevice* device = power_device(plan, node);
+    if (device == nullptr || !device->plugs.empty()) return {};
+    const std::string host = setup::host_and_port(option_of(*device, "ip")).first,
+                      port = option_of(*device, "ipport");
+    Keys answers{{"bmc.address", host},
+                 {"bmc.user", option_of(*device, "username")},
+                 {"bmc.systems_uri", option_of(*device, "systems_uri")}};
+    if (device->agent == "fence_redfish")
+        answers["bmc.redfish_port"] = port.empty() ? "443" : port;
+    else if (!port.empty() && port != "623")
+        answers["bmc.address"] =
+            (host.find(':') == std::string::npos ? host : "[" + host + "]") + ":" + port;
+    return answers;
+}
+
+void ask_shared_disk(const Dialogue& dialogue, const Plan& plan, PlannedNode& node,
+                     const std::string& path) {
+    const auto check = [&](const std::string& typed) {
+        return typed == "none" ? std::nullopt : setup::config_error_of("disk." + path, typed);
+    };
+    const std::string device = dialogue.ask(
+        {"plan.disk", fmt::format("Shared disk of {} on {} (or none)", path, node.name()),
+         value_in(node.disks, path, ""), check});
+    node.addresses.erase(path);
+    node.disks.erase(path);
+    if (device == "none") return;
+    node.addresses.emplace(path, free_slot(plan, path));
+    node.disks[path] = device;
+}
+
+void ask_addresses(const Dialogue& dialogue, Plan& plan, const PlannedPath& path) {
+    for (PlannedNode& node : plan.nodes) {
+        if (!node.is_new()) continue;
+        if (path.kind == PathKind::disk) {
+            ask_shared_disk(dialogue, plan, node, path.name);
+            continue;
+        }
+        const std::string address = dialogue.ask({"address." + node.name() + "." + path.name,
+                                                  "Address of " + node.name() + " on " + path.name,
+                                                  value_in(node.addresses, path.name, "none")});
+        node.addresses.erase(path.name);
+        if (address != "none") node.addresses[path.name] = address;
+    }
+}
+
+void choose_paths(const Dialogue& dialogue, Plan& plan) {
+    Names all, used;
+    for (const Network& network : plan.nodes.front().facts.networks)
+        tell(network.name + " is " + network.address + " on " + network.device + ".");
+    for (const PlannedPath& path : plan.paths) {
+        all.push_back(path.name);
+        if (path.is_used) used.push_back(path.name);
+    }
+    used = ask_some_of(dialogue, "Paths to use", all, used);
+    tell("Paths through the same switch fail together: give their switches the same name.");
+    for (PlannedPath& path : plan.paths) {
+        path.is_used = std::ranges::count(used, path.name) > 0;
+        if (path.is_used)
+            path.fate = dialogue.ask({"fate." + path.name, "Switch of " + path.name, path.fate});
+    }
+}
+
+void change_paths(const Dialogue& dialogue, Plan& plan) {
+    if (plan.state.founded())
+        tell(
+            "`inquest config push` changes the paths, and `inquest readdress` a member's address.");
+    else
+        choose_paths(dialogue, plan);
+    if (!plan.has_new_nodes() ||
+        !says_yes(dialogue, "Change the addresses of the new nodes?", !fault_of(plan).empty()))
+        return;
+    for (const PlannedPath& path : plan.paths) {
+        if (path.is_used) ask_addresses(dialogue, plan, path);
+    }
+}
+
+void change_watchdog(const Dialogue& dialogue, PlannedNode& node) {
+    std::map<std::string, Watchdog> choices{{node.facts.watchdog.name, node.facts.watchdog}};
+    for (const Watchdog& one : node.facts.watchdogs) choices.emplace(one.name, one);
+    Names names;
+    for (const auto& [name, one] : choices) names.push_back(name);
+    tell("Choices: " + join(names, ", "));
+    const auto check = [&](const std::string& typed) {
+        return choices.contains(typed) ? std::nullopt
+                                       : Objection(Error{"choose from " + join(names, ", ")});
+    };
+    node.watchdog = choices.at(
+        dialogue.ask({"watchdog", "Watchdog of " + node.name(), node.watchdog.name, check}));
+}
+
+void ask_mail(const Dialogue& dialogue, Plan& plan, const Keys& before) {
+    const bool has_mailer = std::ranges::all_of(
+        plan.nodes, [](const PlannedNode& node) { return node.facts.has_mailer; });
+    const auto check = [](const std::string& typed) {
+        notify::Target target;
+        target.mail = items_of(typed);
+        return typed == "none" ? std::nullopt : notify::check(target);
+    };
+    const std::string to =
+        dialogue.ask({"notify.mail", "Mail addresses for messages about failures, or none",
+                      value_in(before, "notify.mail", has_mailer ? "root" : "none"), check});
+    if (to == "none") return;
+    plan.messages["notify.mail"] = to;
+    const auto ask_for = [&](const char* key, const char* prompt, const char* proposal) {
+        return plan.messages[key] = dialogue.ask({key, prompt, value_in(before, key, proposal)});
+    };
+    if (ask_for("notify.smtp", "SMTP server (HOST, HOST:PORT, or sendmail)",
+                has_mailer ? "sendmail" : "") == "sendmail")
+        return;
+    if (ask_for("notify.user", "SMTP user, or none", "none") != "none")
+        plan.messages["notify.secret.mail"] = dialogue.ask({"notify.secret.mail", "SMTP password"});
+}
+
+void ask_firewall(const Dialogue& dialogue, Plan& plan) {
+    const Names found = firewalls(plan);
+    if (found.empty()) return tell("No node has a firewall that setup can open.");
+    tell("The firewall (" + listing(found) + ") is on, and may drop heartbeats.");
+    plan.opens_firewall = dialogue.confirms({"firewall", "Add rules for Inquest's ports?", "yes"});
+}
+
+void change_options(const Dialogue& dialogue, Plan& plan, Topic topic) {
+    for (const Option& option : options_of(plan)) {
+        if (option.topic != topic || option.is_fixed) continue;
+        tell(option.explanation);
+        std::string prompt = option.label + "?";
+        prompt.front() = static_cast<char>(std::toupper(prompt.front()));
+        plan.choices[option.key] = says_yes(dialogue, prompt, option.is_on);
+    }
+}
+
+void change_nodes(const Dialogue& dialogue, Plan& plan) {
+    if (!plan.state.founded())
+        plan.cluster = dialogue.ask({"cluster", "Name of the cluster", plan.cluster});
+    tell(
+        "To add or replace a node, run `inquest setup` once the machine is up. `inquest remove` "
+        "removes a member.");
+    Names optional;
+    for (const PlannedNode& node : plan.nodes) {
+        if (node.entry == PlannedNode::Entry::joins && plan.member(node) == nullptr)
+            optional.push_back(node.name());
+    }
+    if (optional.empty()) return;
+    for (const std::string& name : ask_some_of(dialogue, "New nodes to leave out", optional, {}))
+        std::erase_if(plan.nodes, [&](const PlannedNode& node) { return node.name() == name; });
+}
+
+void change_topic(const Dialogue& dialogue, Plan& plan, Topic topic) {
+    switch (topic) {
+        case Topic::nodes: return change_nodes(dialogue, plan);
+        case Topic::paths: return change_paths(dialogue, plan);
+        case Topic::fencing:
+            for (PlannedNode* node :
+                 ask_nodes(dialogue, plan, "Nodes whose BMC or its password changes"))
+                change_bmc(dialogue, plan, *node);
+            return change_options(dialogue, plan, topic);
+        case Topic::watchdogs:
+            for (PlannedNode* node : ask_nodes(dialogue, plan, "Nodes whose watchdog changes"))
+                change_watchdog(dialogue, *node);
+            return change_options(dialogue, plan, topic);
+        case Topic::recovery:
+        case Topic::guests: return change_options(dialogue, plan, topic);
+        case Topic::messages: return change_messages(dialogue, plan);
+        case Topic::firewall: return ask_firewall(dialogue, plan);
+        case Topic::arming:
+            if (plan.state.armed == Armed::yes)
+                return tell("`inquest disarm` disarms the cluster.");
+            plan.choices["arm"] =
+                says_yes(dialogue, "Arm the cluster at the end?", ends_armed(plan));
+    }
+}
+
+}  // namespace
+
+void complete_plan(const Dialogue& dialogue, Plan& plan) {
+    if (const Names paths = paths_of_unknown_switches(plan); !paths.empty()) {
+        Names cards;
+        for (const Network& network : plan.nodes.front().facts.networks) {
+            if (std::ranges::count(paths, network.name) > 0) cards.push_back(network.device);
+        }
+        tell("Look at the cables of " + listing(cards) +
+             ". A stack that reboots as a whole is one switch.");
+        if (dialogue.confirms({"one_switch", "Do these cards share one switch?", "no"}))
+            share_one_switch(plan);
+    }
+    for (const PlannedPath& path : plan.paths) {
+        if (path.kind == PathKind::disk) ask_addresses(dialogue, plan, path);
+    }
+    ask_missing_bmcs(dialogue, plan);
+    if (plan.is_first_setup() && plan.messages.empty() && plan.state.notify_targets.empty())
+        ask_mail(dialogue, plan, {});
+    if ((plan.has_new_nodes() || plan.is_first_setup()) && !firewalls(plan).empty())
+        ask_firewall(dialogue, plan);
+}
+
+bool agree_on_plan(const Dialogue& dialogue, Plan& plan) {
+    const auto check = [&](const std::string& typed) -> Objection {
+        const std::string word = setup::lower_case(typed), fault = fault_of(plan);
+        if (word == "y" || word == "yes")
+            return fault.empty() ? std::nullopt : Objection(Error{fault});
+        if (word == "n" || word == "no" || (word.size() == 1 && word >= "1" && word <= "9"))
+            return std::nullopt;
+        return Error{"answer yes, no, or a number from 1 to 9"};
+    };
+    for (;;) {
+        print("\n" + plan_text(plan));
+        const char answer =
+            setup::lower_case(
+                dialogue.ask({"plan.apply",
+                              "Apply this plan? (yes, no, or the number of a line to change)",
+                              "yes", check}))
+                .front();
+        if (answer == 'y' || answer == 'n') return answer == 'y';
+        change_topic(dialogue, plan, static_cast<Topic>(answer - '0'));
+    }
+}
+
+void change_bmc(const Dialogue& dialogue, const Plan& plan, PlannedNode& node) {
+    const Keys before = node.bmc.empty() ? stored_bmc_answers(plan, node) : node.bmc;
+    const std::string address =
+        dialogue.ask({"bmc.address", "BMC address of " + node.name() + " (or none)",
+                      value_in(before, "bmc.address", node.facts.bmc)});
+    node.bmc = {{"bmc.address", address}};
+    if (address == "none") return;
+    if (!node.facts.bmc.empty() && node.facts.bmc != setup::host_and_port(address).first)
+        tell("Warning: " + node.name() + " reports " + node.facts.bmc +
+             " as its BMC. A wrong BMC would power off the wrong machine.");
+    node.bmc["bmc.user"] =
+        dialogue.ask({"bmc.user", "IPMI user", value_in(before, "bmc.user", usual_bmc_user(plan))});
+    node.bmc["bmc.password"] =
+        ask_bmc_password(dialogue, node, value_in(before, "bmc.password", ""), "as before");
+    ask_redfish(dialogue, before, node.bmc);
+}
+
+void change_messages(const Dialogue& dialogue, Plan& plan) {
+    const Keys before = std::exchange(plan.messages, {});
+    tell("`inquest notify` also sets up ntfy, Slack, Teams and Gotify, and removes a target.");
+    if (plan.nodes.front().facts.can_notify_proxmox &&
+        says_yes(dialogue, "Send the messages through Proxmox VE?",
+                 !before.contains("notify.mail"))) {
+        plan.messages["notify_proxmox"] = "yes";
+        return;
+    }
+    ask_mail(dialogue, plan, before);
+    if (plan.messages.contains("notify.user"))
+        plan.messages["notify.from"] = dialogue.ask(
+            {"notify.from", "Sender's address", value_in(before, "notify.from", "default")});
+}
+
+void confirm_replacements(const Dialogue& dialogue, const Plan& plan) {
+    for (const PlannedNode& node : plan.nodes) {
+        if (node.entry != PlannedNode::Entry::replaces) continue;
+        tell(
+            fmt::format("The cluster will assume that the old {} is off for good, or was "
+                        "reinstalled. If it still runs, its VMs may run twice and corrupt their "
+                        "disks. Check its power LEDs and cables.",
+                        node.name()));
+        if (dialogue.ask({"plan.off",
+                          "Type " + node.name() + " if you have seen that the old one runs no more",
+                          "no"}) != node.name())
+            setup::stop("nothing has changed",
+                        "switch the old " + node.name() + " off, and run `inquest setup` again");
+    }
+}
+
+}  // namespace inquest::cli::rollout

@@ -1,0 +1,69 @@
+#include "heartbeat/cli/rollout/rollout.hpp"
+
+#include "heartbeat/cli/client/becoming_member.hpp"
+#include "heartbeat/cli/rollout/apply.hpp"
+#include "heartbeat/cli/rollout/discovery.hpp"
+#include "heartbeat/cli/rollout/parts.hpp"
+#include "heartbeat/cli/rollout/questions.hpp"
+#include "heartbeat/cli/setup/steps.hpp"
+
+#include <unistd.h>
+
+namespace inquest::cli::rollout {
+namespace {
+
+/// A witness, a join that has begun, and damaged files are matters of this node alone.
+bool is_for_all_nodes(const setup::Session& session) {
+    if (!session.is_at_terminal() || session.command.life.this_node || setup::is_appliance())
+        return false;
+    const Traces found = traces(folders(session.command));
+    if (found.removed || found.begun == Traces::Begun::joining) return false;
+    if (found.node.empty()) return !found.member;
+    const config::HostConfig host = session.host();
+    return host.member(host.self).role != Role::witness;
+}
+
+wire::Exit set_up_all_nodes(const setup::Session& session) {
+    Nodes nodes{session.command};
+    const std::vector<Facts> facts = discover(session, nodes);
+    if (facts.empty()) {
+        setup::tell("Without ssh to another node, this run sets up only this one.");
+        return setup::take_steps(session);
+    }
+    auto plan = make_plan(facts);
+    if (!plan) setup::stop(plan.error(), "");
+    complete_plan(session, *plan);
+    if (!agree_on_plan(session, *plan)) {
+        setup::tell("The plan is not applied.");
+        return wire::Exit::healthy;
+    }
+    confirm_replacements(session, *plan);
+    apply_plan(session, nodes, std::move(*plan));
+    return wire::Exit::healthy;
+}
+
+}  // namespace
+
+wire::Exit run_setup(const Command& command, setup::RunCommand run) {
+    if (::geteuid() != 0)
+        return refused("setup has not begun", "it changes this host", "run it as root",
+                       wire::Exit::not_permitted);
+    if (command.json)
+        return refused("setup has not begun", "it prints no JSON", "use --answers in scripts",
+                       wire::Exit::usage);
+    try {
+        const setup::Session session(command, run);
+        if (!command.life.part.empty()) {
+            take_part(session);
+            return wire::Exit::healthy;
+        }
+        if (!session.is_scripted())
+            setup::tell(
+                "Enter takes the answer in [brackets]. Ctrl-C stops; `inquest setup` continues.");
+        return is_for_all_nodes(session) ? set_up_all_nodes(session) : setup::take_steps(session);
+    } catch (const setup::Stop& stopped) {
+        return stopped.exit;
+    }
+}
+
+}  // namespace inquest::cli::rollout
