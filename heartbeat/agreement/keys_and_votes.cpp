@@ -1,6 +1,8 @@
 #include "heartbeat/agreement/keys_and_votes.hpp"
 
 #include "heartbeat/core/cluster/expected_votes.hpp"
+#include "heartbeat/core/cluster/token_rules.hpp"
+#include "heartbeat/core/detector/disk_limits.hpp"
 #include "heartbeat/core/settings/quorum.hpp"
 #include "heartbeat/wire/bus/cluster_codec.hpp"
 
@@ -13,11 +15,25 @@ bool has_key(const std::vector<AgreedKey>& keys, const AgreedKey& key) {
     return std::find(keys.begin(), keys.end(), key) != keys.end();
 }
 
+/// True if the state has not reached the token's keys yet, or has dropped its signing key.
+bool is_apart_from(const ClusterState& state, const std::vector<AgreedKey>& token) {
+    if (!has_key(state.keys, token.front())) return true;
+    const bool is_waiting = state.key_waiting != KeyNumber{};
+    const AgreedKey& newest = is_waiting ? state.keys.back() : state.keys.front();
+    return newest == token.front() && !has_key(state.keys, token.back());
+}
+
+KeyNumber free_key_number(const std::vector<AgreedKey>& taken) {
+    std::uint8_t number = 1;
+    while (std::ranges::count(taken, KeyNumber(number), &AgreedKey::number) > 0) ++number;
+    return KeyNumber(number);
+}
+
 bool uses_token_keys(const Replica& replica) {
     const std::vector<AgreedKey>& token = replica.settings.keys_of_file;
     const AgreedMember* self = replica.state.member(replica.self());
     const bool joined = self != nullptr && self->join_state == AgreedMember::JoinState::joined;
-    return !joined && !token.empty() && !has_key(replica.state.keys, token.front());
+    return !joined && !token.empty() && is_apart_from(replica.state, token);
 }
 
 /// A learner at this index is close enough to be promoted.
@@ -60,7 +76,27 @@ std::vector<ClusterEntry::Body> KeysAndVotes::due(const Replica& replica,
     const KeyNumber waiting = replica.state.key_waiting;
     if (waiting != KeyNumber{} && followers.have_all_applied(replica, changed_at_))
         all.emplace_back(KeyTakesOver{waiting});
+    const auto& spare = replica.last_wake.spare_key;
+    if (spare && shall_replace_token_key(replica, followers))
+        all.emplace_back(KeyAdded{{free_key_number(replica.state.keys), *spare}});
     return all;
+}
+
+/// The coordinator proposes only behind a committed log, so no invitation can come in between.
+bool KeysAndVotes::shall_replace_token_key(const Replica& replica,
+                                           const Followers& followers) const {
+    const ClusterState& state = replica.state;
+    if (state.token_keys.empty() || state.key_waiting != KeyNumber{} ||
+        has_open_invitation(state, replica.wall_seconds()))
+        return false;
+    // The new key drops the previous one, whose beats may still be under way, or on the disk.
+    if (replica.now < after(changed_when_, disk_limits(state.timing).limit)) return false;
+    const auto is_away = [&](const AgreedMember& member) {
+        return member.join_state == AgreedMember::JoinState::joined &&
+               (member.condemnation || !replica.is_responsive(member.id));
+    };
+    return std::ranges::none_of(state.members, is_away) &&
+           followers.have_all_applied(replica, changed_at_);
 }
 
 /// Promotions come first while a vote is free, so that the cluster has as many voters as it can. A

@@ -241,6 +241,7 @@ void describe(Fields& field, Status& status) {
     field("contradicted", status.contradicted);
     field("removed_machines", status.removed_machines);
     field("fence_warnings", status.fence_warnings);
+    field("token_holds_key", status.token_holds_key);
     field("matrix", status.matrix);
     field("vms", status.vms);
     field.if_present("machine_faults", status.machine_faults);

@@ -6,6 +6,7 @@
 #include "heartbeat/daemon/host/wall_time.hpp"
 #include "heartbeat/daemon/network/leg_transition.hpp"
 #include "heartbeat/service/clocks.hpp"
+#include "heartbeat/wire/bus/agreed_keys.hpp"
 
 #include <boost/asio/post.hpp>
 #include <fmt/format.h>
@@ -15,6 +16,15 @@
 #include <variant>
 
 namespace inquest::daemon {
+namespace {
+
+void pass_notice_key(const Membership& membership, Traffic& traffic) {
+    if (!membership.follows_ledger()) return;
+    if (const auto& key = membership.runner()->agreement().state().notice_key)
+        traffic.set_notice_keys(wire::keyring_of({*key}, traffic.keys().cluster()));
+}
+
+}  // namespace
 
 Daemon::Daemon(Parts parts)
     : config_(std::move(parts.membership.files.config)),
@@ -99,6 +109,7 @@ void Daemon::open_membership(Parts& parts) {
                           .has_lease = [this] { return core_.has_lease(); }});
     traffic_.set_removed_lookup(
         [this](MemberId member) { return membership_->removed_at(member); });
+    pass_notice_key(*membership_, traffic_);
     traffic_.on_unknown_sender([this](MemberId sender, PathId path, const paths::Endpoint& from) {
         membership_->add_unknown_peer(sender, path, from.address());
     });
@@ -275,6 +286,7 @@ void Daemon::reconfigure(HostFiles files) {
     lease_->save_lease();
     traffic_.reconfigure(config_, clocks.now);
     traffic_.set_keys(std::move(files.keyring));
+    pass_notice_key(*membership_, traffic_);
     keeper_.update();
     for (const config::Complaint& warning : files.warnings)
         journal_.log(Level::warning, to_string(warning));

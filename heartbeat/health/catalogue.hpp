@@ -64,6 +64,9 @@ inline constexpr Row catalogue[] = {
     {.code = "upgrade-unfinished",
      .meaning = "Some node runs an older release, and does not report its own faults.",
      .severity = Severity::advice, .at_onset = away, .settles = 30s},
+    {.code = "token-holds-key",
+     .meaning = "A join token holds a key that the cluster still accepts.",
+     .severity = Severity::advice},
 
     // The node that is asked
     {.code = "node-removed",

@@ -5,6 +5,7 @@
 #include "heartbeat/files/try_lock.hpp"
 #include "vmguard/libvirt/peer.hpp"
 #include "vmguard/migration/listener.hpp"
+#include "vmguard/migration/port_filter.hpp"
 #include "vmguard/migration/renewal.hpp"
 #include "vmguard/migration/route.hpp"
 #include "vmguard/migration/tls_files.hpp"
@@ -109,6 +110,9 @@ json managed_problem(const std::filesystem::path& run) {
     if (!std::filesystem::exists(lock) || files::try_lock(lock).is_open())
         return problem("nothing renews this node's certificate",
                        "see `systemctl status inquest-migration`");
+    if (!has_port_filter())
+        return problem("libvirt's TLS port is not limited to the cluster's paths",
+                       "install nftables, and run `systemctl restart inquest-migration`");
     return json::object();
 }
 

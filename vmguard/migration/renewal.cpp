@@ -7,6 +7,7 @@
 #include "heartbeat/service/log_line.hpp"
 #include "heartbeat/wire/bytes/keys.hpp"
 #include "vmguard/migration/listener.hpp"
+#include "vmguard/migration/port_filter.hpp"
 #include "vmguard/migration/tls_files.hpp"
 
 #include <systemd/sd-daemon.h>
@@ -84,9 +85,11 @@ void keep_renewing(const std::filesystem::path& etc, const std::filesystem::path
     const service::InstanceLock lock(run / renewal_lock_file, program_name);
     lock.empty_on_stop_signals();
     Credentials loaded;
+    PortFilter filter;
     std::string logged;
     while (config::has_managed_tls(etc)) {
         try {
+            filter.follow(read_host(etc));
             renew(etc, loaded);
             logged.clear();
         } catch (const std::exception& failure) {

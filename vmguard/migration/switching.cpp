@@ -4,6 +4,7 @@
 #include "heartbeat/files/own_file.hpp"
 #include "heartbeat/service/failure.hpp"
 #include "vmguard/migration/listener.hpp"
+#include "vmguard/migration/port_filter.hpp"
 #include "vmguard/migration/renewal.hpp"
 #include "vmguard/migration/tls_files.hpp"
 
@@ -25,6 +26,7 @@ void take_down(const std::filesystem::path& etc) {
         systemctl({"disable", "--now", renewal_unit});
     }
     if (is_ours) tls.remove();
+    remove_port_filter();
     files::remove_own_file(etc / config::managed_tls_file);
 }
 
@@ -45,6 +47,7 @@ void turn_on(const std::filesystem::path& etc) {
         throw service::Failure(error->message);
     try {
         if (!tls.hold(credentials)) tls.write(credentials);
+        PortFilter().follow(read_host(etc));
         if (needs_restart) open_port();
         if (has_systemd()) return systemctl({"enable", "--now", renewal_unit});
     } catch (const std::exception&) {

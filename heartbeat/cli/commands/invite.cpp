@@ -165,6 +165,9 @@ wire::Exit run_invite(const Command& command) {
     warn_of_paths_left_out(command, change);
     if (const auto declined = ask_about_bad_disks(command, typed.name, what))
         return refused(*declined);
+    // An inquestd of release 0.4 refuses this field.
+    if (number_of(ledger(command).value_or(Json::object()), "level").value_or(0) >= 4)
+        change.token_life = *config::parse_duration(typed.expires);
     const Or<Agreed> agreed = agree(command, change, what, waiting);
     if (!agreed) return refused(agreed.error());
     if (flag_of(agreed->answer, "anew"))

@@ -96,6 +96,13 @@ bool needs_level_3(const VmTargetSet& body) {
     return body.from != no_member_id || body.is_live_only || body.is_external;
 }
 
+bool has_token_expiry(const ClusterEntry& entry) {
+    if (const auto* invited = std::get_if<Invited>(&entry.body))
+        return invited->member.token_expires != 0;
+    const auto* again = std::get_if<Reinvited>(&entry.body);
+    return again != nullptr && again->token_expires != 0;
+}
+
 template <typename... Said>
 bool is_one_of(const ClusterEntry& entry) {
     return (std::holds_alternative<Said>(entry.body) || ...);
@@ -117,6 +124,7 @@ Level level_of(const ClusterEntry& entry) {
                   ContradictionEnded, RemovedMachineOff, FindingMuted, VmProgressed,
                   VmStartupChanged, ClusterTargetSet>(entry))
         return 4;
+    if (has_token_expiry(entry)) return 4;
     const auto* guarded = std::get_if<VmGuarded>(&entry.body);
     if (guarded != nullptr && guarded->based_on) return 4;
     const auto* recovery = std::get_if<RecoveryPolicySet>(&entry.body);

@@ -19,6 +19,7 @@
 #include "heartbeat/core/cluster/removed_machine_rules.hpp"
 #include "heartbeat/core/cluster/self_fencing_rules.hpp"
 #include "heartbeat/core/cluster/successor_rules.hpp"
+#include "heartbeat/core/cluster/token_rules.hpp"
 #include "heartbeat/core/cluster/unfencing_rules.hpp"
 #include "heartbeat/core/cluster/unguard_rules.hpp"
 #include "heartbeat/core/cluster/vm_rules.hpp"
@@ -280,7 +281,7 @@ Refusal make(ClusterState& state, const LevelSet& set) {
         if (state.level < 3 && set.level >= 3)
             member.keeps_vms = member.maintenance == Maintenance::on;
     }
-    state.level = set.level;
+    if (std::exchange(state.level, set.level) < 4 && set.level >= 4) note_earlier_tokens(state);
     pass_rules_to_successors(state);
     return Refusal::none;
 }

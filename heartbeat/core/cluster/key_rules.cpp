@@ -17,6 +17,9 @@ EntryRefusal add_key(ClusterState& state, const AgreedKey& added) {
     if (added.number == KeyNumber{}) return Refusal::malformed;
     if (std::any_of(state.keys.begin(), state.keys.end(), same)) return Refusal::key_taken;
     state.keys.resize(std::min<std::size_t>(state.keys.size(), 1));
+    std::erase_if(state.token_keys, [&](KeyNumber held) {
+        return state.keys.empty() || held != state.keys.front().number;
+    });
     state.keys.push_back(added);
     state.key_waiting = state.keys.size() > 1 ? added.number : KeyNumber{};
     return Refusal::none;

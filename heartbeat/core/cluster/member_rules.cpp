@@ -6,6 +6,7 @@
 #include "heartbeat/core/cluster/lists.hpp"
 #include "heartbeat/core/cluster/removed_machine_rules.hpp"
 #include "heartbeat/core/cluster/successor_rules.hpp"
+#include "heartbeat/core/cluster/token_rules.hpp"
 #include "heartbeat/core/cluster/unguard_rules.hpp"
 #include "heartbeat/core/cluster/vm_rules.hpp"
 
@@ -73,6 +74,11 @@ Refusal check_survivor(const AgreedMember& survivor) {
     return joined && survivor.may_vote == Vote::yes ? Refusal::none : Refusal::invalid_state;
 }
 
+/// A removed node may stay off for longer than the members accept its key.
+void keep_notice_key(ClusterState& state) {
+    if (state.level >= 4 && !state.keys.empty()) state.notice_key = state.keys.front();
+}
+
 }  // namespace
 
 EntryRefusal invite_member(ClusterState& state, const Invited& invited) {
@@ -94,6 +100,7 @@ EntryRefusal invite_member(ClusterState& state, const Invited& invited) {
         return refusal;
     state.members.push_back(member);
     state.newest_id = member.id;
+    note_token(state);
     pass_rules_to_successors(state);
     // The new machine may have taken over the outlets, or the address of the BMC.
     for (RemovedMachine& machine : state.removed_machines) machine.power.clear();
@@ -109,6 +116,8 @@ EntryRefusal reinvite_member(ClusterState& state, const Reinvited& reinvited) {
     member->may_vote = reinvited.may_vote;
     member->invitation = reinvited.invitation;
     member->addresses = reinvited.addresses;
+    member->token_expires = reinvited.token_expires;
+    note_token(state);
     return refusal;
 }
 
@@ -164,6 +173,7 @@ EntryRefusal remove_member(ClusterState& state, const Removed& removed) {
     if (state.level >= 3 && receives_any(state, *member)) return Refusal::moving;
     if (const Refusal refusal = keep_unproven_cut(state, *member); refusal != Refusal::none)
         return refusal;
+    if (has_begun(*member)) keep_notice_key(state);
     clear_fenced_ownerships(state, removed.member);
     state.tombstones.push_back({member->id, member->name, state.index});
     keep_newest(state.tombstones, tombstones_max);
@@ -200,6 +210,7 @@ EntryRefusal recover_cluster(ClusterState& state, const Recovered& recovered) {
     state.recoveries.push_back(
         {recovered.generation, state.index, survivor.id, recovered.user, recovered.wall_seconds});
     keep_newest(state.recoveries, recoveries_max);
+    keep_notice_key(state);
     if (const Refusal refusal = add_key(state, recovered.key); refusal != Refusal::none)
         return refusal;
     std::swap(state.keys.front(), state.keys.back());

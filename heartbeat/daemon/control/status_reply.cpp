@@ -3,6 +3,7 @@
 #include "heartbeat/core/cluster/contradiction_rules.hpp"
 #include "heartbeat/core/cluster/fence_planning.hpp"
 #include "heartbeat/core/cluster/fence_story.hpp"
+#include "heartbeat/core/cluster/token_rules.hpp"
 #include "heartbeat/core/cluster/vm_rules.hpp"
 #include "heartbeat/core/node/lease.hpp"
 #include "heartbeat/core/settings/quorum.hpp"
@@ -272,7 +273,9 @@ api::Status brief_status(const NodeReport& report, const ReplyContext& k) {
             .fenceable = fenceable(k),
             .contradicted = contradicted_devices(k),
             .removed_machines = removed_machines(k),
-            .fence_warnings = fence_warnings(k)};
+            .fence_warnings = fence_warnings(k),
+            .token_holds_key = k.membership.follows_ledger() &&
+                               token_holds_key(k.membership.runner()->agreement().state())};
 }
 
 }  // namespace

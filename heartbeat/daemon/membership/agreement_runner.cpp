@@ -6,6 +6,7 @@
 #include "heartbeat/daemon/host/wall_time.hpp"
 #include "heartbeat/fencing/vm_holds.hpp"
 #include "heartbeat/service/clocks.hpp"
+#include "heartbeat/wire/bus/agreed_keys.hpp"
 #include "heartbeat/wire/bus/history_message.hpp"
 
 #include <fmt/format.h>
@@ -18,6 +19,11 @@ namespace inquest::daemon {
 namespace {
 
 constexpr std::size_t history_inbox_max = 64;
+
+decltype(agreement::Wake::spare_key) spare_key_for(const agreement::Agreement& agreement) {
+    if (!agreement.coordinates() || agreement.state().token_keys.empty()) return std::nullopt;
+    return wire::draw_key({}).key;
+}
 
 agreement::Channel channel_of(bus::Kind kind) {
     switch (kind) {
@@ -124,7 +130,7 @@ fencing::Context AgreementRunner::storage_context() const {
 
 void AgreementRunner::wake() {
     bus_.receive();
-    step(agreement::Wake{wall_seconds()});
+    step(agreement::Wake{wall_seconds(), spare_key_for(agreement_)});
     bus_.tick(agreement_.ledger());
     admission_.submit_next();
     fence_.submit_result();

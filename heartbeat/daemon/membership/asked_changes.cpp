@@ -10,6 +10,7 @@
 #include <sodium.h>
 
 #include <algorithm>
+#include <chrono>
 #include <ctime>
 
 namespace inquest::daemon {
@@ -49,6 +50,9 @@ class Translator {
         wire::Secret secret{};
         ::randombytes_buf(secret.data(), secret.size());
         member.invitation = wire::digest(secret);
+        if (change.token_life && state_.level >= 4)
+            member.token_expires = std::time(nullptr) - here_.seconds_ahead +
+                                   *change.token_life / std::chrono::seconds(1);
         const AgreedMember* known = state_.member(change.name);
         if (known != nullptr && known->join_state == AgreedMember::JoinState::invited)
             return AskedChange{reinvited(known->id, std::move(member)), secret};
@@ -284,7 +288,8 @@ class Translator {
                 .role = settings.role,
                 .may_vote = settings.may_vote,
                 .invitation = settings.invitation,
-                .addresses = std::move(settings.addresses)};
+                .addresses = std::move(settings.addresses),
+                .token_expires = settings.token_expires};
     }
 
     tl::expected<PathAddress, wire::ErrorMessage> address_on(const std::string& path,

@@ -10,6 +10,7 @@
 
 #include <tl/expected.hpp>
 
+#include <cstdint>
 #include <optional>
 
 namespace inquest::daemon {
@@ -24,7 +25,8 @@ struct AskedChange {
 struct AskedHere {
     guests::ThisBoot boot;
     const wire::VmLookupResult* found = nullptr;  ///< the VM in question, as the hypervisor has it
-    VmDefinition digested{};  ///< the definition of `found`, if the caller has kept it
+    VmDefinition digested{};         ///< the definition of `found`, if the caller has kept it
+    std::int64_t seconds_ahead = 0;  ///< of the coordinator's clock, by which tokens expire
 };
 
 /// Fails for an unknown name, an invalid address or an unknown path.

@@ -358,12 +358,16 @@ std::string token_reply(const LedgerContext& k, const std::string& node, const w
     if (wire::digest(secret) != member->invitation)
         return error_reply("no token", "the secret is not that of " + node + "'s invitation",
                            "invite it again");
+    if (state.level >= 4 && state.token_keys.size() != state.keys.size())
+        return error_reply("no token", "the cluster key has changed since the invitation",
+                           "invite it again");
     wire::JoinToken token{.member = member->id,
                           .secret = secret,
                           .expires_seconds = expires_seconds,
                           .cluster = state};
     token.cluster.requests.clear();
     token.cluster.vms = {};
+    token.cluster.notice_key.reset();
     return dump({{"token", wire::encode(token)}});
 }
 

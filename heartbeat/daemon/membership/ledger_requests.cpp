@@ -127,6 +127,7 @@ std::string LedgerRequests::ask(const wire::Request& request, AgreementRunner& r
     if (here.found != nullptr && last_definition_.text() != here.found->definition)
         last_definition_ = VmDefinition(here.found->definition);
     here.digested = last_definition_;
+    here.seconds_ahead = runner.agreement().seconds_ahead().value_or(0);
     auto entry = entry_for(*request.change, state, here);
     if (!entry) return wire::to_text(wire::ErrorReply{entry.error(), wire::Exit::failed});
     if (auto* lifted = std::get_if<HoldLifted>(&entry->body); lifted != nullptr && state.level >= 1)

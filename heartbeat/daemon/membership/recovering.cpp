@@ -2,6 +2,7 @@
 
 #include "heartbeat/agreement/agreement.hpp"
 #include "heartbeat/core/cluster/cluster_rules.hpp"
+#include "heartbeat/core/cluster/token_rules.hpp"
 #include "heartbeat/files/own_file.hpp"
 #include "heartbeat/wire/bus/agreed_keys.hpp"
 #include "heartbeat/wire/bus/cluster_codec.hpp"
@@ -184,6 +185,7 @@ tl::expected<ledger::Restored, std::string> restored_ledger(const fs::path& stat
     }
     base.keys = wire::agreed_keys(keys);
     base.keys.resize(std::min<std::size_t>(base.keys.size(), 1));
+    note_token(base);  // the backup knows no later invitation
     const auto begun = new_generation(base, ledger::Term(backup->term + 1),
                                       recovery_entry(base, here.self, user, wall_seconds));
     if (!begun)

@@ -128,6 +128,8 @@ void Traffic::take(std::span<const std::byte> datagram, const Origin& origin, No
             return;
         }
     }
+    if (decoded.error() == wire::Refusal::key || decoded.error() == wire::Refusal::mac)
+        on_unknown_key(datagram, origin);
     ++refused_[static_cast<std::size_t>(decoded.error())];
 }
 
@@ -138,20 +140,27 @@ bool Traffic::take_size_probe(Port::Datagram datagram, PathId path, Instant arri
 }
 
 void Traffic::on_non_member(const Origin& origin, wire::KeyId key) {
-    send_removal_notice(origin, key);
+    send_removal_notice(origin, keyring_, key);
     // A beat on a miscabled path reveals no address of the path that it names.
     if (on_unknown_sender_ && beat_.path == origin.path)
         on_unknown_sender_(beat_.sender, origin.path, origin.from);
 }
 
+void Traffic::on_unknown_key(Port::Datagram datagram, const Origin& origin) {
+    if (!notice_keys_) return;
+    const auto decoded = wire::decode(datagram, *notice_keys_, beat_);
+    if (decoded && beat_.via == no_member_id)
+        send_removal_notice(origin, *notice_keys_, decoded->id);
+}
+
 /// Rate-limited, so that replayed beats cannot be used for amplification.
-void Traffic::send_removal_notice(const Origin& origin, wire::KeyId key) {
+void Traffic::send_removal_notice(const Origin& origin, const wire::Keyring& keys,
+                                  wire::KeyId key) {
     if (!removed_at_ || origin.now - notice_sent_at_ < 1s) return;
     const auto index = removed_at_(beat_.sender);
     if (!index) return;
     notice_sent_at_ = origin.now;
-    const auto bytes =
-        wire::encode(wire::RemovalNotice{self_, beat_.sender, *index}, keyring_, key);
+    const auto bytes = wire::encode(wire::RemovalNotice{self_, beat_.sender, *index}, keys, key);
     if (bytes) ports_[origin.path.value]->answer(*bytes, origin.from);
 }
 

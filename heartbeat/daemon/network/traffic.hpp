@@ -48,6 +48,8 @@ class Traffic {
     using RemovedAt = std::function<std::optional<std::uint64_t>(MemberId)>;
     /// A removed member that still sends beats gets a notice on the same path.
     void set_removed_lookup(RemovedAt removed_at) { removed_at_ = std::move(removed_at); }
+    /// A beat with one of these keys gets such a notice, and counts for nothing else.
+    void set_notice_keys(wire::Keyring keys) { notice_keys_ = std::move(keys); }
     /// Called with the id, path and address of a sender that is not a configured member.
     using OnUnknownSender = std::function<void(MemberId, PathId, const paths::Endpoint&)>;
     void on_unknown_sender(OnUnknownSender callback) { on_unknown_sender_ = std::move(callback); }
@@ -117,7 +119,8 @@ class Traffic {
     void write_pills();
     void take(std::span<const std::byte> datagram, const Origin& origin, Node& node, Actions& out);
     void on_non_member(const Origin& origin, wire::KeyId key);
-    void send_removal_notice(const Origin& origin, wire::KeyId key);
+    void on_unknown_key(Port::Datagram datagram, const Origin& origin);
+    void send_removal_notice(const Origin& origin, const wire::Keyring& keys, wire::KeyId key);
 
     MemberId self_;
     RemovedAt removed_at_;
@@ -127,6 +130,7 @@ class Traffic {
     std::optional<wire::PoisonPill> poison_pill_;
     std::vector<wire::PoisonPill> condemned_;  ///< the pills that this node writes
     wire::Keyring keyring_;
+    std::optional<wire::Keyring> notice_keys_;
     wire::KeyId waiting_key_;
     std::vector<std::unique_ptr<Port>> ports_;
     Beat beat_;  ///< the reused decoding buffer

@@ -86,6 +86,7 @@ void fields(Pack& pack, typename Pack::template Of<Reinvited>& reinvited) {
     pack.word(reinvited.may_vote, truth_values);
     pack.fixed(reinvited.invitation);
     addresses(pack, reinvited.addresses);
+    if (pack.level() >= 4) pack.number(reinvited.token_expires);
 }
 
 template <typename Pack>

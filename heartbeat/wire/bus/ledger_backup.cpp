@@ -109,6 +109,8 @@ std::string_view word(BackupRefusal refusal) {
 ClusterState without_secrets(ClusterState state) {
     state.keys.clear();
     state.key_waiting = {};
+    state.token_keys.clear();
+    state.notice_key.reset();
     state.requests.clear();
     for (AgreedMember& member : state.members) member.invitation = {};
     return state;

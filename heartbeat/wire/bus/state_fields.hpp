@@ -263,6 +263,7 @@ void fields(Pack& pack, typename Pack::template Of<AgreedMember>& member) {
     pack.number(member.bmc);
     pack.number(member.confirmed_bmc);
     pack.word(member.departure, departure_kinds);
+    pack.number(member.token_expires);
     pack.list(member.contradictions, fence_devices_max, [&](auto& one) { fields(pack, one); });
 }
 
@@ -323,6 +324,8 @@ void fields(Pack& pack, typename Pack::template Of<ClusterState>& state) {
     if (pack.level() < 4) return;
     pack.list(state.removed_machines, members_max, [&](auto& one) { fields(pack, one); });
     pack.list(state.mutes, mutes_max, [&](auto& one) { fields(pack, one); });
+    pack.list(state.token_keys, agreed_keys_max, [&](auto& number) { pack.number(number); });
+    pack.optional(state.notice_key, [&](auto& key) { fields(pack, key); });
 }
 
 }  // namespace inquest::wire

@@ -112,6 +112,7 @@ void change_fields(Pack& pack, typename Pack::template Of<InviteChange>& change)
     pack.field("role", change.role, Keyword<>{});
     pack.field("vote", change.vote, form::Flag<Vote::yes, Vote::no>{});
     pack.field("addresses", change.addresses, address_by_path());
+    pack.optional("token_life_ns", change.token_life, Nanoseconds{});
 }
 
 template <typename Pack>

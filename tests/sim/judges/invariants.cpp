@@ -128,7 +128,7 @@ const std::vector<Invariant> list{
     {"members-follow", "... and every member that is there has applied what is agreed on", ""},
     {"nothing-is-owed",
      "... and where all are there, whoever was invited has joined, boots are known, votes are as "
-     "they are to be, and no key waits",
+     "they are to be, no key waits, and no used token holds one",
      ""},
     {"acts-where-it-helps",
      "a VM leaves a living host for lost storage or a lost uplink only if another host has had it; "

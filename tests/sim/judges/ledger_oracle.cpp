@@ -70,6 +70,13 @@ bool acts_as_voter(const LedgerStep& step) {
     });
 }
 
+bool keeps_used_token_valid(const ClusterState& state) {
+    return !state.token_keys.empty() &&
+           std::ranges::all_of(state.members, [](const AgreedMember& member) {
+               return member.join_state == AgreedMember::JoinState::joined && !member.condemnation;
+           });
+}
+
 }  // namespace
 
 Duration election_bound(const ClusterConfig& cluster) {
@@ -445,6 +452,8 @@ void LedgerOracle::judge_duties(const World& world, std::size_t leads) {
     if (state.key_waiting != KeyNumber{})
         broken(world, "nothing-is-owed",
                "everybody understands the new key, and nobody signs with it");
+    if (keeps_used_token_valid(state))
+        broken(world, "nothing-is-owed", "all have joined, and a token still holds a key");
 }
 
 }  // namespace inquest::sim

@@ -221,6 +221,11 @@ void Host::take_up_keys() {
     for (const AgreedKey& key : papers_.keys) keys_of_.push_back(keys_->handle(key));
 }
 
+bool Host::is_notice_key(KeyHandle key) const {
+    const auto& kept = scribe_.agreement().state().notice_key;
+    return kept && keys_->handle(*kept) == key;
+}
+
 bool Host::understands(KeyHandle key) const {
     return std::find(keys_of_.begin(), keys_of_.end(), key) != keys_of_.end();
 }
@@ -326,17 +331,17 @@ Moment Host::supervisor_due(Moment now) {
                     paused_until_);
 }
 
-void Host::wake(Moment now, const Heard& heard, Actions& out) {
+void Host::wake(Moment now, const Heard& heard, const Outdated& outdated, Actions& out) {
     asked_for_ = node_->next_deadline();
     read_links(now, out);
-    drain(now, heard, out);
+    drain(now, heard, outdated, out);
     tick_vms(now, out);
     node_->step(clock_.since_boot(now), Wake{clock_.raw(now)}, out);
     ++turns_;
     hand_lease_on(now);
 }
 
-void Host::drain(Moment now, const Heard& heard, Actions& out) {
+void Host::drain(Moment now, const Heard& heard, const Outdated& outdated, Actions& out) {
     const Clocks clocks{clock_.since_boot(now), clock_.realtime(now)};
     for (std::size_t path = 0; path < links_.size(); ++path) {
         Link& link = links_[path];
@@ -351,6 +356,9 @@ void Host::drain(Moment now, const Heard& heard, Actions& out) {
                     bus_peers_.meet(beat->sender, scribe_.agreement(), clocks.now);
                 node_->step(clocks.now, event, out);
             }
+            const bool gets_notice = !has_key && is_notice_key(post_->key(waiting.letter));
+            if (const Beat* beat = gets_notice ? post_->read(waiting.letter) : nullptr)
+                outdated(*beat, id);
             post_->done(waiting.letter);
         }
         link.socket.clear();

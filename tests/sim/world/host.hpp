@@ -119,7 +119,9 @@ class Host {
     void leave(Moment now, Actions& out);
     /// Drains all sockets and judges. `heard` sees each beat before the core does.
     using Heard = std::function<void(const BeatHeard&, Moment)>;
-    void wake(Moment now, const Heard& heard, Actions& out);
+    /// Sees each beat that only the key for removal notices verifies.
+    using Outdated = std::function<void(const Beat&, PathId)>;
+    void wake(Moment now, const Heard& heard, const Outdated& outdated, Actions& out);
 
     /// What its supervisor says, as long as no daemon speaks.
     void keep(Moment now, Actions& out);
@@ -256,7 +258,8 @@ class Host {
 
     std::vector<MemberId> members() const;
     void take_up_keys();
-    void drain(Moment now, const Heard& heard, Actions& out);
+    bool is_notice_key(KeyHandle key) const;
+    void drain(Moment now, const Heard& heard, const Outdated& outdated, Actions& out);
     void empty_sockets();
 
     // host_vms.cpp

@@ -257,7 +257,7 @@ void World::wake(std::size_t place) {
             note((event.beat.sequence.value << 16) ^ (event.beat.sender.value << 8) ^ place);
             for (Watcher* watcher : watchers_) watcher->heard(*this, place, event, arrived);
         },
-        actions_);
+        [&](const Beat& beat, PathId path) { answer_stranger(place, beat, path); }, actions_);
     carry_out(place);
     if (host.is_member() &&
         host.node().reachability() != host.scribe().agreement().reachability()) {

@@ -106,7 +106,10 @@ void World::wake_agreement(std::size_t place) {
     if (host.run() != run) return;
     const Instant local = host.clock().since_boot(now_);
     if (local >= host.scribe().agreement().next_deadline()) {
-        step_agreement(place, agreement::Wake{seconds_of(host.clock().realtime(now_))});
+        agreement::Wake wake{seconds_of(host.clock().realtime(now_))};
+        if (!host.scribe().agreement().state().token_keys.empty())
+            wake.spare_key = keys_.draw({}).key;
+        step_agreement(place, wake);
         if (host.run() != run) return;
         for (Watcher* watcher : watchers_) watcher->agreement_woke(*this, place);
         host.let_go(now_);

@@ -224,7 +224,10 @@ std::optional<ClusterEntry::Body> World::invitation_of(const Errand& errand, std
     if (member == nullptr) {
         SecretDigest secret{};
         for (std::byte& byte : secret) byte = static_cast<std::byte>(people_.next());
-        return Invited{invited(setup_.cluster, node, state.next_id(), secret)};
+        AgreedMember newcomer = invited(setup_.cluster, node, state.next_id(), secret);
+        if (state.level >= 4)
+            newcomer.token_expires = (hosts_[asked].clock().realtime(now_) + 1h) / 1s;
+        return Invited{std::move(newcomer)};
     }
     if (joins) hand_token(node, asked);
     return std::nullopt;
@@ -239,6 +242,7 @@ void World::answered(Errand& errand, const agreement::RequestStatus& handling) {
     // Somebody else was invited meanwhile, or this one was: look again.
     if (handling.outcome == EntryRefusal::id_taken || handling.outcome == EntryRefusal::name_taken)
         return errand.entry.reset();
+    if (handling.outcome == EntryRefusal::key_taken) return errand.entry.reset();
     // The options of a VM travel in parts, before the entry that sets them.
     if (handling.outcome == EntryRefusal::no_definition ||
         handling.outcome == EntryRefusal::stale_settings ||

@@ -249,7 +249,11 @@ void AgreementWorld::wake_due() {
     for (auto& [id, member] : members_) {
         int wakes = 0;
         while (wake_time(member) <= now_) {
-            step(id, Wake{1'800'000'000 + now_.time_since_epoch() / 1s + member.day_ahead});
+            Wake wake{1'800'000'000 + now_.time_since_epoch() / 1s + member.day_ahead};
+            if (has_spare_keys)
+                std::ranges::generate(wake.spare_key.emplace(),
+                                      [&] { return static_cast<std::byte>(random.next()); });
+            step(id, wake);
             if (++wakes > wakes_at_once_max) {
                 violated(id, "wants to be woken for ever");
                 crash(id);

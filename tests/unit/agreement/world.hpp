@@ -131,6 +131,7 @@ class AgreementWorld {
     std::vector<ClusterEntry> asked() const;
 
     Weather weather;
+    bool has_spare_keys = false;  ///< without them the coordinator replaces no token's key
     Random random;
 
  private:

@@ -44,6 +44,7 @@ const std::map<std::string_view, void (*)(V&)> faults{
     {"node-duplicate", [](V& v) { v.n3().has_duplicate = true; }},
     {"config-differs", [](V& v) { v.n3().config_differs = true; }},
     {"upgrade-unfinished", [](V& v) { v.status.level = 3; }},
+    {"token-holds-key", [](V& v) { v.status.token_holds_key = true; }},
     {"node-removed", [](V& v) { v.status.removed = true; v.status.coordinator.reset();
                                 v.status.trouble = "n2 removed it"; }},
     {"no-quorum", [](V& v) { v.status.quorate = false; }},

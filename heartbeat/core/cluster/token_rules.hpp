@@ -1,0 +1,26 @@
+// Which of the cluster's keys a join token holds, and whether one of those tokens is still needed.
+//
+// A key stays accepted while its successor signs, so it takes two key changes to make a token
+// worthless. The coordinator makes them (agreement/keys_and_votes.hpp).
+#pragma once
+
+#include "heartbeat/core/cluster/cluster_state.hpp"
+
+#include <cstdint>
+
+namespace inquest {
+
+/// A join that begins just before its token expires has this long to reach the cluster.
+inline constexpr std::int64_t token_grace_seconds = 20;
+
+/// Notes that a token holds all present keys. Below level 4 the state cannot store that.
+void note_token(ClusterState& state);
+/// For the step to level 4. Earlier levels kept no record, so any invitation counts.
+void note_earlier_tokens(ClusterState& state);
+
+/// True if a token may hold a key that the members accept.
+bool token_holds_key(const ClusterState& state);
+/// An invitation from below level 4 has no expiry, and is open until it is used or withdrawn.
+bool has_open_invitation(const ClusterState& state, std::int64_t wall_seconds);
+
+}  // namespace inquest
