@@ -2,32 +2,17 @@
 
 from __future__ import annotations
 
-import json
-import socket
 from collections.abc import Callable
 from typing import Any
 
+import control_socket
 from check import eventually, expect
 from laboratory import Lab, Output
-from shell import LabError
-
-ANSWER_LIMIT = 10.0  # seconds
-ANSWER_BYTES = 1 << 20
 
 
 def ask_daemon(lab: Lab, node: str, verb: str, **more: object) -> dict[str, Any]:
     """The node's inquestd itself, over its control socket and without `inquest`."""
-    init = lab.record().nodes[node].init
-    if init is None:
-        raise LabError(f"{node} is off")
-    with socket.socket(socket.AF_UNIX, socket.SOCK_SEQPACKET) as control:
-        control.settimeout(ANSWER_LIMIT)
-        try:
-            control.connect(f"/proc/{init.pid}/root/run/inquest/inquestd.sock")
-            control.send(json.dumps({"verb": verb, **more}).encode())
-            return json.loads(control.recv(ANSWER_BYTES))
-        except OSError as failure:
-            raise LabError(f"{node}: inquestd cannot be asked: {failure}") from None
+    return control_socket.ask(lab.record(), node, verb, **more)
 
 
 def ledger(lab: Lab, node: str) -> dict[str, Any]:

@@ -21,6 +21,7 @@ from pathlib import Path as FilePath
 import cage
 import ceph_lab
 import ceph_line
+import control_socket
 import guarding
 import hypervisor
 import monitoring
@@ -143,6 +144,7 @@ class Lab:
         for node in others[:JOINED_ALONE]:
             self.join(first, node)
         each(others[JOINED_ALONE:], lambda node: self.join(first, node))
+        control_socket.await_fresh_keys(self.record(), members)
 
     def slow_down(self) -> None:
         """For a cluster that an emulated node will join."""

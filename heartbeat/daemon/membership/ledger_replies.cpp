@@ -108,6 +108,7 @@ ordered_json keys(const ClusterState& state) {
     for (const AgreedKey& key : state.keys) {
         all.push_back({{"number", key.number.value},
                        {"signs", &key == state.keys.data()},
+                       {"in_token", std::ranges::count(state.token_keys, key.number) > 0},
                        {"waits", key.number == state.key_waiting}});
     }
     return all;

@@ -25,6 +25,7 @@ from check import (
     needs,
     stays,
 )
+from control_socket import await_fresh_keys
 from guests import virsh
 from lab_steps.bad_input import FLOOD, capture, refused
 from lab_steps.commands import NOBODY
@@ -34,6 +35,7 @@ from lab_steps.notify import add, await_message, notify, start_inbox, start_noti
 from lab_steps.setup import address
 from laboratory import Lab
 from plan import BEAT_PORT, DISK_INSIDE
+from service_lab import set_recovery
 
 PYTHON = ("/usr/bin/python3", "-B")
 CURL = ("curl", "-s", "--noproxy", "*", "--max-time", "50")
@@ -42,6 +44,10 @@ NODE_TOML = "/etc/inquest/node.toml"
 KEYS = "/etc/inquest/keys/cluster.keys"
 CONTROL_CHARACTER = re.compile(r"[\x00-\x08\x0b-\x1f\x7f-\x9f]")
 ODD_NAME = "<b>$(id)\u009b2J"
+CONNECT = """
+import socket, sys
+socket.create_connection((sys.argv[2], 16514), 2, (sys.argv[1], 0))
+"""
 BIND = """
 import socket, sys
 line = socket.socket(type=socket.SOCK_DGRAM)
@@ -220,7 +226,7 @@ def test_text_stays_text_in_messages(lab: Lab) -> None:
 
 
 @needs(nodes=2, vms=1, members="nobody", bound=600, on_request=True)
-def test_an_old_token_holds_the_key(lab: Lab) -> None:
+def test_an_expired_token_opens_nothing(lab: Lab) -> None:
     lab.make_cluster(["n1"])
     set_up(lab, "n1")
     placed = lab.record().plan.placed("n2")
@@ -240,9 +246,62 @@ def test_an_old_token_holds_the_key(lab: Lab) -> None:
     lab.must("n2", "inquest-migration", "on")
     connect = ("virsh", "-c", f"qemu+tls://{address(lab, 'n1')}/system?no_verify=1", "list")
     eventually(lambda: lab.run("n2", *connect).code == 0, "its key opens n1's libvirt")
-    lab.must("n1", "inquest", "remove", "n2")
-    lab.must("n1", "inquest", "rekey")
-    eventually(lambda: lab.run("n2", *connect).code != 0, "until the key changes")
+    lab.must("n1", *invite, "1s")
+    await_fresh_keys(lab.record(), ["n1"])
+    eventually(lambda: lab.run("n2", *connect).code != 0, "until the invitation has expired")
+
+
+def accepted_keys(lab: Lab, node: str) -> set[str]:
+    return set(re.findall("[0-9a-f]{64}", lab.must(node, "cat", KEYS).out))
+
+
+@needs(nodes=3, members="nobody", disk=True, bound=600)
+def test_a_used_token_opens_nothing(lab: Lab) -> None:
+    def is_reported() -> bool:
+        return "token-holds-key" in {one["code"] for one in ask(lab, "n1", "health")["advice"]}
+
+    nodes, backup = ["n1", "n2"], "/var/lib/inquest/early.backup"
+    lab.make_cluster(["n1"])
+    expect(not is_reported(), "no token exists yet")
+    lab.must("n1", "inquest", "invite", "n3", *lab.record().plan.placed("n3"))
+    lab.join("n1", "n2")
+    await_all(lab, "alive", nodes)
+    held = accepted_keys(lab, "n2")
+    lab.must("n1", "inquest", "ledger", "backup", backup)
+    expect(is_reported(), "the key stays while n3 is invited")
+    lab.join("n1", "n3")
+    await_fresh_keys(lab.record(), nodes)
+    eventually(lambda: not any(held & accepted_keys(lab, one) for one in nodes), "then it goes")
+    expect(not is_reported(), "and so does the advice")
+    await_all(lab, "alive")
+
+    for node in ("n2", "n3"):
+        lab.kill(node)
+    lab.stop_daemon("n1")
+    lab.must("n1", "sh", "-c", "rm /var/lib/inquest/ledger.db*")
+    lab.must("n1", "inquest", "ledger", "restore", backup, "--for-real", "--confirm", "lab")
+    expect(not held & accepted_keys(lab, "n1"), "an earlier backup restores without that key")
+
+
+@needs(nodes=2, vms=1, members="ledger", bound=600, on_request=True)
+def test_the_migration_port_admits_only_the_paths(lab: Lab) -> None:
+    def connects(source: str, target: str) -> bool:
+        return lab.run("n2", *PYTHON, "-c", CONNECT, source, target).code == 0
+
+    host, peer = address(lab, "n1"), address(lab, "n2")
+    beside, stranger = "203.0.113.1", "203.0.113.2"
+    for node, added in (("n1", beside), ("n2", stranger)):
+        lab.must(node, "ip", "address", "add", f"{added}/24", "dev", "eth0")
+    set_up(lab, "n1")
+    eventually(lambda: connects(peer, host), "a path leads to the port")
+    expect(not connects(stranger, host), "another network does not")
+    expect(not connects(peer, beside), "nor does another address of the host")
+    lab.must("n1", "nft", "flush ruleset")
+    eventually(lambda: not connects(stranger, host), "the filter returns after a firewall's reload")
+    set_recovery(lab, 'migration_exclude = ["lan-a"]')
+    eventually(lambda: not connects(peer, host), "an excluded path is closed")
+    lab.must("n1", "sh", "-c", "echo own >/etc/pki/CA/cacert.pem")
+    eventually(lambda: connects(stranger, beside), "an administrator's own TLS is not filtered")
 
 
 @needs(nodes=3, on_request=True)

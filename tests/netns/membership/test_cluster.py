@@ -192,9 +192,10 @@ def test_without_a_majority_a_change_says_what_it_waits_for(lab: Lab) -> None:
 def test_rekey_loses_no_beat(lab: Lab) -> None:
     await_all(lab, "alive")
     before = {node: len(events(lab, node)) for node in ("n1", "n2", "n3")}
+    old = ledger(lab, "n1")["keys"][0]["number"]
     lab.must("n2", "inquest", "rekey")
     keys = {node: ledger(lab, node)["keys"][0]["number"] for node in ("n1", "n2", "n3")}
-    expect(set(keys.values()) == {2}, f"all sign with key 2: {keys}")
+    expect(old not in keys.values(), f"all sign with the new key: {keys}")
     for node, count in before.items():
         wrong = [e for e in events(lab, node)[count:] if e["event"] == "verdict"]
         expect(not wrong, f"{node} changed its mind about somebody: {wrong}")

@@ -11,6 +11,7 @@ from dataclasses import dataclass
 import power
 from agreed import await_agreement, coordinator, ledger
 from check import await_all, eventually, expect, needs
+from control_socket import await_fresh_keys
 from fault_points import ENDED_BY_KILL, Point, Running, admit
 from laboratory import Lab, Output
 
@@ -346,6 +347,7 @@ def comes(lab: Lab, inviting: list[Kill], joining: list[Kill]) -> None:
     join = Trial(NEWCOMER, ("inquest", "join", "-"), joining, MEMBERS, is_member, token)
     join.run(lab)
     nothing_to_begin(lab, NEWCOMER)
+    await_fresh_keys(lab.record(), [*MEMBERS, NEWCOMER])
 
 
 def goes(lab: Lab, verb: str, kills: list[Kill]) -> None:

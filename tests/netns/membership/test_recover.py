@@ -10,6 +10,7 @@ from typing import Any
 import power
 from agreed import ledger, names, refused, voters
 from check import await_all, await_verdict, events, eventually, expect, needs, status
+from control_socket import await_fresh_keys
 from lab_steps.condemnations import MEMBERS
 from laboratory import Lab, Output
 
@@ -204,6 +205,7 @@ def test_backup_and_restore(lab: Lab) -> None:
         eventually(lambda n=node: status(lab, n)["removed"], f"{node} is told that it was removed")
         lab.must(node, "inquest", "reset-node", "--yes")
         lab.join("n1", node)
+        await_fresh_keys(lab.record(), ["n1"])  # the next node is told all the same
     await_all(lab, "alive")
 
 
