@@ -64,7 +64,7 @@ wire::Exit hand_out(const Command& command, const std::string& token) {
     say("\n" + typed.name + " is invited. Copy the token" +
         (typed.output ? " (" + typed.output->string() + ")" : "") +
         " to it securely, since it contains the cluster's keys; then run there:\n"
-        "  inquest setup                (asks for it)\n"
+        "  inquest setup --this-node    (asks for it)\n"
         "  inquest join TOKEN-FILE      (or: inquest join -   and paste it)\n"
         "It can be used once, within " +
         typed.expires + ".\n");

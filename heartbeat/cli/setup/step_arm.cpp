@@ -44,7 +44,7 @@ Gaps design_gaps(const ClusterState& state, const Session& session) {
     for (const AgreedMember& member : state.members) {
         const auto& levels = member.fence.levels;
         if (member.join_state == AgreedMember::JoinState::invited)
-            gaps.push_back(member.name + " has not joined: run `inquest setup` there");
+            gaps.push_back(member.name + " has not joined: run `inquest setup --this-node` there");
         else if (state.members.size() == 1 && !state.devices.empty())
             gaps.push_back("a second node, to run the fence device of " + member.name);
         else if (member.role != Role::witness &&

@@ -119,7 +119,7 @@ void invite(const Session& session, const std::string& name, Role role) {
     } else {
         print_and_keep_token(session, name, words);
     }
-    tell("Run `inquest setup` on " + name +
+    tell("Run `inquest setup --this-node` on " + name +
          " within an hour, and join with this token. Keep it secret: it holds the cluster's keys.");
     print("\n");
 }
