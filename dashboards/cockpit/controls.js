@@ -1,20 +1,16 @@
-// The buttons, the list of VMs and the notices.
-/** @import { Action, View, Vm } from './types.js' */
+// The buttons and the notices.
+/** @import { Action, View } from './types.js' */
 /** @import { Notice } from './source.js' */
-import { attribute, element, keep, prose, rebuild, say } from '../web/elements.js';
+import { attribute, by_id, element, keep, prose, rebuild, say } from '../web/elements.js';
 import { item_name } from '../web/health.js';
-import { mark } from '../web/marks.js';
-import { vm_label } from '../web/phrases.js';
 import { open_action } from './dialog.js';
-import { by_id } from './layout.js';
 import { arm, disarm, doctor, members, node_actions } from './node_actions.js';
 import { remedy_actions } from './remedies.js';
-import { guard, vm_actions } from './vm_actions.js';
+import { guard, moves_back_to, vm_actions } from './vm_actions.js';
 
-const filter_from = 8;
+const moves_back_max = 2;
 
 const make_buttons = () => element('div', { class: 'buttons' });
-const make_row = () => element('li', {}, element('div', {}), make_buttons());
 
 /** @type {(place: Element, actions: Action[]) => void} */
 function show_buttons(place, actions) {
@@ -22,7 +18,11 @@ function show_buttons(place, actions) {
     const update = (button, action) => {
         say(button, action.label);
         attribute(button, 'aria-label', action.title);
-        button.classList.toggle('danger', Boolean(action.is_dangerous));
+        button.classList.toggle(
+            'destructive',
+            Boolean(action.is_destructive || action.is_dangerous),
+        );
+        button.classList.toggle('risky', Boolean(action.is_dangerous));
         button.onclick = () => open_action(action);
     };
     const make = () => element('button', { type: 'button' });
@@ -34,37 +34,16 @@ function show_remedies(view, can_act) {
     const items = new Map(view.items.map((item) => [item_name(item), item]));
     for (const row of by_id('items').children) {
         const item = items.get(row.getAttribute('data-item') ?? '');
-        const place = row.querySelector('.buttons') ?? row.children[0].appendChild(make_buttons());
+        const place = row.querySelector('.buttons') ?? row.appendChild(make_buttons());
         show_buttons(place, can_act && item ? remedy_actions(view, item) : []);
     }
 }
 
-/** @param {Vm} vm */
-const vm_state = ({ state, owner }) => (owner ? `${state} on ${owner}` : state);
-
-/** @type {(view: View, can_act: boolean) => void} */
-function show_vms(view, can_act) {
-    const filter = /** @type {HTMLInputElement} */ (by_id('vm-filter'));
-    filter.hidden = view.vms.length < filter_from && !filter.value;
-    filter.oninput = () => show_vms(view, can_act);
-    const shown = view.vms
-        .filter((vm) =>
-            `${vm_label(vm)} ${vm_state(vm)}`.toLowerCase().includes(filter.value.toLowerCase()),
-        )
-        .sort((a, b) => a.name.localeCompare(b.name, 'en', { numeric: true }));
-    /** @type {(row: HTMLElement, vm: Vm) => void} */
-    const update = (row, vm) => {
-        rebuild(row.children[0], [vm_label(vm), vm_state(vm), vm.why], () => [
-            mark(vm.state),
-            element('b', {}, vm_label(vm)),
-            ` ${vm_state(vm)}`,
-            vm.why && element('p', { class: 'why' }, prose(vm.why)),
-        ]);
-        show_buttons(row.children[1], can_act ? vm_actions(view, vm) : []);
-    };
-    keep(by_id('vm-list'), shown, (/** @type {Vm} */ vm) => vm.name, make_row, update);
-    by_id('no-vm').hidden = shown.length > 0;
-    say(by_id('no-vm'), filter.value ? 'No VM matches.' : 'No VM is guarded yet.');
+/** @type {(view: View) => Action[]} */
+function selection_actions(view) {
+    const vm = view.vms.find(({ name }) => view.selected === `vm ${name}`);
+    const node = members(view).find(({ name }) => view.selected === `node ${name}`);
+    return (vm && vm_actions(view, vm)) ?? (node && node_actions(node)) ?? [];
 }
 
 /** @type {(view: View, is_administrator: boolean) => void} */
@@ -72,17 +51,18 @@ export function show_controls(view, is_administrator) {
     const { armed, cluster, node } = view.status;
     const can_act = is_administrator && !view.is_silent;
     show_buttons(by_id('cluster-actions'), [
-        ...(can_act ? [guard(view), armed ? disarm(cluster) : arm] : []),
+        ...(can_act ? [guard(view)] : []),
         ...(is_administrator ? [doctor(node)] : []),
+        ...(can_act && !armed ? [arm] : []),
     ]);
-    const nodes = members(view);
+    show_buttons(by_id('mode-actions'), can_act && armed ? [disarm(cluster)] : []);
     for (const row of by_id('node-list').children) {
-        const member = nodes.find(({ name }) => name === row.getAttribute('data-item'));
+        const moves = moves_back_to(view, row.getAttribute('data-item') ?? '');
         const place = row.querySelector('.buttons') ?? row.appendChild(make_buttons());
-        show_buttons(place, can_act && member ? node_actions(member) : []);
+        show_buttons(place, can_act ? moves.slice(0, moves_back_max) : []);
     }
     show_remedies(view, can_act);
-    show_vms(view, can_act);
+    show_buttons(by_id('selection-actions'), can_act ? selection_actions(view) : []);
 }
 
 /** @param {Notice | null} notice */

@@ -1,9 +1,8 @@
 // The dialog of an action: its options, then the command's output, its questions and its result.
 /** @import { Action, Failure } from './types.js' */
-import { element } from '../web/elements.js';
+import { by_id, element } from '../web/elements.js';
 import { command_text, failure_text, result_of, spawn_interactive } from './command.js';
 import { ask } from './form.js';
-import { by_id } from './layout.js';
 
 // No table fits a narrow screen. There the command prints long lines, and the browser wraps them.
 const columns = () => (matchMedia('(max-width: 45em)').matches ? 1000 : 80);
@@ -80,6 +79,7 @@ export async function open_action(action) {
         place,
     );
     show_state(place, 'Loading…', 'Cancel', close);
+    /** @type {HTMLDialogElement} */ (by_id('panel')).close();
     dialog.showModal();
     const name = action.is_destructive ? action.subject : undefined;
     const fields = await action.fields?.();

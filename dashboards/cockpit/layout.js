@@ -1,7 +1,5 @@
 // Loads the markup of the status page, and adds the parts of index.html to it.
-
-/** @param {string} id */
-export const by_id = (id) => /** @type {HTMLElement} */ (document.getElementById(id));
+import { by_id } from '../web/elements.js';
 
 export async function lay_out() {
     const markup = await (await fetch('web/index.html')).text();
@@ -12,10 +10,7 @@ export async function lay_out() {
     document.body.append(...page.body.children, parts.content);
 
     by_id('health').after(by_id('notices'));
-    by_id('pulse').after(by_id('cluster-actions'));
-    by_id('nodes-title').textContent = 'Nodes';
-    const first_column = document.createElement('div');
-    first_column.append(by_id('nodes'), by_id('vms'), by_id('past'));
-    by_id('columns').prepend(first_column);
-    by_id('network').append(by_id('forecast'));
+    by_id('nodes').append(by_id('cluster-actions'));
+    by_id('version').after(by_id('mode-actions'));
+    by_id('selection').after(by_id('selection-actions'));
 }

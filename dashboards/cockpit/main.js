@@ -1,7 +1,8 @@
 // Starts the status page inside Cockpit, and adds the controls to it.
+import { by_id } from '../web/elements.js';
 import { use_source } from '../web/news.js';
 import { show_controls, show_notice } from './controls.js';
-import { by_id, lay_out } from './layout.js';
+import { lay_out } from './layout.js';
 import { follow_access, follow_theme } from './session.js';
 import { Source } from './source.js';
 

@@ -1,14 +1,9 @@
 // The actions on the cluster and its nodes. The conditions only choose which buttons to show.
 /** @import { Action, Field, Member, View } from './types.js' */
+import { all_members, is_heard } from '../web/nodes.js';
 
 /** @type {(view: View) => Member[]} */
-export const members = ({ status }) =>
-    [{ ...status, name: status.node, verdict: 'alive', standing: '' }, ...status.peers]
-        .filter((node) => node.standing !== 'invited')
-        .sort((a, b) => a.name.localeCompare(b.name, 'en', { numeric: true }));
-
-/** @param {Member} node */
-const is_reachable = (node) => ['alive', 'degraded', 'partitioned'].includes(node.verdict);
+export const members = (view) => all_members(view).filter((node) => node.standing !== 'invited');
 
 /** @type {Action} */
 export const arm = {
@@ -107,10 +102,10 @@ export const confirm_off = (name) => ({
 /** @type {(node: Member) => Action[]} */
 export function node_actions(node) {
     const { name, condemned, maintenance } = node;
-    const is_away = !is_reachable(node) && node.verdict !== 'suspect';
+    const is_away = !is_heard(node) && node.verdict !== 'suspect';
     return [
-        condemned?.held && !condemned.receipt ? release(name) : [],
         is_away && condemned?.receipt !== '' ? power_on(name) : [],
         maintenance ? end_maintenance(name) : begin_maintenance(name),
+        condemned?.held && !condemned.receipt ? release(name) : [],
     ].flat();
 }

@@ -1,5 +1,5 @@
 // The parts of Cockpit's API and of Inquest's JSON that this page uses.
-import type { Item } from '../web/health.js';
+export type { Member, View, Vm } from '../web/types.js';
 
 export interface Failure {
     problem?: string | null;
@@ -30,47 +30,6 @@ declare global {
     };
 }
 
-export interface Member {
-    name: string;
-    verdict: string;
-    role?: string;
-    standing?: string;
-    maintenance?: boolean;
-    condemned?: { entry: number; held: boolean; receipt: string } | null;
-}
-
-export interface Vm {
-    name: string;
-    guest_name?: string;
-    uuid?: string;
-    owner: string | null;
-    state: string;
-    why: string;
-    wanted?: string;
-    moving_to?: string | null;
-    fits?: string[];
-}
-
-export interface Incident {
-    end: string | null;
-    reassigned?: { vm: string; from: string; to: string }[];
-}
-
-export interface View {
-    status: Pick<Member, 'role' | 'maintenance' | 'condemned'> & {
-        time: string;
-        cluster: string;
-        node: string;
-        armed: boolean;
-        peers: Member[];
-    };
-    vms: Vm[];
-    items: Item[];
-    /** Newest first. */
-    incidents: Incident[];
-    is_silent: boolean;
-}
-
 export interface Field {
     name: string;
     label: string;
@@ -86,8 +45,9 @@ export interface Action {
     effect: string;
     /** The name that confirms a harmful step. Without it, no answer of this action does harm. */
     subject?: string;
+    /** It ends a service or a protection, so its button is red and the name must be typed. */
     is_destructive?: boolean;
-    /** A mistake can cost data, so its button is red. */
+    /** A mistake can cost data, so its button is red and has a warning sign. */
     is_dangerous?: boolean;
     /** It changes nothing, and its exit code grades what it has found. */
     is_report?: boolean;

@@ -127,23 +127,30 @@ const unguard = ({ name }) => ({
 
 /**
  * After a failover, once the VM's former node can run it again.
- * @type {(view: View, vm: Vm) => Action[]}
+ * @type {(view: View, vm: Vm) => string[]}
  */
-function way_back(view, vm) {
+function former_node(view, vm) {
     const now = Date.parse(view.status.time);
     const last = view.incidents
         .filter(({ end }) => end === null || now - Date.parse(end) < move_back_within_ms)
         .flatMap((incident) => incident.reassigned ?? [])
         .find((one) => one.vm === vm.name && one.to === vm.owner);
     if (!last || last.from === vm.owner || vm.state !== 'running') return [];
-    return vm.fits?.includes(last.from) ? [move_back(vm, last.from)] : [];
+    return vm.fits?.includes(last.from) ? [last.from] : [];
 }
+
+/** @type {(view: View, node: string) => Action[]} */
+export const moves_back_to = (view, node) =>
+    view.vms
+        .filter((vm) => !vm.moving_to && former_node(view, vm).includes(node))
+        .map((vm) => ({ ...move_back(vm, node), label: `Move back ${vm.name}` }));
 
 /** @type {(view: View, vm: Vm) => Action[]} */
 export function vm_actions(view, vm) {
     if (vm.wanted === 'stopped') return [start(view, vm), unguard(vm)];
     if (vm.moving_to) return [cancel_move(vm), stop(vm), unguard(vm)];
     const is_down = !vm.owner || ['failed', 'saved', 'stopped'].includes(vm.state);
-    const first = is_down ? [start(view, vm)] : [...way_back(view, vm), move(view, vm)];
+    const back = former_node(view, vm).map((node) => move_back(vm, node));
+    const first = is_down ? [start(view, vm)] : [...back, move(view, vm)];
     return [...first, stop(vm), unguard(vm)];
 }

@@ -19,9 +19,29 @@ export function element(tag, attributes, ...children) {
     return fill(document.createElement(tag), attributes, children);
 }
 
+/** @param {string} id */
+export const by_id = (id) => /** @type {HTMLElement} */ (document.getElementById(id));
+
+const destructive = /^inquest (confirm-off|release|recover-quorum|reset-node|remove)\b(?!.*--help)/;
+
+const link = (target, text) =>
+    element(
+        'button',
+        { type: 'button', class: 'ask', 'data-open': target, 'data-key': text },
+        text,
+    );
+
+/// A command whose answer is on the page becomes a link.
+function command(text) {
+    if (text === 'inquest status --matrix') return link('tab network', 'the Network tab');
+    const [, , name] = text.match(/^inquest explain ('?)([^']+)\1$/) ?? [];
+    if (name) return link(`any ${name}`, `the evidence on ${name}`);
+    return element('code', { class: destructive.test(text) && 'destructive' }, text);
+}
+
 /// What stands between backquotes is for a terminal.
 export const prose = (text) =>
-    text.split('`').map((part, i) => (i % 2 === 1 ? element('code', {}, part) : part));
+    text.split('`').map((part, i) => (i % 2 === 1 ? command(part) : part));
 
 export function drawing(tag, attributes, ...children) {
     return fill(document.createElementNS(svg_space, tag), attributes, children);
@@ -53,6 +73,7 @@ export function rebuild(node, facts, build) {
 /// One child for each item, in their order; children of items that stay are kept.
 export function keep(parent, items, key_of, make, update) {
     const known = new Map([...parent.children].map((child) => [child.dataset.item, child]));
+    const focused = parent.contains(document.activeElement) ? document.activeElement : null;
     let place = parent.firstElementChild;
     for (const item of items) {
         const key = String(key_of(item));
@@ -67,4 +88,5 @@ export function keep(parent, items, key_of, make, update) {
         else parent.insertBefore(child, place);
     }
     for (const gone of known.values()) gone.remove();
+    if (focused !== document.activeElement) focused?.focus({ preventScroll: true });
 }

@@ -139,28 +139,32 @@ export class Panel {
         this.dialog = dialog;
         this.title = dialog.querySelector('h2');
         this.closer = dialog.querySelector('button');
-        this.body = dialog.querySelector('.panel-body');
-        this.about = null;
+        this.body = dialog.querySelector('#evidence');
+        this.selected = '';
         this.closer.addEventListener('click', () => dialog.close());
         dialog.addEventListener('click', (event) => {
             if (event.target === dialog) dialog.close(); // beside the panel
         });
-        dialog.addEventListener('close', () => {
-            this.about = null;
-        });
+    }
+
+    fill(content) {
+        this.body.replaceChildren(...[content].flat(Infinity).filter(Boolean));
     }
 
     open(title, content) {
         this.title.textContent = title;
-        this.body.replaceChildren(...[content].flat(Infinity).filter(Boolean));
+        this.fill(content);
         if (!this.dialog.open) this.dialog.showModal();
         this.dialog.scrollTop = 0;
         this.closer.focus();
     }
 
-    async explain(name) {
-        this.about = name;
-        this.open(`Why: ${name}`, element('p', { class: 'why' }, 'Loading the evidence.'));
+    async explain(kind, name) {
+        this.selected = `${kind} ${name}`;
+        this.open(
+            `${kind === 'vm' ? 'VM' : 'Node'} ${name}`,
+            element('p', { class: 'why' }, 'Loading the evidence.'),
+        );
         let content;
         try {
             const told = whole_explanation(await asked(`/api/explain/${encodeURIComponent(name)}`));
@@ -186,20 +190,14 @@ export class Panel {
                 error.remedy ? element('p', {}, prose(sentence(error.remedy))) : null,
             ];
         }
-        if (this.about === name && this.dialog.open) this.open(`Why: ${name}`, content);
+        if (this.selected === `${kind} ${name}`) this.fill(content);
     }
 
     pair(status, paths, listener, speaker) {
-        this.about = null;
-        const links = [listener, speaker].map((name) => {
-            const button = element(
-                'button',
-                { type: 'button', class: 'ask' },
-                `Explain ${name}`,
-            );
-            button.addEventListener('click', () => this.explain(name));
-            return button;
-        });
+        this.selected = '';
+        const links = [listener, speaker].map((name) =>
+            element('button', { class: 'ask', 'data-open': `node ${name}` }, `Explain ${name}`),
+        );
         this.open(`${listener} and ${speaker}`, [
             element('div', { class: 'wide' }, pair_table(status, paths, listener, speaker)),
             element('p', { class: 'asks' }, links),

@@ -20,7 +20,6 @@ function lease(status) {
         name: `Lease of ${status.node}`,
         tone: left_ms > 0 ? 'good' : 'bad',
         text: left_ms > 0 ? `${left}${full_ms ? ` of ${length(full_ms)}` : ''} left` : 'none',
-        share: full_ms ? Math.min(1, left_ms / full_ms) : 0,
     };
 }
 
@@ -41,10 +40,6 @@ export function show_facts(list, status, incidents) {
     const facts = [
         votes(status),
         {
-            name: 'Mode',
-            text: status.armed ? 'armed' : 'observing',
-        },
-        {
             name: 'Coordinator',
             text: status.coordinator ?? 'none',
         },
@@ -63,8 +58,6 @@ export function show_facts(list, status, incidents) {
             rebuild(term, fact.name, () => fact.name);
             rebuild(value, fact.text, () => fact.text);
             attribute(item, 'data-tone', fact.tone);
-            item.classList.toggle('gauge', fact.share !== undefined);
-            item.style.setProperty('--share', (fact.share ?? 0).toFixed(3));
         },
     );
 }

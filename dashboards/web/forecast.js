@@ -1,11 +1,12 @@
 // How long each node's VMs would be down after each fault, why, and what would help most.
-import { element, prose, rebuild, say } from './elements.js';
+import { element, prose, rebuild } from './elements.js';
 import { capital, listed, sentence } from './phrases.js';
 
 /**
  * @typedef {{fault: string, seconds: number | null, why: string}} Outage
  * @typedef {{node: string, down?: boolean, faults: Outage[],
  *     service_faults?: Outage[]}} NodeForecast
+ * @typedef {{why: string, names: string[], times: number[]}} Row
  * @typedef {{what: string, nodes: string[], fault: string, seconds_before: number | null,
  *     seconds_after: number}} Advice
  */
@@ -30,95 +31,66 @@ function time(seconds) {
     return `${seconds < 10 ? seconds.toFixed(1) : Math.round(seconds)}\u00a0s`;
 }
 
-/** @type {(node: NodeForecast, fault: string) => Outage} */
-const outage_of = (node, fault) =>
-    node.faults.find((one) => one.fault === fault) ?? { fault, seconds: null, why: 'not known' };
-
 /**
- * The names of the nodes, by the key that they share.
- * @param {NodeForecast[]} nodes
- * @param {(node: NodeForecast) => string} key_of
+ * Nodes with the same reason share a row, so each sentence is said once.
+ * @type {(nodes: NodeForecast[], fault: string) => Row[]}
  */
-function grouped(nodes, key_of) {
-    /** @type {Map<string, string[]>} */
-    const groups = new Map();
-    for (const one of nodes) {
-        const key = key_of(one);
-        groups.set(key, [...(groups.get(key) ?? []), one.node]);
+function rows_of(nodes, fault) {
+    /** @type {Map<string, Row>} */
+    const rows = new Map();
+    for (const { node, faults, service_faults = [] } of nodes) {
+        const outage = [...faults, ...service_faults].find((one) => one.fault === fault);
+        if (!outage) continue;
+        const key = `${outage.seconds === null} ${outage.why}`;
+        const row = rows.get(key) ?? { why: outage.why, names: [], times: [] };
+        row.names.push(node);
+        if (outage.seconds !== null) row.times.push(outage.seconds);
+        rows.set(key, row);
     }
-    return [...groups];
+    return [...rows.values()];
+}
+
+/** @param {number[]} times */
+function range(times) {
+    if (times.length === 0) return time(null);
+    const [least, most] = [time(Math.min(...times)), time(Math.max(...times))];
+    return least === most ? most : `${parseFloat(least)}–${most}`;
 }
 
 /**
- * Nodes with the same times share a row.
- * @param {NodeForecast[]} nodes
+ * Faults with the same rows share them.
+ * @type {(heading: string, names: Map<string, string>, nodes: NodeForecast[]) => unknown}
  */
-function times(nodes) {
-    const groups = grouped(nodes, (node) =>
-        [...titles.keys()]
-            .map((fault) => (node.down ? 'down' : time(outage_of(node, fault).seconds)))
-            .join('|'),
-    );
-    const rows = groups.map(([cells, names]) =>
-        element(
-            'tr',
-            {},
-            element('th', { scope: 'row' }, groups.length === 1 ? 'each node' : listed(names)),
-            cells
-                .split('|')
-                .map((cell) => element('td', { class: cell === 'never' && 'tone-bad' }, cell)),
+function table(heading, names, nodes) {
+    /** @type {Map<string, {faults: string[], rows: Row[]}>} */
+    const groups = new Map();
+    for (const [fault, title] of names) {
+        const rows = rows_of(nodes, fault);
+        const key = JSON.stringify(rows);
+        groups.set(key, { rows, faults: [...(groups.get(key)?.faults ?? []), title] });
+    }
+    const lines = [...groups.values()].flatMap(({ faults, rows }) =>
+        rows.map(({ why, names: whose, times }, i) =>
+            element(
+                'tr',
+                {},
+                i === 0 &&
+                    element(
+                        'th',
+                        { scope: 'row', rowspan: rows.length },
+                        capital(faults.join(', ')),
+                    ),
+                element('td', { class: times.length > 0 ? 'time' : 'time tone-bad' }, range(times)),
+                element(
+                    'td',
+                    { class: 'why' },
+                    whose.length < nodes.length && `${listed(whose)}: `,
+                    prose(why),
+                ),
+            ),
         ),
     );
-    const heads = ['node', ...titles.values()].map((one) => element('th', { scope: 'col' }, one));
-    return element(
-        'table',
-        { 'aria-labelledby': 'forecast-title' },
-        element('thead', {}, element('tr', {}, heads)),
-        element('tbody', {}, rows),
-    );
-}
-
-/** @param {NodeForecast} node */
-const has_one_reason = ({ faults }) => faults.every((one) => one.why === faults[0].why);
-
-/** @param {NodeForecast[]} nodes */
-function reasons(nodes) {
-    /** @type {(title: string, fault: string, some: NodeForecast[]) => unknown} */
-    const entry = (title, fault, some) =>
-        some.length > 0 && [
-            element('dt', {}, title),
-            grouped(some, (node) => outage_of(node, fault).why).map(([why, names]) => {
-                const whose = names.length === nodes.length ? '' : `${listed(names)}: `;
-                return element('dd', {}, whose, prose(why));
-            }),
-        ];
-    const others = nodes.filter((node) => !has_one_reason(node));
-    return element(
-        'dl',
-        {},
-        entry('every fault', 'hang', nodes.filter(has_one_reason)),
-        [...titles].map(([fault, title]) => entry(title, fault, others)),
-    );
-}
-
-/**
- * Only the faults for which a VM has an action.
- * @param {NodeForecast[]} nodes
- */
-function service_outages(nodes) {
-    const entries = [...service_titles].flatMap(([fault, title]) => {
-        /** @param {NodeForecast} node */
-        const text_of = (node) => {
-            const outage = node.service_faults?.find((one) => one.fault === fault);
-            return outage ? `${time(outage.seconds)}; ${outage.why}` : '';
-        };
-        const rows = grouped(nodes.filter(text_of), text_of).map(([text, names]) =>
-            element('dd', {}, names.length === nodes.length ? '' : `${listed(names)}: `, prose(text)),
-        );
-        return rows.length > 0 ? [element('dt', {}, title), rows] : [];
-    });
-    const heading = element('h3', {}, 'If a node lives, and its VMs serve nobody');
-    return entries.length > 0 && [heading, element('dl', {}, entries)];
+    return lines.length > 0 && [element('h2', {}, heading), element('table', {}, lines)];
 }
 
 /**
@@ -144,23 +116,27 @@ function helps(one, nodes) {
  * @param {{forecast: NodeForecast[], advice: Advice[]}} guests
  */
 export function show_forecast(section, { forecast, advice }) {
-    section.hidden = forecast.length === 0;
-    if (section.hidden) return;
     const best = advice.slice(0, advice_max);
     const up = forecast.filter((node) => !node.down);
     const which = up.length < forecast.length ? 'another' : 'a';
-    say(section.children[0], `If ${which} node fails, its VMs are started elsewhere after`);
-    rebuild(section.querySelector('div'), [forecast, best], () => [
-        times(forecast),
-        reasons(up),
-        service_outages(up),
-        best.length > 0 && [
-            element('h3', {}, 'What would help most'),
+    rebuild(section, [forecast, best], () => [
+        element(
+            'div',
+            { class: 'card' },
+            table(`If ${which} node fails, its VMs start elsewhere after`, titles, up) ||
+                'This node has no forecast.',
+            table('If a node lives, and its VMs serve nobody', service_titles, up),
+        ),
+        best.length > 0 &&
             element(
-                'ol',
-                {},
-                best.map((one) => helps(one, up)),
+                'div',
+                { class: 'card' },
+                element('h2', {}, 'What would help most'),
+                element(
+                    'ol',
+                    {},
+                    best.map((one) => helps(one, up)),
+                ),
             ),
-        ],
     ]);
 }

@@ -1,17 +1,22 @@
 // Draws the list of `inquest health`: one line, and then each item. It judges nothing.
-import { attribute, element, keep, prose, rebuild } from './elements.js';
+/** @import { View } from './types.js' */
+import { attribute, by_id, element, keep, prose, rebuild, say } from './elements.js';
+import { failover_of, failover_parts, forget_failovers } from './failover.js';
 import { mark, tone_of } from './marks.js';
-import { length, moment, plural, sentence } from './phrases.js';
+import { capital, length, moment, plural, sentence } from './phrases.js';
+import { vm_summary } from './vms.js';
 
 /**
  * @typedef {{code: string, severity: string, subject: string, node: string, since: string,
  *     what: string, impact: string, cause: string, remedy: string, command: string,
- *     vms: string[]}} Finding
+ *     vms: string[], wait_ms?: number | null}} Finding
  * @typedef {Finding & {effects: Finding[], mute: {person: string, until: string} | null}} Item
  * @typedef {{time: string, state: string, findings: Item[], advice: Item[], muted: Item[]}} List
  */
 
 const effects_max = 5;
+const problems_max = 4;
+const remarks_max = 2;
 
 /** @type {(list: List | null) => Item[]} */
 export const items_of = (list) => (list ? [...list.findings, ...list.advice, ...list.muted] : []);
@@ -27,16 +32,10 @@ export function headline(list) {
     return `${state}: ${plural(list.findings.length, 'problem')}`;
 }
 
-/** @param {List | null} list */
-function aside(list) {
+/** @type {(list: List | null, view: View | null) => string} */
+function aside(list, view) {
     if (!list) return 'No current list has arrived. Look from another node.';
-    const { advice, muted } = list;
-    return [
-        advice.length > 0 ? plural(advice.length, 'piece of advice', 'pieces of advice') : [],
-        muted.length > 0 ? `${muted.length} muted` : [],
-    ]
-        .flat()
-        .join(', ');
+    return view && !view.is_silent ? vm_summary(view.vms) : '';
 }
 
 /**
@@ -58,54 +57,88 @@ function standing({ severity, since, mute }, now) {
     return mute ? `muted by ${mute.person}, ends ${moment(mute.until, now)}; ${age}` : age;
 }
 
+/** @type {(item: Item, view: View | null) => string} */
+function impact_of(item, view) {
+    if (item.code !== 'no-quorum' || !view?.status.armed) return item.impact;
+    const at_risk = view.vms.filter(
+        (vm) =>
+            vm.owner === item.node && vm.state === 'running' && vm.on_isolation !== 'keep-running',
+    );
+    const seconds = Math.ceil((view.status.lease_remaining_ms ?? 0) / 1000);
+    if (seconds <= 0 || at_risk.length === 0)
+        return `${item.node} starts no guarded VM until the quorum returns.`;
+    return `Unless the quorum returns, ${item.node} halts ${plural(at_risk.length, 'VM')} within ${seconds} s.`;
+}
+
 const make_row = () =>
     element(
         'li',
         {},
-        element('details', {}, element('summary', {}), element('p', {}), element('dl', {})),
+        element('details', {}, element('summary', {}), element('dl', { class: 'terms' })),
+        element('p', { class: 'impact' }),
+        element('div', { class: 'failover' }),
+        element('p', { class: 'cause' }),
+        element('p', { class: 'remedy' }),
     );
 
 /**
  * The parts change separately, so that a countdown keeps a selected command selected.
- * @type {(row: HTMLElement, item: Item, now: number) => void}
+ * @type {(row: HTMLElement, item: Item, now: number, view: View | null) => void}
  */
-function show_item(row, item, now) {
-    const details = row.children[0];
-    const [summary, impact, lines] = details.children;
+function show_item(row, item, now, view) {
+    const [details, impact, steps, cause, remedy] = row.children;
+    const [summary, terms] = details.children;
     const word = item.mute ? 'muted' : item.severity;
-    const tone = tone_of(word);
-    if (row.dataset.tone !== tone) details.toggleAttribute('open', tone !== 'faint');
-    attribute(row, 'data-tone', tone);
+    attribute(row, 'data-tone', tone_of(word));
     const note = standing(item, now);
     rebuild(summary, [item.what, note], () => [
         mark(word),
-        element('b', {}, prose(item.what)),
+        element('b', {}, prose(item.what.replace(/^(the|an?|no|two) /, capital))),
         ' ',
         element('span', { class: 'role' }, note),
     ]);
-    rebuild(impact, item.impact, () => prose(item.impact));
-    const texts = [
-        ['Cause', sentence(item.cause)],
-        ['Effects', sentence(effects_text(item))],
-        ['Remedy', item.remedy],
-    ].filter(([, text]) => text);
-    rebuild(lines, texts, () => [
-        texts.map(([name, text]) => [element('dt', {}, name), element('dd', {}, prose(text))]),
+    const effects = sentence(effects_text(item));
+    rebuild(terms, effects, () => [
+        effects && [element('dt', {}, 'Effects'), element('dd', {}, prose(effects))],
         element('dt', {}, 'Code'),
         element('dd', {}, element('code', {}, item_name(item))),
     ]);
+    const failover = view && failover_of(item, view);
+    rebuild(steps, failover, () => failover && failover_parts(failover));
+    rebuild(impact, impact_of(item, view), () => prose(impact_of(item, view)));
+    const reason = item.cause && `${failover ? 'Status' : 'Cause'}: ${sentence(item.cause)}`;
+    rebuild(cause, reason, () => prose(reason));
+    rebuild(remedy, item.remedy, () => prose(item.remedy));
 }
 
-/** @type {(section: HTMLElement, list: List | null) => void} */
-export function show_health(section, list) {
-    const [line, rows] = section.children;
-    rebuild(line, [headline(list), aside(list)], () => [
-        mark(list?.state),
-        element('strong', {}, headline(list)),
+/**
+ * The items to show. A long list must not push the nodes off the screen, so a button has its rest.
+ * @type {(list: List | null, button: HTMLElement) => Item[]}
+ */
+function fold(list, button) {
+    const { findings = [], advice = [], muted = [] } = list ?? {};
+    const problems = findings.slice(problems_max);
+    const is_long = problems.length > 0 || advice.length + muted.length > remarks_max;
+    const is_folded = is_long && button.getAttribute('aria-expanded') !== 'true';
+    const rest = [
+        problems.length > 0 && plural(problems.length, 'more problem'),
+        advice.length > 0 && plural(advice.length, 'note'),
+        muted.length > 0 && `${muted.length} muted`,
+    ];
+    button.hidden = !is_long;
+    say(button, is_folded ? `Show ${rest.filter(Boolean).join(', ')}` : 'Show less');
+    return is_folded ? findings.slice(0, problems_max) : items_of(list);
+}
+
+/** @type {(list: List | null, view: View | null) => void} */
+export function show_health(list, view) {
+    rebuild(by_id('health-line'), [headline(list), aside(list, view)], () => [
+        element('strong', {}, mark(list?.state), headline(list)),
         ' ',
-        element('span', {}, aside(list)),
+        element('span', {}, aside(list, view)),
     ]);
+    if (view) forget_failovers(view);
     /** @type {(row: HTMLElement, item: Item) => void} */
-    const update = (row, item) => show_item(row, item, Date.parse(list?.time ?? ''));
-    keep(rows, items_of(list), item_name, make_row, update);
+    const update = (row, item) => show_item(row, item, Date.parse(list?.time ?? ''), view);
+    keep(by_id('items'), fold(list, by_id('rest')), item_name, make_row, update);
 }

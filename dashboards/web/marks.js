@@ -10,6 +10,7 @@ const shapes = {
     frozen: { fill: 'M8 1.6L14.4 8L8 14.4L1.6 8z' },
     blind: { line: 'M8 3.2a4.8 4.8 0 1 0 0 9.6a4.8 4.8 0 0 0 0-9.6z' },
     ended: { fill: 'M3.5 3.5h9v9h-9z' },
+    done: { line: 'M3 8.5l3.4 3.4L13 4.6' },
     off: { line: 'M4 8h8' },
     note: { fill: 'M8 6a2 2 0 1 0 0 4a2 2 0 0 0 0-4z' },
     unknown: { line: 'M5.4 6a2.7 2.7 0 1 1 3.9 2.4c-.9.45-1.3.9-1.3 1.8M8 12.6v.3' },
@@ -54,6 +55,10 @@ const of_word = {
     yes: 'good',
     partly: 'some',
     no: 'bad',
+    done: 'done',
+    now: 'late',
+    stuck: 'bad',
+    next: 'blind',
     over: 'ended',
     note: 'note',
 };
@@ -61,6 +66,7 @@ const of_word = {
 /// Well, to be looked after, broken, over: what the colour says.
 const tones = {
     good: 'good',
+    done: 'good',
     some: 'warn',
     late: 'warn',
     bad: 'bad',
@@ -74,7 +80,7 @@ const tones = {
 
 export const shape_of = (word) => of_word[word] ?? 'unknown';
 
-const tone_exceptions = { isolated: 'bad', waiting: 'warn' };
+const tone_exceptions = { isolated: 'bad', next: 'faint' };
 export const tone_of = (word) => tone_exceptions[word] ?? tones[shape_of(word)];
 
 export function shape_parts(name) {

@@ -2,7 +2,7 @@
 import { cabling } from './cabling.js';
 import { follow_charts } from './charts.js';
 import { show_diagram } from './diagram.js';
-import { say } from './elements.js';
+import { by_id, say } from './elements.js';
 import { Panel } from './explanation.js';
 import { show_facts } from './facts.js';
 import { show_forecast } from './forecast.js';
@@ -10,22 +10,24 @@ import { headline, items_of, show_health } from './health.js';
 import { History } from './history.js';
 import { Matrix } from './matrix.js';
 import { News } from './news.js';
-import { Nodes } from './nodes.js';
-import { show_incidents, show_others, show_strip } from './past.js';
+import { show_incidents, show_latest, show_others, show_strip } from './past.js';
 import { clock, length } from './phrases.js';
+import { show_selection } from './selection.js';
+import { offer_tabs } from './tabs.js';
 import { offer_themes } from './theme.js';
+import { narrow, show_tiles } from './tiles.js';
 import { whole_guests, whole_status } from './told.js';
+import { shown_vms } from './vms.js';
 
 // inquest-webd waits 5 s for an inquestd that hangs.
 const list_expires_ms = 12000;
-const by_id = (id) => document.getElementById(id);
 
 const known = { status: null, paths: null, vms: null, health: null, health_at: 0, ahead_ms: 0 };
 const panel = new Panel(by_id('panel'));
-const matrix = new Matrix(by_id('matrix'), by_id('legend'), (listener, speaker) =>
-    panel.pair(known.status, known.paths, listener, speaker),
-);
-const nodes = new Nodes(by_id('node-list'), by_id('homeless'), (name) => panel.explain(name));
+const matrix = new Matrix(by_id('matrix'), by_id('legend'), (listener, speaker) => {
+    panel.pair(known.status, known.paths, listener, speaker);
+    show_first_screen();
+});
 
 /** @type {Set<(view: any) => void>} Called after each update, at least once a second. */
 export const observers = new Set();
@@ -40,33 +42,55 @@ function current_list() {
     return performance.now() - known.health_at < list_expires_ms ? known.health : null;
 }
 
-function show_list() {
-    if (!known.health && !known.status && news.silent_ms() === null) return;
-    const list = current_list();
-    show_health(by_id('health'), list);
-    document.title = `${headline(list)} – ${known.status?.cluster ?? 'Inquest'}`;
+function current_view() {
+    if (known.status === null) return null;
+    const { vms, rooms } = whole_guests(known.vms, known.status);
+    return {
+        status: known.status,
+        vms: shown_vms(vms, items_of(known.health), known.status),
+        rooms,
+        items: items_of(known.health),
+        incidents: week.incidents ?? [],
+        is_silent: news.silent_ms() !== null,
+        selected: panel.selected,
+    };
 }
 
-/// The daemon calls the VMs of a lost node `unknown`, and the list says that they are down.
-function guests_now() {
-    const guests = whole_guests(known.vms, known.status);
-    const down = new Set(items_of(known.health).flatMap((item) => (item.impact ? item.vms : [])));
-    const shown = (vm) => (known.status.armed && down.has(vm.name) ? { ...vm, state: 'down' } : vm);
-    return { ...guests, vms: guests.vms.map(shown) };
+function show_first_screen() {
+    if (!known.health && !known.status && news.silent_ms() === null) return;
+    const [list, view] = [current_list(), current_view()];
+    show_health(list, view);
+    show_silence();
+    document.title = `${headline(list)} – ${known.status?.cluster ?? 'Inquest'}`;
+    if (!view) return;
+    show_tiles(view);
+    show_selection(by_id('selection'), view);
+    for (const observer of observers) observer(view);
+}
+
+/// `data-open` is "node n1", "vm web" or "tab network". A link in a text has "any n1".
+function follow_link({ target }) {
+    const [, kind, name] = target.closest('[data-open]')?.dataset.open.match(/^(\w+) (.*)/s) ?? [];
+    if (!kind) return;
+    if (kind === 'tab') {
+        by_id('panel').close();
+        return by_id(`${name}-tab`).click();
+    }
+    const guess = known.status?.matrix.members.includes(name) ? 'node' : 'vm';
+    panel.explain(kind === 'any' ? guess : kind, name);
+    show_first_screen();
 }
 
 function show_status() {
     const { status } = known;
     say(by_id('cluster'), status.cluster);
-    say(by_id('observer'), `seen from ${status.node}`);
+    say(by_id('observer'), `${status.armed ? 'armed' : 'observing'} · seen from ${status.node}`);
     say(by_id('version'), `Inquest ${status.version}`);
     const longest = Math.max(...status.matrix.members.map((name) => name.length));
-    by_id('columns').style.setProperty('--longest', longest);
+    by_id('network').style.setProperty('--longest', longest);
     show_facts(by_id('facts'), status, week.incidents);
     matrix.show(status);
-    const guests = guests_now();
-    nodes.show(status, guests, items_of(known.health), now());
-    show_forecast(by_id('forecast'), guests);
+    show_forecast(by_id('outlook'), whole_guests(known.vms, status));
 }
 
 function show_cabling() {
@@ -77,6 +101,8 @@ function show_cabling() {
 function show_past() {
     const { events } = week;
     const incidents = week.incidents ?? [];
+    by_id('no-incident').hidden = week.incidents?.length !== 0;
+    show_latest(by_id('latest'), incidents, now());
     show_strip(by_id('strip'), incidents, now());
     show_incidents(by_id('incidents'), incidents, events, now());
     show_others(by_id('others'), incidents, events, now());
@@ -84,7 +110,6 @@ function show_past() {
 
 /// The counter runs for the eye; a screen reader hears only that it began and that it is over.
 function show_silence() {
-    show_list();
     const silent_ms = news.silent_ms();
     if (known.status === null) {
         if (silent_ms !== null) say(by_id('pulse'), 'inquestd does not answer');
@@ -106,15 +131,6 @@ function show_silence() {
         `${node} has said nothing since ${clock(time)}. All below is as it was ` +
             'then. inquestd may have stopped, or the way to it is cut: look from another node.',
     );
-    for (const observer of observers) {
-        observer({
-            status: known.status,
-            vms: guests_now().vms,
-            items: items_of(current_list()),
-            incidents: week.incidents ?? [],
-            is_silent,
-        });
-    }
 }
 
 const takers = {
@@ -137,16 +153,24 @@ const takers = {
 
 function take(kind, told) {
     takers[kind](told);
-    if (kind === 'health') return show_silence();
+    if (kind === 'health') return show_first_screen();
     if (known.status === null || kind === 'happening') return;
     document.documentElement.classList.remove('waiting');
     if (kind === 'paths') show_cabling();
     else show_status();
-    show_silence();
+    show_first_screen();
 }
 
 if (by_id('themes')) offer_themes(by_id('themes'));
 follow_charts(by_id('charts'));
 const week = new History(show_past);
 const news = new News(take);
-setInterval(show_silence, 1000);
+setInterval(show_first_screen, 1000);
+offer_tabs(by_id('tabs'));
+document.addEventListener('click', follow_link);
+narrow.addEventListener('change', show_first_screen);
+by_id('vm-filter').addEventListener('input', show_first_screen);
+by_id('rest').addEventListener('click', ({ target }) => {
+    target.ariaExpanded = String(target.ariaExpanded !== 'true');
+    show_first_screen();
+});

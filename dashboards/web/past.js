@@ -1,8 +1,8 @@
 // What happened: a strip of the last 24 hours with a lane for each node that had trouble, each
 // incident with its story, and what else was told.
-import { attribute, element, keep, prose, rebuild } from './elements.js';
+import { attribute, element, keep, prose, rebuild, say } from './elements.js';
 import { mark, tone_of } from './marks.js';
-import { clock, length, moment } from './phrases.js';
+import { capital, clock, length, moment } from './phrases.js';
 import { story } from './story.js';
 
 const hour = 3600000;
@@ -121,18 +121,18 @@ function told_story(events) {
     );
 }
 
-/// The newest one is open while a person may still wonder.
-const is_of_today = (incident, now) =>
-    now - Date.parse(incident.end ?? new Date(now).toISOString()) < day / 2;
+/// A headline has many clauses, and begins with the most important.
+const first_clause = ({ headline }) => headline.split('; ')[0];
+
+/// One line on the newest incident of the last day. While that lasts, the list tells of it.
+export function show_latest(link, [newest], now) {
+    link.hidden = !newest?.end || now - Date.parse(newest.end) > day;
+    if (!link.hidden) say(link, `${capital(moment(newest.begin, now))}: ${first_clause(newest)}`);
+}
 
 export function show_incidents(list, incidents, events, now) {
     const shown = incidents.slice(0, incidents_max);
-    const make = (one) =>
-        element(
-            'li',
-            {},
-            element('details', { open: one === incidents[0] && is_of_today(one, now) }),
-        );
+    const make = () => element('li', {}, element('details', {}));
     keep(
         list,
         shown,
@@ -149,11 +149,12 @@ export function show_incidents(list, incidents, events, now) {
             rebuild(item.firstElementChild, [one, its_own.length, when], () => [
                 element(
                     'summary',
-                    {},
+                    { 'data-key': one.id },
                     mark(one.worst),
-                    element('b', {}, one.headline),
+                    element('b', {}, first_clause(one)),
                     element('span', { class: 'when' }, when),
                 ),
+                first_clause(one) !== one.headline && element('p', {}, one.headline),
                 told_story(its_own),
             ]);
         },

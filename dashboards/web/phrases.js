@@ -59,3 +59,8 @@ export const capital = (text) => text.charAt(0).toUpperCase() + text.slice(1);
 /// "101 (web)" for a guest of Proxmox VE.
 export const vm_label = (vm) =>
     vm.guest_name && vm.guest_name !== vm.name ? `${vm.name} (${vm.guest_name})` : vm.name;
+
+export const gibibytes = (mib) => Number((mib / 1024).toFixed(mib < 10240 ? 1 : 0));
+
+const collator = new Intl.Collator('en', { numeric: true });
+export const by_name = (one, other) => collator.compare(one.name, other.name);

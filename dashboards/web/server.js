@@ -24,6 +24,7 @@ export function subscribe(receive) {
     setInterval(() => {
         const is_closed = stream.readyState === EventSource.CLOSED;
         if (performance.now() - active_at <= (is_closed ? retry_ms : reopen_after_ms)) return;
+        if (is_closed) get('/api/health').catch(() => null); // the stream does not tell why
         stream.close();
         stream = open();
     }, 1000);
@@ -35,6 +36,9 @@ export function subscribe(receive) {
  */
 export async function get(address) {
     const reply = await fetch(address, { cache: 'no-store' });
+    // The log-in to Proxmox VE has ended. The server then has a page that says what to do.
+    if (reply.status === 401 || (reply.status === 403 && address === '/api/health'))
+        location.reload();
     const body = await reply.json();
     if (!reply.ok) throw Object.assign(new Error(reply.statusText), body?.error);
     return body;

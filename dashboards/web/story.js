@@ -17,7 +17,10 @@ const of_kind = {
     verdict: (e) =>
         e.to === 'left' ? `${e.peers} left` : `${e.peers} ${e.is_one ? 'is' : 'are'} ${e.to}`,
     stall: (e) => `${e.observer} woke late`,
-    member: (e) => `${e.peers}: ${e.from ? `${e.from} → ` : ''}${e.to}`,
+    member: (e) =>
+        e.reason.startsWith('new incarnation')
+            ? `${e.peers} has started again`
+            : `${e.peers}: ${e.from ? `${e.from} → ` : ''}${e.to}`,
     'would-have-failed-over': (e) => `An armed cluster would have condemned ${e.peers} now`,
     'calls-for-condemnation': (e) => `${e.observer} calls for the condemnation of ${e.peers}`,
     coordinator: (e) => (e.to && e.to !== 'none' ? `${e.to} is the coordinator` : 'No coordinator'),
@@ -36,7 +39,8 @@ const of_kind = {
     downtime: (e) => e.reason,
     panic: (e) => `The kernel of ${e.peers} has announced a panic`,
     'last-words': (e) => `Last report from ${e.peers}`,
-    vm: (e) => (e.to === 'none' ? `A finding on ${e.peers} has ended` : `A VM on ${e.peers} is at risk`),
+    vm: (e) =>
+        e.to === 'none' ? `A finding on ${e.peers} has ended` : `A VM on ${e.peers} is at risk`,
 };
 
 const words_for_marks = {

@@ -1,14 +1,14 @@
 // The scenes, in order: each begins where the one before has ended. run.py starts this.
 import assert from 'node:assert/strict';
 import { act, begin, browser, button, dialog, errors, finish, frame, is_quick } from './user.mjs';
-import { lab, look, page, photograph, see, submit } from './user.mjs';
+import { lab, look, page, photograph, see, see_in_tab, see_running, submit } from './user.mjs';
 
 const login = await lab('login');
 const status = async () => JSON.parse(await lab('run', 'inquest', 'status', '--json'));
 
 /** @type {(vm: string, node: string, boot: number) => Promise<void>} */
 async function expect_running(vm, node, boot) {
-    await see('#vm-list li', `${vm} running on ${node}`);
+    await see_running(vm, node);
     await lab('await_boot', vm, boot);
     assert((await lab('hosts', vm)).includes(node));
 }
@@ -27,7 +27,7 @@ async function limited_access_has_no_actions() {
     await page.fill('#login-password-input', login.password);
     await page.click('#login-button');
     await see('#limited', 'administrative access');
-    await see('#vm-list li', 'vm1 running on n3');
+    await see_running('vm1', 'n3');
     assert.equal(await frame.locator('.buttons button').count(), 0);
     await photograph('limited');
     await button('Limited access', page).click();
@@ -47,11 +47,12 @@ async function a_vm_is_guarded() {
 async function the_morning_after_a_power_cut() {
     await lab('kill', 'n3');
     await lab('await_boot', 'vm1', 2);
-    await see('#incidents summary', 'vm1 was down for');
-    await see('#vm-list li', /vm1 running on n[12]/);
+    await see_in_tab('History', '#incidents summary', 'vm1 was down for');
+    await see_running('vm1', 'n1', 'n2');
     await see('#items', 'n3 failed and was fenced');
     await see('#items button', 'Power on');
-    await look('morning', 1900);
+    await see('.steps', '1 of 1 running');
+    await look('morning');
     await act('Power on n3');
     assert.equal((await status()).peers[1].power_on.person, login.user);
     await act('Move back vm1 to n3');
@@ -68,7 +69,7 @@ async function a_stop_needs_the_name() {
 
 async function maintenance_drains_and_a_refusal_is_shown() {
     await act('Begin maintenance of n3');
-    await see('#vm-list li', /vm1 running on n[12]/);
+    await see_running('vm1', 'n1', 'n2');
     await begin('Move vm2', { to: 'n3' });
     assert.match(await finish(/bad/), /inquest: .*maintenance/);
     await act('End maintenance of n3');
@@ -114,7 +115,7 @@ async function a_name_stays_a_name() {
     await look('guard');
     await button('Cancel', dialog).click();
     await guard({ vm: name });
-    await see('#vm-list b', name);
+    await see('.vm .name', name);
     await act(`Unguard ${name}`, { typed: name });
     assert.equal((await status()).vms.length, 2);
 }
@@ -150,7 +151,7 @@ async function a_hold_is_released_and_a_node_confirmed_off() {
     assert.equal(await button('Confirm off: n3').count(), 0);
     await look('held');
     assert.match(await act('Release the fencing of n3', { typed: 'n3' }), /no longer held/);
-    await see('#items button.danger', 'Confirm off');
+    await see('#items button.destructive', 'Confirm off');
     await look('unproven');
     await begin('Confirm off: n3');
     await see('#action pre', 'disks will be corrupted');
@@ -166,11 +167,11 @@ async function it_works_without_the_web_server() {
     await lab('end', 'inquest-webd');
     await page.reload();
     await see('#source-notice', 'inquest-webd does not answer at 127.0.0.1:9740');
-    await see('#incidents summary', 'n3');
+    await see_in_tab('History', '#incidents summary', 'n3');
     await see('#items', 'n3 failed and was fenced');
-    await see('#forecast', 'n1');
+    await see_in_tab('Forecast', '#forecast', 'Host off');
     await photograph('no-webd');
-    await frame.locator('[data-key="node n3"]').click();
+    await frame.locator('[data-open="node n3"]').click();
     await see('#panel', 'Because');
     await page.keyboard.press('Escape');
     await lab('set_http', '');

@@ -12,7 +12,11 @@ const desk = { width: 1360, height: 900 };
 const phone = { width: 360, height: 740 };
 
 export const browser = await open_browser();
-export const page = await browser.newPage({ viewport: desk, locale: 'en', reducedMotion: 'reduce' });
+export const page = await browser.newPage({
+    viewport: desk,
+    locale: 'en',
+    reducedMotion: 'reduce',
+});
 page.setDefaultTimeout(120000);
 export const frame = page.frameLocator('iframe[name$="/inquest"]');
 export const dialog = frame.locator('#action');
@@ -42,12 +46,39 @@ export const button = (name, within = frame) =>
 /** @type {(selector: string, text: string | RegExp) => Promise<void>} */
 export const see = (selector, text) => frame.locator(selector, { hasText: text }).first().waitFor();
 
+/** @type {(vm: string, ...nodes: string[]) => Promise<void>} */
+export function see_running(vm, ...nodes) {
+    const tiles = nodes.map((node) => `.tile[data-item=${node}]`).join();
+    return frame
+        .locator(tiles)
+        .getByRole('button', { name: `${vm} running` })
+        .waitFor();
+}
+
+/**
+ * The actions on a node or VM are in its side panel.
+ * @param {string} title
+ */
+async function reveal(title) {
+    const [, vm] = title.match(/^(?:Start|Stop|Unguard|Cancel move of|Move(?! back)) (.*)/) ?? [];
+    const [, node] = title.match(/maintenance of (.*)/) ?? [];
+    if (!vm && !node) return frame;
+    await frame.locator(`#nodes [data-open="${vm ? `vm ${vm}` : `node ${node}`}"]`).click();
+    return frame.locator('#panel');
+}
+
+/** @type {(tab: string, selector: string, text: string) => Promise<void>} */
+export async function see_in_tab(tab, selector, text) {
+    await frame.getByRole('tab', { name: tab }).click();
+    await see(selector, text);
+}
+
 /**
  * Opens an action, fills in its fields by their names, and runs it.
  * @type {(title: string, values?: Record<string, string>) => Promise<void>}
  */
 export async function begin(title, values = {}) {
-    await button(title).click();
+    await button(title, await reveal(title)).click();
     await submit(values);
 }
 
@@ -79,15 +110,16 @@ export async function finish(expected = /good/) {
 export const act = (title, values) => begin(title, values).then(() => finish());
 
 /** @param {string} name */
-export const photograph = (name) => page.screenshot({ path: join(pictures, `cockpit-${name}.png`) });
+export const photograph = (name) =>
+    page.screenshot({ path: join(pictures, `cockpit-${name}.png`) });
 
 /**
  * Takes pictures, and checks the width and, in a full run, the accessibility.
  * @param {string} name
  */
-export async function look(name, phone_height = phone.height) {
+export async function look(name) {
     const inner = await (await frame.owner().elementHandle()).contentFrame();
-    const sizes = { phone: { ...phone, height: phone_height }, desk };
+    const sizes = { phone, desk };
     for (const [size, viewport] of Object.entries(sizes)) {
         await page.setViewportSize(viewport);
         await inner.evaluate('scrollTo(0, 0)');

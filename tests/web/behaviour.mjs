@@ -1,7 +1,10 @@
 // What a person does with the page, step by step. Each check returns what is wrong, or nothing.
 
 const focused = (page) =>
-    page.evaluate(() => document.activeElement.dataset.key ?? document.activeElement.id);
+    page.evaluate(() => {
+        const { dataset, id } = document.activeElement;
+        return dataset.open ?? dataset.key ?? id;
+    });
 
 async function tab_to(page, wanted) {
     for (let presses = 0; presses < 60; presses += 1) {
@@ -21,6 +24,40 @@ export const behaviour = {
             await page.keyboard.press('Escape');
             await page.waitForSelector('#panel:not([open])', { state: 'attached' });
             return (await focused(page)) === node ? null : 'the focus is not back on the node';
+        },
+    },
+    'keyboard: the VMs of a tile are one stop, and arrows walk through them': {
+        needs_scene: true,
+        run: async (page) => {
+            await tab_to(page, /^vm 101/);
+            await page.keyboard.press('ArrowDown');
+            await page.keyboard.press('Enter');
+            await page.waitForSelector('#selection dd:text-is("db1")');
+            await page.keyboard.press('Escape');
+            await page.keyboard.press('Tab');
+            return (await focused(page)) === 'node n2' ? null : 'Tab does not leave the tile';
+        },
+    },
+    'the filter finds a VM': {
+        needs_scene: true,
+        run: async (page) => {
+            await page.fill('#vm-filter', 'MAIL3');
+            const found = await page.locator('.vm .name').allTextContents();
+            await page.fill('#vm-filter', '');
+            return `${found}` === 'mail3' ? null : `it shows [${found}]`;
+        },
+    },
+    'tabs: arrows, a reload and a link to a section select them': {
+        run: async (page) => {
+            await tab_to(page, /^network-tab/);
+            await page.keyboard.press('ArrowRight');
+            await page.reload();
+            await page.waitForSelector('#forecast .card');
+            for (const section of ['#past', '#hearing']) {
+                await page.goto(new URL(section, page.url()).href);
+                await page.waitForSelector(section);
+            }
+            return null;
         },
     },
     'keyboard: arrows walk through the matrix, Enter shows both directions': {
@@ -54,11 +91,23 @@ export const behaviour = {
             return light === dark ? 'it is as light as before' : null;
         },
     },
+    'a long list unfolds, and its remedy links to the evidence': {
+        needs_scene: true,
+        run: async (page, daemon) => {
+            await daemon.play('starting');
+            await page.getByRole('button', { name: 'Show 8 notes' }).click();
+            await page.locator('[data-item="vm-starting 159"] summary').click();
+            await page.getByRole('button', { name: 'the evidence on 159' }).click();
+            await page.waitForSelector('#evidence :text("159 is starting")');
+            await page.keyboard.press('Escape');
+            return null;
+        },
+    },
     'live: a change is shown without a reload': {
         needs_scene: true,
         run: async (page, daemon) => {
             await daemon.play('fenced');
-            await page.waitForSelector('#node-list .verdict:text("fenced")', { timeout: 15000 });
+            await page.waitForSelector('.steps :text("15 of 15 running")', { timeout: 15000 });
             return null;
         },
     },
@@ -88,11 +137,22 @@ export const behaviour = {
         needs_scene: true,
         run: async (page, daemon) => {
             await daemon.play('markup');
-            await page.waitForSelector('#node-list .why:has-text("<b id=planted>")', {
+            await page.waitForSelector('#node-list .vm:has-text("<b id=planted>")', {
                 timeout: 15000,
             });
-            await page.waitForSelector('#items dd:has-text("<b id=planted>")');
+            await page.waitForSelector('#items .cause:has-text("<b id=planted>")');
+            await page.locator('.vm:has-text("planted")').click();
+            await page.waitForSelector('#selection dd:has-text("<b id=planted>")');
+            await page.keyboard.press('Escape');
             return (await page.locator('#planted').count()) === 0 ? null : 'an element was planted';
+        },
+    },
+    'an expired log-in leads to the log-in page': {
+        needs_scene: true,
+        run: async (page, daemon) => {
+            await daemon.play('logged-out');
+            await page.getByText('Log in').waitFor();
+            return null;
         },
     },
 };

@@ -33,11 +33,7 @@ if (options.help) {
 const { from_room, open_browser, pictures } = enter(options.room);
 const { source: axe } = from_room('axe-core');
 
-const sizes = [
-    [360, 740],
-    [1280, 800],
-    ...(options.quick ? [] : [[1920, 1080]]),
-];
+const sizes = [[360, 740], [1280, 800], ...(options.quick ? [] : [[1920, 1080]])];
 const themes = options.quick ? ['light'] : ['light', 'dark'];
 
 let failed = 0;
@@ -115,8 +111,8 @@ async function check_links(page, name) {
 
 /// An older daemon has no forecast. It counts the cells "never", and the pieces of advice.
 async function check_forecast(page, name, scene) {
-    const never = await page.locator('#forecast td:text-is("never"):visible').count();
-    const advice = await page.locator('#forecast li:visible').count();
+    const never = await page.locator('#forecast td:text-is("never")').count();
+    const advice = await page.locator('#forecast li').count();
     const expected = scene.forecast ?? '0 2';
     const found = `${never} ${advice}`;
     judge(`${name}: forecast`, found !== expected && `"${found}" instead of "${expected}"`);
@@ -126,12 +122,13 @@ function read_health(page) {
     return page.locator('html').evaluate((root) => ({
         line: root.querySelector('#health-line strong')?.textContent ?? '',
         shown: [...root.querySelectorAll('#items > li')].map((row) => row.dataset.item),
-        text: root.querySelector('main').innerText,
+        text: root.innerText,
+        states: [...root.querySelectorAll('.steps li')].map((step) => step.dataset.state),
     }));
 }
 
 /// The page withdraws a list that is late, as on a busy machine, until the next one arrives.
-async function check_health(page, name, { head, items = [], says = [], lacks = [] }) {
+async function check_health(page, name, { head, items = [], steps = '', says = [], lacks = [] }) {
     const withdrawn = 'Health is not known';
     let seen = await read_health(page);
     for (let tries = 0; head !== withdrawn && tries < 30; tries += 1) {
@@ -139,15 +136,26 @@ async function check_health(page, name, { head, items = [], says = [], lacks = [
         await page.waitForTimeout(1000);
         seen = await read_health(page);
     }
-    const { line, shown, text } = seen;
+    const { line, shown, text, states } = seen;
     const has = (one) => (one instanceof RegExp ? one.test(text) : text.includes(one));
     const faults = [
         !line.startsWith(head) && `"${line}" instead of "${head}"`,
         `${shown}` !== `${items}` && `the items are [${shown}]`,
+        `${states}` !== steps && `the steps are [${states}]`,
         ...says.map((one) => !has(one) && `"${one}" is missing`),
         ...lacks.map((one) => text.includes(one) && `it says "${one}"`),
     ];
     judge(`${name}: health`, faults.filter(Boolean));
+}
+
+async function check_first_screen(page, name) {
+    const [width, height] = sizes[0];
+    await page.setViewportSize({ width, height });
+    await page.waitForSelector('.tile details:not([open])');
+    const end = await page
+        .locator('#node-list')
+        .evaluate((list) => list.offsetTop + list.offsetHeight);
+    judge(`${name}: a phone's first screen`, end > height && `the tiles end at ${end} px`);
 }
 
 async function visit(browser, daemon, name, scene) {
@@ -159,6 +167,11 @@ async function visit(browser, daemon, name, scene) {
     if (scene.wait) await page.waitForSelector(scene.wait, { timeout: 15000 });
     await check_health(page, name, scene);
     await look(page, name);
+    if (scene.is_brief) await check_first_screen(page, name);
+    for (const tab of scene.tabs ?? []) {
+        await page.getByRole('tab', { name: tab }).click();
+        await look(page, `${name} ${tab}`);
+    }
     if (scene.opens) {
         await page.locator(scene.opens).click();
         await page.waitForSelector('#panel[open] li, #panel[open] tbody tr');

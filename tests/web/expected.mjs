@@ -1,47 +1,87 @@
 // What the page must show in each scene of scenes.py, and what is opened there to look at.
+// `is_brief`: all tiles fit the first screen of a phone.
 const day = (text) => `#facts dd:text-is("${text}")`;
 
 export const scenes = {
-    healthy: { head: 'Healthy', says: ['105 (build)'], wait: day('no incident') },
-    night: { head: 'Healthy', wait: day('1 incident') },
+    healthy: {
+        head: 'Healthy',
+        says: ['All 60 VMs running', '71 of 128 GiB'],
+        is_brief: true,
+        wait: day('no incident'),
+    },
+    night: {
+        head: 'Healthy',
+        says: ['1 stopped', 'old-wiki', 'were degraded'],
+        tabs: ['Forecast', 'History'],
+        wait: day('1 incident'),
+    },
     'leg-dead': {
         head: 'Warning',
         items: ['path-down leg-b'],
         says: [/warning for 1[2-9] min/, 'switch port of n3'],
+        is_brief: true,
         opens: '[data-key="n1 n3"]',
     },
     muted: {
         head: 'Healthy',
         items: ['clock-unsynchronized n1', 'path-down leg-b'],
-        says: ['1 muted', 'muted by alice', 'unsynchronized clock'],
+        says: ['muted by alice', 'unsynchronized clock'],
         lacks: ['switch port of n3'],
     },
-    'switch-off': { head: 'Warning', items: ['path-down leg-a'] },
+    'switch-off': { head: 'Warning', items: ['path-down leg-a'], lacks: ['degraded'] },
     'own-leg': { head: 'Warning', items: ['path-down leg-b'] },
     worsening: { head: 'Warning', items: ['path-unreliable lan,leg-b', 'path-unreliable leg-a'] },
     lost: {
         head: 'Critical',
         items: ['node-failed n3'],
-        says: ['web2 and 105 (build) are down. They start by themselves in 31 s.', 'web2 down'],
-        lacks: ['confirm-off', 'not known to run', 'If a node fails'],
+        says: [
+            'They start by themselves in 31 s.',
+            /31 s\s+to go/,
+            '45 of 60 VMs running, 15 down',
+        ],
+        steps: 'done,done,now,next',
+        is_brief: true,
+        lacks: ['confirm-off', 'not known to run'],
     },
-    fenced: { head: 'Warning', items: ['node-fenced n3'], opens: '[data-key="node n3"]' },
+    unproven: {
+        head: 'Critical',
+        items: ['node-failed n3'],
+        steps: 'done,done,stuck,next',
+        wait: '#items code.destructive:text("confirm-off")',
+        lacks: ['to go'],
+    },
+    starting: {
+        head: 'Warning',
+        items: ['node-fenced n3'],
+        steps: 'done,done,done,now',
+        wait: '.steps :text("7 of 15 running")',
+        is_brief: true,
+    },
+    fenced: {
+        head: 'Warning',
+        items: ['node-fenced n3'],
+        steps: 'done,done,done,done',
+        wait: '.steps',
+        opens: '[data-open="node n3"]',
+    },
     back: { head: 'Healthy', wait: day('1 incident') },
     eight: {
         head: 'Warning',
         items: ['node-unfenceable rack2-kvm5', 'path-down ib', 'power-cut-no-failover rack2-kvm2'],
         forecast: '1 3',
-        wait: '#node-list [data-item="rack2-kvm5"] .fence:has-text("cannot be fenced")',
+        wait: '#node-list [data-item="rack2-kvm5"][data-tone="warn"]',
     },
     many: {
         head: 'Critical',
         items: ['node-failed n29', 'path-down ib', 'path-down lan-a', 'path-down lan-b'],
+        steps: 'done,done,now,next',
     },
-    observing: { head: 'Healthy', says: ['observing'] },
+    observing: { head: 'Healthy', says: ['observing', 'No VM is guarded'] },
     'no-quorum': {
         head: 'Critical',
         items: ['no-quorum n1'],
-        lacks: ['can be fenced'],
+        says: ['n1 halts 15 VMs within 12 s', '45 unknown'],
+        is_brief: true,
     },
     older: { head: 'Healthy', lacks_documents: true, forecast: '0 0' },
     silent: { head: 'Health is not known', after: 'healthy', wait: 'html.silent' },
@@ -61,9 +101,10 @@ export const marked = {
     'own-leg': ['bond bond0', 'port eth1', 'cable of n1 on leg-b'],
     worsening: ['bond bond0', 'port eth1', 'cable of n3 on leg-a'],
     lost: ['node n3'],
+    unproven: ['node n3'],
     eight: ['cable of rack2-kvm8 on ib'],
     many: ['switch sw-a', 'switch sw-b', 'switch sw-ib', 'cable of n7 on lan-b', 'node n29'],
-    'no-quorum': ['node n1', 'node n2', 'node n3'],
+    'no-quorum': ['node n1', 'node n2', 'node n3', 'node n4'],
 };
 
 /// What the charts must have in some scenes.

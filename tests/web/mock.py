@@ -51,6 +51,8 @@ class Mock(BaseHTTPRequestHandler):
         path = unquote(urlsplit(self.path).path)
         if path.startswith("/scene/"):
             self.change_scene(path.removeprefix("/scene/"))
+        elif self.stage.name == "logged-out":
+            self.reply(401, "text/plain", b"Log in")
         elif path == "/api/live":
             self.live()
         elif path.startswith("/api/"):

@@ -8,16 +8,19 @@ from datetime import datetime, timedelta
 from world import Vm, World, condemnation, event, incident, wall
 
 PATHS = ["lan", "leg-a", "leg-b", "ib"]
+PEERS = ("n2", "n3", "n4")
 LEGS = ("leg-a", "leg-b")
 
 
 def guests() -> list[Vm]:
-    return [Vm("db1", "n1"), Vm("mail", "n2"), Vm("web1", "n2"), Vm("web2", "n3"),
-            Vm("105", "n3", guest_name="build")]
+    """Fifteen on each node, named as in Proxmox VE."""
+    kinds = "web db mail dns ldap git build wiki proxy files erp vpn cache backup monitor".split()
+    return [Vm(str(101 + i), f"n{i % 4 + 1}", guest_name=f"{kinds[i // 4]}{i % 4 + 1}")
+            for i in range(60)]
 
 
 def rack(now: datetime) -> World:
-    return World(["n1", "n2", "n3"], list(PATHS), vms=guests(), since=now - timedelta(days=9))
+    return World(["n1", *PEERS], list(PATHS), vms=guests(), since=now - timedelta(days=9))
 
 
 def last_night(now: datetime) -> datetime:
@@ -27,10 +30,10 @@ def last_night(now: datetime) -> datetime:
 def switch_rebooted(world: World, begin: datetime) -> None:
     """A switch that was away for three minutes, and what was told of it."""
     lasts = timedelta(seconds=187)
-    world.incidents.append(incident(begin, lasts, ["n1", "n2", "n3"], "degraded",
-                                    "n2 and n3 were degraded for 3min: "
+    world.incidents.append(incident(begin, lasts, world.members, "degraded",
+                                    "n2, n3 and n4 were degraded for 3min: "
                                     "leg-a is down (sw-a)"))
-    for name in ("n2", "n3"):
+    for name in PEERS:
         world.events += [
             event(begin, "path", name, "late", was="fresh", path="leg-a"),
             event(begin + timedelta(seconds=0.3), "path", name, "silent", was="late", path="leg-a"),
@@ -56,6 +59,7 @@ def healthy(now: datetime) -> World:
 def night(now: datetime) -> World:
     """All is well again, and last night a switch was away."""
     world = rack(now)
+    world.vms[0].guest_name = "customer-portal-staging.example.org"
     world.vms.append(Vm("old-wiki", None, "stopped", "a person stopped it"))
     switch_rebooted(world, last_night(now))
     return world
@@ -64,7 +68,7 @@ def night(now: datetime) -> World:
 def leg_dead(now: datetime) -> World:
     world = rack(now)
     begin = now - timedelta(minutes=12)
-    for other in ("n1", "n2"):
+    for other in ("n1", "n2", "n4"):
         world.states[other, "n3", "leg-b"] = "silent"
         world.states["n3", other, "leg-b"] = "blind"
     fault = "n3 is disconnected on leg-b"
@@ -96,20 +100,20 @@ def switch_off(now: datetime) -> World:
     for one in world.members:
         for other in world.members:
             world.states[one, other, "leg-a"] = "silent"
-    world.verdicts = {name: ("degraded", fault) for name in ("n2", "n3")}
+    world.verdicts = {name: ("degraded", fault) for name in PEERS}
     world.since = begin
     world.faults.append(("leg-a", "", fault))
-    world.incidents.append(incident(begin, None, ["n1", "n2", "n3"], "degraded",
-                                    f"n2 and n3 are degraded: {fault}"))
+    world.incidents.append(incident(begin, None, world.members, "degraded",
+                                    f"n2, n3 and n4 are degraded: {fault}"))
     world.events += [event(begin, "path", name, "silent", was="late", path="leg-a")
-                     for name in ("n2", "n3")]
+                     for name in PEERS]
     return world
 
 
 def own_leg(now: datetime) -> World:
     """The cable of n1's standby leg is pulled."""
     world = rack(now)
-    for other in ("n2", "n3"):
+    for other in PEERS:
         world.states["n1", other, "leg-b"] = "blind"
         world.states[other, "n1", "leg-b"] = "silent"
     world.since = now - timedelta(minutes=7)
@@ -152,8 +156,8 @@ def death(now: datetime, begin: datetime) -> World:
     then(3.1, "agreed", "n1", "accepted", reason="attempt 1 to switch n3 off begins: bmc-n3 by n1")
     then(9, "agreed", "n1", "accepted", reason="bmc-n3 has switched n3 off, confirmed by n1")
     then(9.1, "verdict", "n3", "fenced", was="lost", reason=reason)
-    then(9.2, "agreed", "n1", "accepted", reason="web2 belongs to n1, epoch 2")
-    then(9.3, "agreed", "n1", "accepted", reason="105 belongs to n2, epoch 2")
+    then(9.2, "agreed", "n1", "accepted", reason="103 belongs to n1, epoch 2")
+    then(9.3, "agreed", "n1", "accepted", reason="107 belongs to n2, epoch 2")
     then(70, "member", "n3", "2.1", was="1.1", reason="new incarnation: it has booted")
     for path in PATHS:
         then(70.2, "path", "n3", "fresh", was="silent", path=path)
@@ -174,12 +178,26 @@ def death(now: datetime, begin: datetime) -> World:
     else:
         world.incidents.append(incident(begin, timedelta(seconds=71), ["n3"], "lost",
                                         "n3 was lost for 71s, and is well again"))
-    moved = {"web2": "n1", "105": "n2"}
-    for vm in world.vms:
-        if vm.name in moved and past >= 9:
-            vm.owner, vm.state = moved[vm.name], "running" if past >= 14 else "starting"
-        elif vm.name in moved:
+    fail_over(world, past)
+    return world
+
+
+def fail_over(world: World, past: float) -> None:
+    moves = world.incidents[-1]["reassigned"] = []
+    for i, vm in enumerate([vm for vm in world.vms if vm.owner == "n3"]):
+        if past >= 9:
+            vm.owner = ("n1", "n2", "n4")[i % 3]
+            vm.state = "running" if past >= 10 + i / 2 else "starting"
+            moves.append({"vm": vm.name, "from": "n3", "to": vm.owner})
+        else:
             vm.state, vm.why = "unknown", "n3 is lost: it starts elsewhere once n3 is fenced"
+
+
+def unproven(now: datetime) -> World:
+    """Neither a device nor a watchdog can prove that n3 is off."""
+    world = death(now, now - timedelta(seconds=5))
+    world.untrusted = "n3"
+    world.condemned["n3"]["fencing"] = "bmc-n3 failed (run by n1): Connection timed out"
     return world
 
 
@@ -237,10 +255,12 @@ def observing(now: datetime) -> World:
 def no_quorum(now: datetime) -> World:
     world = rack(now)
     reason = "no quorum here, last beat 9s ago"
-    world.verdicts = {"n2": ("suspect", reason), "n3": ("suspect", reason)}
+    world.verdicts = {name: ("suspect", reason) for name in PEERS}
+    for vm in world.vms:
+        vm.state = "running" if vm.owner == "n1" else "unknown"
     world.isolated, world.lease_ms = True, 11_400
     world.since = now - timedelta(seconds=19)
-    world.incidents.append(incident(world.since, None, ["n1", "n2", "n3"], "isolated",
+    world.incidents.append(incident(world.since, None, world.members, "isolated",
                                     "n1 is isolated"))
     return world
 
@@ -256,6 +276,7 @@ def markup(now: datetime) -> World:
     world = rack(now)
     planted = "<b id=planted>sw-a</b> <img src=x onerror=alert(1)>"
     world.faults.append((planted, "", planted))
+    world.vms.append(Vm(planted, "n2", "paused", planted))
     world.verdicts["n2"] = ("degraded", planted)
     world.events.append(event(now, "verdict", planted, "lost", reason=planted))
     return world
@@ -271,5 +292,6 @@ SCENES: dict[str, Callable[[datetime], World]] = {
     "lost": after(5), "fenced": after(20), "back": after(300), "eight": eight, "many": many,
     "observing": observing, "no-quorum": no_quorum, "silent": healthy,
     "older": older, "markup": markup, "own-leg": own_leg, "worsening": worsening,
-    "muted": muted, "stopped": healthy,
+    "muted": muted, "stopped": healthy, "starting": after(13), "unproven": unproven,
+    "logged-out": healthy,
 }

@@ -72,7 +72,7 @@ class World:
         return 1 if self.isolated else sum(not self.is_gone(name) for name in self.voters())
 
     def voters(self) -> list[str]:
-        return self.members[:5]
+        return self.members[:5 if len(self.members) > 4 else 3]
 
 
 def condemnation(since: datetime, fencing: str = "", receipt: str = "", by: str = "") -> dict:
@@ -104,7 +104,7 @@ def peer(world: World, name: str) -> dict:
     waits = stands is not None and not stands["receipt"]
     told.update(name=name, verdict=verdict, reason=reason, since=wall(world.since),
                 votes=name in world.voters(), condemned=stands,
-                self_fence_left_ms=31_000 if waits else None,
+                self_fence_left_ms=31_000 if waits and name != world.untrusted else None,
                 terms={"watchdog": "hardware", "trusted": True, "reset_within_ms": 9000,
                        "lease_ms": 30000})
     path = told["paths"][0]
@@ -213,7 +213,8 @@ def vms(world: World) -> dict:
                  "window_ms": 3_600_000, "memory_mib": 4096, "vcpus": 2, "failures": []}
                 for vm in world.vms],
         "rooms": [{"node": name, "role": "voter", "ready": not world.is_gone(name), "trouble": "",
-                   "enforces": True, "memory_mib": 65536, "memory_free_mib": 40960, "vcpus": 16,
+                   "enforces": True, "memory_mib": 131072, "vcpus": 16,
+                   "memory_free_mib": 120000 - 4096 * sum(vm.owner == name for vm in world.vms),
                    "stranded": world.stranded.get(name, [])} for name in world.members],
     }
 
