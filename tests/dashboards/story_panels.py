@@ -52,8 +52,9 @@ def all_is_well(grafana: Grafana) -> None:
     await_shown(lambda: [*grafana.series("incident", "Guarded VMs")], ["vm1", "vm2"])
     await_shown(lambda: grafana.menu("paths", "path"), ["lan-a", "lan-b"])
     await_shown(lambda: grafana.menu("paths", "path", cluster="another"), [])
-    lease = grafana.series("fencing", "Leases, as a part of their length")["n1"].config
-    expect((lease["min"], lease["max"]) == (0, 1), f"the axis is the whole lease: {lease}")
+    leases = grafana.series("fencing", "Leases, as a part of their length").values()
+    axes = {(lease.config["min"], lease.config["max"]) for lease in leases}
+    expect(axes == {(0, 1)}, f"the axis is the whole lease: {axes}")
     every_panel_is_displayed(grafana)
 
 

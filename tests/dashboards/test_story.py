@@ -71,11 +71,11 @@ class Watchers:
 def all_is_well(lab: Lab, watchers: Watchers) -> None:
     watchers.await_items("1-well")
     begin = time.monotonic()
+    story_panels.all_is_well(watchers.grafana)
     eventually(lambda: time.monotonic() - begin > SCRAPES, "there is a minute to look at", 120)
     wrong = [row for row in expressions.ask_all(watchers.prometheus) if row.fault]
     expect(not wrong, f"every panel shows something: {wrong}")
     expect(not watchers.alerts() - {"InquestSchedulingGaps"}, f"no alert: {watchers.alerts()}")
-    story_panels.all_is_well(watchers.grafana)
 
 
 def a_switch_dies(lab: Lab, watchers: Watchers) -> None:
