@@ -120,7 +120,7 @@ def run(lab: Lab, node: str, text: str) -> None:
     print(f"{node}# {text}", flush=True)
     if text.startswith("systemctl"):
         return systemctl(lab, node, *text.split()[1:])
-    if text == "inquest setup":
+    if text == "inquest setup --this-node":
         token = lab.must("n1", "cat", f"/root/{node}.token").out.strip()
         answers: dict[str, str | list[str]] = {"Create": "join", "Token": token}
         answers["this node's BMC"] = "none"
