@@ -35,8 +35,10 @@ def type_in(node: Node, command: str) -> str:
     return node.must(f"DEBIAN_FRONTEND=noninteractive {command} </dev/null")
 
 
-def wizard(node: Node, answers: dict[str, str | list[str]]) -> str:
-    node.console.send("inquest setup; echo END=$?")
+def wizard(
+    node: Node, answers: dict[str, str | list[str]], typed: str = "inquest setup --this-node"
+) -> str:
+    node.console.send(f"{typed}; echo END=$?")
     screen = answer_wizard(node.console, answers, rf"END=\d+\n.*{PROMPT}")
     expect("END=0" in screen, f"the wizard ends well:\n{screen}")
     return screen

@@ -17,9 +17,10 @@ from server_room import NodeBmc, on_all
 
 
 def set_up(cluster: Cluster) -> None:
+    """By tokens; test_one_run.py has the way by ssh."""
     n1, n2, n3 = cluster.nodes
-    typed = [one.text for one in manual.commands("docs/getting-started.md") if one.node == "n2"]
-    expect(typed == [one.text for one in manual.commands("README.md")][::3], "the README agrees")
+    typed = [one.text for one in manual.commands("docs/getting-started.md#set-up")]
+    expect(typed == [one.text for one in manual.commands("README.md")], "the README agrees")
     expect(typed[1:] == ["inquest setup"], "the wizard is all that follows the installation")
     on_all(cluster.nodes, lambda node: type_in(node, typed[0]))
     n1.must("systemctl start inquestd; sleep 2; ! pgrep -x inquestd")
