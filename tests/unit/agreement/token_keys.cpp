@@ -31,6 +31,7 @@ TEST_CASE("token keys: they stay while a member is down or an invitation is open
     world.run(5s);
     world.has_spare_keys = true;
     world.run(10s);
+    world.isolate(id(4));
     AgreedMember late = newcomer(4);
     late.token_expires = 1'800'000'000 + world.now().time_since_epoch() / 1s + 30;
     REQUIRE(world.fate(world.ask(leader, Invited{late})) == "accepted");
