@@ -101,6 +101,8 @@ void offer_missing_rules(const Session& session, std::vector<FirewallRule> rules
 
 }  // namespace
 
+std::string active_firewall() { return is_firewall_on() ? "Proxmox VE" : ""; }
+
 void offer_firewall_rules(const Session& session) {
     if (is_firewall_on())
         offer_missing_rules(session, member_firewall_rules(session),
