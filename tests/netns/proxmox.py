@@ -113,7 +113,7 @@ def boot_script(record: Record, node: str) -> str:
         ln -s {INSIDE}/pvenode /usr/sbin
         ln -s {INSIDE}/pvenode /usr/sbin/pve-guests
         ln -s {INSIDE}/QemuServer.pm {INSIDE}/RPCEnvironment.pm /etc/perl/PVE
-        cp {INSIDE}/systemctl /usr/sbin
+        ln -s {INSIDE}/systemctl /usr/sbin
         ln -s {INSIDE}/Cluster.pm {INSIDE}/DataCenterConfig.pm /etc/perl/PVE
         ln -s {INSIDE}/pvesh /usr/sbin
         ln -s {INSIDE}/pvesh /usr/sbin/pve-firewall
