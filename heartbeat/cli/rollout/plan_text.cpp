@@ -179,7 +179,7 @@ Duration power_cut_outage(const Plan& plan, const PlannedNode& node) {
                              std::ranges::none_of(member->fence.levels, has_self_fencing);
     if (lacks_level || !watchdog_counts(plan, node)) return no_failover;
     const Timing timing = timing_of(plan);
-    return timing.condemn_after + timing.lease +
+    return timing.lease +
            std::max<Duration>(timing.watchdog, std::chrono::seconds(node.watchdog.reset_seconds));
 }
 

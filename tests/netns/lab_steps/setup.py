@@ -94,3 +94,17 @@ def login(bmc: Bmc) -> Answers:
 def inviting(lab: Lab, *nodes: str) -> Answers:
     answers: Answers = {f"{node} on lan-a": address(lab, node) for node in nodes}
     return {"nodes to invite": " ".join(nodes), **answers}
+
+
+def logins(addresses: dict[str, str]) -> Answers:
+    """For a plan, by the nodes' BMC addresses. Enter repeats the first password."""
+    typed, first = " ".join(addresses.values()), next(iter(addresses))
+    return {"BMC address": typed, "IPMI user": "inquest", f"the BMC of {first}": PASSWORD}
+
+
+def set_up_all(lab: Lab, node: str, answers: Answers) -> str:
+    """One run for all nodes, which need an `Sshd`."""
+    screen = at_terminal(lab, node, answers, "")
+    expect("Setup is complete" in screen and "END=0" in screen, "nothing is left to do")
+    expect(not tokens_on(screen), "no token is shown")
+    return screen

@@ -13,14 +13,14 @@ import power
 import proxmox
 from check import ask, await_all, eventually, expect, needs, stays
 from chores import shown
-from console import tokens_on
 from guests import await_boot, hosts, start_guarded, ticks
 from lab_steps.health import expect_sound
 from lab_steps.moving import TRICKLE
 from lab_steps.output import await_words, said
 from lab_steps.proxmox import HOLD, allow, await_fit, guard, settled
-from lab_steps.setup import PASSWORD, at_terminal, bmcs
+from lab_steps.setup import bmcs, logins, set_up_all
 from laboratory import Lab
+from sshd import Sshd
 
 BY_HAND = "qm start 101 --skiplock 1 --migratedfrom n1"
 DROP_SSH = """add table inet lose
@@ -280,18 +280,6 @@ def test_a_cancel_a_paused_move_and_a_shutdown_from_inside(lab):
     await_boot(lab, "vm1", 2)
 
 
-def set_up(lab: Lab, bmc: dict[str, str]) -> None:
-    tokens: list[str] = []
-    for node in bmc:
-        answers: dict[str, str | list[str]] = {"Create": "create"}
-        if tokens:
-            answers = {"Create": "join", "Token": tokens.pop(0)}
-        login = {"node's BMC": bmc[node], "IPMI user": "inquest", "Password": PASSWORD}
-        screen = at_terminal(lab, node, {**answers, **login})
-        expect("END=0" in screen, "Enter takes the nodes and addresses of /etc/pve")
-        tokens += tokens_on(screen)
-
-
 @pytest.mark.smoke
 @needs(nodes=3, vms=1, proxmox=True, members="nobody", bound=420)
 def test_the_page_for_proxmox_users(lab):
@@ -305,7 +293,8 @@ def test_the_page_for_proxmox_users(lab):
                 done = lab.run(command.node, *command.text.split(), timeout=180)
                 expect(done.code == (3 if "doctor" in command.text else 0), f"{command}: {done}")
             elif command.node == "n1":
-                set_up(lab, bmc)
+                Sshd(lab)
+                set_up_all(lab, "n1", logins(bmc))
                 expect_sound(lab, list(bmc))
     expect(hosts(lab, "vm1") == ["n2"] and await_boot(lab, "vm1", 1), "it has moved live")
     expect("hookscript" not in proxmox.file_of(lab.name, "vm1").read_text(), "the key is gone")
