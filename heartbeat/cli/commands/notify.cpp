@@ -160,7 +160,7 @@ wire::Exit set_secret_everywhere(const Command& command, const notify::Target& t
     }
     if (!missed.empty())
         return refused("the secret is not stored on " + listing(missed), "the other nodes have it",
-                       "fix that and run the command again");
+                       "fix that and repeat the command, or run it there without --all");
     return report_change(command, is_changed,
                          "stored on all nodes; try it with `inquest notify test`");
 }

@@ -51,7 +51,7 @@ class RollingUpgrade {
         if (const auto refusal = prepare()) return refused(*refusal);
         for (const remote::Host& host : hosts_) {
             say(fmt::format("Node {} of {}: {}\n", done_.size() + 1, hosts_.size(), host.name));
-            waiting_nodes_.erase(waiting_nodes_.begin());
+            std::erase(waiting_nodes_, host.name);
             const auto vms = ask_or_empty<api::Vms>(command_);
             wire::Exit exit = give_turn(host);
             if (exit == wire::Exit::healthy) exit = await_cluster(vms);
@@ -62,7 +62,7 @@ class RollingUpgrade {
     }
 
  private:
-    /// No node begins unless all can follow.
+    /// No node begins unless all can follow. A witness may be the appliance, which has no sshd.
     std::optional<wire::ErrorReply> prepare() {
         for (const std::string& file : command_.packages) {
             std::error_code error;
@@ -74,8 +74,14 @@ class RollingUpgrade {
         }
         for (const std::string& name : waiting_nodes_) {
             const Or<remote::Host> host = remote::reach_member(command_, name);
-            if (!host) return host.error();
-            hosts_.push_back(*host);
+            if (host) {
+                hosts_.push_back(*host);
+                continue;
+            }
+            const auto peer = std::ranges::find(before_.peers, name, &api::Peer::name);
+            if (peer == before_.peers.end() || peer->role != Role::witness) return host.error();
+            say("warning: the witness " + name + " is left out: " + host.error().error.why + "\n");
+            left_out_.push_back(name);
         }
         return std::nullopt;
     }
@@ -133,6 +139,9 @@ class RollingUpgrade {
             {"version", status->version}, {"next", next}, {"unknown", unknown_versions(*status)}};
         print((command_.json ? line(result) : versions_sentence(*status, status->version)) + "\n");
         if (next.empty()) return wire::Exit::healthy;
+        if (std::ranges::find_first_of(next, left_out_) != next.end())
+            return refused("not upgraded: " + listing(left_out_), "ssh does not reach the witness",
+                           "run `inquest upgrade` at its console", wire::Exit::degraded);
         return refused("the nodes run different versions", "they did not get the same packages",
                        "compare their apt sources, or give the .deb files", wire::Exit::degraded);
     }
@@ -141,6 +150,7 @@ class RollingUpgrade {
     const api::Status& before_;
     remote::Words waiting_nodes_;
     remote::Words done_;
+    remote::Words left_out_;
     std::vector<remote::Host> hosts_;
     std::vector<std::string> contents_;
 };

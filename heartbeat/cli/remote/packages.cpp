@@ -93,7 +93,8 @@ class Installation {
         std::vector<std::string> contents;
         for (const std::string& name : packages_) {
             if (!is_own_package(name)) continue;
-            auto content = output_on(self_, {.words = {repack_program, name}}, what_);
+            const Call repack{.words = {repack_program, name}, .timeout = std::chrono::minutes(30)};
+            auto content = output_on(self_, repack, what_);
             if (!content) return obstacle(content.error().error.why);
             contents.push_back(std::move(*content));
         }

@@ -130,6 +130,19 @@ def test_guard_finds_the_node_on_proxmox(lab: Lab) -> None:
     expect("101" in lab.run("n2", "inquest", "vm", "list").out, "it is listed")
 
 
+@needs(nodes=3, members="nobody")
+def test_upgrade_all_leaves_out_a_witness_without_ssh(lab: Lab) -> None:
+    lab.make_cluster(["n1", "n2"])
+    placed = lab.record().plan.placed("n3")
+    token = lab.must("n1", "inquest", "invite", "n3", "--role", "witness", *placed).out
+    lab.must("n3", "inquest", "join", "-", text=token)
+    Sshd(lab).stop("n3")
+    for node in ("n1", "n2"):
+        lab.must(node, "mount", "--bind", "/bin/echo", "/usr/bin/apt-get")
+    done = lab.must("n1", "inquest", "upgrade", "--all")
+    expect("witness n3 is left out" in done.err and "Node 2 of 2: n1" in done.err, f"{done}")
+
+
 @needs(nodes=3, vms=2, members="ledger", slow=True, bound=600)
 def test_upgrade_all_stops_and_continues(lab: Lab) -> None:
     ssh = Sshd(lab)
