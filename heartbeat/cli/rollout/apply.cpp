@@ -122,6 +122,7 @@ class Rounds {
             nodes_.attempt(tester, part_call(nodes_.command, "try-bmc", bmc_answers(node)));
         if (outcome.exit == 0) return true;
         outcome.output.erase(0, outcome.output.rfind("FAILED"));
+        std::ranges::replace(outcome.output, '\n', ' ');
         show_failure(tester, outcome);
         tell("Check the address, the login, and that IPMI over LAN or Redfish is on.");
         return false;
@@ -183,7 +184,7 @@ class Rounds {
         remote::Call call = part_call(nodes_.command, "result", answers);
         call.on_output = call.on_errors = show_line;
         if (nodes_.attempt(first().name(), call).exit != 0) throw setup::Stop{};
-        for (const std::string& name : plan_.absent)
+        for (const std::string& name : plan_.unreached)
             tell("Left to do: run `inquest setup` again when ssh reaches " + name + ".");
     }
 

@@ -37,7 +37,7 @@ class Discovery {
             if (!host.is_local) visit(host);
         }
         visit_members();
-        if (listed.empty() && (found_.size() > 1 || !has_failed_)) ask_for_nodes();
+        if (listed.empty() && (found_.size() > 1 || nodes_.unreached.empty())) ask_for_nodes();
         if (found_.size() < 2) return {};
         return found_;
     }
@@ -91,10 +91,11 @@ class Discovery {
         Or<Facts> facts = prepare(host);
         if (!facts) {
             refused(facts.error());
-            has_failed_ = true;
+            nodes_.unreached.insert(setup::lower_case(host.name));
             return false;
         }
         tried_.insert(facts->name);
+        nodes_.unreached.erase(facts->name);
         const AgreedMember* self =
             facts->state ? facts->state->member(MemberId(facts->id)) : nullptr;
         if (self != nullptr && self->role == Role::witness) return true;
@@ -149,6 +150,7 @@ class Discovery {
                 if (!visit(remote::host_named(name))) failed.push_back(name);
             }
             if (failed.empty()) return visit_members();
+            for (const std::string& name : failed) nodes_.unreached.erase(setup::lower_case(name));
             question = {"plan.nodes", "Nodes to try again, or none", join(failed, " ")};
         }
     }
@@ -158,7 +160,6 @@ class Discovery {
     std::vector<Facts> found_;
     std::set<std::string> tried_;
     std::map<std::string, bool> wanted_;  ///< by package
-    bool has_failed_ = false;
 };
 
 }  // namespace

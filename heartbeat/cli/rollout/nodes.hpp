@@ -15,6 +15,7 @@ void show_failure(const std::string& node, const remote::Outcome& outcome);
 struct Nodes {
     Command command;
     std::map<std::string, remote::Host> hosts{};
+    std::set<std::string> unreached{};
 
     /// Stops the setup if the node is not reached.
     remote::Outcome attempt(const std::string& node, remote::Call call) const;

@@ -158,7 +158,7 @@ void show_result(const Session& session) {
     std::string awaited = session.has_answer("plan.settle") ? unsettled(session) : "";
     while (!awaited.empty() && waiting.goes_on(awaited)) awaited = unsettled(session);
     const api::Vms vms = session.vms();
-    print("\n" + forecast_text({.width = 79}, vms));
+    print(forecast_text({.width = 79}, vms));
     setup::conclude(session);
     if (vms.vms.empty())
         setup::tell("No VM is guarded yet. Guard one with `inquest vm guard NAME`.");

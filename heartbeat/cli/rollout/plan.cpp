@@ -125,6 +125,7 @@ tl::expected<Plan, std::string> make_plan(const std::vector<Facts>& nodes) {
             std::ranges::count(nodes, member.name, &Facts::name) == 0)
             plan.absent.push_back(member.name);
     }
+    plan.unreached.insert(plan.absent.begin(), plan.absent.end());
     plan_paths(plan);
     if (plan.is_first_setup() && plan.state.notify_targets.empty() && first.can_notify_proxmox)
         plan.messages["notify_proxmox"] = "yes";

@@ -50,7 +50,8 @@ struct Plan {
     ClusterState state{};  ///< before the plan; not founded for a new cluster
     /// The first one founds the cluster, or is a member that runs. It makes the cluster's changes.
     std::vector<PlannedNode> nodes{};
-    Names absent{};  ///< members that run VMs, and were not reached
+    Names absent{};                     ///< members that run VMs, and were not reached
+    std::set<std::string> unreached{};  ///< those, and hosts that would have joined
     std::vector<PlannedPath> paths{};
     std::map<std::string, bool> choices{};  ///< the options that the person has decided
     Keys messages{};                        ///< the answers for a new target

@@ -71,8 +71,9 @@ Names node_phrases(const Plan& plan) {
         if (node.is_new()) return "new";
         return node.facts.state ? "in the cluster" : "in the cluster, inquestd is started";
     });
-    if (!plan.absent.empty())
-        phrases.push_back(join(plan.absent, ", ") + ": not reached, left as is");
+    if (!plan.unreached.empty())
+        phrases.push_back(
+            fmt::format("{}: NOT reached, left as is", fmt::join(plan.unreached, ", ")));
     return phrases;
 }
 

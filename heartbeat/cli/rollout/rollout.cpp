@@ -32,6 +32,7 @@ wire::Exit set_up_all_nodes(const setup::Session& session) {
     }
     auto plan = make_plan(facts);
     if (!plan) setup::stop(plan.error(), "");
+    plan->unreached.merge(nodes.unreached);
     complete_plan(session, *plan);
     if (!agree_on_plan(session, *plan)) {
         setup::tell("The plan is not applied.");

@@ -76,7 +76,10 @@ void add_features(const Command& command, Facts& facts) {
     auto& features = facts.features;
     features["announce_panics"] = config::netconsole_port(command.etc).has_value();
     if (has_ceph_configuration()) features["ceph"] = features["ceph_timers"] = false;
-    const std::string migration = text_of(migration_report(command), "setup");
+    // Only a member has a report. The step keeps an administrator's own TLS in any case.
+    const bool is_bare_libvirt = facts.id == 0 && !proxmox::is_installed();
+    const std::string migration =
+        is_bare_libvirt ? "none" : text_of(migration_report(command), "setup");
     if (!migration.empty() && migration != "own") features["live_migration"] = migration != "none";
     if (!proxmox::is_installed()) return;
     const std::optional<bool> by_tag = config::proxmox_table_of(command.etc).guard_by_tag;

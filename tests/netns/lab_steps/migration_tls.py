@@ -25,6 +25,11 @@ def wizard(lab: Lab, node: str, more: str = "live_migration = true") -> str:
 
 def set_up(lab: Lab, node: str) -> None:
     wizard(lab, node)
+    start_services(lab, node)
+
+
+def start_services(lab: Lab, node: str) -> None:
+    """What systemd does on a real host."""
     hypervisor.end(lab.record(), node)
     hypervisor.start(lab.record(), node, "--listen")
     power.launch(lab.record(), node, "inquest-migration", "/var/log/inquest-migration.log")

@@ -14,11 +14,13 @@ from check import eventually, expect, needs, status
 from console import CTRL_C
 from guests import await_boot, expect_no_twins, start_guarded
 from lab_steps.health import expect_sound
+from lab_steps.migration_tls import start_services
 from lab_steps.notify import received, start_inbox, start_notifier
 from lab_steps.setup import (
     ON_SW_A,
     PASSWORD,
     Answers,
+    address,
     at_terminal,
     bmcs_on_a_switch,
     logins,
@@ -57,7 +59,7 @@ def reinstall(lab: Lab, ssh: Sshd, node: str) -> None:
     ssh.start(node)
 
 
-@needs(nodes=3, **HOSTS, live_moves=True, bound=600)
+@needs(nodes=3, **HOSTS, bound=600)
 def test_one_run_arms_three_nodes(lab: Lab) -> None:
     Sshd(lab)
     mail: Answers = {"Mail addresses": "admin@example.org", "SMTP server": start_inbox(lab)}
@@ -70,7 +72,9 @@ def test_one_run_arms_three_nodes(lab: Lab) -> None:
         expect(not status(lab, "n1")["token_holds_key"], "the tokens open nothing")
         for node in THREE:
             expect_no_secret_left(lab, node)
+            start_services(lab, node)
         expect_sound(lab, THREE)
+        lab.must("n1", "virsh", "-c", f"qemu+tls://{address(lab, 'n3')}/system", "version")
         mails = received(lab, "admin@example.org")
         expect(len(mails) == 1, f"only the test mail has come: {mails}")
         expect(not any(bmc.switched for bmc in bmcs.values()), "no BMC has switched")
