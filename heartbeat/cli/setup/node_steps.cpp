@@ -1,8 +1,13 @@
 // The order of the steps that set up one node.
 #include "heartbeat/cli/client/becoming_member.hpp"
+#include "heartbeat/cli/client/waiting.hpp"
 #include "heartbeat/cli/setup/fence_passwords.hpp"
 #include "heartbeat/cli/setup/step_page.hpp"
 #include "heartbeat/cli/setup/steps.hpp"
+#include "heartbeat/config/fence_objections.hpp"
+#include "heartbeat/core/cluster/fence_planning.hpp"
+
+#include <algorithm>
 
 namespace inquest::cli::setup {
 namespace {
@@ -51,6 +56,42 @@ void start_node(const Session& session) {
     choose_watchdog(session);
 }
 
+FenceTopology own_fencing(const Session& session) {
+    return session.state().member(session.host().self)->fence;
+}
+
+/// A running node that has not reported on this device yet; empty: there is none.
+std::string awaited_prober(const Session& session, const FenceDevice& device) {
+    const api::Status status = session.status();
+    const ClusterState state = session.state();
+    for (const api::Peer& peer : status.peers) {
+        const AgreedMember* member = state.member(std::string_view(peer.name));
+        const auto is_its_report = [&](const api::FenceProbe& probe) {
+            return probe.device == device.name && probe.from == peer.name;
+        };
+        if (peer.verdict == Verdict::alive && member != nullptr &&
+            may_run_device(device, member->id) && std::ranges::none_of(status.fence, is_its_report))
+            return peer.name;
+    }
+    return "";
+}
+
+/// Until another node has probed a new BMC, nothing shows that it lacks the password.
+void await_first_probes(const Session& session, const FenceTopology& before) {
+    const FenceTopology now = own_fencing(session);
+    Waiting waiting(session.command.life.timeout);
+    for (const FenceDevice& device : session.state().devices) {
+        if (!is_bmc(device) || !config::names_device(now, device.name) ||
+            config::names_device(before, device.name))
+            continue;
+        for (std::string node; !(node = awaited_prober(session, device)).empty();) {
+            if (!waiting.goes_on(node + " to test " + device.name))
+                return tell("Warning: " + node + " has not tested " + device.name +
+                            " yet; see `inquest fence status`.");
+        }
+    }
+}
+
 }  // namespace
 
 void join_and_start(Session session) {
@@ -63,6 +104,7 @@ wire::Exit take_steps(Session session) {
     const std::vector<FenceDevice> asked = ask_fence_passwords(session);
     start_node(session);
     ask_newer_passwords(session, asked);
+    const FenceTopology former_fencing = own_fencing(session);
     set_up_fencing(session);
     set_up_notifications(session);
     if (!is_vm_host(session)) {
@@ -79,6 +121,7 @@ wire::Exit take_steps(Session session) {
     offer_panic_delay(session);
     offer_bond_mending(session);
     const std::optional<Duration> usual_lease = offer_long_lease(session);
+    await_first_probes(session, former_fencing);
     if (!offer_arming(session)) return wire::Exit::healthy;
     offer_vms(session);
     if (usual_lease) recheck_long_lease(session, *usual_lease);
