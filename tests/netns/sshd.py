@@ -23,6 +23,7 @@ StrictModes no
 # /etc is the node's own. OpenSSH 10 has two more programs.
 START = f"""mount -t tmpfs tmpfs /etc/ssh
 cat >/etc/ssh/sshd_config
+echo "Port $1" | tee /etc/ssh/ssh_config >>/etc/ssh/sshd_config
 sed -i 's|^root:.*|root:x:0:0::{HOME}:/bin/sh|' /etc/passwd
 sed -i 's|^root:[^:]*|root:*|' /etc/shadow
 grep -q ^sshd: /etc/passwd || echo sshd:x:64022:65534::/run/sshd:/bin/false >>/etc/passwd
@@ -96,7 +97,8 @@ class Sshd:
         names = "".join(f"{plan.address(n, plan.path_list()[0])} {n}\n" for n in self.nodes)
         self.lab.must(node, "tee", "-a", "/etc/hosts", text=names)
         config = f"{CONFIG}SetEnv PATH={power.SEARCH_PATH} {MARK}={self.lab.name}\n"
-        self.lab.must(node, "sh", "-ec", START, self.root, text=config)
+        port = "2222" if plan.proxmox else "22"  # the stand-in migrates over 22
+        self.lab.must(node, "sh", "-ec", START, self.root, port, text=config)
 
     def stop(self, node: str) -> None:
         script = "kill $(cat /run/sshd.pid); while [ -e /run/sshd.pid ]; do sleep 0.02; done"

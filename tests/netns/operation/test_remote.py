@@ -20,6 +20,7 @@ URL = "https://chat.example.org/"
 # It installs nothing, notes the content of its last argument, and fails while /run/broken exists.
 APT = """#!/bin/sh
 for file; do :; done
+echo Reading package lists...
 [ -e /run/installed ] || echo Inst inquest
 [ "$2" != --yes ] || { [ ! -e /run/broken ] && cp "$file" /run/installed; }
 """
