@@ -121,13 +121,13 @@ function told_story(events) {
     );
 }
 
-/// A headline has many clauses, and begins with the most important.
-const first_clause = ({ headline }) => headline.split('; ')[0];
+/// A headline has many clauses. It begins with the VMs' downtime, if any, and the worst fault.
+const gist = ({ headline, downtime }) => headline.split('; ', downtime?.length ? 2 : 1).join('; ');
 
 /// One line on the newest incident of the last day. While that lasts, the list tells of it.
 export function show_latest(link, [newest], now) {
     link.hidden = !newest?.end || now - Date.parse(newest.end) > day;
-    if (!link.hidden) say(link, `${capital(moment(newest.begin, now))}: ${first_clause(newest)}`);
+    if (!link.hidden) say(link, `${capital(moment(newest.begin, now))}: ${gist(newest)}`);
 }
 
 export function show_incidents(list, incidents, events, now) {
@@ -151,10 +151,10 @@ export function show_incidents(list, incidents, events, now) {
                     'summary',
                     { 'data-key': one.id },
                     mark(one.worst),
-                    element('b', {}, first_clause(one)),
+                    element('b', {}, gist(one)),
                     element('span', { class: 'when' }, when),
                 ),
-                first_clause(one) !== one.headline && element('p', {}, one.headline),
+                gist(one) !== one.headline && element('p', {}, one.headline),
                 told_story(its_own),
             ]);
         },

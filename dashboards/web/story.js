@@ -12,14 +12,16 @@ const of_path = {
     frozen: (e) => `The RDMA counter of ${e.peers} has stopped on ${e.paths}`,
 };
 
+const has_booted = (e) => e.event === 'member' && e.reason.startsWith('new incarnation');
+
 const of_kind = {
     path: (e) => of_path[e.to]?.(e),
     verdict: (e) =>
         e.to === 'left' ? `${e.peers} left` : `${e.peers} ${e.is_one ? 'is' : 'are'} ${e.to}`,
     stall: (e) => `${e.observer} woke late`,
     member: (e) =>
-        e.reason.startsWith('new incarnation')
-            ? `${e.peers} has started again`
+        has_booted(e)
+            ? `${e.peers} has booted`
             : `${e.peers}: ${e.from ? `${e.from} → ` : ''}${e.to}`,
     'would-have-failed-over': (e) => `An armed cluster would have condemned ${e.peers} now`,
     'calls-for-condemnation': (e) => `${e.observer} calls for the condemnation of ${e.peers}`,
@@ -129,9 +131,9 @@ export function story(events) {
         const text = of_kind[item.event]?.(told) || `${item.event}: ${told.peers} ${item.to}`;
         return {
             at: item.at,
-            text,
+            text: text.replace(/, epoch \d+/, ''),
             word: words_for_marks[item.event]?.(item) ?? 'note',
-            reason: text === item.reason ? '' : item.reason,
+            reason: text === item.reason || has_booted(item) ? '' : item.reason,
         };
     });
 }

@@ -11,6 +11,7 @@ import { tally, vm_health } from './vms.js';
 const many_nodes = 9;
 const filter_from = 9;
 const short_list = 4;
+const long_name = 19;
 const long_list = 40;
 export const narrow = matchMedia('(max-width: 40em)');
 
@@ -39,16 +40,22 @@ function memory({ room, role }) {
 
 /** @type {(button: HTMLElement, vm: Vm, health: string) => void} */
 function show_vm(button, vm, health) {
-    const moving = vm.moving_to ? `, moving to ${vm.moving_to}` : '';
-    const text = `${vm_label(vm)} ${vm.state}${health === vm.state ? '' : ', has a problem'}${moving}`;
+    const has_id = vm_label(vm) !== vm.name;
+    const text = [
+        vm.name,
+        has_id && vm.guest_name,
+        vm.state,
+        health !== vm.state && 'with a problem',
+        vm.moving_to && `and moving to ${vm.moving_to}`,
+    ].filter(Boolean).join(' ');
     attribute(button, 'data-open', `vm ${vm.name}`);
     attribute(button, 'data-tone', tone_of(health));
     attribute(button, 'aria-label', text);
     attribute(button, 'title', text);
-    const has_id = vm_label(vm) !== vm.name;
+    button.toggleAttribute('data-wide', vm_label(vm).length > long_name);
     rebuild(button, text, () => [
         mark(health),
-        has_id && element('span', { class: 'why' }, vm.name),
+        has_id && element('span', { class: 'why' }, `${vm.name} `),
         element('span', { class: 'name' }, has_id ? vm.guest_name : vm.name),
         vm.moving_to && element('span', { class: 'why' }, '→'),
     ]);
@@ -67,7 +74,7 @@ function show_vms(details, vms, { items }, filter) {
     attribute(details, 'data-fold', fold);
     rebuild(summary, marks, () => [
         element('span', { class: 'tally' }, tally(vms)),
-        element('span', { class: 'dots' }, marks.map(mark)),
+        element('span', { class: 'dots' }, marks.map((word) => word !== 'unknown' && mark(word))),
     ]);
     const make = () => element('button', { type: 'button', class: 'vm', tabindex: -1 });
     /** @type {(button: HTMLElement, vm: Vm) => void} */
@@ -96,7 +103,7 @@ function show_node(tile, node) {
         mark(health),
         element('b', {}, name),
         ' ',
-        element('span', { class: 'verdict' }, state),
+        element('span', { class: 'verdict' }, node.problem ? health : state),
     ]);
     rebuild(gauge, [room, role], () => memory(node));
     rebuild(foot, remarks(node), () => prose(remarks(node)));

@@ -50,6 +50,6 @@ export function vm_summary(vms) {
     if (vms.length === 0) return 'No VM is guarded yet';
     const others = vms.filter((vm) => vm.state !== 'running');
     if (others.length === 0)
-        return `${vms.length > 1 ? 'All ' : ''}${plural(vms.length, 'VM')} running`;
+        return `${vms.length > 2 ? 'All ' : ''}${plural(vms.length, 'VM')} running`;
     return `${vms.length - others.length} of ${plural(vms.length, 'VM')} running, ${tally(others)}`;
 }

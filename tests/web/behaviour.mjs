@@ -103,9 +103,11 @@ export const behaviour = {
             return null;
         },
     },
-    'live: a change is shown without a reload': {
+    'live: a failover is shown without a reload': {
         needs_scene: true,
         run: async (page, daemon) => {
+            await daemon.play('lost');
+            await page.waitForSelector('.countdown');
             await daemon.play('fenced');
             await page.waitForSelector('.steps :text("15 of 15 running")', { timeout: 15000 });
             return null;

@@ -49,6 +49,7 @@ export const scenes = {
         steps: 'done,done,stuck,next',
         wait: '#items code.destructive:text("confirm-off")',
         lacks: ['to go'],
+        forecast: '0 3',
     },
     starting: {
         head: 'Warning',
@@ -110,6 +111,7 @@ export const marked = {
 /// What the charts must have in some scenes.
 export const charted = {
     healthy: '[data-chart="lan round trip"]:has(.curve[d*="L"]):has(.outage[d=""])',
-    'switch-off': '[data-chart="leg-a loss"]:has(.outage[d*="V0"]):has-text("no data")',
+    'leg-dead': '[data-chart="leg-b loss"]:has-text("100 % (n3)")',
+    'switch-off': '[data-chart="leg-a loss"]:has(.outage[d*="V0"]):has-text("100 %")',
     worsening: '[data-chart="leg-a loss"]:has-text("% (n3)")',
 };

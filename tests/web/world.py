@@ -162,14 +162,18 @@ def path_history(world: World, now: datetime) -> dict:
 
     def sample(name: str, age: int) -> dict:
         is_current = now - timedelta(seconds=age) >= world.since
-        down = is_current * sum(world.state(me, one, name) in ("silent", "blind") for one in others)
+        unheard = [one for one in others
+                   if is_current and world.state(me, one, name) in ("silent", "blind")]
+        down = [one for one in unheard if not world.is_gone(one)]
         lossy = [node for one in world.warnings if name in one["paths"] for node in one["peers"]]
         loss = max(0, 1200 - age + noise.randrange(200)) // 100 / 100 if lossy else 0
-        is_heard = down < len(others)
-        return {"age_ms": age * 1000, "peers": len(others), "down": down,
+        if down:
+            loss, lossy = 1, down
+        is_heard = len(unheard) < len(others)
+        return {"age_ms": age * 1000, "peers": len(others), "down": len(down),
                 "rtt_us": 180 + noise.randrange(40) if is_heard else None,
                 "rtt_peer": others[0] if is_heard else "",
-                "loss": loss if is_heard else None, "loss_peer": lossy[0] if loss else ""}
+                "loss": loss if is_heard or down else None, "loss_peer": lossy[0] if loss else ""}
 
     return {"interval_ms": 10_000, "length_ms": 3_600_000,
             "paths": [{"name": name, "samples": [sample(name, age) for age in range(3590, -1, -10)]}
