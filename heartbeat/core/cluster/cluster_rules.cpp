@@ -28,6 +28,7 @@
 #include "heartbeat/core/settings/digest.hpp"
 
 #include <algorithm>
+#include <cstdint>
 #include <type_traits>
 #include <utility>
 
@@ -350,6 +351,15 @@ bool is_too_old(const ClusterState& state, const ClusterEntry& entry) {
            !std::holds_alternative<Joined>(entry.body) && has_forgotten(state, entry.asked_after);
 }
 
+/// Earlier levels stored no expiry, so their invitations get one more day.
+void date_invitations(ClusterState& state, std::int64_t wall_seconds) {
+    constexpr std::int64_t day = 86'400;
+    for (AgreedMember& member : state.members) {
+        if (member.join_state == AgreedMember::JoinState::invited && member.token_expires == 0)
+            member.token_expires = std::min(wall_seconds, INT64_MAX - day) + day;
+    }
+}
+
 Refusal make(ClusterState& state, const ClusterEntry& entry) {
     if (entry.request != RequestId{} && state.request(entry.request) != nullptr)
         return Refusal::repeated;
@@ -362,6 +372,7 @@ Refusal make(ClusterState& state, const ClusterEntry& entry) {
             using Body = std::decay_t<decltype(body)>;
             if (!std::is_same_v<Body, Founded> && !state.founded()) return Refusal::not_founded;
             const Refusal refusal = make(state, body);
+            if (raises_level && state.level >= 4) date_invitations(state, entry.wall_seconds);
             if (refusal == Refusal::none) settle_handovers(state);
             if (refusal != Refusal::none || !shapes_configuration<Body>) return refusal;
             return sound(state) ? Refusal::none : Refusal::invalid_state;

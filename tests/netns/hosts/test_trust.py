@@ -274,6 +274,7 @@ def test_a_used_token_opens_nothing(lab: Lab) -> None:
     eventually(lambda: not any(held & accepted_keys(lab, one) for one in nodes), "then it goes")
     expect(not is_reported(), "and so does the advice")
     await_all(lab, "alive")
+    expect(not any(refused(lab, one).get("key") for one in nodes), "no heartbeat was refused")
 
     for node in ("n2", "n3"):
         lab.kill(node)

@@ -76,7 +76,8 @@ TEST_CASE("token keys: the tokens and removals of earlier levels count") {
     CHECK(token_holds_key(told.state));
     raise_level(told);
     CHECK(wire::decode_state(wire::encode(told.state)) == told.state);
-    CHECK(has_open_invitation(told.state, 4'000'000'000));
+    CHECK(has_open_invitation(told.state, 23h / 1s));
+    CHECK_FALSE(has_open_invitation(told.state, 25h / 1s));
     told.accept(Removed{id(4), key(3)});
     told.accept(KeyTakesOver{key(3).number});
     CHECK(token_holds_key(told.state));
