@@ -147,12 +147,12 @@ def test_upgrade_all_leaves_out_a_witness_without_ssh(lab: Lab) -> None:
 @needs(nodes=3, vms=2, members="ledger", slow=True, bound=600)
 def test_upgrade_all_stops_and_continues(lab: Lab) -> None:
     ssh = Sshd(lab)
-    upgrade = ("inquest", "upgrade", "--all", "--json", "tmp/new one.deb")
+    upgrade = ("env", "-C", "/tmp", "inquest", "upgrade", "--all", "--json", "new one.deb")
     with undisturbed_guests(lab):
         for node in NODES:
             install(lab, node, Path(lab.record().plan.binaries))
             lab.must(node, "install", "/dev/stdin", f"{power.BIN_INSIDE}/apt-get", text=APT)
-        lab.must("n1", "tee", upgrade[-1], text="newer")
+        lab.must("n1", "tee", "/tmp/new one.deb", text="newer")
         ssh.stop("n3")
         expect_refusal(lab.run("n1", *upgrade), "n3: it is unreachable")
         expect(not having(lab, "newer", "/run/installed"), "no node has begun")
