@@ -14,8 +14,10 @@ namespace {
 using setup::tell;
 
 void show_line(std::string_view said) {
-    constexpr std::size_t width = 79;
-    print(columns(said) > width ? paragraph("", said, width) : std::string(said) + "\n");
+    constexpr std::size_t width = 79, health_label_columns = 10;
+    if (columns(said) <= width) return print(std::string(said) + "\n");
+    const std::size_t lead = said.starts_with(' ') ? health_label_columns : 0;
+    print(paragraph(said.substr(0, lead), said.substr(lead), width));
 }
 
 class Rounds {
@@ -24,9 +26,14 @@ class Rounds {
         : dialogue_(dialogue), nodes_(nodes), plan_(std::move(plan)) {}
 
     void take_all() {
+        for (const PlannedNode& node : plan_.nodes) {
+            if (!node.is_new() && !node.facts.state) nodes_.take(node.name(), "start");
+        }
         copy_secrets();
         retire_predecessors();
         join_all();
+        mend_outdated_passwords();
+        drop_swapped_bmcs();
         for (PlannedNode& node : plan_.nodes) set_bmc(node);
         await_key();
         for (const PlannedNode& node : plan_.nodes) {
@@ -41,17 +48,18 @@ class Rounds {
  private:
     const PlannedNode& first() const { return plan_.nodes.front(); }
 
-    void take(const PlannedNode& node, const std::string& part, Keys more = {}) const {
-        more.merge(answers_of(plan_, node));
-        nodes_.take(node.name(), part, more);
+    void take(const PlannedNode& node, const std::string& part) const {
+        nodes_.take(node.name(), part, answers_of(plan_, node));
     }
 
     void collect_secrets() {
         for (const PlannedNode& node : plan_.nodes) {
-            if (!node.facts.state || node.is_new()) continue;
+            if (node.is_new()) continue;
             Secrets own =
                 decode_secrets(nodes_.fetch(node.name(), part_call(nodes_.command, "give-secrets")))
                     .value_or(Secrets{});
+            for (const auto& [file, bytes] : own.fence)
+                copies_[file].emplace(bytes.begin(), bytes.end());
             secrets_.fence.merge(own.fence);
             secrets_.notify.merge(own.notify);
         }
@@ -88,21 +96,67 @@ class Rounds {
         return printed.empty() ? "" : printed.back();
     }
 
+    /// Only loading its driver shows whether the firmware has switched a watchdog off.
+    void set_up_node(PlannedNode& node, const Keys& more = {}) {
+        for (;;) {
+            Keys answers = answers_of(plan_, node);
+            answers.insert(more.begin(), more.end());
+            const remote::Outcome outcome = nodes_.attempt(
+                node.name(), part_call(nodes_.command, node.is_new() ? "join" : "member", answers));
+            if (outcome.errors.find("choose another watchdog") == std::string::npos)
+                return judge_outcome(node.name(), outcome);
+            tell(node.watchdog.name + " does not work on " + node.name() +
+                 ". The firmware's settings may have switched it off.");
+            change_watchdog(dialogue_, node);
+        }
+    }
+
     /// All are invited first: the key then changes only once, and a later run knows their names.
-    void join_all() const {
-        std::vector<std::pair<const PlannedNode*, std::string>> tokens;
-        for (const PlannedNode& node : plan_.nodes) {
+    void join_all() {
+        std::vector<std::pair<PlannedNode*, std::string>> tokens;
+        for (PlannedNode& node : plan_.nodes) {
             const bool founds = node.entry == PlannedNode::Entry::founds;
             if (founds) tell("Creating the cluster on " + node.name() + "...");
             if (founds || !node.is_new())
-                take(node, "join");
+                set_up_node(node);
             else
                 tokens.emplace_back(&node, "");
         }
         for (auto& [node, token] : tokens) token = invite(*node);
         for (const auto& [node, token] : tokens) {
             tell("Joining " + node->name() + ", and testing its paths...");
-            take(*node, "join", {{"token", token}});
+            set_up_node(*node, {{"token", token}});
+        }
+    }
+
+    /// A node may have missed a change. It takes another node's password only if its own fails and
+    /// that one works.
+    void mend_outdated_passwords() const {
+        const std::string lead = "password=";
+        for (const auto& [file, texts] : copies_) {
+            if (texts.size() < 2 || !file.starts_with("bmc-")) continue;
+            tell("The nodes have different passwords for " + file + ". Testing them...");
+            for (const std::string& copy : texts) {
+                if (!copy.starts_with(lead)) continue;
+                const std::string key = "password." + file,
+                                  password =
+                                      copy.substr(lead.size(), copy.find('\n') - lead.size());
+                if (setup::config_error_of(key, password)) continue;
+                for (const PlannedNode& node : plan_.nodes)
+                    nodes_.take(node.name(), "other-bmcs", {{key, password}});
+            }
+        }
+    }
+
+    /// No two devices may have one address, even for a moment.
+    void drop_swapped_bmcs() const {
+        for (const PlannedNode& node : plan_.nodes) {
+            const std::string stored = stored_bmc_answers(plan_, node)["bmc.address"];
+            const auto takes_it = [&](const PlannedNode& other) {
+                return other.gets_bmc() && other.bmc.at("bmc.address") == stored;
+            };
+            if (!node.bmc.empty() && !takes_it(node) && std::ranges::any_of(plan_.nodes, takes_it))
+                nodes_.take(node.name(), "bmc", {{"bmc.address", "none"}, {"bmc.replace", "yes"}});
         }
     }
 
@@ -178,7 +232,10 @@ class Rounds {
         for (const PlannedNode& node : plan_.nodes) {
             if (&node != &first()) nodes_.fetch(node.name(), part_call(nodes_.command, "check"));
         }
-        nodes_.fetch(first().name(), part_call(nodes_.command, "arm", answers_of(plan_, first())));
+        const std::string said = nodes_.fetch(
+            first().name(), part_call(nodes_.command, "arm", answers_of(plan_, first())));
+        if (const std::size_t at = said.find("Memory overcommit"); at != std::string::npos)
+            tell(said.substr(at, said.find('\n', at) - at));
         Keys answers;
         if (plan_.absent.empty() && (arms || plan_.has_new_nodes())) answers["plan.settle"] = "yes";
         remote::Call call = part_call(nodes_.command, "result", answers);
@@ -192,6 +249,7 @@ class Rounds {
     const Nodes& nodes_;
     Plan plan_;
     Secrets secrets_;
+    std::map<std::string, std::set<std::string>> copies_;  ///< the texts of each secrets file
 };
 
 }  // namespace

@@ -27,7 +27,7 @@ void show_from(const std::string& node, const std::string& said) {
 }
 
 bool is_warning(const std::string& said) {
-    constexpr std::array leads{"Warning",    "warning",    "SKIPPED",
+    constexpr std::array leads{"Warning",    "warning:",   "SKIPPED",
                                "Not set up", "Left to do", "Done. To undo"};
     return std::ranges::any_of(leads, [&](const char* lead) { return said.starts_with(lead); });
 }
@@ -46,13 +46,6 @@ void show_warnings(const std::string& node, const remote::Outcome& outcome) {
     }
 }
 
-void judge_outcome(const std::string& node, const remote::Outcome& outcome) {
-    if (outcome.exit == 0) return show_warnings(node, outcome);
-    show_failure(node, outcome);
-    setup::stop("a step has failed on " + node,
-                "correct that, and run `inquest setup` again to continue");
-}
-
 }  // namespace
 
 remote::Call part_call(const Command& command, const std::string& part, const Keys& answers) {
@@ -69,6 +62,13 @@ void show_failure(const std::string& node, const remote::Outcome& outcome) {
              ++i)
             show_from(node, lines[i]);
     }
+}
+
+void judge_outcome(const std::string& node, const remote::Outcome& outcome) {
+    if (outcome.exit == 0) return show_warnings(node, outcome);
+    show_failure(node, outcome);
+    setup::stop("a step has failed on " + node,
+                "correct that, and run `inquest setup` again to continue");
 }
 
 remote::Outcome Nodes::attempt(const std::string& node, remote::Call call) const {

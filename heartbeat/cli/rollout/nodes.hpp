@@ -12,6 +12,9 @@ remote::Call part_call(const Command& command, const std::string& part, const Ke
 /// Shows the end of what a node has printed.
 void show_failure(const std::string& node, const remote::Outcome& outcome);
 
+/// Shows the node's warnings, or its failure, which stops the setup.
+void judge_outcome(const std::string& node, const remote::Outcome& outcome);
+
 struct Nodes {
     Command command;
     std::map<std::string, remote::Host> hosts{};

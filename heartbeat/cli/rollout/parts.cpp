@@ -1,6 +1,7 @@
 #include "heartbeat/cli/rollout/parts.hpp"
 
 #include "heartbeat/cli/client/becoming_member.hpp"
+#include "heartbeat/cli/client/daemon_process.hpp"
 #include "heartbeat/cli/client/terminal.hpp"
 #include "heartbeat/cli/client/waiting.hpp"
 #include "heartbeat/cli/commands/fence_retry.hpp"
@@ -8,14 +9,17 @@
 #include "heartbeat/cli/rollout/facts.hpp"
 #include "heartbeat/cli/rollout/survey.hpp"
 #include "heartbeat/cli/setup/fence_passwords.hpp"
+#include "heartbeat/cli/setup/lease_choice.hpp"
 #include "heartbeat/cli/setup/step_page.hpp"
 #include "heartbeat/cli/setup/steps.hpp"
 #include "heartbeat/cli/text/forecast_text.hpp"
 #include "heartbeat/config/power_off_time.hpp"
 #include "heartbeat/files/reading.hpp"
+#include "heartbeat/files/try_lock.hpp"
 #include "heartbeat/health/host/asking.hpp"
 
 #include <algorithm>
+#include <csignal>
 #include <iostream>
 #include <iterator>
 
@@ -32,6 +36,22 @@ AgreedMember named_member(const Session& session) {
     const AgreedMember* member = state.member(std::string_view(name));
     if (member == nullptr) setup::stop(name + " is no member", "see `inquest nodes`");
     return *member;
+}
+
+/// It needs no quorum, since other members may be stopped too.
+void start_member(const Session& session) {
+    Waiting waiting(session.command.life.timeout);
+    if (!session.is_daemon_running()) must(start_daemon(folders(session.command), waiting));
+    while (!agreed_state(session.command) && waiting.goes_on("the ledger")) continue;
+    must(agreed_state(session.command));
+}
+
+/// Without the test of the paths, which would wait for each member that is down.
+void update_member(const Session& session) {
+    setup::offer_panic_messages(session);
+    setup::offer_firewall_rules(session);
+    setup::choose_timing(session);
+    setup::choose_watchdog(session);
 }
 
 void give_secrets(const Session& session) {
@@ -130,8 +150,24 @@ void check_again(const Session& session) {
     if (!must(health::ask_findings(session.command.run)).checked.empty()) session.run({"doctor"});
 }
 
+/// A step may have been skipped, as for a Ceph without a pool.
+void stop_if_worse_than_planned(const Session& session) {
+    const char* const remedy = "correct that, or accept it with `inquest arm`";
+    const ClusterState state = session.state();
+    if (session.will_confirm("long_lease") && state.timing.lease < setup::switch_reboot_lease)
+        setup::stop(
+            "the lease stays short, so a reboot of the only switch would stop all guarded VMs",
+            remedy);
+    for (const AgreedMember& member : state.members) {
+        if (member.role != Role::witness && std::ranges::none_of(member.fence.levels, has_device))
+            setup::stop(member.name + " has no fence device", remedy);
+    }
+}
+
 void set_policy_and_arm(const Session& session) {
     setup::offer_long_lease(session);
+    if (session.will_confirm("arm") && !session.has_answer("plan.despite_gaps"))
+        stop_if_worse_than_planned(session);
     setup::offer_arming(session);
 }
 
@@ -164,12 +200,27 @@ void show_result(const Session& session) {
         setup::tell("No VM is guarded yet. Guard one with `inquest vm guard NAME`.");
 }
 
+/// A part outlives its ssh connection, so that it never leaves inquestd stopped. The next run waits
+/// for it.
+void take_alone(const Session& session, void (*part)(const Session&)) {
+    std::signal(SIGPIPE, SIG_IGN);
+    std::signal(SIGHUP, SIG_IGN);
+    const std::string file = session.command.run.string() + "-setup.lock";
+    Waiting waiting(session.command.life.timeout);
+    do {
+        if (const auto lock = files::try_lock(file); lock.is_open()) return part(session);
+    } while (waiting.goes_on("another `inquest setup`"));
+    setup::stop(file + " cannot be locked", "wait for the other `inquest setup` to end");
+}
+
 }  // namespace
 
 void take_part(const Session& session) {
     const std::map<std::string, void (*)(const Session&)> parts{
         {"survey", [](const Session& own) { print_unfiltered(survey_text(own)); }},
-        {"start", [](const Session& own) { must(become_member(own.command, "")); }},
+        {"start", start_member},
+        {"member", update_member},
+        {"other-bmcs", setup::test_other_bmcs},
         {"give-secrets", give_secrets},
         {"take-secrets", take_secrets},
         {"retire", retire_member},
@@ -188,7 +239,7 @@ void take_part(const Session& session) {
     const auto part = parts.find(session.command.life.part);
     if (part == parts.end())
         setup::stop("this release has no such part", "install the same release on all nodes");
-    part->second(session);
+    take_alone(session, part->second);
 }
 
 }  // namespace inquest::cli::rollout

@@ -23,9 +23,16 @@ Entry entry_of(const Plan& plan, const PlannedNode& node) {
 }
 
 void add_node(Plan& plan, const Facts& facts) {
-    PlannedNode node{.facts = facts, .watchdog = facts.watchdog};
+    PlannedNode node{.facts = facts};
     node.entry = entry_of(plan, node);
-    if (node.watchdog.name == "none" && !facts.watchdogs.empty())
+    const bool is_unfinished = plan.is_unfinished(node);
+    if (!is_unfinished && facts.watchdog.counts &&
+        std::ranges::none_of(plan.member(node)->fence.levels, has_self_fencing)) {
+        node.facts.watchdog.counts = false;
+        node.facts.watchdog.needs_trust = true;
+    }
+    node.watchdog = node.facts.watchdog;
+    if (is_unfinished && node.watchdog.name == "none" && !facts.watchdogs.empty())
         node.watchdog = facts.watchdogs.front();
     plan.nodes.push_back(std::move(node));
 }
@@ -105,6 +112,10 @@ bool Plan::is_first_setup() const {
     };
     return state.armed == Armed::no && state.armed_index == 0 &&
            std::ranges::none_of(state.members, has_opened_watchdog);
+}
+
+bool Plan::is_unfinished(const PlannedNode& node) const {
+    return node.is_new() || is_first_setup() || member(node)->fence.levels.empty();
 }
 
 tl::expected<Plan, std::string> make_plan(const std::vector<Facts>& nodes) {

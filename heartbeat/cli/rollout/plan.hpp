@@ -63,6 +63,8 @@ struct Plan {
     bool has_new_nodes() const;
     /// False once the cluster has been armed. From then on, what is off was left off on purpose.
     bool is_first_setup() const;
+    /// False for a member whose setup is complete. It changes only where the person says so.
+    bool is_unfinished(const PlannedNode& node) const;
 };
 
 /// The error says why there is no plan, and what to do. Pre: `nodes` is not empty.

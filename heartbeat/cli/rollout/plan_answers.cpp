@@ -37,7 +37,7 @@ void add_watchdog_answers(const Plan& plan, const PlannedNode& node, Keys& answe
 Keys answers_of(const Plan& plan, const PlannedNode& node) {
     Keys answers = node.entry == PlannedNode::Entry::founds ? founding_answers(plan, node) : Keys{};
     for (const Option& option : options_of(plan)) {
-        if (option.is_on != option.was_on)
+        if (option.is_on != option.was_on && std::ranges::count(option.left_out, node.name()) == 0)
             answers[option.key] = option.key == "timing" ? "slow" : yes_or_no(option.is_on);
     }
     for (const auto& [path, device] : node.disks) answers["disk." + path] = device;
@@ -45,6 +45,7 @@ Keys answers_of(const Plan& plan, const PlannedNode& node) {
     answers["firewall"] = yes_or_no(plan.opens_firewall);
     // Somebody may disarm the cluster while the plan is on the screen.
     answers["arm"] = yes_or_no(plan.state.armed == Armed::no && ends_armed(plan));
+    if (plan.choices.contains("arm")) answers["plan.despite_gaps"] = "yes";
     return answers;
 }
 

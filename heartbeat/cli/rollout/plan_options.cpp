@@ -50,7 +50,7 @@ class OptionList {
 
     void add_setting(const Option& option) { add(option, option.was_on || plan_.is_first_setup()); }
 
-    /// What one node has set up is proposed for the others too.
+    /// What one node has set up is proposed for the new ones too.
     void add_feature(Option option, bool is_advised = true) {
         std::set<bool> found;
         for (const PlannedNode& node : plan_.nodes) {
@@ -59,6 +59,13 @@ class OptionList {
         }
         if (found.empty()) return;
         option.was_on = option.is_fixed = !found.contains(false);
+        for (const PlannedNode& node : plan_.nodes) {
+            const auto own = node.facts.features.find(option.key);
+            const bool differs =
+                found.size() > 1 && own != node.facts.features.end() && !own->second;
+            if (differs && !plan_.is_unfinished(node) && !plan_.choices.contains(option.key))
+                option.left_out.push_back(node.name());
+        }
         add(std::move(option), found.contains(true) || (is_advised && plan_.is_first_setup()));
     }
 
@@ -91,7 +98,7 @@ class OptionList {
         });
         add({"trust_watchdog", Topic::watchdogs,
              has_mux ? "trust it like Proxmox's HA (a late reset may run a VM twice)"
-                     : "mask sleep.target",
+                     : "rely on it, and mask sleep.target if need be",
              has_mux ? "With a trusted watchdog, VMs fail over even if no BMC answers. But "
                        "watchdog-mux resets late if the clock is set back, or if the host freezes "
                        "and resumes."

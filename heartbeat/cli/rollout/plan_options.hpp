@@ -13,6 +13,7 @@ struct Option {
     bool was_on = false;
     bool is_on = false;
     bool is_fixed = false;  ///< it is on, and the wizard cannot take it back
+    Names left_out{};       ///< members that lack it, and stay so
 };
 
 std::vector<Option> options_of(const Plan& plan);

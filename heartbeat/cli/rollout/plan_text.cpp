@@ -5,6 +5,7 @@
 #include "heartbeat/cli/setup/answers.hpp"
 #include "heartbeat/cli/text/reply.hpp"
 #include "heartbeat/cli/text/screen.hpp"
+#include "heartbeat/config/fence_agents.hpp"
 #include "heartbeat/config/host_config.hpp"
 #include "heartbeat/config/netconsole_reader.hpp"
 #include "heartbeat/config/proxmox_page.hpp"
@@ -43,7 +44,10 @@ std::string topic_text(const Plan& plan, Topic topic, const char* title, Rows ro
     Names on, off;
     for (const Option& option : options_of(plan)) {
         if (option.topic != topic) continue;
-        (option.is_on ? on : off).push_back((option.is_on ? "" : "do not ") + option.label);
+        (option.is_on ? on : off)
+            .push_back(
+                (option.is_on ? "" : "do not ") + option.label +
+                (option.left_out.empty() ? "" : " (not on " + join(option.left_out, ", ") + ")"));
     }
     on.insert(on.end(), off.begin(), off.end());
     if (rows.empty() && on.empty()) on = {"nothing to set up"};
@@ -174,11 +178,7 @@ Names arming_phrases(const Plan& plan) {
 constexpr Duration no_failover = Duration::max();
 
 Duration power_cut_outage(const Plan& plan, const PlannedNode& node) {
-    const AgreedMember* member = node.is_new() ? nullptr : plan.member(node);
-    const bool lacks_level = member != nullptr && !member->fence.levels.empty() &&
-                             node.facts.watchdog.counts &&
-                             std::ranges::none_of(member->fence.levels, has_self_fencing);
-    if (lacks_level || !watchdog_counts(plan, node)) return no_failover;
+    if (!watchdog_counts(plan, node)) return no_failover;
     const Timing timing = timing_of(plan);
     return timing.lease +
            std::max<Duration>(timing.watchdog, std::chrono::seconds(node.watchdog.reset_seconds));
@@ -199,10 +199,14 @@ Rows forecast_rows(const Plan& plan) {
         crash = std::max(crash, will_have_power_device(plan, node) ? timing_of(plan).condemn_after
                                                                    : by_watchdog);
     }
-    const std::string ceph = is_on(plan, "ceph") ? ", sooner on Ceph" : "";
+    std::string sooner = is_on(plan, "ceph") ? ", sooner on Ceph" : "";
+    for (const FenceDevice& device : plan.state.devices) {
+        if (config::kind_of_agent(device.agent) == config::AgentKind::outlets)
+            sooner = ", sooner by " + device.name;
+    }
     return {Names{"a node crashes: its VMs restart " + outage_phrase(crash) +
-                  (crash == power_cut ? ceph : "")},
-            Names{"its BMC fails too: " + outage_phrase(power_cut) + ceph}};
+                  (crash == power_cut ? sooner : "")},
+            Names{"its BMC fails too: " + outage_phrase(power_cut) + sooner}};
 }
 
 }  // namespace

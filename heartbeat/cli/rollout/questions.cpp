@@ -66,14 +66,42 @@ std::string ask_bmc_password(const Dialogue& dialogue, const PlannedNode& node,
     return !known.empty() && typed == word ? known : typed;
 }
 
+/// Any neighbour's BMC would pass the test, since it reports on too.
+Objection foreign_bmc(const Plan& plan, const std::string& address) {
+    for (const PlannedNode& other : plan.nodes) {
+        if (other.facts.bmc == setup::host_and_port(address).first)
+            return Error{other.name() + " reports " + other.facts.bmc + " as its own BMC"};
+    }
+    return std::nullopt;
+}
+
+std::string ask_bmc_address(const Dialogue& dialogue, const Plan& plan, const PlannedNode& node,
+                            const std::string& proposal) {
+    const auto is_reported = [&](const std::string& typed) {
+        return setup::host_and_port(typed).first == node.facts.bmc;
+    };
+    const auto check = [&](const std::string& typed) {
+        return is_reported(typed) ? std::nullopt : foreign_bmc(plan, typed);
+    };
+    for (;;) {
+        std::string address = dialogue.ask(
+            {"bmc.address", "BMC address of " + node.name() + " (or none)", proposal, check});
+        if (address == "none" || node.facts.bmc.empty() || is_reported(address)) return address;
+        tell(node.name() + " reports " + node.facts.bmc +
+             " as its BMC. A wrong BMC would power off the wrong machine.");
+        if (says_yes(dialogue, "Keep " + address + "?", /*is_proposed=*/false)) return address;
+    }
+}
+
 /// One question for all nodes that do not report the address of their BMC.
-Keys ask_bmc_addresses(const Dialogue& dialogue, const Names& nodes) {
+Keys ask_bmc_addresses(const Dialogue& dialogue, const Plan& plan, const Names& nodes) {
     const auto check = [&](const std::string& typed) -> Objection {
         const Names addresses = items_of(typed);
         if (typed != "none" && addresses.size() != nodes.size())
             return Error{"give one address, or none, for each of " + listing(nodes)};
         for (const std::string& address : addresses) {
             if (auto fault = setup::config_error_of("bmc.address", address)) return fault;
+            if (auto fault = foreign_bmc(plan, address)) return fault;
         }
         return std::nullopt;
     };
@@ -107,9 +135,8 @@ void ask_bmc_logins(const Dialogue& dialogue, const Plan& plan,
 void ask_missing_bmcs(const Dialogue& dialogue, Plan& plan) {
     std::vector<PlannedNode*> lacking;
     for (PlannedNode& node : plan.nodes) {
-        const bool is_open =
-            node.is_new() || plan.is_first_setup() || plan.member(node)->fence.levels.empty();
-        if (is_open && power_device(plan, node) == nullptr) lacking.push_back(&node);
+        if (plan.is_unfinished(node) && power_device(plan, node) == nullptr)
+            lacking.push_back(&node);
     }
     if (lacking.empty()) return;
     std::ranges::sort(lacking, {}, &PlannedNode::name);
@@ -118,7 +145,7 @@ void ask_missing_bmcs(const Dialogue& dialogue, Plan& plan) {
     for (const PlannedNode* node : lacking) {
         if (node->facts.bmc.empty()) unknown.push_back(node->name());
     }
-    const Keys typed = unknown.empty() ? Keys{} : ask_bmc_addresses(dialogue, unknown);
+    const Keys typed = unknown.empty() ? Keys{} : ask_bmc_addresses(dialogue, plan, unknown);
     for (PlannedNode* node : lacking)
         node->bmc["bmc.address"] = value_in(typed, node->name(), node->facts.bmc);
     std::erase_if(lacking,
@@ -144,23 +171,6 @@ void ask_redfish(const Dialogue& dialogue, const Keys& before, Keys& bmc) {
         "Most BMCs sign their own certificate. Without its check, another machine on that network "
         "could pose as the BMC and learn its password.");
     ask_for("bmc.ssl_insecure", "Skip the check of the certificate?", "no");
-}
-
-/// The answers that would give the node's stored BMC, without its password.
-Keys stored_bmc_answers(const Plan& plan, const PlannedNode& node) {
-    const FenceDevice* device = power_device(plan, node);
-    if (device == nullptr || !device->plugs.empty()) return {};
-    const std::string host = setup::host_and_port(option_of(*device, "ip")).first,
-                      port = option_of(*device, "ipport");
-    Keys answers{{"bmc.address", host},
-                 {"bmc.user", option_of(*device, "username")},
-                 {"bmc.systems_uri", option_of(*device, "systems_uri")}};
-    if (device->agent == "fence_redfish")
-        answers["bmc.redfish_port"] = port.empty() ? "443" : port;
-    else if (!port.empty() && port != "623")
-        answers["bmc.address"] =
-            (host.find(':') == std::string::npos ? host : "[" + host + "]") + ":" + port;
-    return answers;
 }
 
 void ask_shared_disk(const Dialogue& dialogue, const Plan& plan, PlannedNode& node,
@@ -224,20 +234,6 @@ void change_paths(const Dialogue& dialogue, Plan& plan) {
     }
 }
 
-void change_watchdog(const Dialogue& dialogue, PlannedNode& node) {
-    std::map<std::string, Watchdog> choices{{node.facts.watchdog.name, node.facts.watchdog}};
-    for (const Watchdog& one : node.facts.watchdogs) choices.emplace(one.name, one);
-    Names names;
-    for (const auto& [name, one] : choices) names.push_back(name);
-    tell("Choices: " + join(names, ", "));
-    const auto check = [&](const std::string& typed) {
-        return choices.contains(typed) ? std::nullopt
-                                       : Objection(Error{"choose from " + join(names, ", ")});
-    };
-    node.watchdog = choices.at(
-        dialogue.ask({"watchdog", "Watchdog of " + node.name(), node.watchdog.name, check}));
-}
-
 void ask_mail(const Dialogue& dialogue, Plan& plan, const Keys& before) {
     const bool has_mailer = std::ranges::all_of(
         plan.nodes, [](const PlannedNode& node) { return node.facts.has_mailer; });
@@ -272,9 +268,17 @@ void change_options(const Dialogue& dialogue, Plan& plan, Topic topic) {
     for (const Option& option : options_of(plan)) {
         if (option.topic != topic || option.is_fixed) continue;
         tell(option.explanation);
-        std::string prompt = option.label + "?";
+        std::string prompt =
+            option.label +
+            (option.left_out.empty() ? "?" : " on " + listing(option.left_out) + " too?");
         prompt.front() = static_cast<char>(std::toupper(prompt.front()));
-        plan.choices[option.key] = says_yes(dialogue, prompt, option.is_on);
+        plan.choices[option.key] =
+            says_yes(dialogue, prompt, option.is_on && option.left_out.empty());
+        if (!plan.choices[option.key] && !option.left_out.empty()) plan.choices.erase(option.key);
+        const bool has_port = option.key == "proxmox_page" || option.key == "announce_panics";
+        if (has_port && !option.is_on && is_on(plan, option.key) && !plan.opens_firewall &&
+            !firewalls(plan).empty())
+            ask_firewall(dialogue, plan);
     }
 }
 
@@ -351,29 +355,59 @@ bool agree_on_plan(const Dialogue& dialogue, Plan& plan) {
             return std::nullopt;
         return Error{"answer yes, no, or a number from 1 to 9"};
     };
+    const bool may_split = !plan.state.founded() && !plan.unreached.empty();
     for (;;) {
         print("\n" + plan_text(plan));
+        if (may_split)
+            tell("If a node that was not reached has a cluster, this would make a second one.");
         const char answer =
             setup::lower_case(
                 dialogue.ask({"plan.apply",
                               "Apply this plan? (yes, no, or the number of a line to change)",
-                              "yes", check}))
+                              may_split ? "no" : "yes", check}))
                 .front();
         if (answer == 'y' || answer == 'n') return answer == 'y';
         change_topic(dialogue, plan, static_cast<Topic>(answer - '0'));
     }
 }
 
+Keys stored_bmc_answers(const Plan& plan, const PlannedNode& node) {
+    const FenceDevice* device = power_device(plan, node);
+    if (device == nullptr || !device->plugs.empty()) return {};
+    const std::string host = setup::host_and_port(option_of(*device, "ip")).first,
+                      port = option_of(*device, "ipport");
+    Keys answers{{"bmc.address", host},
+                 {"bmc.user", option_of(*device, "username")},
+                 {"bmc.systems_uri", option_of(*device, "systems_uri")}};
+    if (device->agent == "fence_redfish")
+        answers["bmc.redfish_port"] = port.empty() ? "443" : port;
+    else if (!port.empty() && port != "623")
+        answers["bmc.address"] =
+            (host.find(':') == std::string::npos ? host : "[" + host + "]") + ":" + port;
+    return answers;
+}
+
+void change_watchdog(const Dialogue& dialogue, PlannedNode& node) {
+    std::map<std::string, Watchdog> choices{{node.facts.watchdog.name, node.facts.watchdog}};
+    for (const Watchdog& one : node.facts.watchdogs) choices.emplace(one.name, one);
+    Names names;
+    for (const auto& [name, one] : choices) names.push_back(name);
+    tell("Choices: " + join(names, ", "));
+    const auto check = [&](const std::string& typed) {
+        return choices.contains(typed) ? std::nullopt
+                                       : Objection(Error{"choose from " + join(names, ", ")});
+    };
+    node.watchdog = choices.at(
+        dialogue.ask({"watchdog", "Watchdog of " + node.name(), node.watchdog.name, check}));
+}
+
 void change_bmc(const Dialogue& dialogue, const Plan& plan, PlannedNode& node) {
     const Keys before = node.bmc.empty() ? stored_bmc_answers(plan, node) : node.bmc;
     const std::string address =
-        dialogue.ask({"bmc.address", "BMC address of " + node.name() + " (or none)",
-                      value_in(before, "bmc.address", node.facts.bmc)});
+        ask_bmc_address(dialogue, plan, node, value_in(before, "bmc.address", node.facts.bmc));
     node.bmc = {{"bmc.address", address}};
     if (address == "none") return;
-    if (!node.facts.bmc.empty() && node.facts.bmc != setup::host_and_port(address).first)
-        tell("Warning: " + node.name() + " reports " + node.facts.bmc +
-             " as its BMC. A wrong BMC would power off the wrong machine.");
+
     node.bmc["bmc.user"] =
         dialogue.ask({"bmc.user", "IPMI user", value_in(before, "bmc.user", usual_bmc_user(plan))});
     node.bmc["bmc.password"] =

@@ -102,8 +102,10 @@ def test_an_interrupted_run_continues_and_a_node_adds_itself(lab: Lab) -> None:
 
         before = lab.must("n1", "inquest", "config", "show").out
         lab.must("n3", "tee", "/etc/inquest/fence/bmc-n2", text="password=outdated\n")
+        lab.must("n3", "tee", "/etc/inquest/fence/bmc-n1", text="password=missed\n")
         set_up_all(lab, "n1", {"Apply": "3", "whose BMC": "n2", "BMC of n2": PASSWORD})
         lab.must("n3", "inquest", "fence", "test", "n2")
+        lab.must("n3", "inquest", "fence", "test", "n1")
         after = lab.must("n1", "inquest", "config", "show").out
         expect(tomllib.loads(after) == tomllib.loads(before), "nothing else has changed")
 

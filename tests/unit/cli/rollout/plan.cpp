@@ -47,7 +47,8 @@ ClusterState armed_three() {
         one.addresses = {{PathId(0), "192.0.2." + std::to_string(id)}};
         FenceDevice& bmc = state.devices.emplace_back();
         bmc.name = bmc.secrets = "bmc-" + one.name;
-        one.fence.levels = {FenceLevel{{.device = bmc.name}}};
+        one.fence.levels = {FenceLevel{{.device = bmc.name}},
+                            FenceLevel{{.kind = FenceMethod::Kind::self_fencing}}};
     }
     return state;
 }
@@ -161,6 +162,7 @@ TEST_CASE("a new node gets what the members have, also if the run begins on it")
     CHECK(plan.absent == Names{"n3"});
     CHECK(invitation_of(plan, added) == Names{"invite", "n4", "--address", "front=192.0.2.4"});
     CHECK(answers_of(plan, added).at("ceph") == "yes");
+    CHECK_FALSE(answers_of(plan, plan.nodes[2]).contains("ceph"));
     CHECK_FALSE(answers_of(plan, added).contains("guard_by_tag"));
     CHECK(lacking_fence_secrets(plan, added) == std::set<std::string>{"bmc-n1", "bmc-n3"});
 }
