@@ -20,7 +20,7 @@ void note_earlier_tokens(ClusterState& state);
 
 /// True if a token may hold a key that the members accept.
 bool token_holds_key(const ClusterState& state);
-/// An invitation from below level 4 has no expiry, and is open until it is used or withdrawn.
+/// An invitation without an expiry is open until it is used or withdrawn.
 bool has_open_invitation(const ClusterState& state, std::int64_t wall_seconds);
 
 }  // namespace inquest
