@@ -20,6 +20,7 @@
 
 #include <algorithm>
 #include <csignal>
+#include <fcntl.h>
 #include <iostream>
 #include <iterator>
 
@@ -206,6 +207,8 @@ void take_alone(const Session& session, void (*part)(const Session&)) {
     std::signal(SIGPIPE, SIG_IGN);
     std::signal(SIGHUP, SIG_IGN);
     const std::string file = session.command.run.string() + "-setup.lock";
+    const Descriptor made(::open(file.c_str(), O_CREAT | O_RDONLY | O_CLOEXEC, 0600));
+    if (!made.is_open()) setup::stop(file + " cannot be created", "check its folder");
     Waiting waiting(session.command.life.timeout);
     do {
         if (const auto lock = files::try_lock(file); lock.is_open()) return part(session);
