@@ -106,7 +106,9 @@ function show_item(row, item, now, view) {
     const failover = view && failover_of(item, view);
     rebuild(steps, failover, () => failover && failover_parts(failover));
     rebuild(impact, impact_of(item, view), () => prose(impact_of(item, view)));
-    const reason = item.cause && `${failover && item.code !== 'node-lost' ? 'Fencing' : 'Cause'}: ${sentence(item.cause)}`;
+    const reason =
+        item.cause &&
+        `${failover && item.code !== 'node-lost' ? 'Fencing' : 'Cause'}: ${sentence(item.cause)}`;
     rebuild(cause, reason, () => prose(reason));
     rebuild(remedy, item.remedy, () => prose(item.remedy));
 }

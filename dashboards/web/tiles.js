@@ -47,7 +47,9 @@ function show_vm(button, vm, health) {
         vm.state,
         health !== vm.state && 'with a problem',
         vm.moving_to && `and moving to ${vm.moving_to}`,
-    ].filter(Boolean).join(' ');
+    ]
+        .filter(Boolean)
+        .join(' ');
     attribute(button, 'data-open', `vm ${vm.name}`);
     attribute(button, 'data-tone', tone_of(health));
     attribute(button, 'aria-label', text);
@@ -74,7 +76,11 @@ function show_vms(details, vms, { items }, filter) {
     attribute(details, 'data-fold', fold);
     rebuild(summary, marks, () => [
         element('span', { class: 'tally' }, tally(vms)),
-        element('span', { class: 'dots' }, marks.map((word) => word !== 'unknown' && mark(word))),
+        element(
+            'span',
+            { class: 'dots' },
+            marks.map((word) => word !== 'unknown' && mark(word)),
+        ),
     ]);
     const make = () => element('button', { type: 'button', class: 'vm', tabindex: -1 });
     /** @type {(button: HTMLElement, vm: Vm) => void} */

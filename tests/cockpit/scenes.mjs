@@ -21,11 +21,20 @@ async function guard(values) {
     await finish();
 }
 
-async function limited_access_has_no_actions() {
+/** On a busy machine, Cockpit can end a session before its shell has connected. */
+async function log_in(tries = 3) {
+    await page.context().clearCookies();
     await page.goto(`${login.url}/inquest`);
     await page.fill('#login-user-input', login.user);
     await page.fill('#login-password-input', login.password);
     await page.click('#login-button');
+    const failure = page.getByText('Connection failed');
+    await frame.owner().or(failure).filter({ visible: true }).first().waitFor();
+    if (tries > 1 && (await failure.isVisible())) await log_in(tries - 1);
+}
+
+async function limited_access_has_no_actions() {
+    await log_in();
     await see('#limited', 'administrative access');
     await see_running('vm1', 'n3');
     assert.equal(await frame.locator('.buttons button').count(), 0);
