@@ -34,10 +34,10 @@ Access access_in(std::string_view response) {
         return Access::unchecked;
     const std::string_view status = response.substr(std::string_view("HTTP/1.0").size(), 5);
     if (status == " 401 ") return Access::no_login;
-    const auto json = nlohmann::json::parse(std::string(response.substr(body)), nullptr, false);
-    if (status != " 200 " || !json.contains("data")) return Access::unchecked;
+    const auto reply = nlohmann::json::parse(std::string(response.substr(body)), nullptr, false);
+    if (status != " 200 " || !reply.contains("data")) return Access::unchecked;
     // A privilege's value says only whether it propagates.
-    const auto& paths = json.at("data");
+    const auto& paths = reply.at("data");
     return paths.contains("/") && paths.at("/").contains("Sys.Audit") ? Access::granted
                                                                       : Access::no_privilege;
 }
