@@ -236,7 +236,7 @@ struct PathMatrix {
     std::optional<std::vector<MatrixFault>> path_faults{};
 };
 
-struct Status {
+struct Status {  // NOLINT(clang-analyzer-optin.performance.Padding): in the order of the reply
     static constexpr wire::Verb verb = wire::Verb::status;
 
     std::string time{};
