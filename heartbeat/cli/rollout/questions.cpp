@@ -119,14 +119,14 @@ void ask_bmc_logins(const Dialogue& dialogue, const Plan& plan,
                     const std::vector<PlannedNode*>& nodes) {
     const std::string user =
         dialogue.ask({"bmc.user", "IPMI user (or none for no BMC)", usual_bmc_user(plan)});
-    std::string password, previous;
+    std::string password, hint;
     for (PlannedNode* node : nodes) {
         if (user == "none") {
             node->bmc["bmc.address"] = "none";
             continue;
         }
-        password = ask_bmc_password(dialogue, *node, password, "as for " + previous);
-        previous = node->name();
+        password = ask_bmc_password(dialogue, *node, password, hint);
+        hint = "as for " + node->name();
         node->bmc["bmc.user"] = user;
         node->bmc["bmc.password"] = password;
     }
