@@ -13,6 +13,7 @@
 #include <fstream>
 #include <sys/file.h>
 #include <sys/wait.h>
+#include <thread>
 #include <unistd.h>
 #include <vector>
 
@@ -108,7 +109,12 @@ Done stop_daemon(const Folders& folders, Waiting& waiting, AtBoot at_boot) {
         if (auto done = systemctl(at_boot == AtBoot::starts ? "stop" : "disable"); !done)
             return done;
     }
-    const pid_t pid = daemon_pid(folders);
+    pid_t pid = daemon_pid(folders);
+    // The lock is empty for a moment while inquestd starts or ends.
+    for (int tries = 0; pid == unknown_pid && tries < 20; ++tries) {
+        std::this_thread::sleep_for(std::chrono::milliseconds(100));
+        pid = daemon_pid(folders);
+    }
     if (pid == unknown_pid)
         return tl::unexpected(wire::ErrorReply{
             {"inquestd may run, and cannot be stopped",
