@@ -205,7 +205,7 @@ def test_backup_and_restore(lab: Lab) -> None:
         eventually(lambda n=node: status(lab, n)["removed"], f"{node} is told that it was removed")
         lab.must(node, "inquest", "reset-node", "--yes")
         lab.join("n1", node)
-        await_fresh_keys(lab.record(), ["n1"])  # the next node is told all the same
+        await_fresh_keys(lab.record(), ["n1"])  # removal notices must outlive the key change
     await_all(lab, "alive")
 
 
