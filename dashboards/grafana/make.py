@@ -467,14 +467,14 @@ def mappings(words: dict[str, str]) -> list[dict]:
     return [{"type": "value", "options": options}] if words else []
 
 
-def has_placeholder(panel: Panel) -> bool:
+def has_empty_row(panel: Panel) -> bool:
     """Older timelines ignore `noValue`, so an empty one gets a row of that name, at -1."""
     return panel.kind == "timeline" and bool(panel.empty)
 
 
 def default_mappings(panel: Panel) -> list[dict]:
     made = mappings(panel.words)
-    if has_placeholder(panel):
+    if has_empty_row(panel):
         made[0]["options"]["-1"] = {"index": len(panel.words), "text": "", "color": "transparent"}
     return made + EMPTY_CELLS if panel.kind in ("table", "matrix") else made
 
@@ -485,9 +485,9 @@ def targets(panel: Panel) -> list[dict]:
     made = [{"refId": chr(ord("A") + n), "datasource": SOURCE, "expr": expr, "legendFormat": legend,
              "format": form, "instant": now, "range": not now}
             for n, (legend, expr) in enumerate(panel.queries.items())]
-    if has_placeholder(panel):
+    if has_empty_row(panel):
         made.append(made[0] | {
-            "refId": "placeholder", "legendFormat": panel.empty, "instant": True, "range": False,
+            "refId": "empty_row", "legendFormat": panel.empty, "instant": True, "range": False,
             "expr": f"-absent_over_time(({made[0]['expr']})[$__range:$__interval])"})
     return made
 

@@ -103,7 +103,7 @@ def ask_all(url: str, everything: bool = False) -> Iterator[Row]:
                 row = (file.stem, panel["title"], target["legendFormat"])
                 try:
                     found = count(answer(url, target, variables, time.time()))
-                    yield Row(*row, found, quiet or target["refId"] == "placeholder")
+                    yield Row(*row, found, quiet or target["refId"] == "empty_row")
                 except ValueError as error:
                     yield Row(*row, 0, quiet, str(error))
 
