@@ -2,15 +2,14 @@
 
 #include "heartbeat/service/clocks.hpp"
 #include "heartbeat/wire/bytes/sanitize.hpp"
+#include "vmguard/proxmox/config/once_mark.hpp"
 #include "vmguard/proxmox/task_log.hpp"
 
 #include <fmt/chrono.h>
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <cerrno>
 #include <ctime>
-#include <fcntl.h>
 
 namespace inquest::proxmox {
 namespace {
@@ -60,20 +59,11 @@ void remove_old_story_marks() {
     }
 }
 
-/// True if this or another node has listed it. pmxcfs lets only one node create a file.
-bool list_story(const Context& context, const Story& story) {
-    std::error_code ignored;
-    std::filesystem::create_directories(story_marks, ignored);
-    const std::filesystem::path mark = std::filesystem::path(story_marks) / story.key;
-    Descriptor claim(::open(mark.c_str(), O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0640));
-    if (!claim.is_open()) return errno == EEXIST;
-    claim.close();
-    if (!log_task(context, task_type(story.kind), story.subject, story_outcome(story))) {
-        std::filesystem::remove(mark, ignored);
-        return false;
-    }
-    remove_old_story_marks();
-    return true;
+Once list_story(const Context& context, const Story& story) {
+    return do_once(std::filesystem::path(story_marks) / story.key, [&] {
+        remove_old_story_marks();
+        return log_task(context, task_type(story.kind), story.subject, story_outcome(story));
+    });
 }
 
 /// Perl takes a second of CPU and the lock of the task list, so every start goes first.
@@ -95,10 +85,9 @@ void StoryTasks::look(const Context& context) {
     for (const Story& story : reader_.stories(now)) {
         const bool is_known = known.contains(story.key);
         if (!is_known && !may_list_stories(context)) continue;
-        if (is_known || list_story(context, story))
-            listed_.insert(story.key);
-        else
-            next_look_ = boot_now() + story_retry_interval;
+        const Once listing = is_known ? Once::done : list_story(context, story);
+        if (listing == Once::done) listed_.insert(story.key);
+        if (listing == Once::failed) next_look_ = boot_now() + story_retry_interval;
     }
 }
 
