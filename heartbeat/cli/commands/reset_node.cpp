@@ -13,7 +13,10 @@
 #include "heartbeat/cli/client/daemon_process.hpp"
 #include "heartbeat/cli/commands/life.hpp"
 #include "heartbeat/cli/commands/migration_host.hpp"
+#include "heartbeat/cli/commands/notes_link.hpp"
+#include "heartbeat/config/files.hpp"
 #include "heartbeat/config/migration_reader.hpp"
+#include "heartbeat/config/proxmox_page.hpp"
 #include "heartbeat/wire/local/guard_line.hpp"
 
 #include <optional>
@@ -89,6 +92,14 @@ void name_fence_secrets(const Folders& where) {
         "again\n");
 }
 
+/// The link in Proxmox's Notes goes with the cluster's last node.
+void unlink_page_of_last_node(const fs::path& etc) {
+    if (!config::proxmox_page(etc).is_set) return;
+    const auto host = config::read_folder(etc);
+    if (host && host->cluster.members.size() == 1 && !remove_notes_link())
+        say("note: the datacenter's Notes cannot be written; delete Inquest's link there\n");
+}
+
 wire::Exit remove_files(const Folders& where, const std::vector<fs::path>& files) {
     for (const fs::path& file : files) {
         std::error_code error;
@@ -134,6 +145,7 @@ wire::Exit run_reset_node(const Command& command) {
                        "correct that, and run the same command again");
     Waiting waiting(command.life.timeout);
     if (const auto stopped = stop_daemon(where, waiting); !stopped) return refused(stopped.error());
+    unlink_page_of_last_node(command.etc);
     // What the daemon wrote while it ended is part of it.
     return remove_files(where, manifest(where));
 }
