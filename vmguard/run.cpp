@@ -108,7 +108,9 @@ int run(const Settings& settings) {
     Guard guard(
         io, settings, is_proxmox ? proxmox::summary_format() : libvirt_xml(),
         [&](const Hypervisor::Callbacks& callbacks) -> std::unique_ptr<Hypervisor> {
-            if (is_proxmox) return proxmox::make_hypervisor(io, callbacks, settings.run, log_event);
+            if (is_proxmox)
+                return proxmox::make_hypervisor(io, callbacks, settings.etc, settings.run,
+                                                log_event);
             if (const auto error =
                     files::write_private(settings.run / migration::move_option_file, settings.move))
                 log_event(error->message);

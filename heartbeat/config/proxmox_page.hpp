@@ -5,6 +5,7 @@
 #include "heartbeat/config/document.hpp"
 #include "heartbeat/config/http_endpoint.hpp"
 
+#include <cstddef>
 #include <cstdint>
 #include <filesystem>
 #include <optional>
@@ -13,6 +14,10 @@
 namespace inquest::config {
 
 inline constexpr std::uint16_t proxmox_page_port = 9743;
+
+/// The node's certificate chain and key. inquest-guardd writes it, and inquest-webd reads it.
+inline constexpr const char* page_certificate_file = "/run/inquest-webd/certificate.pem";
+inline constexpr std::size_t page_certificate_bytes_max = 128 * 1024;
 
 struct ProxmoxPage {
     bool is_set = false;

@@ -13,6 +13,7 @@
 #include "vmguard/proxmox/lister.hpp"
 #include "vmguard/proxmox/move.hpp"
 #include "vmguard/proxmox/node_maintenance.hpp"
+#include "vmguard/proxmox/page_certificate.hpp"
 #include "vmguard/proxmox/removals.hpp"
 #include "vmguard/proxmox/rules/hook_answer.hpp"
 #include "vmguard/proxmox/rules/starts.hpp"
@@ -90,10 +91,12 @@ std::string permit_of(const std::string& id) {
 class ProxmoxHypervisor final : public vmguard::Hypervisor {
  public:
     ProxmoxHypervisor(boost::asio::io_context& io, Callbacks callbacks,
-                      const std::filesystem::path& run_folder, Context::Log log)
+                      const std::filesystem::path& etc, const std::filesystem::path& run_folder,
+                      Context::Log log)
         : callbacks_(std::move(callbacks)),
           context_(std::make_shared<Context>(std::move(log))),
           stories_(std::make_shared<StoryTasks>(run_folder)),
+          certificate_(std::make_shared<PageCertificate>(etc)),
           lanes_(io) {
         revoke_permits();
         for (const std::string& id : departures.ids())
@@ -175,6 +178,7 @@ class ProxmoxHypervisor final : public vmguard::Hypervisor {
         once("bulk stops", follow_bulk_stops);
         once("maintenance", follow_node_maintenance);
         once("stories", [stories = stories_](Context& context) { stories->look(context); });
+        once("certificate", [copy = certificate_](Context& context) { copy->look(context); });
         once("mappings",
              [sweeper = mapping_sweeper_](Context& context) { sweeper->sweep_mappings(context); });
         run(
@@ -343,6 +347,7 @@ class ProxmoxHypervisor final : public vmguard::Hypervisor {
     std::shared_ptr<Sweeper> mapping_sweeper_ = std::make_shared<Sweeper>();
     std::shared_ptr<RemovalWatch> removals_ = std::make_shared<RemovalWatch>();
     std::shared_ptr<StoryTasks> stories_;
+    std::shared_ptr<PageCertificate> certificate_;
     vmguard::StorageLanes lanes_;
     std::map<std::string, int> queued_;
     std::set<VmUuid> guarded_;  ///< by the last DesiredState of this inquestd
@@ -356,8 +361,9 @@ class ProxmoxHypervisor final : public vmguard::Hypervisor {
 
 std::unique_ptr<vmguard::Hypervisor> make_hypervisor(
     boost::asio::io_context& io, const vmguard::Hypervisor::Callbacks& callbacks,
-    const std::filesystem::path& run, std::function<void(const std::string&)> log) {
-    return std::make_unique<ProxmoxHypervisor>(io, callbacks, run, std::move(log));
+    const std::filesystem::path& etc, const std::filesystem::path& run,
+    std::function<void(const std::string&)> log) {
+    return std::make_unique<ProxmoxHypervisor>(io, callbacks, etc, run, std::move(log));
 }
 
 }  // namespace inquest::proxmox

@@ -16,6 +16,7 @@ namespace inquest::proxmox {
 /// The callbacks run on the thread of `io`, `log` on any. `run` has the socket of inquestd.
 std::unique_ptr<vmguard::Hypervisor> make_hypervisor(
     boost::asio::io_context& io, const vmguard::Hypervisor::Callbacks& callbacks,
-    const std::filesystem::path& run, std::function<void(const std::string&)> log);
+    const std::filesystem::path& etc, const std::filesystem::path& run,
+    std::function<void(const std::string&)> log);
 
 }  // namespace inquest::proxmox

@@ -1,5 +1,6 @@
 #include "heartbeat/cli/setup/step_page.hpp"
 
+#include "heartbeat/cli/commands/notes_link.hpp"
 #include "heartbeat/cli/setup/steps.hpp"
 #include "heartbeat/config/proxmox_page.hpp"
 #include "heartbeat/service/program_output.hpp"
@@ -14,46 +15,24 @@
 namespace inquest::cli::setup {
 namespace {
 
-constexpr const char* page_drop_in = "/etc/systemd/system/inquest-webd.service.d/proxmox.conf";
-
-/// pvesh would show the notes in its arguments, and overwrite an edit that comes in between.
-constexpr const char* notes_script = R"(
-use strict;
-use PVE::Cluster;
-use PVE::DataCenterConfig;
-my ($file, $page, $port) = ('datacenter.cfg', '/pve2/js/inquest.html', @ARGV);
-PVE::Cluster::cfs_update();
-PVE::Cluster::cfs_lock_file($file, undef, sub {
-    my $options = PVE::Cluster::cfs_read_file($file);
-    my $notes = $options->{description} // '';
-    return if index($notes, $page) >= 0;
-    $options->{description} = ($notes eq '' ? '' : "$notes\n")
-        . qq{<a href="$page?port=$port" target="_blank">Inquest: health and failovers</a>\n};
-    PVE::Cluster::cfs_write_file($file, $options);
-});
-die $@ if $@;
-)";
-
 void link_page_in_notes(const std::string& port) {
-    const service::ProgramOutput output =
-        service::output_of({"perl", "-e", notes_script, port.c_str()}, std::chrono::minutes(2));
-    if (output.has_failed || output.is_late)
+    if (!add_notes_link(port))
         tell(
             "warning: the datacenter's Notes cannot be written. Run `inquest setup` again when "
             "`pvecm status` shows a quorum.");
 }
 
-void restart_page_with_certificate() {
+bool is_page_port_open(const std::string& port) {
+    const std::string filter = "sport = :" + port;
+    return !service::output_of({"ss", "-Htln", filter.c_str()}, std::chrono::seconds(10))
+                .text.empty();
+}
+
+void restart_page() {
     std::error_code ignored;
-    std::filesystem::create_directories(std::filesystem::path(page_drop_in).parent_path(), ignored);
-    write(page_drop_in,
-          "# For proxmox_page in node.toml: this group may read the node's certificate.\n"
-          "[Service]\nSupplementaryGroups=www-data\n",
-          files::Readers::everybody);
     if (!std::filesystem::exists("/run/systemd/system", ignored))
         return tell("Restart inquest-webd to serve the page.");
-    if (!service::succeeds({"systemctl", "daemon-reload"}) ||
-        !service::succeeds({"systemctl", "restart", "inquest-webd"}))
+    if (!service::succeeds({"systemctl", "restart", "inquest-webd"}))
         tell("warning: inquest-webd has not restarted; see `journalctl -u inquest-webd`.");
 }
 
@@ -87,10 +66,10 @@ void offer_proxmox_page(const Session& session) {
     if (is_new) set_proxmox_page(session);
     const auto endpoint = config::proxmox_page(session.command.etc).endpoint;
     if (!endpoint) return;
-    std::error_code ignored;
-    if (is_new || !std::filesystem::exists(page_drop_in, ignored)) restart_page_with_certificate();
-    link_page_in_notes(std::to_string(endpoint->port));
-    offer_page_firewall_rules(session, std::to_string(endpoint->port));
+    const std::string port = std::to_string(endpoint->port);
+    if (is_new || !is_page_port_open(port)) restart_page();
+    link_page_in_notes(port);
+    offer_page_firewall_rules(session, port);
 }
 
 }  // namespace inquest::cli::setup

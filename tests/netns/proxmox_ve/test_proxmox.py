@@ -299,8 +299,7 @@ def test_the_page_for_proxmox_users(lab):
     expect(hosts(lab, "vm1") == ["n2"] and await_boot(lab, "vm1", 1), "it has moved live")
     expect("hookscript" not in proxmox.file_of(lab.name, "vm1").read_text(), "the key is gone")
     for node in bmc:
-        units = said(lab, node, "ls /etc/systemd/system").split()
-        expect(units == ["inquest-webd.service.d"], f"{node} has no assertion: {units}")
+        expect(not said(lab, node, "ls /etc/systemd/system"), f"{node} has no assertion")
 
 
 @needs(nodes=3, vms=2, proxmox=True, members="ledger")
