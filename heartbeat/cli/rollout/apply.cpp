@@ -1,10 +1,16 @@
 #include "heartbeat/cli/rollout/apply.hpp"
 
 #include "heartbeat/cli/client/conversation.hpp"
+#include "heartbeat/cli/remote/members.hpp"
+#include "heartbeat/cli/rollout/bmc_questions.hpp"
 #include "heartbeat/cli/rollout/plan_answers.hpp"
 #include "heartbeat/cli/rollout/plan_options.hpp"
 #include "heartbeat/cli/rollout/questions.hpp"
+#include "heartbeat/cli/setup/steps.hpp"
 #include "heartbeat/cli/text/screen.hpp"
+#include "heartbeat/core/settings/text_format.hpp"
+
+#include <fmt/format.h>
 
 #include <algorithm>
 
@@ -103,11 +109,14 @@ class Rounds {
             answers.insert(more.begin(), more.end());
             const remote::Outcome outcome = nodes_.attempt(
                 node.name(), part_call(nodes_.command, node.is_new() ? "join" : "member", answers));
+            if (outcome.output.find("Left to do: the watchdog") != std::string::npos)
+                to_reboot_.push_back(node.name());
             if (outcome.errors.find("choose another watchdog") == std::string::npos)
                 return judge_outcome(node.name(), outcome);
             tell(node.watchdog.name + " does not work on " + node.name() +
                  ". The firmware's settings may have switched it off.");
-            change_watchdog(dialogue_, node);
+            replace_failed_watchdog(dialogue_, plan_, node, spare_watchdog_);
+            spare_watchdog_ = node.watchdog.name;
         }
     }
 
@@ -182,9 +191,39 @@ class Rounds {
         return false;
     }
 
+    /// What fails at the first BMC would most likely fail at all.
+    void find_bmc_login(PlannedNode& node) {
+        const Keys planned = node.bmc;
+        while (node.gets_bmc() && !bmc_works(node)) correct_bmc(dialogue_, plan_, node);
+        if (node.gets_bmc() && !std::exchange(has_working_bmc_, true))
+            share_bmc_correction(dialogue_, plan_, node, planned);
+    }
+
+    /// A witness often has no ssh, so a failure does not stop the setup.
+    bool witness_takes(const std::string& name, remote::Call call) const {
+        const auto output =
+            remote::reach_member(nodes_.command, name).and_then([&](const remote::Host& host) {
+                call.words = remote::inquest_words(host, nodes_.command, call.words);
+                return remote::output_on(host, call, "a step has failed on " + name);
+            });
+        if (!output) refused(output.error());
+        return output.has_value();
+    }
+
+    void give_password_to_witnesses(const PlannedNode& node) {
+        for (const std::string& name : fencing_witnesses(plan_, node)) {
+            tell("Giving the password to the witness " + name + "...");
+            Names& missed = missed_by_witness_[name];
+            if (!missed.empty() ||
+                !witness_takes(name, part_call(nodes_.command, "take-password", bmc_answers(node))))
+                missed.push_back(node.name());
+        }
+    }
+
     void set_bmc(PlannedNode& node) {
         if (node.bmc.empty()) return;
-        while (node.gets_bmc() && !bmc_works(node)) change_bmc(dialogue_, plan_, node);
+        find_bmc_login(node);
+        if (node.gets_bmc()) give_password_to_witnesses(node);
         for (const PlannedNode& other : plan_.nodes) {
             if (node.gets_bmc() && &other != &node)
                 nodes_.take(other.name(), "take-password", bmc_answers(node));
@@ -226,11 +265,39 @@ class Rounds {
         }
     }
 
+    std::string password_file(const std::string& node) const {
+        const ClusterState state = setup::must(agreed_state(nodes_.command));
+        const AgreedMember* member = state.member(std::string_view(node));
+        if (member == nullptr) setup::stop(node + " is no member", "see `inquest nodes`");
+        return "/etc/inquest/fence/" + setup::bmc_name(*member);
+    }
+
+    Names work_left() const {
+        Names left;
+        for (const std::string& name : plan_.unreached)
+            left.push_back("run `inquest setup` again when ssh reaches " + name);
+        if (!to_reboot_.empty())
+            left.push_back("reboot " + join(to_reboot_, ", then ") +
+                           " in maintenance mode, and run `inquest setup` again. Until then the "
+                           "watchdog stays as it was");
+        for (const auto& [witness, missed] : missed_by_witness_) {
+            for (const std::string& node : missed)
+                left.push_back(fmt::format(
+                    "the witness {0} lacks the new password, which it needs to fence {1}. On {0}, "
+                    "run `rm -f {2}` and then `inquest setup`, which asks for it",
+                    witness, node, password_file(node)));
+        }
+        return left;
+    }
+
     void finish() const {
         const bool arms = plan_.state.armed == Armed::no && ends_armed(plan_);
         tell(arms ? "Checking all nodes, and arming the cluster..." : "Checking all nodes...");
         for (const PlannedNode& node : plan_.nodes) {
             if (&node != &first()) nodes_.fetch(node.name(), part_call(nodes_.command, "check"));
+        }
+        for (const auto& [witness, missed] : missed_by_witness_) {
+            if (missed.empty()) witness_takes(witness, part_call(nodes_.command, "check"));
         }
         const std::string said = nodes_.fetch(
             first().name(), part_call(nodes_.command, "arm", answers_of(plan_, first())));
@@ -238,11 +305,12 @@ class Rounds {
             tell(said.substr(at, said.find('\n', at) - at));
         Keys answers;
         if (plan_.absent.empty() && (arms || plan_.has_new_nodes())) answers["plan.settle"] = "yes";
+        const Names left = work_left();
+        if (!left.empty()) answers["plan.leaves_work"] = "yes";
         remote::Call call = part_call(nodes_.command, "result", answers);
         call.on_output = call.on_errors = show_line;
         if (nodes_.attempt(first().name(), call).exit != 0) throw setup::Stop{};
-        for (const std::string& name : plan_.unreached)
-            tell("Left to do: run `inquest setup` again when ssh reaches " + name + ".");
+        for (const std::string& work : left) tell("Left to do: " + work + ".");
     }
 
     const setup::Dialogue& dialogue_;
@@ -250,6 +318,11 @@ class Rounds {
     Plan plan_;
     Secrets secrets_;
     std::map<std::string, std::set<std::string>> copies_;  ///< the texts of each secrets file
+    /// The nodes whose new passwords have not reached it.
+    std::map<std::string, Names> missed_by_witness_;
+    Names to_reboot_;
+    std::string spare_watchdog_;  ///< what the person has chosen after one has failed
+    bool has_working_bmc_ = false;
 };
 
 }  // namespace

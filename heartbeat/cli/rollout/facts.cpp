@@ -7,7 +7,7 @@
 namespace inquest::cli::rollout {
 
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Network, name, address, netmask, fate, device, is_rdma,
-                                   is_recommended)
+                                   is_recommended, cards)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Watchdog, name, counts, needs_trust, reset_seconds)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Facts, name, cluster, id, obstacle, networks, bmc, watchdog,
                                    watchdogs, features, firewall, missing_packages, fence_secrets,

@@ -26,6 +26,7 @@ struct Network {
     std::string device{};
     bool is_rdma = false;
     bool is_recommended = true;
+    Names cards{};
 };
 
 struct Watchdog {

@@ -4,6 +4,7 @@
 #include "heartbeat/cli/setup/steps.hpp"
 #include "heartbeat/cli/setup/stored_bmc.hpp"
 #include "heartbeat/config/fence_objections.hpp"
+#include "heartbeat/core/cluster/fence_planning.hpp"
 
 #include <fmt/format.h>
 
@@ -83,6 +84,7 @@ std::string other_holder(const Plan& plan, const PlannedNode& node, const std::s
 
 std::string address_fault(const Plan& plan, const PlannedNode& node) {
     bool has_ip_path = false;
+    std::set<std::string> taken;
     for (const PlannedPath& path : plan.paths) {
         if (!path.is_used) continue;
         const auto own = node.addresses.find(path.name);
@@ -91,6 +93,8 @@ std::string address_fault(const Plan& plan, const PlannedNode& node) {
                 return node.name() + " needs an address on " + path.name + ": change line 2";
             continue;
         }
+        if (is_ip(path.kind) && !taken.insert(own->second).second)
+            return node.name() + " has " + own->second + " on two paths: change line 2";
         has_ip_path = has_ip_path || is_ip(path.kind);
         if (const std::string holder = other_holder(plan, node, path.name, own->second);
             !holder.empty())
@@ -165,6 +169,20 @@ const FenceDevice* power_device(const Plan& plan, const PlannedNode& node) {
 
 bool will_have_power_device(const Plan& plan, const PlannedNode& node) {
     return node.bmc.empty() ? power_device(plan, node) != nullptr : node.gets_bmc();
+}
+
+Names fencing_witnesses(const Plan& plan, const PlannedNode& node) {
+    const FenceDevice* device = power_device(plan, node);
+    // A successor's device keeps its runners. A new device leaves the witnesses out.
+    if (device == nullptr) device = plan.state.device("bmc-" + node.name());
+    Names names;
+    if (device == nullptr) return names;
+    for (const AgreedMember& member : plan.state.members) {
+        if (member.role == Role::witness && member.join_state == AgreedMember::JoinState::joined &&
+            may_run_device(*device, member.id))
+            names.push_back(member.name);
+    }
+    return names;
 }
 
 std::string option_of(const FenceDevice& device, const std::string& name) {

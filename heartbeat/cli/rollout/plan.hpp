@@ -77,6 +77,9 @@ std::string fault_of(const Plan& plan);
 const FenceDevice* power_device(const Plan& plan, const PlannedNode& node);
 bool will_have_power_device(const Plan& plan, const PlannedNode& node);
 
+/// The witnesses that run this node's BMC. They are no nodes of the plan, but need its password.
+Names fencing_witnesses(const Plan& plan, const PlannedNode& node);
+
 /// Empty if the device lacks it.
 std::string option_of(const FenceDevice& device, const std::string& name);
 

@@ -30,6 +30,8 @@ void add_watchdog_answers(const Plan& plan, const PlannedNode& node, Keys& answe
     // A yes also adds the level `self`, which an administrator may have left out.
     answers["trust_watchdog"] = answers["forbid_sleep"] =
         yes_or_no(watchdog_counts(plan, node) && (changes || !before.counts));
+    if (node.watchdog.needs_trust && watchdog_counts(plan, node))
+        answers["plan.self_level"] = "yes";
 }
 
 }  // namespace

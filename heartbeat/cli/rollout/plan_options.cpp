@@ -18,7 +18,7 @@ class OptionList {
  public:
     explicit OptionList(const Plan& plan) : plan_(plan) {
         add_fencing();
-        add_trust();
+        add_watchdogs();
         if (has_level(3)) add_recovery();
         add_timing();
         add_guests();
@@ -86,25 +86,27 @@ class OptionList {
                         !any_node(&Facts::has_kdump));
     }
 
-    void add_trust() {
-        const auto needs_trust = [](const PlannedNode& node) { return node.watchdog.needs_trust; };
-        const auto was_denied = [](const PlannedNode& node) {
-            return node.facts.watchdog.needs_trust;
+    void add_trust(const Option& option) {
+        const auto needs_it = [&](const Watchdog& one) {
+            return one.needs_trust && trust_key(one) == option.key;
         };
-        const auto found = std::ranges::find_if(plan_.nodes, needs_trust);
-        if (found == plan_.nodes.end()) return;
-        const bool has_mux = std::ranges::any_of(plan_.nodes, [&](const PlannedNode& node) {
-            return needs_trust(node) && node.watchdog.name == "watchdog-mux";
-        });
-        add({"trust_watchdog", Topic::watchdogs,
-             has_mux ? "trust it like Proxmox's HA (a late reset may run a VM twice)"
-                     : "rely on it, and mask sleep.target if need be",
-             has_mux ? "With a trusted watchdog, VMs fail over even if no BMC answers. But "
-                       "watchdog-mux resets late if the clock is set back, or if the host freezes "
-                       "and resumes."
-                     : "A suspended machine's watchdog stands still, so the other nodes rely on it "
-                       "only if the machine cannot sleep."},
-            std::ranges::none_of(plan_.nodes, was_denied));
+        const auto was_denied = [&](const PlannedNode& node) {
+            return needs_it(node.facts.watchdog);
+        };
+        if (std::ranges::any_of(plan_.nodes, needs_it, &PlannedNode::watchdog))
+            add(option, std::ranges::none_of(plan_.nodes, was_denied));
+    }
+
+    void add_watchdogs() {
+        add_trust({"trust_watchdog", Topic::watchdogs,
+                   "trust the mux like Proxmox's HA (a late reset may run a VM twice)",
+                   "With a trusted watchdog, VMs fail over even if no BMC answers. But "
+                   "watchdog-mux resets late if the clock is set back, or if the host freezes "
+                   "and resumes."});
+        add_trust({"forbid_sleep", Topic::watchdogs,
+                   "rely on the board's watchdog, and mask sleep.target",
+                   "A suspended machine's watchdog stands still, so the other nodes rely on it "
+                   "only if the machine cannot sleep."});
     }
 
     void add_recovery() {
@@ -171,8 +173,13 @@ std::vector<Option> options_of(const Plan& plan) { return OptionList(plan).all; 
 
 bool is_on(const Plan& plan, const std::string& key) { return is_on_in(options_of(plan), key); }
 
+std::string trust_key(const Watchdog& watchdog) {
+    return watchdog.name == "watchdog-mux" ? "trust_watchdog" : "forbid_sleep";
+}
+
 bool watchdog_counts(const Plan& plan, const PlannedNode& node) {
-    return node.watchdog.counts || (node.watchdog.needs_trust && is_on(plan, "trust_watchdog"));
+    return node.watchdog.counts ||
+           (node.watchdog.needs_trust && is_on(plan, trust_key(node.watchdog)));
 }
 
 Timing timing_of(const Plan& plan) {

@@ -21,6 +21,9 @@ std::vector<Option> options_of(const Plan& plan);
 /// False also if the option does not apply.
 bool is_on(const Plan& plan, const std::string& key);
 
+/// The option by which the person trusts it. The mux has a risk that the others lack.
+std::string trust_key(const Watchdog& watchdog);
+
 /// True if the other nodes will rely on this node's watchdog.
 bool watchdog_counts(const Plan& plan, const PlannedNode& node);
 

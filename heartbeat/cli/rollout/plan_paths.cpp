@@ -98,12 +98,17 @@ std::string free_slot(const Plan& plan, const std::string& path) {
     return "slot-" + std::to_string(slot);
 }
 
-Names paths_of_unknown_switches(const Plan& plan) {
+Names cards_of_unknown_switches(const Plan& plan) {
     const auto used = used_as_proposals(plan);
     Names names;
     if (plan.state.founded() || !setup::may_have_two_switches(used)) return names;
     for (const setup::PathProposal& path : used) {
-        if (setup::is_switched_ethernet(path)) names.push_back(path.name);
+        if (!setup::is_switched_ethernet(path)) continue;
+        const Network& own =
+            *std::ranges::find(plan.nodes.front().facts.networks, path.name, &Network::name);
+        for (const std::string& card : own.cards.empty() ? Names{own.device} : own.cards) {
+            if (std::ranges::count(names, card) == 0) names.push_back(card);
+        }
     }
     return names;
 }

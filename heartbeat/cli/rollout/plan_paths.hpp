@@ -13,8 +13,8 @@ Keys addresses_on(const Plan& plan, const std::string& path);
 
 std::string free_slot(const Plan& plan, const std::string& path);
 
-/// The used Ethernet paths, if only a person can tell whether they share a switch.
-Names paths_of_unknown_switches(const Plan& plan);
+/// The ports of the used Ethernet paths, if only a person can tell whether they share a switch.
+Names cards_of_unknown_switches(const Plan& plan);
 void share_one_switch(Plan& plan);
 
 /// True if all used paths end at one switch.

@@ -115,7 +115,10 @@ Names path_phrases(const Plan& plan, const PlannedPath& path) {
 Rows path_rows(const Plan& plan) {
     Rows rows;
     for (const PlannedPath& path : plan.paths) {
-        if (path.is_used) rows.push_back(path_phrases(plan, path));
+        if (path.is_used)
+            rows.push_back(path_phrases(plan, path));
+        else if (path.kind == PathKind::rdma)
+            rows.push_back({path.name + " (InfiniBand) is NOT used"});
     }
     return rows.empty() ? Rows{Names{"none found"}} : rows;
 }

@@ -1,10 +1,13 @@
 #include "heartbeat/cli/rollout/questions.hpp"
 
 #include "heartbeat/cli/client/conversation.hpp"
+#include "heartbeat/cli/rollout/asking.hpp"
+#include "heartbeat/cli/rollout/bmc_questions.hpp"
 #include "heartbeat/cli/rollout/plan_options.hpp"
 #include "heartbeat/cli/rollout/plan_paths.hpp"
 #include "heartbeat/cli/rollout/plan_text.hpp"
 #include "heartbeat/cli/setup/proxmox_hints.hpp"
+#include "heartbeat/config/address.hpp"
 #include "heartbeat/core/settings/text_format.hpp"
 #include "heartbeat/notify/target.hpp"
 
@@ -19,15 +22,6 @@ namespace {
 using setup::Dialogue;
 using setup::items_of;
 using setup::tell;
-using Objection = std::optional<Error>;
-
-std::string value_in(const Keys& keys, const std::string& key, const std::string& otherwise) {
-    return keys.contains(key) ? keys.at(key) : otherwise;
-}
-
-bool says_yes(const Dialogue& dialogue, const std::string& prompt, bool is_proposed) {
-    return dialogue.confirms({"plan.yes", prompt, is_proposed ? "yes" : "no"});
-}
 
 Names ask_some_of(const Dialogue& dialogue, const std::string& prompt, const Names& all,
                   const Names& proposal) {
@@ -51,126 +45,18 @@ std::vector<PlannedNode*> ask_nodes(const Dialogue& dialogue, Plan& plan,
     return chosen;
 }
 
-std::string usual_bmc_user(const Plan& plan) {
-    for (const FenceDevice& device : plan.state.devices) {
-        if (device.name.starts_with("bmc-")) return option_of(device, "username");
-    }
-    return "";
-}
-
-/// Enter takes `known`, which the prompt calls `word`.
-std::string ask_bmc_password(const Dialogue& dialogue, const PlannedNode& node,
-                             const std::string& known, const std::string& word) {
-    const std::string typed = dialogue.ask(
-        {"bmc.password", "Password of the BMC of " + node.name(), known.empty() ? "" : word});
-    return !known.empty() && typed == word ? known : typed;
-}
-
-/// Any neighbour's BMC would pass the test, since it reports on too.
-Objection foreign_bmc(const Plan& plan, const std::string& address) {
-    for (const PlannedNode& other : plan.nodes) {
-        if (other.facts.bmc == setup::host_and_port(address).first)
-            return Error{other.name() + " reports " + other.facts.bmc + " as its own BMC"};
-    }
-    return std::nullopt;
-}
-
-std::string ask_bmc_address(const Dialogue& dialogue, const Plan& plan, const PlannedNode& node,
-                            const std::string& proposal) {
-    const auto is_reported = [&](const std::string& typed) {
-        return setup::host_and_port(typed).first == node.facts.bmc;
-    };
+void change_watchdog(const Dialogue& dialogue, PlannedNode& node) {
+    std::map<std::string, Watchdog> choices{{node.facts.watchdog.name, node.facts.watchdog}};
+    for (const Watchdog& one : node.facts.watchdogs) choices.emplace(one.name, one);
+    Names names;
+    for (const auto& [name, one] : choices) names.push_back(name);
+    tell("Choices: " + join(names, ", "));
     const auto check = [&](const std::string& typed) {
-        return is_reported(typed) ? std::nullopt : foreign_bmc(plan, typed);
+        return choices.contains(typed) ? std::nullopt
+                                       : Objection(Error{"choose from " + join(names, ", ")});
     };
-    for (;;) {
-        std::string address = dialogue.ask(
-            {"bmc.address", "BMC address of " + node.name() + " (or none)", proposal, check});
-        if (address == "none" || node.facts.bmc.empty() || is_reported(address)) return address;
-        tell(node.name() + " reports " + node.facts.bmc +
-             " as its BMC. A wrong BMC would power off the wrong machine.");
-        if (says_yes(dialogue, "Keep " + address + "?", /*is_proposed=*/false)) return address;
-    }
-}
-
-/// One question for all nodes that do not report the address of their BMC.
-Keys ask_bmc_addresses(const Dialogue& dialogue, const Plan& plan, const Names& nodes) {
-    const auto check = [&](const std::string& typed) -> Objection {
-        const Names addresses = items_of(typed);
-        if (typed != "none" && addresses.size() != nodes.size())
-            return Error{"give one address, or none, for each of " + listing(nodes)};
-        for (const std::string& address : addresses) {
-            if (auto fault = setup::config_error_of("bmc.address", address)) return fault;
-            if (auto fault = foreign_bmc(plan, address)) return fault;
-        }
-        return std::nullopt;
-    };
-    const std::string prompt =
-        nodes.size() == 1 ? "BMC address of " + nodes.front() + " (or none)"
-                          : "BMC addresses of " + listing(nodes) + " (in this order, or none)";
-    Names typed = items_of(dialogue.ask({"plan.bmcs", prompt, "", check}));
-    typed.resize(nodes.size(), "none");
-    Keys addresses;
-    for (std::size_t i = 0; i < nodes.size(); ++i) addresses[nodes[i]] = typed[i];
-    return addresses;
-}
-
-void ask_bmc_logins(const Dialogue& dialogue, const Plan& plan,
-                    const std::vector<PlannedNode*>& nodes) {
-    const std::string user =
-        dialogue.ask({"bmc.user", "IPMI user (or none for no BMC)", usual_bmc_user(plan)});
-    std::string password, hint;
-    for (PlannedNode* node : nodes) {
-        if (user == "none") {
-            node->bmc["bmc.address"] = "none";
-            continue;
-        }
-        password = ask_bmc_password(dialogue, *node, password, hint);
-        hint = "as for " + node->name();
-        node->bmc["bmc.user"] = user;
-        node->bmc["bmc.password"] = password;
-    }
-}
-
-void ask_missing_bmcs(const Dialogue& dialogue, Plan& plan) {
-    std::vector<PlannedNode*> lacking;
-    for (PlannedNode& node : plan.nodes) {
-        if (plan.is_unfinished(node) && power_device(plan, node) == nullptr)
-            lacking.push_back(&node);
-    }
-    if (lacking.empty()) return;
-    std::ranges::sort(lacking, {}, &PlannedNode::name);
-    tell("The cluster powers a lost node off through its BMC before it restarts its VMs.");
-    Names unknown;
-    for (const PlannedNode* node : lacking) {
-        if (node->facts.bmc.empty()) unknown.push_back(node->name());
-    }
-    const Keys typed = unknown.empty() ? Keys{} : ask_bmc_addresses(dialogue, plan, unknown);
-    for (PlannedNode* node : lacking)
-        node->bmc["bmc.address"] = value_in(typed, node->name(), node->facts.bmc);
-    std::erase_if(lacking,
-                  [](const PlannedNode* node) { return node->bmc.at("bmc.address") == "none"; });
-    if (!lacking.empty()) ask_bmc_logins(dialogue, plan, lacking);
-}
-
-void ask_redfish(const Dialogue& dialogue, const Keys& before, Keys& bmc) {
-    const auto ask_for = [&](const char* key, const char* prompt, const char* proposal) {
-        return bmc[key] = dialogue.ask({key, prompt, value_in(before, key, proposal)});
-    };
-    if (ask_for("bmc.redfish_port", "HTTPS port for Redfish, or none for IPMI", "none") == "none")
-        return;
-    tell(
-        "A BMC that manages several machines needs the URI of this one. Otherwise it may power off "
-        "the wrong machine.");
-    if (says_yes(dialogue, "Does this BMC manage only one machine?",
-                 before.contains("bmc.one_machine")))
-        bmc["bmc.one_machine"] = "yes";
-    else
-        ask_for("bmc.systems_uri", "URI of this machine (such as /redfish/v1/Systems/1)", "");
-    tell(
-        "Most BMCs sign their own certificate. Without its check, another machine on that network "
-        "could pose as the BMC and learn its password.");
-    ask_for("bmc.ssl_insecure", "Skip the check of the certificate?", "no");
+    node.watchdog = choices.at(
+        dialogue.ask({"watchdog", "Watchdog of " + node.name(), node.watchdog.name, check}));
 }
 
 void ask_shared_disk(const Dialogue& dialogue, const Plan& plan, PlannedNode& node,
@@ -188,6 +74,17 @@ void ask_shared_disk(const Dialogue& dialogue, const Plan& plan, PlannedNode& no
     node.disks[path] = device;
 }
 
+Objection absent_address(const PlannedNode& node, const std::string& typed) {
+    const auto address = config::parse_address(typed);
+    if (!address || !config::is_ip(*address)) return std::nullopt;
+    Names own;
+    for (const Network& network : node.facts.networks) {
+        if (network.address == address->text) return std::nullopt;
+        if (!network.address.starts_with("dev:")) own.push_back(network.address);
+    }
+    return Error{node.name() + (own.empty() ? " has no network" : " has only " + listing(own))};
+}
+
 void ask_addresses(const Dialogue& dialogue, Plan& plan, const PlannedPath& path) {
     for (PlannedNode& node : plan.nodes) {
         if (!node.is_new()) continue;
@@ -195,9 +92,11 @@ void ask_addresses(const Dialogue& dialogue, Plan& plan, const PlannedPath& path
             ask_shared_disk(dialogue, plan, node, path.name);
             continue;
         }
-        const std::string address = dialogue.ask({"address." + node.name() + "." + path.name,
-                                                  "Address of " + node.name() + " on " + path.name,
-                                                  value_in(node.addresses, path.name, "none")});
+        const auto check = [&](const std::string& typed) { return absent_address(node, typed); };
+        const std::string address =
+            dialogue.ask({"address." + node.name() + "." + path.name,
+                          "Address of " + node.name() + " on " + path.name,
+                          value_in(node.addresses, path.name, "none"), check});
         node.addresses.erase(path.name);
         if (address != "none") node.addresses[path.name] = address;
     }
@@ -264,17 +163,20 @@ void ask_firewall(const Dialogue& dialogue, Plan& plan) {
     plan.opens_firewall = dialogue.confirms({"firewall", "Add rules for Inquest's ports?", "yes"});
 }
 
+void ask_option(const Dialogue& dialogue, Plan& plan, const Option& option) {
+    tell(option.explanation);
+    std::string prompt =
+        option.label +
+        (option.left_out.empty() ? "?" : " on " + listing(option.left_out) + " too?");
+    prompt.front() = static_cast<char>(std::toupper(prompt.front()));
+    plan.choices[option.key] = says_yes(dialogue, prompt, option.is_on && option.left_out.empty());
+    if (!plan.choices[option.key] && !option.left_out.empty()) plan.choices.erase(option.key);
+}
+
 void change_options(const Dialogue& dialogue, Plan& plan, Topic topic) {
     for (const Option& option : options_of(plan)) {
         if (option.topic != topic || option.is_fixed) continue;
-        tell(option.explanation);
-        std::string prompt =
-            option.label +
-            (option.left_out.empty() ? "?" : " on " + listing(option.left_out) + " too?");
-        prompt.front() = static_cast<char>(std::toupper(prompt.front()));
-        plan.choices[option.key] =
-            says_yes(dialogue, prompt, option.is_on && option.left_out.empty());
-        if (!plan.choices[option.key] && !option.left_out.empty()) plan.choices.erase(option.key);
+        ask_option(dialogue, plan, option);
         const bool has_port = option.key == "proxmox_page" || option.key == "announce_panics";
         if (has_port && !option.is_on && is_on(plan, option.key) && !plan.opens_firewall &&
             !firewalls(plan).empty())
@@ -326,11 +228,7 @@ void change_topic(const Dialogue& dialogue, Plan& plan, Topic topic) {
 }  // namespace
 
 void complete_plan(const Dialogue& dialogue, Plan& plan) {
-    if (const Names paths = paths_of_unknown_switches(plan); !paths.empty()) {
-        Names cards;
-        for (const Network& network : plan.nodes.front().facts.networks) {
-            if (std::ranges::count(paths, network.name) > 0) cards.push_back(network.device);
-        }
+    if (const Names cards = cards_of_unknown_switches(plan); !cards.empty()) {
         tell("Look at the cables of " + listing(cards) +
              ". A stack that reboots as a whole is one switch.");
         if (dialogue.confirms({"one_switch", "Do these cards share one switch?", "no"}))
@@ -371,48 +269,26 @@ bool agree_on_plan(const Dialogue& dialogue, Plan& plan) {
     }
 }
 
-Keys stored_bmc_answers(const Plan& plan, const PlannedNode& node) {
-    const FenceDevice* device = power_device(plan, node);
-    if (device == nullptr || !device->plugs.empty()) return {};
-    const std::string host = setup::host_and_port(option_of(*device, "ip")).first,
-                      port = option_of(*device, "ipport");
-    Keys answers{{"bmc.address", host},
-                 {"bmc.user", option_of(*device, "username")},
-                 {"bmc.systems_uri", option_of(*device, "systems_uri")}};
-    if (device->agent == "fence_redfish")
-        answers["bmc.redfish_port"] = port.empty() ? "443" : port;
-    else if (!port.empty() && port != "623")
-        answers["bmc.address"] =
-            (host.find(':') == std::string::npos ? host : "[" + host + "]") + ":" + port;
-    return answers;
-}
-
-void change_watchdog(const Dialogue& dialogue, PlannedNode& node) {
-    std::map<std::string, Watchdog> choices{{node.facts.watchdog.name, node.facts.watchdog}};
-    for (const Watchdog& one : node.facts.watchdogs) choices.emplace(one.name, one);
-    Names names;
-    for (const auto& [name, one] : choices) names.push_back(name);
-    tell("Choices: " + join(names, ", "));
-    const auto check = [&](const std::string& typed) {
-        return choices.contains(typed) ? std::nullopt
-                                       : Objection(Error{"choose from " + join(names, ", ")});
-    };
-    node.watchdog = choices.at(
-        dialogue.ask({"watchdog", "Watchdog of " + node.name(), node.watchdog.name, check}));
-}
-
-void change_bmc(const Dialogue& dialogue, const Plan& plan, PlannedNode& node) {
-    const Keys before = node.bmc.empty() ? stored_bmc_answers(plan, node) : node.bmc;
-    const std::string address =
-        ask_bmc_address(dialogue, plan, node, value_in(before, "bmc.address", node.facts.bmc));
-    node.bmc = {{"bmc.address", address}};
-    if (address == "none") return;
-
-    node.bmc["bmc.user"] =
-        dialogue.ask({"bmc.user", "IPMI user", value_in(before, "bmc.user", usual_bmc_user(plan))});
-    node.bmc["bmc.password"] =
-        ask_bmc_password(dialogue, node, value_in(before, "bmc.password", ""), "as before");
-    ask_redfish(dialogue, before, node.bmc);
+void replace_failed_watchdog(const Dialogue& dialogue, Plan& plan, PlannedNode& node,
+                             const std::string& instead) {
+    const std::vector<Option> agreed = options_of(plan);
+    std::vector<Watchdog>& others = node.facts.watchdogs;
+    std::erase_if(others, [&](const Watchdog& one) { return one.name == node.watchdog.name; });
+    node.watchdog = node.facts.watchdog;
+    const bool has_none = node.watchdog.name == "none";
+    const auto same = std::ranges::find(others, instead, &Watchdog::name);
+    if (has_none && same != others.end()) {
+        node.watchdog = *same;
+        tell(node.name() + " gets " + instead + " too.");
+    } else {
+        if (has_none && !others.empty()) node.watchdog = others.front();
+        change_watchdog(dialogue, node);
+    }
+    // The accepted plan may not have named the risk of this watchdog.
+    for (const Option& option : options_of(plan)) {
+        if (std::ranges::count(agreed, option.key, &Option::key) == 0)
+            ask_option(dialogue, plan, option);
+    }
 }
 
 void change_messages(const Dialogue& dialogue, Plan& plan) {

@@ -11,13 +11,10 @@ void complete_plan(const setup::Dialogue& dialogue, Plan& plan);
 /// Shows the plan until the person accepts it. False: the person declines.
 bool agree_on_plan(const setup::Dialogue& dialogue, Plan& plan);
 
-/// The answers that would give the node's stored BMC, without its password. Empty: it has none.
-Keys stored_bmc_answers(const Plan& plan, const PlannedNode& node);
+/// Takes the node's watchdog from its choices. It asks unless the node has the watchdog `instead`.
+void replace_failed_watchdog(const setup::Dialogue& dialogue, Plan& plan, PlannedNode& node,
+                             const std::string& instead);
 
-/// Asks for all settings of one BMC. Enter keeps those of the plan.
-void change_bmc(const setup::Dialogue& dialogue, const Plan& plan, PlannedNode& node);
-
-void change_watchdog(const setup::Dialogue& dialogue, PlannedNode& node);
 void change_messages(const setup::Dialogue& dialogue, Plan& plan);
 
 /// Stops unless the person has seen that each replaced machine is off.

@@ -36,23 +36,6 @@ void add_identity(const Traces& found, Facts& facts) {
         facts.obstacle = why->why + ": " + why->remedy;
 }
 
-void add_networks(const setup::Hardware& hardware, Facts& facts) {
-    const auto local = config::addresses_here().value_or(std::vector<config::LocalAddress>{});
-    for (const setup::PathProposal& path : setup::propose_paths(hardware)) {
-        if (path.address.starts_with("slot-")) continue;
-        if (path.address.starts_with("dev:")) facts.features["mend_bonds"] = false;
-        const auto own =
-            std::ranges::find(local, path.plain_address(), &config::LocalAddress::address);
-        facts.networks.push_back({.name = path.name,
-                                  .address = path.plain_address() + path.tag,
-                                  .netmask = own == local.end() ? "" : own->netmask,
-                                  .fate = path.fate,
-                                  .device = path.device,
-                                  .is_rdma = path.address.starts_with("rdma:"),
-                                  .is_recommended = path.is_recommended});
-    }
-}
-
 bool asks_for_trust(const setup::WatchdogOffer& offer) {
     return offer.needs_sleep_masked || offer.name == "watchdog-mux";
 }
@@ -125,11 +108,32 @@ void add_membership(const setup::Session& session, const ClusterState& state,
 
 }  // namespace
 
+void add_networks(const setup::Hardware& hardware, const std::vector<config::LocalAddress>& local,
+                  Facts& facts) {
+    for (const setup::PathProposal& path : setup::propose_paths(hardware)) {
+        if (path.address.starts_with("slot-")) continue;
+        const netmon::Link* link = hardware.network.link(path.device);
+        if (link != nullptr && setup::is_mendable_leg(hardware.network, *link))
+            facts.features["mend_bonds"] = false;
+        const auto own =
+            std::ranges::find(local, path.plain_address(), &config::LocalAddress::address);
+        facts.networks.push_back({.name = path.name,
+                                  .address = path.plain_address() + path.tag,
+                                  .netmask = own == local.end() ? "" : own->netmask,
+                                  .fate = path.fate,
+                                  .device = path.device,
+                                  .is_rdma = path.address.starts_with("rdma:"),
+                                  .is_recommended = path.is_recommended,
+                                  .cards = path.cards});
+    }
+}
+
 std::string survey_text(const setup::Session& session) {
     Facts facts;
     add_identity(traces(folders(session.command)), facts);
     const setup::Hardware hardware = setup::find_hardware();
-    add_networks(hardware, facts);
+    add_networks(hardware, config::addresses_here().value_or(std::vector<config::LocalAddress>{}),
+                 facts);
     add_watchdogs(session, facts);
     add_features(session.command, facts);
     add_machine(facts);

@@ -12,14 +12,6 @@
 namespace inquest::cli::setup {
 namespace {
 
-/// The kernel's ARP monitor changes legs by itself, and IPoIB carries no Ethernet frames.
-bool is_mendable_leg(const netmon::Table& network, const netmon::Link& port) {
-    const netmon::Link* above = network.link(port.master);
-    return above != nullptr && above->bond && !port.is_ipoib() &&
-           above->bond->mode == netmon::BondMode::active_backup &&
-           above->bond->arp_interval == Duration::zero();
-}
-
 struct PathOverBond {
     AgreedPath path;
     std::string tag;
@@ -73,6 +65,14 @@ std::optional<PathId> free_leg_path(std::vector<AgreedPath>& paths, const std::s
 }
 
 }  // namespace
+
+/// The kernel's ARP monitor changes legs by itself, and IPoIB carries no Ethernet frames.
+bool is_mendable_leg(const netmon::Table& network, const netmon::Link& port) {
+    const netmon::Link* above = network.link(port.master);
+    return above != nullptr && above->bond && !port.is_ipoib() &&
+           above->bond->mode == netmon::BondMode::active_backup &&
+           above->bond->arp_interval == Duration::zero();
+}
 
 std::string leg_tag(const netmon::Table& network, const netmon::Link& top,
                     const netmon::Link& leg) {

@@ -25,4 +25,6 @@ std::string leg_tag(const netmon::Table& network, const netmon::Link& top, const
 std::vector<LegPath> leg_paths(const ClusterState& state, const AgreedMember& self,
                                const netmon::Table& network);
 
+bool is_mendable_leg(const netmon::Table& network, const netmon::Link& port);
+
 }  // namespace inquest::cli::setup

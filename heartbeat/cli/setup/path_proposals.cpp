@@ -88,6 +88,7 @@ class Proposer {
                           .fate = fate_of(ports),
                           .device = link->name,
                           .remark = drawback(address, *link, ports)};
+        for (const Link* port : ports) path.cards.push_back(port->name);
         // Its letter stays used, because answer files name the later networks by theirs.
         if (meshes_.contains(address.text)) return;
         path.is_recommended = path.remark.empty();

@@ -16,6 +16,7 @@ struct PathProposal {
     std::string remark{};
     bool is_recommended = true;
     std::string tag{};  ///< a leg's VLAN, which older answer files do not get in `address`
+    std::vector<std::string> cards{};  ///< the ports below an IP network
 
     /// `address` without `rdma:`, as other programs write it.
     std::string plain_address() const;

@@ -269,6 +269,8 @@ void conclude(const Session& session) {
     std::ranges::move(missing_passwords(session), std::back_inserter(gaps));
     if (survey.vms.vms.empty()) add_awaited_guards(survey.vms, gaps);
     for (const std::string& gap : gaps) tell("Missing: " + gap + ".");
+    // The node that applies a plan goes on with what is left.
+    if (session.has_answer("plan.leaves_work")) return;
     if (gaps.empty() && survey.list.findings.empty())
         tell("Setup is complete. Watch the cluster with `inquest status` and `inquest health`.");
     else

@@ -154,6 +154,20 @@ std::vector<FenceOption> ipmi_options(const std::string& address, const std::str
             {"username", user}};
 }
 
+/// A new password takes no option away, such as an administrator's `privlvl`. The cipher suite is
+/// found anew, since the board may be another one.
+void keep_options(const FenceDevice& before, FenceDevice& device) {
+    std::map<std::string, std::string> stored{{"ipport", "623"}};
+    for (const FenceOption& option : before.options) stored[option.name] = option.value;
+    const auto is_other_login = [&](const FenceOption& one) {
+        return (one.name == "ip" || one.name == "ipport" || one.name == "username") &&
+               stored[one.name] != one.value;
+    };
+    if (before.agent != device.agent || std::ranges::any_of(device.options, is_other_login)) return;
+    device.options = before.options;
+    std::erase_if(device.options, [](const FenceOption& one) { return one.name == "cipher"; });
+}
+
 /// The result has the name, the runners and the timeout of `before`.
 std::optional<FenceDevice> ask_own_bmc(const Session& session, const AgreedMember& self,
                                        const FenceDevice& before) {
@@ -178,6 +192,7 @@ std::optional<FenceDevice> ask_own_bmc(const Session& session, const AgreedMembe
                            .run_by = before.run_by,
                            .timeout = before.timeout};
         device.options = ipmi_options(address, user);
+        if (session.will_confirm("bmc.replace")) keep_options(before, device);
         // After a failed test it asks, since this BMC may be the exception.
         ask_own_password(session, state, before, std::exchange(is_common, std::nullopt), device);
         const bool is_shared = taken_address(state, host, port, "").has_value();
@@ -413,6 +428,7 @@ bool try_bmc(const Session& session, const AgreedMember& node) {
                        .agent = ipmi_agent,
                        .options = ipmi_options(address, user),
                        .secrets = trial_secrets};
+    if (!stored.empty()) keep_options(stored.front(), device);
     const ClusterState others = state_without(session, device.name);
     const auto [host, port] = host_and_port(address);
     if (const auto taken = taken_address(others, host, port)) {

@@ -27,9 +27,11 @@ bool needs_power_levels(const ClusterState& state, MemberId member) {
 /// For a node that has only its BMC, although its watchdog counts by now.
 bool offer_self_level(const Session& session, const ClusterState& state, const AgreedMember& self,
                       const FenceTopology& plan) {
-    if (!depends_on_bmc(plan, state.devices, Trusted::yes) ||
-        plan.levels.size() >= fence_levels_max || needs_power_levels(state, self.id))
-        return false;
+    if (plan.levels.size() >= fence_levels_max || needs_power_levels(state, self.id)) return false;
+    // A plan promises it also beside Ceph's blocklist, which frees only the VMs on Ceph.
+    if (session.will_confirm("plan.self_level"))
+        return !plan.levels.empty() && std::ranges::none_of(plan.levels, has_self_fencing);
+    if (!depends_on_bmc(plan, state.devices, Trusted::yes)) return false;
     tell("Every fencing level of this node needs its BMC, which a power cut takes away too.");
     return session.offers("trust_watchdog", "Rely on the watchdog as the last level?");
 }
