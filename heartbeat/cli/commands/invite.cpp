@@ -16,6 +16,7 @@
 #include "heartbeat/config/here.hpp"
 #include "heartbeat/wire/bytes/binary_text.hpp"
 
+#include <algorithm>
 #include <chrono>
 #include <filesystem>
 #include <optional>
@@ -49,6 +50,29 @@ Or<std::string> token(const Command& command, const Json& invitation) {
     made->expires_seconds =
         now_seconds() + std::chrono::duration_cast<std::chrono::seconds>(life).count();
     return wire::encode(*made);
+}
+
+bool has_key_outside_tokens(const Command& command) {
+    const Json known = ledger(command).value_or(Json::object());
+    const Json& keys = list_of(known, "keys");
+    return number_of(known, "level").value_or(0) >= 4 &&
+           !std::all_of(keys.begin(), keys.end(),
+                        [](const Json& key) { return flag_of(key, "in_token"); });
+}
+
+/// inquestd makes no token with a key that came after the invitation, so that is then repeated.
+Or<std::string> invite_for_token(const Command& command, const wire::InviteChange& change,
+                                 const std::string& what, Waiting& waiting) {
+    for (bool is_first = true;; is_first = false) {
+        const Or<Agreed> agreed = agree(command, change, what, waiting);
+        if (!agreed) return tl::unexpected(agreed.error());
+        if (is_first && flag_of(agreed->answer, "anew"))
+            say(change.name +
+                " was invited before and has not joined; its earlier token is no longer valid.\n");
+        Or<std::string> made = token(command, agreed->answer);
+        if (made || !has_key_outside_tokens(command) || !waiting.goes_on("the key change to end"))
+            return made;
+    }
 }
 
 wire::Exit hand_out(const Command& command, const std::string& token) {
@@ -168,12 +192,7 @@ wire::Exit run_invite(const Command& command) {
     // An inquestd of release 0.4 refuses this field.
     if (number_of(ledger(command).value_or(Json::object()), "level").value_or(0) >= 4)
         change.token_life = *config::parse_duration(typed.expires);
-    const Or<Agreed> agreed = agree(command, change, what, waiting);
-    if (!agreed) return refused(agreed.error());
-    if (flag_of(agreed->answer, "anew"))
-        say(typed.name +
-            " was invited before and has not joined; its earlier token is no longer valid.\n");
-    const Or<std::string> made = token(command, agreed->answer);
+    const Or<std::string> made = invite_for_token(command, change, what, waiting);
     if (!made) return refused(made.error());
     const wire::Exit exit = hand_out(command, *made);
     if (exit == wire::Exit::healthy && change.role == Role::witness)
