@@ -42,6 +42,26 @@ remote::Words turn_arguments(const Command& command, const remote::Words& files)
     return words;
 }
 
+/// A turn is run by the `inquest` that the node has before it. Release 0.1 has no `upgrade`, and
+/// 0.3 lacks some of its options.
+std::optional<wire::ErrorReply> turn_obstacle(const Command& command, const remote::Host& host) {
+    const auto help =
+        remote::run(host, {.words = remote::inquest_words(host, command, {"upgrade", "--help"})});
+    if (!help) return help.error().refusal;
+    const auto lacks = [&](const std::string& word) {
+        return help->output.find(word.substr(0, word.find('='))) == std::string::npos;
+    };
+    const std::string what = "no node is upgraded";
+    if (lacks("--no-install"))
+        return wire::ErrorReply{{what, "the release on " + host.name + " has no `inquest upgrade`",
+                                 "install the packages there with apt, and run the command again"}};
+    const remote::Words words = turn_arguments(command, {});
+    const auto unknown = std::ranges::find_if(words, lacks);
+    if (unknown == words.end()) return std::nullopt;
+    return wire::ErrorReply{
+        {what, "the release on " + host.name + " has no " + *unknown, "leave that option out"}};
+}
+
 class RollingUpgrade {
  public:
     RollingUpgrade(const Command& command, const api::Status& before)
@@ -75,6 +95,7 @@ class RollingUpgrade {
         for (const std::string& name : waiting_nodes_) {
             const Or<remote::Host> host = remote::reach_member(command_, name);
             if (host) {
+                if (auto obstacle = turn_obstacle(command_, *host)) return obstacle;
                 hosts_.push_back(*host);
                 continue;
             }
