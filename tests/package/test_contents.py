@@ -50,6 +50,11 @@ def test_nothing_brings_qemu_and_a_witness_needs_no_libvirt():
         assert re.findall(r"qemu|libvirt\S*", needs) == wanted, needs
 
 
+def test_the_migration_port_cannot_lack_its_filter():
+    (guard,) = (package for package in PACKAGES if "guardd" in package.name)
+    assert "nftables" in output("dpkg-deb", "--field", guard, "Depends")
+
+
 def test_the_hook_goes_with_its_package(root):
     hook = root / "etc/libvirt/hooks/qemu.d/inquest"
     assert hook.readlink() == Path("/usr/sbin/inquest-hook")
