@@ -21,7 +21,7 @@ std::vector<WatchdogOffer> watchdog_offers(const Timing& timing = Timing::foundi
 WatchdogOffer configured_watchdog(const config::WatchdogConfig& chosen,
                                   const Timing& timing = Timing::founding());
 
-/// The name of a firewall that is on, and that the wizard can open; empty: none.
+/// The name of a firewall that is on; empty: none.
 std::string active_firewall();
 bool can_notify_proxmox();
 

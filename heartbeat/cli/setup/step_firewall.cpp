@@ -1,9 +1,13 @@
-// Offers rules for the firewall of Proxmox VE. Without them it passes only the answers to this
-// node's own datagrams, and drops panic messages and the keeper's heartbeats.
+// Offers rules for the firewall. Without them it passes only the answers to this node's own
+// datagrams, and drops panic messages and the keeper's heartbeats.
+#include "heartbeat/cli/client/conversation.hpp"
+#include "heartbeat/cli/setup/host_firewall.hpp"
 #include "heartbeat/cli/setup/node_facts.hpp"
 #include "heartbeat/cli/setup/step_page.hpp"
 #include "heartbeat/cli/setup/steps.hpp"
 #include "heartbeat/cli/text/reply.hpp"
+#include "heartbeat/config/here.hpp"
+#include "heartbeat/config/migration_reader.hpp"
 #include "heartbeat/config/netconsole_reader.hpp"
 #include "heartbeat/service/program_output.hpp"
 #include "vmguard/proxmox/config/survey.hpp"
@@ -19,8 +23,6 @@
 
 namespace inquest::cli::setup {
 namespace {
-
-constexpr std::uint16_t firewall_bus_port = 7741;
 
 struct FirewallRule {
     std::string source;
@@ -43,15 +45,19 @@ bool is_firewall_on() {
            number_of(firewall_part("/cluster/firewall/options"), "enable").value_or(0) != 0;
 }
 
+std::set<std::uint16_t> udp_ports_on(const Session& session, const config::HostConfig& host,
+                                     PathId path) {
+    return {host.ports.at(path.value), firewall_bus_port,
+            config::netconsole_port(session.command.etc).value_or(config::netconsole_port_default)};
+}
+
 /// Each address of a member gets its own rule, so a node that joins only adds rules.
 std::vector<FirewallRule> member_firewall_rules(const Session& session) {
     const config::HostConfig host = session.host();
-    const std::uint16_t panic_port =
-        config::netconsole_port(session.command.etc).value_or(config::netconsole_port_default);
     std::vector<FirewallRule> rules;
     for (const config::Endpoint& endpoint : host.endpoints) {
         if (!config::is_ip(endpoint.address)) continue;
-        const std::set ports{host.ports.at(endpoint.path.value), firewall_bus_port, panic_port};
+        const auto ports = udp_ports_on(session, host, endpoint.path);
         rules.push_back({endpoint.address.text, fmt::format("{}", fmt::join(ports, ","))});
     }
     return rules;
@@ -99,14 +105,75 @@ void offer_missing_rules(const Session& session, std::vector<FirewallRule> rules
     }
 }
 
+/// A host's firewall admits the whole subnet, because a node that joins later cannot change it.
+std::set<std::string> path_sources(const config::HostConfig& host, PathId path,
+                                   const config::LocalAddress& own) {
+    std::set<std::string> sources{subnet_source(own.address, own.netmask)};
+    for (const config::Endpoint& end : host.endpoints) {
+        if (end.path == path && !is_in_subnet(own, end.address.text))
+            sources.insert(end.address.text);
+    }
+    return sources;
+}
+
+std::vector<PortOpening> host_openings(const Session& session) {
+    const config::HostConfig host = session.host();
+    const auto here = config::addresses_here().value_or(std::vector<config::LocalAddress>{});
+    const bool migrates =
+        config::has_managed_tls(session.command.etc) || session.will_confirm("live_migration");
+    std::vector<PortOpening> openings;
+    for (const config::Endpoint& end : host.endpoints) {
+        if (end.member != host.self || !is_ip(host.cluster.paths.at(end.path.value).kind)) continue;
+        const auto found =
+            std::ranges::find(here, end.address.text, &config::LocalAddress::address);
+        const auto own = found == here.end() ? config::LocalAddress{"", end.address.text} : *found;
+        for (const std::string& source : path_sources(host, end.path, own)) {
+            openings.push_back(
+                {source, "udp", udp_ports_on(session, host, end.path), own.interface});
+            if (migrates)
+                openings.push_back({source, "tcp", {firewall_migration_port}, own.interface});
+        }
+    }
+    return openings;
+}
+
+void show_nftables_rules(const Session& session) {
+    heading("Firewall");
+    tell(std::string("nftables filters this node's ports. ") + nftables_advice);
+    for (const PortOpening& opening : host_openings(session))
+        print("  " + nftables_rule(opening) + "\n");
+}
+
+void offer_host_rules(const Session& session, const std::string& firewall) {
+    std::vector<std::vector<std::string>> commands;
+    std::string shown;
+    for (const PortOpening& opening : host_openings(session)) {
+        const auto needed = opening_commands(firewall, opening);
+        if (needed.empty()) continue;
+        commands.insert(commands.end(), needed.begin(), needed.end());
+        shown += fmt::format("  allow {} {} from {}\n", opening.protocol,
+                             fmt::join(opening.ports, ","), opening.source);
+    }
+    if (commands.empty()) return;
+    heading("Firewall");
+    tell(firewall + " is on. The other nodes need these rules:");
+    print(shown);
+    if (!session.offers("firewall", "Add these rules?")) return;
+    if (!std::ranges::all_of(commands, service::succeeds))
+        stop(firewall + " has refused a rule", "add the rules yourself, and run it again");
+}
+
 }  // namespace
 
-std::string active_firewall() { return is_firewall_on() ? "Proxmox VE" : ""; }
+std::string active_firewall() { return is_firewall_on() ? "Proxmox VE" : host_firewall(); }
 
 void offer_firewall_rules(const Session& session) {
     if (is_firewall_on())
-        offer_missing_rules(session, member_firewall_rules(session),
-                            "panic messages and some heartbeats");
+        return offer_missing_rules(session, member_firewall_rules(session),
+                                   "panic messages and some heartbeats");
+    const std::string firewall = host_firewall();
+    if (firewall == plain_nftables) return show_nftables_rules(session);
+    if (!firewall.empty()) offer_host_rules(session, firewall);
 }
 
 void offer_page_firewall_rules(const Session& session, const std::string& port) {

@@ -67,6 +67,7 @@ void offer_live_migration(const Session& session) {
             return tell(
                 "Live migration is not set up. Correct that, and run `inquest setup` again.");
         }
+        if (!session.will_confirm("live_migration")) offer_firewall_rules(session);
     }
     tell_migration_tests(session);
 }
