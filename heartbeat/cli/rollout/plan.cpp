@@ -1,6 +1,7 @@
 #include "heartbeat/cli/rollout/plan.hpp"
 
 #include "heartbeat/cli/rollout/plan_paths.hpp"
+#include "heartbeat/cli/setup/host_firewall.hpp"
 #include "heartbeat/cli/setup/steps.hpp"
 #include "heartbeat/cli/setup/stored_bmc.hpp"
 #include "heartbeat/config/fence_objections.hpp"
@@ -194,6 +195,7 @@ Names firewalls(const Plan& plan) {
     std::set<std::string> all;
     for (const PlannedNode& node : plan.nodes) all.insert(node.facts.firewall);
     all.erase("");
+    all.erase(setup::plain_nftables);
     return {all.begin(), all.end()};
 }
 

@@ -83,7 +83,7 @@ Names fencing_witnesses(const Plan& plan, const PlannedNode& node);
 /// Empty if the device lacks it.
 std::string option_of(const FenceDevice& device, const std::string& name);
 
-/// The firewalls that are on, each once.
+/// The firewalls that are on and that setup can open, each once.
 Names firewalls(const Plan& plan);
 
 }  // namespace inquest::cli::rollout

@@ -1,5 +1,6 @@
 #include "heartbeat/cli/rollout/plan_text.hpp"
 
+#include "heartbeat/cli/rollout/plan_firewall.hpp"
 #include "heartbeat/cli/rollout/plan_options.hpp"
 #include "heartbeat/cli/rollout/plan_paths.hpp"
 #include "heartbeat/cli/setup/answers.hpp"
@@ -7,8 +8,6 @@
 #include "heartbeat/cli/text/screen.hpp"
 #include "heartbeat/config/fence_agents.hpp"
 #include "heartbeat/config/host_config.hpp"
-#include "heartbeat/config/netconsole_reader.hpp"
-#include "heartbeat/config/proxmox_page.hpp"
 #include "heartbeat/core/settings/text_format.hpp"
 
 #include <fmt/format.h>
@@ -153,20 +152,6 @@ Names message_phrases(const Plan& plan) {
                           plan.messages.at("notify.smtp"));
     if (!plan.messages.empty()) phrases.emplace_back("one test message");
     return phrases.empty() ? Names{"NONE: nobody is told of a failure"} : phrases;
-}
-
-Names firewall_phrases(const Plan& plan) {
-    constexpr int bus_port = 7741;
-    std::set<int> udp{bus_port, config::netconsole_port_default};
-    if (!plan.state.founded()) udp.insert(config::beat_port);
-    for (const AgreedPath& path : plan.state.paths) {
-        if (is_ip(path.kind)) udp.insert(path.port);
-    }
-    std::string ports = fmt::format("UDP {}", fmt::join(udp, ","));
-    if (is_on(plan, "live_migration")) ports += ", TCP 16514";
-    if (is_on(plan, "proxmox_page")) ports += fmt::format(", TCP {}", config::proxmox_page_port);
-    if (plan.opens_firewall) return {listing(firewalls(plan)) + ": add rules for " + ports};
-    return {"unchanged", "the nodes need " + ports};
 }
 
 Names arming_phrases(const Plan& plan) {

@@ -3,9 +3,11 @@
 #include "heartbeat/cli/client/conversation.hpp"
 #include "heartbeat/cli/rollout/asking.hpp"
 #include "heartbeat/cli/rollout/bmc_questions.hpp"
+#include "heartbeat/cli/rollout/plan_firewall.hpp"
 #include "heartbeat/cli/rollout/plan_options.hpp"
 #include "heartbeat/cli/rollout/plan_paths.hpp"
 #include "heartbeat/cli/rollout/plan_text.hpp"
+#include "heartbeat/cli/setup/host_firewall.hpp"
 #include "heartbeat/cli/setup/proxmox_hints.hpp"
 #include "heartbeat/config/address.hpp"
 #include "heartbeat/core/settings/text_format.hpp"
@@ -156,8 +158,17 @@ void ask_mail(const Dialogue& dialogue, Plan& plan, const Keys& before) {
         plan.messages["notify.secret.mail"] = dialogue.ask({"notify.secret.mail", "SMTP password"});
 }
 
+bool has_firewall(const Plan& plan) {
+    return !firewalls(plan).empty() || !nftables_nodes(plan).empty();
+}
+
 void ask_firewall(const Dialogue& dialogue, Plan& plan) {
     const Names found = firewalls(plan);
+    if (const Names by_hand = nftables_nodes(plan); !by_hand.empty()) {
+        tell("nftables filters the ports of " + listing(by_hand) + ". " + setup::nftables_advice);
+        for (const std::string& rule : nftables_rules(plan)) print("  " + rule + "\n");
+        if (found.empty()) return;
+    }
     if (found.empty()) return tell("No node has a firewall that setup can open.");
     tell("The firewall (" + listing(found) + ") is on, and may drop heartbeats.");
     plan.opens_firewall = dialogue.confirms({"firewall", "Add rules for Inquest's ports?", "yes"});
@@ -177,9 +188,10 @@ void change_options(const Dialogue& dialogue, Plan& plan, Topic topic) {
     for (const Option& option : options_of(plan)) {
         if (option.topic != topic || option.is_fixed) continue;
         ask_option(dialogue, plan, option);
-        const bool has_port = option.key == "proxmox_page" || option.key == "announce_panics";
+        const bool has_port = option.key == "proxmox_page" || option.key == "announce_panics" ||
+                              option.key == "live_migration";
         if (has_port && !option.is_on && is_on(plan, option.key) && !plan.opens_firewall &&
-            !firewalls(plan).empty())
+            has_firewall(plan))
             ask_firewall(dialogue, plan);
     }
 }
@@ -240,7 +252,7 @@ void complete_plan(const Dialogue& dialogue, Plan& plan) {
     ask_missing_bmcs(dialogue, plan);
     if (plan.is_first_setup() && plan.messages.empty() && plan.state.notify_targets.empty())
         ask_mail(dialogue, plan, {});
-    if ((plan.has_new_nodes() || plan.is_first_setup()) && !firewalls(plan).empty())
+    if ((plan.has_new_nodes() || plan.is_first_setup()) && has_firewall(plan))
         ask_firewall(dialogue, plan);
 }
 

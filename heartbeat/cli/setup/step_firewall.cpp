@@ -38,11 +38,15 @@ Json firewall_part(const char* path) {
     return Json::parse(output.text, nullptr, false);
 }
 
-bool is_firewall_on() {
+/// Its name for the plan; empty: it is off. It counts as on where pvesh does not say.
+std::string proxmox_firewall() {
     std::error_code ignored;
-    return proxmox::is_installed() &&
-           std::filesystem::exists("/etc/pve/firewall/cluster.fw", ignored) &&
-           number_of(firewall_part("/cluster/firewall/options"), "enable").value_or(0) != 0;
+    if (!proxmox::is_installed() ||
+        !std::filesystem::exists("/etc/pve/firewall/cluster.fw", ignored))
+        return "";
+    const Json options = firewall_part("/cluster/firewall/options");
+    if (options.is_discarded()) return "Proxmox VE, whose pvesh fails";
+    return number_of(options, "enable").value_or(0) != 0 ? "Proxmox VE" : "";
 }
 
 std::set<std::uint16_t> udp_ports_on(const Session& session, const config::HostConfig& host,
@@ -165,10 +169,13 @@ void offer_host_rules(const Session& session, const std::string& firewall) {
 
 }  // namespace
 
-std::string active_firewall() { return is_firewall_on() ? "Proxmox VE" : host_firewall(); }
+std::string active_firewall() {
+    const std::string name = proxmox_firewall();
+    return name.empty() ? host_firewall() : name;
+}
 
 void offer_firewall_rules(const Session& session) {
-    if (is_firewall_on())
+    if (!proxmox_firewall().empty())
         return offer_missing_rules(session, member_firewall_rules(session),
                                    "panic messages and some heartbeats");
     const std::string firewall = host_firewall();
@@ -177,7 +184,7 @@ void offer_firewall_rules(const Session& session) {
 }
 
 void offer_page_firewall_rules(const Session& session, const std::string& port) {
-    if (!is_firewall_on()) return;
+    if (proxmox_firewall().empty()) return;
     const std::string source = management_source();
     if (source.empty())
         return tell("warning: `pve-firewall localnet` has failed; allow TCP port " + port +
