@@ -11,12 +11,16 @@ from urllib.parse import quote
 import power
 import proxmox
 from check import await_all, eventually, expect, needs
+from lab_steps.commands import NOBODY
 from lab_steps.output import await_words, said
 from lab_steps.setup import scripted
 from laboratory import Lab
 
 PAGE = "https://localhost:9743"
 LOG = "/var/log/inquest-webd.log"
+FOLDER = "/run/inquest-webd"
+COPY = f"{FOLDER}/certificate.pem"
+NO_BMC = 'bmc.address = "none"\n'
 SIGNATURE = "c2lnbmF0dXJl"
 CURL = ("curl", "-sk", "--noproxy", "*", "--max-time", "120")
 #: The value says whether the privilege propagates.
@@ -63,7 +67,9 @@ def start_page(lab: Lab) -> None:
     await_all(lab, "alive")
     lab.must("n1", "ip", "link", "set", "lo", "up")
     lab.must("n1", "sed", "-i", '1i proxmox_page = "127.0.0.1:9743"', "/etc/inquest/node.toml")
-    power.launch(lab.record(), "n1", f"inquest-webd --page {power.TREE_INSIDE}/dashboards/web", LOG)
+    lab.must("n1", "install", "-d", "-o", "65534", FOLDER)
+    lab.must("n1", "cp", "-r", f"{power.TREE_INSIDE}/dashboards/web", "/tmp/web")
+    power.launch(lab.record(), "n1", f"{' '.join(NOBODY)} inquest-webd --page /tmp/web", LOG)
     log_in(lab, *USERS)
     await_metrics(lab)
     expect(status(lab) == 0, "HTTPS waits for a certificate")
@@ -86,15 +92,31 @@ def wizard_turns_it_on(lab: Lab) -> None:
     for answer in ("", "proxmox_page = true", "proxmox_page = true"):
         done = scripted(lab, "n2", f'bmc.address = "none"\nfirewall = true\n{answer}\n')
         expect(done.code == 0, f"the wizard succeeds: {done}")
-        files = "cat /etc/inquest/node.toml /etc/systemd/system/inquest-webd.service.d/*"
-        text = said(lab, "n2", files) + notes.read_text() + rules.read_text()
-        for part in (':9743"', "www-data", "html?port=9743", "/24 -p tcp"):
+        text = said(lab, "n2", "cat /etc/inquest/node.toml") + notes.read_text() + rules.read_text()
+        for part in (':9743"', "html?port=9743", "/24 -p tcp"):
             expect(text.count(part) == bool(answer), f"{part} comes once, after a yes: {text}")
         expect("#Rack 3%3A K%C3%B6ln\n" in text and "keyboard: de" in text, f"all is kept: {text}")
     rules.write_text("[OPTIONS]\nenable: 1\n[IPSET management]\n203.0.113.7\n")
-    done = scripted(lab, "n2", 'bmc.address = "none"\n')
+    done = scripted(lab, "n2", NO_BMC)
     expect("+dc/management -p tcp" in done.out, f"it proposes the administrator's set: {done}")
     expect("tcp" not in rules.read_text(), "and opens nothing unasked")
+
+
+def the_link_comes_once_and_goes_with_the_last_node(lab: Lab) -> None:
+    notes = proxmox.store(lab.name) / "datacenter.cfg"
+    linked = notes.read_text()
+    notes.write_text("#Rack 3\n")
+    done = scripted(lab, "n1", NO_BMC)
+    expect(done.code == 0 and notes.read_text() == "#Rack 3\n", f"it stays deleted: {done}")
+    expect("Restart inquest-webd" not in done.out, f"a page that is served runs on: {done}")
+    notes.write_text(linked)
+    lab.must("n2", "inquest", "leave")
+    lab.must("n2", "inquest", "reset-node", "--yes")
+    expect(notes.read_text() == linked, "n1 still needs the link")
+    lab.must("n1", "inquest", "reset-node", "--yes")
+    text = notes.read_text()
+    expect("nquest" not in text and "K%C3%B6ln" in text, f"only the link is gone: {text}")
+    expect(not (notes.parent / "inquest/notes-linked").exists(), "a new cluster gets one again")
 
 
 def only_roots_api_is_asked(lab: Lab) -> None:
@@ -125,6 +147,29 @@ def test_only_an_auditor_is_admitted(lab: Lab) -> None:
         text = lab.must("n1", *CURL, "-H", f"Host: {host}", PAGE).out
         expect(f'<a href="{link}" ' in text, f"the way to the log-in under {host}: {text}")
     expect(SIGNATURE not in said(lab, "n1", f"cat {LOG}"), "no ticket is logged")
+    the_link_comes_once_and_goes_with_the_last_node(lab)
+
+
+@needs(nodes=2, vms=1, proxmox=True, members="ledger")
+def test_it_gets_only_a_copy_of_its_key(lab: Lab) -> None:
+    start_page(lab)
+    original = lab.run("n1", *NOBODY, "cat", "/etc/pve/local/pve-ssl.key")
+    expect("Permission denied" in original.err, "its user cannot read /etc/pve")
+    expect(said(lab, "n1", f"stat -c %u:%a {COPY}").strip() == "65534:400", "the copy is private")
+
+    os.kill(power.program_ids(lab.record(), "n1", "pmxcfs")[0], signal.SIGKILL)
+    await_words(lab, "n1", "cat /var/log/inquest-guardd.log", "page-certificate=not-copied")
+    expect(shows(lab, "own"), "HTTPS is served without pmxcfs")
+    lab.must("n1", "tee", "/tmp/other", text="kept")
+    for link in (COPY, f"{COPY}.new"):
+        lab.must("n1", *NOBODY, "ln", "-sf", "/tmp/other", link)
+    proxmox.start(lab.record(), "n1")
+    await_words(lab, "n1", "cat /etc/pve/.members", '"quorate": 1')
+    issue(lab, "pve-ssl", "renewed")
+    expect(said(lab, "n1", "cat /tmp/other").strip() == "kept", "the guard follows no link")
+
+    lab.must("n1", "sed", "-i", "/proxmox_page/d", "/etc/inquest/node.toml")
+    eventually(lambda: lab.run("n1", "test", "-e", COPY).code == 1, "a page that is off has no key")
 
 
 def follows_the_certificate(lab: Lab) -> None:
