@@ -55,12 +55,20 @@ std::set<std::uint16_t> udp_ports_on(const Session& session, const config::HostC
             config::netconsole_port(session.command.etc).value_or(config::netconsole_port_default)};
 }
 
+/// An invited host adds its own rules as it joins. Until then its address may be a typing mistake.
+bool adds_own_rules(const AgreedMember* member) {
+    return member != nullptr && member->role != Role::witness &&
+           member->join_state == AgreedMember::JoinState::invited;
+}
+
 /// Each address of a member gets its own rule, so a node that joins only adds rules.
 std::vector<FirewallRule> member_firewall_rules(const Session& session) {
     const config::HostConfig host = session.host();
+    const ClusterState state = agreed_state(session.command).value_or(ClusterState{});
     std::vector<FirewallRule> rules;
     for (const config::Endpoint& endpoint : host.endpoints) {
         if (!config::is_ip(endpoint.address)) continue;
+        if (endpoint.member != host.self && adds_own_rules(state.member(endpoint.member))) continue;
         const auto ports = udp_ports_on(session, host, endpoint.path);
         rules.push_back({endpoint.address.text, fmt::format("{}", fmt::join(ports, ","))});
     }
