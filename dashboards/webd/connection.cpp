@@ -1,5 +1,6 @@
 #include "dashboards/webd/connection.hpp"
 
+#include <boost/asio/ssl/error.hpp>
 #include <boost/asio/ssl/stream.hpp>
 #include <boost/asio/write.hpp>
 #include <boost/beast/core/tcp_stream.hpp>
@@ -7,6 +8,18 @@
 #include <optional>
 
 namespace inquest::web {
+namespace {
+
+constexpr std::string_view https_hint =
+    "HTTP/1.1 400 Bad Request\r\nContent-Type: text/plain\r\nConnection: close\r\n\r\n"
+    "This port serves only HTTPS. Begin the address with https://\n";
+
+bool is_plain_request(boost::system::error_code error) {
+    return error.category() == boost::asio::error::get_ssl_category() &&
+           ERR_GET_REASON(static_cast<unsigned>(error.value())) == SSL_R_HTTP_REQUEST;
+}
+
+}  // namespace
 
 struct Connection::Layers {
     explicit Layers(boost::asio::ip::tcp::socket socket) : plain(std::move(socket)) {}
@@ -31,8 +44,13 @@ void Connection::expires_after(Duration time) { layers_->plain.expires_after(tim
 
 void Connection::shake_hands(const Done& done) {
     if (!layers_->tls) return done({}, 0);
-    layers_->tls->async_handshake(boost::asio::ssl::stream_base::server,
-                                  [done](boost::system::error_code error) { done(error, 0); });
+    layers_->tls->async_handshake(
+        boost::asio::ssl::stream_base::server, [this, done](boost::system::error_code error) {
+            if (!is_plain_request(error)) return done(error, 0);
+            boost::asio::async_write(
+                layers_->plain, boost::asio::buffer(https_hint.data(), https_hint.size()),
+                [done, error](boost::system::error_code, std::size_t) { done(error, 0); });
+        });
 }
 
 void Connection::read_some(boost::asio::mutable_buffer buffer, Done done) {

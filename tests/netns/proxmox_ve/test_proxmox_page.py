@@ -75,6 +75,8 @@ def start_page(lab: Lab) -> None:
     expect(status(lab) == 0, "HTTPS waits for a certificate")
     expect(status(lab, url="http://localhost:9743") == 0, "and is never plain")
     issue(lab, "pve-ssl", "own")
+    plain = lab.must("n1", *CURL, *cookie("auditor"), "http://localhost:9743").out
+    expect(plain.startswith("This port serves only HTTPS"), f"plain HTTP gets a hint: {plain}")
 
 
 def start_api(lab: Lab, user: int = 0) -> str:
