@@ -195,7 +195,10 @@ void show_result(const Session& session) {
     std::string awaited = session.has_answer("plan.settle") ? unsettled(session) : "";
     while (!awaited.empty() && waiting.goes_on(awaited)) awaited = unsettled(session);
     const api::Vms vms = session.vms();
-    print(forecast_text({.width = 79}, vms));
+    const std::string forecast = forecast_text({.width = 79}, vms);
+    if (!forecast.empty())
+        print(forecast.substr(0, forecast.find("\n\n")) +
+              "\n`inquest capacity` explains these times, and what would shorten them.\n");
     setup::conclude(session);
     if (vms.vms.empty())
         setup::tell("No VM is guarded yet. Guard one with `inquest vm guard NAME`.");

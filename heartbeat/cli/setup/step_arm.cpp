@@ -270,9 +270,11 @@ void conclude(const Session& session) {
     if (survey.vms.vms.empty()) add_awaited_guards(survey.vms, gaps);
     for (const std::string& gap : gaps) tell("Missing: " + gap + ".");
     // The node that applies a plan goes on with what is left.
-    if (session.has_answer("plan.leaves_work")) return;
+    if (session.has_answer("plan.leaves_work")) return tell("The cluster is armed.");
     if (gaps.empty() && survey.list.findings.empty())
-        tell("Setup is complete. Watch the cluster with `inquest status` and `inquest health`.");
+        tell(
+            "Setup is complete. The cluster is armed; watch it with `inquest status` and `inquest "
+            "health`.");
     else
         tell(
             "The cluster is armed, but the points above are left to do. Afterwards, `inquest "
