@@ -2,32 +2,11 @@
 
 from __future__ import annotations
 
-import json
-
-import power
-import proxmox
 from check import expect, needs
 from lab_steps.notify import add, notify, start_notifier
+from lab_steps.proxmox_messages import PROGRAM, install, sent
 from lab_steps.setup import scripted
 from laboratory import Lab
-
-PACKAGING = power.TOOLS.parents[1] / "packaging/proxmox"
-PROGRAM = "/usr/sbin/inquest-notify-proxmox"
-
-
-def install(lab: Lab, node: str) -> None:
-    program = (PACKAGING / "inquest-notify-proxmox").read_text()
-    lab.must(node, "install", "-m", "755", "/dev/stdin", PROGRAM, text=program)
-    lab.must(node, "ln", "-s", f"{proxmox.INSIDE}/Notify.pm", "/etc/perl/PVE")
-    folder = proxmox.store(lab.name) / "notification-templates/default"
-    folder.mkdir(parents=True)
-    for template in (PACKAGING / "templates").iterdir():
-        (folder / template.name).write_text(template.read_text())
-
-
-def sent(lab: Lab, node: str) -> list[dict]:
-    lines = lab.run(node, "cat", "/var/log/notifications").out.splitlines()
-    return [json.loads(line) for line in lines]
 
 
 @needs(nodes=3, vms=1, proxmox=True, members="ledger")
