@@ -146,7 +146,7 @@ wire::Exit set_secret_everywhere(const Command& command, const notify::Target& t
     const auto own = read_secret(command.etc, name, target);
     if (own && ::isatty(STDIN_FILENO) != 0) say("Enter takes the one that this node has.\n");
     std::string secret = typed_secret(name, target);
-    if (own && secret.empty()) secret = *own;
+    if (own && secret.find_first_not_of(" \t\r\n") == std::string::npos) secret = *own;
     const Or<bool> stored = store_notify_secret(command, name, target, secret);
     if (!stored) return refused(stored.error());
     bool is_changed = *stored;

@@ -46,7 +46,7 @@ class Upgrade {
         const std::array<std::pair<const char*, Step>, 6> steps{{
             {"Checking the cluster", &Upgrade::check},
             {"Entering maintenance mode", &Upgrade::empty},
-            {"Installing", &Upgrade::install},
+            {command_.no_install ? "Installing nothing" : "Installing", &Upgrade::install},
             {"Restarting the daemons", &Upgrade::restart},
             {"Waiting until this node is healthy", &Upgrade::await_health},
             {"Leaving maintenance mode", &Upgrade::refill},
@@ -176,6 +176,14 @@ class Upgrade {
         return service::succeeds(words);
     }
 
+    /// A plain `apt-get update` also succeeds without a network.
+    void warn_of_unread_sources() const {
+        if (service::output_of({"apt-get", "update", "--error-on=any"}, std::chrono::minutes(5))
+                .has_failed)
+            say("warning: apt on " + node_ +
+                " cannot read all its sources, so it may miss a newer version\n");
+    }
+
     /// No VM moves for packages that apt would not install. Nothing: there is work to do.
     std::optional<wire::Exit> rehearse() const {
         if (command_.no_install) return std::nullopt;
@@ -195,6 +203,7 @@ class Upgrade {
         const bool is_pending =
             before_.version != INQUEST_VERSION || std::filesystem::exists(mark_);
         if (is_pending || plan.find("\nInst ") != std::string::npos) return std::nullopt;
+        if (command_.packages.empty()) warn_of_unread_sources();
         say("apt has no newer version. --no-install restarts the daemons without one.\n");
         return conclude(before_);
     }
