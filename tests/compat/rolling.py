@@ -13,6 +13,7 @@ from pathlib import Path
 
 import earlier_release
 from check import await_all, eventually, expect, status
+from control_socket import await_fresh_keys
 from laboratory import Lab
 from labs import claimed_lab, remove_orphans
 from plan import Plan
@@ -83,6 +84,7 @@ def roll(lab: Lab, order: str, old: Path) -> None:
                 lambda: oldest_release(lab, node) not in ("", oldest),
                 "packages will refuse a downgrade",
             )
+        await_fresh_keys(lab.record(), NODES)
 
 
 def passes(order: str, old: Path) -> bool:

@@ -2,8 +2,6 @@
 
 from __future__ import annotations
 
-import contextlib
-import tempfile
 from pathlib import Path
 
 import power
@@ -11,8 +9,8 @@ import proxmox
 from laboratory import Lab, each
 from record import MARK
 from shell import need, run
+from unpacked import unpacked
 
-UNPACKED = "build/openssh-server"
 HOME = "/var/log/root"  # of the node's root, since /root is this machine's
 CONFIG = f"""HostKey {HOME}/.ssh/host_key
 KexAlgorithms curve25519-sha256
@@ -38,22 +36,7 @@ until [ -s /run/sshd.pid ]; do sleep 0.02; done
 
 
 def server_root() -> str:
-    """Where a node finds the package's files. It is only unpacked: an installation would give this
-    machine host keys and a service."""
-    if Path("/usr/sbin/sshd").exists():
-        return "/"
-    store = power.TOOLS.parents[1] / UNPACKED
-    if not store.exists():
-        store.parent.mkdir(exist_ok=True)
-        with tempfile.TemporaryDirectory(dir=store.parent) as draft:
-            script = """cd "$0"; mkdir -p lists/partial
-                apt() { apt-get -o Dir::State::Lists="$0/lists" -o Dir::Cache="$0" "$@"; }
-                apt-get download openssh-server || { apt update; apt download openssh-server; }
-                dpkg-deb --extract ./*.deb files"""
-            run(["sh", "-ec", script, draft], timeout=600)
-            with contextlib.suppress(OSError):  # another test was faster
-                Path(draft, "files").rename(store)
-    return f"{power.TREE_INSIDE}/{UNPACKED}"
+    return "/" if Path("/usr/sbin/sshd").exists() else unpacked("openssh-server")
 
 
 class Sshd:

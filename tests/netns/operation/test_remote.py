@@ -24,6 +24,18 @@ echo Reading package lists...
 [ -e /run/installed ] || echo Inst inquest
 [ "$2" != --yes ] || { [ ! -e /run/broken ] && cp "$file" /run/installed; }
 """
+OFFLINE_APT = """#!/bin/sh
+echo Reading package lists...
+[ "$2" != --error-on=any ] || exit 100
+"""
+# It answers as the release whose recordings are in that folder did.
+EARLIER = """#!/bin/sh
+cd {}
+case "$*" in
+"status --json") sed 's/"node":"n1"/"node":"n3"/' json/status.json ;;
+"upgrade --help") sed -n '/^== inquest upgrade/,/^==/p' commands.txt ;;
+esac
+"""
 
 
 def having(lab: Lab, text: str, file: str = "/etc/inquest/notify") -> list[str]:
@@ -62,8 +74,9 @@ def await_unguarded_vm(lab: Lab) -> None:
 def test_a_secret_reaches_only_known_hosts(lab: Lab) -> None:
     ssh = Sshd(lab)
     lab.must("n1", "inquest", "notify", "add", "chat", "--webhook", "slack", text=URL + "first")
-    for changed in (True, False):
-        expect(json.loads(lab.must("n1", *SHARE, "--json").out) == {"changed": changed}, "its JSON")
+    for changed, piped in ((True, ""), (False, "\n")):
+        done = lab.must("n1", *SHARE, "--json", text=piped)
+        expect(json.loads(done.out) == {"changed": changed}, "its JSON")
     expect(having(lab, URL + "first") == NODES, "it was typed once")
 
     ssh.file("n1", "config").write_text("StrictHostKeyChecking no\n")
@@ -138,10 +151,29 @@ def test_upgrade_all_leaves_out_a_witness_without_ssh(lab: Lab) -> None:
     token = lab.must("n1", "inquest", "invite", "n3", "--role", "witness", *placed).out
     lab.must("n3", "inquest", "join", "-", text=token)
     Sshd(lab).stop("n3")
+    lab.must("n2", "install", "/dev/stdin", "/tmp/offline", text=OFFLINE_APT)
+    for node, apt in (("n1", "/bin/echo"), ("n2", "/tmp/offline")):
+        lab.must(node, "mount", "--bind", apt, "/usr/bin/apt-get")
+    done = lab.must("n1", "inquest", "upgrade", "--all")
+    expect("apt on n2 cannot read" in done.err and "apt on n1" not in done.err, f"{done}")
+    expect("witness n3 is left out" in done.err and "Node 2 of 2: n1" in done.err, f"{done}")
+
+
+@needs(nodes=3, members="ledger", slow=True)
+def test_upgrade_all_begins_only_if_each_release_can_follow(lab: Lab) -> None:
+    def upgrade_beside(release: str, *options: str) -> Output:
+        script = EARLIER.format(f"{power.TREE_INSIDE}/tests/compat/{release}")
+        lab.must("n3", "install", "/dev/stdin", f"{power.BIN_INSIDE}/inquest", text=script)
+        return lab.run("n1", "inquest", "upgrade", "--all", "--force", "--timeout=5m", *options)
+
+    Sshd(lab)
+    lab.must("n3", "mount", "-t", "tmpfs", "tmpfs", power.BIN_INSIDE)
     for node in ("n1", "n2"):
         lab.must(node, "mount", "--bind", "/bin/echo", "/usr/bin/apt-get")
-    done = lab.must("n1", "inquest", "upgrade", "--all")
-    expect("witness n3 is left out" in done.err and "Node 2 of 2: n1" in done.err, f"{done}")
+    expect_refusal(upgrade_beside("0995000"), "no node is upgraded", "n3 has no `inquest upgrade`")
+    expect_refusal(upgrade_beside("389b6ca", "--live"), "no node is upgraded", "n3 has no --live")
+    for done in (upgrade_beside("389b6ca", "--keep-vms"), upgrade_beside("095efd3", "--live")):
+        expect(done.code == 0 and "Node 3 of 3" in done.err, f"{done}")
 
 
 @needs(nodes=3, vms=2, members="ledger", slow=True, bound=600)

@@ -42,3 +42,11 @@ def test_the_wizard_opens_the_firewall_and_doctor_names_a_stranger(lab: Lab) -> 
     stranger = proxmox.NODE.format("n3", 3, "127.0.0.3")
     nodes.write_text(nodes.read_text().replace("nodelist {\n", f"nodelist {{\n{stranger}"))
     await_words(lab, "n1", DOCTOR, "Inquest runs no guests on n3")
+
+    lab.must("n1", "inquest", "invite", "n9", "--address", "lan-a=192.0.2.22")
+    await_words(lab, "n1", "cat /etc/inquest/cluster.toml", "192.0.2.22")
+    lab.must("n1", *"inquest setup --part member --answers -".split(), text="firewall = true")
+    expect("192.0.2.22" not in rules.read_text(), "an address that has never joined gets no rule")
+
+    broken = "ln -s /bin/false /tmp/pvesh; PATH=/tmp:$PATH inquest setup --part survey --answers -"
+    expect("pvesh fails" in lab.must("n1", "sh", "-c", broken, text="").out, "a plan will say so")
