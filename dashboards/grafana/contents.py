@@ -31,6 +31,13 @@ DOWNTIMES = Panel(
     "Each outage at the time it ended. Inquest measures it, so one between two scrapes counts too.",
     {"{{vm}}": f"max by (vm) ({added(DOWNTIME)} {HERE}) > 0"}, unit="s", empty="No outage ended")
 
+ABOUT_INCIDENT = (
+    "What happened, one line under the other. Prometheus looks "
+    "every few seconds only: `inquest events` has each step, with its reason.")
+ABOUT_INTERCONNECT = (
+    "Bonds, Ethernet and InfiniBand of the hosts: what "
+    "Inquest sees, beside what node_exporter counts.")
+
 # By file: the title, what it is for, and the panels.
 DASHBOARDS = {
     "overview": ("Inquest: overview", "One cluster's health, VMs and nodes; then all clusters.", [
@@ -142,8 +149,7 @@ DASHBOARDS = {
               empty="No two paths were lost together"),
     ]),
 
-    "incident": ("Inquest: incident", "What happened, one line under the other. Prometheus looks "
-                 "every few seconds only: `inquest events` has each step, with its reason.", [
+    "incident": ("Inquest: incident", ABOUT_INCIDENT, [
         replace(DOWNTIMES, width=24, height=6),
         FIRING,
         Panel("timeline", "Each node of itself", 24, "Is it with a majority, and who leads?",
@@ -212,8 +218,7 @@ DASHBOARDS = {
               empty="No node was fenced"),
     ]),
 
-    "interconnect": ("Inquest: interconnect", "Bonds, Ethernet and InfiniBand of the hosts: what "
-                     "Inquest sees, beside what node_exporter counts.", [
+    "interconnect": ("Inquest: interconnect", ABOUT_INTERCONNECT, [
         Panel("timeline", "Legs of bonds", 12,
               "As Inquest judges them: also by LACP, and by a switch that hangs with its light on.",
               {"{{node}} {{bond}}: {{leg}}": "(inquest_bond_leg_up + (inquest_bond_leg_up *"
