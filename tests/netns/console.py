@@ -40,13 +40,15 @@ class Line:
         return found
 
 
-def answer_wizard(line: Line, answers: dict[str, str | list[str]], end: str) -> str:
+def answer_wizard(
+    line: Line, answers: dict[str, str | list[str]], end: str, seconds: float = PATIENCE
+) -> str:
     """Returns the screen up to `end`. `answers` has them by a part of their question, a list for
     one that comes again; each must be used. Every other question gets Enter."""
     left = {part: [one] if isinstance(one, str) else list(one) for part, one in answers.items()}
     screen = ""
     for _ in range(QUESTIONS_MAX):
-        found = line.wait_for(f"{end}|{QUESTION}")
+        found = line.wait_for(f"{end}|{QUESTION}", seconds)
         screen += found.string[:found.end()]
         if not found["question"]:
             if unasked := [part for part in left if left[part]]:

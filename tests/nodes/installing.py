@@ -39,7 +39,8 @@ def wizard(
     node: Node, answers: dict[str, str | list[str]], typed: str = "inquest setup --this-node"
 ) -> str:
     node.console.send(f"{typed}; echo END=$?")
-    screen = answer_wizard(node.console, answers, rf"END=\d+\n.*{PROMPT}")
+    # Between two questions it may install and set up all machines.
+    screen = answer_wizard(node.console, answers, rf"END=\d+\n.*{PROMPT}", 6 * PATIENCE)
     expect("END=0" in screen, f"the wizard ends well:\n{screen}")
     return screen
 

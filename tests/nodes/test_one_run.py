@@ -53,7 +53,9 @@ def prepare_with_ssh(node: Node) -> None:
     prepare(node)
     # No mirror can be reached from here.
     node.must("rm -f /etc/apt/sources.list /etc/apt/sources.list.d/*")
-    type_in(node, "apt-get install -y /media/ssh/*.deb")
+    # Its scan after each installation takes an emulated machine a minute.
+    node.must("rm /etc/apt/apt.conf.d/99needrestart")
+    type_in(node, "dpkg -i /media/ssh/*.deb")
 
 
 def admit(first: Node, node: Node) -> None:
