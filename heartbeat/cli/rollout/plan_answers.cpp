@@ -24,7 +24,7 @@ Keys founding_answers(const Plan& plan, const PlannedNode& node) {
 
 void add_watchdog_answers(const Plan& plan, const PlannedNode& node, Keys& answers) {
     const Watchdog& before = node.facts.watchdog;
-    const bool changes = node.watchdog.name != before.name;
+    const bool changes = node.watchdog.name != before.name || node.watchdog.counts != before.counts;
     answers["watchdog"] = node.watchdog.name;
     if (changes && before.name != "none") answers["replace_watchdog"] = "yes";
     // A yes also adds the level `self`, which an administrator may have left out.

@@ -132,13 +132,15 @@ std::string bmc_phrase(const Plan& plan, const PlannedNode& node) {
     const std::string& address = node.bmc.at("bmc.address");
     const bool is_other =
         !node.facts.bmc.empty() && node.facts.bmc != setup::host_and_port(address).first;
-    return "BMC " + address + (is_other ? " (but it REPORTS " + node.facts.bmc + ")" : "");
+    return (power_device(plan, node) == nullptr ? "BMC " : "CHANGES to BMC ") + address +
+           (is_other ? " (but it REPORTS " + node.facts.bmc + ")" : "");
 }
 
 std::string watchdog_phrase(const PlannedNode& node) {
     const Watchdog& chosen = node.watchdog;
     if (chosen.name == "none") return "NONE, so no guarded VM runs there";
-    return chosen.name + (chosen.counts || chosen.needs_trust ? "" : " (not trusted)");
+    if (chosen.needs_trust) return chosen.name;
+    return chosen.name + (chosen.counts ? " (trusted)" : " (not trusted)");
 }
 
 Names message_phrases(const Plan& plan) {

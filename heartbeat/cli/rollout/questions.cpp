@@ -59,6 +59,9 @@ void change_watchdog(const Dialogue& dialogue, PlannedNode& node) {
     };
     node.watchdog = choices.at(
         dialogue.ask({"watchdog", "Watchdog of " + node.name(), node.watchdog.name, check}));
+    if (node.watchdog.name != "watchdog-mux" || !node.watchdog.counts) return;
+    tell("Without trust, only a fence device or `inquest confirm-off` frees this node's VMs.");
+    node.watchdog.counts = says_yes(dialogue, "Keep trusting the mux?", /*is_proposed=*/true);
 }
 
 void ask_shared_disk(const Dialogue& dialogue, const Plan& plan, PlannedNode& node,

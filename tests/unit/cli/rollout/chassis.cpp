@@ -135,6 +135,16 @@ TEST_CASE("a plan takes only an address that the node has, and only for one path
     CHECK(fault_of(plan) == "pve2 has 192.0.2.2 on two paths: change line 2");
 }
 
+TEST_CASE("the trust in one node's mux is shown, and can be withdrawn") {
+    std::vector<Facts> nodes = surveyed({});
+    for (Facts& facts : nodes) facts.watchdog = {"watchdog-mux", true, false, 141};
+    const Plan plan = accepted(nodes, "4\npve1\n\nno\n");
+    CHECK(plan_text(plan).find("pve4: watchdog-mux (trusted)") != std::string::npos);
+    CHECK(answers_of(plan, plan.nodes[0]).at("replace_watchdog") == "yes");
+    CHECK(answers_of(plan, plan.nodes[0]).at("trust_watchdog") == "no");
+    CHECK_FALSE(answers_of(plan, plan.nodes[1]).contains("replace_watchdog"));
+}
+
 TEST_CASE("the mux does not inherit the trust in a board's watchdog that has failed") {
     Plan plan = accepted(surveyed({}));
     const Typing typing("\nno\n");
