@@ -103,6 +103,23 @@ ActionResult migrate(virDomainPtr domain, const ActionRequest& request, const Mi
     return result;
 }
 
+/// libvirtd opens a connection of its own, and a key change may have renewed one node's certificate
+/// since the guard has connected. Nothing has reached the destination then.
+ActionResult migrate_across_renewal(virDomainPtr domain, const ActionRequest& request,
+                                    const MigrationRoute& route, const wire::MigrationPath& path,
+                                    const Migrations& migrations) {
+    const Instant end = after(read_clocks().now, renewal_patience);
+    for (;;) {
+        ActionResult result = migrate(domain, request, route, path);
+        const bool is_unconnected =
+            result.error &&
+            result.error->message.find("Failed to connect to remote libvirt") != std::string::npos;
+        if (!is_unconnected || !route.is_managed || read_clocks().now >= end) return result;
+        std::this_thread::sleep_for(std::chrono::seconds(1));
+        if (migrations.is_aborted(request.uuid)) return result;
+    }
+}
+
 /// Returns null if no path leads there.
 Connection connect_again(const MigrationRoute& route, const ActionRequest& request) {
     const auto peer = connect_by_route({route.uri}, wire::allowed_paths(request.paths, request.to));
@@ -188,7 +205,8 @@ ActionResult libvirt_move(const Connection& connection, const ActionRequest& req
     if (!set_handover(domain.get(), Handover{request.epoch, false}))
         return failed_move(request, libvirt_error());
 
-    const ActionResult result = migrate(domain.get(), request, route, destination->path);
+    const ActionResult result =
+        migrate_across_renewal(domain.get(), request, route, destination->path, migrations);
     if (result.error) {
         const OutgoingJob job = outgoing_job(domain.get());
         if (!job || *job) return unanswered_move(request, result.error->message);

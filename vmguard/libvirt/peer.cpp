@@ -15,7 +15,6 @@ namespace {
 constexpr Duration peer_patience = std::chrono::seconds(20);
 /// After this time without an answer the next path is tried beside the earlier ones.
 constexpr Duration path_head_start = std::chrono::seconds(5);
-constexpr Duration renewal_patience = std::chrono::seconds(8);
 constexpr int peer_keepalive_seconds = 3;
 constexpr unsigned peer_keepalive_unanswered = 4;
 

@@ -1,6 +1,7 @@
 // Connects to the libvirt of another node.
 #pragma once
 
+#include "heartbeat/base/time.hpp"
 #include "heartbeat/wire/local/migration_path.hpp"
 #include "vmguard/libvirt/connection.hpp"
 #include "vmguard/libvirt/migration_route.hpp"
@@ -11,6 +12,9 @@
 #include <string>
 
 namespace inquest::vmguard {
+
+/// After a key change the nodes' certificates match again within this time.
+inline constexpr Duration renewal_patience = std::chrono::seconds(8);
 
 /// The address as a URI has it: an IPv6 address stands in brackets.
 std::string uri_host(const std::string& address);

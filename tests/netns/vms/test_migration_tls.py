@@ -38,6 +38,17 @@ def set_up_all(lab: Lab) -> None:
     start_guarded(lab, "n1", GUEST)
 
 
+def move_across_a_renewal(lab: Lab, target: str) -> None:
+    """Every second connection fails: the guard gets through, and libvirtd after it does not."""
+    lab.must(target, "nft", """
+        add table inet renewal
+        add chain inet renewal in { type filter hook input priority 0; }
+        add rule inet renewal in tcp dport 16514 tcp flags == syn numgen inc mod 2 1 reject
+    """)
+    move(lab, target)
+    lab.must(target, "nft", "delete table inet renewal")
+
+
 def return_over_a_dead_switch(lab: Lab) -> None:
     lab.must("n2", "inquest", "maintenance", "on", "--live")
     host = runs_once(lab)
@@ -64,7 +75,7 @@ def test_from_the_wizard_to_a_removal(lab):
     lab.must("n1", "sh", "-ec", f"grep -x own {AUTHORITY}; rm {AUTHORITY}")
 
     set_up_all(lab)
-    move(lab, "n2")
+    move_across_a_renewal(lab, "n2")
     return_over_a_dead_switch(lab)
     lab.must("n1", "inquest", "rekey")
     move(lab, "n1")
