@@ -32,6 +32,20 @@ void add_story_line(Story::Lines& lines, Wall time, const std::string& text) {
     lines.erase(std::next(gap));
 }
 
+/// Not every device switches a node off, and one that is in two levels reports its success twice.
+void add_fencing_line(Story& story, const Event& event) {
+    std::string text = event.reason;
+    const std::string aim = "to switch " + story.subject + " off begins";
+    if (const std::size_t at = text.find(aim); at != std::string::npos)
+        text.replace(at, aim.size(), "to fence " + story.subject + " begins");
+    const std::size_t end = text.find(", confirmed by");
+    const auto says_it = [&](const auto& one) {
+        return one.second.starts_with(text.substr(0, end));
+    };
+    if (end == std::string::npos || std::ranges::none_of(story.lines, says_it))
+        add_story_line(story.lines, event.time, text);
+}
+
 std::string leg_sentence(const Event& event) {
     const std::string bond = fact_of(event, "bond"), leg = fact_of(event, "leg");
     std::string text = fmt::format("{} has left {}", leg, bond);
@@ -98,7 +112,7 @@ void StoryReader::take_node_entry(const Event& event, const std::string& node) {
     }
     if (known == fencings_.end() || known->second.is_over) return;
     Fencing& fencing = known->second;
-    add_story_line(fencing.story.lines, event.time, event.reason);
+    add_fencing_line(fencing.story, event);
     const std::string_view result = fact(event.facts, "result");
     if (result == "done") fencing.has_switched = true;
     if (result == "failed" && !fencing.failed_at) {

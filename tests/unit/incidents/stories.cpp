@@ -78,6 +78,19 @@ TEST_CASE("stories: all survivors have a fencing, and only the new node has the 
     CHECK(n1.keys(25h).empty());
 }
 
+TEST_CASE("stories: Ceph switches nothing off, and its cut is told once") {
+    Observer n1;
+    n1.condemn();
+    for (const char* text : {"attempt 1 to switch n3 off begins: ceph by n2",
+                             "ceph has cut n3 off from its storage, confirmed by n2",
+                             "ceph has cut n3 off from its storage, confirmed by n1"})
+        n1.see(2s, {.kind = "agreed", .to = "accepted", .reason = text, .facts = "node=n3"});
+    n1.fence(3s);
+    CHECK(log_of(n1.stories(1h).at(0)) ==
+          "condemned\nattempt 1 to fence n3 begins: ceph by n2\n"
+          "ceph has cut n3 off from its storage, confirmed by n2\nfence-result\nn3 is fenced\n");
+}
+
 TEST_CASE("stories: a fencing fails once, however often it is tried") {
     Observer n1;
     n1.condemn();
