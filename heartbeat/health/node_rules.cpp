@@ -1,4 +1,5 @@
 // Which nodes are missing, and which ones take no VMs.
+#include "heartbeat/core/cluster/token_rules.hpp"
 #include "heartbeat/core/settings/level.hpp"
 #include "heartbeat/core/settings/text_format.hpp"
 #include "heartbeat/health/rules.hpp"
@@ -139,7 +140,7 @@ void check_peer(const Replies& replies, const api::Peer& peer, Raised& raise) {
         raise.on(
             name, "node-invited",
             {.what = name + " has not joined",
-             .cause = "it is only invited",
+             .cause = peer.reason == expired_invitation_reason ? peer.reason : "it is only invited",
              .remedy = fmt::format("Run `inquest setup` on {0}, or `inquest remove {0}`.", name)});
         return;
     }
@@ -215,7 +216,8 @@ Finding key_in_token(const api::Status& status) {
                     .cause = "the key changes by itself once all members are up",
                     .remedy = "Keep all tokens secret until then, also the used ones."};
     for (const api::Peer& peer : status.peers) {
-        if (peer.standing != api::Standing::invited) continue;
+        if (peer.standing != api::Standing::invited || peer.reason == expired_invitation_reason)
+            continue;
         finding.cause += ", and no invitation is open";
         finding.remedy += " `inquest remove " + peer.name + "` withdraws that node's invitation.";
         break;

@@ -13,6 +13,7 @@ using setup::items_of;
 using setup::tell;
 
 std::string usual_bmc_user(const Plan& plan) {
+    if (plan.earlier.contains("bmc.user")) return plan.earlier.at("bmc.user");
     for (const FenceDevice& device : plan.state.devices) {
         if (device.name.starts_with("bmc-")) return option_of(device, "username");
     }
@@ -69,7 +70,11 @@ Keys ask_bmc_addresses(const Dialogue& dialogue, const Plan& plan, const Names& 
     const std::string prompt =
         nodes.size() == 1 ? "BMC address of " + nodes.front() + " (or none)"
                           : "BMC addresses of " + listing(nodes) + " (in this order, or none)";
-    Names typed = items_of(dialogue.ask({"plan.bmcs", prompt, "", check}));
+    Names earlier;
+    for (const std::string& node : nodes)
+        earlier.push_back(value_in(plan.earlier, "bmc.address." + node, ""));
+    if (std::ranges::any_of(earlier, &std::string::empty)) earlier.clear();
+    Names typed = items_of(dialogue.ask({"plan.bmcs", prompt, join(earlier, " "), check}));
     typed.resize(nodes.size(), "none");
     Keys addresses;
     for (std::size_t i = 0; i < nodes.size(); ++i) addresses[nodes[i]] = typed[i];

@@ -3,9 +3,11 @@
 #include "heartbeat/cli/remote/packages.hpp"
 #include "heartbeat/cli/rollout/survey.hpp"
 #include "heartbeat/cli/setup/proxmox_hints.hpp"
+#include "heartbeat/core/cluster/token_rules.hpp"
 #include "heartbeat/core/settings/text_format.hpp"
 
 #include <algorithm>
+#include <ctime>
 
 namespace inquest::cli::rollout {
 namespace {
@@ -129,7 +131,8 @@ class Discovery {
     void visit_members() {
         const ClusterState state = known_state().value_or(ClusterState{});
         for (const AgreedMember& member : state.members) {
-            if (member.role != Role::witness && !tried_.contains(member.name))
+            if (member.role != Role::witness && !tried_.contains(member.name) &&
+                !has_expired_invitation(member, std::time(nullptr)))
                 visit(host_of_member(state, member));
         }
     }

@@ -56,6 +56,7 @@ struct Facts {
     bool has_mailer = false;
     bool has_migration_network = false;
     bool can_notify_proxmox = false;
+    bool has_firewall_rules = false;
     // These come from its inquestd.
     std::set<std::string> heard{};
     std::set<std::string> bad_disks{};  ///< the peers whose state disk fails

@@ -14,12 +14,14 @@
 #include "heartbeat/cli/setup/steps.hpp"
 #include "heartbeat/cli/text/forecast_text.hpp"
 #include "heartbeat/config/power_off_time.hpp"
+#include "heartbeat/core/cluster/token_rules.hpp"
 #include "heartbeat/files/reading.hpp"
 #include "heartbeat/files/try_lock.hpp"
 #include "heartbeat/health/host/asking.hpp"
 
 #include <algorithm>
 #include <csignal>
+#include <ctime>
 #include <fcntl.h>
 #include <iostream>
 #include <iterator>
@@ -160,6 +162,9 @@ void stop_if_worse_than_planned(const Session& session) {
             "the lease stays short, so a reboot of the only switch would stop all guarded VMs",
             remedy);
     for (const AgreedMember& member : state.members) {
+        if (has_expired_invitation(member, std::time(nullptr)))
+            setup::stop("the invitation of " + member.name + " has expired",
+                        "run `inquest remove " + member.name + "`, and `inquest setup` again");
         if (member.role != Role::witness && std::ranges::none_of(member.fence.levels, has_device))
             setup::stop(member.name + " has no fence device", remedy);
     }

@@ -6,6 +6,7 @@
 #include "heartbeat/cli/setup/stored_bmc.hpp"
 #include "heartbeat/config/fence_objections.hpp"
 #include "heartbeat/core/cluster/fence_planning.hpp"
+#include "heartbeat/core/cluster/token_rules.hpp"
 
 #include <fmt/format.h>
 
@@ -146,6 +147,21 @@ tl::expected<Plan, std::string> make_plan(const std::vector<Facts>& nodes) {
     if (plan.is_first_setup() && plan.state.notify_targets.empty() && first.can_notify_proxmox)
         plan.messages["notify_proxmox"] = "yes";
     return plan;
+}
+
+Names drop_expired_invitations(Plan& plan, std::int64_t wall_seconds) {
+    Names expired;
+    for (const AgreedMember& member : plan.state.members) {
+        if (has_expired_invitation(member, wall_seconds) && plan.unreached.contains(member.name))
+            expired.push_back(member.name);
+    }
+    for (const std::string& name : expired) {
+        std::erase(plan.absent, name);
+        plan.unreached.erase(name);
+        std::erase_if(plan.state.members,
+                      [&](const AgreedMember& member) { return member.name == name; });
+    }
+    return expired;
 }
 
 std::string fault_of(const Plan& plan) {

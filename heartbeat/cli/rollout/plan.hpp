@@ -56,6 +56,7 @@ struct Plan {
     std::map<std::string, bool> choices{};  ///< the options that the person has decided
     Keys messages{};                        ///< the answers for a new target
     bool opens_firewall = false;
+    Keys earlier{};  ///< the answers of an interrupted run, as proposals
 
     const AgreedMember* member(const PlannedNode& node) const {
         return state.member(std::string_view(node.name()));
@@ -69,6 +70,9 @@ struct Plan {
 
 /// The error says why there is no plan, and what to do. Pre: `nodes` is not empty.
 tl::expected<Plan, std::string> make_plan(const std::vector<Facts>& nodes);
+
+/// Takes out the nodes that were not surveyed and whose invitation has expired, and returns them.
+Names drop_expired_invitations(Plan& plan, std::int64_t wall_seconds);
 
 /// Why the plan cannot be applied; empty: it can.
 std::string fault_of(const Plan& plan);

@@ -45,6 +45,7 @@ Keys answers_of(const Plan& plan, const PlannedNode& node) {
     for (const auto& [path, device] : node.disks) answers["disk." + path] = device;
     add_watchdog_answers(plan, node, answers);
     answers["firewall"] = yes_or_no(plan.opens_firewall);
+    if (!plan.opens_firewall) answers["plan.keeps_firewall"] = "yes";
     // An administrator may disarm the cluster while the plan is on the screen.
     answers["arm"] = yes_or_no(plan.state.armed == Armed::no && ends_armed(plan));
     if (plan.choices.contains("arm")) answers["plan.despite_gaps"] = "yes";

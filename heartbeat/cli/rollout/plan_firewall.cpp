@@ -10,6 +10,8 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
+
 namespace inquest::cli::rollout {
 namespace {
 
@@ -56,6 +58,28 @@ std::set<std::string> nftables_rules(const Plan& plan) {
     return rules;
 }
 
+bool members_have_rules(const Plan& plan) {
+    bool has_any = false;
+    for (const PlannedNode& node : plan.nodes) {
+        const std::string& firewall = node.facts.firewall;
+        if (node.is_new() || firewall.empty() || firewall == setup::plain_nftables) continue;
+        if (!node.facts.has_firewall_rules) return false;
+        has_any = true;
+    }
+    return has_any;
+}
+
+bool needs_port(const std::string& option) {
+    return option == "proxmox_page" || option == "announce_panics" || option == "live_migration";
+}
+
+bool has_all_rules(const Plan& plan) {
+    return members_have_rules(plan) && !plan.has_new_nodes() &&
+           std::ranges::none_of(options_of(plan), [](const Option& option) {
+               return needs_port(option.key) && option.is_on && !option.was_on;
+           });
+}
+
 Names firewall_phrases(const Plan& plan) {
     std::string ports = fmt::format("UDP {}", fmt::join(planned_udp_ports(plan), ","));
     if (is_on(plan, "live_migration"))
@@ -63,6 +87,7 @@ Names firewall_phrases(const Plan& plan) {
     if (is_on(plan, "proxmox_page")) ports += fmt::format(", TCP {}", config::proxmox_page_port);
     Names phrases{"unchanged", "the nodes need " + ports};
     if (plan.opens_firewall) phrases = {listing(firewalls(plan)) + ": add rules for " + ports};
+    if (has_all_rules(plan)) phrases = {listing(firewalls(plan)) + " has the rules for " + ports};
     if (const Names by_hand = nftables_nodes(plan); !by_hand.empty())
         phrases.push_back("open nftables on " + listing(by_hand) + " yourself");
     return phrases;

@@ -173,8 +173,10 @@ void ask_firewall(const Dialogue& dialogue, Plan& plan) {
         if (found.empty()) return;
     }
     if (found.empty()) return tell("No node has a firewall that setup can open.");
+    if (has_all_rules(plan)) return tell("The firewall (" + listing(found) + ") has the rules.");
     tell("The firewall (" + listing(found) + ") is on, and may drop heartbeats.");
-    plan.opens_firewall = dialogue.confirms({"firewall", "Add rules for Inquest's ports?", "yes"});
+    plan.opens_firewall = dialogue.confirms(
+        {"firewall", "Add rules for Inquest's ports?", value_in(plan.earlier, "firewall", "yes")});
 }
 
 void ask_option(const Dialogue& dialogue, Plan& plan, const Option& option) {
@@ -191,10 +193,8 @@ void change_options(const Dialogue& dialogue, Plan& plan, Topic topic) {
     for (const Option& option : options_of(plan)) {
         if (option.topic != topic || option.is_fixed) continue;
         ask_option(dialogue, plan, option);
-        const bool has_port = option.key == "proxmox_page" || option.key == "announce_panics" ||
-                              option.key == "live_migration";
-        if (has_port && !option.is_on && is_on(plan, option.key) && !plan.opens_firewall &&
-            has_firewall(plan))
+        if (needs_port(option.key) && !option.is_on && is_on(plan, option.key) &&
+            !plan.opens_firewall && has_firewall(plan))
             ask_firewall(dialogue, plan);
     }
 }
@@ -254,8 +254,11 @@ void complete_plan(const Dialogue& dialogue, Plan& plan) {
     }
     ask_missing_bmcs(dialogue, plan);
     if (plan.is_first_setup() && plan.messages.empty() && plan.state.notify_targets.empty())
-        ask_mail(dialogue, plan, {});
-    if ((plan.has_new_nodes() || plan.is_first_setup()) && has_firewall(plan))
+        ask_mail(dialogue, plan, plan.earlier);
+    if (!plan.has_new_nodes() && !plan.is_first_setup()) return;
+    if (members_have_rules(plan) && nftables_nodes(plan).empty())
+        plan.opens_firewall = !has_all_rules(plan);
+    else if (has_firewall(plan))
         ask_firewall(dialogue, plan);
 }
 

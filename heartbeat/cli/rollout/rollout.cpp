@@ -3,10 +3,15 @@
 #include "heartbeat/cli/client/becoming_member.hpp"
 #include "heartbeat/cli/rollout/apply.hpp"
 #include "heartbeat/cli/rollout/discovery.hpp"
+#include "heartbeat/cli/rollout/earlier_answers.hpp"
 #include "heartbeat/cli/rollout/parts.hpp"
 #include "heartbeat/cli/rollout/questions.hpp"
 #include "heartbeat/cli/setup/steps.hpp"
+#include "heartbeat/files/own_file.hpp"
 
+#include <fmt/format.h>
+
+#include <ctime>
 #include <unistd.h>
 
 namespace inquest::cli::rollout {
@@ -23,6 +28,11 @@ bool is_for_all_nodes(const setup::Session& session) {
     return host.member(host.self).role != Role::witness;
 }
 
+void keep_answers(const std::string& file, const Plan& plan) {
+    if (const auto error = files::write_private(file, answers_to_keep(plan)))
+        setup::tell("Warning: a later run cannot propose these answers: " + error->message);
+}
+
 wire::Exit set_up_all_nodes(const setup::Session& session) {
     Nodes nodes{session.command};
     const std::vector<Facts> facts = discover(session, nodes);
@@ -32,14 +42,22 @@ wire::Exit set_up_all_nodes(const setup::Session& session) {
     }
     auto plan = make_plan(facts);
     if (!plan) setup::stop(plan.error(), "");
+    for (const std::string& name : drop_expired_invitations(*plan, std::time(nullptr)))
+        setup::tell(fmt::format(
+            "The invitation of {0} has expired. `inquest remove {0}` withdraws it.", name));
     plan->unreached.merge(nodes.unreached);
+    const std::string kept = session.command.run.string() + "-setup.json";
+    recall_answers(*plan, files::read_private(kept).value_or(""));
     complete_plan(session, *plan);
-    if (!agree_on_plan(session, *plan)) {
+    keep_answers(kept, *plan);
+    if (agree_on_plan(session, *plan)) {
+        keep_answers(kept, *plan);
+        confirm_replacements(session, *plan);
+        apply_plan(session, nodes, std::move(*plan));
+    } else {
         setup::tell("The plan is not applied.");
-        return wire::Exit::healthy;
     }
-    confirm_replacements(session, *plan);
-    apply_plan(session, nodes, std::move(*plan));
+    files::remove_own_file(kept);
     return wire::Exit::healthy;
 }
 

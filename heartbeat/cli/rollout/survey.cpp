@@ -96,6 +96,7 @@ void add_membership(const setup::Session& session, const ClusterState& state,
     const std::filesystem::path& etc = session.command.etc;
     const AgreedMember* self = state.member(MemberId(facts.id));
     if (self == nullptr) return;
+    facts.has_firewall_rules = setup::has_firewall_rules(session, facts.firewall);
     if (setup::has_ceph_plug(state, self->id)) facts.features["ceph"] = true;
     if (const auto legs = setup::leg_paths(state, *self, network); !legs.empty())
         facts.features["mend_bonds"] = recovery_policy(state).mend_bonds &&

@@ -23,6 +23,8 @@ WatchdogOffer configured_watchdog(const config::WatchdogConfig& chosen,
 
 /// The name of a firewall that is on; empty: none.
 std::string active_firewall();
+/// True if that firewall has all rules that this node needs now. Pre: the node is a member.
+bool has_firewall_rules(const Session& session, const std::string& firewall);
 bool can_notify_proxmox();
 
 }  // namespace inquest::cli::setup

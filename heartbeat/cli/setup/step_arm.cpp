@@ -7,15 +7,18 @@
 #include "heartbeat/cli/setup/fence_passwords.hpp"
 #include "heartbeat/cli/setup/lease_choice.hpp"
 #include "heartbeat/cli/setup/proxmox_hints.hpp"
+#include "heartbeat/cli/setup/shared_advice.hpp"
 #include "heartbeat/cli/setup/steps.hpp"
 #include "heartbeat/cli/text/forecast_text.hpp"
 #include "heartbeat/cli/text/health_text.hpp"
+#include "heartbeat/core/cluster/token_rules.hpp"
 #include "heartbeat/core/settings/text_format.hpp"
 #include "heartbeat/health/host/asking.hpp"
 #include "heartbeat/service/program_output.hpp"
 #include "heartbeat/wire/local/fence_line.hpp"
 
 #include <algorithm>
+#include <ctime>
 #include <iterator>
 #include <map>
 #include <set>
@@ -43,7 +46,9 @@ Gaps design_gaps(const ClusterState& state, const Session& session) {
         gaps.emplace_back("a second failure domain: one switch could cut all heartbeats");
     for (const AgreedMember& member : state.members) {
         const auto& levels = member.fence.levels;
-        if (member.join_state == AgreedMember::JoinState::invited)
+        if (has_expired_invitation(member, std::time(nullptr)))
+            gaps.push_back("`inquest remove " + member.name + "`: " + expired_invitation_reason);
+        else if (member.join_state == AgreedMember::JoinState::invited)
             gaps.push_back(member.name + " has not joined: run `inquest setup --this-node` there");
         else if (state.members.size() == 1 && !state.devices.empty())
             gaps.push_back("a second node, to run the fence device of " + member.name);
@@ -259,6 +264,7 @@ void conclude(const Session& session) {
     health::Survey survey = must(health::survey(session.command.run));
     while (!survey.list.findings.empty() && waiting.goes_on("the nodes to report"))
         survey = must(health::survey(session.command.run));
+    survey.list.advice = shared_advice(survey.list.advice);
     print(health_text(screen_here(), survey.list));
     Gaps gaps = design_gaps(session.state(), session);
     // The list has no item for a device before its first probe, or for a guard before the first VM.

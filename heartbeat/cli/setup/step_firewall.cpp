@@ -9,6 +9,7 @@
 #include "heartbeat/config/here.hpp"
 #include "heartbeat/config/migration_reader.hpp"
 #include "heartbeat/config/netconsole_reader.hpp"
+#include "heartbeat/config/proxmox_page.hpp"
 #include "heartbeat/service/program_output.hpp"
 #include "vmguard/proxmox/config/survey.hpp"
 
@@ -30,12 +31,29 @@ struct FirewallRule {
     std::string protocol = "udp";
 };
 
+/// Perl's warnings may surround the one line of JSON.
 Json firewall_part(const char* path) {
-    const service::ProgramOutput output = service::output_of(
-        {"pvesh", "get", path, "--output-format", "json"}, std::chrono::minutes(1));
-    if (output.has_failed || output.is_late)
-        tell(fmt::format("warning: `pvesh get {}` has failed; check the firewall yourself.", path));
-    return Json::parse(output.text, nullptr, false);
+    const service::ProgramOutput output =
+        service::output_of({"pvesh", "get", path, "--output-format", "json"},
+                           std::chrono::minutes(1), service::Errors::kept);
+    std::istringstream lines(output.text);
+    std::string why = output.is_late ? "no answer within a minute" : "";
+    for (std::string said; std::getline(lines, said);) {
+        Json part = Json::parse(said, nullptr, false);
+        if (part.is_structured() && !output.has_failed) return part;
+        why += (why.empty() ? "" : " ") + said;
+    }
+    tell(fmt::format("warning: `pvesh get {}` has failed ({:.300}); check the firewall yourself.",
+                     path, why.empty() ? "it gives no reason" : why));
+    return Json::value_t::discarded;
+}
+
+/// An empty source stands for any.
+bool is_rule_among(const Json& present, const FirewallRule& rule) {
+    return std::any_of(present.begin(), present.end(), [&](const Json& one) {
+        return (rule.source.empty() || text_of(one, "source") == rule.source) &&
+               text_of(one, "dport") == rule.ports;
+    });
 }
 
 /// Its name for the plan; empty: it is off. It counts as on where pvesh does not say.
@@ -93,11 +111,7 @@ void offer_missing_rules(const Session& session, std::vector<FirewallRule> rules
                          const char* dropped) {
     const Json present = firewall_part("/cluster/firewall/rules");
     if (!present.is_array()) return;
-    std::erase_if(rules, [&](const FirewallRule& rule) {
-        return std::any_of(present.begin(), present.end(), [&](const Json& one) {
-            return text_of(one, "source") == rule.source && text_of(one, "dport") == rule.ports;
-        });
-    });
+    std::erase_if(rules, [&](const FirewallRule& rule) { return is_rule_among(present, rule); });
     if (rules.empty()) return;
     heading("Firewall");
     tell(
@@ -182,7 +196,23 @@ std::string active_firewall() {
     return name.empty() ? host_firewall() : name;
 }
 
+bool has_firewall_rules(const Session& session, const std::string& firewall) {
+    if (firewall == "ufw" || firewall == "firewalld")
+        return std::ranges::all_of(host_openings(session), [&](const PortOpening& opening) {
+            return opening_commands(firewall, opening).empty();
+        });
+    if (firewall != "Proxmox VE") return false;
+    std::vector<FirewallRule> rules = member_firewall_rules(session);
+    if (const auto page = config::proxmox_page(session.command.etc).endpoint)
+        rules.push_back({"", std::to_string(page->port), "tcp"});
+    const Json present = firewall_part("/cluster/firewall/rules");
+    return present.is_array() && std::ranges::all_of(rules, [&](const FirewallRule& rule) {
+               return is_rule_among(present, rule);
+           });
+}
+
 void offer_firewall_rules(const Session& session) {
+    if (session.will_confirm("plan.keeps_firewall")) return;
     if (!proxmox_firewall().empty())
         return offer_missing_rules(session, member_firewall_rules(session),
                                    "panic messages and some heartbeats");
@@ -192,7 +222,7 @@ void offer_firewall_rules(const Session& session) {
 }
 
 void offer_page_firewall_rules(const Session& session, const std::string& port) {
-    if (proxmox_firewall().empty()) return;
+    if (session.will_confirm("plan.keeps_firewall") || proxmox_firewall().empty()) return;
     const std::string source = management_source();
     if (source.empty())
         return tell("warning: `pve-firewall localnet` has failed; allow TCP port " + port +

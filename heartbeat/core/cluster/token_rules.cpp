@@ -31,11 +31,15 @@ bool token_holds_key(const ClusterState& state) {
     return state.level < 4 ? has_ever_invited(state) : !state.token_keys.empty();
 }
 
+bool has_expired_invitation(const AgreedMember& member, std::int64_t wall_seconds) {
+    return member.join_state == AgreedMember::JoinState::invited && member.token_expires != 0 &&
+           wall_seconds >= member.token_expires;
+}
+
 bool has_open_invitation(const ClusterState& state, std::int64_t wall_seconds) {
     return std::ranges::any_of(state.members, [&](const AgreedMember& member) {
         return member.join_state == AgreedMember::JoinState::invited &&
-               (member.token_expires == 0 ||
-                wall_seconds - token_grace_seconds < member.token_expires);
+               !has_expired_invitation(member, wall_seconds - token_grace_seconds);
     });
 }
 

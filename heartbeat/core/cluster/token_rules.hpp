@@ -13,6 +13,9 @@ namespace inquest {
 /// A join that begins just before its token expires has this long to reach the cluster.
 inline constexpr std::int64_t token_grace_seconds = 20;
 
+/// The reason that `inquest status` gives for such a node.
+inline constexpr const char* expired_invitation_reason = "its invitation has expired";
+
 /// Notes that a token holds all present keys. Below level 4 the state cannot store that.
 void note_token(ClusterState& state);
 /// For the step to level 4. Earlier levels kept no record, so any invitation counts.
@@ -20,6 +23,7 @@ void note_earlier_tokens(ClusterState& state);
 
 /// True if a token may hold a key that the members accept.
 bool token_holds_key(const ClusterState& state);
+bool has_expired_invitation(const AgreedMember& member, std::int64_t wall_seconds);
 /// An invitation without an expiry is open until it is used or withdrawn.
 bool has_open_invitation(const ClusterState& state, std::int64_t wall_seconds);
 

@@ -134,35 +134,43 @@ std::string version_of(MemberId id, const PeerReport& report, const ReplyContext
                                                                                     : reported;
 }
 
+bool is_invited_in_vain(MemberId id, const ReplyContext& k) {
+    if (!k.membership.follows_ledger()) return false;
+    const AgreedMember* member = k.membership.runner()->agreement().state().member(id);
+    const auto now = wall_of(k.clocks.now, k.clocks).time_since_epoch();
+    return member != nullptr && has_expired_invitation(*member, now / std::chrono::seconds(1));
+}
+
 api::Peer peer(const PeerReport& report, const ReplyContext& k) {
     std::vector<api::PeerPath> paths;
     for (const PathReport& path : report.paths) paths.push_back(path_of_peer(path, k));
     const auto position = k.node.roster().index_of(report.name);
     const MemberConfig& member = k.config.cluster.members[position.value_or(0)];
     const ReportedVerdict reported = reported_verdict(report.verdict, report.reason, member.id, k);
-    return {.name = report.name,
-            .role = member.role,
-            .version = version_of(member.id, report, k),
-            .standing = member.joined ? api::Standing::joined : api::Standing::invited,
-            .maintenance = in_maintenance(member.id, k),
-            .terms = self_fencing_of(member.id, k),
-            .condemned = condemned(member.id, k),
-            .pending_fence = has_pending_fence(member.id, k),
-            .power_on = power_on_of(member.id, k),
-            .self_fence_left = report.self_fence_left,
-            .safe_at = safe_at(report.self_fence_left, k),
-            .votes = report.votes,
-            .verdict = reported.verdict,
-            .since = wall_time(report.since, k.clocks),
-            .reason = reported.reason,
-            .incarnation = report.incarnation.value,
-            .session = report.session.value,
-            .state_disk = disk_of(member.id, k).state,
-            .relayed = report.relayed,
-            .config_differs = report.config_differs,
-            .margin = report.margin,
-            .paths = std::move(paths),
-            .has_duplicate = report.has_duplicate};
+    return {
+        .name = report.name,
+        .role = member.role,
+        .version = version_of(member.id, report, k),
+        .standing = member.joined ? api::Standing::joined : api::Standing::invited,
+        .maintenance = in_maintenance(member.id, k),
+        .terms = self_fencing_of(member.id, k),
+        .condemned = condemned(member.id, k),
+        .pending_fence = has_pending_fence(member.id, k),
+        .power_on = power_on_of(member.id, k),
+        .self_fence_left = report.self_fence_left,
+        .safe_at = safe_at(report.self_fence_left, k),
+        .votes = report.votes,
+        .verdict = reported.verdict,
+        .since = wall_time(report.since, k.clocks),
+        .reason = is_invited_in_vain(member.id, k) ? expired_invitation_reason : reported.reason,
+        .incarnation = report.incarnation.value,
+        .session = report.session.value,
+        .state_disk = disk_of(member.id, k).state,
+        .relayed = report.relayed,
+        .config_differs = report.config_differs,
+        .margin = report.margin,
+        .paths = std::move(paths),
+        .has_duplicate = report.has_duplicate};
 }
 
 std::optional<std::string> cannot_testify(const NodeReport& report) {

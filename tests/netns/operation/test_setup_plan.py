@@ -92,6 +92,8 @@ def test_an_interrupted_run_continues_and_a_node_adds_itself(lab: Lab) -> None:
             "BMC of n2": "wrong", "address of n2": CTRL_C,
         }, "")
         expect("FAILED" in screen and "END=130" in screen, "a wrong password is asked for again")
+        screen = at_terminal(lab, "n1", {"BMC of n2": CTRL_C}, "")
+        expect(f":{bmcs['n3'].port}]" in screen, "the next run proposes the earlier addresses")
         lab.stop_daemon("n3")
         screen = set_up_all(lab, "n2", {"Mail": "none", **logins_of(bmcs, THREE[1:])})
         expect("cluster lab" in screen and "through attic" in screen, "the changed lines hold")

@@ -43,10 +43,16 @@ def test_the_wizard_opens_the_firewall_and_doctor_names_a_stranger(lab: Lab) -> 
     nodes.write_text(nodes.read_text().replace("nodelist {\n", f"nodelist {{\n{stranger}"))
     await_words(lab, "n1", DOCTOR, "Inquest runs no guests on n3")
 
-    lab.must("n1", "inquest", "invite", "n9", "--address", "lan-a=192.0.2.22")
+    lab.must("n1", "inquest", "invite", "n9", "--address", "lan-a=192.0.2.22", "--expires=1s")
+    await_words(lab, "n1", "inquest health", "its invitation has expired")
     await_words(lab, "n1", "cat /etc/inquest/cluster.toml", "192.0.2.22")
     lab.must("n1", *"inquest setup --part member --answers -".split(), text="firewall = true")
     expect("192.0.2.22" not in rules.read_text(), "an address that has never joined gets no rule")
 
-    broken = "ln -s /bin/false /tmp/pvesh; PATH=/tmp:$PATH inquest setup --part survey --answers -"
-    expect("pvesh fails" in lab.must("n1", "sh", "-c", broken, text="").out, "a plan will say so")
+    survey = "PATH=/tmp:$PATH inquest setup --part survey --answers - </dev/null"
+    facts = lab.must("n1", "sh", "-c", survey).out
+    expect('"has_firewall_rules":true' in facts, "a plan will not ask again")
+    broken = "#!/bin/sh\necho ipcc_send_rec failed >&2; exit 1\n"
+    lab.must("n1", "sh", "-c", "cat >/tmp/pvesh; chmod +x /tmp/pvesh", text=broken)
+    facts = lab.must("n1", "sh", "-c", survey).out
+    expect("pvesh fails" in facts and "ipcc_send_rec" in facts, f"it says why: {facts}")

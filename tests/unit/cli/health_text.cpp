@@ -1,6 +1,7 @@
 // `inquest status` names each fault once, and the screens fit a terminal of 80 columns.
 #include "heartbeat/cli/text/health_text.hpp"
 
+#include "heartbeat/cli/setup/shared_advice.hpp"
 #include "heartbeat/cli/text/codes_text.hpp"
 #include "heartbeat/cli/text/event_text.hpp"
 #include "heartbeat/cli/text/nodes_text.hpp"
@@ -56,6 +57,17 @@ TEST_SUITE("cli health text") {
     TEST_CASE("a healthy cluster is one line") {
         CHECK(health_text(terminal, drawn::assessed(status({{"alive"}}, {})).list) ==
               "Health: OK.\n");
+    }
+
+    TEST_CASE("setup gives the same advice for several nodes once") {
+        const auto lacks = [](const std::string& node, const char* what) {
+            return api::Item{{.node = node, .what = node + " lacks " + what}};
+        };
+        const auto shared = setup::shared_advice(
+            {lacks("n1", "NTP"), lacks("n2", "kdump"), lacks("n2", "NTP"), lacks("n3", "NTP")});
+        REQUIRE(shared.size() == 2);
+        CHECK(shared[0].what == "n1 lacks NTP (the same on n2 and n3)");
+        CHECK(shared[1].what == "n2 lacks kdump");
     }
 
     TEST_CASE("the whole list has the problems, the advice and every mute") {

@@ -1,7 +1,9 @@
 // From the facts of the nodes to the plan, its screen and each node's answers.
 #include "heartbeat/cli/rollout/plan.hpp"
 
+#include "heartbeat/cli/rollout/earlier_answers.hpp"
 #include "heartbeat/cli/rollout/plan_answers.hpp"
+#include "heartbeat/cli/rollout/plan_firewall.hpp"
 #include "heartbeat/cli/rollout/plan_options.hpp"
 #include "heartbeat/cli/rollout/plan_paths.hpp"
 #include "heartbeat/cli/rollout/plan_text.hpp"
@@ -200,6 +202,40 @@ TEST_CASE("facts are read behind the output of a login script, and only if they 
     CHECK_FALSE(decode_facts(sent.substr(0, sent.size() / 2)));
     CHECK_FALSE(decode_facts(encode_facts(bare(2), "damaged")));
     CHECK_FALSE(decode_facts(""));
+}
+
+TEST_CASE("plan: the next run knows the earlier answers, but no secret") {
+    Plan plan = planned({bare(1), bare(2), bare(3)}), next = plan;
+    plan.messages = {{"notify.user", "alice"}, {"notify.secret.mail", "let-me-in"}};
+    plan.choices = {{"arm", true}, {"ceph", false}};
+    CHECK(answers_to_keep(plan).find("let-me-in") == std::string::npos);
+    recall_answers(next, "{damaged");
+    recall_answers(next, answers_to_keep(plan));
+    CHECK(next.earlier.at("bmc.address.n2") == "192.0.2.102");
+    CHECK(next.earlier.at("notify.user") == "alice");
+    CHECK_FALSE(is_on(next, "ceph"));
+    CHECK_FALSE(next.choices.contains("arm"));
+}
+
+TEST_CASE("plan: a firewall that has its rules is left alone") {
+    Plan plan = planned({member(1), member(2), member(3)});
+    plan.nodes[0].facts.firewall = "ufw";
+    CHECK_FALSE(members_have_rules(plan));
+    plan.nodes[0].facts.has_firewall_rules = true;
+    CHECK(firewall_phrases(plan).at(0).starts_with("ufw has the rules"));
+    CHECK(answers_of(plan, plan.nodes[0]).contains("plan.keeps_firewall"));
+    plan.choices["proxmox_page"] = true;
+    CHECK_FALSE(has_all_rules(plan));
+}
+
+TEST_CASE("plan: an expired invitation is no node") {
+    ClusterState state = armed_three();
+    state.members.back().join_state = AgreedMember::JoinState::invited;
+    state.members.back().token_expires = 100;
+    Plan plan = planned({member(1, state), member(2, state)});
+    CHECK(drop_expired_invitations(plan, 99).empty());
+    CHECK(drop_expired_invitations(plan, 100) == Names{"n3"});
+    CHECK(plan_text(plan).find("n3") == std::string::npos);
 }
 
 }  // namespace
