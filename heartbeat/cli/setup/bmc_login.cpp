@@ -6,6 +6,7 @@
 
 #include <algorithm>
 #include <array>
+#include <chrono>
 #include <string>
 #include <utility>
 
@@ -20,9 +21,17 @@ Or<wire::AgentReport> rehearse_bmc(const Session& session, const FenceDevice& de
     return fenced->rehearse(wire::call_of(device, node.id, node.name));
 }
 
-wire::AgentReport test_bmc(const Session& session, const FenceDevice& device,
-                           const AgreedMember& node) {
-    return must(rehearse_bmc(session, device, node));
+/// A plan lengthens the default timeout of a slow BMC to twice the time of its power-off.
+wire::AgentReport test_bmc(const Session& session, FenceDevice& device, const AgreedMember& node) {
+    wire::AgentReport answer = must(rehearse_bmc(session, device, node));
+    const bool is_plan = !session.command.life.part.empty();
+    if (!is_plan || device.timeout != fence_timeout_default ||
+        answer.answer != wire::AgentOutcome::ready || answer.steps.empty())
+        return answer;
+    const auto needed = std::chrono::ceil<std::chrono::minutes>(
+        2 * config::power_off_time(device, answer.steps.back().took));
+    device.timeout = std::clamp<Duration>(needed, fence_timeout_default, fence_timeout_max);
+    return answer;
 }
 
 bool reports_off(const wire::AgentReport& answer) {
@@ -59,7 +68,7 @@ Reported find_cipher_suite(const Session& session, FenceDevice& device, const Ag
     if (origin == DeviceOrigin::stored) std::swap(suites[0], suites[1]);
     wire::AgentReport answer;
     for (const std::string& suite : suites) {
-        const FenceDevice tried = with_option(device, {"cipher", suite});
+        FenceDevice tried = with_option(device, {"cipher", suite});
         if (suite != suites[0])
             tell("Cipher suite " + suites[0] + " does not work. Trying cipher suite " + suite +
                  ".");

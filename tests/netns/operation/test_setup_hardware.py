@@ -45,6 +45,7 @@ def test_four_boards_with_ipmi_and_their_watchdogs_switched_off(lab: Lab) -> Non
         start_notifier(lab, node)
     with contextlib.ExitStack() as stack:
         bmcs = {node: stack.enter_context(redfish(lab, node)) for node in FOUR}
+        bmcs["n4"].delay = 7.6
         screen = set_up_all(lab, "n1", {
             **logins({node: bmc.address for node, bmc in bmcs.items()}), "IPMI user": USER,
             "port for Redfish": "443", "only one machine": "yes", "Skip the check": "yes",
@@ -57,6 +58,7 @@ def test_four_boards_with_ipmi_and_their_watchdogs_switched_off(lab: Lab) -> Non
         expect(len(mails) == 1, f"only the test message has come: {mails}")
 
         before = tomllib.loads(settings(lab))
+        expect(re.search(r'^timeout = "[2-9]m"', settings(lab), re.M), "a slow BMC gets time")
         bmcs["n2"].password = "another"
         set_up_all(lab, "n3", new_password("n2", "another"))
         lab.must("n4", "inquest", "fence", "test", "n2")
