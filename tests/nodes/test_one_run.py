@@ -25,6 +25,8 @@ from shell import run
 from system_image import image
 
 SPARE_MACHINE = 4
+#: These machines are emulated, reach no time server, and lack the module netconsole.
+TRUE_ADVICE = ("/processors", "/clock", "/own panic")
 
 
 def provide(folder: Path, _options: Namespace) -> None:
@@ -88,7 +90,9 @@ def run_once(cluster: Cluster, bmcs: list[NodeBmc], answers: dict[str, str]) -> 
     expect(not any(one.switched for one in bmcs), "it has switched nothing")
     for node in cluster.nodes:
         expect(node.ask("status")["armed"], f"{node.name} is armed")
-        expect(not (items := node.ask("health")["findings"]), f"{node.name} has no item: {items}")
+        for item in node.ask("health")["findings"]:
+            is_true = item["severity"] == "advice" and item["subject"].endswith(TRUE_ADVICE)
+            expect(is_true, f"{node.name} has no other item: {item}")
         expect(not node.must("find /root /tmp /run/inquest -name '*.token'"), "no token is left")
 
 
