@@ -90,9 +90,10 @@ def run_once(cluster: Cluster, bmcs: list[NodeBmc], answers: dict[str, str]) -> 
     expect(not any(one.switched for one in bmcs), "it has switched nothing")
     for node in cluster.nodes:
         expect(node.ask("status")["armed"], f"{node.name} is armed")
-        for item in node.ask("health")["findings"]:
-            is_true = item["severity"] == "advice" and item["subject"].endswith(TRUE_ADVICE)
-            expect(is_true, f"{node.name} has no other item: {item}")
+        health = node.ask("health")
+        expect(not health["findings"], f"{node.name} has no problem: {health}")
+        for item in health["advice"]:
+            expect(item["subject"].endswith(TRUE_ADVICE), f"{node.name} has no such advice: {item}")
         expect(not node.must("find /root /tmp /run/inquest -name '*.token'"), "no token is left")
 
 
