@@ -3,6 +3,7 @@
 #include "heartbeat/cli/client/fence_line.hpp"
 #include "heartbeat/cli/commands/fence_test.hpp"
 #include "heartbeat/config/power_off_time.hpp"
+#include "heartbeat/core/settings/text_format.hpp"
 
 #include <algorithm>
 #include <array>
@@ -31,6 +32,9 @@ wire::AgentReport test_bmc(const Session& session, FenceDevice& device, const Ag
     const auto needed = std::chrono::ceil<std::chrono::minutes>(
         2 * config::power_off_time(device, answer.steps.back().took));
     device.timeout = std::clamp<Duration>(needed, fence_timeout_default, fence_timeout_max);
+    if (device.timeout != fence_timeout_default)
+        tell("Warning: " + device.name + " answers slowly, so its timeout becomes " +
+             format_duration(device.timeout) + ".");
     return answer;
 }
 

@@ -147,6 +147,7 @@ TEST_CASE("a later run switches nothing on, and does not arm a disarmed cluster"
     CHECK(answers_of(plan, plan.nodes[1]) == Keys{{"arm", "no"},
                                                   {"firewall", "no"},
                                                   {"forbid_sleep", "no"},
+                                                  {"plan.keeps_firewall", "yes"},
                                                   {"trust_watchdog", "no"},
                                                   {"watchdog", "watchdog-mux"}});
     CHECK(lacking_fence_secrets(plan, plan.nodes[1]).empty());
