@@ -32,7 +32,7 @@ std::string dominfo_field(const std::string& text, const std::string& name) {
 Or<LibvirtCopy> libvirt_copy(const remote::Host& host, const std::string& name) {
     const auto virsh = remote::run(host, {.words = {"env", "LC_ALL=C", "virsh", "-c",
                                                     "qemu:///system", "dominfo", "--domain", name},
-                                          .timeout = std::chrono::seconds(15)});
+                                          .timeout = std::chrono::minutes(1)});
     if (!virsh) return tl::unexpected(virsh.error().refusal);
     if (virsh->exit != 0 && virsh->errors.find("failed to get domain") == std::string::npos)
         return tl::unexpected(

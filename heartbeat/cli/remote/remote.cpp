@@ -4,6 +4,7 @@
 #include "heartbeat/cli/remote/process.hpp"
 #include "heartbeat/cli/text/reply.hpp"
 
+#include <algorithm>
 #include <filesystem>
 #include <unistd.h>
 
@@ -19,8 +20,15 @@ tl::expected<Words, Failure> words_for(const Host& host, const Words& options, c
         [&](const Words& login) { return ssh_words(options, login, words); });
 }
 
+std::string program_in(const Words& words) {
+    const auto program = std::ranges::find_if(words, [](const std::string& word) {
+        return word != "env" && word.find('=') == std::string::npos;
+    });
+    return std::filesystem::path(program == words.end() ? words.front() : *program).filename();
+}
+
 std::optional<Failure> failure_of(const Host& host, const Words& words, const Result<int>& exit) {
-    const std::string program = std::filesystem::path(words.front()).filename();
+    const std::string program = program_in(words);
     if (exit ? *exit == exit_not_found : exit.error() == std::errc::no_such_file_or_directory)
         return Failure{Failure::Kind::no_program,
                        {{host.name + " cannot run " + program, "a program is not installed there",

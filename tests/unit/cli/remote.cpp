@@ -31,6 +31,8 @@ TEST_CASE("remote: why a command gives no result") {
     const remote::Host self = remote::this_host("n1");
     CHECK(fault(self, {.words = {"/nonexistent/inquest"}}) == Kind::no_program);
     CHECK(fault(self, {.words = {"sleep", "inf"}, .timeout = {}}) == Kind::interrupted);
+    const auto late = remote::run(self, {.words = {"env", "A=b", "sleep", "inf"}, .timeout = {}});
+    CHECK(late.error().refusal.error.what == "sleep on n1 gave no result");
 }
 
 }  // namespace inquest::cli::remote_test
