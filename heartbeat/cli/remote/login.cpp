@@ -167,7 +167,7 @@ Words ssh_words(const Words& first, const Words& login, const Words& command) {
     for (const char* option :
          {"BatchMode=yes", "StrictHostKeyChecking=yes", "UpdateHostKeys=no", "CheckHostIP=no",
           "ControlPath=none", "ForwardAgent=no", "ClearAllForwardings=yes", "RequestTTY=no",
-          "EscapeChar=none", "LogLevel=ERROR", "ConnectTimeout=10", "ServerAliveInterval=10"})
+          "EscapeChar=none", "LogLevel=ERROR", "ConnectTimeout=30", "ServerAliveInterval=30"})
         words.push_back(std::string("-o") + option);
     words.insert(words.end(), login.begin(), login.end());
     words.emplace_back("exec");
