@@ -152,7 +152,7 @@ Or<std::vector<EndedMove>> Mover::attempt(const std::vector<Move>& moves, Yields
     for (;;) {
         // A daemon that restarts is waited for like anything else.
         const auto vms = ask<api::Vms>(command_);
-        std::string blocker = vms ? "" : vms.error().error.what;
+        std::string blocker = vms ? "" : "an answer: " + vms.error().error.what;
         for (auto one = open.begin(); vms && one != open.end();) {
             MoveState state = follow(*one, *vms, waiting);
             const bool lasts = state.stage == Stage::waiting;
