@@ -7,6 +7,7 @@
 #include "vmguard/libvirt/xml/migration.hpp"
 
 #include <algorithm>
+#include <array>
 #include <chrono>
 #include <cstdlib>
 #include <libvirt/libvirt-qemu.h>
@@ -103,6 +104,15 @@ ActionResult migrate(virDomainPtr domain, const ActionRequest& request, const Mi
     return result;
 }
 
+/// libvirt's errors from opening a connection by TLS.
+bool says_unconnected(const std::string& message) {
+    constexpr std::array errors{"unable to connect to server", "TLS handshake failed",
+                                "Failed to verify peer's certificate",
+                                "Unable to read TLS confirmation", "server verification"};
+    return std::ranges::any_of(
+        errors, [&](const char* words) { return message.find(words) != message.npos; });
+}
+
 /// libvirtd opens a connection of its own, and a key change may have renewed one node's certificate
 /// since the guard has connected. Nothing has reached the destination then.
 ActionResult migrate_across_renewal(virDomainPtr domain, const ActionRequest& request,
@@ -111,9 +121,7 @@ ActionResult migrate_across_renewal(virDomainPtr domain, const ActionRequest& re
     const Instant end = after(read_clocks().now, renewal_patience);
     for (;;) {
         ActionResult result = migrate(domain, request, route, path);
-        const bool is_unconnected =
-            result.error &&
-            result.error->message.find("Failed to connect to remote libvirt") != std::string::npos;
+        const bool is_unconnected = result.error && says_unconnected(result.error->message);
         if (!is_unconnected || !route.is_managed || read_clocks().now >= end) return result;
         std::this_thread::sleep_for(std::chrono::seconds(1));
         if (migrations.is_aborted(request.uuid)) return result;

@@ -43,7 +43,8 @@ def move_across_a_renewal(lab: Lab, target: str) -> None:
     lab.must(target, "nft", """
         add table inet renewal
         add chain inet renewal in { type filter hook input priority 0; }
-        add rule inet renewal in tcp dport 16514 tcp flags == syn numgen inc mod 2 1 reject
+        add rule inet renewal in tcp dport 16514 tcp flags == syn numgen inc mod 2 1 \
+            reject with tcp reset
     """)
     move(lab, target)
     lab.must(target, "nft", "delete table inet renewal")
