@@ -146,11 +146,11 @@ void complete_fencing(const Session& session) {
     setup::set_fence_levels(session);
 }
 
-/// This node's last probes and its last check may have missed what has just been set up.
+/// The result must rest on probes and a check that have seen what has just been set up.
 void check_again(const Session& session) {
     must(status_after_retry(session.command,
                             [](const api::FenceProbe& probe) { return probe.slow != true; }));
-    if (!must(health::ask_findings(session.command.run)).checked.empty()) session.run({"doctor"});
+    session.run({"doctor"});
 }
 
 /// A step may have been skipped, as for a Ceph without a pool.
