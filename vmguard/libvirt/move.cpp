@@ -104,13 +104,21 @@ ActionResult migrate(virDomainPtr domain, const ActionRequest& request, const Mi
     return result;
 }
 
-/// libvirt's errors from opening a connection by TLS.
-bool says_unconnected(const std::string& message) {
-    constexpr std::array errors{"unable to connect to server", "TLS handshake failed",
-                                "Failed to verify peer's certificate",
+/// libvirt's errors when one side refuses the other's certificate.
+bool says_untrusted(const std::string& message) {
+    constexpr std::array errors{"TLS handshake failed", "Failed to verify peer's certificate",
                                 "Unable to read TLS confirmation", "server verification"};
     return std::ranges::any_of(
         errors, [&](const char* words) { return message.find(words) != message.npos; });
+}
+
+bool says_unconnected(const std::string& message) {
+    return says_untrusted(message) || message.find("unable to connect to server") != message.npos;
+}
+
+/// A late renewal of the cluster's own certificates is no reason to restart a VM.
+Cause cause_without_peer(const MigrationRoute& route, const std::string& why) {
+    return route.is_managed && says_untrusted(why) ? Cause::error : Cause::needs_restart;
 }
 
 /// libvirtd opens a connection of its own, and a key change may have renewed one node's certificate
@@ -203,7 +211,9 @@ ActionResult libvirt_move(const Connection& connection, const ActionRequest& req
     const auto destination = connect_by_route(
         route, paths_for_memory(route, wire::allowed_paths(request.paths, request.to)), is_aborted);
     if (is_aborted()) return aborted_move(request);
-    if (!destination) return failed_move(request, destination.error(), Cause::needs_restart);
+    if (!destination)
+        return failed_move(request, destination.error(),
+                           cause_without_peer(route, destination.error()));
     // libvirt refuses a VM that the destination still has under an earlier name.
     if (const Domain old = domain_of(destination->connection, request.uuid)) {
         if (auto error = rename_inactive(old.get(), virDomainGetName(domain.get())))

@@ -3,6 +3,9 @@ start the renewal and restart libvirtd themselves."""
 
 from __future__ import annotations
 
+import os
+import signal
+
 import power
 from check import ask, await_all, eventually, expect, expect_one_error, needs
 from fault_points import Running
@@ -101,6 +104,20 @@ def test_from_the_wizard_to_a_removal(lab):
     said = lab.run("n2", "inquest", "config", "check")
     expect(said.code == 1 and "migration.uri" in said.out + said.err, f"a wrong URI: {said}")
     expect_one_error(lab.run("n3", "inquest-migration", "on").err, ".toml")
+
+
+@needs(nodes=3, vms=1, members="ledger", bound=600)
+def test_a_late_renewal_restarts_no_vm(lab):
+    set_up_all(lab)
+    (renewal,) = power.program_ids(lab.record(), "n2", "inquest-migration")
+    os.kill(renewal, signal.SIGSTOP)
+    lab.must("n1", "inquest", "rekey")
+    await_doctor(lab, "n1", "warning: not available to n2")
+    said = lab.run("n1", "inquest", "vm", "move", GUEST, "n2", timeout=180)
+    expect(said.code and runs_once(lab) == "n1" and boots(lab, GUEST) == 1, f"it stays: {said}")
+    os.kill(renewal, signal.SIGCONT)
+    await_doctor(lab, "n1", "ok: the hypervisor connects to n2, n3 by TLS")
+    move(lab, "n2")
 
 
 def hold_up(lab: Lab, source: str, target: str) -> None:
