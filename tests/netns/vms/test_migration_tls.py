@@ -109,7 +109,7 @@ def test_from_the_wizard_to_a_removal(lab):
 @needs(nodes=3, vms=1, members="ledger", bound=600)
 def test_a_late_renewal_restarts_no_vm(lab):
     set_up_all(lab)
-    (renewal,) = power.program_ids(lab.record(), "n2", "inquest-migration")
+    (renewal,) = power.program_ids(lab.record(), "n2", "inquest-migration"[:15])
     os.kill(renewal, signal.SIGSTOP)
     lab.must("n1", "inquest", "rekey")
     await_doctor(lab, "n1", "warning: not available to n2")
