@@ -293,9 +293,8 @@ class Rounds {
     void finish() const {
         const bool arms = plan_.state.armed == Armed::no && ends_armed(plan_);
         tell(arms ? "Checking all nodes, and arming the cluster..." : "Checking all nodes...");
-        for (const PlannedNode& node : plan_.nodes) {
-            if (&node != &first()) nodes_.fetch(node.name(), part_call(nodes_.command, "check"));
-        }
+        for (const PlannedNode& node : plan_.nodes)
+            nodes_.fetch(node.name(), part_call(nodes_.command, "check"));
         for (const auto& [witness, missed] : missed_by_witness_) {
             if (missed.empty()) witness_takes(witness, part_call(nodes_.command, "check"));
         }
