@@ -154,8 +154,8 @@ std::vector<FenceOption> ipmi_options(const std::string& address, const std::str
             {"username", user}};
 }
 
-/// A new password takes no option away, such as an administrator's `privlvl`. The cipher suite is
-/// found anew, since the board may be another one.
+/// In a plan, a new password takes no option away, such as an administrator's `privlvl`. The cipher
+/// suite is searched again, since the board may be another one.
 void keep_options(const FenceDevice& before, FenceDevice& device) {
     std::map<std::string, std::string> stored{{"ipport", "623"}};
     for (const FenceOption& option : before.options) stored[option.name] = option.value;
@@ -192,7 +192,7 @@ std::optional<FenceDevice> ask_own_bmc(const Session& session, const AgreedMembe
                            .run_by = before.run_by,
                            .timeout = before.timeout};
         device.options = ipmi_options(address, user);
-        if (session.will_confirm("bmc.replace")) keep_options(before, device);
+        if (!session.command.life.part.empty()) keep_options(before, device);
         // After a failed test it asks, since this BMC may be the exception.
         ask_own_password(session, state, before, std::exchange(is_common, std::nullopt), device);
         const bool is_shared = taken_address(state, host, port, "").has_value();
