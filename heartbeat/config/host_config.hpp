@@ -58,7 +58,7 @@ struct WatchdogConfig {
 /// the device can be set to what is wanted; nothing: none can be.
 std::optional<Duration> reset_within(const WatchdogConfig& watchdog, const Timing& timing);
 
-/// The ways to start a VM of Proxmox VE while corosync has no quorum (docs/guides/proxmox.md).
+/// The ways to start a VM of Proxmox VE while corosync has no quorum.
 struct ProxmoxConfig {
     bool lower_expected_votes = false;
     bool start_without_quorum = false;
