@@ -1,5 +1,5 @@
-// The coordinator's part of `inquest cluster stop`: it stops the marked VMs rank by rank
-// (stop_order.hpp), whether the command still waits or not.
+// The coordinator's part of `inquest cluster stop`: it stops the marked VMs, each in its turn
+// (core/cluster/stop_order.hpp), whether the command still waits or not.
 #pragma once
 
 #include "heartbeat/core/cluster/cluster_state.hpp"

@@ -22,7 +22,8 @@ namespace inquest::wire {
 
 /// A DesiredState names at most this many unguarded VMs, and carries the definition of one of them.
 inline constexpr std::size_t unguardings_max = 64;
-/// A machine that shuts down waits this long while DesiredState::is_undecided.
+/// A power-off or a witness waits this long while DesiredState::is_undecided. A host's reboot may
+/// wait for all its time.
 inline constexpr Duration undecided_time_max = std::chrono::seconds(20);
 /// The longest lease that a message may carry.
 inline constexpr Duration lease_left_max = std::chrono::hours(1);
@@ -178,7 +179,7 @@ struct DesiredState {  // NOLINT(clang-analyzer-optin.performance.Padding): a pr
     std::vector<DesiredVm> vms;        ///< every guarded VM of the cluster, ascending by uuid
     bool syncs_definitions = false;    ///< the cluster's level accepts a DefinitionProposal
     DiskReport disk_report{};          ///< questions and answers of the other nodes' guards
-    /// Another node is shutting down its VMs, and needs this node's vote or storage.
+    /// The guests of another node need this node's vote or storage until they can shut down.
     bool vote_needed = false;
     std::vector<std::string> off{};  ///< the nodes that a receipt proves to be off or reset
     std::uint16_t disks_max = inline_disks_max;  ///< of one VM, at the cluster's level
