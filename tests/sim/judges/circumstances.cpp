@@ -187,7 +187,7 @@ void Circumstances::power_reported(const World& world, const FenceWork& work,
     const std::string& device = work.order.device.name;
     if (power == agreement::Power::on && is_in_quorum(work.target))
         known.reported_on[{device, work.by}] = {work.run, world.now()};
-    const bool is_off = world.host(work.target).power() == Host::Power::off;
+    const bool is_off = !world.host(work.target).is_switched_on();
     const bool knows_on =
         known.known_on.contains(device) || known.reported_on.contains({device, work.by});
     if (power == agreement::Power::off && is_off && knows_on && !work.is_probe)
@@ -419,7 +419,7 @@ void Circumstances::follow_lease(const World& world, std::size_t host) {
 
 void Circumstances::follow_power(const World& world, std::size_t host) {
     OfHost& known = hosts_[host];
-    if (world.host(host).power() != Host::Power::off) known.last_powered = world.now();
+    if (world.host(host).is_switched_on()) known.last_powered = world.now();
     if (state_.level < 3 || state_.armed == Armed::no || !known.in_quorum) return;
     for (const auto& [key, answer] : known.reported_on) {
         const auto& [device, asker] = key;
@@ -433,7 +433,7 @@ void Circumstances::follow_power(const World& world, std::size_t host) {
 
 bool Circumstances::is_reported_off(const World& world, const AgreedMember& member) const {
     const auto host = world.place(member.id);
-    if (!host || world.host(*host).power() != Host::Power::off) return false;
+    if (!host || world.host(*host).is_switched_on()) return false;
     const auto says_off = [&](const FenceDevice& device) {
         for (std::size_t asker = 0; asker < hosts_.size(); ++asker) {
             const auto heard = at(*host).reported_on.find({device.name, asker});

@@ -69,6 +69,7 @@ void Host::power_off() {
     supervisor_ = {};
     end_vms();
     power_ = Power::off;
+    is_in_firmware_ = false;
     shutdown_ = Shutdown::none;
     stays_since_.reset();
 }
@@ -116,7 +117,8 @@ void Host::start_daemon(Moment now) {
 }
 
 /// What its disk had under way ends now or never: nobody will hear of it.
-void Host::hang() {
+void Host::hang(Moment now) {
+    stood_still_ = now;
     power_ = Power::hung;
     supervisor_ = {};
     scribe_.end(Scribe::Ending::cut, *bus_);

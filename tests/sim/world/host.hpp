@@ -72,10 +72,12 @@ class Host {
     // What happens to it.
     void power_on(Moment now);  ///< a new incarnation, with its daemon
     void power_off();
-    void hang();
+    /// After power_off(), for a reset or a reboot: nothing runs yet, but the machine is on.
+    void enter_firmware() { is_in_firmware_ = true; }
+    void hang(Moment now);
     void shut_down(Shutdown then) { shutdown_ = then; }
     void upgrade() { installed_ = supported_level; }
-    void pause(Moment until) { paused_until_ = std::max(paused_until_, until); }
+    void pause(Moment until) { stood_still_ = paused_until_ = std::max(paused_until_, until); }
     void start_daemon(Moment now);  ///< a new session. Pre: the power is on
     /// Without a word: sockets gone. In peace its writes are done first.
     void end_daemon(Scribe::Ending ending = Scribe::Ending::cut);
@@ -198,6 +200,11 @@ class Host {
 
     // What it is.
     Power power() const { return power_; }
+    /// What an honest BMC says.
+    bool is_switched_on() const { return power_ != Power::off || is_in_firmware_; }
+    /// When it last began to hang, or its last pause ends.
+    std::optional<Moment> stood_still() const { return stood_still_; }
+    Duration watchdog_timeout() const { return card_.timeout(); }
     Shutdown shutdown() const { return shutdown_; }
     /// As heartbeat/daemon/node/witness_stay.cpp. Nothing: the daemon may stop.
     std::optional<placement::HypervisorStatus> witness_report(Moment now);
@@ -279,6 +286,8 @@ class Host {
     Random scheduler_;  ///< of the agreement's alarms
     HostClock clock_;
     Power power_ = Power::off;
+    bool is_in_firmware_ = false;
+    std::optional<Moment> stood_still_;
     Shutdown shutdown_ = Shutdown::none;
     std::optional<Moment> stays_since_;
     bool vms_outlive_lease_ = false;

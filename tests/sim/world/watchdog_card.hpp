@@ -18,6 +18,7 @@ class WatchdogCard {
     void feed(Moment now) { fed_ = now; }
     void close() { fed_.reset(); }
     bool is_open() const { return fed_.has_value(); }
+    Duration timeout() const { return timeout_; }  ///< zero: it was never opened
     Moment fires_at() const { return fed_ ? *fed_ + timeout_ : end_of_time; }
 
     /// The node reports this to the other members; nothing while the card is closed.

@@ -141,6 +141,7 @@ class World {
     void announce_panic(std::size_t host);
     void watch(std::size_t host);
     void look_at_watchdog(std::size_t host);
+    void reboot(std::size_t host);
     void befall(std::size_t host, Verb verb);
     void finish_shutdown(std::size_t host);
     void update_links();

@@ -79,12 +79,12 @@ void World::apply_to(const Event& event, std::size_t place) {
             break;
         case Verb::power_off: host.power_off(); break;
         case Verb::hang:
-            if (host.power() == Host::Power::on) host.hang();  // without power nothing stands still
+            if (host.power() == Host::Power::on) host.hang(now_);
             break;
         case Verb::panic:
             if (host.power() != Host::Power::on) break;
             announce_panic(place);
-            host.hang();
+            host.hang(now_);
             break;
         case Verb::panic_message: announce_panic(place); break;
         case Verb::pause:
@@ -325,16 +325,19 @@ void World::look_at_watchdog(std::size_t place) {
     if (now_ < host.resets_at()) return;
     if (host.hold_watchdog(now_)) return watch(place);
     for (Watcher* watcher : watchers_) watcher->resetting(*this, place);
+    reboot(place);
+}
+
+void World::reboot(std::size_t place) {
     befall(place, Verb::power_off);
-    put(Due::Kind::boot, now_ + boot_delay, place, host.run());
+    hosts_[place].enter_firmware();
+    put(Due::Kind::boot, now_ + boot_delay, place, hosts_[place].run());
 }
 
 void World::finish_shutdown(std::size_t place) {
     const Host::Shutdown then = hosts_[place].shutdown();
-    if (then == Host::Shutdown::none) return;
-    befall(place, Verb::power_off);
-    if (then == Host::Shutdown::reboot)
-        put(Due::Kind::boot, now_ + boot_delay, place, hosts_[place].run());
+    if (then == Host::Shutdown::reboot) reboot(place);
+    if (then == Host::Shutdown::power_off) befall(place, Verb::power_off);
 }
 
 void World::update_links() {

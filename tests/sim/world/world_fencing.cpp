@@ -52,8 +52,8 @@ void World::switch_off_by_fence(std::uint32_t number) {
         if (former.place == switched) former.ends_at = std::min(former.ends_at, now_);
     }
     stays_off_[switched] = true;
-    fences_.work(number).was_on = hosts_[switched].power() != Host::Power::off;
-    if (hosts_[switched].power() != Host::Power::off) befall(switched, Verb::power_off);
+    fences_.work(number).was_on = hosts_[switched].is_switched_on();
+    if (hosts_[switched].is_switched_on()) befall(switched, Verb::power_off);
 }
 
 void World::record_fence_result(std::uint32_t number) {
@@ -106,7 +106,7 @@ void World::answer_power(std::uint32_t number) {
     const FenceDevice& device = work.order.device;
     const std::size_t switched = fences_.switched(work.target, device);
     const bool is_off =
-        hosts_[switched].power() == Host::Power::off || fences_.lies(work.target, device.name);
+        !hosts_[switched].is_switched_on() || fences_.lies(work.target, device.name);
     const Power power = work.refused || work.takes >= device.timeout ? Power::unknown
                         : is_off                                     ? Power::off
                                                                      : Power::on;

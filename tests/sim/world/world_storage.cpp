@@ -53,14 +53,13 @@ void World::do_storage_work(std::uint32_t number) {
     const bool lies = fences_.lies(work.target, device.name);
     if (work.order.action == Action::power_on) {
         work.outcome = Outcome::switched;
-        if (hosts_[work.target].power() == Host::Power::off) befall(work.target, Verb::start);
+        if (!hosts_[work.target].is_switched_on()) befall(work.target, Verb::start);
     } else if (work.order.action == Action::on) {
         for (Watcher* watcher : watchers_) watcher->unfencing(*this, work);
         restore_storage(work.target);
         work.outcome = Outcome::switched;
     } else if (device.proves == FenceProof::power) {
-        const bool is_off =
-            hosts_[fences_.switched(work.target, device)].power() == Host::Power::off;
+        const bool is_off = !hosts_[fences_.switched(work.target, device)].is_switched_on();
         work.outcome = is_off || lies ? Outcome::is_off : Outcome::is_on;
     } else if (is_cut(work.target, device) || (lies && work.by != work.target)) {
         work.outcome = Outcome::is_off;
