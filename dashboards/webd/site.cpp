@@ -59,7 +59,7 @@ void escape_labels(std::vector<prometheus::MetricFamily>& families) {
 
 Response not_found() {
     return refused({{"not found", "no page, document or node has this address",
-                     "begin at /, or see docs/guides/monitoring.md"},
+                     "begin at /, or see docs/monitoring.md"},
                     wire::Exit::usage});
 }
 

@@ -18,7 +18,7 @@ api::Check targets_check(const netconsole::TargetPlan& plan, const std::filesyst
     if (netconsole::module_state(sys) == netconsole::Module::sends_everything)
         return api::Check{panic_check_name, api::Check::ok,
                           "not announced, since netconsole is in use without oops_only "
-                          "(docs/guides/panics.md)"};
+                          "(docs/reference/paths.md)"};
     std::vector<std::string> enabled;
     std::vector<std::string> missing;
     for (const netconsole::Target& target : plan.targets)

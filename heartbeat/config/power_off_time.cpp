@@ -55,7 +55,7 @@ std::optional<SlowPowerOff> slow_power_off(const FenceDevice& device, const std:
             format_duration(query) + ")",
         lacks_cipher_suite(device)
             ? "run `inquest setup` here to store its cipher suite, or raise its `timeout`"
-            : "raise its `timeout` (docs/guides/fencing.md)",
+            : "raise its `timeout` (docs/reference/fencing.md)",
         whole > device.timeout};
 }
 

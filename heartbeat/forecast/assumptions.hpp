@@ -22,7 +22,7 @@ inline constexpr Duration failed_migrations_take = std::chrono::seconds(20);
 /// Beside --health-timeout: the interval of the checks, and the last one that fails.
 inline constexpr Duration failed_check_noticed_within = std::chrono::seconds(7);
 
-// Ceph at its default timers, counted from the fault (docs/guides/ceph.md).
+// Ceph at its default timers, counted from the fault (docs/reference/storage.md).
 
 /// Ceph drops the watch of a dead client that nobody has blocked.
 inline constexpr Duration rbd_watch_timeout = std::chrono::seconds(30);

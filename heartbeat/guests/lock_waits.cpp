@@ -27,11 +27,11 @@ api::Check lock_finding(const std::string& storage, Duration wait) {
                 fmt::format("{} uses NFS 3, whose server keeps a dead node's locks, so that "
                             "node's VMs may not start elsewhere until it boots",
                             storage),
-                "mount it with vers=4.1 or later on all nodes; see docs/guides/nfs.md",
+                "mount it with vers=4.1 or later on all nodes; see docs/reference/storage.md",
                 "nfs-locks",
                 storage};
     const char* const advice =
-        wait > advised_nfs_lease ? "; to shorten that, see docs/guides/nfs.md" : "";
+        wait > advised_nfs_lease ? "; to shorten that, see docs/reference/storage.md" : "";
     return {name, api::Check::ok,
             fmt::format("{} keeps a dead node's locks for the server's lease, so a failover takes "
                         "about {} or more{}",

@@ -1,4 +1,4 @@
-// Decides which path a live migration takes (docs/guides/moves.md). Pure.
+// Decides which path a live migration takes (docs/reference/placement.md). Pure.
 //
 // A broken path comes last, but stays in the list: TCP may pass where heartbeats do not, and an
 // attempt costs the guest nothing.

@@ -32,7 +32,7 @@ VmFinding of_drift(const ClusterState& state, const GuardedVm& vm) {
     const bool is_left = !is_owned(state, vm);
     return {"changing", node,
             fmt::format("its disks are changing on {} ({})", node, vm.drift.about),
-            is_left ? "bring that node back, or see docs/guides/vms.md for --from-agreed"
+            is_left ? "bring that node back, or see docs/reference/vms.md for --from-agreed"
                     : "wait for the change to finish; no other node starts the VM until then",
             is_left};
 }
@@ -106,7 +106,7 @@ VmFinding of_remark(const ClusterState& state, const GuardedVm& vm, const std::s
         case Remark::snapshots:
             return {"snapshots", node,
                     fmt::format("only {} has the metadata of its snapshots", node),
-                    "revert and delete them there, or copy the metadata: see docs/guides/vms.md",
+                    "revert and delete them there, or copy the metadata: see docs/reference/vms.md",
                     false};
     }
     return {};

@@ -14,7 +14,7 @@
 namespace inquest::guests {
 
 struct VmFinding {
-    std::string_view kind;  ///< a word of docs/guides/vms.md: `second-writer`, `unreachable`, ...
+    std::string_view kind;  ///< a word of docs/reference/vms.md, such as `second-writer`
     std::string node;
     std::string what;
     std::string remedy;

@@ -25,7 +25,7 @@ constexpr Purpose ledger_purpose{
     .version = 1,
     .remedy =
         "keep what is here, remove this member from the cluster and invite it again; never use an "
-        "older copy; if the others have no majority, see docs/guides/recovery.md first"};
+        "older copy; if the others have no majority, see docs/trouble.md first"};
 
 constexpr const char* ledger_tables = R"(
 CREATE TABLE identity (one INTEGER PRIMARY KEY CHECK (one = 1), cluster TEXT NOT NULL,

@@ -1,4 +1,4 @@
-// Runs the cells, and prints them as the table of docs/guides/redundancy.md.
+// Runs the cells, and prints them as the table of docs/reference/paths.md.
 #pragma once
 
 #include "tests/redundancy/cells.hpp"

@@ -11,7 +11,7 @@ void describe_pacemaker(CLI::App& from, Command& command) {
         "convert a Pacemaker cluster's VMs, constraints and fencing",
         "Shows what the CIB and corosync.conf become, and what has no counterpart. With --output\n"
         "it writes files for `setup`, `config push` and `vm apply`. It changes neither cluster;\n"
-        "docs/guides/from-pacemaker.md shows how to switch while the guests run.\n"
+        "docs/reference/import.md shows how to switch while the guests run.\n"
         "Exit codes: 0 converted, 1 failed, 3 converted, with something to do before the switch.");
     ImportOptions& typed = command.importing;
     verb->add_option("--cib", typed.cib, "the CIB as XML (default: ask the running Pacemaker)")
@@ -44,7 +44,7 @@ void describe_import(CLI::App& app, Command& command) {
         "take over the VMs of Proxmox's ha-manager, or give them back",
         "Shows what each resource, group, rule and start order becomes, and changes nothing\n"
         "without --for-real. No guest is stopped. Run it on any node: it reaches the others by\n"
-        "ssh. After an interruption, run it again. See docs/guides/from-ha-manager.md.\n"
+        "ssh. After an interruption, run it again. See docs/reference/import.md.\n"
         "Exit codes: 0 nothing is blocked, 1 failed, 3 something is blocked.");
     add_import_options(*proxmox, command);
     describe_pacemaker(*from, command);

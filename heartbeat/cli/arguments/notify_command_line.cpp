@@ -45,7 +45,7 @@ void describe_notify(CLI::App& app, Command& command) {
             "add", Action::add, "add or replace a target, for the whole cluster",
             "A target gets one message when an incident begins, and one when it is over. Example:\n"
             "  inquest notify add mail --mail admin@example.org\n"
-            "See docs/guides/notifications.md."),
+            "See docs/monitoring.md."),
         command.notify.target);
     verb("remove", Action::remove, "remove a target from the cluster", "");
     verb("secret", Action::secret, "store a target's password, token or URL",

@@ -87,7 +87,7 @@ void describe_guard(CLI::App& vm, Command& command) {
         "snapshots and edits. Run it again, on any node, to change options; omitted ones are "
         "kept.\n"
         "The hypervisor then refuses to start the VM where the cluster has not placed it:\n"
-        "use `inquest vm start` and `inquest vm stop`. See docs/guides/vms.md.");
+        "use `inquest vm start` and `inquest vm stop`. See docs/vms.md.");
     add_name(guard, typed);
     for (const vm_options::Option& row : vm_options::all_options())
         check_usage(*add_vm_flag(*guard, row, typed.patch)->type_name(row.value_name), row);
@@ -107,7 +107,7 @@ void describe_running(CLI::App& vm, Command& command) {
         "--from-agreed starts a VM that switched to disks which no running node can reach. All "
         "data\n"
         "written to them is lost. To keep it, bring the VM's node back, or see "
-        "docs/guides/vms.md.");
+        "docs/reference/vms.md.");
     start->add_option("--on", typed.to, "start it on this node; refused if it does not fit there")
         ->check(is_named);
     start->add_flag("--override-veto", typed.override_veto,
@@ -164,7 +164,7 @@ void describe_vm_file(CLI::App& vm, Command& command) {
         "_ for -; an omitted one has its default. Only `state = \"started\"` or `\"stopped\"`\n"
         "starts or stops a VM. Checks the whole file first, and prints the changes as a diff.\n"
         "A VM is guarded and unguarded on its own node, so apply the same file on each node.\n"
-        "Exits with 3 if differences remain, also with --check. See docs/guides/vm-file.md.");
+        "Exits with 3 if differences remain, also with --check. See docs/reference/vms.md.");
     apply->add_option("file", typed.file, "the VM file, or - for standard input")->required();
     apply->add_flag("--check", typed.check, "only show what would change");
     apply->add_flag("--prune", typed.prune,
@@ -192,7 +192,7 @@ void describe_cluster(CLI::App& app, Command& command) {
                  "cluster start`.\n"
                  "The hosts stay on. The cluster goes on if you interrupt the command; run it "
                  "again to wait.\n"
-                 "Without --timeout it also waits for each shutdown. See docs/guides/power.md.");
+                 "Without --timeout it also waits for each shutdown. See docs/chores.md.");
     CLI::App* start =
         add_verb(*cluster, command, "start", Verb::cluster_start,
                  "start the VMs that `cluster stop` has stopped",

@@ -56,10 +56,10 @@ api::Check unreached_peer_check(const Json& peer, bool is_managed) {
                              text_of(peer, "error") + ")";
     if (!is_managed)
         return api::Check{migration_check_name, api::Check::ok,
-                          what + "; see docs/guides/moves.md"};
+                          what + "; see docs/reference/placement.md"};
     if (text_of(peer, "error") == wire::no_migration_path)
         return api::Check{migration_check_name, api::Check::warning, what,
-                          "allow one: see docs/guides/moves.md"};
+                          "allow one: see docs/reference/placement.md"};
     for (const Json& failed : list_of(peer, "failed_paths")) {
         if (!flag_of(failed, "is_down")) continue;
         const std::string path = text_of(failed, "path");

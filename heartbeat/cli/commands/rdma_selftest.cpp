@@ -99,7 +99,7 @@ wire::Exit run_rdma_selftest(const Command& command) {
     if (!ends)
         return refused(
             "no selftest", "no path of kind \"rdma\" goes to a node \"" + command.node + "\"",
-            "see `inquest paths`; docs/guides/rdma.md has an example", wire::Exit::usage);
+            "see `inquest paths`; docs/reference/paths.md has an example", wire::Exit::usage);
     const auto progress = [&](const std::string& what) { say(what + "\n"); };
     if (command.answering) {
         const auto done = rdma::answer_selftest(ends->here, ends->there, progress);

@@ -69,7 +69,8 @@ std::optional<wire::ErrorReply> objection(const std::string& name, const std::st
     if (domain.contains("too_long") ? flag_of(domain, "too_long")
                                     : why.starts_with(wire::definition_too_long))
         return wire::ErrorReply{
-            {what, why, "remove devices or metadata from it: docs/guides/vms.md has the limits"},
+            {what, why,
+             "remove devices or metadata from it: docs/reference/limits.md has the limits"},
             wire::Exit::failed};
     if (!flag_of(domain, "there"))
         return wire::ErrorReply{

@@ -236,10 +236,10 @@ Or<std::vector<EndedMove>> Mover::restart_rest(Or<std::vector<EndedMove>> ended,
 }
 
 wire::ErrorReply restart_declined(const std::string& what) {
-    return {
-        {what, "a restart was declined",
-         "make live migration possible (docs/guides/moves.md), or stop the VM at a better time"},
-        wire::Exit::failed};
+    return {{what, "a restart was declined",
+             "make live migration possible (docs/reference/placement.md), or stop the VM at a "
+             "better time"},
+            wire::Exit::failed};
 }
 
 }  // namespace inquest::cli

@@ -159,7 +159,7 @@ std::string closing_text(const std::string& folder, const Conversion& result) {
     if (folder.empty()) return "Nothing is written. Add --output FOLDER to get the files.";
     return fmt::format(
         "The files are in {}, and nothing else has changed. Continue with \"{}\" in "
-        "docs/guides/from-pacemaker.md.",
+        "docs/reference/import.md.",
         clean(folder), result.answers_toml.empty() ? "Add the fence devices" : "Observe");
 }
 

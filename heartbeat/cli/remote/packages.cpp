@@ -11,7 +11,7 @@ namespace inquest::cli::remote {
 namespace {
 
 constexpr const char* repack_program = "/usr/share/inquest/repack";
-constexpr const char* by_hand = "install the packages there as docs/guides/install.md describes";
+constexpr const char* by_hand = "install the packages there as docs/reference/setup.md describes";
 
 tl::expected<bool, Failure> has_program(const Host& host, const std::string& name) {
     const char* script = R"(PATH=$PATH:/usr/sbin; command -v "$0" || exit 1)";

@@ -77,7 +77,7 @@ class OptionList {
             add_feature(
                 {"ceph_timers", Topic::fencing, "shorten Ceph's timers",
                  "All guests on Ceph pause when a node is lost. Shorter timers end that sooner, "
-                 "but an overloaded Ceph may repeat its elections. See docs/guides/ceph.md."},
+                 "but an overloaded Ceph may repeat its elections. See docs/reference/storage.md."},
                 /*is_advised=*/false);
         if (has_level(3))
             add_feature({"announce_panics", Topic::fencing, "fence at once after a kernel panic",
@@ -130,7 +130,7 @@ class OptionList {
         if (plan_.state.founded() || uses(PathKind::l2))
             add_feature({"mend_bonds", Topic::recovery, "mend bonds",
                          "A bond changes to its spare leg if the active one drops frames. The "
-                         "switch ports must allow one more MAC address; see docs/guides/legs.md."});
+                         "switch ports must allow one more MAC address; see docs/hardware.md."});
         if (uses(PathKind::rdma) && policy.migration_path.empty() &&
             !any_node(&Facts::has_migration_network))
             add_setting({"migrate_over_rdma", Topic::guests, "migrate over InfiniBand",

@@ -23,7 +23,7 @@ bool wants_mending(const Session& session, const std::vector<LegPath>& legs, boo
         tell(
             "Each leg gets a heartbeat path for that, so run `inquest setup` on each node. The "
             "switch ports must allow one more MAC address; see "
-            "docs/guides/legs.md.");
+            "docs/hardware.md.");
     return session.offers("mend_bonds", "Mend bonds?");
 }
 

@@ -88,7 +88,7 @@ void offer_timers(const Session& session, const ceph::Cluster& ceph) {
     tell(fmt::format(
         "All guests on Ceph pause when a node with a monitor or OSDs is lost. These options "
         "shorten the pause: {}. They apply to the whole Ceph cluster, and an overloaded one may "
-        "then repeat its elections. See docs/guides/ceph.md.",
+        "then repeat its elections. See docs/reference/storage.md.",
         fmt::join(changes, ", ")));
     if (!session.confirms({"ceph_timers", "Shorten Ceph's timers?", "no"})) return;
     const auto changed = ceph::shorten_timers(ceph_timeout);
@@ -142,7 +142,7 @@ void set_up_ceph(const Session& session) {
     }
     const auto ceph = ceph::ask_cluster({}, ceph_timeout);
     if (!ceph && session.has_answer("ceph")) stop(ceph.error().why, "see `ceph status`");
-    if (!ceph) return tell("SKIPPED: " + ceph.error().why + ". See docs/guides/ceph.md.");
+    if (!ceph) return tell("SKIPPED: " + ceph.error().why + ". See docs/reference/storage.md.");
     const auto current = [&] {
         state = session.state();
         return state.device(ceph_device) ? *state.device(ceph_device) : new_device(*ceph, state);

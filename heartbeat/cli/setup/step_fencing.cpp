@@ -336,7 +336,7 @@ class OtherBmcs {
             if (!may_get_own_secrets(session_.state(), stored, self_, node.id))
                 return tell("If the BMC of " + node.name +
                             " has another one, give its device a `secrets` file of its own on "
-                            "every node that runs it (docs/guides/fencing.md).");
+                            "every node that runs it (docs/reference/fencing.md).");
             file = stored.name;
         }
         tell("Another password may work for " + stored.name + ".");

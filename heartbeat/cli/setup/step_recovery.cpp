@@ -53,7 +53,8 @@ std::string choose_migration_path(const Session& session, const ClusterState& st
         choose_action(session, "migrate_over_rdma", before == rdma, is_open,
                       "Migrate VMs over " + rdma + " (InfiniBand or RoCE) while it works?");
     if (prefers && before != rdma)
-        tell("A firewall must allow migrations on " + rdma + " too; see docs/guides/moves.md.");
+        tell("A firewall must allow migrations on " + rdma +
+             " too; see docs/reference/placement.md.");
     const std::string other = before == rdma ? "" : before;
     return prefers ? rdma : other;
 }
@@ -85,7 +86,7 @@ void set_up_recovery(const Session& session) {
     if (session.is_at_terminal() && !recovers)
         tell(
             "A host can be alive while its VMs serve nobody. Inquest always reports that. It moves "
-            "a VM only to a node that has what its own lacks. See docs/guides/service.md.");
+            "a VM only to a node that has what its own lacks. See docs/vms.md.");
     RecoveryPolicy policy = before;
     policy.on_storage_loss =
         choose_action(session, "recover_storage", recovers, true,

@@ -81,7 +81,7 @@ void check_timers(const ceph::Cluster& ceph, api::Checks& checks) {
     if (values.empty()) return;
     checks.push_back(api::Check{
         "Ceph timers", api::Check::ok, listing(values) + "; lower values shorten a failover",
-        "`inquest setup` offers them; see \"Ceph's timers\" in docs/guides/ceph.md"});
+        "`inquest setup` offers them; see \"Ceph's timers\" in docs/reference/storage.md"});
 }
 
 void check_device(const ceph::Cluster& ceph, const FenceDevice& device, const ClusterState& state,
@@ -166,7 +166,7 @@ api::Checks ceph_checks(const ceph::Cluster& ceph, const FenceDevice* device,
                                     "no path uses " +
                                         listing(std::vector(ceph.own.begin(), ceph.own.end())) +
                                         ", so a node that loses Ceph looks healthy",
-                                    "see \"The storage network\" in docs/guides/ceph.md"});
+                                    "see \"The storage network\" in docs/reference/storage.md"});
     if (device != nullptr) check_device(ceph, *device, state, self, checks);
     check_timers(ceph, checks);
     return checks;

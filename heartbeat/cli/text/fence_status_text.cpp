@@ -92,7 +92,7 @@ std::string fence_status_text(const Screen& screen, const api::Status& status,
         details.cells.push_back(probe_detail(status, one));
     }
     if (nodes.cells.empty())
-        return "No fence device is known to this node. See docs/guides/fencing.md.\n" +
+        return "No fence device is known to this node. See docs/reference/fencing.md.\n" +
                fencing_findings(screen, status, list);
     return table(screen, {nodes, devices, from, states, ages, details}) +
            fencing_findings(screen, status, list);

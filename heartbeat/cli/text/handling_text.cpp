@@ -157,7 +157,7 @@ wire::ErrorMessage sentence(EntryRefusal refusal) {
                     "the VM"};
         case EntryRefusal::no_fence_device:
             return {"", "none of that node's levels uses a fence device",
-                    "give it one (docs/guides/fencing.md), and see `inquest fence status`"};
+                    "give it one (docs/reference/fencing.md), and see `inquest fence status`"};
         case EntryRefusal::old_level:
             return {"", "some members run a release that does not support this yet",
                     "upgrade them first: `inquest doctor` names them"};

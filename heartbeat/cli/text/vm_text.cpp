@@ -18,7 +18,7 @@ namespace inquest::cli {
 namespace {
 
 constexpr const char* none_guarded =
-    "No VM is guarded. Run `inquest vm guard NAME`; see docs/guides/vms.md.\n";
+    "No VM is guarded. Run `inquest vm guard NAME`; see docs/vms.md.\n";
 
 std::string comma_list(const std::vector<std::string>& list) { return join(list, ", "); }
 

@@ -1,5 +1,5 @@
-// Decides when an active-backup bond must change legs (docs/guides/legs.md). Pure: the daemon and
-// the simulator both run it.
+// Decides when an active-backup bond must change legs (docs/reference/paths.md). Pure: the daemon
+// and the simulator both run it.
 //
 // The kernel sees only a leg's carrier. The heartbeats on each leg show whether it carries frames,
 // and the peers' views add the sending direction. So the rule needs one living peer, and no quorum.

@@ -316,7 +316,7 @@ void check_fences(const ReplyContext& k, api::Checks& checks) {
             api::Check{"fencing", api::Check::warning,
                        fmt::format("{} cannot fence {} from this node: {}", one.device.name,
                                    one.node, one.why),
-                       "see docs/guides/fencing.md; `inquest fence status` shows all nodes"}
+                       "see docs/reference/fencing.md; `inquest fence status` shows all nodes"}
                 .coded("fence-device-failed", one.device.name));
     }
     if (ready == runner->fenceability().size())

@@ -115,7 +115,7 @@ void check_migration(const wire::Preflight& preflight, api::Checks& checks) {
         checks.push_back(
             api::Check{"live migration", api::Check::ok,
                        fmt::format("not available to {}, so a move there restarts the VM "
-                                   "({}); see docs/guides/moves.md",
+                                   "({}); see docs/reference/placement.md",
                                    join(unreached, ", "), error)});
     else if (!reached.empty())
         checks.push_back(api::Check{"live migration", api::Check::ok,
@@ -131,7 +131,7 @@ void check_recovery_policy(const ClusterState& state, api::Checks& checks) {
     if (state.level < 3 || reported.empty() || state.vms.list.empty()) return;
     checks.push_back(api::Check{"recovery", api::Check::ok,
                                 fmt::format("by default, Inquest only reports {}; `inquest setup` "
-                                            "proposes to act (docs/guides/service.md)",
+                                            "proposes to act (docs/vms.md)",
                                             join(reported, " and "))});
 }
 

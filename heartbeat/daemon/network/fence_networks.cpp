@@ -65,7 +65,7 @@ std::vector<netmon::Finding> fence_network_findings(const ClusterState& state,
                          "a node, that node cannot be powered off",
                          listed(found.devices), path.path),
              fmt::format("add `self` as the last level of {}, or give the devices their own "
-                         "network (docs/guides/fencing.md)",
+                         "network (docs/reference/fencing.md)",
                          listed(found.nodes))});
     }
     return findings;

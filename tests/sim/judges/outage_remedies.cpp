@@ -11,14 +11,14 @@ namespace {
 
 using namespace std::chrono_literals;
 
-// The times of docs/guides/service.md.
+// The times of docs/reference/service.md.
 constexpr Duration failed_move_waits = 30s;
 constexpr Duration reconnection_waits = 2min;
 constexpr Duration uplink_waits = 5s;
 constexpr Duration bond_waits = 15s;
 constexpr Duration restart_for_uplink_waits = 30s;
 constexpr Duration power_button_waits = 60s;
-// The time of docs/guides/ceph.md.
+// The time of docs/reference/storage.md.
 constexpr Duration second_watch_check_waits = 10s;
 
 /// Until a sound mapping would have reconnected, a container's blocklisted one looks the same.

@@ -33,7 +33,7 @@ TEST_SUITE("cli fence text") {
               "n3    bmc-n3  n1    NOT READY    1m01s ago  no route\n"
               "n3    pdu     n1    not checked  -\n");
         CHECK(fence_status_text(screen, drawn::status(status("[]")), {}) ==
-              "No fence device is known to this node. See docs/guides/fencing.md.\n");
+              "No fence device is known to this node. See docs/reference/fencing.md.\n");
     }
 
     TEST_CASE("below it, the nodes that need a word") {

@@ -68,7 +68,7 @@ TEST_CASE("fence networks: only where nothing but the device could help") {
         CHECK(findings(told) ==
               "fencing over lan-a: bmc-n3 can be reached only over the network of lan-a: if it "
               "fails together with a node, that node cannot be powered off; add `self` as the last "
-              "level of n3, or give the devices their own network (docs/guides/fencing.md)\n");
+              "level of n3, or give the devices their own network (docs/reference/fencing.md)\n");
     }
     SUBCASE("one on another") {
         told.accept(FencePlanSet{id(3), plan({"pdu-a"})});

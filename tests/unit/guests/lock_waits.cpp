@@ -28,7 +28,8 @@ TEST_CASE("a VM waits for the slowest of its NFS storages") {
 TEST_CASE("each NFS storage is named once, and only NFS 3 with locks is a fault") {
     const std::vector<api::Check> findings = lock_findings(preflight);
     REQUIRE(findings.size() == 4);
-    CHECK(findings[0].what.ends_with("1m30s or more; to shorten that, see docs/guides/nfs.md"));
+    CHECK(findings[0].what.ends_with(
+        "1m30s or more; to shorten that, see docs/reference/storage.md"));
     CHECK(findings[1].what.ends_with("30s or more"));
     CHECK(findings[2].what.starts_with("nfs:c uses NFS 3"));
     CHECK(findings[3].what.starts_with("nfs:d is mounted with local locks"));

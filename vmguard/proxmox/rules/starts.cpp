@@ -33,7 +33,7 @@ StartWay way_to_start(const QuorumFacts& facts) {
 std::string start_blocker_of(StartWay way) {
     if (way != StartWay::none) return "";
     return "corosync has no quorum, so Proxmox VE starts nothing: see `pvecm status` and "
-           "docs/guides/proxmox.md";
+           "docs/reference/proxmox.md";
 }
 
 bool is_start_wanted(const Duty& duty) {

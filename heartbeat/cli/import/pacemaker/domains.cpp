@@ -156,7 +156,7 @@ class DomainReader {
         if (!resource_.parameters.take("monitor_scripts").empty())
             notes_.task(id_,
                         "monitor_scripts is not imported. Set `health` in vms.toml; see "
-                        "docs/guides/service.md.");
+                        "docs/vms.md.");
         if (resource_.parameters.take("start_resources", parse_boolean) == true)
             notes_.task(
                 id_,

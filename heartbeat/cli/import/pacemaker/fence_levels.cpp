@@ -93,7 +93,7 @@ class FencingImport {
         if (cib_.properties.take("have-watchdog", parse_boolean) == true || relies_on_watchdog)
             notes_.task("crm_config",
                         "sbd holds the watchdog that Inquest needs. Follow "
-                        "\"With sbd\" in docs/guides/from-pacemaker.md.");
+                        "\"With sbd\" in docs/reference/import.md.");
         if (!relies_on_watchdog || cib_.primitives.contains("watchdog")) return;
         ids_.emplace_back("watchdog");
         for (const ClusterNode& node : cib_.nodes)
@@ -118,8 +118,8 @@ class FencingImport {
     }
 
     void leave_out(const std::string& id, const std::string& why) {
-        notes_.task(
-            id, "The fence device is left out, because " + why + ". See docs/guides/fencing.md.");
+        notes_.task(id, "The fence device is left out, because " + why +
+                            ". See docs/reference/fencing.md.");
         resources_.erase(id);
     }
 

@@ -156,7 +156,7 @@ void report_corosync(const Attributes& keys, const ClusterState& cluster, Notes&
     if (cluster.members.size() < 3)
         notes.task("corosync.conf",
                    "Inquest needs three votes. Add a witness in place of two_node or a "
-                   "quorum device; see docs/guides/witness.md.");
+                   "quorum device; see docs/hardware.md.");
     if (parse_time(keys.get("totem.token") + "ms") > cluster.timing.condemn_after)
         notes.task(
             "corosync.conf",
