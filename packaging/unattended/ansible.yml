@@ -1,4 +1,4 @@
-# Sets up the hosts of the group `inquest`, which have the packages. See docs/guides/ansible.md.
+# Sets up the hosts of the group `inquest`, which have the packages. See docs/reference/ansible.md.
 # Variables of each host: lan_a, lan_b, bmc_address, bmc_user. All BMCs share bmc_password.
 - name: Set up an Inquest cluster
   hosts: inquest

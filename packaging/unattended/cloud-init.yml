@@ -7,7 +7,7 @@ write_files:
     permissions: "0600"
     content: |
       token = "TOKEN"
-      # live_migration = true    # on libvirt; see docs/guides/moves.md for its firewall rule
+      # live_migration = true    # on libvirt; see docs/reference/placement.md for its firewall rule
 runcmd:
   - inquest setup --answers /run/inquest-answers.toml
   - rm /run/inquest-answers.toml

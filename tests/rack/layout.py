@@ -110,7 +110,7 @@ def configuration(node: str, nodes: list[str]) -> dict[str, str]:
 
 
 def cluster_toml(nodes: list[str]) -> str:
-    """A path over the bond, and one on each of its legs (docs/guides/legs.md)."""
+    """A path over the bond, and one on each of its legs (docs/reference/paths.md)."""
     timing = "".join(f'{key} = "{value}"\n' for key, value in TIMING.items())
     parts = [
         f'cluster = "rack"\n\n[timing]\n{timing}',

@@ -1,4 +1,4 @@
-"""Inquest changes the legs of a real bond, and announces the guests (docs/guides/legs.md)."""
+"""Inquest changes the legs of a real bond, and announces the guests (docs/reference/paths.md)."""
 
 from __future__ import annotations
 

@@ -42,7 +42,7 @@ ASKING_CEPH_TAKES = 5.0
 ORPHAN_LASTS = 105.0
 #: A container that Proxmox's Migrate has stopped in vain starts on its source after this time.
 CONTAINER_RETURNS = 30.0
-# The rest is from docs/guides/service.md.
+# The rest is from docs/reference/service.md.
 UPLINK_TIMEOUT = 5.0
 UPLINK_RESTART_AFTER = 30.0
 QEMU_SILENT_AFTER = 15.0

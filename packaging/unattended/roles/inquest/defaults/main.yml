@@ -1,4 +1,4 @@
-# docs/guides/ansible.md describes these. Each host also needs `inquest_addresses`.
+# docs/reference/ansible.md describes these. Each host also needs `inquest_addresses`.
 inquest_hosts: "{{ groups.inquest }}"
 inquest_witnesses: []
 inquest_cluster: prod
