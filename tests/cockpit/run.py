@@ -79,7 +79,7 @@ def main() -> int:
     parser.add_argument("--quick", action="store_true", help="only the morning after a power cut")
     parser.add_argument("--cockpit", type=Path, metavar="DIR",
                         help="another release's packages, unpacked with dpkg -x")
-    parser.add_argument("--picture", action="store_true", help="rewrite docs/guides/cockpit.png")
+    parser.add_argument("--picture", action="store_true", help="rewrite docs/images/cockpit.png")
     parser.add_argument("--bin", default="", metavar="DIR", help="binaries (default build/bin)")
     parser.add_argument("--name", default="cockpit", help="the lab's name")
     args = parser.parse_args()
@@ -97,7 +97,7 @@ def main() -> int:
     finally:
         lab.down()
     if args.picture and code == 0:
-        picture = TREE / "docs/guides/cockpit.png"
+        picture = TREE / "docs/images/cockpit.png"
         subprocess.run(["pngquant", "--force", "--nofs", "--strip", "--output", picture, "64",
                         f"{room}/pictures/cockpit-morning-desk.png"], check=True)
     return code

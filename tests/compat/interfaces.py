@@ -9,6 +9,8 @@ import tempfile
 from collections.abc import Iterator
 from pathlib import Path
 
+from manual import sections
+
 ROOT = Path(__file__).resolve().parents[2]
 PLANTED = "no_such_word"
 
@@ -81,4 +83,16 @@ def exported_incident(release: Path, binaries: Path) -> Iterator[str]:
         yield said
 
 
-CHECKS = (commands, configuration_keys, timeline_verbs, documented_metrics, exported_incident)
+def runbook_links(release: Path, _: Path) -> Iterator[str]:
+    """A page that has moved leaves one behind that says "moved to" with a link."""
+    for link in (release / "runbook_links.txt").read_text().split():
+        name, anchor = link.split("#")
+        page = ROOT / name
+        if moved := re.search(r"\A# .*\n\n.* moved to \[.*\]\((.*)\)", page.read_text()):
+            page = page.parent / moved[1]
+        if not sections(page.read_text()).get(anchor, "").strip():
+            yield link
+
+
+CHECKS = (commands, configuration_keys, timeline_verbs, documented_metrics, exported_incident,
+          runbook_links)

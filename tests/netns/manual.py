@@ -6,6 +6,7 @@ A command is a line of a ```sh block; a backslash continues it. The comment line
 
 from __future__ import annotations
 
+import itertools
 import re
 from collections.abc import Iterator
 from dataclasses import dataclass
@@ -32,18 +33,38 @@ def text_of(page: str) -> str:
     return (ROOT / page).read_text(encoding="utf-8")
 
 
+def anchor_of(heading: str) -> str:
+    return re.sub(r"[^\w -]", "", heading.lower()).replace(" ", "-")
+
+
+def sections(text: str) -> dict[str, str]:
+    """The text between each heading and the next, by the anchor that GitHub gives the heading."""
+    found = {"": ""}
+    anchor = ""
+    for part in re.finditer(rf"^#+ (?P<heading>.*)|{BLOCK}|.*\n", text, re.MULTILINE):
+        if part["heading"]:
+            plain = anchor_of(part["heading"])
+            choices = (f"{plain}-{number}" if number else plain for number in itertools.count())
+            anchor = next(one for one in choices if one not in found)
+            found[anchor] = ""
+        else:
+            found[anchor] += part[0]
+    return found
+
+
 def blocks(page: str) -> Iterator[tuple[str, str, str]]:
     """Section, language and body of each fenced block."""
-    section = ""
-    for found in re.finditer(rf"^#+ (?P<heading>.*)|{BLOCK}", text_of(page), re.MULTILINE):
-        if found["heading"]:
-            section = re.sub(r"[^\w -]", "", found["heading"].lower()).replace(" ", "-")
-        else:
+    for section, text in sections(text_of(page)).items():
+        for found in re.finditer(BLOCK, text, re.MULTILINE):
             yield section, found["language"], found["body"]
 
 
+def prose(text: str) -> str:
+    return re.sub(BLOCK, "", text, flags=re.MULTILINE)
+
+
 def commands(place: str) -> list[Command]:
-    """The commands of "docs/page.md" or "docs/page.md#section", in order, once for each node."""
+    """The commands of "PAGE" or "PAGE#SECTION", in order, once for each node."""
     page, _, wanted = place.partition("#")
     found = []
     for section, language, body in blocks(page):
@@ -62,5 +83,4 @@ def commands(place: str) -> list[Command]:
 
 def mentions(page: str) -> list[str]:
     """The inline code spans of a page."""
-    prose = re.sub(BLOCK, "", text_of(page), flags=re.MULTILINE)
-    return [" ".join(span.split()) for span in re.findall(r"`([^`]+)`", prose)]
+    return [" ".join(span.split()) for span in re.findall(r"`([^`]+)`", prose(text_of(page)))]

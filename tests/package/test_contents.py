@@ -79,6 +79,13 @@ def test_help_man_pages_and_reference_agree(root):
     assert made == (ROOT / "docs/reference/health.md").read_text(), "rewrite health.md"
 
 
+def test_the_whole_manual_is_shipped_uncompressed(root):
+    shipped = root / "usr/share/doc/inquest"
+    files = [file.relative_to(ROOT) for file in ROOT.glob("docs/**/*.*")]
+    assert files
+    assert not [file for file in files if not (shipped / file).is_file()]
+
+
 def test_tab_completes(root):
     share = "usr/share/bash-completion"
     shells = {

@@ -1,4 +1,4 @@
-"""The table of docs/guides/redundancy.md is what the simulator finds."""
+"""The table of docs/reference/paths.md#redundancy is what the simulator finds."""
 
 from __future__ import annotations
 
@@ -7,7 +7,8 @@ from pathlib import Path
 
 import pytest
 
-from tools import ROOT, succeeds
+import manual
+from tools import succeeds
 
 
 @pytest.mark.parametrize("cluster", [
@@ -15,7 +16,7 @@ from tools import ROOT, succeeds
     pytest.param("--nodes 4 --libvirt", marks=pytest.mark.worlds),
 ])
 def test_each_cell_holds_as_the_manual_says(binaries: Path, cluster: str) -> None:
-    page = (ROOT / "docs/guides/redundancy.md").read_text().splitlines()
+    page = manual.sections(manual.text_of("docs/reference/paths.md"))["redundancy"].splitlines()
     table = succeeds(binaries / "inquest-redundancy", *cluster.split())
     assert table.splitlines() == [line for line in page if line.startswith("|")]
 

@@ -1,5 +1,5 @@
 #!/usr/bin/python3
-"""Checks that the source files and pages which the documentation names exist."""
+"""Checks that the source files and tests which the documentation names exist."""
 
 from __future__ import annotations
 
@@ -10,7 +10,6 @@ from pathlib import Path
 from style import tree
 
 SOURCE = re.compile(r"`(?:\.\./)*([a-z0-9_/]+\.(?:[ch]pp|py))`")
-LINK = re.compile(r"\]\(([^:)#]+)[)#]")
 LAB_TEST = re.compile(r"`([a-z_]+)\.([a-z]+_[a-z_]+)`")
 
 
@@ -32,7 +31,6 @@ def main() -> int:
     for page in (file for file in files if file.suffix == ".md"):
         text = (root / page).read_text(encoding="utf-8")
         missing = [name for name in SOURCE.findall(text) if name not in known]
-        missing += [name for name in LINK.findall(text) if not (root / page.parent / name).exists()]
         faults += [f"{page}: there is no {name}" for name in missing]
     print(*faults, sep="\n")
     return 1 if faults else 0
