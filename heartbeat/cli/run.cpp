@@ -21,6 +21,7 @@
 #include "heartbeat/cli/drill/drill.hpp"
 #include "heartbeat/cli/import/import.hpp"
 #include "heartbeat/cli/rollout/rollout.hpp"
+#include "heartbeat/cli/text/config_keys_text.hpp"
 #include "heartbeat/cli/text/event_text.hpp"
 #include "heartbeat/cli/text/explain_text.hpp"
 #include "heartbeat/cli/text/fence_status_text.hpp"
@@ -169,6 +170,11 @@ wire::Exit run_config_check(const Command& command) {
     return findings_exit(findings);
 }
 
+wire::Exit run_config_keys(const Command& command) {
+    print(command.json ? line(config_keys_json()) + "\n" : config_keys_text(screen_here()));
+    return wire::Exit::healthy;
+}
+
 wire::Exit dispatch(const Command& command) {
     switch (command.verb) {
         case Verb::health: return run_health(command);
@@ -185,6 +191,7 @@ wire::Exit dispatch(const Command& command) {
         case Verb::report: return run_report(command);
         case Verb::notify: return run_notify(command);
         case Verb::config_check: return run_config_check(command);
+        case Verb::config_keys: return run_config_keys(command);
         case Verb::doctor: return run_doctor(command);
         case Verb::setup: return rollout::run_setup(command, run);
         case Verb::drill: return drill::run_drill(command);

@@ -3,6 +3,7 @@
 #include "heartbeat/config/digest.hpp"
 #include "heartbeat/config/duration.hpp"
 #include "heartbeat/config/fence_reader.hpp"
+#include "heartbeat/config/known_keys.hpp"
 #include "heartbeat/config/recovery_table.hpp"
 #include "heartbeat/config/section.hpp"
 #include "heartbeat/config/split_outlets.hpp"
@@ -50,8 +51,7 @@ class ClusterReader {
         : root_(cluster_file, "", root, complaints), config_(config), complaints_(complaints) {}
 
     void read() {
-        root_.complain_of_unknown(
-            {"cluster", "profile", "timing", "path", "node", "fence", "placement", "recovery"});
+        root_.complain_of_unknown(keys_of_cluster_table(""));
         config_.cluster.name = root_.text("cluster").value_or("");
         read_timing();
         read_placement();
@@ -74,7 +74,7 @@ class ClusterReader {
         const Value* table = root_.table("placement");
         if (table == nullptr) return;
         const Section placement(cluster_file, "placement", *table, complaints_);
-        placement.complain_of_unknown({"overcommit_percent"});
+        placement.complain_of_unknown(keys_of_cluster_table("[placement]"));
         if (const auto percent = placement.number("overcommit_percent", 0, overcommit_percent_max))
             config_.cluster.overcommit_percent = static_cast<std::uint16_t>(*percent);
     }
@@ -99,9 +99,7 @@ class ClusterReader {
         const Value* table = root_.table("timing");
         if (!table) return;
         const Section section(cluster_file, "timing", *table, complaints_);
-        section.complain_of_unknown({"beat_interval", "path_limit", "condemn_after", "boot_grace",
-                                     "lease", "restart_grace", "watchdog", "margin", "pulse_limit"},
-                                    {"election_timeout"});
+        section.complain_of_unknown(keys_of_cluster_table("[timing]"), {"election_timeout"});
         timing.beat_interval = section.duration("beat_interval").value_or(timing.beat_interval);
         timing.path_limit = section.duration("path_limit").value_or(timing.path_limit);
         timing.condemn_after = section.duration("condemn_after").value_or(timing.condemn_after);
@@ -116,7 +114,7 @@ class ClusterReader {
 
     void read_path(const Place& place, const Value& table) {
         const Section path = section(place, table);
-        path.complain_of_unknown({"name", "kind", "fate", "port", "off"});
+        path.complain_of_unknown(keys_of_cluster_table("[[path]]"));
         PathConfig read;
         read.name = path.text("name").value_or("");
         read.fate = path.text("fate").value_or("");
@@ -132,7 +130,7 @@ class ClusterReader {
 
     void read_node(const Place& place, const Value& table) {
         const Section node = section(place, table);
-        node.complain_of_unknown({"name", "id", "role", "vote", "address", "fence"});
+        node.complain_of_unknown(keys_of_cluster_table("[[node]]"));
         MemberConfig read;
         read.name = node.text("name").value_or("");
         read.id = MemberId(static_cast<std::uint16_t>(node.number("id", 1, 65535).value_or(0)));

@@ -1,5 +1,6 @@
 #include "heartbeat/config/fence_reader.hpp"
 
+#include "heartbeat/config/known_keys.hpp"
 #include "heartbeat/config/section.hpp"
 #include "heartbeat/config/suggestion.hpp"
 #include "heartbeat/core/settings/fence_text.hpp"
@@ -33,7 +34,7 @@ class FenceReader {
  private:
     void read_all(const Value& table) {
         const Section fence(cluster_file, "fence", table, complaints_);
-        fence.complain_of_unknown({"limit", "window", "device"});
+        fence.complain_of_unknown(keys_of_cluster_table("[fence]"));
         FenceRateLimit& storm = cluster_.storm;
         storm.limit = static_cast<std::uint8_t>(
             fence.number("limit", 1, static_cast<std::int64_t>(storm_limit_max))
@@ -54,8 +55,7 @@ class FenceReader {
     void read_device(std::size_t place, const Value& table) {
         const std::string key = key_of("fence.device", place);
         const Section device(cluster_file, key, table, complaints_);
-        device.complain_of_unknown({"name", "agent", "proves", "options", "plugs", "secrets",
-                                    "run_by", "timeout", "covers"});
+        device.complain_of_unknown(keys_of_cluster_table("[[fence.device]]"));
         FenceDevice read;
         read.name = device.text("name").value_or("");
         read.agent = device.text("agent").value_or("");
@@ -156,8 +156,7 @@ class FenceReader {
 
     void read_plan(std::size_t place, const Value& table) {
         const Section plan(cluster_file, key_of("node", place) + ".fence", table, complaints_);
-        plan.complain_of_unknown(
-            {"levels", "delay", "panic_delay", "priority", "fate", "any_outlet_suffices"});
+        plan.complain_of_unknown(keys_of_cluster_table("[node.fence]"));
         FenceTopology& read = cluster_.members[place].fence;
         for (const std::string& written : texts(plan, "levels")) {
             if (auto level = parse_level(written))

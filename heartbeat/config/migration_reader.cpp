@@ -1,6 +1,7 @@
 #include "heartbeat/config/migration_reader.hpp"
 
 #include "heartbeat/config/files.hpp"
+#include "heartbeat/config/known_keys.hpp"
 #include "heartbeat/config/node_document.hpp"
 #include "heartbeat/config/section.hpp"
 
@@ -13,7 +14,7 @@ std::optional<std::string> read_migration(const Value& root, Complaints& complai
     const Value* table = Section("node.toml", "", root, complaints).table("migration");
     if (table == nullptr) return std::nullopt;
     const Section section("node.toml", "migration", *table, complaints);
-    section.complain_of_unknown({"uri"});
+    section.complain_of_unknown(keys_of_node_table("[migration]"));
     std::optional<std::string> uri = section.text("uri");
     if (!uri || ::fnmatch("qemu*://*{}*/system*", uri->c_str(), 0) == 0) return uri;
     section.complain(*table->find("uri"), "uri", "is no libvirt URI with {} for the other node",

@@ -2,6 +2,7 @@
 
 #include "heartbeat/config/duration.hpp"
 #include "heartbeat/config/http_names.hpp"
+#include "heartbeat/config/known_keys.hpp"
 #include "heartbeat/config/migration_reader.hpp"
 #include "heartbeat/config/mux_times.hpp"
 #include "heartbeat/config/netconsole_reader.hpp"
@@ -42,8 +43,7 @@ class NodeReader {
           complaints_(complaints) {}
 
     void read() {
-        root_.complain_of_unknown({"node", "http", "http_names", "interface", "device", "watchdog",
-                                   "alerts", "proxmox", "proxmox_page", "netconsole", "migration"});
+        root_.complain_of_unknown(keys_of_node_table(""));
         config_.interfaces.resize(config_.cluster.paths.size());
         config_.devices.resize(config_.cluster.paths.size());
         read_self();
@@ -168,8 +168,7 @@ class NodeReader {
     }
 
     void read_watchdog(const Section& section) {
-        section.complain_of_unknown({"device", "socket", "reset_time", "client_timeout",
-                                     "device_timeout", "trusted_because"});
+        section.complain_of_unknown(keys_of_node_table("[watchdog]"));
         WatchdogConfig read;
         const auto device = section.text("device");
         if (!section.value().find("device"))
@@ -202,7 +201,7 @@ class NodeReader {
     }
 
     void read_alerts(const Section& section) {
-        section.complain_of_unknown({"notify"});
+        section.complain_of_unknown(keys_of_node_table("[alerts]"));
         const auto program = section.text("notify");
         if (!section.value().find("notify"))
             section.complain(section.value(), "notify", "is missing",

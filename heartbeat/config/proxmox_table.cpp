@@ -1,6 +1,7 @@
 #include "heartbeat/config/proxmox_table.hpp"
 
 #include "heartbeat/config/files.hpp"
+#include "heartbeat/config/known_keys.hpp"
 #include "heartbeat/config/node_document.hpp"
 #include "heartbeat/config/section.hpp"
 
@@ -12,7 +13,7 @@ ProxmoxTable read_proxmox_table(const Value& root, Complaints& complaints) {
     const Value* table = Section("node.toml", "", root, complaints).table("proxmox");
     if (table == nullptr) return {};
     const Section section("node.toml", "proxmox", *table, complaints);
-    section.complain_of_unknown({"guard_by_tag", "lower_expected_votes", "start_without_quorum"});
+    section.complain_of_unknown(keys_of_node_table("[proxmox]"));
     return {{section.flag("lower_expected_votes").value_or(false),
              section.flag("start_without_quorum").value_or(false)},
             section.flag("guard_by_tag")};

@@ -1,5 +1,6 @@
 #include "heartbeat/config/recovery_table.hpp"
 
+#include "heartbeat/config/known_keys.hpp"
 #include "heartbeat/core/settings/duration_text.hpp"
 
 #include <fmt/format.h>
@@ -67,9 +68,7 @@ void add_migration_effects(const RecoveryPolicy& before, const RecoveryPolicy& n
 }  // namespace
 
 RecoveryPolicy read_recovery(const Section& table, const std::vector<PathConfig>& paths) {
-    table.complain_of_unknown({"on_storage_loss", "storage_timeout", "fence_unguarded",
-                               "on_network_loss", "probe_vlans", "power_on", "mend_bonds",
-                               "migration_path", "migration_exclude"});
+    table.complain_of_unknown(keys_of_cluster_table("[recovery]"));
     RecoveryPolicy policy;
     policy.on_storage_loss =
         table.choice<OnStorageLoss>("on_storage_loss").value_or(policy.on_storage_loss);

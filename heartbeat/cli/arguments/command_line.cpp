@@ -170,6 +170,8 @@ void describe(CLI::App& app, Command& command) {
         config->add_subcommand("check", "validate the configuration files and suggest fixes");
     check->add_option("dir", command.checked, "directory to check instead of --etc");
     check->callback([&command] { command.verb = Verb::config_check; });
+    config->add_subcommand("keys", "list the keys of the configuration files")
+        ->callback([&command] { command.verb = Verb::config_keys; });
 
     describe_life(app, *config, command);
     describe_rdma(app, command);

@@ -36,6 +36,7 @@ enum class Verb : std::uint8_t {
     report,
     notify,
     config_check,
+    config_keys,
     doctor,
     init,
     invite,
