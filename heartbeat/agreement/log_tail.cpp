@@ -88,8 +88,8 @@ LedgerView LogTail::view(const Replica& replica) const {
     for (const AgreedMember& member : state.members) {
         if (member.condemnation)
             view.condemned.push_back(condemnation_of(member, state.timing.margin));
-        view.boots.push_back(
-            {member.id, member.incarnation, member.boot_tag, has_departed(state, member)});
+        view.boots.push_back({member.id, member.incarnation, member.boot_tag,
+                              has_departed(state, member), hang_limit(state, member)});
     }
     for (const AppendedLease& lease : leases_)
         view.lease_at_most = std::min(view.lease_at_most, lease.length);

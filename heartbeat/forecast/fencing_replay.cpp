@@ -44,7 +44,8 @@ class Replay {
         const Timing& timing = state_.timing;
         const Duration lost = timing.path_limit + timing.beat_interval / 2;
         events_.emplace(lost, [this] { on_lost(); });
-        events_.emplace(std::max(lost, timing.condemn_after), [this] { condemn(Cause::silence); });
+        result_.silence = std::min(timing.condemn_after, hang_noticed());
+        events_.emplace(std::max(lost, result_.silence), [this] { condemn(Cause::silence); });
         while (begin_next_attempt() || take_next_event()) count_self_fence();
         return std::move(result_);
     }
@@ -65,6 +66,18 @@ class Replay {
     }
 
     // ---- Until the condemnation ----
+
+    /// An RDMA adapter answers on while its host stands still, until the watchdog fires.
+    Duration hang_noticed() {
+        const bool has_pulse = std::ranges::any_of(node().addresses, [&](const PathAddress& own) {
+            const AgreedPath& path = state_.paths[own.path.value];
+            return path.kind == PathKind::rdma && path.admin == Switched::on;
+        });
+        const std::optional<Duration> limit = hang_limit(state_, node());
+        const Duration seen = std::max(state_.timing.path_limit, state_.timing.pulse_limit);
+        const bool stands_still = fault_ == Fault::hang || fault_ == Fault::panic;
+        return has_pulse && stands_still && limit && 2 * seen <= *limit ? *limit : Duration::max();
+    }
 
     void on_lost() {
         if (fault_ == Fault::panic && model_.announces_panic && state_.level >= 3)

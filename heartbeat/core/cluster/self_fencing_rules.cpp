@@ -1,5 +1,8 @@
 #include "heartbeat/core/cluster/self_fencing_rules.hpp"
 
+#include "heartbeat/core/cluster/vm_rules.hpp"
+#include "heartbeat/core/settings/watchdog_timing.hpp"
+
 #include <algorithm>
 
 namespace inquest {
@@ -71,6 +74,16 @@ void lengthen_self_fencing(ClusterState& state) {
 
 Duration reset_wait(const SelfFencing& terms, Duration margin) {
     return self_fence_wait({terms.watchdog, Duration::zero()}, margin);
+}
+
+std::optional<Duration> hang_limit(const ClusterState& state, const AgreedMember& member) {
+    if (state.level < 4 || !member.self_fencing) return std::nullopt;
+    const Watchdog& watchdog = member.self_fencing->watchdog;
+    // watchdog-mux feeds on for a daemon that hangs. So does the holder, if no VM must end.
+    if (watchdog.kind == WatchdogKind::shared || state.armed == Armed::no ||
+        member.enforcement != Enforcement::on || !owns_any(state, member.id))
+        return std::nullopt;
+    return (watchdog.reset_within - reset_time_default) / 2 + std::chrono::seconds(1);
 }
 
 Duration self_fence_time(const ClusterState& state, const SelfFencing& terms) {

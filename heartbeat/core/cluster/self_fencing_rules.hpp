@@ -34,6 +34,10 @@ bool may_run_vms(const AgreedMember& member, Incarnation incarnation,
 /// The watchdog's part of the self-fencing wait.
 Duration reset_wait(const SelfFencing& terms, Duration margin);
 
+/// The silence after which a member that was seen to hang is condemned: its watchdog's real timeout
+/// and a second. Nothing if a hang need not reset it by then, and below cluster level 4.
+std::optional<Duration> hang_limit(const ClusterState& state, const AgreedMember& member);
+
 /// The time from a node's last heartbeat until its self-fencing counts, if the other voters work.
 Duration self_fence_time(const ClusterState& state, const SelfFencing& terms);
 

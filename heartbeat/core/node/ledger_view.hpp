@@ -52,6 +52,7 @@ struct KnownBoot {
     Incarnation incarnation;     ///< older ones are refused
     std::uint32_t boot_tag = 0;  ///< of the kernel that has this number; 0: not assigned yet
     bool has_departed = false;   ///< as in core/cluster/departure_rules.hpp
+    std::optional<Duration> hang_limit{};  ///< as in core/cluster/self_fencing_rules.hpp
 
     friend bool operator==(const KnownBoot&, const KnownBoot&) = default;
 };

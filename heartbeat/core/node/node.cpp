@@ -82,7 +82,7 @@ Instant Node::find_deadline(Instant now) const {
         const Peer& peer = peers_[index];
         next = std::min(next, peer.evidence.next_deadline(now, sides_));
         if (peer.verdict == Verdict::lost && !peer.recorded) {
-            const Instant due = silence_deadline(peer);
+            const Instant due = silence_deadline(index);
             if (due > now) next = std::min(next, due);
         }
     }

@@ -128,8 +128,9 @@ class Node {
         Stopwatch since_grant{};                  ///< since it sent that grant, or since `met`
         std::optional<Instant> powered_off_at{};  ///< since when its receipt is a power-off
         bool has_outlived_power_off = false;
-        Instant left_at{};        ///< last found to have said goodbye
-        Instant awaited_until{};  ///< it has not been heard since a long loss of quorum
+        Instant left_at{};                    ///< last found to have said goodbye
+        Instant awaited_until{};              ///< it has not been heard since a long loss of quorum
+        std::optional<Instant> hung_since{};  ///< its pulse stopped, and nothing has stirred since
 
         Instant shown_since() const {
             return shown_verdict == Verdict::fenced ? fenced_at.value_or(since) : since;
@@ -186,14 +187,18 @@ class Node {
     void publish_verdict(std::size_t index, Verdict verdict, Instant now, Actions& out);
     void record_failover(std::size_t index, Instant now, Actions& out);
     Instant silent_since(const Peer& peer) const;
-    Instant silence_deadline(const Peer& peer) const;
+    Instant silence_deadline(std::size_t index) const;
     void await_late_ports(Instant now);
+
+    // Hangs.
+    bool is_frozen(std::size_t index, Instant now) const;
+    void track_hang(std::size_t index, Instant now);
+    Instant hang_deadline(std::size_t index) const;
 
     // Condemnations.
     const KnownCondemnation* condemnation(std::size_t index) const;
     bool is_condemned(std::size_t index, Incarnation incarnation) const;
     Verdict refine_by_ledger(std::size_t index, Verdict verdict) const;
-    bool is_frozen(std::size_t index, Instant now) const;
     void record_receipt_times(Instant now);
     bool contradicts_fence_device(std::size_t index) const;
     void check_power_off(std::size_t index, Incarnation boot, Instant sent_after);

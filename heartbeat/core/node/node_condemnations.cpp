@@ -133,7 +133,7 @@ void Node::propose_condemnation(std::size_t index, Instant now, Proposals& propo
     for (const std::uint8_t testifier : peer.assessment.not_hearing) {
         if (roster_.votes(testifier)) proposal.testifiers.push_back(roster_.id(testifier));
     }
-    (now < silence_deadline(peer) ? proposals.condemn_if_off : proposals.condemn)
+    (now < silence_deadline(index) ? proposals.condemn_if_off : proposals.condemn)
         .push_back(proposal);
 }
 

@@ -267,6 +267,8 @@ void Node::on(const ConnectionClosed& closed, Instant now, Actions&) {
 void Node::stalled(Duration stall, Instant now, Actions& out) {
     for (Peer& peer : peers_) {
         peer.evidence.extend(stall, now);
+        // A sign of life counts for one path limit, so a shorter stall cannot hide it.
+        if (stall >= limits_.limit) peer.hung_since.reset();
         peer.silent_from =
             std::min(peer.silent_from + stall + timing_.beat_interval, gate_.opens_at());
     }

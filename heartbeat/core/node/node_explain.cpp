@@ -252,17 +252,22 @@ Explanation Node::explain_peer(std::size_t index, Instant now) const {
         side.claim = "network fault: " + where;
         root.because.push_back(std::move(side));
     }
+    if (hang_deadline(index) < silent_since(peer) + limits_.condemn)
+        root.because.push_back({.claim = "it was seen to hang, so the wait ends a second after its "
+                                         "watchdog's timeout, before condemn_after"});
     if (is_condemned(index, peer.evidence.incarnation())) {
         root.because.push_back(explain_condemnation(index, now));
     } else if (peer.verdict == Verdict::lost) {
         // A node that was never heard is lost only when boot_grace is over.
-        const Instant due = std::max(peer.since, silent_since(peer) + limits_.condemn);
+        const Instant due = std::max(peer.since, silence_deadline(index));
         if (!peer.evidence.ever_heard())
             root.because.push_back(
                 {.claim = fmt::format("this inquestd has not heard it since it started, so the "
                                       "silence counts only from the end of boot_grace, {}",
                                       format_duration(timing_.boot_grace))});
-        root.because.push_back(explain_failover(due, timing_, ledger_.armed, now));
+        const Duration wait =
+            std::min(timing_.condemn_after, silence_deadline(index) - silent_since(peer));
+        root.because.push_back(explain_failover(due, wait, ledger_.armed, now));
     } else if (auto reach = explain_reach(index, now)) {
         root.because.push_back(std::move(*reach));
     }

@@ -55,6 +55,7 @@ void Node::judge_verdicts(Instant now, Actions& out) {
         for (const auto heard : {peer.assessment.last_heard, peer.evidence.last_relayed()}) {
             if (heard) peer.silent_from = std::max(peer.silent_from, *heard);
         }
+        track_hang(index, now);
         const Verdict verdict = settle(peer, peer.assessment.verdict, now);
         const Verdict known = refine_by_ledger(index, verdict);
         if (verdict != peer.verdict) {
@@ -93,18 +94,6 @@ void Node::await_late_ports(Instant now) {
     for (Peer& peer : peers_) {
         if (is_one_back && now < peer.awaited_until) peer.awaited_until = deadline;
     }
-}
-
-/// True if a member of this partition reads its memory over RDMA, and finds its software stopped.
-bool Node::is_frozen(std::size_t index, Instant now) const {
-    for (std::size_t observer = 0; observer < roster_.size(); ++observer) {
-        if (observer == index || !matrix_.current(observer, now)) continue;
-        const auto& cells = matrix_.view(observer).of[index].cells;
-        if (std::any_of(cells.begin(), cells.end(),
-                        [](const PathStatus& status) { return status.state == PathState::frozen; }))
-            return true;
-    }
-    return false;
 }
 
 void Node::publish_verdict(std::size_t index, Verdict verdict, Instant now, Actions& out) {
@@ -200,8 +189,10 @@ Instant Node::silent_since(const Peer& peer) const {
 }
 
 /// The instant at which a lost peer is condemned for its silence alone.
-Instant Node::silence_deadline(const Peer& peer) const {
-    return std::max(silent_since(peer) + limits_.condemn, peer.awaited_until);
+Instant Node::silence_deadline(std::size_t index) const {
+    const Peer& peer = peers_[index];
+    return std::min(std::max(silent_since(peer) + limits_.condemn, peer.awaited_until),
+                    hang_deadline(index));
 }
 
 void Node::record_failover(std::size_t index, Instant now, Actions& out) {
@@ -209,7 +200,7 @@ void Node::record_failover(std::size_t index, Instant now, Actions& out) {
     if (peer.assessment.verdict != Verdict::lost || peer.recorded) return;
     // A fenced node runs nothing, so it needs no failover.
     if (refine_by_ledger(index, Verdict::lost) == Verdict::fenced) return;
-    if (now < silence_deadline(peer)) return;
+    if (now < silence_deadline(index)) return;
     peer.recorded = true;
     const auto kind = ledger_.armed ? Transition::Kind::calls_for_condemnation
                                     : Transition::Kind::would_have_failed_over;
@@ -220,6 +211,7 @@ void Node::record_failover(std::size_t index, Instant now, Actions& out) {
         fmt::format("silence={} condemn_after={} votes={}/{}",
                     format_duration(now - silent_since(peer)), format_duration(limits_.condemn),
                     peer.assessment.not_hearing_votes, peer.assessment.voters);
+    if (now >= hang_deadline(index)) change.reason = "it hung for longer than its watchdog allows";
     if (!ledger_.armed) change.reason = "an armed cluster would have condemned it now";
     out.push_back(std::move(change));
 }

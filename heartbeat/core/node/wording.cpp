@@ -209,9 +209,9 @@ Explanation explain_last_beat(std::optional<Instant> last, const std::string& na
     return heard;
 }
 
-Explanation explain_failover(Instant due, const Timing& timing, bool armed, Instant now) {
+Explanation explain_failover(Instant due, Duration wait, bool armed, Instant now) {
     Explanation next;
-    const std::string silence = format_duration(timing.condemn_after) + " of unanimous silence";
+    const std::string silence = format_duration(wait) + " of unanimous silence";
     next.instant = due;
     if (armed) {
         next.claim = now < due

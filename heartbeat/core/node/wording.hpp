@@ -37,6 +37,6 @@ std::string degraded_headline(const std::string& name, const std::string& faults
                               const Timing& timing);
 Explanation explain_last_beat(std::optional<Instant> last, const std::string& name, Instant now);
 /// What follows from the loss of a node, and when; in a cluster that is not armed, what would.
-Explanation explain_failover(Instant due, const Timing& timing, bool armed, Instant now);
+Explanation explain_failover(Instant due, Duration wait, bool armed, Instant now);
 
 }  // namespace inquest

@@ -20,7 +20,7 @@ const std::vector<Invariant> list{
      ""},
     {"heard-is-not-condemned",
      "a node heard within condemn_after by the observer, or by a member that the observer hears, "
-     "is not condemned for silence",
+     "is not condemned for silence, unless it has stood still and its watchdog is overdue",
      ""},
     {"ownership-ends-by-proof", "no ownership ends but by release or receipt", ""},
     {"no-false-loss",
@@ -95,7 +95,7 @@ const std::vector<Invariant> list{
      ""},
     {"leased-is-not-condemned",
      "an owner is condemned for want of a lease only if that is not renewed", ""},
-    {"powered-is-awaited", "only a node without power is condemned before condemn_after", ""},
+    {"powered-is-awaited", "only a node without power is condemned as switched off", ""},
     {"idle-is-not-fenced", "only a person has a node switched off that owns no VM", ""},
     {"election-safety", "a term has at most one leader, and each voter gives one vote in it", ""},
     {"append-only-leader", "a leader never removes an entry of its log", ""},

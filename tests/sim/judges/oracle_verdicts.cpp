@@ -172,7 +172,21 @@ void Oracle::Memory::judge_quorum(const World& world, std::size_t host, std::siz
            fmt::format("{} accuses {} by {} of {} votes", name(host), name(peer), together, all));
 }
 
+namespace {
+
+/// Only RDMA shows a host that stands still. Such a host is awaited until its watchdog is overdue.
+Duration silence_owed(const World& world, const Host& machine, Duration condemn_after) {
+    const bool was_seen_still =
+        machine.stood_still() > world.now() - condemn_after &&
+        std::ranges::count(world.cluster().paths, PathKind::rdma, &PathConfig::kind) > 0;
+    if (!was_seen_still || machine.watchdog_timeout() == Duration::zero()) return condemn_after;
+    return std::min<Duration>(condemn_after, machine.watchdog_timeout() + 1s);
+}
+
+}  // namespace
+
 void Oracle::Memory::judge_condemnation(const World& world, std::size_t host, std::size_t peer) {
+    const Duration owed = silence_owed(world, world.host(peer), timing.condemn_after);
     const HostFacts& of = facts.host(host);
     const auto complain = [&](std::size_t member, Duration age) {
         broken(world, Rule::heard_is_not_condemned,
@@ -181,7 +195,7 @@ void Oracle::Memory::judge_condemnation(const World& world, std::size_t host, st
     };
     if (const News* news = of.ears[peer].latest()) {
         const Duration age = of.woken_local - news->local;
-        if (age < timing.condemn_after) complain(host, age);
+        if (age < owed) complain(host, age);
     }
     for (std::size_t member = 0; member < of.ears.size(); ++member) {
         if (member == host || member == peer) continue;
@@ -191,7 +205,7 @@ void Oracle::Memory::judge_condemnation(const World& world, std::size_t host, st
         for (const News& news : facts.host(member).ears[peer].news) {
             if (!news.straight || news.handed > *known) continue;
             const Duration age = world.now() - news.arrived;
-            if (age < surely(timing.condemn_after)) complain(member, age);
+            if (age < surely(owed)) complain(member, age);
         }
     }
 }

@@ -25,6 +25,7 @@ struct Cluster {
     std::size_t victim = 0;  ///< n1's VM lies on the storage that `san` cuts, n2's on another
     std::string header = "topology 3 lan-a:udp:sw-a lan-b:udp:sw-b\nvms 3\n";
     bool announces_panic = true;
+    bool really_hangs = false;
 };
 
 /// By the state of n3, which survives.
@@ -56,10 +57,11 @@ std::optional<Duration> measure(sim::World& world, std::size_t victim) {
     return std::nullopt;
 }
 
-/// A host without cables stands in for a dead one whose devices say "on". A simulated host that
-/// hangs would not do: its watchdog resets it, and all its devices then say "off".
+/// A host without cables stands in for a dead one whose devices say "on". One that hangs would boot
+/// again after its reset, and so free its VMs; the forecast does not count on that.
 std::string fault_lines(const Cluster& cluster, Fault fault) {
     const std::string node = fmt::format("n{}", cluster.victim + 1);
+    if (cluster.really_hangs) return fmt::format("8s hang {}\n", node);
     const bool has_bmc = cluster.levels.find("bmc") != std::string::npos;
     std::string first;
     if (fault == Fault::power_off && has_bmc) first = fmt::format("8s power-off {}\n", node);
@@ -138,6 +140,14 @@ TEST_SUITE("the forecast agrees with the simulator") {
 
     TEST_CASE("without panic messages") {
         check_forecast({.levels = "bmc self", .announces_panic = false}, Fault::panic, nullptr);
+    }
+
+    TEST_CASE("for a host that hangs, with and without an RDMA path") {
+        check_forecast({.levels = "bmc self", .really_hangs = true}, Fault::hang, nullptr);
+        check_forecast({.levels = "bmc self",
+                        .header = "topology 3 lan:udp:sw ib:rdma:fabric\nvms 3\n",
+                        .really_hangs = true},
+                       Fault::hang, nullptr);
     }
 
     TEST_CASE("with delays") {
