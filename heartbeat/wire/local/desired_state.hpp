@@ -195,6 +195,8 @@ struct DesiredState {  // NOLINT(clang-analyzer-optin.performance.Padding): a pr
     /// The guard may hand back unguarded VMs without a lease: this node's ledger is current, and no
     /// guest runs here that only its mark ties to the watchdog.
     bool may_unmark = false;
+    /// This machine powers off, but stays until another host brings the guests' disks back.
+    bool awaits_disks = false;
 
     friend bool operator==(const DesiredState&, const DesiredState&) = default;
 };

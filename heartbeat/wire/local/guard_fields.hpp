@@ -192,7 +192,8 @@ void fields(Pack& pack, typename Pack::template Of<DesiredState>& desired) {
     pack.text(desired.announcement, guard_why_bytes_max);
     pack.word(desired.is_undecided, truth_values);
     pack.word(desired.may_unmark, truth_values);
-    if (pack.level() >= 3) pack.word(desired.is_in_maintenance, truth_values);
+    pack.word(desired.is_in_maintenance, truth_values);
+    pack.word(desired.awaits_disks, truth_values);
 }
 
 template <typename Pack>
