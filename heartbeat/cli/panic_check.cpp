@@ -15,10 +15,6 @@ namespace {
 constexpr const char* panic_check_name = "own panic";
 
 api::Check targets_check(const netconsole::TargetPlan& plan, const std::filesystem::path& sys) {
-    if (netconsole::module_state(sys) == netconsole::Module::sends_everything)
-        return api::Check{panic_check_name, api::Check::ok,
-                          "not announced, since netconsole is in use without oops_only "
-                          "(docs/reference/paths.md)"};
     std::vector<std::string> enabled;
     std::vector<std::string> missing;
     for (const netconsole::Target& target : plan.targets)
@@ -34,19 +30,26 @@ api::Check targets_check(const netconsole::TargetPlan& plan, const std::filesyst
     return api::Check{panic_check_name, api::Check::ok, what};
 }
 
+api::Check unused_check(const std::string& obstacle) {
+    return api::Check{
+        "kernel panics", api::Check::ok,
+        "this node neither announces nor hears them; " +
+            (obstacle.empty() ? "`inquest setup` offers that, for a faster failover"
+                              : "`inquest setup` can only make it listen: " + obstacle)};
+}
+
 }  // namespace
 
 void add_panic_check(const std::filesystem::path& etc, api::Checks& checks) {
     const auto config = config::read_folder(etc);
     if (!config) return;
     const auto port = config::netconsole_port(etc);
-    if (!port)
-        return checks.push_back(api::Check{
-            "kernel panics", api::Check::ok,
-            "this node neither announces nor hears them; `inquest setup` offers that, for a faster "
-            "failover"});
-    if (config->member(config->self).role == Role::witness) return;
     const netconsole::Host host = netconsole::this_host();
+    const bool is_witness = config->member(config->self).role == Role::witness;
+    if (!port)
+        return checks.push_back(
+            unused_check(is_witness ? "" : netconsole::why_unannounced(*config, host)));
+    if (is_witness) return;
     checks.push_back(targets_check(netconsole::plan_targets(*config, *port, host), host.sys));
 }
 

@@ -244,10 +244,13 @@ constexpr std::array changes{
            use_board_watchdog},
     Change{"trust-watchdog", "trust the watchdog with `inquest setup`, which explains the risk",
            trust_watchdog},
-    Change{"lease", "set `lease` to 12s, since the disk or RDMA path renews it without a network",
+    Change{"lease",
+           "set `lease` to 12s, since the disk or RDMA path renews it without a network; "
+           "VMs then stop if all paths or inquestd are away that long",
            shorten_lease},
-    Change{"panic", "let the kernel announce its panics, with `inquest setup`", announce_panics,
-           [](const NodeModel&, Fault fault) { return fault == Fault::panic; }},
+    Change{"panic",
+           "announce panics as other nodes do: see `inquest doctor` there, and the firewall here",
+           announce_panics, [](const NodeModel&, Fault fault) { return fault == Fault::panic; }},
     Change{"nfs-lease", "set the NFS server's lease to 30 s",
            [](NodeModel& model) { return limit_lock_waits(model, false); }},
     Change{"nfs-4", "mount with NFS 4.1 or later, and set the server's lease to 30 s",
@@ -289,15 +292,17 @@ Duration evaluate(const Change& change, const std::vector<NodeModel>& models,
 }  // namespace
 
 std::vector<Advice> advice_for(const std::vector<NodeModel>& models,
-                               const std::vector<NodeForecast>& today, bool listens_for_panics) {
+                               const std::vector<NodeForecast>& today) {
     std::multimap<Duration, Advice, std::greater<>> by_gain;
     std::vector<NodeModel> copies = models;
     for (const Change& change : changes) {
         Advice advice{change.word, change.what};
         const Duration gain = evaluate(change, models, copies, today, advice);
         if (gain == Duration::zero()) continue;
-        if (change.apply == announce_panics && listens_for_panics)
-            advice.what += "; if it is set up, see `inquest doctor` there, and the firewall here";
+        // Many kernels and interfaces cannot. Only a node that does shows that these hosts can.
+        if (change.apply == announce_panics &&
+            std::ranges::none_of(models, &NodeModel::announces_panic))
+            continue;
         if (change.apply == speed_up_bmc &&
             std::ranges::any_of(models, is_slow_without_cipher_suite))
             advice.what = "run `inquest setup` to store the BMC's cipher suite, or use Redfish";

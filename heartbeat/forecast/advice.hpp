@@ -10,6 +10,6 @@ namespace inquest::forecast {
 /// `today` has the forecast of each model. A repair comes first, then the change that saves most
 /// over all nodes and faults; an outage that never ends outweighs any other.
 std::vector<Advice> advice_for(const std::vector<NodeModel>& models,
-                               const std::vector<NodeForecast>& today, bool listens_for_panics);
+                               const std::vector<NodeForecast>& today);
 
 }  // namespace inquest::forecast

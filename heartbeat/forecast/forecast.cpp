@@ -17,7 +17,7 @@ Forecast forecast_of(const ClusterState& state, const Inputs& inputs) {
             node.outages[static_cast<std::size_t>(fault)] = outage_of(model, fault);
         if (model.has_own_vms) node.service_outages = service_outages_of(model);
     }
-    all.advice = advice_for(models, all.nodes, inputs.listens_for_panics);
+    all.advice = advice_for(models, all.nodes);
     return all;
 }
 

@@ -86,7 +86,6 @@ struct Inputs {
     std::vector<NodeInput> nodes{};
     std::vector<ProbeInput> probes{};
     std::vector<VmInput> vms{};
-    bool listens_for_panics = false;  ///< this node has [netconsole]
 };
 
 struct Outage {

@@ -1,10 +1,13 @@
 #include "heartbeat/netconsole/targets.hpp"
 
+#include "heartbeat/core/settings/text_format.hpp"
 #include "heartbeat/files/reading.hpp"
+#include "heartbeat/netconsole/configfs.hpp"
 
 #include <algorithm>
 #include <cstdio>
 #include <cstdlib>
+#include <fstream>
 #include <net/if.h>
 #include <optional>
 #include <sys/utsname.h>
@@ -15,13 +18,19 @@ namespace {
 
 namespace fs = std::filesystem;
 
-/// From Linux 6.12 on, veth has no netpoll. A bridge with a target then refuses each new veth port,
-/// so a container, or a VM behind Proxmox VE's firewall, would not start.
-bool is_bridge_safe(const std::string& kernel_release) {
+bool is_kernel_before(const Host& host, std::pair<int, int> version) {
     int major = 0;
     int minor = 0;
-    return std::sscanf(kernel_release.c_str(), "%d.%d", &major, &minor) == 2 &&
-           std::pair(major, minor) < std::pair(6, 12);
+    return std::sscanf(host.kernel_release.c_str(), "%d.%d", &major, &minor) == 2 &&
+           std::pair(major, minor) < version;
+}
+
+bool is_module_installed(const Host& host) {
+    std::ifstream modules(host.root / "lib/modules" / host.kernel_release / "modules.dep");
+    for (std::string line; std::getline(modules, line);) {
+        if (line.find("/netconsole.ko") != std::string::npos) return true;
+    }
+    return false;
 }
 
 /// A target on a VLAN also puts the device below it into netpoll mode.
@@ -39,19 +48,44 @@ unsigned long number_in(const fs::path& file) {
     return std::strtoul(files::read_start(file).value_or("").c_str(), nullptr, 0);
 }
 
+}  // namespace
+
+bool has_kdump(const Host& host) { return number_in(host.sys / "kernel/kexec_crash_loaded") != 0; }
+
+std::optional<std::string> host_obstacle(const Host& host) {
+    std::error_code error;
+    if (fs::exists(host.root / "run/systemd/container", error))
+        return "a container has no kernel of its own";
+    const Module module = module_state(host.sys);
+    if (module == Module::sends_everything) return "netconsole is in use without oops_only";
+    if (module == Module::absent && !is_module_installed(host))
+        return "this kernel lacks the module netconsole";
+    if (is_kernel_before(host, {7, 0})) return std::nullopt;
+    // netconsole is CON_NBCON_ATOMIC_UNSAFE there, so only the last step of panic() flushes it.
+    if (has_kdump(host)) return "from Linux 7.0 on, kdump starts before netconsole sends";
+    if (number_in(host.root / "proc/sys/kernel/panic") != 0)
+        return "from Linux 7.0 on, kernel.panic reboots the host before netconsole sends";
+    return std::nullopt;
+}
+
 std::optional<std::string> interface_obstacle(const std::string& name, const Host& host) {
     constexpr unsigned long ethernet = 1;
     const fs::path device = host.sys / "class/net" / name;
     // netpoll writes an Ethernet header, which IPoIB and tunnels cannot send.
     if (number_in(device / "type") != ethernet) return name + " is not Ethernet";
+    const unsigned long flags = number_in(device / "flags");
     // The kernel would bring the interface up, against the administrator's will.
-    if ((number_in(device / "flags") & IFF_UP) == 0) return name + " is down";
-    if (!is_bridge_safe(host.kernel_release) && is_on_bridge(device))
+    if ((flags & IFF_UP) == 0) return name + " is down";
+    // sysfs does not name the kind. A dummy takes a target, and drops its frames.
+    std::error_code error;
+    if ((flags & IFF_NOARP) != 0 && !fs::exists(device / "device", error))
+        return name + " is a dummy, or another virtual interface without neighbours";
+    // From Linux 6.12 on, veth has no netpoll. A bridge with a target then refuses each new veth
+    // port, so a container, or a VM behind Proxmox VE's firewall, would not start.
+    if (!is_kernel_before(host, {6, 12}) && is_on_bridge(device))
         return name + " uses a bridge, where this kernel's netconsole would lock out veth ports";
     return std::nullopt;
 }
-
-}  // namespace
 
 Host this_host() {
     utsname name{};
@@ -62,6 +96,7 @@ Host this_host() {
 }
 
 TargetPlan plan_targets(const config::HostConfig& config, std::uint16_t port, const Host& host) {
+    if (const auto obstacle = host_obstacle(host)) return {.targets = {}, .obstacles = {*obstacle}};
     TargetPlan plan;
     for (const config::Endpoint& own : config.endpoints) {
         const PathConfig& path = config.cluster.paths[own.path.value];
@@ -81,6 +116,12 @@ TargetPlan plan_targets(const config::HostConfig& config, std::uint16_t port, co
             plan.targets.push_back({path.name, interface, own.address, port});
     }
     return plan;
+}
+
+std::string why_unannounced(const config::HostConfig& config, const Host& host) {
+    const TargetPlan plan = plan_targets(config, 0, host);
+    if (!plan.targets.empty()) return "";
+    return plan.obstacles.empty() ? "this node has no IP path" : join(plan.obstacles, "; ");
 }
 
 }  // namespace inquest::netconsole

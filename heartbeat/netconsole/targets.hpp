@@ -6,6 +6,7 @@
 
 #include <cstdint>
 #include <filesystem>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -23,17 +24,27 @@ struct Target {
 
 struct TargetPlan {
     std::vector<Target> targets;
-    std::vector<std::string> obstacles;  ///< one sentence for each IP path without a target
+    std::vector<std::string> obstacles;  ///< the kernel's, or one for each IP path without a target
 };
 
 struct Host {
     std::filesystem::path sys = "/sys";
     std::string kernel_release;
     std::vector<config::LocalAddress> addresses;
+    std::filesystem::path root = "/";  ///< of /proc, /run and /lib
 };
 
 Host this_host();
 
+bool has_kdump(const Host& host);
+
+/// Why no interface of this host could announce a panic.
+std::optional<std::string> host_obstacle(const Host& host);
+std::optional<std::string> interface_obstacle(const std::string& name, const Host& host);
+
 TargetPlan plan_targets(const config::HostConfig& config, std::uint16_t port, const Host& host);
+
+/// Why this node would announce no panic, even with [netconsole]. Empty: it would.
+std::string why_unannounced(const config::HostConfig& config, const Host& host);
 
 }  // namespace inquest::netconsole

@@ -1,3 +1,3 @@
 inquest_module(inquest_cli_rollout COLD
-               USES inquest_cli_setup
+               USES inquest_cli_setup inquest_forecast
                LIBS nlohmann_json::nlohmann_json fmt::fmt)

@@ -7,13 +7,13 @@
 namespace inquest::cli::rollout {
 
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Network, name, address, netmask, fate, device, is_rdma,
-                                   is_recommended, cards)
-NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Watchdog, name, counts, needs_trust, reset_seconds)
+                                   is_recommended, cards, panic_obstacle)
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Watchdog, name, counts, needs_trust, reset_seconds, timeouts)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Facts, name, cluster, id, obstacle, networks, bmc, watchdog,
                                    watchdogs, features, firewall, missing_packages, fence_secrets,
-                                   notify_secrets, is_virtual, has_kdump, has_mailer,
-                                   has_migration_network, can_notify_proxmox, has_firewall_rules,
-                                   heard, bad_disks)
+                                   notify_secrets, is_virtual, has_kdump, has_ceph_monitor,
+                                   has_mailer, has_migration_network, can_notify_proxmox,
+                                   has_firewall_rules, heard, bad_disks)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Secrets, fence, notify)
 
 namespace {

@@ -27,13 +27,15 @@ struct Network {
     bool is_rdma = false;
     bool is_recommended = true;
     Names cards{};
+    std::string panic_obstacle{};  ///< why it could carry no panic message
 };
 
 struct Watchdog {
     std::string name = "none";
-    bool counts = false;       ///< the other nodes rely on it
-    bool needs_trust = false;  ///< they do so only if the administrator agrees
-    std::int64_t reset_seconds = 0;
+    bool counts = false;             ///< the other nodes rely on it
+    bool needs_trust = false;        ///< they do so only if the administrator agrees
+    std::int64_t reset_seconds = 0;  ///< at Timing::founding()
+    std::int64_t timeouts = 0;       ///< as in setup::WatchdogOffer
 };
 
 struct Facts {
@@ -53,6 +55,7 @@ struct Facts {
     std::set<std::string> notify_secrets{};
     bool is_virtual = false;
     bool has_kdump = false;
+    bool has_ceph_monitor = false;  ///< asked only until the node is fenced through Ceph
     bool has_mailer = false;
     bool has_migration_network = false;
     bool can_notify_proxmox = false;

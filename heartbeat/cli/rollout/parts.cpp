@@ -171,6 +171,7 @@ void stop_if_worse_than_planned(const Session& session) {
 }
 
 void set_policy_and_arm(const Session& session) {
+    setup::offer_short_lease(session);
     setup::offer_long_lease(session);
     if (session.will_confirm("arm") && !session.has_answer("plan.despite_gaps"))
         stop_if_worse_than_planned(session);

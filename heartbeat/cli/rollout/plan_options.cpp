@@ -3,6 +3,7 @@
 #include "heartbeat/cli/rollout/plan_paths.hpp"
 #include "heartbeat/cli/setup/lease_choice.hpp"
 #include "heartbeat/core/cluster/service_options.hpp"
+#include "heartbeat/core/settings/text_format.hpp"
 
 #include <algorithm>
 
@@ -79,11 +80,27 @@ class OptionList {
                  "All guests on Ceph pause when a node is lost. Shorter timers end that sooner, "
                  "but an overloaded Ceph may repeat its elections. See docs/reference/storage.md."},
                 /*is_advised=*/false);
-        if (has_level(3))
-            add_feature({"announce_panics", Topic::fencing, "fence at once after a kernel panic",
-                         "netconsole broadcasts the kernel's crash messages unencrypted. The host "
-                         "is then switched off before kdump can finish."},
-                        !any_node(&Facts::has_kdump));
+        if (has_level(3)) add_panics();
+    }
+
+    /// A node that cannot announce its own panic still listens for those of the others.
+    void add_panics() {
+        Option option{"announce_panics", Topic::fencing, "fence at once after a kernel panic",
+                      "netconsole broadcasts the kernel's crash messages unencrypted. The host "
+                      "is then switched off before kdump can finish."};
+        Names able;
+        std::map<std::string, Names> unable;
+        for (const PlannedNode& node : plan_.nodes) {
+            const std::string obstacle = panic_obstacle(plan_, node);
+            (obstacle.empty() ? able : unable[obstacle]).push_back(node.name());
+        }
+        for (const auto& [obstacle, names] : unable)
+            option.explanation += " It cannot work on " + listing(names) + ": " + obstacle + ".";
+        if (able.empty())
+            option.label = "use netconsole (it cannot work here)";
+        else if (!unable.empty())
+            option.label += " of " + listing(able) + " only";
+        add_feature(std::move(option), !able.empty() && !any_node(&Facts::has_kdump));
     }
 
     void add_trust(const Option& option) {
@@ -150,6 +167,20 @@ class OptionList {
                 {"long_lease", Topic::recovery, "outlast a switch reboot (4m lease)",
                  "All guarded VMs stop if the only switch is away for longer than the lease. But "
                  "after a power cut, a VM that is not on Ceph waits that long."});
+        if (suits_short_lease())
+            add({"short_lease", Topic::watchdogs, "shorten the lease", setup::short_lease_terms},
+                /*is_proposed=*/false);
+    }
+
+    /// Beside the minutes of watchdog-mux, the gain is not worth the price.
+    bool suits_short_lease() const {
+        const auto gains = [&](const Watchdog& one) {
+            return one.timeouts > 0 &&
+                   (one.counts || (one.needs_trust && is_on_in(all, trust_key(one))));
+        };
+        return plan_.state.timing != setup::slow_timing && !is_on_in(all, "timing") &&
+               std::ranges::all_of(plan_.nodes, gains, &PlannedNode::watchdog) &&
+               setup::has_independent_paths(wired_state(plan_));
     }
 
     void add_guests() {
@@ -185,6 +216,7 @@ bool watchdog_counts(const Plan& plan, const PlannedNode& node) {
 Timing timing_of(const Plan& plan) {
     Timing timing = plan.state.founded() ? plan.state.timing : Timing::founding();
     if (is_on(plan, "timing")) timing = setup::slow_timing;
+    if (is_on(plan, "short_lease")) timing = setup::short_lease_timing;
     if (is_on(plan, "long_lease")) timing.lease = setup::switch_reboot_lease;
     return timing;
 }

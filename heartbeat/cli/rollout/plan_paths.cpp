@@ -65,6 +65,21 @@ std::vector<setup::PathProposal> used_as_proposals(const Plan& plan) {
     return used;
 }
 
+void connect_member(const PlannedNode& node, ClusterState& state) {
+    std::erase_if(state.members, [&](const AgreedMember& one) { return one.name == node.name(); });
+    state.newest_id = state.next_id();
+    AgreedMember member{.id = state.newest_id,
+                        .name = node.name(),
+                        .votes = Vote::yes,
+                        .join_state = AgreedMember::JoinState::joined};
+    for (std::size_t path = 0; path < state.paths.size(); ++path) {
+        if (const auto own = node.addresses.find(state.paths[path].name);
+            own != node.addresses.end())
+            member.addresses.push_back({PathId(static_cast<std::uint8_t>(path)), own->second});
+    }
+    state.members.push_back(std::move(member));
+}
+
 }  // namespace
 
 void plan_paths(Plan& plan) {
@@ -124,6 +139,31 @@ bool has_one_switch(const Plan& plan) {
     std::set<std::string> fates;
     for (const setup::PathProposal& path : used_as_proposals(plan)) fates.insert(path.fate);
     return fates.size() == 1 && !setup::may_span_switches(*fates.begin());
+}
+
+ClusterState wired_state(const Plan& plan) {
+    ClusterState state = plan.state;
+    for (const PlannedPath& path : plan.paths) {
+        if (path.is_used && !plan.state.founded())
+            state.paths.push_back({path.name, path.kind, path.fate});
+    }
+    for (const PlannedNode& node : plan.nodes) {
+        if (node.is_new()) connect_member(node, state);
+    }
+    return state;
+}
+
+std::string panic_obstacle(const Plan& plan, const PlannedNode& node) {
+    std::string first;
+    for (const PlannedPath& path : plan.paths) {
+        if (!path.is_used || !is_ip(path.kind)) continue;
+        const auto network = std::ranges::find(
+            node.facts.networks, addresses_on(plan, path.name)[node.name()], &Network::address);
+        if (network == node.facts.networks.end()) continue;
+        if (network->panic_obstacle.empty()) return "";
+        if (first.empty()) first = network->panic_obstacle;
+    }
+    return first.empty() ? "no interface of its IP paths was found" : first;
 }
 
 }  // namespace inquest::cli::rollout

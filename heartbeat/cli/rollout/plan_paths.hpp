@@ -20,4 +20,10 @@ void share_one_switch(Plan& plan);
 /// True if all used paths end at one switch.
 bool has_one_switch(const Plan& plan);
 
+/// The cluster's state with the plan's members, paths and addresses.
+ClusterState wired_state(const Plan& plan);
+
+/// Why none of the node's paths could carry a panic message. Empty: one can.
+std::string panic_obstacle(const Plan& plan, const PlannedNode& node);
+
 }  // namespace inquest::cli::rollout

@@ -1,18 +1,20 @@
 #include "heartbeat/cli/rollout/plan_text.hpp"
 
 #include "heartbeat/cli/rollout/plan_firewall.hpp"
+#include "heartbeat/cli/rollout/plan_forecast.hpp"
 #include "heartbeat/cli/rollout/plan_options.hpp"
 #include "heartbeat/cli/rollout/plan_paths.hpp"
 #include "heartbeat/cli/setup/answers.hpp"
+#include "heartbeat/cli/text/forecast_text.hpp"
 #include "heartbeat/cli/text/reply.hpp"
 #include "heartbeat/cli/text/screen.hpp"
-#include "heartbeat/config/fence_agents.hpp"
 #include "heartbeat/config/host_config.hpp"
 #include "heartbeat/core/settings/text_format.hpp"
 
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <cmath>
 
 namespace inquest::cli::rollout {
 namespace {
@@ -165,38 +167,27 @@ Names arming_phrases(const Plan& plan) {
                         : "yes, although " + gap};
 }
 
-constexpr Duration no_failover = Duration::max();
-
-Duration power_cut_outage(const Plan& plan, const PlannedNode& node) {
-    if (!watchdog_counts(plan, node)) return no_failover;
-    const Timing timing = timing_of(plan);
-    return timing.lease +
-           std::max<Duration>(timing.watchdog, std::chrono::seconds(node.watchdog.reset_seconds));
+/// To a tenth, as inquestd reports it. Nothing: the VMs of some node stay down.
+std::optional<double> slowest_seconds(const forecast::Forecast& all, forecast::Fault fault) {
+    Duration slowest{};
+    for (const forecast::NodeForecast& node : all.nodes) {
+        const std::optional<Duration> length = node.after(fault).length;
+        if (!length) return std::nullopt;
+        slowest = std::max(slowest, *length);
+    }
+    return std::round(std::chrono::duration<double>(slowest).count() * 10) / 10;
 }
 
-std::string outage_phrase(Duration outage) {
-    if (outage == no_failover) return "only after `inquest confirm-off`";
-    constexpr std::int64_t step = 5;
-    return fmt::format("in about {} s", (outage / std::chrono::seconds(step) + 1) * step);
-}
-
-/// For the slowest node. No device is timed yet, so the exact forecast comes at the end.
-Rows forecast_rows(const Plan& plan) {
-    Duration crash{}, power_cut{};
-    for (const PlannedNode& node : plan.nodes) {
-        const Duration by_watchdog = power_cut_outage(plan, node);
-        power_cut = std::max(power_cut, by_watchdog);
-        crash = std::max(crash, will_have_power_device(plan, node) ? timing_of(plan).condemn_after
-                                                                   : by_watchdog);
-    }
-    std::string sooner = is_on(plan, "ceph") ? ", sooner on Ceph" : "";
-    for (const FenceDevice& device : plan.state.devices) {
-        if (config::kind_of_agent(device.agent) == config::AgentKind::outlets)
-            sooner = ", sooner by " + device.name;
-    }
-    return {Names{"a node crashes: its VMs restart " + outage_phrase(crash) +
-                  (crash == power_cut ? sooner : "")},
-            Names{"its BMC fails too: " + outage_phrase(power_cut) + sooner}};
+Names forecast_phrases(const Plan& plan) {
+    const forecast::Forecast all = planned_forecast(plan);
+    Names phrases;
+    for (const forecast::Fault fault : forecast::all_faults)
+        phrases.push_back(title_of_fault(api::Word<api::ForecastFault>(word(fault))) + ": " +
+                          outage_length(slowest_seconds(all, fault)));
+    const bool is_on_ceph = is_on(plan, "ceph") && plan.state.vms.list.empty();
+    phrases.front().insert(0, is_on_ceph ? "VMs on Ceph restart after " : "VMs restart after ");
+    phrases.emplace_back("later with slow devices");
+    return phrases;
 }
 
 }  // namespace
@@ -214,7 +205,7 @@ std::string plan_text(const Plan& plan) {
            topic_text(plan, Topic::messages, "Messages", {message_phrases(plan)}) +
            topic_text(plan, Topic::firewall, "Firewall", {firewall_phrases(plan)}) +
            topic_text(plan, Topic::arming, "Arming", {arming_phrases(plan)}) +
-           titled("  Forecast", forecast_rows(plan));
+           titled("  Forecast", {forecast_phrases(plan)});
 }
 
 }  // namespace inquest::cli::rollout

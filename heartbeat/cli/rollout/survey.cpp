@@ -15,8 +15,9 @@
 #include "heartbeat/config/proxmox_page.hpp"
 #include "heartbeat/config/proxmox_table.hpp"
 #include "heartbeat/core/cluster/service_options.hpp"
-#include "heartbeat/files/reading.hpp"
+#include "heartbeat/netconsole/targets.hpp"
 #include "heartbeat/wire/bus/ledger_backup.hpp"
+#include "vmguard/ceph/asking.hpp"
 
 #include <algorithm>
 #include <array>
@@ -44,14 +45,13 @@ void add_watchdogs(const setup::Session& session, Facts& facts) {
     for (const setup::WatchdogOffer& one : setup::watchdog_offers())
         facts.watchdogs.push_back({one.name, one.counts && !asks_for_trust(one),
                                    one.counts && asks_for_trust(one),
-                                   one.reset / std::chrono::seconds(1)});
+                                   one.reset / std::chrono::seconds(1), one.timeouts});
     if (facts.id == 0) return;
     const config::HostConfig host = session.host();
     if (!host.watchdog) return;
-    const setup::WatchdogOffer own =
-        setup::configured_watchdog(*host.watchdog, host.cluster.timing);
+    const setup::WatchdogOffer own = setup::configured_watchdog(*host.watchdog);
     facts.watchdog = {own.name, own.counts, !own.counts && asks_for_trust(own),
-                      own.reset / std::chrono::seconds(1)};
+                      own.reset / std::chrono::seconds(1), own.timeouts};
 }
 
 /// What node.toml switches off is not offered again.
@@ -71,12 +71,30 @@ void add_features(const Command& command, Facts& facts) {
     if (!page.is_set || page.endpoint) features["proxmox_page"] = page.is_set;
 }
 
+void add_panic_obstacles(Facts& facts) {
+    const netconsole::Host host = netconsole::this_host();
+    facts.has_kdump = netconsole::has_kdump(host);
+    const auto of_host = netconsole::host_obstacle(host);
+    for (Network& network : facts.networks)
+        network.panic_obstacle =
+            of_host.value_or(netconsole::interface_obstacle(network.device, host).value_or(""));
+}
+
+void add_ceph_monitor(Facts& facts) {
+    if (!facts.features.contains("ceph") || facts.features.at("ceph")) return;
+    const auto cluster = ceph::ask_cluster({}, std::chrono::seconds(10));
+    if (!cluster) return;
+    const auto is_own = [&](const std::string& address) { return cluster->own.contains(address); };
+    for (const auto& [name, addresses] : cluster->daemons) {
+        if (name.starts_with("mon.") && std::ranges::any_of(addresses, is_own))
+            facts.has_ceph_monitor = true;
+    }
+}
+
 void add_machine(Facts& facts) {
     facts.bmc = setup::find_bmc();
     facts.firewall = setup::active_firewall();
     facts.is_virtual = setup::is_virtual_machine();
-    facts.has_kdump =
-        files::read_start("/sys/kernel/kexec_crash_loaded").value_or("").starts_with('1');
     facts.has_mailer = ::access(notify::sendmail_program, X_OK) == 0;
     facts.has_migration_network = !setup::proxmox_cluster().migration_network.empty();
     facts.can_notify_proxmox = setup::can_notify_proxmox();
@@ -138,6 +156,7 @@ std::string survey_text(const setup::Session& session) {
     add_watchdogs(session, facts);
     add_features(session.command, facts);
     add_machine(facts);
+    add_panic_obstacles(facts);
     std::error_code ignored;
     for (const auto& file :
          std::filesystem::directory_iterator(session.command.etc / "fence", ignored))
@@ -146,6 +165,7 @@ std::string survey_text(const setup::Session& session) {
     const std::string written = long_text_of(reply, "backup");
     const auto backup = wire::decode_backup(written);
     if (backup) add_membership(session, backup->state, hardware.network, facts);
+    add_ceph_monitor(facts);
     return encode_facts(facts, backup ? written : "");
 }
 

@@ -124,6 +124,7 @@ constexpr Key keys[] = {
     {"mend_bonds", yes_or_no},
     {"migrate_over_rdma", yes_or_no},
     {"long_lease", yes_or_no},
+    {"short_lease", yes_or_no},
     {"power_on", yes_or_no},
     {"arm", yes_or_no},
     {"guard", any_text},

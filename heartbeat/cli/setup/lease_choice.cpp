@@ -22,6 +22,13 @@ bool has_one_switch(const ClusterState& state) {
     return fates.size() == 1 && !may_span_switches(*fates.begin());
 }
 
+bool connects_all_hosts(const ClusterState& state, std::size_t path) {
+    const auto is_on_it = [&](const PathAddress& one) { return one.path.value == path; };
+    return std::ranges::all_of(state.members, [&](const AgreedMember& member) {
+        return member.role == Role::witness || std::ranges::any_of(member.addresses, is_on_it);
+    });
+}
+
 /// An unknown agent may talk to a BMC, unless its device serves several nodes.
 bool outlasts_power_cut(const FenceDevice& device) {
     const config::AgentKind kind = config::kind_of_agent(device.agent);
@@ -56,6 +63,20 @@ DeviceProofs proofs_without_bmc(const ClusterState& state, const AgreedMember& m
 }
 
 }  // namespace
+
+bool has_independent_paths(const ClusterState& state) {
+    // A bond is not independent of its own leg, and a disk may lie behind any switch.
+    std::set<std::string> networks, switches;
+    for (std::size_t index = 0; index < state.paths.size(); ++index) {
+        const AgreedPath& path = state.paths[index];
+        if (path.admin == Switched::off || path.kind == PathKind::disk ||
+            !connects_all_hosts(state, index))
+            continue;
+        if (is_ip(path.kind)) networks.insert(path.fate);
+        if (!may_span_switches(path.fate)) switches.insert(path.fate);
+    }
+    return networks.size() > 1 || switches.size() > 1;
+}
 
 LeaseChoice lease_for(const ClusterState& state, Duration usual) {
     if (!has_one_switch(state)) return {usual};

@@ -18,6 +18,20 @@ inline constexpr Duration switch_reboot_lease = std::chrono::minutes(4);
 inline constexpr Timing slow_timing{
     .beat_interval = 1s, .path_limit = 5s, .condemn_after = 30s, .lease = 60s, .watchdog = 41s};
 
+/// The offer for a faster failover by the watchdog. The lease outlasts 8 s without networks and the
+/// renewal after them. A device gets 3 s, since Intel's takes no less.
+inline constexpr Timing short_lease_timing{
+    .condemn_after = 10s, .lease = 10s, .restart_grace = 2s, .watchdog = 7s};
+
+inline constexpr const char* short_lease_terms =
+    "A lease of 10s instead of 30s, and a watchdog of 3 s instead of 4 s, make a failover by the "
+    "watchdog over 20 s faster. The price: guarded VMs lose their power if all paths, a majority "
+    "of the nodes, or their node's inquestd are away for more than 8 s. And a host that stands "
+    "still for more than 2 s may be reset.";
+
+/// True if the loss of any one switch leaves a path that all nodes with VMs are on.
+bool has_independent_paths(const ClusterState& state);
+
 struct LeaseChoice {
     Duration lease{};
     /// Why the lease is short although all paths share a switch. It is empty in all other cases.

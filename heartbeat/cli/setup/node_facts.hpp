@@ -3,6 +3,7 @@
 
 #include "heartbeat/cli/setup/session.hpp"
 
+#include <cstdint>
 #include <string>
 #include <vector>
 
@@ -12,7 +13,8 @@ struct WatchdogOffer {
     std::string name;     ///< as the answer `watchdog`
     bool counts = false;  ///< it is trusted once `trust_watchdog` and `forbid_sleep` are yes
     bool needs_sleep_masked = false;
-    Duration reset{};  ///< how long the other nodes wait beyond the lease
+    Duration reset{};           ///< how long the other nodes wait beyond the lease
+    std::int64_t timeouts = 0;  ///< how often `reset` counts a timeout that the timing sets
 };
 
 /// A terminal's proposal comes first. `none` is not among them.

@@ -120,6 +120,7 @@ wire::Exit take_steps(Session session) {
     set_fence_levels(session);
     offer_panic_delay(session);
     offer_bond_mending(session);
+    offer_short_lease(session);
     const std::optional<Duration> usual_lease = offer_long_lease(session);
     await_first_probes(session, former_fencing);
     if (!offer_arming(session)) return wire::Exit::healthy;

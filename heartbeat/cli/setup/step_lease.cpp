@@ -1,5 +1,6 @@
-// Proposes a lease that outlasts a reboot of the only switch, and says what either choice costs.
+// Offers a long lease for one switch, or a short one for several, and says what each costs.
 #include "heartbeat/cli/setup/lease_choice.hpp"
+#include "heartbeat/cli/setup/node_facts.hpp"
 #include "heartbeat/cli/setup/steps.hpp"
 #include "heartbeat/core/settings/duration_text.hpp"
 
@@ -16,7 +17,7 @@ void set_lease(const Session& session, Duration lease) {
     session.change(TimingSet{timing});
 }
 
-void tell_short_lease(const LeaseChoice& choice) {
+void tell_usual_lease(const LeaseChoice& choice) {
     tell(fmt::format(
         "All paths have one failure domain. If its switch is away for longer than the lease of {}, "
         "all guarded VMs lose their power, so run `inquest disarm` before you reboot it. A longer "
@@ -39,16 +40,45 @@ void tell_long_lease(const LeaseChoice& choice, Duration usual) {
                          : ""));
 }
 
+/// The last node's wizard knows all paths and fence levels.
+bool have_all_joined(const ClusterState& state) {
+    return state.members.size() > 1 &&
+           std::ranges::count(state.members, AgreedMember::JoinState::invited,
+                              &AgreedMember::join_state) == 0;
+}
+
+/// Beside the minutes of watchdog-mux, the gain is not worth the price.
+bool gains_by_short_lease(const config::HostConfig& host) {
+    return host.watchdog && host.watchdog->door != WatchdogDoor::mux &&
+           configured_watchdog(*host.watchdog).counts;
+}
+
 }  // namespace
+
+void offer_short_lease(const Session& session) {
+    const bool is_due = session.is_scripted()
+                            ? session.will_confirm("short_lease")
+                            : session.is_at_terminal() && gains_by_short_lease(session.host());
+    if (!is_due) return;
+    const ClusterState state = session.state();
+    if (!have_all_joined(state) || state.timing == short_lease_timing) return;
+    if (!may_choose_lease(state) || state.timing == slow_timing || !has_independent_paths(state)) {
+        if (session.is_scripted())
+            tell("The lease stays " + text(state.timing.lease) +
+                 ": `short_lease` applies only to a new cluster with the default timing, whose "
+                 "nodes are all on two independent switches.");
+        return;
+    }
+    heading("Lease");
+    tell(short_lease_terms);
+    if (session.confirms({"short_lease", "Use the short lease?", "no"}))
+        session.change(TimingSet{short_lease_timing});
+}
 
 std::optional<Duration> offer_long_lease(const Session& session) {
     if (!session.is_at_terminal() && !session.will_confirm("long_lease")) return std::nullopt;
     const ClusterState state = session.state();
-    // The last node's wizard knows all fence levels.
-    if (state.members.size() < 2 ||
-        std::ranges::count(state.members, AgreedMember::JoinState::invited,
-                           &AgreedMember::join_state) > 0)
-        return std::nullopt;
+    if (!have_all_joined(state)) return std::nullopt;
     const Duration usual = state.timing.lease;
     const LeaseChoice choice =
         may_choose_lease(state) ? lease_for(state, usual) : LeaseChoice{usual};
@@ -60,7 +90,7 @@ std::optional<Duration> offer_long_lease(const Session& session) {
     }
     heading("Lease");
     if (choice.lease == usual) {
-        tell_short_lease(choice);
+        tell_usual_lease(choice);
         return std::nullopt;
     }
     tell_long_lease(choice, usual);
@@ -75,7 +105,7 @@ void recheck_long_lease(const Session& session, Duration usual) {
     if (choice.obstacle.empty()) return;
     set_lease(session, usual);
     tell("The lease is " + text(usual) + " again.");
-    tell_short_lease(choice);
+    tell_usual_lease(choice);
 }
 
 }  // namespace inquest::cli::setup

@@ -3,16 +3,12 @@
 #include "heartbeat/cli/setup/steps.hpp"
 #include "heartbeat/config/duration.hpp"
 #include "heartbeat/config/netconsole_reader.hpp"
-#include "heartbeat/files/reading.hpp"
+#include "heartbeat/netconsole/targets.hpp"
 
 #include <string>
 
 namespace inquest::cli::setup {
 namespace {
-
-bool is_kdump_loaded() {
-    return files::read_start("/sys/kernel/kexec_crash_loaded").value_or("").starts_with('1');
-}
 
 void explain_panic_messages(const config::HostConfig& host, const std::string& port) {
     if (host.member(host.self).role == Role::witness)
@@ -20,6 +16,14 @@ void explain_panic_messages(const config::HostConfig& host, const std::string& p
             "A witness can listen for the kernel panics of the other nodes, so that their "
             "VMs fail over sooner. Allow UDP port " +
             port + ".");
+    const std::string obstacle = netconsole::why_unannounced(host, netconsole::this_host());
+    if (!obstacle.empty())
+        return tell("This node cannot announce a kernel panic: " + obstacle +
+                    ". Its panic takes as long as a hang. With a yes it listens for the other "
+                    "nodes on UDP port " +
+                    port +
+                    ", and broadcasts its own crash messages, unencrypted, once it can. That "
+                    "would cost the crash dump.");
     tell(
         "netconsole can tell the other nodes of a kernel panic. They then fence this node at once, "
         "without waiting for condemn_after. The kernel broadcasts its crash messages unencrypted "
@@ -28,6 +32,19 @@ void explain_panic_messages(const config::HostConfig& host, const std::string& p
     tell(
         "This costs the crash dump: the host is switched off about two seconds after the panic, "
         "unless you set a delay.");
+}
+
+void explain_panic_delay(const std::string& obstacle) {
+    if (!obstacle.empty())
+        return tell("`panic_delay` has no effect while this node announces no panic: " + obstacle +
+                    ". Fencing cuts a dump short, unless the node has a `delay` in cluster.toml.");
+    tell(
+        "A delay lets kdump finish before this node is switched off. Its VMs stay down until the "
+        "node has rebooted or the delay has ended.");
+    tell(
+        "The delay does not stop a hardware watchdog, which the level self relies on. It does not "
+        "apply to an oops with panic_on_oops either, which enters the crash kernel without the "
+        "message.");
 }
 
 }  // namespace
@@ -50,21 +67,19 @@ void offer_panic_messages(const Session& session) {
 }
 
 void offer_panic_delay(const Session& session) {
-    const bool is_due = session.is_scripted() ? session.has_answer("panic_delay")
-                                              : session.is_at_terminal() && is_kdump_loaded();
+    const netconsole::Host machine = netconsole::this_host();
+    const bool is_due = session.is_scripted()
+                            ? session.has_answer("panic_delay")
+                            : session.is_at_terminal() && netconsole::has_kdump(machine);
     if (!is_due || !config::netconsole_port(session.command.etc)) return;
     const ClusterState state = session.state();
     const AgreedMember* self = state.member(session.host().self);
     if (self == nullptr || self->fence.panic_delay != Duration::zero()) return;
     heading("Crash dumps");
     if (state.level < 3) return tell("A delay for crash dumps needs all nodes upgraded.");
-    tell(
-        "A delay lets kdump finish before this node is switched off. Its VMs stay down until the "
-        "node has rebooted or the delay has ended.");
-    tell(
-        "The delay does not stop a hardware watchdog, which the level self relies on. It does not "
-        "apply to an oops with panic_on_oops either, which enters the crash kernel without the "
-        "message.");
+    const std::string obstacle = netconsole::why_unannounced(session.host(), machine);
+    explain_panic_delay(obstacle);
+    if (!obstacle.empty() && !session.is_scripted()) return;
     FenceTopology plan = self->fence;
     plan.panic_delay =
         *config::parse_duration(session.ask({"panic_delay", "Delay, such as 5m", "0s"}));

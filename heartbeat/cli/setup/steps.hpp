@@ -56,6 +56,7 @@ void offer_live_migration(const Session& session);
 
 void invite_nodes(const Session& session);
 
+void offer_short_lease(const Session& session);
 /// Returns the former lease if it has set the long one.
 std::optional<Duration> offer_long_lease(const Session& session);
 /// Takes the long lease back if a VM that the wizard has just guarded would wait for it.

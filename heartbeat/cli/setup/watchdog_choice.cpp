@@ -121,11 +121,14 @@ WatchdogOffer configured_watchdog(const config::WatchdogConfig& chosen, const Ti
     open.identity =
         open.kind == WatchdogKind::software ? std::string(watchdog::softdog_identity) : name;
     const bool counts = watchdog::expected_trust(chosen) == Trusted::yes;
+    const Duration reset = watchdog::promised_reset(open, watchdog::driver_of_mux());
+    const bool is_set = chosen.door != WatchdogDoor::mux && open.timeout > Duration::zero();
     return {.name = name,
             .counts = counts,
             .needs_sleep_masked =
                 open.kind == WatchdogKind::hardware && !counts && !watchdog::can_be_paused(),
-            .reset = watchdog::promised_reset(open, watchdog::driver_of_mux())};
+            .reset = reset,
+            .timeouts = is_set ? (reset - open.reset_time) / open.timeout : 0};
 }
 
 std::vector<WatchdogOffer> watchdog_offers(const Timing& timing) {

@@ -30,25 +30,12 @@ constexpr std::array service_titles{
 
 constexpr std::size_t title_width = 20;
 
-std::string title_of_fault(const api::Word<api::ForecastFault>& fault) {
-    const auto found = std::ranges::find_if(
-        fault_titles, [&](const FaultTitle& row) { return fault == row.fault; });
-    return found == fault_titles.end() ? fault.text() : found->title;
-}
-
 /// Null where the node's forecast lacks that fault.
 const api::Outage* outage_after(const api::NodeForecast& node, api::ForecastFault fault) {
     for (const api::Outage& outage : node.faults) {
         if (outage.fault == fault) return &outage;
     }
     return nullptr;
-}
-
-std::string outage_length(std::optional<double> seconds) {
-    if (!seconds) return "never";
-    const long long tenths = std::llround(*seconds * 10);
-    if (tenths >= 100) return std::to_string(std::llround(*seconds)) + " s";
-    return std::to_string(tenths / 10) + "." + std::to_string(tenths % 10) + " s";
 }
 
 /// Of many only the first.
@@ -154,6 +141,19 @@ std::string advice_text(const Screen& screen, const api::Vms& reply, std::size_t
 }
 
 }  // namespace
+
+std::string title_of_fault(const api::Word<api::ForecastFault>& fault) {
+    const auto found = std::ranges::find_if(
+        fault_titles, [&](const FaultTitle& row) { return fault == row.fault; });
+    return found == fault_titles.end() ? fault.text() : found->title;
+}
+
+std::string outage_length(std::optional<double> seconds) {
+    if (!seconds) return "never";
+    const long long tenths = std::llround(*seconds * 10);
+    if (tenths >= 100) return std::to_string(std::llround(*seconds)) + " s";
+    return std::to_string(tenths / 10) + "." + std::to_string(tenths % 10) + " s";
+}
 
 bool never_fails_over(const api::Vms& reply, const std::string& node) {
     const auto ends = [](const api::Outage& outage) { return outage.seconds.has_value(); };

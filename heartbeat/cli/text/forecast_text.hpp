@@ -4,9 +4,14 @@
 #include "heartbeat/api/vms.hpp"
 #include "heartbeat/cli/text/screen.hpp"
 
+#include <optional>
 #include <string>
 
 namespace inquest::cli {
+
+std::string title_of_fault(const api::Word<api::ForecastFault>& fault);
+/// "2.0 s", "40 s" or "never".
+std::string outage_length(std::optional<double> seconds);
 
 /// The times, their reasons and the best advice, after an empty line. Empty if the reply about
 /// guarded VMs has no forecast, as from an older daemon.

@@ -177,7 +177,7 @@ api::NodeForecast node_forecast(const forecast::NodeForecast& node) {
 
 forecast::Inputs forecast_inputs(const ReplyContext& k, const ClusterState& state) {
     if (k.membership.runner() == nullptr) return {};
-    return {node_inputs(k), probe_inputs(k), vm_inputs(k, state), k.panics.port.has_value()};
+    return {node_inputs(k), probe_inputs(k), vm_inputs(k, state)};
 }
 
 void add_forecast(const ClusterState& state, const placement::Hosts& hosts, forecast::Inputs inputs,

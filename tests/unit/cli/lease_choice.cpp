@@ -92,4 +92,16 @@ TEST_CASE_FIXTURE(OneSwitch, "setup: a cluster that exists keeps its lease") {
     CHECK_FALSE(may_choose_lease(*this));
 }
 
+TEST_CASE_FIXTURE(OneSwitch, "setup: the short lease needs two switches that reach all hosts") {
+    members[0].addresses = members[1].addresses = {{PathId(0), "a"}, {PathId(1), "b"}};
+    CHECK_FALSE(has_independent_paths(*this));
+    paths = {{"lan-a", PathKind::udp, "bond-a"}, {"ib-a", PathKind::rdma, "sw-c"}};
+    CHECK(has_independent_paths(*this));
+    SUBCASE("a path that is off") { paths[1].admin = Switched::off; }
+    SUBCASE("the bond's own leg") { paths[1].kind = PathKind::l2; }
+    SUBCASE("a disk") { paths[1].kind = PathKind::disk; }
+    SUBCASE("a host with one path") { members[1].addresses.pop_back(); }
+    CHECK_FALSE(has_independent_paths(*this));
+}
+
 }  // namespace inquest::cli::setup::lease_choice_test

@@ -25,6 +25,8 @@ const std::string cluster_toml =
 /// lan-a is on eth0, and lan-b on a VLAN above a bridge.
 struct Machine {
     Machine() {
+        host.root = sys.path();
+        sys.write("module/netconsole/parameters/oops_only", "Y\n");
         for (const std::string name : {"eth0", "vmbr0", "vmbr0.7"}) {
             sys.write("class/net/" + name + "/type", "1\n");
             sys.write("class/net/" + name + "/flags", "0x1003\n");
@@ -83,6 +85,10 @@ TEST_CASE("netconsole: a path that cannot carry a target is left out, with the r
         machine.sys.write("class/net/vmbr0.7/flags", "0x1002\n");
         reason = "is down";
     }
+    SUBCASE("a dummy") {
+        machine.sys.write("class/net/vmbr0.7/flags", "0x83\n");
+        reason = "is a dummy";
+    }
     SUBCASE("a missing address") {
         machine.host.addresses.pop_back();
         reason = "lan-b has no address";
@@ -92,6 +98,35 @@ TEST_CASE("netconsole: a path that cannot carry a target is left out, with the r
     CHECK(plan.targets[0].path == "lan-a");
     REQUIRE(plan.obstacles.size() == 1);
     CHECK(plan.obstacles[0].find(reason) != std::string::npos);
+}
+
+TEST_CASE_FIXTURE(Machine, "netconsole: Linux 7.0 announces only a panic after which it halts") {
+    host.kernel_release = "7.0.2-1-pve";
+    sys.write("proc/sys/kernel/panic", "0\n");
+    sys.write("kernel/kexec_crash_loaded", "0\n");
+    CHECK(plan().targets.size() == 1);
+    SUBCASE("a countdown") { sys.write("proc/sys/kernel/panic", "2\n"); }
+    SUBCASE("a reboot at once") { sys.write("proc/sys/kernel/panic", "-1\n"); }
+    SUBCASE("kdump") { sys.write("kernel/kexec_crash_loaded", "1\n"); }
+    CHECK(plan().targets.empty());
+    CHECK(plan().obstacles.at(0).starts_with("from Linux 7.0 on"));
+    host.kernel_release = "6.17.2-1-pve";
+    CHECK(plan().targets.size() == 1);
+}
+
+TEST_CASE_FIXTURE(Machine, "netconsole: it needs the module, and a kernel of its own") {
+    const auto why = [&] {
+        return why_unannounced(config::read({node_toml, cluster_toml}).value(), host);
+    };
+    sys.write("module/netconsole/parameters/oops_only", "N\n");
+    CHECK(why() == "netconsole is in use without oops_only");
+    std::filesystem::remove_all(sys.path() / "module");
+    CHECK(why() == "this kernel lacks the module netconsole");
+    sys.write("lib/modules/6.8.12-9-pve/modules.dep",
+              "kernel/drivers/net/dummy.ko.xz:\nkernel/drivers/net/netconsole.ko.xz:\n");
+    CHECK(why().empty());
+    sys.write("run/systemd/container", "lxc\n");
+    CHECK(why() == "a container has no kernel of its own");
 }
 
 }  // namespace inquest::netconsole::targets_test

@@ -4,6 +4,7 @@
 #include "heartbeat/cli/rollout/earlier_answers.hpp"
 #include "heartbeat/cli/rollout/plan_answers.hpp"
 #include "heartbeat/cli/rollout/plan_firewall.hpp"
+#include "heartbeat/cli/rollout/plan_forecast.hpp"
 #include "heartbeat/cli/rollout/plan_options.hpp"
 #include "heartbeat/cli/rollout/plan_paths.hpp"
 #include "heartbeat/cli/rollout/plan_text.hpp"
@@ -43,7 +44,7 @@ ClusterState armed_three() {
     state.paths = {{"front", PathKind::udp, "sw-a", 7740}};
     for (std::uint16_t id = 1; id <= 3; ++id) {
         AgreedMember& one = state.members.emplace_back();
-        one.id = MemberId(id);
+        one.id = state.newest_id = MemberId(id);
         one.name = "n" + std::to_string(id);
         one.join_state = AgreedMember::JoinState::joined;
         one.addresses = {{PathId(0), "192.0.2." + std::to_string(id)}};
@@ -137,6 +138,55 @@ TEST_CASE("arming is not proposed for a cluster that would be worse off") {
     plan.nodes[2].bmc = {{"bmc.address", "none"}};
     CHECK(arming_gap(plan) == "n3 has no fence device");
     CHECK_FALSE(ends_armed(plan));
+}
+
+/// Whole seconds, for n1.
+std::int64_t outage(const Plan& plan, forecast::Fault fault) {
+    return planned_forecast(plan).nodes.front().after(fault).length.value() / 1s;
+}
+
+TEST_CASE("the short lease is an offer, for independent switches and a board's watchdog") {
+    Plan plan = planned({bare(1), bare(2), bare(3)});
+    plan.choices["ceph"] = false;
+    for (PlannedNode& node : plan.nodes) node.watchdog = {"IPMI", true, false, 9, 2};
+    CHECK(has(plan_text(plan), "do not shorten the lease"));
+    CHECK(has(plan_text(plan), "power and BMC gone: 40 s"));
+    plan.choices["short_lease"] = true;
+    CHECK(answers_of(plan, plan.nodes[0]).at("short_lease") == "yes");
+    CHECK(has(plan_text(plan), "power and BMC gone: 18 s"));
+    SUBCASE("one switch") {
+        plan.paths.back().is_used = false;
+        share_one_switch(plan);
+    }
+    SUBCASE("watchdog-mux") { plan.nodes[1].watchdog = bare(2).watchdogs[0]; }
+    SUBCASE("no trust") { plan.nodes[1].watchdog.counts = false; }
+    SUBCASE("slow timing") { plan.nodes[1].facts.is_virtual = true; }
+    CHECK_FALSE(is_on(plan, "short_lease"));
+}
+
+TEST_CASE("the plan promises a fast panic only for the nodes that can announce one") {
+    using forecast::Fault;
+    Plan plan = planned({bare(1), bare(2), bare(3)});
+    for (PlannedNode& node : plan.nodes) node.facts.networks[3].panic_obstacle = "IPoIB";
+    CHECK(outage(plan, Fault::panic) < outage(plan, Fault::hang));
+    plan.nodes[0].facts.networks[0].panic_obstacle = "a bridge";
+    CHECK(has(plan_text(plan), "kernel panic of n2 and n3 only"));
+    CHECK(outage(plan, Fault::panic) == outage(plan, Fault::hang));
+    for (PlannedNode& node : plan.nodes) node.facts.networks[0].panic_obstacle = "a bridge";
+    CHECK_FALSE(is_on(plan, "announce_panics"));
+    CHECK_FALSE(has(plan_text(plan), "at once"));
+}
+
+TEST_CASE("the plan's times follow Ceph, its monitors and the watchdog") {
+    using forecast::Fault;
+    Plan plan = planned({bare(1), bare(2), bare(3)});
+    const std::int64_t without_monitor = outage(plan, Fault::power_and_bmc);
+    plan.nodes[0].facts.has_ceph_monitor = true;
+    CHECK(outage(plan, Fault::power_and_bmc) > without_monitor);
+    plan.choices["ceph"] = false;
+    CHECK(outage(plan, Fault::power_and_bmc) == 172);
+    plan.choices["trust_watchdog"] = false;
+    CHECK(has(plan_text(plan), "power and BMC gone: never"));
 }
 
 TEST_CASE("a later run switches nothing on, and does not arm a disarmed cluster") {
