@@ -91,21 +91,26 @@ bool may_bring_storage(const placement::Host& host) {
                                 : host.since_ready < boot_time_max;
 }
 
-/// The end of its lease would cut the power of a guest that cannot shut down yet.
+/// The end of its lease would cut the power of a guest that cannot shut down yet. A power-off waits
+/// only for the guests of hosts that stay, because hosts that leave together may be on a battery.
 bool awaits_disks(const ClusterState& state, const placement::Hosts& hosts,
                   const wire::GuardStatus& status) {
     const auto has_guest = [&](const wire::DiskFault& fault) {
         const GuardedVm* vm = state.vms.vm(fault.vm);
-        return vm != nullptr && host_of_guest(state, hosts, *vm) != nullptr;
+        const placement::Host* host = vm == nullptr ? nullptr : host_of_guest(state, hosts, *vm);
+        return host != nullptr && !(status.powers_off && host->is_leaving);
     };
-    return !status.powers_off && state.armed == Armed::yes &&
-           std::ranges::any_of(hosts, may_bring_storage) &&
+    return state.armed == Armed::yes && std::ranges::any_of(hosts, may_bring_storage) &&
            (std::ranges::any_of(status.disk_faults, has_guest) ||
             std::ranges::any_of(status.unreadable, has_guest));
 }
 
 placement::Finding stops_unguarded() {
     return {placement::Finding::Kind::shuts_down, "", placement::shutdown_stops_unguarded};
+}
+
+placement::Finding keeps_leases() {
+    return {placement::Finding::Kind::shuts_down, "", placement::shutdown_keeps_leases};
 }
 
 /// Half of the votes keep the leases, but neither Ceph nor the turns of `inquest cluster stop`. So
@@ -135,7 +140,9 @@ placement::Findings shutdown_findings(const ClusterState& state, MemberId self,
     const auto own = std::ranges::find(hosts, self, &placement::Host::member);
     if (own == hosts.end()) return findings;
     if (own->quorum == placement::QuorumOutlook::ends && state.member(self)->votes == Vote::yes) {
-        if (awaits_disks(state, hosts, status))
+        const bool waits = awaits_disks(state, hosts, status);
+        if (waits && status.powers_off) findings.push_back(keeps_leases());
+        if (waits && !status.powers_off)
             findings.front().number = placement::shutdown_awaits_disks;
         else
             findings.push_back({placement::Finding::Kind::ends_quorum});
@@ -161,6 +168,10 @@ void add_shutdowns(const ClusterState& state, const placement::Hosts& hosts,
     }
     add_requested_stops(state, hosts, desired);
     desired.is_undecided = placement::is_undecided(state, hosts, desired.member);
+    desired.awaits_disks = std::ranges::any_of(hosts, [&](const placement::Host& host) {
+        return host.member == desired.member && host.findings &&
+               std::ranges::count(*host.findings, keeps_leases()) > 0;
+    });
     desired.vote_needed = std::ranges::any_of(hosts, [&](const placement::Host& host) {
         return host.member != desired.member && host.age <= placement::report_age_max &&
                host.findings && std::ranges::count(*host.findings, stops_unguarded()) > 0;

@@ -27,6 +27,8 @@ inline constexpr unsigned shutdown_awaits_count = 1;
 inline constexpr unsigned shutdown_stops_unguarded = 2;
 /// That of the first again, while a reboot waits for the guests' disks to return with another host.
 inline constexpr unsigned shutdown_awaits_disks = 3;
+/// That of a further one, while a power-off keeps its vote for guests that wait for their disks.
+inline constexpr unsigned shutdown_keeps_leases = 4;
 
 /// The host's first finding of that kind, or null.
 const Finding* finding_of(const Host& host, Finding::Kind kind);

@@ -53,6 +53,12 @@ bool is_reboot_postponed(const std::optional<wire::DesiredState>& desired, const
            host.now < after(*host.shutdown_began, stop.guards_share());
 }
 
+bool is_power_off_held(const std::optional<wire::DesiredState>& desired, const MachineStop& stop,
+                       const HostContext& host) {
+    return host.shutdown_began && desired && desired->awaits_disks &&
+           host.now < after(*host.shutdown_began, stop.guards_share());
+}
+
 /// True if this machine can keep the guest until its disks answer again.
 bool can_await_disks(const LocalVm& vm, const MachineStop& stop, const HostContext& host) {
     if (vm.desired->goal == wire::VmGoal::stop) return false;
@@ -261,6 +267,8 @@ void Reconciler::plan_stops(const HostContext& host, Tasks& tasks) {
         stay_.update(stay, host.now, after(began, machine_stop_.guards_share()));
     const bool is_postponed =
         is_lease_renewed(host.now) && is_reboot_postponed(desired_, machine_stop_, host);
+    const bool stays_for_disks = is_postponed || (is_lease_renewed(host.now) &&
+                                                  is_power_off_held(desired_, machine_stop_, host));
     for (auto& [uuid, entry] : entries_) {
         LocalVm& vm = entry.vm;
         if (!vm.desired) continue;
@@ -272,7 +280,7 @@ void Reconciler::plan_stops(const HostContext& host, Tasks& tasks) {
         const Duration delay = is_postponed ? machine_stop_.guards_share() : guest.delay;
         vm.turn.update(has_time ? delay : Duration(), host.now, latest);
         if (is_postponed) vm.last_try_ended = host.now;
-        if (host.now < latest && (is_postponed || can_await_disks(vm, machine_stop_, host)))
+        if (host.now < latest && (stays_for_disks || can_await_disks(vm, machine_stop_, host)))
             restart_time_without_disks(vm, host.now);
         const bool goes_down = vm.desired->goes_down && can_go_down(vm, host);
         set_must_stop(vm, goes_down || (shutdown_began_ && host.now >= latest), host);
@@ -298,7 +306,8 @@ std::span<const wire::MigrationPeer> Reconciler::ready_peers(Instant now) const 
 bool Reconciler::has_shutdown_work(const HostContext& host) const {
     if (host.now < stay_.ends()) return true;
     if (owes_unguarded_stops(host.now)) return true;
-    if (is_lease_renewed(host.now) && is_reboot_postponed(desired_, machine_stop_, host))
+    if (is_lease_renewed(host.now) && (is_reboot_postponed(desired_, machine_stop_, host) ||
+                                       is_power_off_held(desired_, machine_stop_, host)))
         return true;
     const bool may_announce = host.leased && desired_->is_undecided && !desired_->vms.empty();
     if (may_announce && host.now < after(shutdown_began_.value(), wire::undecided_time_max))

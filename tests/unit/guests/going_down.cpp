@@ -110,6 +110,24 @@ TEST_CASE("going down: a reboot ends no lease while another host may bring a gue
     CHECK(cluster.goes_down(1));
 }
 
+TEST_CASE("going down: a power-off stays for the hung guest of a host that stays") {
+    Leaving cluster;
+    cluster.status.unreadable = {{.vm = uuid(1)}};
+    cluster.host(1).ready_for = 1h;
+    cluster.host(3).age = 5min;
+    const auto stays = [&] {
+        cluster.announce(QuorumOutlook::ends);
+        wire::DesiredState desired{.member = id(2)};
+        guests::add_shutdowns(cluster.state, cluster.hosts, desired);
+        return desired.awaits_disks;
+    };
+    CHECK(stays());
+    SUBCASE("the disks answer") { cluster.status.unreadable.clear(); }
+    SUBCASE("the other host stays away") { cluster.host(3).age = 10min; }
+    SUBCASE("a UPS shuts all hosts down") { cluster.host(1).is_leaving = true; }
+    CHECK_FALSE(stays());
+}
+
 TEST_CASE("going down: a host whose count fails waits for the next one") {
     Leaving cluster;
     cluster.status.powers_off = true;
