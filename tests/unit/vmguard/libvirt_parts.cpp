@@ -71,6 +71,7 @@ TEST_CASE("libvirt: only a certain refusal makes a move need a restart") {
 
     CHECK(says_unmigratable("operation is not valid: cannot migrate domain with 2 snapshots"));
     CHECK_FALSE(says_unmigratable("operation is not valid: cannot migrate domain with I/O error"));
+    CHECK_FALSE(says_unmigratable("operation failed: Failed to connect to remote libvirt URI"));
     CHECK_FALSE(says_unmigratable("operation failed: Lost connection to destination host"));
 }
 

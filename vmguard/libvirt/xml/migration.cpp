@@ -63,8 +63,7 @@ bool says_unmigratable(std::string_view message) {
                                  "'invtsc' CPU feature",
                                  "marked for auto destroy",
                                  "guest CPU doesn't match specification",
-                                 "migrate guest to the same host",
-                                 "Failed to connect to remote libvirt"};
+                                 "migrate guest to the same host"};
     const auto says = [&](const char* words) { return message.find(words) != message.npos; };
     return std::any_of(lasting.begin(), lasting.end(), says) && !says("with I/O error");
 }
