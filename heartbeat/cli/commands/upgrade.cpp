@@ -170,8 +170,9 @@ class Upgrade {
         return words;
     }
 
-    /// With --json, stdout holds only the result.
+    /// With --json, stdout holds only the result. needrestart would stop for a question.
     bool apt_succeeds(std::vector<std::string> words) const {
+        words.insert(words.begin(), {"env", "NEEDRESTART_SUSPEND=1"});
         if (command_.json) words.insert(words.begin(), {"sh", "-c", R"(exec "$@" >&2)", "sh"});
         return service::succeeds(words);
     }

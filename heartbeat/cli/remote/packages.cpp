@@ -23,8 +23,8 @@ tl::expected<bool, Failure> has_program(const Host& host, const std::string& nam
 bool is_own_package(const std::string& name) { return name.find("inquest") != name.npos; }
 
 Call apt_call(const Words& options, const Words& packages = {}) {
-    Call call{.words = {"env", "DEBIAN_FRONTEND=noninteractive", "LC_ALL=C", "apt-get", "-q", "-o",
-                        "DPkg::Lock::Timeout=300"},
+    Call call{.words = {"env", "DEBIAN_FRONTEND=noninteractive", "NEEDRESTART_SUSPEND=1",
+                        "LC_ALL=C", "apt-get", "-q", "-o", "DPkg::Lock::Timeout=300"},
               .timeout = std::chrono::minutes(30)};
     call.words.insert(call.words.end(), options.begin(), options.end());
     call.words.insert(call.words.end(), packages.begin(), packages.end());
