@@ -98,13 +98,29 @@ DowntimeMeter::Change DowntimeMeter::change_of(const ClusterState& state, const 
             .uuid = record.uuid};
 }
 
+void DowntimeMeter::take_unreachable(const placement::Hosts& hosts) {
+    unreachable_.clear();
+    for (const placement::Host& host : hosts) {
+        if (!host.is_heard() || !host.findings) continue;
+        for (const placement::Finding& finding : *host.findings) {
+            if (finding.kind == placement::Finding::Kind::unreachable)
+                unreachable_.insert(finding.vms.begin(), finding.vms.end());
+        }
+    }
+}
+
 std::optional<DowntimeMeter::Change> DowntimeMeter::current(const ClusterState& state,
                                                             const VmUuid& uuid, Instant now) const {
     const auto known = records_.find(uuid);
     if (known == records_.end()) return std::nullopt;
     const Record& record = known->second;
     if (record.phase != Phase::up && record.reported_cause.empty()) return std::nullopt;
-    return change_of(state, record, record.phase == Phase::up ? "running" : "down", now);
+    Change change = change_of(state, record, record.phase == Phase::up ? "running" : "down", now);
+    if (record.phase == Phase::up && unreachable_.contains(uuid)) {
+        change.state = "down";
+        change.cause = "network";
+    }
+    return change;
 }
 
 std::optional<DowntimeMeter::Change> DowntimeMeter::on_missing(const ClusterState& state,

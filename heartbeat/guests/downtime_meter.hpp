@@ -7,11 +7,13 @@
 #include "heartbeat/base/time.hpp"
 #include "heartbeat/core/cluster/cluster_state.hpp"
 #include "heartbeat/guests/vm_view.hpp"
+#include "heartbeat/placement/host_report.hpp"
 
 #include <cstdint>
 #include <functional>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -38,6 +40,10 @@ class DowntimeMeter {
     /// Call it several times a second, but only while this node has quorum and a current ledger.
     std::vector<Change> update_from(const ClusterState& state, const VmView& view,
                                     const LastBeat& last_beat, Instant now);
+
+    /// A guest that runs without any network is down for current(). That is no Change, since the
+    /// lost uplink has its own events and messages.
+    void take_unreachable(const placement::Hosts& hosts);
 
     /// The VM is `running`, or `down` as reported last. Nothing while this node cannot tell.
     std::optional<Change> current(const ClusterState& state, const VmUuid& uuid, Instant now) const;
@@ -68,6 +74,7 @@ class DowntimeMeter {
                                      const Record& record, Instant now) const;
 
     std::map<VmUuid, Record> records_;
+    std::set<VmUuid> unreachable_;
     Instant looked_at_{};
     Instant watching_since_{};
 };

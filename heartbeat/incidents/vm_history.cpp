@@ -25,6 +25,8 @@ std::string mark_text(std::uint64_t key, const VmHistory::Record& record) {
 
 /// The coordinator saw the VM run until `seen` began, so a wrong clock has dated `last`.
 bool is_misdated(const VmMark& last, const VmMark& seen, const VmSurvey& survey) {
+    // A guest without its network still runs, so it can fail later.
+    if (last.state == "network") return false;
     return last.is_down() && seen.is_down() && seen.since - last.since > history_skew_max &&
            survey.time - seen.since + std::chrono::seconds(1) < survey.watched;
 }

@@ -44,6 +44,7 @@ void HealthMonitor::report_storage(const Clocks& clocks) {
     report_findings(*runner, clocks);
     const placement::Hosts hosts = runner->agreement().vm_hosts();
     report_services(*runner, hosts, clocks);
+    downtime_.take_unreachable(hosts);
     const auto changes =
         storage_.update_from(runner->agreement().state(), runner->vm_view(), clocks.now, hosts);
     for (const guests::StorageWatch::Change& change : changes) {

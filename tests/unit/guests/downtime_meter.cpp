@@ -114,6 +114,23 @@ TEST_CASE("downtime: a restart for a lost uplink keeps its cause after the order
     CHECK(scene.pass(4s, 1, State::starting) == Texts{"down network 1000"});
 }
 
+TEST_CASE("downtime: a guest without any network is down for the report, and gives no event") {
+    Scene scene;
+    const auto current = [&] {
+        return scene.meter.current(scene.told.told.state, uuid(1), scene.now).value();
+    };
+    placement::Host host{.member = id(3)};
+    host.findings = std::make_shared<const placement::Findings>(
+        placement::Findings{{.kind = placement::Finding::Kind::unreachable, .vms = {uuid(1)}}});
+    scene.meter.take_unreachable({host});
+    CHECK(scene.pass(2min, 3, State::running).empty());
+    CHECK(current().state == "down");
+    CHECK(current().cause == "network");
+    host.age = 1min;
+    scene.meter.take_unreachable({host});
+    CHECK(current().state == "running");
+}
+
 TEST_CASE("downtime: an end that this node has missed is an upper bound") {
     Scene scene;
     scene.pass(2s, 3, State::paused);
