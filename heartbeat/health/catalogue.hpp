@@ -195,6 +195,8 @@ inline constexpr Row catalogue[] = {
     {.code = "standby-no-storage",
      .meaning = "A node cannot read the storage of a VM that could fail over to it.",
      .on_node = away | closed | stuck, .at_onset = away | cut | stuck, .settles = 30s},
+    {.code = "standby-fails-starts",
+     .meaning = "Within a day, a node has failed several starts of VMs that now run elsewhere."},
     {.code = "storage-uncovered",
      .meaning = "The storage cut does not cover a storage of guarded VMs."},
     {.code = "vm-waits-for-lease",

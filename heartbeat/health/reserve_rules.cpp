@@ -3,10 +3,12 @@
 #include "heartbeat/core/settings/duration_text.hpp"
 #include "heartbeat/core/settings/text_format.hpp"
 #include "heartbeat/health/rules.hpp"
+#include "heartbeat/reboot_reason/wall.hpp"
 
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <chrono>
 #include <map>
 #include <set>
 
@@ -65,6 +67,31 @@ void check_standby_storage(const api::Room& room, Raised& raise) {
            .what = room.node + " has lost a storage that a failover would need",
            .cause = "it cannot read " + listing(room.lost_storages),
            .remedy = "Restore the access of " + room.node + " to that storage."});
+}
+
+/// A VM that runs elsewhere shows that the fault lies with the node.
+void check_standby_starts(const Replies& replies, const std::string& node, Raised& raise) {
+    using reboot_reason::parse_wall;
+    int count = 0;
+    std::string name, why;
+    for (const api::Vm& vm : replies.vms.vms) {
+        if (vm.state != api::VmState::running || vm.owner == node) continue;
+        for (const api::VmRecord& failure : vm.failures) {
+            if (failure.node != node || failure.what != VmFailure::What::start_failed) continue;
+            const auto then = parse_wall(failure.time), now = parse_wall(replies.status.time);
+            if (!then || !now || *now - *then > std::chrono::days(1)) continue;
+            ++count;
+            name = vm.name;
+            if (!failure.why.empty()) why = failure.why;
+        }
+    }
+    if (count < 2) return;
+    raise.on(node, "standby-fails-starts",
+             {.what = fmt::format("{} starts of VMs have failed on {}", count, node),
+              .cause = why.empty() ? "the hypervisor's log there has the reason" : why,
+              .remedy = fmt::format("Correct the cause on {}. `inquest vm start {}` then clears "
+                                    "that VM's failures, and leaves it running.",
+                                    node, shell_word(name))});
 }
 
 std::set<std::string> vms_behind_long_lease(const api::Vms& vms) {
@@ -132,6 +159,7 @@ void check_reserves(const Replies& replies, Raised& raise) {
                             .command = "inquest arm"});
     for (const api::Room& room : replies.vms.rooms) {
         check_standby_storage(room, raise);
+        check_standby_starts(replies, room.node, raise);
         for (const std::string& name : room.stranded) {
             if (const api::Vm* vm = find_vm(replies.vms, name)) check_room_for(*vm, raise);
         }

@@ -64,6 +64,17 @@ TEST_CASE("health: an item names its cause") {
     }
 }
 
+TEST_CASE("health: repeated failed starts count against their node") {
+    NodeView view;
+    view.fail_start_on_n2();
+    CHECK(view.after().list.findings.empty());
+    view.fail_start_on_n2();
+    CHECK(codes_of(view.after().list.findings) == "standby-fails-starts");
+    SUBCASE("a day passes") { view.after(25h); }
+    SUBCASE("the VM has started there since") { view.vms.vms[0].owner = "n2"; }
+    CHECK(view.after().list.findings.empty());
+}
+
 TEST_CASE("health: the first message goes at once only where the wait is over a minute") {
     NodeView view;
     Mailbox mailbox;

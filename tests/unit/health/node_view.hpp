@@ -62,6 +62,12 @@ struct NodeView {
         vms.vms[0].fits = {"n3"};
     }
 
+    void fail_start_on_n2() {
+        vms.vms[0].failures.push_back({.what = VmFailure::What::start_failed,
+                                       .node = "n2",
+                                       .time = reboot_reason::wall_phrase(now)});
+    }
+
     void lose_n3(Duration silence) {
         n3().verdict = Verdict::lost;
         n3().paths[0].age = silence;
