@@ -2,6 +2,7 @@
 
 #include "heartbeat/core/cluster/expected_votes.hpp"
 #include "heartbeat/core/cluster/token_rules.hpp"
+#include "heartbeat/core/cluster/vm_rules.hpp"
 #include "heartbeat/core/detector/disk_limits.hpp"
 #include "heartbeat/core/settings/quorum.hpp"
 #include "heartbeat/wire/bus/cluster_codec.hpp"
@@ -40,6 +41,18 @@ bool uses_token_keys(const Replica& replica) {
 std::uint64_t promotable_from(const Replica& replica) {
     const std::uint64_t behind_max = replica.settings.ledger.caught_up_entries;
     return replica.state.index - std::min<std::uint64_t>(replica.state.index, behind_max);
+}
+
+/// A member that is heard and takes no entries, as with a bad disk, would miss a change of voters.
+/// It would then discard all grants, and its guests would end with its lease.
+bool would_cost_guests(const Replica& replica) {
+    const auto is_left_behind = [&](const AgreedMember& member) {
+        return !member.condemnation && !replica.is_responsive(member.id) &&
+               !ledger::contains(replica.reachability.missed, member.id) &&
+               owns_any(replica.state, member.id);
+    };
+    return replica.state.armed == Armed::yes &&
+           std::ranges::any_of(replica.state.members, is_left_behind);
 }
 
 }  // namespace
@@ -103,6 +116,7 @@ bool KeysAndVotes::shall_replace_token_key(const Replica& replica,
 /// member without the current keys gets no vote: the quorum might depend on it.
 std::vector<ClusterEntry::Body> KeysAndVotes::vote_changes(const Replica& replica,
                                                            const Followers& followers) const {
+    if (would_cost_guests(replica)) return {};
     const std::vector<MemberId> expected = expected_votes(replica.state, Counting::joined_only);
     const std::uint64_t ready_from = std::max(promotable_from(replica), changed_at_);
     std::vector<ClusterEntry::Body> demotions;

@@ -1,5 +1,5 @@
 // A node with a bad state disk misses a change of voters. It then refuses the grants of the others,
-// and loses its lease and its VMs.
+// and loses its lease and its VMs. The coordinator delays new votes for it, but no removal.
 #pragma once
 
 #include "heartbeat/cli/arguments/command_line.hpp"

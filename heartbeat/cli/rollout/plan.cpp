@@ -67,7 +67,7 @@ std::string obstacle_of(const Plan& plan, const PlannedNode& node) {
                 name, other.name());
         if (plan.has_new_nodes() && !node.is_new() && other.facts.bad_disks.contains(name))
             return fmt::format(
-                "the state disk of {} fails, so a change of members would stop its VMs: see "
+                "the state disk of {} fails, so a change of members could stop its VMs: see "
                 "`inquest health`",
                 name);
     }
