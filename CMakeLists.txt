@@ -287,7 +287,7 @@ install(TARGETS inquestd inquest-fenced inquest-guardd inquest-migration inquest
 # Python finds the modules beside the target of a link.
 set(ceph_scripts ${CMAKE_INSTALL_DATADIR}/inquest/ceph)
 install(FILES fence/ceph/ceph_client.py fence/ceph/ceph_cut.py fence/ceph/ceph_reads.py
-              fence/ceph/ceph_quorums.py fence/ceph/ceph_recovery.py
+              fence/ceph/ceph_admin_socket.py fence/ceph/ceph_quorums.py fence/ceph/ceph_recovery.py
         DESTINATION ${ceph_scripts})
 foreach(script fence_ceph inquest-ceph)
     install(PROGRAMS fence/ceph/${script} DESTINATION ${ceph_scripts})

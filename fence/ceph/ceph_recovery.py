@@ -5,11 +5,11 @@ from __future__ import annotations
 import errno
 import glob
 import json
-import socket
 import subprocess
 import time
 from datetime import datetime
 
+from ceph_admin_socket import ask_monitor, begin_election
 from ceph_client import Client, Json, Refused, is_local, public_addresses
 
 # The second is cephadm's.
@@ -20,21 +20,15 @@ TURN_SECONDS = 1.0
 MONITOR_PORTS = (3300, 6789)
 
 
-def ask_monitor(path: str, prefix: str) -> bytes:
-    """The admin socket takes JSON and a zero byte, and answers with a length and a text."""
-    with socket.socket(socket.AF_UNIX, socket.SOCK_STREAM) as line:
-        line.connect(path)
-        line.sendall(json.dumps({"prefix": prefix, "format": "json"}).encode() + b"\0")
-        with line.makefile("rb") as answer:
-            return answer.read(int.from_bytes(answer.read(4), "big"))
-
-
 def turn_to_call(status: Json, plug: set[str]) -> int | str:
     """The monitor's place among those that remain, or the reason to call no election."""
-    if status["state"] not in ("leader", "peon"):
-        return f"its state is {status['state']}"
     monitors = status["monmap"]["mons"]
     lost = {one["rank"] for one in monitors if public_addresses(one) & plug}
+    will_win = status["rank"] not in lost and lost.issuperset(range(status["rank"]))
+    if status["state"] == "electing" and lost and will_win:
+        return 0  # another monitor was faster, but only the winner's timer ends an election
+    if status["state"] not in ("leader", "peon"):
+        return f"its state is {status['state']}"
     remaining = sorted(set(status["quorum"]) - lost)
     if len(remaining) == len(status["quorum"]):
         return "its quorum has no monitor of that node"
@@ -57,7 +51,7 @@ def call_election(path: str, plug: set[str]) -> str:
         turn = "another monitor has called one"
     if isinstance(turn, str):
         return f"{name} calls no election: {turn}"
-    answer = ask_monitor(path, "quorum enter").decode(errors="replace").strip()
+    answer = begin_election(path)
     if "election" not in answer:
         raise Refused(f"{name} refuses `quorum enter`: {answer}")
     return f"{name} has called an election"
