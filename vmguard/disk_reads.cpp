@@ -80,6 +80,11 @@ void DiskReads::carry_out(const Tasks& tasks, Hypervisor& hypervisor) {
     forget_unused_disks();
 }
 
+ImageReader& DiskReads::image_reader() {
+    if (!image_reader_) image_reader_ = std::make_shared<ImageReader>(io_);
+    return *image_reader_;
+}
+
 void DiskReads::forget_unused_disks() {
     if (boot_now() < next_sweep_) return;
     next_sweep_ = after(boot_now(), std::chrono::minutes(10));
@@ -136,10 +141,7 @@ void DiskReads::read(const domain::DiskProbe& probe) {
         reconciler_.read_disk(probe, result, read_clocks());
     };
     if (open_.count(disk) > open_reads_of_disk_max) return done({});
-    if (disk.is_rbd) {
-        if (!image_reader_) image_reader_ = std::make_shared<ImageReader>(io_);
-        return image_reader_->read(images_.at(disk.name), probe.number, done);
-    }
+    if (disk.is_rbd) return image_reader().read(images_.at(disk.name), probe.number, done);
     const auto groups = activated_paths_.contains(disk.name) ? groups_ : nullptr;
     if (groups && !volume_group_of(disk.name).empty()) list_groups();
     lanes_.take("read " + std::to_string(probe.number), [done, groups, path = disk.name] {

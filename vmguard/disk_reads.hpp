@@ -25,6 +25,7 @@ class DiskReads {
         : io_(io), lanes_(lanes), driver_(driver), reconciler_(reconciler) {}
 
     void carry_out(const Tasks& tasks, Hypervisor& hypervisor);
+    ImageReader& image_reader();
 
  private:
     void search(const VmUuid& vm, const std::string& definition, const Hypervisor& hypervisor);

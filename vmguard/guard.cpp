@@ -32,7 +32,7 @@ Guard::Guard(boost::asio::io_context& io, const Settings& settings, const Driver
       store_(settings.run),
       lanes_(io),
       writes_(settings.run, lanes_, log_),
-      rbd_clients_(lanes_, log_),
+      rbd_clients_(state_ / "rbd-clients", lanes_, log_),
       reconciler_(format, store_.found(), std::chrono::seconds(settings.shutdown_seconds),
                   read_definitions(state_, log_), writes_.recorded_vms()),
       disk_reads_(io, lanes_, format, reconciler_),
@@ -134,6 +134,10 @@ void Guard::receive_listing(const Listing& listing) {
     if (std::exchange(silence_, listing.error) != listing.error) reconciler_.repeat_preflight();
     reconciler_.receive_listing(listing, read_clocks());
     rbd_clients_.evict_ended(listing);
+    if (!listing.error && rbd_clients_.has_inherited()) {
+        if (const auto vms = reconciler_.to_examine())
+            rbd_clients_.evict_inherited(*vms, *hypervisor_);
+    }
     for (const ListedVm& vm : listing.vms) {
         if (!reconciler_.is_guarded(vm.uuid)) continue;
         rbd_clients_.learn(vm, *hypervisor_, listing.asked);

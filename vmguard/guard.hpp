@@ -72,6 +72,7 @@ class Guard {
     void ask_storage(const Tasks& tasks);
     void probe(const Tasks::Probe& probe);
     void check_images(const VmUuid& uuid, const std::string& definition);
+    void check_blocklist(const VmUuid& uuid, const std::vector<domain::RbdImage>& images);
     void check_health(const Tasks::HealthProbe& probe);
     void take_screenshot(const VmUuid& uuid, const std::string& name);
     void examine_images();

@@ -70,12 +70,28 @@ void Guard::probe(const Tasks::Probe& probe) {
         });
 }
 
+/// The lasting reader gives the usual answer, so a routine check starts no program.
 void Guard::check_images(const VmUuid& uuid, const std::string& definition) {
     lanes_.take(image_lane(uuid), [this, uuid, definition, find = hypervisor_->image_finder()] {
+        const auto images = service::without_shortage([&] { return find(definition); });
+        const auto conclude = [this, uuid, images](bool are_watched) {
+            if (!are_watched) return check_blocklist(uuid, images);
+            reconciler_.checked_images(uuid, Blocklisted::no, read_clocks());
+            act_soon();
+        };
+        return [this, images, conclude] {
+            if (images.empty()) return conclude(true);
+            disk_reads_.image_reader().confirm_watches(images, conclude);
+        };
+    });
+}
+
+void Guard::check_blocklist(const VmUuid& uuid, const std::vector<domain::RbdImage>& images) {
+    lanes_.take(image_lane(uuid), [this, uuid, images] {
         const Blocklisted found = service::without_shortage([&] {
-            const auto images = ceph::ask_images(find(definition), ceph::answer_timeout);
-            if (!ceph::are_ready(images)) return Blocklisted::unknown;
-            return ceph::is_shut_out(images) ? Blocklisted::yes : Blocklisted::no;
+            const auto states = ceph::ask_images(images, ceph::answer_timeout);
+            if (!ceph::are_ready(states)) return Blocklisted::unknown;
+            return ceph::is_shut_out(states) ? Blocklisted::yes : Blocklisted::no;
         });
         return [this, uuid, found] {
             reconciler_.checked_images(uuid, found, read_clocks());

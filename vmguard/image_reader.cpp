@@ -6,6 +6,7 @@
 
 #include <array>
 #include <csignal>
+#include <limits>
 #include <sys/socket.h>
 #include <sys/wait.h>
 #include <thread>
@@ -16,13 +17,37 @@ namespace {
 
 /// A program that cannot run is not started again in each round.
 constexpr auto reader_restart_pause = std::chrono::seconds(30);
+constexpr auto confirmation_patience = std::chrono::seconds(1);
+/// No read has this number, and at most one confirmation is open.
+constexpr std::uint64_t confirmation_number = std::numeric_limits<std::uint64_t>::max();
 
 }  // namespace
 
 void ImageReader::read(const domain::RbdImage& image, std::uint64_t number, Done done) {
+    send(ceph::read_request(image, number), number, std::move(done));
+}
+
+void ImageReader::confirm_watches(const std::vector<domain::RbdImage>& images, Confirmed done) {
+    if (open_.contains(confirmation_number)) return done(false);
+    confirmation_ = std::move(done);
+    confirmation_timer_.expires_after(confirmation_patience);
+    confirmation_timer_.async_wait([weak = weak_from_this()](boost::system::error_code error) {
+        if (const auto self = weak.lock(); self && !error) self->end_confirmation(false);
+    });
+    send(ceph::watch_request(images, confirmation_number), confirmation_number,
+         [this](const domain::DiskRead& result) {
+             end_confirmation(result.outcome == domain::DiskRead::Outcome::good);
+         });
+}
+
+void ImageReader::end_confirmation(bool is_confirmed) {
+    confirmation_timer_.cancel();
+    if (const Confirmed done = std::exchange(confirmation_, nullptr)) done(is_confirmed);
+}
+
+void ImageReader::send(const std::string& line, std::uint64_t number, Done done) {
     if (child_ == 0 && !start()) return done({});
     open_.emplace(number, std::move(done));
-    const std::string line = ceph::read_request(image, number);
     const ssize_t sent =
         ::send(socket_.native_handle(), line.data(), line.size(), MSG_DONTWAIT | MSG_NOSIGNAL);
     if (std::cmp_not_equal(sent, line.size())) give_up();

@@ -7,6 +7,7 @@
 
 #include <boost/asio/io_context.hpp>
 #include <boost/asio/local/stream_protocol.hpp>
+#include <boost/asio/steady_timer.hpp>
 
 #include <chrono>
 #include <functional>
@@ -14,22 +15,29 @@
 #include <memory>
 #include <string>
 #include <sys/types.h>
+#include <vector>
 
 namespace inquest::vmguard {
 
 class ImageReader : public std::enable_shared_from_this<ImageReader> {
  public:
     using Done = std::function<void(const domain::DiskRead&)>;
+    using Confirmed = std::function<void(bool)>;
 
-    explicit ImageReader(boost::asio::io_context& io) : socket_(io) {}
+    explicit ImageReader(boost::asio::io_context& io) : socket_(io), confirmation_timer_(io) {}
     ~ImageReader() { stop(); }
     ImageReader(const ImageReader&) = delete;
     ImageReader& operator=(const ImageReader&) = delete;
 
     /// Calls `done` once, unless the reader is destroyed first. Pre: a shared_ptr owns the reader.
     void read(const domain::RbdImage& image, std::uint64_t number, Done done);
+    /// Likewise, and within a second. True: a client of this host watches each image. False proves
+    /// nothing.
+    void confirm_watches(const std::vector<domain::RbdImage>& images, Confirmed done);
 
  private:
+    void send(const std::string& line, std::uint64_t number, Done done);
+    void end_confirmation(bool is_confirmed);
     bool start();
     void receive();
     void answer(const std::string& line);
@@ -38,6 +46,8 @@ class ImageReader : public std::enable_shared_from_this<ImageReader> {
     void give_up();
 
     boost::asio::local::stream_protocol::socket socket_;
+    boost::asio::steady_timer confirmation_timer_;
+    Confirmed confirmation_;
     pid_t child_ = 0;
     std::string received_;
     std::map<std::uint64_t, Done> open_;  ///< by their numbers, which differ

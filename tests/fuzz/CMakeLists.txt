@@ -82,6 +82,7 @@ target_link_options(fuzz_readers PRIVATE LINKER:--gc-sections,-z,start-stop-gc)
 fuzz_sources(state_files heartbeat daemon/host/boot_file daemon/membership/start_files machine/marks
              reboot_reason/run_record store/rows store/write_ahead watchdog/drivers
              watchdog/measurement)
+fuzz_sources(state_files vmguard/ceph client_record)
 fuzz_sources(state_files vmguard/rules definition_text vm_record)
 target_link_libraries(fuzz_state_files PRIVATE inquest_domain)
 

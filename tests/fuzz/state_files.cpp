@@ -12,6 +12,7 @@
 #include "heartbeat/wire/bytes/binary_text.hpp"
 #include "heartbeat/wire/bytes/seal.hpp"
 #include "tests/fuzz/formats.hpp"
+#include "vmguard/ceph/client_record.hpp"
 #include "vmguard/domain/claims.hpp"
 #include "vmguard/domain/guarded_lists.hpp"
 #include "vmguard/domain/summary.hpp"
@@ -63,6 +64,12 @@ void check_definition(Input input) {
     const auto again = vmguard::parse_definition(to_text(*definition));
     INQUEST_ASSERT(again && again->rests_on == definition->rests_on &&
                    again->drifted == definition->drifted);
+}
+
+void check_clients(Input input) {
+    const auto records = ceph::parse_client_records(input);
+    INQUEST_ASSERT(ceph::parse_client_records(ceph::records_text(records)) == records);
+    INQUEST_ASSERT(ceph::process_start("boot", input).find_first_of(" \n") == Input::npos);
 }
 
 void check_summary(Input input) {
@@ -123,6 +130,7 @@ constexpr Format formats[]{
     {"lists", check_lists},
     {"records", check_records},
     {"definition", check_definition},
+    {"clients", check_clients},
     {"summary", check_summary},
     {"boot", check_boot},
     {"machine", check_machine},

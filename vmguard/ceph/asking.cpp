@@ -97,10 +97,13 @@ tl::expected<std::vector<Watch>, Failure> ask_watches(const domain::RbdImage& im
                                          patience);
 }
 
-tl::expected<bool, Failure> evict(const domain::RbdImage& image, const Watch& watch,
-                                  Duration patience) {
-    return result_of<bool>({{"ask", "evict"}, {"image", image.name}, {"watch", watch}}, image.login,
-                           patience);
+tl::expected<std::vector<std::string>, Failure> evict(const std::vector<ImageClient>& clients,
+                                                      const domain::CephLogin& login,
+                                                      Duration patience) {
+    json question{{"ask", "evict"}, {"clients", json::array()}};
+    for (const ImageClient& client : clients)
+        question["clients"].push_back(json{{"image", client.image.name}, {"watch", client.watch}});
+    return result_of<std::vector<std::string>>(question, login, patience);
 }
 
 tl::expected<Cluster, Failure> ask_cluster(const domain::CephLogin& login, Duration patience) {
@@ -122,6 +125,13 @@ tl::expected<std::vector<Timer>, Failure> shorten_timers(Duration patience) {
 
 std::string read_request(const domain::RbdImage& image, std::uint64_t number) {
     const json request{{"number", number}, {"image", image.name}, {"login", image.login}};
+    return request.dump(-1, ' ', false, json::error_handler_t::replace) + "\n";
+}
+
+std::string watch_request(const std::vector<domain::RbdImage>& images, std::uint64_t number) {
+    json request{{"number", number}, {"watched", json::array()}};
+    for (const domain::RbdImage& image : images)
+        request["watched"].push_back(json{{"image", image.name}, {"login", image.login}});
     return request.dump(-1, ' ', false, json::error_handler_t::replace) + "\n";
 }
 

@@ -32,10 +32,16 @@ struct Failure {
 tl::expected<std::vector<Watch>, Failure> ask_watches(const domain::RbdImage& image,
                                                       Duration patience);
 
-/// Blocklists the client of that watch if it still watches the image, and returns whether it did.
-/// Pre: the client's process has ended.
-tl::expected<bool, Failure> evict(const domain::RbdImage& image, const Watch& watch,
-                                  Duration patience);
+struct ImageClient {
+    domain::RbdImage image;
+    Watch watch;
+};
+
+/// Blocklists those of the clients that still watch their images from this host, in one commit of
+/// the monitors, and returns their addresses. Pre: their processes have ended.
+tl::expected<std::vector<std::string>, Failure> evict(const std::vector<ImageClient>& clients,
+                                                      const domain::CephLogin& login,
+                                                      Duration patience);
 
 /// An empty login is the host's own: client.admin by ceph.conf.
 tl::expected<Cluster, Failure> ask_cluster(const domain::CephLogin& login, Duration patience);
@@ -50,9 +56,11 @@ tl::expected<std::string, Failure> fence_key(const std::string& user, Duration p
 /// Sets Cluster::long_timers to their proposed values, as client.admin, and returns them.
 tl::expected<std::vector<Timer>, Failure> shorten_timers(Duration patience);
 
-/// A line for `inquest-ceph --reads`, and the number and result of a line of its answer. These two
-/// do not block.
+/// A line for `inquest-ceph --reads`, and the number and result of a line of its answer. These do
+/// not block.
 std::string read_request(const domain::RbdImage& image, std::uint64_t number);
+/// Its result is `good` if a client of this host watches each image.
+std::string watch_request(const std::vector<domain::RbdImage>& images, std::uint64_t number);
 std::pair<std::uint64_t, domain::DiskRead> read_result(const std::string& line);
 
 }  // namespace inquest::ceph

@@ -112,11 +112,13 @@ class CephAgents(unittest.TestCase):
 
     def calls_election(self, *statuses: bytes) -> bool:
         recovery = sys.modules["ceph_recovery"]
-        answers = [*statuses, b"started responding to quorum, initiated new election"]
-        with mock.patch.object(recovery, "ask_monitor", side_effect=answers) as asked:
-            with mock.patch("time.sleep"):
-                recovery.call_election("socket", {LOST})
-        return mock.call("socket", "quorum enter") in asked.call_args_list
+        with (
+            mock.patch.object(recovery, "ask_monitor", side_effect=statuses),
+            mock.patch.object(recovery, "begin_election", return_value="new election") as begin,
+            mock.patch("time.sleep"),
+        ):
+            recovery.call_election("socket", {LOST})
+        return bool(begin.called)
 
     def test_only_an_unanswered_login_makes_a_read_silent(self):
         reads, connect = sys.modules["ceph_reads"], sys.modules["rados"].Rados().connect
@@ -142,8 +144,29 @@ class CephAgents(unittest.TestCase):
         self.assertTrue(self.calls_election(second, second))
         self.assertFalse(self.calls_election(second, mon_status(rank=1, election_epoch=5)))
 
+    def test_only_its_winner_restarts_an_election(self):
+        self.assertTrue(self.calls_election(mon_status(state="electing", quorum=[])))
+        self.assertFalse(self.calls_election(mon_status(state="electing", quorum=[], rank=1)))
+
+    def test_only_a_client_of_this_host_that_still_watches_is_evicted(self):
+        here, there, successor = f"{OWN}:0/5", f"{LOST}:0/6", f"{OWN}:0/7"
+        ids = {here: 1, there: 1, successor: 2}
+        self.image.watchers_list = lambda: [{"addr": a, "id": n} for a, n in ids.copy().items()]
+        clients = [{"image": "vms/web", "watch": {"address": one, "id": 1}} for one in ids]
+        with mock.patch.object(self.asker.Client, "command") as command:
+            command.side_effect = lambda _prefix, **arguments: ids.pop(arguments["addr"])
+            self.assertEqual(self.ask("evict", clients=clients)["evict"], [here])
+        self.assertEqual([*ids], [there, successor])
+
+    def test_the_reader_confirms_only_a_watch_of_this_host(self):
+        login = sys.modules["ceph_reads"].Login({})
+        login.connect()
+        for hosts in ([], [LOST], [LOST, OWN]):
+            self.image.watchers_list.return_value = [{"addr": f"{one}:0/5"} for one in hosts]
+            self.assertEqual(login.is_watched("vms/web"), OWN in hosts)
+
     def test_no_election_that_could_not_help(self):
-        self.assertFalse(self.calls_election(mon_status(state="electing", quorum=[])))
+        self.assertFalse(self.calls_election(mon_status(state="probing", quorum=[])))
         self.assertFalse(self.calls_election(mon_status(quorum=[0, 1])))
         self.assertFalse(self.calls_election(mon_status(quorum=[0, 2])))
         self.assertFalse(self.calls_election(mon_status(quorum_age=1)))
