@@ -203,6 +203,13 @@ bool shorten_lease(NodeModel& model) {
 
 bool announce_panics(NodeModel& model) { return !std::exchange(model.announces_panic, true); }
 
+bool shorten_corosync_timers(NodeModel& model) {
+    CorosyncWait& wait = model.corosync_wait;
+    if (wait.offered >= wait.current) return false;
+    wait.current = wait.offered;
+    return true;
+}
+
 bool limit_lock_waits(NodeModel& model, bool of_nfs_3) {
     bool has_changed = false;
     for (VmInput& vm : model.vms) {
@@ -251,6 +258,11 @@ constexpr std::array changes{
     Change{"panic",
            "announce panics as other nodes do: see `inquest doctor` there, and the firewall here",
            announce_panics, [](const NodeModel&, Fault fault) { return fault == Fault::panic; }},
+    Change{"corosync",
+           "set corosync's `token` to 1000 and `token_coefficient` to 125; a node that stalls for "
+           "over a second then holds up /etc/pve, and may drop out of corosync "
+           "(docs/reference/proxmox.md#corosyncs-timers)",
+           shorten_corosync_timers},
     Change{"nfs-lease", "set the NFS server's lease to 30 s",
            [](NodeModel& model) { return limit_lock_waits(model, false); }},
     Change{"nfs-4", "mount with NFS 4.1 or later, and set the server's lease to 30 s",

@@ -6,6 +6,7 @@
 
 #include "heartbeat/base/words.hpp"
 #include "heartbeat/core/cluster/cluster_state.hpp"
+#include "heartbeat/core/settings/corosync_wait.hpp"
 
 #include <array>
 #include <cstddef>
@@ -86,6 +87,7 @@ struct Inputs {
     std::vector<NodeInput> nodes{};
     std::vector<ProbeInput> probes{};
     std::vector<VmInput> vms{};
+    CorosyncWait corosync_wait{};
 };
 
 struct Outage {

@@ -30,6 +30,7 @@ struct NodeModel {
     bool is_down = false;        ///< it is condemned or fenced already
     bool is_exempt = false;      ///< from fencing, by maintenance mode
     OrderWait order{};
+    CorosyncWait corosync_wait{};
     int votes_left = 0;  ///< of the other voters that are up
     int votes_needed = 0;
     bool announces_panic = false;

@@ -149,6 +149,7 @@ StartWait start_wait(const NodeModel& model, const VmInput& vm, const FencingRep
         if (until > longest.until) longest = {until, why};
     };
     consider(vm.room_wait, "the nodes that have room wait for their open fence orders to end");
+    consider(model.corosync_wait.current, "Proxmox VE waits until corosync has dropped it");
     if (vm.lock_wait) consider(*vm.lock_wait, "the NFS server keeps its locks for one lease");
     if (!vm.is_on_rbd) return longest;
     if (replay.ceph_cut && *replay.ceph_cut < rbd_watch_timeout)
@@ -156,9 +157,11 @@ StartWait start_wait(const NodeModel& model, const VmInput& vm, const FencingRep
     else
         consider(rbd_watch_timeout, "Ceph keeps its RBD images open until their watch times out");
     if (!model.has_ceph_monitor) return longest;
-    consider(ceph_election, "Ceph's other monitors must hold an election");
     if (replay.powered_off.value_or(Duration::max()) > ceph_read_lease)
         consider(ceph_read_lease, "Ceph waits until the read leases of its OSDs end");
+    else if (replay.ceph_cut)
+        consider(std::min(*replay.ceph_cut + ceph_takeover, ceph_read_lease),
+                 "Ceph's other monitors and OSDs must take over");
     return longest;
 }
 

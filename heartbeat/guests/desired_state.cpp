@@ -331,6 +331,7 @@ wire::DesiredState desired_state_of(const ClusterState& state, const ThisBoot& h
     name_start_obstacles(hosts, desired);
     add_shutdowns(state, hosts, desired);
     for (const AgreedMember& member : state.members) {
+        if (member.condemnation) desired.condemned_nodes.push_back(member.name);
         if (may_be_powered_on(member)) continue;
         const Receipt receipt = member.condemnation ? member.condemnation->receipt : Receipt::none;
         if (receipt == Receipt::power_off || receipt == Receipt::operator_confirmed ||

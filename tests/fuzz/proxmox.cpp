@@ -2,6 +2,7 @@
 #include "tests/fuzz/formats.hpp"
 #include "vmguard/proxmox/config/assessment.hpp"
 #include "vmguard/proxmox/config/boot_setting.hpp"
+#include "vmguard/proxmox/config/corosync_timers.hpp"
 #include "vmguard/proxmox/config/needs.hpp"
 #include "vmguard/proxmox/config/protection.hpp"
 #include "vmguard/proxmox/config/qm_output.hpp"
@@ -45,8 +46,13 @@ void check_guest(Input input) {
 void check_corosync(Input input) {
     INQUEST_ASSERT(proxmox::parse_corosync_nodes(std::string(input)) ==
                    proxmox::parse_corosync_nodes(with_crlf(input)));
-    INQUEST_ASSERT(proxmox::parse_corosync_quorum(std::string(input)) ==
-                   proxmox::parse_corosync_quorum(with_crlf(input)));
+    proxmox::Survey cluster;
+    cluster.nodes = proxmox::parse_corosync_nodes(std::string(input));
+    cluster.quorum = proxmox::parse_corosync_section(std::string(input), "quorum");
+    cluster.totem = proxmox::parse_corosync_section(std::string(input), "totem");
+    INQUEST_ASSERT(cluster.quorum == proxmox::parse_corosync_section(with_crlf(input), "quorum"));
+    const Duration wait = proxmox::corosync_wait(cluster).current;
+    INQUEST_ASSERT(wait >= Duration::zero() && wait <= CorosyncWait::max);
 }
 
 void check_mappings(Input input) {

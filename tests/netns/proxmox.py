@@ -100,6 +100,15 @@ def add_second_link(record: Record) -> None:
     file.write_text(text)
 
 
+def set_corosync_timers(lab: str, **timers: int) -> None:
+    """In milliseconds. Since pve-cluster 9.1 a new cluster has `token_coefficient=125`."""
+    file = store(lab) / "corosync.conf"
+    keys = "".join(f"  {key}: {value}\n" for key, value in timers.items())
+    draft = file.with_suffix(".conf.new")
+    draft.write_text(file.read_text().partition("totem {")[0] + f"totem {{\n{keys}}}\n")
+    draft.rename(file)
+
+
 def boot_script(record: Record, node: str) -> str:
     """Follows guarding.boot_script, which gives the node a /usr/sbin of its own."""
     home = power.home(record, node)

@@ -94,9 +94,11 @@ Context::View Context::view(Instant since, Duration patience) const {
     return view_;
 }
 
-Surveyed Context::fresh() const {
-    const Instant since = boot_now() - std::chrono::milliseconds(50);
-    View seen = view(since, std::chrono::seconds(5));
+Surveyed Context::fresh() const { return fresh(boot_now(), std::chrono::seconds(5)); }
+
+Surveyed Context::fresh(Instant needed, Duration patience) const {
+    const Instant since = needed - std::chrono::milliseconds(50);
+    View seen = view(since, patience);
     if (seen.read >= since) return std::move(seen.cluster);
     return tl::unexpected(seen.error.value_or(Error{"/etc/pve does not answer"}).message);
 }

@@ -3,6 +3,7 @@
 
 #include "heartbeat/base/error.hpp"
 #include "vmguard/proxmox/config/survey.hpp"
+#include "vmguard/proxmox/preloaded_qm.hpp"
 #include "vmguard/proxmox/refusals.hpp"
 #include "vmguard/proxmox/rules/local_guest.hpp"
 #include "vmguard/rules/hypervisor.hpp"
@@ -66,6 +67,8 @@ class Context {
     Surveyed read();
     /// The next reading of another thread; an error where /etc/pve hangs.
     Surveyed fresh() const;
+    /// The same for a caller that has needed it since then.
+    Surveyed fresh(Instant needed, Duration patience) const;
     /// Waits at most that long for a reading that began after `since`.
     View view(Instant since, Duration patience) const;
     /// Looks at the last reading without a copy. `look` must not block.
@@ -76,6 +79,7 @@ class Context {
     }
 
     const Log log;
+    QmPool qm_pool;
     std::atomic<bool> is_shutting_down = false;  ///< the machine
 
  private:

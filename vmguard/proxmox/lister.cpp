@@ -3,6 +3,7 @@
 #include "heartbeat/service/clocks.hpp"
 #include "vmguard/proxmox/config/assessment.hpp"
 #include "vmguard/proxmox/config/boot_setting.hpp"
+#include "vmguard/proxmox/config/corosync_timers.hpp"
 #include "vmguard/proxmox/config/protection.hpp"
 #include "vmguard/proxmox/config/startup.hpp"
 #include "vmguard/proxmox/host_guest.hpp"
@@ -22,9 +23,6 @@ using namespace std::chrono_literals;
 using RunState = vmguard::ListedVm::RunState;
 using End = vmguard::ListedVm::End;
 
-/// pmxcfs holds a write for up to 8 s after a node has died.
-constexpr Duration survey_lasts = 12s;
-
 HostMemory memory_of(const Survey& cluster, const std::vector<vmguard::ListedVm>& vms,
                      const ContainerLister::Result& lxc) {
     std::vector<storage::GuestMemory> guests = lxc.promised;
@@ -43,7 +41,7 @@ HostMemory memory_of(const Survey& cluster, const std::vector<vmguard::ListedVm>
 std::string hold_of(const Context::View& view, const wire::DesiredState& desired, Instant now) {
     const Survey& cluster = view.cluster;
     if (view.error) return view.error->message;
-    if (now - view.read > survey_lasts)
+    if (now - view.read > survey_timeout(cluster))
         return "/etc/pve does not answer: see `systemctl status pve-cluster`";
     if (!desired.node.empty() && cluster.node_named(desired.node) != cluster.self)
         return "Proxmox VE calls this node " + cluster.self +
@@ -194,6 +192,7 @@ vmguard::Listing VmLister::take(const Context& context, Instant asked) {
               [](const auto& a, const auto& b) { return a.uuid < b.uuid; });
     const auto desired = context.desired();
     listing.start_blocker = hold_of(view, desired ? *desired : wire::DesiredState{}, asked);
+    listing.corosync_wait = corosync_wait(view.cluster);
     listing.startups = startups_of(view, guarded, asked);
     listing.unguarded_startups = unguarded_startups(view.cluster, guarded);
     listing.memory = memory_of(view.cluster, listing.vms, lxc);

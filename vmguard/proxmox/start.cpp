@@ -1,6 +1,8 @@
 #include "vmguard/proxmox/start.hpp"
 
+#include "heartbeat/service/clocks.hpp"
 #include "vmguard/proxmox/config/assessment.hpp"
+#include "vmguard/proxmox/config/corosync_timers.hpp"
 #include "vmguard/proxmox/departure.hpp"
 #include "vmguard/proxmox/format.hpp"
 #include "vmguard/proxmox/host_guest.hpp"
@@ -67,8 +69,7 @@ class Start {
         : context_(context), request_(request), id_(id_of(request.uuid)), here_(context, id_) {}
 
     vmguard::ActionResult run() {
-        await_cleanup(id_);
-        const Surveyed cluster = context_.fresh();
+        const Surveyed cluster = survey_after_cleanup();
         if (!cluster) return later(cluster.error());
         if (const auto why = obstacle(*cluster, request_, id_)) return finished(why);
         const Guest& guest = cluster->guest(id_);
@@ -89,12 +90,20 @@ class Start {
             case StartWay::in_place: return start_unfiled(*cluster);
             case StartWay::ordinary: break;
         }
+        if (guest.node != cluster->self && !guest.is_container) qm_ = context_.qm_pool.take(id_);
         if (const auto why = fetch_file(context_, *cluster, id_)) return later(why->message);
         return start_filed(*cluster);
     }
 
  private:
     using Kind = vmguard::ActionError::Kind;
+
+    /// A reading has begun with the request. The next may be a second away.
+    Surveyed survey_after_cleanup() const {
+        Instant needed = boot_now();
+        if (await_cleanup(id_)) needed = boot_now();
+        return context_.fresh(needed, context_.with_survey(survey_timeout));
+    }
 
     vmguard::ActionResult finished(const std::optional<Error>& error) const {
         return vmguard::result_of(request_, error);
@@ -183,14 +192,15 @@ class Start {
     vmguard::ActionResult permitted(std::vector<std::string> words) {
         if (const auto why = give_permit(here_)) return failed(*why);
         words.insert(words.begin(), {"env", own_start_variable + ("=" + id_)});
-        Task task(words);
-        vmguard::ActionResult result = finished(task.finish());
+        std::unique_ptr<Task> task = qm_ ? qm_->start(id_) : nullptr;
+        if (!task) task = std::make_unique<Task>(words);
+        vmguard::ActionResult result = finished(task->finish());
         permits.clear(id_);
         // The rules then take a file that differs from the ledger for an edit.
         result.defined = request_.definition;
         if (!result.error) return result;
         const bool is_open = !context_.fresh() || runtime_of(id_).has_started(id_);
-        result.error->kind = is_open ? Kind::unanswered : start_error_kind(task.output());
+        result.error->kind = is_open ? Kind::unanswered : start_error_kind(task->output());
         return result;
     }
 
@@ -198,6 +208,7 @@ class Start {
     const vmguard::ActionRequest& request_;
     const std::string id_;
     HostGuest here_;
+    std::unique_ptr<PreloadedQm> qm_;  ///< stands for `qm start`
 };
 
 }  // namespace

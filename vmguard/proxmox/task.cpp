@@ -26,7 +26,7 @@ std::atomic<unsigned> detached_tasks = 0;
 
 bool has_detached_tasks() { return detached_tasks > 0; }
 
-Task::Task(const std::vector<std::string>& words) {
+Task::Task(const std::vector<std::string>& words, int input) {
     // With its default dependencies systemd starts no unit while the machine shuts down.
     std::vector<const char*> call{"systemd-run", "--quiet",   "--pipe",
                                   "--wait",      "--collect", "--property=DefaultDependencies=no"};
@@ -38,7 +38,7 @@ Task::Task(const std::vector<std::string>& words) {
     }
     pipe_ = Descriptor(ends[0]);
     const Descriptor writes(ends[1]);
-    child_ = service::begin_program(call, writes.get(), service::Errors::kept);
+    child_ = service::begin_program(call, writes.get(), service::Errors::kept, input);
 }
 
 Task::~Task() {

@@ -17,7 +17,8 @@ namespace inquest::proxmox {
 
 class Task {
  public:
-    explicit Task(const std::vector<std::string>& words);
+    /// `input`: the descriptor that it reads; -1: none.
+    explicit Task(const std::vector<std::string>& words, int input = -1);
     /// A command that still runs is left to finish.
     ~Task();
     Task(const Task&) = delete;

@@ -51,10 +51,12 @@ std::optional<TaskRecord> waiting_start(const std::string& id) {
     return parse_task_record(Flags(start_records).text(id));
 }
 
-void await_cleanup(const std::string& id) {
+bool await_cleanup(const std::string& id) {
     const Instant end = boot_now() + cleanup_awaited;
-    while (boot_now() < end && !waiting_start(id) && is_cleanup_running(id))
+    bool has_waited = false;
+    for (; boot_now() < end && !waiting_start(id) && is_cleanup_running(id); has_waited = true)
         std::this_thread::sleep_for(std::chrono::milliseconds(100));
+    return has_waited;
 }
 
 }  // namespace inquest::proxmox

@@ -26,7 +26,7 @@ bool is_backup_running();
 std::optional<TaskRecord> waiting_start(const std::string& id);
 
 /// Waits a while for the `qm cleanup` of the VM's last QEMU, which would otherwise find the next
-/// one, and hold the VM's lock for 30 s.
-void await_cleanup(const std::string& id);
+/// one, and hold the VM's lock for 30 s. False: it did not have to wait.
+bool await_cleanup(const std::string& id);
 
 }  // namespace inquest::proxmox

@@ -144,6 +144,7 @@ struct Listing {
     std::vector<VmStartupChanged> unguarded_startups{};
     /// The platform stops its guests all together, and by itself only after the guard's exit.
     bool stop_awaits_guard = false;
+    CorosyncWait corosync_wait{};
 };
 
 enum class VmAction : std::uint8_t {

@@ -133,6 +133,7 @@ wire::GuardStatus Reconciler::status(const Clocks& now) const {
     status.failures = failures_;
     status.failures.resize(std::min(failures_.size(), wire::reported_failures_max));
     add_storage_status(status, now.now);
+    status.corosync_wait = listing_.corosync_wait;
     status.startups = listing_.startups;
     status.disk_report = disk_report_;
     status.shuts_down = shutdown_busy_at_.has_value();

@@ -53,6 +53,7 @@ struct Facts {
     Names missing_packages{};
     std::set<std::string> fence_secrets{};  ///< the names of its files
     std::set<std::string> notify_secrets{};
+    std::int64_t corosync_wait_ms = 0;
     bool is_virtual = false;
     bool has_kdump = false;
     bool has_ceph_monitor = false;  ///< asked only until the node is fenced through Ceph

@@ -88,7 +88,8 @@ forecast::Forecast planned_forecast(const Plan& plan) {
     if (!state.founded()) state.level = supported_level;
     state.armed = Armed::yes;
     state.timing = timing_of(plan);
-    forecast::Inputs inputs;
+    const Duration corosync = std::chrono::milliseconds(plan.nodes.front().facts.corosync_wait_ms);
+    forecast::Inputs inputs{.corosync_wait = {corosync, corosync}};
     for (const PlannedNode& node : plan.nodes) {
         const auto member = std::ranges::find(state.members, node.name(), &AgreedMember::name);
         if (member == state.members.end()) continue;

@@ -18,6 +18,7 @@
 #include "heartbeat/netconsole/targets.hpp"
 #include "heartbeat/wire/bus/ledger_backup.hpp"
 #include "vmguard/ceph/asking.hpp"
+#include "vmguard/proxmox/config/corosync_timers.hpp"
 
 #include <algorithm>
 #include <array>
@@ -97,6 +98,8 @@ void add_machine(Facts& facts) {
     facts.is_virtual = setup::is_virtual_machine();
     facts.has_mailer = ::access(notify::sendmail_program, X_OK) == 0;
     facts.has_migration_network = !setup::proxmox_cluster().migration_network.empty();
+    facts.corosync_wait_ms =
+        proxmox::corosync_wait(setup::proxmox_cluster()).current / std::chrono::milliseconds(1);
     facts.can_notify_proxmox = setup::can_notify_proxmox();
     if (::access("/usr/sbin/fence_ipmilan", X_OK) != 0)
         facts.missing_packages.emplace_back("fence-agents");

@@ -177,7 +177,8 @@ api::NodeForecast node_forecast(const forecast::NodeForecast& node) {
 
 forecast::Inputs forecast_inputs(const ReplyContext& k, const ClusterState& state) {
     if (k.membership.runner() == nullptr) return {};
-    return {node_inputs(k), probe_inputs(k), vm_inputs(k, state)};
+    return {node_inputs(k), probe_inputs(k), vm_inputs(k, state),
+            k.guard == nullptr ? CorosyncWait{} : k.guard->corosync_wait};
 }
 
 void add_forecast(const ClusterState& state, const placement::Hosts& hosts, forecast::Inputs inputs,

@@ -197,6 +197,7 @@ struct DesiredState {  // NOLINT(clang-analyzer-optin.performance.Padding): a pr
     bool may_unmark = false;
     /// This machine powers off, but stays until another host brings the guests' disks back.
     bool awaits_disks = false;
+    std::vector<std::string> condemned_nodes{};  ///< with or without a receipt; only a hint
 
     friend bool operator==(const DesiredState&, const DesiredState&) = default;
 };

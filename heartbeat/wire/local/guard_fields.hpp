@@ -194,6 +194,8 @@ void fields(Pack& pack, typename Pack::template Of<DesiredState>& desired) {
     pack.word(desired.may_unmark, truth_values);
     pack.word(desired.is_in_maintenance, truth_values);
     pack.word(desired.awaits_disks, truth_values);
+    pack.list(desired.condemned_nodes, members_max,
+              [&](auto& name) { pack.text(name, name_bytes_max); });
 }
 
 template <typename Pack>
@@ -311,6 +313,10 @@ void fields(Pack& pack, typename Pack::template Of<GuardStatus>& status) {
         pack.list(status.quorums, quorum_items_max, [&](auto& quorum) { fields(pack, quorum); });
     pack.list(status.startups, guarded_vms_max, [&](auto& one) { fields(pack, one); });
     pack.list(status.unreadable, guarded_vms_max, [&](auto& fault) { fields(pack, fault); });
+    for (auto* wait : {&status.corosync_wait.current, &status.corosync_wait.offered}) {
+        pack.length(*wait);
+        pack.must(*wait >= Duration::zero() && *wait <= CorosyncWait::max);
+    }
 }
 
 template <typename Pack>

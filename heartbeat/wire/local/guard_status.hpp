@@ -8,6 +8,7 @@
 #include "heartbeat/core/cluster/vm_entry.hpp"
 #include "heartbeat/core/cluster/vm_state.hpp"
 #include "heartbeat/core/node/running_vms.hpp"
+#include "heartbeat/core/settings/corosync_wait.hpp"
 #include "heartbeat/wire/bus/disk_report.hpp"
 #include "heartbeat/wire/bus/host_error.hpp"
 #include "heartbeat/wire/bus/vm_status.hpp"
@@ -142,6 +143,7 @@ struct GuardStatus {  // NOLINT(clang-analyzer-optin.performance.Padding): one f
     bool is_counting = false;  ///< `quorums` has no recent count yet
     /// Its shutdown has delayed that of unguarded guests, and the platform has yet to end them.
     bool owes_unguarded_stops = false;
+    CorosyncWait corosync_wait{};
 
     friend bool operator==(const GuardStatus&, const GuardStatus&) = default;
 };

@@ -207,6 +207,26 @@ TEST_SUITE("forecast") {
         CHECK(after(Fault::hang).starts_with("40: its BMC exceeds its timeout, so"));
     }
 
+    TEST_CASE_FIXTURE(Rack, "forecast: corosync's membership forms beside the fencing") {
+        const std::string hang = after(Fault::hang);
+        CHECK_FALSE(advises("corosync"));
+        inputs.corosync_wait = {6875ms, 2475ms};
+        CHECK(after(Fault::power_off) == "7: Proxmox VE waits until corosync has dropped it");
+        CHECK(after(Fault::hang) == hang);
+        CHECK(advises("corosync"));
+        SUBCASE("the administrator's own timers") { inputs.corosync_wait = {22s, 22s}; }
+        SUBCASE("the disks stay locked for longer") { inputs.vms.front().lock_wait = 30s; }
+        CHECK_FALSE(advises("corosync"));
+    }
+
+    TEST_CASE_FIXTURE(Rack, "forecast: many VMs start in rounds") {
+        const std::string alone = after(Fault::power_off);
+        while (state.vms.list.size() < 8) add_vm("web", {});
+        CHECK(after(Fault::power_off) == alone);
+        add_vm("web", {});
+        CHECK(after(Fault::power_off).ends_with("; then its VMs start 8 at a time"));
+    }
+
     TEST_CASE_FIXTURE(Rack, "a cipher suite is advised only for a slow BMC that lacks one") {
         const auto advises_suite = [&] {
             return std::ranges::any_of(forecast_of(state, inputs).advice, [](const Advice& one) {

@@ -23,8 +23,8 @@ TEST_CASE("quorums: corosync's settings decide whether one of two nodes is enoug
         proxmox::Survey cluster;
         cluster.online.insert("n1");
         for (const char* name : {"n1", "n2"}) cluster.nodes[name]["quorum_votes"] = "1";
-        cluster.quorum = proxmox::parse_corosync_quorum(std::string("quorum {\n") + row.settings +
-                                                        "}\nother {\nvotes: 9\n}\n");
+        cluster.quorum = proxmox::parse_corosync_section(
+            std::string("quorum {\n") + row.settings + "}\nother {\nvotes: 9\n}\n", "quorum");
         const wire::Quorum quorum = proxmox::corosync_quorum(cluster);
         CHECK(quorum.needed == row.needed);
         CHECK(quorum.voters.size() == row.voters);

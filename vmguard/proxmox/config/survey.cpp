@@ -42,6 +42,23 @@ void read_guest(const std::string& id, Guest& guest) {
     guest.dead_lock = read_pve(dead_lock_file(id), Missing::is_empty);
 }
 
+nlohmann::json read_places() {
+    using nlohmann::json;
+    return json::parse(read_pve("/etc/pve/.vmlist")).value("ids", json::object());
+}
+
+/// In a failover many files move in a row, and each could spoil another whole reading.
+void follow_guest(const std::string& id, Guest& guest) {
+    try {
+        read_guest(id, guest);
+    } catch (const Unreadable&) {
+        const nlohmann::json places = read_places();
+        if (!places.contains(id)) throw;
+        guest.node = places.at(id).at("node");
+        read_guest(id, guest);
+    }
+}
+
 void read_bulk_stops(Survey& found) {
     std::error_code error;
     for (std::filesystem::directory_iterator mark(bulk_stop_marks, error), end;
@@ -71,7 +88,8 @@ Survey read_all(const std::function<bool(const std::string&)>& wanted) {
     found.is_quorate = ::lstat("/etc/pve/local", &link) == 0 && (link.st_mode & S_IWUSR) != 0;
     const std::string corosync = read_pve("/etc/pve/corosync.conf", Missing::is_empty);
     found.nodes = parse_corosync_nodes(corosync);
-    found.quorum = parse_corosync_quorum(corosync);
+    found.quorum = parse_corosync_section(corosync, "quorum");
+    found.totem = parse_corosync_section(corosync, "totem");
     found.nodes.try_emplace(found.self);
     found.storages = parse_sections(read_pve("/etc/pve/storage.cfg", Missing::is_empty));
     for (const auto& [id, resource] :
@@ -82,11 +100,11 @@ Survey read_all(const std::function<bool(const std::string&)>& wanted) {
         parse_migratable_mappings(read_pve("/etc/pve/mapping/pci.cfg", Missing::is_empty));
     found.folder_mappings = parse_folder_mappings(
         read_pve("/etc/pve/mapping/directory.cfg", Missing::is_empty), found.self);
-    const json places = json::parse(read_pve("/etc/pve/.vmlist")).value("ids", json::object());
+    const json places = read_places();
     for (const auto& [id, place] : places.items()) {
         if (!domain::is_vm_id(id)) continue;
         Guest& guest = found.guests[id] = {place.at("node"), place.at("type") != "qemu"};
-        if (guest.node == found.self || wanted(id)) read_guest(id, guest);
+        if (guest.node == found.self || wanted(id)) follow_guest(id, guest);
     }
     read_bulk_stops(found);
     return found;
@@ -118,7 +136,7 @@ bool is_installed() { return std::filesystem::exists("/usr/sbin/qm"); }
 
 Surveyed survey(const std::function<bool(const std::string&)>& wanted) {
     std::string why;
-    // A VM's file may move between two reads.
+    // A VM's file may be removed between two reads.
     for (int tries = 0; tries < 3; ++tries) {
         try {
             return read_all(wanted);

@@ -48,6 +48,7 @@ struct Survey {
     Keys addresses{};                           ///< where ssh reaches each node
     std::string migration_network{};            ///< of datacenter.cfg; empty: it names none
     Keys quorum{};                              ///< that section of corosync.conf
+    Keys totem{};                               ///< likewise
 
     /// An empty one where there is none.
     const Guest& guest(const std::string& id) const;

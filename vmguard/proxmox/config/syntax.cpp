@@ -165,13 +165,13 @@ std::map<std::string, Keys> parse_corosync_nodes(const std::string& text) {
     return nodes;
 }
 
-Keys parse_corosync_quorum(const std::string& text) {
+Keys parse_corosync_section(const std::string& text, const std::string& name) {
     Keys keys;
     int depth = 0;
     std::istringstream lines(text);
     for (std::string line; std::getline(lines, line);) {
         const auto [key, value] = key_and_value(line);
-        if (depth == 0 && (key != "quorum" || value != "{")) continue;
+        if (depth == 0 && (key != name || value != "{")) continue;
         if (value == "{")
             ++depth;
         else if (key == "}")

@@ -44,7 +44,7 @@ Keys parse_folder_mappings(const std::string& text, const std::string& node);
 /// The nodes of corosync.conf by their names.
 std::map<std::string, Keys> parse_corosync_nodes(const std::string& text);
 
-/// The keys of its section `quorum`, with those of the sections inside that.
-Keys parse_corosync_quorum(const std::string& text);
+/// The keys of one of its sections, with those of the sections inside that.
+Keys parse_corosync_section(const std::string& text, const std::string& name);
 
 }  // namespace inquest::proxmox
