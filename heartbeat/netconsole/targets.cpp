@@ -3,11 +3,11 @@
 #include "heartbeat/core/settings/text_format.hpp"
 #include "heartbeat/files/reading.hpp"
 #include "heartbeat/netconsole/configfs.hpp"
+#include "heartbeat/service/program_output.hpp"
 
 #include <algorithm>
 #include <cstdio>
 #include <cstdlib>
-#include <fstream>
 #include <net/if.h>
 #include <optional>
 #include <sys/utsname.h>
@@ -23,14 +23,6 @@ bool is_kernel_before(const Host& host, std::pair<int, int> version) {
     int minor = 0;
     return std::sscanf(host.kernel_release.c_str(), "%d.%d", &major, &minor) == 2 &&
            std::pair(major, minor) < version;
-}
-
-bool is_module_installed(const Host& host) {
-    std::ifstream modules(host.root / "lib/modules" / host.kernel_release / "modules.dep");
-    for (std::string line; std::getline(modules, line);) {
-        if (line.find("/netconsole.ko") != std::string::npos) return true;
-    }
-    return false;
 }
 
 /// A target on a VLAN also puts the device below it into netpoll mode.
@@ -50,21 +42,27 @@ unsigned long number_in(const fs::path& file) {
 
 }  // namespace
 
+bool modprobe_finds_module() {
+    return !service::output_of({"modprobe", "--dry-run", "netconsole"}, std::chrono::seconds(10))
+                .has_failed;
+}
+
 bool has_kdump(const Host& host) { return number_in(host.sys / "kernel/kexec_crash_loaded") != 0; }
 
 std::optional<std::string> host_obstacle(const Host& host) {
     std::error_code error;
     if (fs::exists(host.root / "run/systemd/container", error))
         return "a container has no kernel of its own";
+    // netconsole is CON_NBCON_ATOMIC_UNSAFE there, so only the last step of panic() flushes it.
+    if (!is_kernel_before(host, {7, 0})) {
+        if (has_kdump(host)) return "from Linux 7.0 on, kdump starts before netconsole sends";
+        if (number_in(host.root / "proc/sys/kernel/panic") != 0)
+            return "from Linux 7.0 on, kernel.panic reboots the host before netconsole sends";
+    }
     const Module module = module_state(host.sys);
     if (module == Module::sends_everything) return "netconsole is in use without oops_only";
-    if (module == Module::absent && !is_module_installed(host))
+    if (module == Module::absent && !host.is_module_installed())
         return "this kernel lacks the module netconsole";
-    if (is_kernel_before(host, {7, 0})) return std::nullopt;
-    // netconsole is CON_NBCON_ATOMIC_UNSAFE there, so only the last step of panic() flushes it.
-    if (has_kdump(host)) return "from Linux 7.0 on, kdump starts before netconsole sends";
-    if (number_in(host.root / "proc/sys/kernel/panic") != 0)
-        return "from Linux 7.0 on, kernel.panic reboots the host before netconsole sends";
     return std::nullopt;
 }
 
@@ -96,7 +94,6 @@ Host this_host() {
 }
 
 TargetPlan plan_targets(const config::HostConfig& config, std::uint16_t port, const Host& host) {
-    if (const auto obstacle = host_obstacle(host)) return {.targets = {}, .obstacles = {*obstacle}};
     TargetPlan plan;
     for (const config::Endpoint& own : config.endpoints) {
         const PathConfig& path = config.cluster.paths[own.path.value];
@@ -115,6 +112,9 @@ TargetPlan plan_targets(const config::HostConfig& config, std::uint16_t port, co
         else
             plan.targets.push_back({path.name, interface, own.address, port});
     }
+    // Last, so that a host without a fit interface does not run modprobe in each round.
+    if (const auto obstacle = plan.targets.empty() ? std::nullopt : host_obstacle(host))
+        return {.targets = {}, .obstacles = {*obstacle}};
     return plan;
 }
 

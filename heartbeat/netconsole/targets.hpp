@@ -24,14 +24,17 @@ struct Target {
 
 struct TargetPlan {
     std::vector<Target> targets;
-    std::vector<std::string> obstacles;  ///< the kernel's, or one for each IP path without a target
+    std::vector<std::string> obstacles;  ///< why IP paths have no target
 };
+
+bool modprobe_finds_module();
 
 struct Host {
     std::filesystem::path sys = "/sys";
     std::string kernel_release;
     std::vector<config::LocalAddress> addresses;
-    std::filesystem::path root = "/";  ///< of /proc, /run and /lib
+    std::filesystem::path root = "/";  ///< of /proc and /run
+    bool (*is_module_installed)() = modprobe_finds_module;
 };
 
 Host this_host();

@@ -121,9 +121,9 @@ TEST_CASE_FIXTURE(Machine, "netconsole: it needs the module, and a kernel of its
     sys.write("module/netconsole/parameters/oops_only", "N\n");
     CHECK(why() == "netconsole is in use without oops_only");
     std::filesystem::remove_all(sys.path() / "module");
+    host.is_module_installed = [] { return false; };
     CHECK(why() == "this kernel lacks the module netconsole");
-    sys.write("lib/modules/6.8.12-9-pve/modules.dep",
-              "kernel/drivers/net/dummy.ko.xz:\nkernel/drivers/net/netconsole.ko.xz:\n");
+    host.is_module_installed = [] { return true; };
     CHECK(why().empty());
     sys.write("run/systemd/container", "lxc\n");
     CHECK(why() == "a container has no kernel of its own");
