@@ -26,9 +26,11 @@ inline constexpr Duration failed_check_noticed_within = std::chrono::seconds(7);
 
 /// Ceph drops the watch of a dead client that nobody has blocked.
 inline constexpr Duration rbd_watch_timeout = std::chrono::seconds(30);
-/// The monitors answer again after the loss of one of them.
-inline constexpr Duration ceph_election = std::chrono::seconds(6);
+/// The monitors answer again after the loss of one of them: fence_ceph shortens that election.
+inline constexpr Duration ceph_election = std::chrono::seconds(2);
 /// Placement groups serve again, unless a power-off lets Ceph know that the OSDs are dead.
 inline constexpr Duration ceph_read_lease = std::chrono::seconds(17);
+/// Counted from the cut: a commit each for the dead OSDs, their successors and the image's lock.
+inline constexpr Duration ceph_takeover = std::chrono::seconds(3);
 
 }  // namespace inquest::forecast

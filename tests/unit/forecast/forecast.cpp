@@ -360,7 +360,7 @@ TEST_SUITE("forecast") {
 
     TEST_CASE_FIXTURE(Rack, "a node with a monitor costs an election, and its OSDs a read lease") {
         add_ceph("[v2:192.0.2.1:3300],192.0.2.2");
-        CHECK(after(Fault::power_off).starts_with("8: "));
+        CHECK(after(Fault::power_off) == "7: Ceph's other monitors and OSDs must take over");
         CHECK(after(Fault::power_and_bmc).starts_with("18: Ceph waits until the read leases"));
     }
 
