@@ -1,17 +1,20 @@
-"""Ceph in the nodes: the early election, and the OSDs of a node that is off."""
+"""Ceph after the loss of a node: the early election, its OSDs, and the watches of its QEMUs."""
 
 from __future__ import annotations
 
+import re
+import signal
 import time
 
 import ceph_lab
 import ceph_line
 import guarding
+import hypervisor
 from ceph_fencing import blocked, fence_by
-from check import await_all, eventually, expect, needs
+from check import await_all, eventually, expect, needs, stays
 from guests import await_boot, expect_no_twins, hosts, start_guarded, ticks
 from lab_steps.output import await_words, said
-from laboratory import Lab
+from laboratory import Lab, each
 
 LOG = "cat /var/log/inquestd.log"
 
@@ -56,4 +59,27 @@ def test_an_outage_costs_an_election_and_a_power_cut_the_osds(lab):
     expect(logs.count("ran elect for n3") == 4, f"each node has acted on each loss: {logs}")
     expect(logs.count("marked dead: osd.4, osd.5") == 1, f"one node has marked them: {logs}")
     expect(dead_osds(lab) == ceph_lab.osds("n3"), f"only they are dead: {dead_osds(lab)}")
+    expect_no_twins(lab)
+
+
+@needs(nodes=3, vms=1, members="ledger", ceph="apart", bound=420)
+def test_the_watch_of_an_earlier_boot_is_ended(lab: Lab) -> None:
+    def logged(key: str) -> list[str]:
+        return re.findall(rf" {key}=(\S+)", said(lab, "n3", "cat /var/log/inquest-guardd.log"))
+
+    lasting = {"name": "osd_client_watch_timeout", "value": "3600"}
+    ceph_line.command(lab.name, "config set", who="global", **lasting)
+    start_guarded(lab, "n3", "vm1", "--nodes", "n3")
+    (client,) = eventually(lambda: logged("client"), "the guard knows QEMU's client")
+    await_words(lab, "n3", "cat /var/lib/libvirt/inquest/rbd-clients", client)
+    hypervisor.send(lab.record(), "n3", "inquest-guardd", signal.SIGKILL)
+    eventually(lambda: len(logged("client")) == 2, "a new guard runs")
+    stays(lab, 3, lambda: logged("evicted"), "it spares the client of a living QEMU")
+
+    nodes = ["n1", "n2", "n3"]
+    each(nodes, lab.kill)
+    for node in nodes:
+        lab.start(node)
+    await_boot(lab, "vm1", 2, bound=180)
+    expect(logged("evicted") == [client], f"it has ended that watch: {logged('evicted')}")
     expect_no_twins(lab)
