@@ -48,7 +48,7 @@ std::uint64_t promotable_from(const Replica& replica) {
 bool would_cost_guests(const Replica& replica) {
     const auto is_left_behind = [&](const AgreedMember& member) {
         return !member.condemnation && !replica.is_responsive(member.id) &&
-               !ledger::contains(replica.reachability.missed, member.id) &&
+               ledger::contains(replica.reachability.heard, member.id) &&
                owns_any(replica.state, member.id);
     };
     return replica.state.armed == Armed::yes &&
