@@ -2,6 +2,7 @@
 // ticket nor the answer.
 #pragma once
 
+#include "dashboards/webd/login_answer.hpp"
 #include "dashboards/webd/turns.hpp"
 
 #include <boost/asio/io_context.hpp>
@@ -13,8 +14,6 @@
 #include <string_view>
 
 namespace inquest::web {
-
-enum class Access : std::uint8_t { granted, no_login, no_privilege, unchecked };
 
 class ProxmoxLogin {
  public:
