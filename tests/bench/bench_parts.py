@@ -32,13 +32,14 @@ def run_part(name: str, measure: Callable[[], None], clean_up: Callable[[], None
     begun, failures = time.monotonic(), []
     report(f"{name} ...")
     try:
-        measure()
+        try:
+            measure()
+        finally:
+            clean_up()
     except (BenchError, LabError, Failed) as failure:
         failures.append(f"{name}: {failure}")
     except Exception as failure:
         traceback.print_exc()
         failures.append(f"{name}: {type(failure).__name__}: {failure}")
-    finally:
-        clean_up()
-    report(f"{name}: {time.monotonic() - begun:.0f} s{', failed' * bool(failures)}")
+    report(", failed: ".join([f"{name}: {time.monotonic() - begun:.0f} s", *failures]))
     return [" ".join(line.split()) for line in failures]

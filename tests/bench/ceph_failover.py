@@ -56,7 +56,7 @@ CASES = {
 }
 NAMES = tuple(CASES)
 HOMES = {"vm1": "n1", "vm2": "n2", "vm3": "n3"}
-BOUND = 300.0
+BOUND = 120.0
 LOOK = 0.02
 LOAD_BYTES = 64 << 10
 
@@ -65,6 +65,7 @@ LOAD_BYTES = 64 << 10
 class Trial:
     """In seconds."""
 
+    since: float  # the instant of the power cut
     first_write: float  # from the power cut to the guest's first write elsewhere
     pause: float  # the longest of another guest
 
@@ -149,8 +150,13 @@ def one_cut(lab: Lab, case: Case, writes: dict[str, Writes], guest: str) -> Tria
     again = eventually(lambda: writes[guest].first_after(boot), f"{guest} writes again", BOUND)
     others = [one for one in writes.values() if one.guest != guest]
     eventually(lambda: all(one.seen[-1][0] > again for one in others), "all guests write", BOUND)
-    print(f"{again - since:.1f}", end=" ", flush=True)
-    return Trial(again - since, max(one.longest_pause(since) for one in others))
+    return Trial(since, again - since, max(one.longest_pause(since) for one in others))
+
+
+def expect_no_harm(lab: Lab, writes: dict[str, Writes]) -> None:
+    expect_no_twins(lab)
+    for one in writes.values():
+        one.expect_nothing_lost()
 
 
 def bring_back(lab: Lab, guest: str) -> None:
@@ -188,9 +194,7 @@ def trials(
                 done.append(one_cut(lab, case, writes, guest))
                 if len(done) < count:
                     bring_back(lab, guest)
-                expect_no_twins(lab)
-                for one in writes.values():
-                    one.expect_nothing_lost()
+                expect_no_harm(lab, writes)
     except Failed as failure:
         raise BenchError(str(failure)) from None
     finally:

@@ -129,7 +129,7 @@ def await_no_open_order(lab: Lab, node: str) -> None:
     eventually(lambda: not is_open(), f"the orders against {node} have ended", 120)
 
 
-def await_next_boot(lab: Lab, before: Tick | None) -> float:
+def await_next_boot(lab: Lab, before: Tick | None, bound: float = TICKS_AGAIN_BOUND) -> float:
     """The instant of the guest's first tick in a later boot. It looks every 2 ms, and less often in
     a long wait: the result is late by a five-hundredth at most."""
 
@@ -140,8 +140,8 @@ def await_next_boot(lab: Lab, before: Tick | None) -> float:
     begun = time.monotonic()
     while not ticks_again():
         waited = time.monotonic() - begun
-        if waited > TICKS_AGAIN_BOUND:
-            raise BenchError(f"not within {TICKS_AGAIN_BOUND:g} s: {GUEST} ticks elsewhere")
+        if waited > bound:
+            raise BenchError(f"not within {bound:g} s: {GUEST} ticks elsewhere")
         time.sleep(max(0.002, waited / 500))
     instant = time.time()
     if twins(lab.name, GUEST):

@@ -3,14 +3,16 @@
 from __future__ import annotations
 
 import steps
-from faults import FAULTS, NO_CELL, PAUSE_HAS_GOAL, Fault
+from faults import BY_KEY, FAULTS, NO_CELL, Fault
 from figures import short
 from pacemaker import NAME as PACEMAKER
-from results import OURS, Results, Row
-from tables import cell, table
+from results import OURS, OURS_SHORT, Results, Row
+from tables import age, cell, table
 
 #: A forecast holds if the median is within this many seconds of it, plus this share of the median.
 FORECAST_SECONDS, FORECAST_SHARE = 1.0, 0.1
+#: The README's rows, with the users' cluster first. Pacemaker leads in `hang`.
+IN_README = ("pveceph", "pvegone", "bmc", "hang", "watchdog")
 
 
 def row_of(run: Results, key: str, program: str = OURS) -> Row | None:
@@ -23,9 +25,13 @@ def step_medians(run: Results, fault: Fault) -> dict[str, float]:
     return {name: row.figure(OURS) for name, row in rows.items() if row}
 
 
-def outcome(row: Row, goal: float) -> str:
+def judged(run: Results, row: Row | None, goal: float | None) -> list[str]:
+    """Inquest's figures, the goal, and whether they meet it."""
+    ours = cell(row, OURS) + age(run, row, OURS) if row else NO_CELL
+    if goal is None or row is None:
+        return [ours, f"≤ {goal:g}" if goal else "–", "–"]
     over = row.figure(OURS) - goal
-    return "met" if over <= 0 else f"**missed by {short(over)} s**"
+    return [ours, f"≤ {goal:g}", "met" if over <= 0 else f"**missed by {short(over)} s**"]
 
 
 def forecast_text(run: Results, fault: Fault, measured: float) -> str:
@@ -42,30 +48,30 @@ def forecast_text(run: Results, fault: Fault, measured: float) -> str:
 
 def peer_text(run: Results, fault: Fault) -> str:
     row = row_of(run, f"failover/{fault.key}", PACEMAKER)
-    return cell(row, PACEMAKER) if row else fault.no_peer or NO_CELL
+    return cell(row, PACEMAKER) + age(run, row, PACEMAKER) if row else fault.no_peer or NO_CELL
 
 
 def failovers(run: Results) -> str:
     lines = []
     for fault in FAULTS:
-        row, goal = row_of(run, f"failover/{fault.key}"), f"≤ {fault.goal:g}"
-        ours, judged, forecast = NO_CELL, "", "–"
-        if row:
-            ours, judged = cell(row, OURS), outcome(row, fault.goal)
-            forecast = forecast_text(run, fault, row.figure(OURS))
-        lines.append([fault.title, ours, peer_text(run, fault), goal, judged, forecast])
-        if pause := row_of(run, f"pause/{fault.key}"):
-            has_goal = fault.key == PAUSE_HAS_GOAL
-            verdict = [goal, outcome(pause, fault.goal)] if has_goal else ["–", "–"]
-            lines.append(["… the pause of the other guests", cell(pause, OURS), "–", *verdict, "–"])
-    return table(["fault", OURS, PACEMAKER, "goal", "", "forecast"], lines)
+        row = row_of(run, f"failover/{fault.key}")
+        forecast = forecast_text(run, fault, row.figure(OURS)) if row else "–"
+        lines.append([fault.title, *judged(run, row, fault.goal), forecast, peer_text(run, fault)])
+        for key, title, goal in (
+            ("pause", "… the pause of the other guests", fault.pause_goal),
+            ("first", "… the first of them", None),
+        ):
+            if beside := row_of(run, f"{key}/{fault.key}"):
+                lines.append([title, *judged(run, beside, goal), "–", "–"])
+    return table(["fault", OURS, "goal", "", "forecast", PACEMAKER], lines)
 
 
 def steps_table(run: Results) -> str:
     lines = [
-        [fault.title, *(short(medians[name]) for name in steps.NAMES)]
+        [fault.title + age(run, row, OURS), *(short(medians[name]) for name in steps.NAMES)]
         for fault in FAULTS
         if (medians := step_medians(run, fault))
+        and (row := row_of(run, f"step/{fault.key}/{steps.NAMES[0]}"))
     ]
     return table(["fault", *steps.NAMES], lines) if lines else "Not measured."
 
@@ -75,18 +81,35 @@ def misses(run: Results) -> str:
     lines = []
     for fault in FAULTS:
         row, medians = row_of(run, f"failover/{fault.key}"), step_medians(run, fault)
-        if row and medians and row.figure(OURS) > fault.goal:
+        if row and medians and fault.goal and row.figure(OURS) > fault.goal:
             longest = sorted(medians, key=medians.__getitem__, reverse=True)[:2]
             causes = " and ".join(f"the {name} ({short(medians[name])} s)" for name in longest)
-            lines.append(f"\n- *{fault.title}* misses its goal. Its longest steps are {causes}.")
+            lines.append(f"\n- *{fault.title}* misses its goal.\n  Its longest steps are {causes}.")
     return "\n" * bool(lines) + "".join(lines)
 
 
+def median_text(run: Results, key: str, program: str) -> str:
+    row = row_of(run, key, program)
+    if row is None:
+        return NO_CELL
+    figure = cell(row, program) if row.counted else f"{row.figure(program):.1f} s"
+    return figure + age(run, row, program)
+
+
 def readme_rows(run: Results) -> list[list[str]]:
+    titles = {
+        f"failover/{key}": "libvirt, " * (not BY_KEY[key].cluster.proxmox) + BY_KEY[key].title
+        for key in IN_README
+    }
+    titles["away"] = "networks away for 8 s: hosts lost"
+    with_short_lease = {
+        "failover/watchdog": median_text(run, "failover/short", OURS),
+        "away": median_text(run, "away", OURS_SHORT),
+    }
     lines = []
-    for fault in FAULTS:
-        rows = {one: row_of(run, f"failover/{fault.key}", one) for one in (OURS, PACEMAKER)}
-        ours, theirs = (row and f"{row.figure(one):.1f} s" for one, row in rows.items())
-        if ours:
-            lines.append([fault.title, ours, theirs or fault.no_peer or NO_CELL])
+    for key, title in titles.items():
+        ours = median_text(run, key, OURS)
+        if key in with_short_lease:
+            ours += f"; short lease: {with_short_lease[key]}"
+        lines.append([title, ours, median_text(run, key, PACEMAKER)])
     return lines

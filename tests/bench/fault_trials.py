@@ -1,91 +1,101 @@
 """Measures one cell of the table by fault, in a lab of its own. For Inquest it also records the
-forecast before each trial, and the steps after it. `limit` replaces the usual number of trials."""
+forecast before each trial, and the steps after it."""
 
 from __future__ import annotations
 
 import itertools
+import os
 import random
+import signal
 import time
 from dataclasses import replace
 
 import ceph_failover
 import netconsole
 import steps
-from check import ask
+from bench_parts import report
+from check import ask, eventually
 from failover import GUEST
-from faults import POWER_AND_BMC, Fault
-from guests import expect_no_twins
+from faults import KILLED, POWER_AND_BMC, Fault, Trials
+from guests import expect_no_twins, hosts, ticks
+from laboratory import Lab, each
 from managers import InquestManager, Manager
 from pacemaker import PacemakerManager
 from results import Results
 from ticker import last_tick
+from watching import wait_until
 
 
 class Cell:
     """Records the trials of one program under one fault."""
 
-    def __init__(self, fault: Fault, manager: Manager, limit: int | None, results: Results) -> None:
-        self.fault, self.manager, self._limit, self._results = fault, manager, limit, results
+    def __init__(self, fault: Fault, program: str, trials: Trials, results: Results) -> None:
+        self.fault, self._program, self._trials, self.results = fault, program, trials, results
         self._seconds: list[float] = []
+        self._begun = time.monotonic()
 
     def has_enough(self) -> bool:
-        if self._limit:
-            return len(self._seconds) >= self._limit
-        return self.fault.has_enough(self._seconds)
+        return self._trials.suffice(self.fault, self._seconds, time.monotonic() - self._begun)
 
     def add(self, key: str, title: str, value: float | None) -> None:
-        self._results.row(key, f"{self.fault.title}{title}", "s").add(self.manager.name, value)
+        self.results.row(key, f"{self.fault.title}{title}", "s").add(self._program, value)
 
     def add_failover(self, took: float) -> None:
         self._seconds.append(took)
         self.add(f"failover/{self.fault.key}", "", took)
+        spent = time.monotonic() - self._begun
+        report(f"  {self.fault.key}, {self._program}: {took:.1f} s ({spent:.0f} s into the part)")
 
-    def add_steps(self, guest: str, since: float, took: float) -> None:
-        for name, seconds in steps.measure(self.manager.lab, guest, since, took).items():
+    def add_steps(self, lab: Lab, guest: str, since: float, took: float) -> None:
+        for name, seconds in steps.measure(lab, guest, since, took).items():
             self.add(f"step/{self.fault.key}/{name}", f": {name}", seconds)
 
-    def add_forecast(self, victim: str) -> None:
-        """Of another node, which has probed the victim's BMC. "Never" counts as discarded."""
-        asked = next(node for node in self.manager.nodes if node != victim)
-        if self.fault.cluster.netconsole:
-            # On a real host inquest-netconsole sends this, and the forecast relies on it.
-            with netconsole.broadcaster(self.manager.lab.record(), victim) as send:
-                send([netconsole.READY])
-        # A build before 0.4 has no forecast.
-        for node in ask(self.manager.lab, asked, "capacity").get("forecast", []):
-            for one in node["faults"]:
-                if node["node"] == victim and one["fault"] == self.fault.kind:
-                    self.add(f"forecast/{self.fault.key}", ": forecast", one["seconds"])
+    def add_forecast(self, said: list[float | None]) -> None:
+        """A "never" counts as discarded."""
+        for seconds in said:
+            self.add(f"forecast/{self.fault.key}", ": forecast", seconds)
 
 
-def of_inquest(fault: Fault, lab: str, binaries: str, limit: int | None, results: Results) -> None:
-    manager = InquestManager(lab, fault.cluster, binaries)
+def forecast(manager: Manager, kind: str, victim: str) -> list[float | None]:
+    """Of another node, which has probed the victim's BMC. A build before 0.4 gives none."""
+    asked = next(node for node in manager.nodes if node != victim)
+    if manager.cluster.netconsole:
+        # On a real host inquest-netconsole sends this, and the forecast relies on it.
+        with netconsole.broadcaster(manager.lab.record(), victim) as send:
+            send([netconsole.READY])
+    return [
+        one["seconds"]
+        for node in ask(manager.lab, asked, "capacity").get("forecast", [])
+        for one in node["faults"]
+        if node["node"] == victim and one["fault"] == kind
+    ]
+
+
+def of_inquest(lab: str, binaries: str, cell: Cell) -> None:
+    manager = InquestManager(lab, cell.fault.cluster, binaries)
     manager.set_up()
-    cell = Cell(fault, manager, limit, results)
-    if fault.cluster.has_ceph:
-        return on_ceph(cell)
-    while not cell.has_enough():
-        prepare(manager)
-        cell.add_forecast(manager.host())
-        since, took = manager.fail_over(fault.kind)
-        cell.add_failover(took)
-        cell.add_steps(GUEST, since, took)
+    if cell.fault.kind == KILLED:
+        kill_qemus(manager.lab, cell)
+    elif manager.cluster.has_ceph:
+        on_ceph(manager, cell)
+    else:
+        trial = lose_full_host if manager.cluster.guests > 1 else lose_host
+        while not cell.has_enough():
+            prepare(manager)
+            trial(manager, cell)
 
 
-def of_pacemaker(
-    fault: Fault, lab: str, binaries: str, limit: int | None, results: Results
-) -> None:
-    cluster = fault.cluster
+def of_pacemaker(lab: str, binaries: str, cell: Cell) -> None:
+    fault, cluster = cell.fault, cell.fault.cluster
     if fault.kind == POWER_AND_BMC and "outlet" not in cluster.levels:
         # Its quickest set-up for this fault: it asks no BMC first.
         cluster = replace(cluster, levels=("self",))
     manager = PacemakerManager(lab, cluster, binaries)
     manager.set_up()
-    results.settings[manager.name] = manager.settings()
-    cell = Cell(fault, manager, limit, results)
+    cell.results.settings[manager.name] = manager.settings()
     while not cell.has_enough():
         prepare(manager)
-        cell.add_failover(manager.fail_over(fault.kind)[1])
+        cell.add_failover(manager.fail_over(fault.kind, fault.bound)[1])
 
 
 def prepare(manager: Manager) -> None:
@@ -94,22 +104,74 @@ def prepare(manager: Manager) -> None:
     time.sleep(1 + random.random())
 
 
-def on_ceph(cell: Cell) -> None:
-    lab = cell.manager.lab
+def lose_host(manager: Manager, cell: Cell) -> None:
+    said = forecast(manager, cell.fault.kind, manager.host())
+    since, took = manager.fail_over(cell.fault.kind, cell.fault.bound)
+    cell.add_failover(took)
+    cell.add_forecast(said)
+    cell.add_steps(manager.lab, GUEST, since, took)
+
+
+def boot_of(lab: Lab, guest: str) -> int:
+    tick = last_tick(lab.name, guest)
+    return tick.boot if tick else 0
+
+
+def lose_full_host(manager: Manager, cell: Cell) -> None:
+    """The row and its steps are those of the last guest."""
+    lab, victim, guests = manager.lab, manager.host(), manager.plan.guest_names()
+
+    def fetch(guest: str) -> None:
+        lab.must(victim, "inquest", "vm", "move", guest, victim)
+        eventually(lambda: hosts(lab, guest) == [victim] and ticks(lab, guest), f"{guest} is back")
+
+    each([guest for guest in guests if hosts(lab, guest) != [victim]], fetch)
+    said = forecast(manager, cell.fault.kind, victim)
+    boots = {guest: boot_of(lab, guest) for guest in guests}
+    since, took = lab.kill(victim), dict[str, float]()
+
+    def all_write() -> bool:
+        for guest in boots.keys() - took.keys():
+            if boot_of(lab, guest) > boots[guest]:
+                took[guest] = time.time() - since
+        return len(took) == len(guests)
+
+    wait_until(all_write, cell.fault.bound, "all guests write again", pause=0.05)
+    expect_no_twins(lab)
+    first, *_, last = took
+    cell.add_failover(took[last])
+    cell.add(f"first/{cell.fault.key}", ": the first", took[first])
+    cell.add_forecast(said)
+    cell.add_steps(lab, last, since, took[last])
+
+
+def on_ceph(manager: Manager, cell: Cell) -> None:
+    lab = manager.lab
     case = ceph_failover.BMC_GONE if cell.fault.kind == POWER_AND_BMC else ceph_failover.BMC_ANSWERS
     with ceph_failover.under_load(lab.name) as writes:
         for guest, home in itertools.cycle(ceph_failover.HOMES.items()):
-            cell.add_forecast(home)
-            boot = last_tick(lab.name, guest)
+            said = forecast(manager, cell.fault.kind, home)
             trial = ceph_failover.one_cut(lab, case, writes, guest)
-            again = writes[guest].first_after(boot.boot if boot else 0)
-            assert again
             cell.add_failover(trial.first_write)
+            cell.add_forecast(said)
             cell.add(f"pause/{cell.fault.key}", ": pause of the other guests", trial.pause)
-            cell.add_steps(guest, again - trial.first_write, trial.first_write)
-            expect_no_twins(lab)
-            for one in writes.values():
-                one.expect_nothing_lost()
+            cell.add_steps(lab, guest, trial.since, trial.first_write)
+            ceph_failover.expect_no_harm(lab, writes)
             if cell.has_enough():
                 return
             ceph_failover.bring_back(lab, guest)
+
+
+def kill_qemus(lab: Lab, cell: Cell) -> None:
+    """The guests take turns, so that none reaches its restart limit."""
+    guests = itertools.cycle(ceph_failover.HOMES)
+    with ceph_failover.under_load(lab.name) as writes:
+        while not cell.has_enough():
+            time.sleep(2 + random.random())
+            guest = next(guests)
+            boot, pid = boot_of(lab, guest), steps.qemu_id(lab, guest)
+            since, why = time.time(), f"{guest} writes again"
+            os.kill(pid, signal.SIGKILL)
+            again = eventually(lambda: writes[guest].first_after(boot), why, cell.fault.bound)
+            cell.add_failover(again - since)
+            ceph_failover.expect_no_harm(lab, writes)

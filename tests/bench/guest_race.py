@@ -9,10 +9,12 @@ from collections.abc import Callable
 from concurrent.futures import ThreadPoolExecutor
 
 import guarding
+from failover import GUEST
 from faults import POWER_OFF
 from managers import Manager
 from results import Results
 from side_by_side import stopped
+from ticker import last_tick
 
 AWAY_SECONDS = 8.0
 #: A fence that was decided during a fault is carried out within this time after it.
@@ -65,16 +67,18 @@ class Race:
         self._count_fences("frozen/off", title, fault)
 
     def _count_fences(self, key: str, title: str, fault: Callable[[Manager], None]) -> None:
-        row = self.results.row(key, f"{title}: switched off or reset", "times", True)
-        before = [count_losses(one) for one in self.managers]
+        row = self.results.row(key, f"{title}: host or guest lost", "times", True)
+        before = [losses(one) for one in self.managers]
         time.sleep(random.uniform(1, 2))
         self._all(fault)
         time.sleep(AFTERMATH_SECONDS)
-        for one, count in zip(self.managers, before):
-            row.add(one.name, count_losses(one) - count)
         self._all(Manager.recover)
+        for one, earlier in zip(self.managers, before):
+            row.add(one.name, int(losses(one) != earlier))
 
 
-def count_losses(manager: Manager) -> int:
-    """How often a fence device or a watchdog has ended one of its nodes."""
-    return len(guarding.switched_off(manager.lab.name)) + len(guarding.resets(manager.lab.name))
+def losses(manager: Manager) -> tuple[int, int, int]:
+    """How often a fence device and a watchdog have ended a node, and the guest has booted."""
+    lab = manager.lab.name
+    tick = last_tick(lab, GUEST)
+    return len(guarding.switched_off(lab)), len(guarding.resets(lab)), tick.boot if tick else 0

@@ -9,6 +9,7 @@ from abc import ABC, abstractmethod
 
 import guarding
 import power
+from ceph_failover import HOMES
 from ceph_fencing import await_ready, fence_by
 from check import await_all, eventually, status
 from failover import GUEST, allow_fences_in_a_row, await_next_boot, await_no_open_order
@@ -17,12 +18,15 @@ from figures import BenchError
 from guests import hosts, start_guarded, ticks
 from laboratory import Lab
 from plan import WATCHDOGS, Plan
-from results import OURS
+from results import OURS, OURS_SHORT
+from service_lab import set_recovery
 from side_by_side import WELL_BOUND
 from ticker import last_tick
 from watching import wait_until
 
 DEVICE_SECONDS = 0.3
+#: What `inquest setup` writes for the answer `short_lease`.
+SHORT_TIMING = {"lease": "10s", "watchdog": "7s", "restart_grace": "2s"}
 
 
 class Manager(ABC):
@@ -59,7 +63,7 @@ class Manager(ABC):
             raise BenchError(f"{self.name}: {GUEST} runs on {len(found)} nodes")
         return found[0]
 
-    def fail_over(self, kind: str) -> tuple[float, float]:
+    def fail_over(self, kind: str, bound: float = WELL_BOUND) -> tuple[float, float]:
         """Hits the guest's host with this fault. Returns when, and the seconds until the guest's
         first write elsewhere."""
         before, node = last_tick(self.lab.name, GUEST), self.host()
@@ -72,7 +76,7 @@ class Manager(ABC):
             self.lab.pause(node)
         else:
             since = self.lab.kill(node)
-        return since, await_next_boot(self.lab, before) - since
+        return since, await_next_boot(self.lab, before, bound) - since
 
     def recover(self) -> None:
         for node in self.nodes:
@@ -88,8 +92,8 @@ class InquestManager(Manager):
 
     def set_up(self) -> None:
         cluster, plan = self.cluster, self.plan
-        self.name = f"{OURS} fast" if cluster.tuned else OURS
-        plan.members = "ledger"
+        self.name = f"{OURS} fast" if cluster.tuned else OURS_SHORT if cluster.short_lease else OURS
+        plan.members, plan.vms = "ledger", cluster.guests
         plan.profile = "fast" if cluster.tuned else "default"
         plan.watchdog, plan.proxmox = cluster.watchdog, cluster.proxmox
         if cluster.has_ceph:
@@ -101,13 +105,17 @@ class InquestManager(Manager):
             fence_by(self.lab, "ceph")
         self._await_promises()
         shown = self.lab.must("n1", "inquest", "config", "show").out
+        for key, value in SHORT_TIMING.items() if cluster.short_lease else ():
+            shown = re.sub(f"^{key} *=.*", f'{key} = "{value}"', shown, flags=re.M)
         self.lab.write("n1", "wanted.toml", with_levels(shown, cluster.levels))
         self.lab.must("n1", "inquest", "config", "push", "/etc/inquest/wanted.toml")
+        network = f'on_network_loss = "{cluster.network_loss}"'
+        set_recovery(self.lab, f'on_storage_loss = "recover"\n{network}')
         # A hold would delay the next trial, or hide a living node that is switched off.
         allow_fences_in_a_row(self.lab)
         self.await_well()
-        for guest, node in zip(reversed(plan.guest_names()), reversed(self.nodes)):
-            start_guarded(self.lab, node, guest)
+        for guest in plan.guest_names():
+            start_guarded(self.lab, HOMES[guest] if cluster.has_ceph else "n3", guest)
 
     def _await_promises(self) -> None:
         promise = WATCHDOGS[self.plan.watchdog].promise

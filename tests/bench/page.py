@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import re
 import string
+import textwrap
 from pathlib import Path as FilePath
 
 import fault_tables
@@ -12,7 +13,7 @@ import results as stored
 from figures import short
 from pacemaker import NAME as PACEMAKER
 from results import OURS, Results, Target
-from tables import cell, rows_table, table
+from tables import rows_table, table
 
 HERE = FilePath(__file__).resolve().parent
 TREE = HERE.parents[1]
@@ -96,11 +97,15 @@ def filled(template: str, **texts: str) -> str:
     return string.Template((HERE / template).read_text()).substitute(texts)
 
 
+def failure_text(line: str) -> str:
+    return textwrap.shorten(f"Not measured in full: {line}", 100, placeholder=" …")
+
+
 def page_text(peers: Results) -> str:
     return filled(
         "benchmarks.template",
-        run=f"{peers.time}, {peers.machine}",
-        missing="".join(f"\nNot measured: {line}\n" for line in peers.not_measured),
+        run=f"Inquest {peers.release}, {peers.time}, {peers.machine}",
+        missing="".join(f"\n{failure_text(line)}\n" for line in peers.not_measured),
         settings=table(["program", "settings"], [list(item) for item in peers.settings.items()]),
         failovers=fault_tables.failovers(peers),
         steps=fault_tables.steps_table(peers) + fault_tables.misses(peers),
@@ -109,6 +114,7 @@ def page_text(peers: Results) -> str:
         detection=rows_table(peers, "alarm/", "agreed/"),
         splits=rows_table(peers, "deaf/", "frozen/split"),
         alarms=rows_table(peers, "false-"),
+        idle=rows_table(peers, "idle/"),
         cost=rows_table(peers, "processor/", "packets/", "memory/", brief=True),
     )
 
@@ -130,8 +136,6 @@ def readme_text(readme: str, peers: Results) -> str:
     heads = ["until the VM runs again, [measured side by side](docs/reference/benchmarks.md)"]
     heads += [OURS, PACEMAKER]
     lines = fault_tables.readme_rows(peers)
-    if away := peers.find("away"):
-        lines.append(["networks away for 8 s: hosts lost", *(cell(away, one) for one in heads[1:])])
     return README_TABLE.sub(lambda _: table(heads, lines) + "\n\n", readme)
 
 

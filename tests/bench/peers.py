@@ -3,17 +3,20 @@
 from __future__ import annotations
 
 import time
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from functools import partial
 
 import fault_trials
+import idle
+import rack_hang
 from cluster import Asking, commits
 from contenders import BfdMesh, Corosync, Inquest, Keepalived
-from faults import FAULTS, Cluster, Fault
+from faults import FAULTS, HANG_IN_RACK, SHORT_LEASE, Cluster, Fault, Trials
 from floors import floors
 from guest_race import Race
 from laboratory import Lab
 from managers import InquestManager, Manager
+from pacemaker import NAME as PACEMAKER
 from pacemaker import PacemakerManager
 from pair import LAB
 from plan import Plan
@@ -22,6 +25,7 @@ from schedule import Lane, Part, Stage
 from side_by_side import Arena
 
 RACE_LABS = (LAB, f"{LAB}fast", f"{LAB}pcmk", f"{LAB}tuned")
+AWAY_LABS = (f"{LAB}away", f"{LAB}awayshort", f"{LAB}awaypcmk")
 #: A full mesh of bfdd needs a quarter of a processor for each of 32 nodes.
 BFDD_NODES_MAX = 8
 #: While a ring of 32 nodes forms, corosync needs two processors for itself.
@@ -47,17 +51,29 @@ class Effort:
     idle_seconds: float
     alarm_seconds: float
     commits: int
-    fault_trials: int | None = None  #: of each row of the table by fault; None: as faults.py says
+    fault_trials: Trials = Trials()  #: of each row of the table by fault
 
 
 FULL = Effort(True, 5, 3, (3, 8, 16, 32), 5, 8.0, 25.0, 40)
-ALONE = Effort(False, 5, 0, (3, 16), 5, 8.0, 0.0, 40, 5)
+ALONE = Effort(False, 5, 0, (3, 16), 5, 8.0, 0.0, 40, Trials(5))
+BRIEF = replace(FULL, fault_trials=Trials(9, seconds=130))
+#: The lanes of the first stages, which `--brief` measures. The most important rows come first.
+MAIN_STAGES = (
+    ("pveceph pvegone ceph killed",),
+    ("short", "pacemaker-watchdog", "watchdog"),
+    ("away bmc twenty rdma",),
+    ("hang", "pacemaker-hang", "pacemaker-bmc"),
+    ("idle",),
+)
+MAIN_PARTS = [name for stage in MAIN_STAGES for lane in stage for name in lane.split()]
 
 
 def stages(binaries: str, effort: Effort) -> list[Stage]:
-    """The rows with goals of 2 and 5 s have only two idle labs beside them. The other failovers
-    mostly wait, so a few run side by side; more would slow each other's guests. Ceph runs alone."""
+    """Failovers that mostly wait run side by side, a few at a time; more would slow each other's
+    guests. Ceph, the rack and the quickest rows run alone."""
     parts = {"guest": Part("guest", partial(guard_guest, binaries, effort), RACE_LABS)}
+    parts["away"] = Part("away", partial(lose_networks, binaries, effort), AWAY_LABS)
+    parts["idle"] = Part("idle", partial(idle.measure, binaries), idle.LABS)
     for fault in FAULTS:
         parts[fault.key] = fault_part(fault, binaries, effort, is_peer=False)
         parts[f"pacemaker-{fault.key}"] = fault_part(fault, binaries, effort, is_peer=True)
@@ -69,20 +85,40 @@ def stages(binaries: str, effort: Effort) -> list[Stage]:
     if not effort.with_peers:
         return [Stage([sizes]), Stage(lanes("bmc guest"))]
     return [
+        *(Stage(lanes(*names)) for names in MAIN_STAGES),
         Stage([sizes]),
-        Stage(lanes("bmc panic"), background=lanes("mux", "watchdog pve")),
-        Stage(lanes("hang", "pacemaker-hang", "itco")),
-        Stage(lanes("strip", "pacemaker-bmc")),
-        Stage(lanes("guest", "pacemaker-strip pacemaker-watchdog")),
-        Stage(lanes("ceph cephgone")),
+        Stage(lanes("cephgone")),
+        Stage(lanes("panic"), background=lanes("mux", "itco pve")),
+        Stage(lanes("strip guest", "pacemaker-strip")),
     ]
 
 
 def fault_part(fault: Fault, binaries: str, effort: Effort, is_peer: bool) -> Part:
     lab = f"{LAB}{'p' if is_peer else 'i'}{FAULTS.index(fault)}"
-    measure = fault_trials.of_pacemaker if is_peer else fault_trials.of_inquest
-    name = f"pacemaker-{fault.key}" if is_peer else fault.key
-    return Part(name, partial(measure, fault, lab, binaries, effort.fault_trials), (lab,))
+
+    def measure(results: Results) -> None:
+        program = PACEMAKER if is_peer else OURS
+        cell = fault_trials.Cell(fault, program, effort.fault_trials, results)
+        if is_peer:
+            fault_trials.of_pacemaker(lab, binaries, cell)
+        elif fault.kind == HANG_IN_RACK:
+            rack_hang.measure(binaries, cell)
+        else:
+            fault_trials.of_inquest(lab, binaries, cell)
+
+    return Part(f"pacemaker-{fault.key}" if is_peer else fault.key, measure, (lab,))
+
+
+def lose_networks(binaries: str, effort: Effort, results: Results) -> None:
+    managers = [
+        InquestManager(AWAY_LABS[0], Cluster(), binaries),
+        InquestManager(AWAY_LABS[1], SHORT_LEASE, binaries),
+        PacemakerManager(AWAY_LABS[2], Cluster(), binaries),
+    ]
+    race = Race(managers, results)
+    race.set_up()
+    for _ in range(effort.faults):
+        race.take_networks_away()
 
 
 def guard_guest(binaries: str, effort: Effort, results: Results) -> None:
@@ -98,7 +134,7 @@ def guard_guest(binaries: str, effort: Effort, results: Results) -> None:
     for _ in range(effort.failovers):
         race.cut_power()
     for _ in range(effort.faults):
-        race.take_networks_away()
+        Race([one for one in managers if one.cluster.tuned], results).take_networks_away()
         race.freeze_daemon()
 
 

@@ -6,12 +6,13 @@ import json
 import random
 import statistics
 from collections.abc import Sequence
-from dataclasses import asdict, dataclass, field
+from dataclasses import asdict, dataclass, field, replace
 from pathlib import Path as FilePath
 
 from figures import BenchError, quantile
 
 OURS = "Inquest"
+OURS_SHORT = f"{OURS}, short lease"
 LEVEL = "level"
 SAME_DATAGRAMS = "the same datagrams alone"
 HEARTBEATS_ALONE = "the heartbeats alone"
@@ -31,6 +32,7 @@ class Series:
 
     values: list[float] = field(default_factory=list)
     discarded: int = 0
+    release: str = ""  #: of Inquest, in the run that took them
 
     def median(self) -> float:
         return quantile(self.values, 0.5)
@@ -100,6 +102,7 @@ class Target:
 class Results:
     time: str = ""
     machine: str = ""
+    release: str = ""  #: of Inquest, in the latest run
     parts: dict[str, str] = field(default_factory=dict)  #: when each ran, and how busy it was
     settings: dict[str, str] = field(default_factory=dict)
     rows: list[Row] = field(default_factory=list)
@@ -126,7 +129,10 @@ class Results:
         self.parts[part] = conditions
         self.settings.update(measured.settings)
         for row in measured.rows:
-            self.row(row.key, row.title, row.unit, row.counted).series.update(row.series)
+            kept = self.row(row.key, row.title, row.unit, row.counted)
+            kept.title = row.title
+            for program, series in row.series.items():
+                kept.series[program] = replace(series, release=self.release)
         names = {target.name for target in measured.targets}
         self.targets = [old for old in self.targets if old.name not in names] + measured.targets
         self.not_measured = [old for old in self.not_measured if not old.startswith(f"{part}: ")]

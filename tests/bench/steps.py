@@ -37,16 +37,22 @@ def measure(lab: Lab, guest: str, since: float, took: float) -> dict[str, float]
 
     try:
         wait_until(instants, 30, f"{node} reports the steps of the failover")
-        ends = [*instants(), qemu_started(lab, node, guest), since + took]
+        ends = [*instants(), qemu_started(lab, guest), since + took]
     finally:
         follower.close()
     return {name: end - begin for name, begin, end in zip(NAMES, [since, *ends], ends)}
 
 
-def qemu_started(lab: Lab, node: str, guest: str) -> float:
-    """By the clock of day, to a hundredth of a second."""
+def qemu_id(lab: Lab, guest: str) -> int:
+    (node,) = hosts(lab, guest)
     pids = power.program_ids(lab.record(), node, hypervisor.QEMU)
     (pid,) = [one for one in pids if f"guest={guest}," in hypervisor.words(one)]
+    return pid
+
+
+def qemu_started(lab: Lab, guest: str) -> float:
+    """By the clock of day, to a hundredth of a second."""
+    pid = qemu_id(lab, guest)
     ticks = int(FilePath(f"/proc/{pid}/stat").read_text().rpartition(")")[2].split()[19])
     booted = time.time() - time.clock_gettime(time.CLOCK_BOOTTIME)
     return booted + ticks / os.sysconf("SC_CLK_TCK")

@@ -10,21 +10,24 @@ import time
 from dataclasses import replace
 from pathlib import Path as FilePath
 
+import fault_tables
 import page
 import peers
 import results as stored
 import targets
 from bench_parts import offer_parts
 from compare import compared
+from faults import Trials
 from figures import BenchError, columns
 from results import Results
 from schedule import Schedule, Stage, parts_of
+from shell import run
 from tables import cell
 
 KEPT = page.TREE / "build/bench"
 BENCHES = {
     "quick": "failover, detection, cost and commits; 3 minutes",
-    "peers": "every fault, beside Pacemaker, corosync, keepalived and bfdd; 80 minutes",
+    "peers": "every fault, beside Pacemaker, corosync, keepalived and bfdd; 2 hours",
     "targets": "64 nodes, 1,000 VMs and the other targets; 25 minutes",
 }
 
@@ -32,10 +35,10 @@ BENCHES = {
 def stages_of(bench: str, binaries: str = "", trials: int | None = None) -> list[Stage]:
     if bench == "targets":
         return targets.stages(binaries)
-    effort = peers.FULL if bench == "peers" else peers.ALONE
+    effort = {"peers": peers.FULL, "brief": peers.BRIEF, "quick": peers.ALONE}[bench]
     if trials:
         faults = min(effort.faults, trials)
-        effort = replace(effort, fault_trials=trials, failovers=trials, faults=faults)
+        effort = replace(effort, fault_trials=Trials(trials), failovers=trials, faults=faults)
     return peers.stages(binaries, effort)
 
 
@@ -54,6 +57,12 @@ def describe(benches: argparse._SubParsersAction) -> list[argparse.ArgumentParse
         if name != "targets":
             bench.add_argument(
                 "--trials", type=int, metavar="N", help="failovers a row; such a run writes no page"
+            )
+        if name == "peers":
+            bench.add_argument(
+                "--brief",
+                action="store_true",
+                help="renew the main rows of the pages with fewer trials, in half an hour",
             )
         offer_parts(bench, [part.name for part in parts_of(stages_of(name))])
         described.append(bench)
@@ -93,7 +102,35 @@ def summary(results: Results) -> str:
     )
 
 
+def release_of(binaries: str) -> str:
+    if not os.access(f"{binaries}/inquest", os.X_OK):
+        raise BenchError(f"inquest is not in {binaries}: run './dev build'")
+    return run([f"{binaries}/inquest", "--version"]).split()[-1]
+
+
+def renewed(arguments: argparse.Namespace) -> int:
+    """Each part replaces its stored samples at once. The pages follow even after Ctrl-C."""
+    if arguments.json or arguments.resume or arguments.trials:
+        raise BenchError("--brief renews the stored samples: omit --json, --resume and --trials")
+    file = page.STORED["peers"]
+    results = stored.read(file)
+    results.time = time.strftime("%Y-%m-%d %H:%M UTC", time.gmtime())
+    results.machine, results.release = machine(), release_of(arguments.bin)
+    stages = stages_of("brief", arguments.bin)
+    try:
+        Schedule(results, file, arguments.only or peers.MAIN_PARTS).run(stages)
+    finally:
+        results.targets = targets.of_peers(results)
+        results.write(file)
+        page.write()
+    missing = [f"NOT MEASURED: {line}" for line in results.not_measured]
+    print(fault_tables.failovers(results), *missing, f"page: {page.PAGE}", sep="\n")
+    return 1 if missing else 0
+
+
 def measured(arguments: argparse.Namespace) -> int:
+    if getattr(arguments, "brief", False):
+        return renewed(arguments)
     bench, begun, trials = arguments.bench, time.gmtime(), getattr(arguments, "trials", None)
     fresh = KEPT / time.strftime(f"{bench}-%Y%m%d-%H%M%S.json", begun)
     file = FilePath(arguments.json or arguments.resume or fresh)
@@ -102,6 +139,7 @@ def measured(arguments: argparse.Namespace) -> int:
     results = Results(time=time.strftime("%Y-%m-%d %H:%M UTC", begun), machine=machine())
     if arguments.resume:
         results = stored.read(FilePath(arguments.resume))
+    results.release = release_of(arguments.bin)
     stages = stages_of(bench, arguments.bin, trials)
     names = [part.name for part in parts_of(stages)]
     chosen = arguments.only or [name for name in names if not results.has_whole(name)]

@@ -26,15 +26,23 @@ def cell(row: Row, program: str, brief: bool = False) -> str:
     return f"{spread.text()} ({spread.count}{discarded})"
 
 
+def age(run: Results, row: Row, program: str) -> str:
+    """Marks samples that the latest run has not renewed."""
+    series = row.series.get(program)
+    return f" *(run of {series.release})*" if series and series.release != run.release else ""
+
+
 def rows_table(run: Results, *keys: str, brief: bool = False) -> str:
     rows = [row for key in keys for row in run.rows if row.key.startswith(key)]
     if not rows:
         return "Not measured."
     programs = list(dict.fromkeys(name for row in rows for name in row.series))
     contest = any(row.ahead() for row in rows)
+    ages = {age(run, row, name) for row in rows for name in row.series}
+    common = ages.pop() if len(ages) == 1 else ""
     lines = []
     for row in rows:
         unit = "" if row.counted else f" ({row.unit})"
-        cells = [cell(row, program, brief) for program in programs]
+        cells = [cell(row, one, brief) + ("" if common else age(run, row, one)) for one in programs]
         lines.append([row.title + unit, *cells, *[row.ahead()] * contest])
-    return table(["", *programs, *["ahead"] * contest], lines)
+    return table([common.strip(), *programs, *["ahead"] * contest], lines)

@@ -18,12 +18,12 @@ import peers  # noqa: E402
 import results as stored  # noqa: E402
 import steps  # noqa: E402
 from compare import compared  # noqa: E402
-from faults import FAULTS  # noqa: E402
+from faults import BY_KEY, FAULTS, Trials  # noqa: E402
 from figures import BenchError, Figure, Report, Spread  # noqa: E402
 from results import LEVEL, OURS, Results, Target  # noqa: E402
 from schedule import Part, Schedule, Stage, parts_of  # noqa: E402
 from side_by_side import seconds_split  # noqa: E402
-from tables import cell  # noqa: E402
+from tables import cell, rows_table  # noqa: E402
 
 
 def run_of(counted: bool = False, **programs: Any) -> Results:
@@ -91,24 +91,43 @@ class Judgements(unittest.TestCase):
         run.row("failover/hang", "", "s").add(OURS, 13.5)
         for name, seconds in zip(steps.NAMES, (0.4, 9.6, 2.5, 0.2, 0.8)):
             run.row(f"step/hang/{name}", "", "s").add(OURS, seconds)
-        off, panic, hang = fault_tables.failovers(run).splitlines()[2:5]
+        lines = dict(zip(BY_KEY, fault_tables.failovers(run).splitlines()[2:]))
+        off, panic, hang = lines["bmc"], lines["panic"], lines["hang"]
         self.assertIn("| ≤ 2 | met |", off)
         self.assertIn("| not measured |", panic)
         self.assertIn("missed by 1.50 s", hang)
-        self.assertRegex(fault_tables.misses(run), r"hangs.*condemned \(9.60 s.*proof \(2.50 s")
+        self.assertRegex(fault_tables.misses(run), r"(?s)hangs.*condemned \(9.60 s.*proof \(2.50 s")
 
     def test_a_wrong_forecast_is_marked(self):
         for said, shown in ((12, "12"), (7.5, "**7.5, too short**"), (None, "**never**")):
             run = Results()
             run.row("forecast/bmc", "", "s").add(OURS, said)
-            self.assertEqual(fault_tables.forecast_text(run, FAULTS[0], 10), shown)
+            self.assertEqual(fault_tables.forecast_text(run, BY_KEY["bmc"], 10), shown)
 
     def test_a_slow_failover_gets_few_trials(self):
-        fault = FAULTS[0]
+        fault = BY_KEY["bmc"]
         self.assertFalse(fault.has_enough([25] * 4 + [19] * 15))
         self.assertTrue(fault.has_enough([19] * 20))
         self.assertFalse(fault.has_enough([25] * 4))
         self.assertTrue(fault.has_enough([25] * 5))
+
+    def test_a_cell_that_is_out_of_time_ends_at_an_odd_trial(self):
+        for spent, expected in ((50, [9]), (200, [3, 5, 7, 9])):
+            ends = [n for n in range(10) if Trials(9, 100).suffice(FAULTS[0], [1] * n, spent)]
+            self.assertEqual(ends, expected)
+
+    def test_samples_that_were_not_renewed_name_their_release(self):
+        run = Results()
+        for run.release, keys in (("0.4.0", ("bmc", "hang")), ("0.5.0", ("bmc",))):
+            part = Results()
+            for key in keys:
+                part.row(f"failover/{key}", BY_KEY[key].title, "s").add(OURS, 2)
+            run.merge("part", "", part)
+        readme = "\n".join(map(str, fault_tables.readme_rows(run)))
+        for text in (readme, fault_tables.failovers(run), rows_table(run, "failover/")):
+            (marked,) = [line for line in text.splitlines() if "0.4.0" in line]
+            self.assertIn("hangs", marked)
+        self.assertIn("0.4.0", rows_table(run, "failover/hang").splitlines()[0])
 
     def test_a_whole_run_fills_every_cell(self):
         names = {part.name for part in parts_of(peers.stages("", peers.FULL))}

@@ -29,9 +29,13 @@ def targets(build: Path) -> list[str]:
     return [name for name in PROGRAMS if f"\nbuild {name}:" in rules]
 
 
+def folder_of(commit: str) -> Path:
+    return ROOT / "build/releases" / commit
+
+
 def programs(commit: str = LAST) -> Path:
     """Builds them once."""
-    folder = ROOT / "build/releases" / commit
+    folder = folder_of(commit)
     if not (folder / "bin").exists():
         print(f"Building the programs of {commit}, which takes a quarter of an hour", flush=True)
         source = folder / "source"

@@ -55,6 +55,7 @@ class Watchdog:
 WATCHDOGS = {
     "slow": Watchdog(WATCHDOG_CLIENT, WATCHDOG_DEVICE),
     "board": Watchdog(3.25, 1, 0.5),
+    "board-short": Watchdog(2.5, 0.75, 0.5),
     "itco": Watchdog(4, 4),
     "mux": Watchdog(60, 10),
 }

@@ -5,6 +5,7 @@ from __future__ import annotations
 import json
 
 import founding
+import hanging
 import real_guests
 from check import (
     ask,
@@ -17,10 +18,13 @@ from check import (
     status,
 )
 from evidence import (
+    await_next_boot,
+    boot,
     condemned,
     expect_nobody_condemned,
     expect_nobody_worse_than_degraded,
     explained,
+    was_reset_by_watchdog,
     worse_than_degraded,
 )
 from layout import IB, IB_CARD, SWITCHES, ib_address
@@ -59,6 +63,25 @@ def test_who_hangs_is_told_from_who_is_off(rack: Rack) -> None:
 
     rack.power_off("n3")
     await_verdict(rack, ["n1", "n2"], "n3", "lost")
+
+
+def begin_with_long_wait(rack: Rack) -> None:
+    timing = founding.RESTART_TIMING | {"condemn_after": "5m", "lease": "5m"}
+    founding.found(rack, {}, founding.over_bond_and_ib, timing)
+
+
+@on(begin_with_long_wait)
+def test_a_hung_owner_is_condemned_once_its_watchdog_is_due(rack: Rack) -> None:
+    """Long before condemn_after, although its card falls silent at the reset."""
+    founding.own_vm(rack, "n3")
+    first, timeout = boot(rack, "n3"), hanging.watchdog_timeout(rack, "n3")
+    took = hanging.seconds_until_condemned(rack, "n1", "n3", bound=3 * MINUTE)
+    # Its last heartbeat may be as old as path_limit when it hangs.
+    expect(took > timeout - 3, f"it had its watchdog's {timeout} s to recover, not {took:.1f}")
+    stands = condemned(rack, "n1", "n3")
+    expect(stands and not stands["receipt"], f"a hang is no proof: {stands}")
+    await_next_boot(rack, "n3", first)
+    expect(was_reset_by_watchdog(rack, "n3"), "its watchdog has reset it")
 
 
 @on(founding.begin_with_ib)
