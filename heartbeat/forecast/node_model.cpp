@@ -9,7 +9,6 @@
 #include "heartbeat/core/settings/digest.hpp"
 #include "heartbeat/core/settings/quorum.hpp"
 #include "heartbeat/core/settings/text_format.hpp"
-#include "heartbeat/placement/scheduler.hpp"
 
 #include <algorithm>
 #include <set>
@@ -152,18 +151,6 @@ bool has_third_path(const ClusterState& state, const AgreedMember& member) {
     return all_fates.size() > 1 && all_fates != network_fates;
 }
 
-void add_start_rounds(const Survivors& survivors, NodeModel& model) {
-    std::size_t at_once = 0;
-    for (const AgreedMember* other : survivors) {
-        if (other->role != Role::witness && other->maintenance == Maintenance::off)
-            at_once += placement::starts_at_once_max;
-    }
-    if (at_once == 0) return;
-    const Duration wait = start_time * static_cast<Duration::rep>((model.vms.size() - 1) / at_once);
-    if (wait > model.order.length)
-        model.order = {wait, "its VMs start " + std::to_string(at_once) + " at a time"};
-}
-
 NodeModel model_of(const ClusterState& state, const AgreedMember& member, const Index& index) {
     NodeModel model;
     model.state.level = state.level;
@@ -192,7 +179,6 @@ NodeModel model_of(const ClusterState& state, const AgreedMember& member, const 
     model.has_third_path = has_third_path(state, member);
     add_devices(state, index, survivors, model);
     add_vms(state, index, model);
-    add_start_rounds(survivors, model);
     return model;
 }
 

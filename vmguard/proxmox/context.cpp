@@ -71,6 +71,11 @@ bool Context::has_goal(const std::string& id, wire::VmGoal goal) const {
     return duty_of(id).has_goal(goal);
 }
 
+std::set<std::string> Context::stranded() const {
+    const std::lock_guard lock(mutex_);
+    return desired_ ? stranded_vms(view_.cluster, *desired_) : std::set<std::string>();
+}
+
 Surveyed Context::read() {
     const Instant began = boot_now();
     Surveyed cluster = survey([&](const std::string& id) { return desired_of(id).has_value(); });

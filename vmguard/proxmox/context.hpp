@@ -62,6 +62,8 @@ class Context {
     bool is_cluster_upgraded() const;
     /// True if that is this node's goal for the VM, and the node holds a lease.
     bool has_goal(const std::string& id, wire::VmGoal goal) const;
+    /// stranded_vms(), by the last reading.
+    std::set<std::string> stranded() const;
 
     /// Reads /etc/pve, and may wait for ever.
     Surveyed read();

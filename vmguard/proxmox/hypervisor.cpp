@@ -88,14 +88,6 @@ std::string permit_of(const std::string& id) {
     }
 }
 
-void preload_qm(Context& context, const vmguard::Listing& listing) {
-    const auto desired = context.desired();
-    if (!desired) return;
-    const std::set<std::string> stranded =
-        context.with_survey([&](const Survey& cluster) { return stranded_vms(cluster, *desired); });
-    context.qm_pool.prepare(stranded, listing.memory.available_mib, listing.asked);
-}
-
 class ProxmoxHypervisor final : public vmguard::Hypervisor {
  public:
     ProxmoxHypervisor(boost::asio::io_context& io, Callbacks callbacks,
@@ -198,7 +190,8 @@ class ProxmoxHypervisor final : public vmguard::Hypervisor {
                     const vmguard::HookState hook = keep_refusals(context);
                     listing = lister->take(context, asked);
                     listing.hook = hook;
-                    preload_qm(context, listing);
+                    context.qm_pool.prepare(context.stranded(), listing.memory.available_mib,
+                                            asked);
                 }
                 if (auto shortage = watch.error()) listing.error = std::move(shortage);
                 if (listing.error) lister->excuse_silence();

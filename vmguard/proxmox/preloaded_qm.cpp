@@ -11,7 +11,7 @@
 namespace inquest::proxmox {
 namespace {
 
-/// As many as a node starts at once.
+/// More would take processors from the fence agents.
 constexpr std::size_t preloaded_max = 4;
 /// Each takes 130 MiB, which placement must hardly miss.
 constexpr std::uint32_t available_mib_per_qm = 4096;
@@ -75,7 +75,7 @@ void QmPool::prepare(const std::set<std::string>& stranded, std::uint32_t availa
 
 std::unique_ptr<PreloadedQm> QmPool::take(const std::string& id) {
     const std::lock_guard lock(mutex_);
-    served_.insert(id);
+    if (!served_.insert(id).second) return nullptr;
     if (idle_.empty()) return std::make_unique<PreloadedQm>();
     std::unique_ptr<PreloadedQm> oldest = std::move(idle_.front());
     idle_.pop_front();

@@ -36,7 +36,7 @@ class QmPool {
  public:
     /// Keeps a qm for each of the next starts, until `stranded` has not changed for a minute.
     void prepare(const std::set<std::string>& stranded, std::uint32_t available_mib, Instant now);
-    /// If none is left, a new one loads while the caller moves the file.
+    /// For a stranded VM. If none is left, a new one begins to load. Null: the VM has had one.
     std::unique_ptr<PreloadedQm> take(const std::string& id);
 
  private:

@@ -69,7 +69,10 @@ class Start {
         : context_(context), request_(request), id_(id_of(request.uuid)), here_(context, id_) {}
 
     vmguard::ActionResult run() {
-        const Surveyed cluster = survey_after_cleanup();
+        const Instant requested = boot_now();
+        // The survey may wait for corosync too, behind the rename of another VM's file.
+        if (context_.stranded().contains(id_)) qm_ = context_.qm_pool.take(id_);
+        const Surveyed cluster = survey_after_cleanup(requested);
         if (!cluster) return later(cluster.error());
         if (const auto why = obstacle(*cluster, request_, id_)) return finished(why);
         const Guest& guest = cluster->guest(id_);
@@ -90,7 +93,6 @@ class Start {
             case StartWay::in_place: return start_unfiled(*cluster);
             case StartWay::ordinary: break;
         }
-        if (guest.node != cluster->self && !guest.is_container) qm_ = context_.qm_pool.take(id_);
         if (const auto why = fetch_file(context_, *cluster, id_)) return later(why->message);
         return start_filed(*cluster);
     }
@@ -99,9 +101,8 @@ class Start {
     using Kind = vmguard::ActionError::Kind;
 
     /// A reading has begun with the request. The next may be a second away.
-    Surveyed survey_after_cleanup() const {
-        Instant needed = boot_now();
-        if (await_cleanup(id_)) needed = boot_now();
+    Surveyed survey_after_cleanup(Instant requested) const {
+        const Instant needed = await_cleanup(id_) ? boot_now() : requested;
         return context_.fresh(needed, context_.with_survey(survey_timeout));
     }
 
@@ -136,7 +137,7 @@ class Start {
         for (const Medium& medium : missing)
             context_.log("vm=" + id_ + " drive=" + medium.drive + " missing=" + medium.volume);
         const vmguard::ActionResult result =
-            permitted({cluster.guest(id_).kind().tool, "start", id_});
+            permitted({cluster.guest(id_).kind().tool, "start", id_}, qm_.get());
         if (result.error && !missing.empty() && !runtime_of(id_).has_started(id_)) {
             if (const auto why = put_back(cluster, id_, missing))
                 context_.log("vm=" + id_ + " media=ejected why=\"" + why->message + "\"");
@@ -189,10 +190,11 @@ class Start {
         return result;
     }
 
-    vmguard::ActionResult permitted(std::vector<std::string> words) {
+    /// `qm`, if it has loaded, takes the place of `words`.
+    vmguard::ActionResult permitted(std::vector<std::string> words, PreloadedQm* qm = nullptr) {
         if (const auto why = give_permit(here_)) return failed(*why);
         words.insert(words.begin(), {"env", own_start_variable + ("=" + id_)});
-        std::unique_ptr<Task> task = qm_ ? qm_->start(id_) : nullptr;
+        std::unique_ptr<Task> task = qm != nullptr ? qm->start(id_) : nullptr;
         if (!task) task = std::make_unique<Task>(words);
         vmguard::ActionResult result = finished(task->finish());
         permits.clear(id_);
@@ -208,7 +210,7 @@ class Start {
     const vmguard::ActionRequest& request_;
     const std::string id_;
     HostGuest here_;
-    std::unique_ptr<PreloadedQm> qm_;  ///< stands for `qm start`
+    std::unique_ptr<PreloadedQm> qm_;
 };
 
 }  // namespace
