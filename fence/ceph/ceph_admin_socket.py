@@ -14,6 +14,7 @@ from ceph_client import Json
 ELECTION_TIMEOUT = "mon_election_timeout"
 SHORT_ELECTION_SECONDS = 1.0
 ELECT = {"prefix": "quorum enter"}
+UNSET_TIMEOUT = {"prefix": "config unset", "var": ELECTION_TIMEOUT}
 
 
 def ask_in_order(path: str, requests: list[Json]) -> list[bytes]:
@@ -47,11 +48,9 @@ def short_election(path: str) -> list[Json]:
     seconds = float(value[ELECTION_TIMEOUT])
     if seconds <= SHORT_ELECTION_SECONDS:
         return [ELECT]
-    # After `config unset` alone, the monitor would show the old value and go on using the short one.
-    requests = [set_timeout(SHORT_ELECTION_SECONDS), ELECT, set_timeout(seconds)]
-    if "override" not in changes["diff"].get(ELECTION_TIMEOUT, {}):
-        requests.append({"prefix": "config unset", "var": ELECTION_TIMEOUT})
-    return requests
+    was_set_at_runtime = "override" in changes["diff"].get(ELECTION_TIMEOUT, {})
+    restore = set_timeout(seconds) if was_set_at_runtime else UNSET_TIMEOUT
+    return [set_timeout(SHORT_ELECTION_SECONDS), ELECT, restore]
 
 
 def begin_election(path: str) -> str:

@@ -75,7 +75,6 @@ def elect(lab: Lab) -> None:
 
 
 def expect_long_election(lab: Lab) -> None:
-    """A monitor can show another value than it uses."""
     tell(lab, "quorum enter")
     stays(lab, 3, lambda: status(lab)["state"] != "electing", "the next election is long again")
 
@@ -90,7 +89,7 @@ def test_one_election_is_short_and_the_timeout_is_restored(lab: Lab) -> None:
     expect(setting(lab) == from_file, f"no runtime value is left: {setting(lab)}")
     expect_long_election(lab)
 
-    for count in "1234":
+    for count in "123":
         done = lab.run("n1", "/usr/bin/python3", "-Bc", KILLED_AGENT, count)
         expect(done.code not in (0, 1), f"it is killed after {count} requests: {done}")
         expect(setting(lab) == from_file, f"it leaves nothing after {count}: {setting(lab)}")

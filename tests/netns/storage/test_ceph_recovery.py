@@ -10,6 +10,7 @@ import ceph_lab
 import ceph_line
 import guarding
 import hypervisor
+import power
 from ceph_fencing import blocked, fence_by
 from check import await_all, eventually, expect, needs, stays
 from guests import await_boot, expect_no_twins, hosts, start_guarded, ticks
@@ -73,6 +74,8 @@ def test_the_watch_of_an_earlier_boot_is_ended(lab: Lab) -> None:
     (client,) = eventually(lambda: logged("client"), "the guard knows QEMU's client")
     await_words(lab, "n3", "cat /var/lib/libvirt/inquest/rbd-clients", client)
     hypervisor.send(lab.record(), "n3", "inquest-guardd", signal.SIGKILL)
+    eventually(lambda: not power.program_ids(lab.record(), "n3", "inquest-guardd"), "it has ended")
+    guarding.start_services(lab.record(), "n3")
     eventually(lambda: len(logged("client")) == 2, "a new guard runs")
     stays(lab, 3, lambda: logged("evicted"), "it spares the client of a living QEMU")
 
