@@ -1,15 +1,14 @@
 #!/usr/bin/python3
-"""Makes the man pages and two reference pages from the programs and from the manual's pages."""
+"""Makes the man pages from the programs and from the manual's pages."""
 
 from __future__ import annotations
 
 import argparse
-import json
 import re
 import subprocess
-from collections.abc import Iterator
-from dataclasses import dataclass
 from pathlib import Path
+
+from program_help import Help, Programs, helps
 
 ROOT = Path(__file__).resolve().parents[2]
 # Each page's summary, and its source where that is not the program's help.
@@ -18,7 +17,7 @@ PAGES = {
     "inquest-sim.1": ("simulate faults of an Inquest cluster", ""),
     "inquest-cluster.toml.5": ("settings of an Inquest cluster", "docs/reference/cluster-toml.md"),
     "inquest-node.toml.5": ("settings of one Inquest node", "docs/reference/node-toml.md"),
-    "inquest.7": ("heartbeats, fencing and VM failover for KVM clusters", "docs/concepts.md"),
+    "inquest.7": ("heartbeats, fencing and VM failover for KVM clusters", "docs/README.md"),
     "fence_ceph.8": ("fence agent for Ceph's blocklist", "packaging/manual/fence_ceph.md"),
     "inquest-ceph.8": ("ask Ceph on behalf of Inquest", "packaging/manual/inquest-ceph.md"),
     "inquestd.8": ("Inquest cluster daemon", ""),
@@ -34,57 +33,6 @@ PAGES = {
     "inquest-notifyd.8": ("Inquest notification daemon", ""),
     "inquest-webd.8": ("Inquest status page and metrics", ""),
 }
-LIST = re.compile(r"^(Positionals|Options|Subcommands|\w+ commands):\n((?:  .*\n)+)", re.MULTILINE)
-
-
-@dataclass
-class Programs:
-    folder: Path
-    emulator: list[str]
-
-    def output(self, name: str, *words: str) -> str:
-        return subprocess.check_output([*self.emulator, str(self.folder / name), *words], text=True)
-
-
-@dataclass
-class Help:
-    """The parts of one `--help`, as CLI11 lays them out."""
-
-    name: str
-    summary: str
-    usage: str
-    lists: dict[str, list[tuple[str, str]]]
-    footer: str
-
-    def runs_alone(self) -> bool:
-        return not self.usage.endswith(" SUBCOMMAND")
-
-
-def rows(text: str) -> Iterator[tuple[str, str]]:
-    for row in re.split(r"\n(?=  \S)", text.rstrip()):
-        # A term of 27 characters has only one space behind it.
-        row = re.sub(r"^(  (?:\S| (?! )){27}) (?=\S.* [a-z]+ )", r"\1  ", row)
-        term, *meaning = re.split(r"\s{2,}", row.strip())
-        term = re.sub(r" (Needs|Excludes):.*|TEXT:", "", term)
-        if term != "-h,--help":
-            yield term, " ".join(meaning)
-
-
-def helps(programs: Programs, words: list[str], inherited: str = "") -> Iterator[Help]:
-    """Of a command, and of all commands below it."""
-    text = programs.output(*words, "--help")
-    summary, _, rest = text.partition("Usage: ")
-    usage, _, rest = rest.partition("\n")
-    lists: dict[str, list[tuple[str, str]]] = {}
-    for title, body in LIST.findall(rest):
-        kind = "Subcommands" if title.endswith(" commands") else title
-        lists.setdefault(kind, []).extend(rows(body))
-    footer = LIST.sub("", rest).strip()
-    name = " ".join(words)
-    usage = name + " " + usage[usage.index("["):].removesuffix(" [SUBCOMMAND]")
-    yield Help(name, " ".join(summary.split()), usage, lists, "" if footer == inherited else footer)
-    for below, _ in lists.get("Subcommands", []):
-        yield from helps(programs, [*words, below], footer)
 
 
 def body_of(command: Help) -> str:
@@ -106,9 +54,22 @@ def program_page(programs: Programs, name: str) -> str:
     return text
 
 
+def definitions(table: re.Match[str]) -> str:
+    """A table as a list of terms, which fits a narrow terminal."""
+    head, _, *rows = (line[2:-2].split(" | ") for line in table[0].splitlines())
+    text = ""
+    for term, *between, meaning in rows:
+        notes = (f" {name.capitalize()}: {cell}." for name, cell in zip(head[1:], between) if cell)
+        text += f"{term}\n: {meaning}{''.join(notes)}\n\n"
+    return text.replace("Default: required.", "Required.")
+
+
 def written_page(source: str) -> str:
     text = (ROOT / source).read_text(encoding="utf-8").partition("\n")[2]
-    text = re.sub(r"\[([^]]+)\]\(([^)#]+)[^)]*\)", r"\1", text)
+    text = text.partition("## Where to go next")[0]
+    text = re.sub(r"!\[[^]]*\]\(.*?\)|<!--.*?-->", "", text)
+    text = re.sub(r"(?m)(?:^\|.*\n)+", definitions, text)
+    text = re.sub(r"\[([^]]+)\]\([^)]*\)", r"\1", text)
     return "# DESCRIPTION\n" + re.sub(r"(?m)^#(# .*)", lambda title: title[1].upper(), text)
 
 
@@ -128,48 +89,16 @@ def man_page(programs: Programs, page: str) -> str:
     return f"{head}.SH NAME\n{name} \\- {summary}\n{roff}"
 
 
-def reference(programs: Programs) -> str:
-    top, *commands = helps(programs, ["inquest"])
-    text = "# Commands\n\n<!-- Written by packaging/manual/make.py --reference -->\n\n"
-    text += "`--help` behind a command explains its options, and so does `man inquest`.\n"
-    text += f"{top.footer}\n\n| command | purpose | options |\n|---|---|---|\n"
-    for command in commands:
-        if not command.runs_alone():
-            continue
-        usage = command.name + command.usage.partition("[OPTIONS]")[2].upper()
-        options = (re.split("[ ,]", term)[0] for term, _ in command.lists["Options"])
-        text += f"| `{usage}` | {command.summary} | {' '.join(f'`{o}`' for o in options)} |\n"
-    return text
-
-
-def health_reference(programs: Programs) -> str:
-    text = (ROOT / "packaging/manual/health.md").read_text(encoding="utf-8")
-    text = text.replace("(../../docs/", "(../")
-    text += "\n<!-- Written by packaging/manual/make.py --health -->\n\n"
-    text += "| code | severity | meaning | message |\n|---|---|---|---|\n"
-    for row in json.loads(programs.output("inquest", "health", "codes", "--json"))["codes"]:
-        meaning = row["meaning"] + ("" if row["can_be_muted"] else " It cannot be muted.")
-        text += f"| `{row['code']}` | {row['severity']} | {meaning} | {row['message']} |\n"
-    return text
-
-
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--bin", type=Path, default=ROOT / "build/bin")
-    parser.add_argument("--man", type=Path, metavar="DIR", help="write the man pages there")
-    parser.add_argument("--reference", action="store_true", help="print the command reference")
-    parser.add_argument("--health", action="store_true", help="print the page of health codes")
+    parser.add_argument("--man", type=Path, required=True, metavar="DIR", help="write them there")
     parser.add_argument("--emulator", nargs=1, default=[], help="runs cross-compiled programs")
     args = parser.parse_args()
     programs = Programs(args.bin, args.emulator)
-    if args.reference:
-        print(reference(programs), end="")
-    if args.health:
-        print(health_reference(programs), end="")
-    if args.man:
-        args.man.mkdir(parents=True, exist_ok=True)
-        for page in PAGES:
-            (args.man / page).write_text(man_page(programs, page), encoding="utf-8")
+    args.man.mkdir(parents=True, exist_ok=True)
+    for page in PAGES:
+        (args.man / page).write_text(man_page(programs, page), encoding="utf-8")
 
 
 if __name__ == "__main__":

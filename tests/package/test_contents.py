@@ -62,7 +62,7 @@ def test_the_hook_goes_with_its_package(root):
     assert "conffiles" not in output("dpkg-deb", "--info", guard)
 
 
-def test_help_man_pages_and_reference_agree(root):
+def test_help_and_man_pages_agree(root):
     for program in root.glob("usr/*bin/*"):
         page = output("man", "-M", root / "usr/share/man", program.name, MANWIDTH="500")
         commands: list[list[str]] = [[]]
@@ -73,10 +73,6 @@ def test_help_man_pages_and_reference_agree(root):
             flags = set(re.findall(r"--[a-z-]+", text)) - {"--help"}
             missing = [one for one in (" ".join([program.name, *words]), *flags) if one not in page]
             assert not missing, f"man {program.name} lacks {missing}"
-    made = output(ROOT / "packaging/manual/make.py", "--reference", "--bin", root / "usr/bin")
-    assert made == (ROOT / "docs/reference/commands.md").read_text(), "rewrite commands.md"
-    made = output(ROOT / "packaging/manual/make.py", "--health", "--bin", root / "usr/bin")
-    assert made == (ROOT / "docs/reference/health.md").read_text(), "rewrite health.md"
 
 
 def test_the_whole_manual_is_shipped_uncompressed(root):
