@@ -23,7 +23,7 @@ from plan import Plan
 from shell import need
 from ticker import last_tick
 
-PAGE = "docs/guides/from-pacemaker.md"
+PAGE = "docs/reference/import.md#from-pacemaker"
 NODES = ["n1", "n2", "n3"]
 RUNNING = ("vm1", "vm2")
 PATIENCE = 300
@@ -189,15 +189,16 @@ def main() -> None:
     need("pacemakerd", "corosync", "cibadmin")
     signal.signal(signal.SIGTERM, lambda *_: sys.exit(143))
     commands = manual.commands(PAGE)
+    way_back = next(index for index, one in enumerate(commands) if "--prune" in one.text)
     lab = Lab(f"t{os.getpid()}")
     try:
         lab.up(plan)
         start_under_pacemaker(lab)
-        follow(lab, [one for one in commands if one.section != "go-back"])
+        follow(lab, commands[:way_back])
         expect(ask(lab, "n2", "vm", "show", "vm2")["service"]["after"] == ["vm1"], "vm2 waits")
         crash(lab, "vm2", 2)
         fail_over(lab)
-        follow(lab, [one for one in commands if one.section == "go-back"])
+        follow(lab, commands[way_back:])
         crash(lab, "vm1", 3)
         expect(last_tick(lab.name, "vm3") is None, "the stopped guest never ran")
         expect_no_twins(lab)

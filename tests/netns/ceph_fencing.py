@@ -12,7 +12,7 @@ import manual
 from check import ask, eventually
 from laboratory import Lab
 
-PAGE = "docs/guides/ceph.md"
+BY_HAND = "docs/reference/storage.md#by-hand"
 DEVICE = """
 [[fence.device]]
 name = "ceph"
@@ -33,7 +33,7 @@ def addresses(lab: Lab, node: str) -> list[str]:
 
 def make_key(lab: Lab) -> str:
     """Of client.inquest, with the caps that the manual names."""
-    caps = re.findall('"(allow r,.*)"', manual.commands(f"{PAGE}#by-hand")[-1].text)[0]
+    caps = re.findall('"(allow r,.*)"', manual.commands(BY_HAND)[-1].text)[0]
     made = ceph_line.command(
         lab.name, "auth get-or-create", entity="client.inquest", caps=["mon", caps]
     )

@@ -23,7 +23,7 @@ def remove(cluster: Cluster) -> None:
     """The end of test_last_release.py, where files of the older installation could be left."""
     n3 = cluster.nodes[2]
     cluster.move("vm2", n3)
-    print(follow(cluster, "docs/guides/install.md#remove"), flush=True)
+    print(follow(cluster, "docs/chores.md#uninstall"), flush=True)
     expect(not n3.run(TRACES)[1], f"nothing is left: {n3.run(TRACES)[1]}")
     expect(not n3.must("virsh list --all --name").strip(), "the guarded VMs are undefined")
     n3.must("grep -q virtio-vm2 /var/backups/inquest/vm2.*/domain.xml")

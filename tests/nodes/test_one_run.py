@@ -99,7 +99,7 @@ def run_once(cluster: Cluster, bmcs: list[NodeBmc], answers: dict[str, str]) -> 
 
 def set_up(cluster: Cluster) -> None:
     n1, _, n3 = cluster.nodes
-    install, setup = (one.text for one in manual.commands("docs/getting-started.md#set-up"))
+    install, setup = (one.text for one in manual.commands("docs/libvirt.md#set-up"))
     expect(setup == "inquest setup", "the manual has one run")
     n1.must("cp /media/now/* .")
     type_in(n1, install)

@@ -19,7 +19,7 @@ from server_room import NodeBmc, on_all
 def set_up(cluster: Cluster) -> None:
     """By tokens; test_one_run.py has the way by ssh."""
     n1, n2, n3 = cluster.nodes
-    typed = [one.text for one in manual.commands("docs/getting-started.md#set-up")]
+    typed = [one.text for one in manual.commands("docs/libvirt.md#set-up")]
     expect(typed == [one.text for one in manual.commands("README.md")], "the README agrees")
     expect(typed[1:] == ["inquest setup"], "the wizard is all that follows the installation")
     on_all(cluster.nodes, lambda node: type_in(node, typed[0]))
@@ -41,7 +41,7 @@ def set_up(cluster: Cluster) -> None:
     expect("vm1 is guarded" in screens and n1.ask("status")["armed"], "the wizard alone did it")
     expect(not any(bmc.switched for bmc in cluster.bmcs), "it has switched nothing")
     cluster.settle()
-    print(follow(cluster, "docs/getting-started.md#check"), n3.must("journalctl -u 'inq*' -o cat"))
+    print(follow(cluster, "docs/libvirt.md#check"), n3.must("journalctl -u 'inq*' -o cat"))
     expect(doctor(n3, "hook")["state"] == "ok", "the libvirtd that ran before asks the hook")
     expect("n2, n3 by TLS" in doctor(n1, "live migration")["what"], "the wizard has set it up")
 
@@ -52,7 +52,7 @@ def lose_a_node(cluster: Cluster) -> None:
     n3.power_off()
     expect(await_tick("vm1").boot == boot + 1, "the guest starts elsewhere")
     eventually(lambda: n1.run("inquest vm list")[0] == 0, "n1 knows it", PATIENCE)
-    print(follow(cluster, "docs/getting-started.md#lose-a-node"), flush=True)
+    print(follow(cluster, "docs/libvirt.md#lose-a-node"), flush=True)
     n3.power_on()
     cluster.settle()
     code, said = n3.run("virsh start vm1")
@@ -78,9 +78,9 @@ def upgrade(cluster: Cluster) -> None:
         refuse(n3, "dpkg -i /media/older.deb", "refusing the downgrade")
     with log.chore("inquest upgrade, node by node", *cluster.nodes, true="left"):
         on_all(cluster.nodes, lambda node: node.must("rm *.deb; cp /media/next/* ."))
-        print(follow(cluster, "docs/guides/upgrade.md#one-node-after-the-other")[-2500:])
+        print(follow(cluster, "docs/reference/upgrade.md#one-node-after-the-other")[-2500:])
         expect(n3.must("dpkg-query -W inquest-guardd").endswith(".1\n"), "n3 is upgraded")
-    follow(cluster, "docs/guides/install.md#ask-for-help")
+    follow(cluster, "docs/trouble.md#ask-for-help")
     cluster.nodes[0].must("grep -q 'inquestd.*runs on n1' inquest-n1-*.txt")
 
 

@@ -21,7 +21,9 @@ from server_room import BMC_ADDRESS, NodeBmc, on_all
 from shell import run
 from system_image import ROOT, STORE
 
-BUILD, INVITE, UPDATE = (one.text for one in manual.commands("docs/guides/witness.md"))
+BUILD, INVITE, UPDATE = (
+    one.text for one in manual.commands("docs/reference/setup.md#witness-appliance")
+)
 REPOSITORY = STORE / "repository"
 IMAGES = STORE / "appliance"
 PASSWORD = "only-for-tests"

@@ -100,5 +100,5 @@ def mount(rack: Rack, node: str, name: str) -> str:
 
 def expire(rack: Rack, node: str) -> None:
     """The server drops this NFS 4 client with its locks, by the manual's command."""
-    (command,) = manual.commands("docs/guides/nfs.md#shortening-the-wait")
+    (command,) = manual.commands("docs/reference/storage.md#nfs")
     rack.must(SERVER, "sh", "-ec", command.text.replace("192.0.2.3", address(node)))

@@ -18,27 +18,27 @@ from laboratory import Lab
 # Pages and sections that need systemd, apt or hardware, and the test that runs them. Its source
 # holds each command, or imports `manual` and names the place in double quotes.
 ELSEWHERE = {
-    "docs/guides/proxmox.md": "tests/netns/proxmox_ve/test_proxmox.py",
-    "docs/guides/from-ha-manager.md": "tests/netns/proxmox_ve/test_import.py",
-    "docs/guides/from-pacemaker.md": "tests/bench/from_pacemaker.py",
-    "docs/guides/ceph.md": "tests/netns/storage/test_ceph.py",
     "README.md": "tests/nodes/test_packages.py",
-    "docs/getting-started.md#set-up": "tests/nodes/test_one_run.py",
-    "docs/getting-started.md#check": "tests/nodes/test_packages.py",
-    "docs/getting-started.md#lose-a-node": "tests/nodes/test_packages.py",
-    "docs/guides/install.md#build": "tests/tiers.sh",
-    "docs/guides/install.md#remove": "tests/nodes/following.py",
-    "docs/guides/install.md#ask-for-help": "tests/nodes/test_packages.py",
-    "docs/guides/upgrade.md#one-node-after-the-other": "tests/nodes/test_packages.py",
-    "docs/guides/upgrade.md#from-010": "tests/nodes/test_last_release.py",
-    "docs/guides/nfs.md#shortening-the-wait": "tests/rack/nfs.py",
-    "docs/guides/drill.md": "tests/rack/test_drill.py",
-    "docs/guides/witness.md": "tests/nodes/test_witness.py",
-    "docs/operations.md#reboot-a-node": "tests/nodes/test_systemd.py",
-    "docs/operations.md#restart-or-stop-inquestd": "tests/nodes/test_stopping.py",
-    "docs/guides/rdma.md#test-your-cards": "tests/rack/test_rdma.py",
-    "docs/guides/recovery.md#a-system-disk-in-another-machine": "tests/nodes/test_systemd.py",
-    "docs/guides/watchdog.md#test-it": "tests/nodes/test_watchdog_drivers.py",
+    "docs/proxmox.md": "tests/netns/proxmox_ve/test_proxmox.py",
+    "docs/libvirt.md#set-up": "tests/nodes/test_one_run.py",
+    "docs/libvirt.md#check": "tests/nodes/test_packages.py",
+    "docs/libvirt.md#lose-a-node": "tests/nodes/test_packages.py",
+    "docs/chores.md#reboot-a-node": "tests/nodes/test_systemd.py",
+    "docs/chores.md#uninstall": "tests/nodes/following.py",
+    "docs/trouble.md#ask-for-help": "tests/nodes/test_packages.py",
+    "docs/reference/fencing.md#watchdog": "tests/nodes/test_watchdog_drivers.py",
+    "docs/reference/import.md#from-ha-manager": "tests/netns/proxmox_ve/test_import.py",
+    "docs/reference/import.md#from-pacemaker": "tests/bench/from_pacemaker.py",
+    "docs/reference/operations.md#restart-or-stop-inquestd": "tests/nodes/test_stopping.py",
+    "docs/reference/paths.md#rdma": "tests/rack/test_rdma.py",
+    "docs/reference/proxmox.md": "tests/netns/proxmox_ve/test_proxmox.py",
+    "docs/reference/recovery.md#a-system-disk-in-another-machine": "tests/nodes/test_systemd.py",
+    "docs/reference/setup.md#build": "tests/tiers.sh",
+    "docs/reference/setup.md#witness-appliance": "tests/nodes/test_witness.py",
+    "docs/reference/storage.md#by-hand": "tests/netns/storage/test_ceph.py",
+    "docs/reference/storage.md#nfs": "tests/rack/nfs.py",
+    "docs/reference/upgrade.md#one-node-after-the-other": "tests/nodes/test_packages.py",
+    "docs/reference/upgrade.md#from-010": "tests/nodes/test_last_release.py",
 }
 THREE = ["n1", "n2", "n3"]
 
@@ -65,7 +65,10 @@ def test_operations(lab):
 
     def configure_address() -> None:
         shell(lab, "n2", "ip address flush eth1; ip address add 198.51.100.22/26 dev eth1")
-        await_all(lab, "alive", THREE)
+        await_all(lab, "alive")
+
+    def edit(time: str) -> None:
+        shell(lab, "n1", f"""sed -i 's/^condemn_after.*/condemn_after = "{time}"/' new.toml""")
 
     def power_cycle() -> None:
         for step in (lab.stop_daemon, lab.kill, lab.start):
@@ -77,13 +80,15 @@ def test_operations(lab):
     lab.make_cluster(THREE)
     lab.guard_cluster(THREE)
     start_guarded(lab, "n1", "vm1")
-    edit = """sed -i 's/^condemn_after.*/condemn_after = "12s"/' new.toml"""
-    follow(lab, "docs/operations.md", {
+    follow(lab, "docs/reference/operations.md", {
         "inquest remove": new_machine,
         "inquest config show": configure_address,
-        "inquest config diff": lambda: shell(lab, "n1", edit),
+        "inquest config diff": lambda: edit("11s"),
     })
-    follow(lab, "docs/guides/power.md", {"inquest cluster start": power_cycle})
+    follow(lab, "docs/chores.md", {
+        "inquest config diff": lambda: edit("12s"),
+        "inquest cluster start": power_cycle,
+    })
     expect(names(lab, "n1") == THREE, "n4 has left")
     expect('"12s"' in shell(lab, "n3", "inquest config show"), "the new setting is in force")
     expect(len(hosts(lab, "vm1")) == 1, "the VM runs again")
@@ -103,7 +108,7 @@ def expect_json_fields(lab: Lab) -> None:
 
 
 @needs(nodes=3, vms=1, members="ledger", cluster="prod")
-def test_fencing_monitoring_and_vms(lab):
+def test_fencing_and_monitoring(lab):
     def power_on() -> None:
         expect(not lab.record().nodes["n3"].running(), "n3 is off")
         await_verdict(lab, ["n1"], "n3", "fenced")
@@ -112,40 +117,35 @@ def test_fencing_monitoring_and_vms(lab):
         eventually(lambda: not any(p["condemned"] for p in ask(lab, "n1", "status")["peers"]),
                    "the new boot ends the condemnation")
 
-    power.launch(lab.record(), "n1", "inquest-webd", "/var/log/inquest-webd.log")
     shell(lab, "n1", "echo password=example > bmc")
-    follow(lab, "docs/guides/fencing.md", {"inquest fence off": power_on}, typed="n3")
+    follow(lab, "docs/reference/fencing.md", {"inquest fence off": power_on}, typed="n3")
     power_on()
-    follow(lab, "docs/guides/monitoring.md")
-    follow(lab, "docs/guides/health.md")
-    follow(lab, "docs/guides/links.md")
+    follow(lab, "docs/monitoring.md")
+    follow(lab, "docs/reference/monitoring.md")
     follow(lab, "docs/reference/json.md")
-    virsh(lab, "n1", "define", "/etc/libvirt/vm1.xml")
-    expect(create(lab, "n1", "vm1").code == 0, "the VM runs before it is guarded")
-
-    def moves() -> None:
-        follow(lab, "docs/guides/moves.md")
-
-    follow(lab, "docs/guides/vms.md", {
-        "inquest vm stop": moves,
-        "inquest vm unguard": lambda: expect_json_fields(lab),
-    })
-    expect_no_twins(lab)
+    start_guarded(lab, "n1", "vm1")
+    expect_json_fields(lab)
 
 
 @needs(nodes=3, vms=2, members="ledger", cluster="prod")
-def test_service(lab):
-    for guest in ("vm1", "vm2"):
-        start_guarded(lab, "n1", guest)
-    follow(lab, "docs/guides/service.md")
+def test_vms(lab):
+    start_guarded(lab, "n1", "vm2")
+    virsh(lab, "n1", "define", "/etc/libvirt/vm1.xml")
+    expect(create(lab, "n1", "vm1").code == 0, "the VM runs before it is guarded")
+    follow(lab, "docs/vms.md")
+    expect_no_twins(lab)
     web, db = (ask(lab, "n2", "vm", "show", guest)["service"] for guest in ("vm1", "vm2"))
     expect((web["on_storage_loss"], web["after"]) == ("recover", ["vm2"]), f"web has them: {web}")
     expect(db["health"] == "tcp:5432", f"db has its check: {db}")
 
 
-@needs(nodes=3, members="ledger", cluster="prod")
+@needs(nodes=3, vms=1, members="ledger", cluster="prod")
 def test_recovery(lab):
     def lose_majority() -> None:
+        # Each recovery listens for twice condemn_after.
+        shell(lab, "n1", """inquest config show | sed '/^condemn_after/s/=.*/= "1s"/' > short
+                            inquest config push short""")
+        follow(lab, "docs/chores.md#back-up-the-ledger")
         lab.kill("n2")
         lab.kill("n3")
         eventually(lambda: ledger(lab, "n1")["recovery"]["possible"], "n1 has listened enough")
@@ -155,22 +155,19 @@ def test_recovery(lab):
         lab.stop_daemon("n1")
         shell(lab, "n1", "rm /var/lib/inquest/ledger.db*")
 
-    # Each recovery listens for twice condemn_after.
-    shell(lab, "n1", """inquest config show | sed 's/^condemn_after.*/condemn_after = "1s"/' > short
-                        inquest config push short""")
     steps: Steps = {"inquest recover-quorum": lose_majority, "inquest ledger restore": lose_ledger}
-    follow(lab, "docs/guides/recovery.md", steps, typed="prod")
+    follow(lab, "docs/trouble.md", steps, typed="prod")
     expect(ledger(lab, "n1")["quorate"], "the restored node has quorum")
 
 
 @needs(nodes=2, disk=True, members="nobody", cluster="prod")
 def test_disk_and_legs(lab):
     power.make_disk(lab.name)
-    follow(lab, "docs/guides/disk.md")
+    follow(lab, "docs/reference/paths.md#shared-disk")
     await_all(lab, "alive")
     for node in ("n1", "n2"):
         lab.must(node, "inquest", "reset-node", "--yes")
-    follow(lab, "docs/guides/legs.md")
+    follow(lab, "docs/reference/paths.md#bond-legs")
     await_all(lab, "alive")
 
 

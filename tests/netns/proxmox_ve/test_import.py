@@ -15,7 +15,7 @@ from lab_steps.output import await_words, said
 from laboratory import Lab
 from sshd import Sshd
 
-PAGE = "docs/guides/from-ha-manager.md"
+PAGE = "docs/reference/import.md#from-ha-manager"
 IMPORT = ("import", "proxmox")
 RESOURCES = """vm: 101
 \tgroup front
@@ -120,8 +120,8 @@ def expect_crashed_guest_to_start(lab: Lab) -> None:
     await_boot(lab, "vm1", 3)
 
 
-def follow(lab: Lab, section: str, *codes: int) -> None:
-    for command, code in zip(manual.commands(f"{PAGE}#{section}"), codes, strict=True):
+def follow(lab: Lab, commands: list[manual.Command], *codes: int) -> None:
+    for command, code in zip(commands, codes, strict=True):
         done = lab.run(command.node, *command.text.split(), timeout=240)
         print(command.text, done.out, done.err, sep="\n")
         expect(done.code == code, f"{command}: {done}")
@@ -138,13 +138,14 @@ def test_from_ha_manager_and_back(lab: Lab) -> None:
                "vm:201": "blocked"}
     eventually(lambda: by_resource(plan(lab), "action") == actions, "ha-manager is at rest",
                seen=lambda: plan(lab))
-    follow(lab, "read-the-plan", 3)
+    commands = manual.commands(PAGE)
+    follow(lab, commands[:1], 3)
     expect(said(lab, "n1", "cat /etc/pve/ha/resources.cfg") == " ".join(RESOURCES.split()),
            "a plan changes nothing")
 
     expect_refused_vm_to_return(lab)
     interrupt_import(lab)
-    follow(lab, "switch", 0, 3, 3)
+    follow(lab, commands[1:4], 0, 3, 3)
     managers = {"vm:101": "inquest", "vm:102": "inquest", "vm:103": "inquest", "ct:200": "other",
                 "vm:201": "other"}
     after = plan(lab)
@@ -161,7 +162,7 @@ def test_from_ha_manager_and_back(lab: Lab) -> None:
     await_words(lab, "n2", "cat /etc/pve/qemu-server/102.conf", "onboot: 0")
     lab.must("n1", "inquest", "vm", "start", "103")
     expect_lock_to_hold_up_no_other_vm(lab)
-    follow(lab, "go-back", 0, 0)
+    follow(lab, commands[4:], 0, 0)
     expect(not ask(lab, "n1", "vm", "list")["vms"], "nothing is guarded")
     files = proxmox.store(lab.name)
     expect("ignored" not in (files / "ha/resources.cfg").read_text(), "ha-manager has all again")

@@ -15,6 +15,7 @@ from check import ask, await_all, eventually, expect, needs, stays
 from chores import shown
 from guests import await_boot, hosts, start_guarded, ticks
 from lab_steps.health import expect_sound
+from lab_steps.manual import run, shell
 from lab_steps.moving import TRICKLE
 from lab_steps.output import await_words, said
 from lab_steps.proxmox import HOLD, allow, await_fit, guard, settled
@@ -283,19 +284,21 @@ def test_a_cancel_a_paused_move_and_a_shutdown_from_inside(lab):
 @pytest.mark.smoke
 @needs(nodes=3, vms=1, proxmox=True, members="nobody", bound=420)
 def test_the_page_for_proxmox_users(lab):
-    lab.must("n1", "ha-manager", "add", "vm:101")
+    install, setup, *commands = manual.commands("docs/proxmox.md")
+    expect([install.text, setup.text] == [one.text for one in manual.commands("README.md")],
+           "it begins with the README's commands, which tests/nodes runs")
+    lab.must("n1", "qm", "start", "101")
     await_boot(lab, "vm1", 1)
     with bmcs(lab) as bmc:
-        for command in manual.commands("docs/guides/proxmox.md"):
-            if command.text.startswith("ha-manager add"):
-                lab.must(command.node, "sleep", "10")
-            if command.text != "inquest setup":
-                done = lab.run(command.node, *command.text.split(), timeout=180)
-                expect(done.code == (3 if "doctor" in command.text else 0), f"{command}: {done}")
-            elif command.node == "n1":
-                Sshd(lab)
-                set_up_all(lab, "n1", logins(bmc))
-                expect_sound(lab, list(bmc))
+        Sshd(lab)
+        set_up_all(lab, "n1", logins(bmc))
+        expect_sound(lab, list(bmc))
+        for command in commands:
+            run(lab, command, "")
+        expect(hosts(lab, "vm1") == ["n2"], "it has moved")
+        shell(lab, "n1", "inquest vm move 101 n1; inquest vm unguard 101; ha-manager add vm:101")
+        for command in manual.commands("docs/reference/proxmox.md"):
+            run(lab, command, "")
     expect(hosts(lab, "vm1") == ["n2"] and await_boot(lab, "vm1", 1), "it has moved live")
     expect("hookscript" not in proxmox.file_of(lab.name, "vm1").read_text(), "the key is gone")
     for node in bmc:
