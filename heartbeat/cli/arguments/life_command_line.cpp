@@ -170,7 +170,7 @@ void describe_recovery(CLI::App& app, Command& command) {
         "off, and what may be lost. inquestd must be running here: it holds the ledger and "
         "listens\n"
         "for other members. The command refuses while it hears one. If several nodes survive,\n"
-        "run it on the one with the highest last entry, and stop inquestd on the others.\n"
+        "run it on the one with the highest last entry, and power the others off.\n"
         "All other nodes are removed and the key is replaced, so they cannot vote or be heard.\n"
         "A node that returns is notified: run `inquest reset-node` there and invite it again.\n"
         "Power off the other nodes first: if they are only unreachable, this causes a split "

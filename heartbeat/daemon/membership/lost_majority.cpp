@@ -40,9 +40,8 @@ std::optional<Obstacle> heard_obstacle(const LedgerContext& k) {
     }
     if (heard.empty()) return std::nullopt;
     return Obstacle{Kind::stays, "it still hears " + heard + ", and all excluded nodes must be off",
-                    "stop inquestd on " + heard +
-                        "; then run this on the one with the newest ledger: `inquest "
-                        "recover-quorum` shows its last entry"};
+                    "keep the node with the newest ledger (`inquest recover-quorum` shows its last "
+                    "entry), and power the others off: their VMs run on if you only stop inquestd"};
 }
 
 std::optional<Obstacle> listening_obstacle(const LedgerContext& k) {
