@@ -219,4 +219,220 @@ TEST_SUITE("forecast") {
         CHECK_FALSE(advises("corosync"));
     }
 
+    TEST_CASE_FIXTURE(Rack, "a cipher suite is advised only for a slow BMC that lacks one") {
+        const auto advises_suite = [&] {
+            return std::ranges::any_of(forecast_of(state, inputs).advice, [](const Advice& one) {
+                return one.what.find("cipher suite") != std::string::npos;
+            });
+        };
+        inputs.probes = {{n2, n1, "bmc-n1", true, 4s}};
+        state.devices[0].options = {{"lanplus", "1"}};
+        CHECK(advises_suite());
+        state.devices[0].options = {{"cipher", "17"}, {"lanplus", "1"}};
+        CHECK_FALSE(advises_suite());
+        CHECK(advises("faster-bmc"));
+    }
+
+    TEST_CASE_FIXTURE(Rack, "a device's own delay is not overtaken") {
+        state.devices[0].options = {{"delay", "15"}};
+        state.devices.push_back({.name = "strip", .agent = "fence_apc"});
+        set_levels({"bmc-n1", "strip"});
+        CHECK(after(Fault::power_and_bmc).starts_with("28: its BMC has no power, so strip"));
+    }
+
+    TEST_CASE_FIXTURE(Rack, "a device that only a missing node may run") {
+        state.devices[0].run_by = {n3};
+        state.members[2].votes = state.members[0].votes = Vote::no;
+        inputs.nodes = {{.member = n3, .is_up = false}};
+        set_levels({"bmc-n1"});
+        CHECK(after(Fault::hang).starts_with("never: no other node that is up may run bmc-n1"));
+    }
+
+    TEST_CASE_FIXTURE(Rack, "what keeps a node from being condemned") {
+        SUBCASE("disarmed") {
+            state.armed = Armed::no;
+            CHECK(after(Fault::power_off) == "never: the cluster is not armed");
+            CHECK(advice() == Words{"arm 2"});
+        }
+        SUBCASE("another voter is down") {
+            inputs.nodes = {{.member = n3, .is_up = false}};
+            CHECK(after(Fault::hang) ==
+                  "never: the other nodes have no quorum without it (votes: 1 left, 2 needed)");
+            CHECK(advises("votes"));
+        }
+        SUBCASE("maintenance") {
+            node().maintenance = Maintenance::on;
+            CHECK(after(Fault::power_off).starts_with("2: "));
+            node().keeps_vms = true;
+            CHECK(after(Fault::power_off) == "never: maintenance mode exempts it from fencing");
+        }
+    }
+
+    TEST_CASE_FIXTURE(Rack, "a VM without room stays down, unless it is stopped anyway") {
+        inputs.vms[0].has_room = false;
+        CHECK(after(Fault::power_off) == "never: no other node can take db");
+        CHECK(advice() == Words{"room 2"});
+        state.vms.list[0].target_role = TargetRole::stopped;
+        CHECK(after(Fault::power_off).starts_with("2: "));
+        CHECK(forecast_of(state, inputs).nodes[0].vms == 0);
+    }
+
+    TEST_CASE_FIXTURE(Rack, "room that maintenance mode withholds needs no more memory") {
+        inputs.vms[0].has_room = false;
+        inputs.vms[0].has_room_after_maintenance = true;
+        CHECK(advice() == Words{"maintenance 2"});
+    }
+
+    TEST_CASE_FIXTURE(Rack, "room on a node with an open fence order is a wait, and not never") {
+        inputs.vms[0].room_wait = 68s;
+        CHECK(after(Fault::power_off).starts_with("69: the nodes that have room wait"));
+    }
+
+    TEST_CASE_FIXTURE(Rack, "an empty node in maintenance is not fenced") {
+        state.vms.list.clear();
+        node().maintenance = Maintenance::on;
+        CHECK(after(Fault::hang) ==
+              "never: it runs no VMs, and maintenance mode exempts it from fencing");
+        CHECK(advice().empty());
+    }
+
+    TEST_CASE_FIXTURE(Rack, "a repair comes first, and only for faults that leave the device on") {
+        inputs.probes = {{n2, n1, "bmc-n1", false}};
+        node().reported_on.clear();
+        SUBCASE("the only level") { set_levels({"bmc-n1"}); }
+        SUBCASE("before a power strip") {
+            state.devices.push_back({.name = "strip", .agent = "fence_apc"});
+            set_levels({"bmc-n1", "strip"});
+        }
+        const Advice first = forecast_of(state, inputs).advice.at(0);
+        CHECK(first.change == "repair-device");
+        CHECK(first.fault != Fault::power_and_bmc);
+    }
+
+    TEST_CASE_FIXTURE(Rack, "the level operator names its command") {
+        set_levels({"operator"});
+        CHECK(after(Fault::hang).starts_with("never: "));
+        CHECK(after(Fault::hang).ends_with(", so its VMs wait for `inquest confirm-off`"));
+    }
+
+    TEST_CASE_FIXTURE(Rack, "a condemned node is down, and gets no advice") {
+        node().condemnation = Condemnation{};
+        CHECK(forecast_of(state, inputs).nodes[0].is_down);
+        CHECK_FALSE(forecast_of(state, inputs).nodes[1].is_down);
+        CHECK(advice().empty());
+    }
+
+    TEST_CASE_FIXTURE(Rack, "panic messages are advised only where another node sends them") {
+        CHECK_FALSE(advises("panic"));
+        inputs.nodes = {{.member = MemberId(2), .announces_panic = true}};
+        CHECK(forecast_of(state, inputs).advice.back().what.ends_with("the firewall here"));
+    }
+
+    TEST_CASE_FIXTURE(Rack, "locks on NFS run beside the fencing") {
+        inputs.vms[0].lock_wait = 20s;
+        CHECK(after(Fault::power_off) == "21: the NFS server keeps its locks for one lease");
+        CHECK(after(Fault::power_and_bmc).starts_with("40: "));
+        inputs.vms[0].lock_wait = 90s;
+        CHECK(advice() == Words{"nfs-lease 31"});
+        inputs.vms[0].lock_wait = Duration::max();
+        CHECK(after(Fault::hang) ==
+              "never: NFS 3 keeps its locks on the disks of db until it boots");
+        CHECK(advice() == Words{"nfs-4 31"});
+    }
+
+    TEST_CASE_FIXTURE(Rack, "RBD images stay open until a cut or their timeout") {
+        inputs.vms[0].is_on_rbd = true;
+        CHECK(after(Fault::power_off).starts_with("31: Ceph keeps its RBD images open"));
+        CHECK(advises("ceph"));
+        add_ceph("192.0.2.11,192.0.2.12");
+        CHECK(after(Fault::power_off) == "2: its BMC reports it off and ceph cuts its storage");
+        CHECK(after(Fault::power_and_bmc) ==
+              "12: its BMC has no power, so ceph cuts its storage after 10s of silence");
+    }
+
+    TEST_CASE_FIXTURE(Rack, "a node with a monitor costs an election, and its OSDs a read lease") {
+        add_ceph("[v2:192.0.2.1:3300],192.0.2.2");
+        CHECK(after(Fault::power_off) == "7: Ceph's other monitors and OSDs must take over");
+        CHECK(after(Fault::power_and_bmc).starts_with("18: Ceph waits until the read leases"));
+    }
+
+    TEST_CASE_FIXTURE(Rack, "a cut frees only the VMs that it covers") {
+        add_ceph("192.0.2.11");
+        set_levels({"ceph"});
+        state.vms.list.push_back(state.vms.list[0]);
+        state.vms.list[1].name = "mail";
+        state.vms.list[1].settings.disks = {{2, digest_of("nfs:nas")}};
+        CHECK(after(Fault::hang).starts_with("never: a cut by ceph does not free mail, and"));
+    }
+
+    TEST_CASE_FIXTURE(Rack, "lost storage has a forecast once a VM recovers from it") {
+        CHECK(after(ServiceFault::storage_fails).empty());
+        state.recovery = {.on_storage_loss = OnStorageLoss::recover};
+        CHECK(after(ServiceFault::storage_fails).starts_with("25: its VMs are powered off"));
+        CHECK(after(ServiceFault::storage_hangs).starts_with("28: it is fenced after 20s"));
+        inputs.vms.front().is_on_san = true;
+        CHECK(after(ServiceFault::storage_hangs).starts_with("48: it is fenced after 40s"));
+        add_vm("mail", {.on_storage_loss = OnStorageLoss::report});
+        CHECK(after(ServiceFault::storage_fails) ==
+              "25: its VMs are powered off after 20s of errors, except mail (`--on-storage-loss "
+              "report`); I/O errors of a shared file count as a hang");
+        set_levels({"self"});
+        CHECK(after(ServiceFault::storage_hangs).starts_with("84: it is fenced after 40s"));
+        state.level = 3;
+        CHECK(after(ServiceFault::storage_hangs) == "never: it has no fence device");
+    }
+
+    TEST_CASE_FIXTURE(Rack, "OSDs that are cut off with a node delay its fence for lost storage") {
+        state.recovery = {.on_storage_loss = OnStorageLoss::recover};
+        inputs.vms.front().is_on_rbd = true;
+        CHECK(after(ServiceFault::storage_hangs)
+                  .starts_with("107: it is fenced after 1m12s (sooner"));
+    }
+
+    TEST_CASE_FIXTURE(Rack, "a lost uplink and a hung guest have one once a VM has the action") {
+        CHECK(after(ServiceFault::uplink_lost).empty());
+        CHECK(after(ServiceFault::guest_hangs).empty());
+        add_vm("mail", {.on_network_loss = OnNetworkLoss::migrate, .health = "agent"});
+        add_vm("web", {.health = "tcp:80", .health_timeout = 2min});
+        CHECK(after(ServiceFault::uplink_lost).starts_with("7: its VMs then migrate live"));
+        CHECK(
+            after(ServiceFault::uplink_lost).ends_with("db and web (`--on-network-loss report`)"));
+        CHECK(after(ServiceFault::guest_hangs).starts_with("128: web restarts after 2m of failed"));
+        inputs.vms.push_back({.vm = state.vms.list[1].uuid, .has_room = false});
+        CHECK(after(ServiceFault::uplink_lost) == "never: no other node can take mail");
+        state.armed = Armed::no;
+        CHECK(after(ServiceFault::guest_hangs) == "never: the cluster is not armed");
+    }
+
+    TEST_CASE_FIXTURE(Rack, "a VM that cannot migrate leaves a lost uplink only by a restart") {
+        inputs.vms = {{.vm = state.vms.list[0].uuid, .restart_reason = "no TLS"}};
+        state.recovery = RecoveryPolicy{.on_network_loss = OnNetworkLoss::migrate};
+        CHECK(after(ServiceFault::uplink_lost) ==
+              "never: db cannot migrate live (no TLS), and lacks `--on-network-loss recover`");
+        state.recovery->on_network_loss = OnNetworkLoss::recover;
+        CHECK(after(ServiceFault::uplink_lost)
+                  .starts_with("58: db cannot migrate live (no TLS), so it restarts"));
+        inputs.vms[0].has_other_card = true;
+        CHECK(after(ServiceFault::uplink_lost).starts_with("never"));
+    }
+
+    TEST_CASE_FIXTURE(Rack, "the order of starts lengthens a failover") {
+        const VmUuid app = add_vm("app", {.after = {state.vms.list[0].uuid}, .after_delay = 20s});
+        add_vm("web", {.after = {app}, .after_delay = 10s, .after_timeout = 1min});
+        CHECK(after(Fault::power_off) ==
+              "33: its BMC reports it off; then web waits until app has run for 10s");
+        state.vms.list[1].owner->member = n2;
+        CHECK(after(Fault::power_off) == "2: its BMC reports it off");
+        state.vms.list[1].target_role = TargetRole::stopped;
+        CHECK(after(Fault::power_off) == "2: its BMC reports it off");
+    }
+
+    TEST_CASE_FIXTURE(Rack, "a witness and an invited node have no forecast") {
+        state.members[1].role = Role::witness;
+        state.members[2].join_state = AgreedMember::JoinState::invited;
+        CHECK(forecast_of(state, inputs).nodes.size() == 1);
+        CHECK(forecast_of({}, {}).nodes.empty());
+    }
+}
+
 }  // namespace inquest::forecast::forecast_test
