@@ -37,9 +37,11 @@ void Node::track_hang(std::size_t index, Instant now) {
     const PeerAssessment& seen = peer.assessment;
     const bool may_run = !seen.hearing.empty() || seen.relayed || !seen.quorate ||
                          has_closed_since_last_beat(peer.evidence);
+    // A pulse that was read before the last heartbeat can count as frozen for this long.
+    const bool may_be_stale = now - peer.silent_from < timing_.pulse_limit + limits_.limit;
     if (!may_run && is_frozen(index, now))
         peer.hung_since = peer.hung_since.value_or(now - timing_.pulse_limit);
-    else if (may_run || !seen.doubting.empty())
+    else if (may_run || may_be_stale || !seen.doubting.empty())
         peer.hung_since.reset();
 }
 

@@ -174,10 +174,17 @@ void Oracle::Memory::judge_quorum(const World& world, std::size_t host, std::siz
 
 namespace {
 
+bool was_heard_after_pause(const Host& machine, const News* latest) {
+    return machine.power() == Host::Power::on && machine.stood_still() == machine.paused_until() &&
+           latest != nullptr && latest->arrived > machine.paused_until();
+}
+
 /// Only RDMA shows a host that stands still. Such a host is awaited until its watchdog is overdue.
-Duration silence_owed(const World& world, const Host& machine, Duration condemn_after) {
+Duration silence_owed(const World& world, const Host& machine, const News* latest,
+                      Duration condemn_after) {
     const bool was_seen_still =
         machine.stood_still() > world.now() - condemn_after &&
+        !was_heard_after_pause(machine, latest) &&
         std::ranges::count(world.cluster().paths, PathKind::rdma, &PathConfig::kind) > 0;
     if (!was_seen_still || machine.watchdog_timeout() == Duration::zero()) return condemn_after;
     return std::min<Duration>(condemn_after, machine.watchdog_timeout() + 1s);
@@ -186,8 +193,9 @@ Duration silence_owed(const World& world, const Host& machine, Duration condemn_
 }  // namespace
 
 void Oracle::Memory::judge_condemnation(const World& world, std::size_t host, std::size_t peer) {
-    const Duration owed = silence_owed(world, world.host(peer), timing.condemn_after);
     const HostFacts& of = facts.host(host);
+    const Duration owed =
+        silence_owed(world, world.host(peer), of.ears[peer].latest(), timing.condemn_after);
     const auto complain = [&](std::size_t member, Duration age) {
         broken(world, Rule::heard_is_not_condemned,
                fmt::format("{} would have failed over {}, which {} heard {:.1f} ms ago", name(host),
