@@ -1,5 +1,5 @@
 #!/usr/bin/python3
-"""Follows the guide from Pacemaker with the real one: the switch, a failover, and the way back."""
+"""Follows the manual from Pacemaker with the real one: the switch, a failover, and the way back."""
 
 from __future__ import annotations
 

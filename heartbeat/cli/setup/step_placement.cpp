@@ -24,7 +24,7 @@ void tell_of_migration(const api::Room& room) {
     for (const api::MigrationGap& peer : room.no_migration_to)
         tell(
             fmt::format("Live migration from {} to {} cannot connect ({}), so a move restarts "
-                        "the VM. See docs/vms.md.",
+                        "the VM. See docs/reference/placement.md.",
                         room.node, peer.node, peer.why));
 }
 

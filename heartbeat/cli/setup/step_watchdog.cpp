@@ -95,7 +95,7 @@ void add_watchdog(const Session& session, std::string text) {
         tell(
             "This cluster has timing.watchdog = 141s, which slows this watchdog down and which "
             "watchdog-mux no longer needs. Once all nodes are upgraded, lower it by "
-            "docs/proxmox.md.");
+            "docs/reference/proxmox.md.");
     apply_watchdog(session, text);
 }
 

@@ -98,7 +98,7 @@ def page_checks_the_host(lab: Lab) -> None:
         return http_status(lab, path, "-H", f"Host:{host}")
 
     with page(lab):
-        # The guide's proxy sends the first, and an SSH tunnel the second.
+        # The manual's proxy sends the first, and an SSH tunnel the second.
         for host in (PAGE, "localhost:8080", "[::1]:9740", "::1", ""):
             expect(status_as(host) == "200", f"{host} is served")
         for host in ("example.org", "127.0.0.1.example.org", "localhost.example.org:9740"):

@@ -102,6 +102,7 @@ def expect_json_fields(lab: Lab) -> None:
     for command, place, fields in rows:
         value = json.loads(lab.run("n1", "inquest", *command.split(), "--json").out.split("\n")[0])
         for step in re.findall(r"\w+|\[\]", place):
+            expect(value, f"inquest{command}--json has an example of{place}")
             value = value[0 if step == "[]" else step]
         missing = set(fields.split()) - set(value)
         expect(not missing, f"inquest{command}--json lacks{place}{missing}")
@@ -123,8 +124,6 @@ def test_fencing_and_monitoring(lab):
     follow(lab, "docs/monitoring.md")
     follow(lab, "docs/reference/monitoring.md")
     follow(lab, "docs/reference/json.md")
-    start_guarded(lab, "n1", "vm1")
-    expect_json_fields(lab)
 
 
 @needs(nodes=3, vms=2, members="ledger", cluster="prod")
@@ -132,7 +131,7 @@ def test_vms(lab):
     start_guarded(lab, "n1", "vm2")
     virsh(lab, "n1", "define", "/etc/libvirt/vm1.xml")
     expect(create(lab, "n1", "vm1").code == 0, "the VM runs before it is guarded")
-    follow(lab, "docs/vms.md")
+    follow(lab, "docs/vms.md", {"inquest capacity": lambda: expect_json_fields(lab)})
     expect_no_twins(lab)
     web, db = (ask(lab, "n2", "vm", "show", guest)["service"] for guest in ("vm1", "vm2"))
     expect((web["on_storage_loss"], web["after"]) == ("recover", ["vm2"]), f"web has them: {web}")
