@@ -167,6 +167,10 @@ def bring_back(lab: Lab, guest: str) -> None:
     await_all(lab, "alive")
     eventually(lambda: not blocked(lab), "the new boot has lifted its cut", BOUND)
     await_ready(lab)
+    move_back(lab, guest, home)
+
+
+def move_back(lab: Lab, guest: str, home: str) -> None:
     move = ("inquest", "vm", "move", guest, home)
     eventually(lambda: lab.run("n1", *move, timeout=BOUND).code == 0, "it may move back", BOUND)
     eventually(lambda: hosts(lab, guest) == [home] and ticks(lab, guest), "it is back")

@@ -17,7 +17,7 @@ from bench_parts import report
 from check import ask, eventually
 from failover import GUEST
 from faults import KILLED, POWER_AND_BMC, Fault, Trials
-from guests import expect_no_twins, hosts, ticks
+from guests import expect_no_twins, hosts
 from laboratory import Lab, each
 from managers import InquestManager, Manager
 from pacemaker import PacemakerManager
@@ -83,11 +83,15 @@ def of_inquest(lab: str, binaries: str, cell: Cell) -> None:
         while not cell.has_enough():
             prepare(manager)
             trial(manager, cell)
+            if cell.fault.needs_watchdog and not cell.has_enough():
+                # The victim's next boot would take no VM for a minute; a new lab is quicker.
+                manager.lab.down()
+                manager.set_up()
 
 
 def of_pacemaker(lab: str, binaries: str, cell: Cell) -> None:
     fault, cluster = cell.fault, cell.fault.cluster
-    if fault.kind == POWER_AND_BMC and "outlet" not in cluster.levels:
+    if fault.needs_watchdog:
         # Its quickest set-up for this fault: it asks no BMC first.
         cluster = replace(cluster, levels=("self",))
     manager = PacemakerManager(lab, cluster, binaries)
@@ -120,12 +124,8 @@ def boot_of(lab: Lab, guest: str) -> int:
 def lose_full_host(manager: Manager, cell: Cell) -> None:
     """The row and its steps are those of the last guest."""
     lab, victim, guests = manager.lab, manager.host(), manager.plan.guest_names()
-
-    def fetch(guest: str) -> None:
-        lab.must(victim, "inquest", "vm", "move", guest, victim)
-        eventually(lambda: hosts(lab, guest) == [victim] and ticks(lab, guest), f"{guest} is back")
-
-    each([guest for guest in guests if hosts(lab, guest) != [victim]], fetch)
+    away = [guest for guest in guests if hosts(lab, guest) != [victim]]
+    each(away, lambda guest: ceph_failover.move_back(lab, guest, victim))
     said = forecast(manager, cell.fault.kind, victim)
     boots = {guest: boot_of(lab, guest) for guest in guests}
     since, took = lab.kill(victim), dict[str, float]()
@@ -163,9 +163,11 @@ def on_ceph(manager: Manager, cell: Cell) -> None:
 
 
 def kill_qemus(lab: Lab, cell: Cell) -> None:
-    """The guests take turns, so that none reaches its restart limit."""
+    """The guests take turns, so that none reaches its restart limit, and each QEMU has run
+    for a while."""
     guests = itertools.cycle(ceph_failover.HOMES)
     with ceph_failover.under_load(lab.name) as writes:
+        time.sleep(5)
         while not cell.has_enough():
             time.sleep(2 + random.random())
             guest = next(guests)

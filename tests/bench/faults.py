@@ -47,6 +47,10 @@ class Fault:
     pause_goal: float | None = None
 
     @property
+    def needs_watchdog(self) -> bool:
+        return self.kind == POWER_AND_BMC and self.cluster.levels == Cluster().levels
+
+    @property
     def bound(self) -> float:
         """A trial that takes longer has failed."""
         return 90 + (self.goal or 0)

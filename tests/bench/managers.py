@@ -93,20 +93,24 @@ class InquestManager(Manager):
     def set_up(self) -> None:
         cluster, plan = self.cluster, self.plan
         self.name = f"{OURS} fast" if cluster.tuned else OURS_SHORT if cluster.short_lease else OURS
-        plan.members, plan.vms = "ledger", cluster.guests
+        plan.members, plan.vms = "nobody", cluster.guests
         plan.profile = "fast" if cluster.tuned else "default"
         plan.watchdog, plan.proxmox = cluster.watchdog, cluster.proxmox
+        if cluster.guests > 1:
+            plan.ticks_per_second = 2
         if cluster.has_ceph:
             plan.vms, plan.ceph = 3, "nodes"
         self.lab.up(plan)
+        self.lab.make_cluster(self.nodes)
+        if cluster.short_lease:
+            self.lab.set_timing(SHORT_TIMING)
+        self.lab.guard_cluster(self.nodes)
         if cluster.netconsole:
             self.lab.listen_for_panics()
         if cluster.has_ceph:
             fence_by(self.lab, "ceph")
         self._await_promises()
         shown = self.lab.must("n1", "inquest", "config", "show").out
-        for key, value in SHORT_TIMING.items() if cluster.short_lease else ():
-            shown = re.sub(f"^{key} *=.*", f'{key} = "{value}"', shown, flags=re.M)
         self.lab.write("n1", "wanted.toml", with_levels(shown, cluster.levels))
         self.lab.must("n1", "inquest", "config", "push", "/etc/inquest/wanted.toml")
         network = f'on_network_loss = "{cluster.network_loss}"'

@@ -215,7 +215,7 @@ def start(record: Record, booted: list[str]) -> None:
         return
     ceph_line.command(lab, "osd pool create", pool=POOL, pg_num=8)
     ceph_line.command(lab, "osd pool application enable", pool=POOL, app="rbd")
-    sector = ticker.assemble(shutdown_ticks=record.plan.shutdown_ticks)
+    sector = ticker.assemble(record.plan.ticks_per_second, record.plan.shutdown_ticks)
     for guest in record.plan.guest_names():
         image = f"vm-{proxmox.vm_id(guest)}-disk-0" if record.plan.proxmox else guest
         try:

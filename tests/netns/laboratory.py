@@ -101,7 +101,7 @@ class Lab:
         record.save()
         if plan.disk:
             power.make_disk(self.name)
-        ticker.make_disks(self.name, plan.guest_names(), plan.shutdown_ticks)
+        ticker.make_disks(self.name, plan.guest_names(), plan.shutdown_ticks, plan.ticks_per_second)
         if plan.proxmox:
             proxmox.found(record)
         if plan.has_strip:
@@ -148,9 +148,12 @@ class Lab:
 
     def slow_down(self) -> None:
         """For a cluster that an emulated node will join."""
-        edits = ";".join(f's/^{key} *=.*/{key} = "{value}"/' for key, value in SLOW_TIMING.items())
-        self.must("n1", "sh", "-c", f"inquest config show | sed '{edits}' >/tmp/slow")
-        self.must("n1", "inquest", "config", "push", "/tmp/slow")
+        self.set_timing(SLOW_TIMING)
+
+    def set_timing(self, timing: dict[str, str]) -> None:
+        edits = ";".join(f's/^{key} *=.*/{key} = "{value}"/' for key, value in timing.items())
+        self.must("n1", "sh", "-c", f"inquest config show | sed '{edits}' >/tmp/timing")
+        self.must("n1", "inquest", "config", "push", "/tmp/timing")
 
     def guard_cluster(self, members: list[str], level: str = "strip") -> None:
         """Arms it, with watchdogs, and with this one fencing level for every member."""

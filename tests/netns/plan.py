@@ -55,7 +55,7 @@ class Watchdog:
 WATCHDOGS = {
     "slow": Watchdog(WATCHDOG_CLIENT, WATCHDOG_DEVICE),
     "board": Watchdog(3.25, 1, 0.5),
-    "board-short": Watchdog(2.5, 0.75, 0.5),
+    "board-short": Watchdog(2.25, 1, 0.5),
     "itco": Watchdog(4, 4),
     "mux": Watchdog(60, 10),
 }
@@ -88,6 +88,7 @@ class Plan:
     ipv6: bool = False
     disk: bool = False
     vms: int = 0  # guests; with any, each node has a hypervisor
+    ticks_per_second: int = 10  # of a VM; each takes about a hundredth of a processor
     shutdown_ticks: int = 0  # a VM writes so many ticks between its power button and its end
     proxmox: bool = False  # that hypervisor is the stand-in for Proxmox VE
     live_moves: bool = False  # the libvirt daemons answer each other, also after a restart

@@ -65,9 +65,11 @@ def assemble(ticks_per_second: int = 10, shutdown_ticks: int = 0) -> bytes:
     return sector
 
 
-def make_disks(lab: str, guests: list[str], shutdown_ticks: int = 0) -> None:
+def make_disks(
+    lab: str, guests: list[str], shutdown_ticks: int = 0, ticks_per_second: int = 10
+) -> None:
     """A bootable disk for each guest, which nobody has ever booted from."""
-    sector = assemble(shutdown_ticks=shutdown_ticks)
+    sector = assemble(ticks_per_second, shutdown_ticks)
     for guest in guests:
         shared_folder(lab).mkdir(exist_ok=True)
         file = disk_file(lab, guest)
