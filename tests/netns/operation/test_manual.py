@@ -108,8 +108,8 @@ def expect_json_fields(lab: Lab) -> None:
         expect(not missing, f"inquest{command}--json lacks{place}{missing}")
 
 
-@needs(nodes=3, vms=1, members="ledger", cluster="prod")
-def test_fencing_and_monitoring(lab):
+@needs(nodes=3, vms=2, members="ledger", cluster="prod")
+def test_fencing_monitoring_and_vms(lab):
     def power_on() -> None:
         expect(not lab.record().nodes["n3"].running(), "n3 is off")
         await_verdict(lab, ["n1"], "n3", "fenced")
@@ -124,10 +124,6 @@ def test_fencing_and_monitoring(lab):
     follow(lab, "docs/monitoring.md")
     follow(lab, "docs/reference/monitoring.md")
     follow(lab, "docs/reference/json.md")
-
-
-@needs(nodes=3, vms=2, members="ledger", cluster="prod")
-def test_vms(lab):
     start_guarded(lab, "n1", "vm2")
     virsh(lab, "n1", "define", "/etc/libvirt/vm1.xml")
     expect(create(lab, "n1", "vm1").code == 0, "the VM runs before it is guarded")
