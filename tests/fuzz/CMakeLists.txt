@@ -39,7 +39,7 @@ fuzz_sources(events heartbeat/incidents history_exchange old_sentences vm_histor
 fuzz_sources(events heartbeat/incidents downtime event faults headline incident past silence
              timeline vm_availability)
 
-fuzz_sources(fence_agent fence agent_call agent_metadata output_keep secrets_file)
+fuzz_sources(fence_agent fence agent_call agent_metadata identity_call output_keep secrets_file)
 fuzz_sources(fence_agent heartbeat cli/text/redaction)
 target_link_libraries(fuzz_fence_agent PRIVATE pugixml)
 
@@ -69,6 +69,7 @@ fuzz_sources(readers heartbeat/cli commands/bmc_port commands/host_checks comman
              commands/watchdog_checks setup/hardware)
 fuzz_sources(readers heartbeat/reboot_reason boot_id evidence power_records run_record wall)
 fuzz_sources(readers heartbeat/health code)
+fuzz_sources(readers vmguard/ceph/rules own_client)
 fuzz_sources(readers netmon hca port_readings)
 fuzz_sources(readers vmguard migration/tls_files storage/block_device storage/host_memory
              volume_groups writes/image_locks writes/open_disks)
@@ -78,6 +79,10 @@ target_link_libraries(fuzz_readers PRIVATE reply_reader inquest_proxmox_config)
 # dependencies need not be built.
 target_compile_options(fuzz_readers PRIVATE -ffunction-sections -fdata-sections)
 target_link_options(fuzz_readers PRIVATE LINKER:--gc-sections,-z,start-stop-gc)
+
+fuzz_sources(replies dashboards/webd login_answer)
+fuzz_sources(replies heartbeat notifyd/server_words)
+fuzz_sources(replies heartbeat/api fields findings json_reader json_writer paths status vms)
 
 fuzz_sources(state_files heartbeat daemon/host/boot_file daemon/membership/start_files machine/marks
              reboot_reason/run_record store/rows store/write_ahead watchdog/drivers

@@ -31,6 +31,14 @@ void check_node(Input input) {
     INQUEST_ASSERT(is_valid_name(read->member(read->self).name));
 }
 
+/// A pushed file that may be truncated, a form feed, the agreed one.
+void check_pushed(Input input) {
+    const auto [pushed, agreed] = split(input, '\f');
+    if (!config::read_cluster_alone(std::string(agreed))) return;
+    const auto read = config::read_pushed(std::string(pushed), std::string(agreed));
+    INQUEST_ASSERT(read ? !read->cluster.members.empty() : !read.error().empty());
+}
+
 void check_duration(Input input) {
     const auto length = config::parse_duration(input);
     INQUEST_ASSERT(length ? *length >= Duration::zero() : !length.error().empty());
@@ -81,7 +89,7 @@ void check_options(Input input) {
 constexpr Format formats[]{
     {"cluster", check_cluster}, {"node", check_node},       {"duration", check_duration},
     {"since", check_since},     {"address", check_address}, {"level", check_level},
-    {"health", check_health},   {"options", check_options},
+    {"health", check_health},   {"options", check_options}, {"pushed", check_pushed},
 };
 
 }  // namespace

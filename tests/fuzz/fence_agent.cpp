@@ -1,6 +1,7 @@
 // A fence agent's metadata, secrets file and output, and the removal of secrets from texts.
 #include "fence/agent_call.hpp"
 #include "fence/agent_metadata.hpp"
+#include "fence/identity_call.hpp"
 #include "fence/output_keep.hpp"
 #include "fence/secrets_file.hpp"
 #include "heartbeat/cli/text/redaction.hpp"
@@ -27,6 +28,10 @@ void check_secrets(Input input) {
         INQUEST_ASSERT(!fence::is_reserved(pair.name) && !has_control(pair.name + pair.value));
     const auto saved = fence::parse_secrets(with_crlf(input));
     INQUEST_ASSERT(saved && saved->pairs() == secrets->pairs());
+    wire::AgentCall call;
+    call.device.agent = "fence_ipmilan";
+    if (const auto login = fence::identity_call(call, secrets->pairs()))
+        INQUEST_ASSERT(login->input.empty() || std::ranges::count(login->arguments, "-f") > 0);
 }
 
 /// The agent prints the password in the place of the first form feed.

@@ -8,6 +8,8 @@
 #include "heartbeat/reboot_reason/evidence.hpp"
 #include "netmon/port_readings.hpp"
 #include "tests/fuzz/formats.hpp"
+#include "vmguard/ceph/rules/own_client.hpp"
+#include "vmguard/domain/guest_names.hpp"
 #include "vmguard/migration/tls_files.hpp"
 #include "vmguard/proxmox/config/qm_output.hpp"
 #include "vmguard/proxmox/container.hpp"
@@ -25,6 +27,7 @@
 // The readers of these sources have internal linkage.
 #include "heartbeat/cli/commands/ceph_host.cpp"
 #include "heartbeat/health/host/machine.cpp"
+#include "vmguard/proxmox/migrate_calls.cpp"
 
 namespace inquest::fuzz {
 namespace {
@@ -241,6 +244,23 @@ void check_ceph_secrets(Input input) {
     INQUEST_ASSERT(login(std::string(input) + "\npassword = a==\n").at("password") == "a==");
 }
 
+void check_maps(Input input) {
+    const ceph::Watch watch{.address = "192.0.2.3:0/7", .cookie = 0x7f10b000, .is_local = true};
+    INQUEST_ASSERT(!ceph::own_watch({watch}, input) || contains(input, " rw-p "));
+}
+
+void check_guest_names(Input input) {
+    const domain::GuestNames names = domain::parse_guest_names(input);
+    INQUEST_ASSERT(domain::parse_guest_names(domain::guest_names_text(names)) == names);
+}
+
+/// Proxmox's migration network.
+void check_network(Input input) {
+    const std::string network(input);
+    INQUEST_ASSERT(!proxmox::is_in_network("192.0.2.1", network) ||
+                   !proxmox::is_in_network("2001:db8::1", network));
+}
+
 constexpr Format formats[]{
     {"infiniband", check_infiniband},
     {"block", check_block},
@@ -261,6 +281,9 @@ constexpr Format formats[]{
     {"open_disks", check_open_disks},
     {"process", check_process},
     {"ceph_secrets", check_ceph_secrets},
+    {"maps", check_maps},
+    {"guest_names", check_guest_names},
+    {"network", check_network},
 };
 
 }  // namespace

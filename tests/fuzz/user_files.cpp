@@ -1,6 +1,7 @@
 // The files of `setup --answers` and `vm apply`.
 #include "heartbeat/cli/setup/answers.hpp"
 #include "heartbeat/cli/vm_file/format.hpp"
+#include "heartbeat/vm_options/options.hpp"
 #include "tests/fuzz/formats.hpp"
 
 namespace inquest::fuzz {
@@ -23,9 +24,18 @@ void check_vms(Input input) {
                    }));
 }
 
+/// The value of each flag of `vm guard`.
+void check_flag(Input input) {
+    for (const vm_options::Option& option : vm_options::all_options()) {
+        const auto values = option.parse(std::string(input));
+        INQUEST_ASSERT(values || !values.error().what.empty());
+    }
+}
+
 constexpr Format formats[]{
     {"answers", check_answers},
     {"vms", check_vms},
+    {"flag", check_flag},
 };
 
 }  // namespace

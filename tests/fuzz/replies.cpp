@@ -1,0 +1,79 @@
+// What other programs answer: inquestd and its peers, pvedaemon, BMCs, mail and web servers.
+#include "dashboards/webd/login_answer.hpp"
+#include "heartbeat/api/findings.hpp"
+#include "heartbeat/api/json.hpp"
+#include "heartbeat/api/status.hpp"
+#include "heartbeat/api/vms.hpp"
+#include "heartbeat/notifyd/server_words.hpp"
+#include "heartbeat/wire/bus/health_report.hpp"
+#include "heartbeat/wire/bus/history_message.hpp"
+#include "heartbeat/wire/bus/released_sentences.hpp"
+#include "heartbeat/wire/local/fence_identity.hpp"
+#include "tests/fuzz/formats.hpp"
+
+#include <tuple>
+
+namespace inquest::fuzz {
+namespace {
+
+template <typename Reply>
+void check_json(Input input) {
+    if (const auto reply = api::parse<Reply>(input))
+        INQUEST_ASSERT(api::parse<Reply>(api::to_json(*reply)).has_value());
+}
+
+/// Form feeds separate the messages of the bus.
+void check_pieces(Input input) {
+    wire::HealthReportReader reader;
+    for (Input piece, rest = input; !rest.empty();) {
+        std::tie(piece, rest) = split(rest, '\f');
+        if (const auto text = reader.take(bytes_of(piece)))
+            INQUEST_ASSERT(text->size() <= wire::health_report_bytes_max);
+        if (const auto text = wire::decode_history_message(bytes_of(piece)))
+            INQUEST_ASSERT(*text == piece.substr(1));
+    }
+}
+
+/// A peer of release 0.4 sends sentences in the place of codes.
+void check_sentence(Input input) {
+    const std::string sentence(input);
+    released_sentence(wire::host_error_of(input), sentence);
+    released_sentence(wire::power_reply_of(input), sentence);
+    wire::VmStatus vm{.why = sentence, .storage = sentence};
+    read_sentences(vm);
+    released_sentence(vm.reason, sentence);
+}
+
+void check_login(Input input) {
+    if (web::access_in(input) == web::Access::granted)
+        INQUEST_ASSERT(input.substr(8).starts_with(" 200 "));
+}
+
+void check_guid(Input input) {
+    INQUEST_ASSERT(wire::guid_digest(input) == 0 || input.size() >= 32);
+}
+
+/// A target's URL, a form feed, its server's answer.
+void check_server(Input input) {
+    const auto [url, answer] = split(input, '\f');
+    INQUEST_ASSERT(
+        !has_control(notify::server_words(std::string(answer), notify::url_secrets(url))));
+}
+
+constexpr Format formats[]{
+    {"status", check_json<api::Status>},
+    {"vms", check_json<api::Vms>},
+    {"report", check_json<api::HostReport>},
+    {"pieces", check_pieces},
+    {"sentence", check_sentence},
+    {"login", check_login},
+    {"guid", check_guid},
+    {"server", check_server},
+};
+
+}  // namespace
+}  // namespace inquest::fuzz
+
+extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
+    return inquest::fuzz::check_format(inquest::fuzz::formats, data, size);
+}
