@@ -55,6 +55,13 @@ bool would_cost_guests(const Replica& replica) {
            std::ranges::any_of(replica.state.members, is_left_behind);
 }
 
+/// The rules refuse the removal of an owner, which need not wait for that answer.
+bool removes_voter(const ClusterState& state, const ClusterEntry& entry) {
+    const auto* removed = std::get_if<Removed>(&entry.body);
+    const AgreedMember* member = removed == nullptr ? nullptr : state.member(removed->member);
+    return member != nullptr && member->votes == Vote::yes && !owns_any(state, member->id);
+}
+
 }  // namespace
 
 std::vector<AgreedKey> current_keys(const Replica& replica) {
@@ -139,6 +146,8 @@ std::vector<ClusterEntry::Body> KeysAndVotes::vote_changes(const Replica& replic
 Blocker KeysAndVotes::blocker(const Replica& replica, const Followers& followers,
                               const ClusterEntry& entry) const {
     if (outruns_keys(replica, followers, entry)) return Blocker::members_behind;
+    if (removes_voter(replica.state, entry) && would_cost_guests(replica))
+        return Blocker::members_behind;
     return keeps_quorum(replica, followers, entry) ? Blocker::none : Blocker::majority_away;
 }
 

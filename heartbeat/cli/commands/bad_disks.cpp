@@ -20,8 +20,8 @@ std::optional<wire::ErrorReply> ask_about_bad_disks(const Command& command, cons
         if (peer.state_disk.empty() || peer.state_disk == wire::StateDisk::ok || peer.name == node)
             continue;
         say(
-            fmt::format("warning: the state disk of {} is {}, so a new voter must wait, and the "
-                        "removal of one costs that node its VMs; fix that disk first\n",
+            fmt::format("warning: the state disk of {} is {}, so that node cannot follow a "
+                        "change of voters; fix that disk first\n",
                         peer.name, peer.state_disk.text()));
         has_warned = true;
     }

@@ -1,5 +1,5 @@
 // A node with a bad state disk misses a change of voters. It then refuses the grants of the others,
-// and loses its lease and its VMs. The coordinator delays new votes for it, but no removal.
+// and loses its lease and its VMs. From release 0.5 on the coordinator delays such a change.
 #pragma once
 
 #include "heartbeat/cli/arguments/command_line.hpp"

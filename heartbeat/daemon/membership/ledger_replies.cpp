@@ -289,6 +289,15 @@ std::string ledger_reply(const LedgerContext& k) {
     return dump(reply);
 }
 
+std::string bad_disks_remark(const LedgerContext& k) {
+    std::string text;
+    for (const AgreedMember& member : k.runner->agreement().state().members) {
+        if (const auto disk = k.runner->disk_of(member.id).state; disk != wire::StateDisk::ok)
+            text += fmt::format("; the state disk of {} is {}", member.name, wire::word(disk));
+    }
+    return text;
+}
+
 std::string blocker(const LedgerContext& k, agreement::Blocker holdup) {
     const Votes count = votes(k);
     const std::string silent =
@@ -324,7 +333,8 @@ std::string blocker(const LedgerContext& k, agreement::Blocker holdup) {
             return "the new coordinator's first entry" + silent;
         case agreement::Blocker::busy: return "the coordinator, which is busy or has a slow disk";
         case agreement::Blocker::members_behind:
-            return "members that have not applied the last change yet" + silent;
+            return "members that have not applied the last change yet" + silent +
+                   bad_disks_remark(k);
         case agreement::Blocker::majority_away:
             return "a majority of the remaining voters, without which the cluster would lose "
                    "quorum" +
