@@ -25,7 +25,7 @@ from schedule import Lane, Part, Stage
 from side_by_side import Arena
 
 RACE_LABS = (LAB, f"{LAB}fast", f"{LAB}pcmk", f"{LAB}tuned")
-AWAY_LABS = (f"{LAB}away", f"{LAB}awayshort", f"{LAB}awaypcmk")
+AWAY_LABS = (f"{LAB}away", f"{LAB}short", f"{LAB}peer")
 #: A full mesh of bfdd needs a quarter of a processor for each of 32 nodes.
 BFDD_NODES_MAX = 8
 #: While a ring of 32 nodes forms, corosync needs two processors for itself.
