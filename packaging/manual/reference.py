@@ -25,8 +25,9 @@ def table(head: list[str], rows: Iterable[list[str]]) -> str:
 
 def option_rows(command: Help) -> Iterator[list[str]]:
     for term, meaning in command.lists["Options"]:
-        option, _, default = term.partition("=")
-        option = re.sub(r"\w+:(?=\{)", "", option.replace(" REQUIRED", ""))
+        option, _, default = term.removesuffix(" REQUIRED").partition("=")
+        option = re.sub(r"\w+:(?=\{)", "", option)
+        meaning += " (required)" if term.endswith(" REQUIRED") else ""
         yield [f"`{option}`", meaning + (f" (default: {default})" if default else "")]
 
 
