@@ -262,13 +262,14 @@ void Reconciler::plan_stops(const HostContext& host, Tasks& tasks) {
     for (const auto& [uuid, guest] : guests) {
         if (guest.vm->goes_down) stay = std::max(stay, guest.delay + guest.time);
     }
+    const bool is_held =
+        is_lease_renewed(host.now) && is_power_off_held(desired_, machine_stop_, host);
+    if (is_held) stay_ = {};  // the guests' time begins when that wait ends
     // The machine also stays through a break in the renewals, which hides the other nodes' guests.
     if (shutdown_began_ && (is_lease_renewed(host.now) || !host.leased))
         stay_.update(stay, host.now, after(began, machine_stop_.guards_share()));
     const bool is_postponed =
         is_lease_renewed(host.now) && is_reboot_postponed(desired_, machine_stop_, host);
-    const bool stays_for_disks = is_postponed || (is_lease_renewed(host.now) &&
-                                                  is_power_off_held(desired_, machine_stop_, host));
     for (auto& [uuid, entry] : entries_) {
         LocalVm& vm = entry.vm;
         if (!vm.desired) continue;
@@ -280,7 +281,8 @@ void Reconciler::plan_stops(const HostContext& host, Tasks& tasks) {
         const Duration delay = is_postponed ? machine_stop_.guards_share() : guest.delay;
         vm.turn.update(has_time ? delay : Duration(), host.now, latest);
         if (is_postponed) vm.last_try_ended = host.now;
-        if (host.now < latest && (stays_for_disks || can_await_disks(vm, machine_stop_, host)))
+        if (host.now < latest &&
+            (is_postponed || is_held || can_await_disks(vm, machine_stop_, host)))
             restart_time_without_disks(vm, host.now);
         const bool goes_down = vm.desired->goes_down && can_go_down(vm, host);
         set_must_stop(vm, goes_down || (shutdown_began_ && host.now >= latest), host);
