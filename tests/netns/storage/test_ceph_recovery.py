@@ -11,6 +11,7 @@ import ceph_line
 import guarding
 import hypervisor
 import power
+import proxmox
 from ceph_fencing import blocked, fence_by
 from check import await_all, eventually, expect, needs, stays
 from guests import await_boot, expect_no_twins, hosts, start_guarded, ticks
@@ -18,6 +19,7 @@ from lab_steps.output import await_words, said
 from laboratory import Lab, each
 
 LOG = "cat /var/log/inquestd.log"
+NOTING_ASKER = '#!/bin/bash\nexec /usr/sbin/ceph.d/inquest-ceph "$@" < <(tee -a /run/questions)\n'
 
 
 def dead_osds(lab: Lab) -> list[int]:
@@ -86,3 +88,22 @@ def test_the_watch_of_an_earlier_boot_is_ended(lab: Lab) -> None:
     await_boot(lab, "vm1", 2, bound=180)
     expect(logged("evicted") == [client], f"it has ended that watch: {logged('evicted')}")
     expect_no_twins(lab)
+
+
+@needs(nodes=3, vms=1, members="ledger", ceph="apart", proxmox=True, bound=420)
+def test_the_routine_check_of_a_container_starts_no_program(lab: Lab) -> None:
+    def questions() -> str:
+        return " ".join(re.findall('"(watched|images)":', said(lab, "n3", "cat /run/questions")))
+
+    lab.must("n3", "install", "/dev/stdin", "/usr/sbin/inquest-ceph", text=NOTING_ASKER)
+    proxmox.make_container(lab.name, "vm1")
+    with proxmox.file_of(lab.name, "vm1").open("a") as file:
+        file.write("mp0: pool:vm-101-disk-0,mp=/srv\n")
+    # It watches the image as the kernel's client would.
+    mapping = "sh -c 'sleep 600 | qemu-io -f raw rbd:vms/vm-101-disk-0'"
+    power.launch(lab.record(), "n3", mapping, "/tmp/io")
+    await_words(lab, "n3", "rbd status vms/vm-101-disk-0", "watcher=")
+    start_guarded(lab, "n3", "vm1", "--nodes", "n3")
+    eventually(lambda: "watched watched" in questions(), "the reader answers", 120, seen=questions)
+    hypervisor.send(lab.record(), "n3", "qemu-io", signal.SIGKILL)
+    await_boot(lab, "vm1", 2, bound=180)
