@@ -30,7 +30,8 @@ def ask_in_order(path: str, requests: list[Json]) -> list[bytes]:
         for line, request in zip(reversed(lines), reversed(requests)):
             line.sendall(json.dumps({"format": "json", **request}).encode() + b"\0")
         answers = [stack.enter_context(line.makefile("rb")) for line in lines]
-        return [one.read(int.from_bytes(one.read(4), "big")) for one in answers]
+        texts = [one.read(int.from_bytes(one.read(4), "big")) for one in answers]
+    return texts
 
 
 def ask_monitor(path: str, prefix: str) -> bytes:
