@@ -127,11 +127,13 @@ def test_fencing_monitoring_and_vms(lab):
     start_guarded(lab, "n1", "vm2")
     virsh(lab, "n1", "define", "/etc/libvirt/vm1.xml")
     expect(create(lab, "n1", "vm1").code == 0, "the VM runs before it is guarded")
-    follow(lab, "docs/vms.md", {"inquest capacity": lambda: expect_json_fields(lab)})
+    follow(lab, "docs/vms.md")
     expect_no_twins(lab)
     web, db = (ask(lab, "n2", "vm", "show", guest)["service"] for guest in ("vm1", "vm2"))
     expect((web["on_storage_loss"], web["after"]) == ("recover", ["vm2"]), f"web has them: {web}")
     expect(db["health"] == "tcp:5432", f"db has its check: {db}")
+    lab.must("n1", "inquest", "disarm")  # so that `capacity` has some advice
+    expect_json_fields(lab)
 
 
 @needs(nodes=3, vms=1, members="ledger", cluster="prod")
