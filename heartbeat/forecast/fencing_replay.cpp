@@ -69,14 +69,12 @@ class Replay {
 
     /// An RDMA adapter answers on while its host stands still, until the watchdog fires.
     Duration hang_noticed() {
-        const bool has_pulse = std::ranges::any_of(node().addresses, [&](const PathAddress& own) {
-            const AgreedPath& path = state_.paths[own.path.value];
-            return path.kind == PathKind::rdma && path.admin == Switched::on;
-        });
         const std::optional<Duration> limit = hang_limit(state_, node());
         const Duration seen = std::max(state_.timing.path_limit, state_.timing.pulse_limit);
         const bool stands_still = fault_ == Fault::hang || fault_ == Fault::panic;
-        return has_pulse && stands_still && limit && 2 * seen <= *limit ? *limit : Duration::max();
+        return model_.is_pulse_read && stands_still && limit && 2 * seen <= *limit
+                   ? *limit
+                   : Duration::max();
     }
 
     void on_lost() {

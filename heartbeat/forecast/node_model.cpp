@@ -151,6 +151,15 @@ bool has_third_path(const ClusterState& state, const AgreedMember& member) {
     return all_fates.size() > 1 && all_fates != network_fates;
 }
 
+bool share_rdma_path(const ClusterState& state, const AgreedMember& one,
+                     const AgreedMember& other) {
+    return std::ranges::any_of(one.addresses, [&](const PathAddress& own) {
+        const AgreedPath& path = state.paths[own.path.value];
+        return path.kind == PathKind::rdma && path.admin == Switched::on &&
+               std::ranges::count(other.addresses, own.path, &PathAddress::path) > 0;
+    });
+}
+
 NodeModel model_of(const ClusterState& state, const AgreedMember& member, const Index& index) {
     NodeModel model;
     model.state.level = state.level;
@@ -177,6 +186,9 @@ NodeModel model_of(const ClusterState& state, const AgreedMember& member, const 
     model.votes_needed = votes_needed(static_cast<int>(state.votes()));
     model.announces_panic = index.node(member.id).announces_panic;
     model.has_third_path = has_third_path(state, member);
+    model.is_pulse_read = std::ranges::all_of(survivors, [&](const AgreedMember* other) {
+        return other->votes == Vote::no || share_rdma_path(state, member, *other);
+    });
     add_devices(state, index, survivors, model);
     add_vms(state, index, model);
     return model;

@@ -34,6 +34,7 @@ struct NodeModel {
     int votes_left = 0;  ///< of the other voters that are up
     int votes_needed = 0;
     bool announces_panic = false;
+    bool is_pulse_read = false;  ///< over RDMA, by each voter that may coordinate
     bool has_ceph_monitor = false;
     /// A disk or RDMA path in a failure domain of its own outlasts a restart of networking, and of
     /// a switch.

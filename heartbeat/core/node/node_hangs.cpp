@@ -31,6 +31,7 @@ bool Node::is_frozen(std::size_t index, Instant now) const {
     return false;
 }
 
+/// Only this node's own reads count, since no view tells of a closed connection.
 /// A pulse that advances makes its observer doubt. Without a quorum, this node may miss that.
 void Node::track_hang(std::size_t index, Instant now) {
     Peer& peer = peers_[index];
@@ -39,7 +40,7 @@ void Node::track_hang(std::size_t index, Instant now) {
                          has_closed_since_last_beat(peer.evidence);
     // A pulse that was read before the last heartbeat can count as frozen for this long.
     const bool may_be_stale = now - peer.silent_from < timing_.pulse_limit + limits_.limit;
-    if (!may_run && is_frozen(index, now))
+    if (!may_run && peer.evidence.frozen_since())
         peer.hung_since = peer.hung_since.value_or(now - timing_.pulse_limit);
     else if (may_run || may_be_stale || !seen.doubting.empty())
         peer.hung_since.reset();
