@@ -12,8 +12,9 @@ NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Watchdog, name, counts, needs_trust, reset_se
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Facts, name, cluster, id, obstacle, networks, bmc, watchdog,
                                    watchdogs, features, firewall, missing_packages, fence_secrets,
                                    notify_secrets, corosync_wait_ms, is_virtual, has_kdump,
-                                   has_ceph_monitor, has_mailer, has_migration_network,
-                                   can_notify_proxmox, has_firewall_rules, heard, bad_disks)
+                                   bears_short_lease, has_ceph_monitor, has_mailer,
+                                   has_migration_network, can_notify_proxmox, has_firewall_rules,
+                                   heard, bad_disks)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Secrets, fence, notify)
 
 namespace {

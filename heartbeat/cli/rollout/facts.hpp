@@ -57,6 +57,7 @@ struct Facts {
     bool is_virtual = false;
     bool has_kdump = false;
     bool has_ceph_monitor = false;  ///< asked only until the node is fenced through Ceph
+    bool bears_short_lease = true;
     bool has_mailer = false;
     bool has_migration_network = false;
     bool can_notify_proxmox = false;

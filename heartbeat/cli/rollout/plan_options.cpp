@@ -180,6 +180,7 @@ class OptionList {
         };
         return plan_.state.timing != setup::slow_timing && !is_on_in(all, "timing") &&
                std::ranges::all_of(plan_.nodes, gains, &PlannedNode::watchdog) &&
+               std::ranges::all_of(plan_.nodes, &Facts::bears_short_lease, &PlannedNode::facts) &&
                setup::has_independent_paths(wired_state(plan_));
     }
 

@@ -5,6 +5,7 @@
 #include "heartbeat/cli/commands/migration_host.hpp"
 #include "heartbeat/cli/commands/notify.hpp"
 #include "heartbeat/cli/rollout/facts.hpp"
+#include "heartbeat/cli/setup/lease_choice.hpp"
 #include "heartbeat/cli/setup/leg_paths.hpp"
 #include "heartbeat/cli/setup/node_facts.hpp"
 #include "heartbeat/cli/setup/path_proposals.hpp"
@@ -50,6 +51,7 @@ void add_watchdogs(const setup::Session& session, Facts& facts) {
     if (facts.id == 0) return;
     const config::HostConfig host = session.host();
     if (!host.watchdog) return;
+    facts.bears_short_lease = setup::bears_short_lease(host.watchdog);
     const setup::WatchdogOffer own = setup::configured_watchdog(*host.watchdog);
     facts.watchdog = {own.name, own.counts, !own.counts && asks_for_trust(own),
                       own.reset / std::chrono::seconds(1), own.timeouts};

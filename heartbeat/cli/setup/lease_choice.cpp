@@ -5,6 +5,7 @@
 #include "heartbeat/core/cluster/storage_cover.hpp"
 #include "heartbeat/core/cluster/vm_rules.hpp"
 #include "heartbeat/core/settings/digest.hpp"
+#include "heartbeat/core/settings/watchdog_timing.hpp"
 
 #include <algorithm>
 #include <cstdint>
@@ -63,6 +64,11 @@ DeviceProofs proofs_without_bmc(const ClusterState& state, const AgreedMember& m
 }
 
 }  // namespace
+
+bool bears_short_lease(const std::optional<config::WatchdogConfig>& watchdog) {
+    return !watchdog || device_timeout(short_lease_timing.watchdog, watchdog->reset_time) >
+                            short_lease_timing.restart_grace;
+}
 
 bool has_independent_paths(const ClusterState& state) {
     // A bond is not independent of its own leg, and a disk may lie behind any switch.

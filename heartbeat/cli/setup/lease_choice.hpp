@@ -4,9 +4,11 @@
 // the watchdog waits for the lease, so a long one suits only where a device makes that needless.
 #pragma once
 
+#include "heartbeat/config/host_config.hpp"
 #include "heartbeat/core/cluster/cluster_state.hpp"
 
 #include <chrono>
+#include <optional>
 #include <string>
 
 namespace inquest::cli::setup {
@@ -28,6 +30,9 @@ inline constexpr const char* short_lease_terms =
     "watchdog over 20 s faster. The price: guarded VMs lose their power if all paths, a majority "
     "of the nodes, or their node's inquestd are away for more than 8 s. And a host that stands "
     "still for more than 2 s may be reset.";
+
+/// False if its `reset_time` leaves the device too short a timeout, which node.toml rejects.
+bool bears_short_lease(const std::optional<config::WatchdogConfig>& watchdog);
 
 /// True if the loss of any one switch leaves a path that all nodes with VMs are on.
 bool has_independent_paths(const ClusterState& state);

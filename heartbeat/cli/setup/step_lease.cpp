@@ -62,11 +62,12 @@ void offer_short_lease(const Session& session) {
     if (!is_due) return;
     const ClusterState state = session.state();
     if (!have_all_joined(state) || state.timing == short_lease_timing) return;
-    if (!may_choose_lease(state) || state.timing == slow_timing || !has_independent_paths(state)) {
+    if (!may_choose_lease(state) || state.timing == slow_timing || !has_independent_paths(state) ||
+        !bears_short_lease(session.host().watchdog)) {
         if (session.is_scripted())
             tell("The lease stays " + text(state.timing.lease) +
-                 ": `short_lease` applies only to a new cluster with the default timing, whose "
-                 "nodes are all on two independent switches.");
+                 ": `short_lease` applies only to a new cluster with the default timing and "
+                 "reset_time, whose nodes are all on two independent switches.");
         return;
     }
     heading("Lease");

@@ -119,3 +119,18 @@ def test_the_wizard_turns_it_on_and_a_taken_port_only_warns(lab: Lab) -> None:
     expect(written.endswith(NODE_TOML), f"labs use what the wizard writes: {written}")
     shown = lab.must("n1", "inquest", "config", "show").out
     expect('panic_delay = "5m"' in shown, f"the cluster has the delay: {shown}")
+
+
+@needs(nodes=1, members="nobody")
+def test_a_host_that_cannot_announce_is_promised_nothing(lab: Lab) -> None:
+    lab.must("n1", "install", "-D", "/dev/null", "/run/systemd/container")
+    answers = 'cluster = "prod"\nwatchdog = "none"\nbmc.address = "none"\n'
+    said = " ".join(scripted(lab, "n1", answers).out.split())
+    expect("cannot announce a kernel panic: a container" in said, f"the wizard says why: {said}")
+    expect("this node at once" not in said, f"and promises nothing: {said}")
+    off = doctor(lab, "n1", "kernel panics")["what"]
+    expect("a container" in off and "faster" not in off, f"nor does doctor: {off}")
+    said = scripted(lab, "n1", f'{answers}announce_panics = true\npanic_delay = "5m"\n').out
+    expect("`panic_delay` has no effect" in said, f"no dump is promised: {said}")
+    own = doctor(lab, "n1", "own panic")["what"]
+    expect(own.startswith("not announced; a container"), f"doctor says why: {own}")

@@ -117,8 +117,10 @@ def test_answers_for_one_switch(lab: Lab) -> None:
     found = settings_after("cluster = 'lab'\none_switch = true\nmigrate_network = true")
     expect(found == ("30s", "migrate", False), f"the old key gives what it gave: {found}")
     lab.join("n1", "n2")
+    found = settings_after("short_lease = true", "two independent switches")
+    expect(found[0] == "30s", f"one switch rules the short lease out: {found}")
     found = settings_after("long_lease = true\nrecover_network = true", "neither Ceph nor")
-    expect(found == ("30s", "recover", False), f"a watchdog needs the short lease: {found}")
+    expect(found == ("30s", "recover", False), f"a watchdog needs the usual lease: {found}")
     shown = lab.must("n1", "inquest", "config", "show").out
     lab.write("n1", "wanted.toml", guarding.agreed_toml(shown, slow=False))
     lab.must("n1", "inquest", "config", "push", "/etc/inquest/wanted.toml")

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 import shutil
 import tomllib
 from collections.abc import Sequence
@@ -38,6 +39,13 @@ def logins_of(bmcs: dict[str, Bmc], nodes: Sequence[str]) -> Answers:
     return logins({node: f"{bmcs[node].address}:{bmcs[node].port}" for node in nodes})
 
 
+def expect_planned_time(screen: str) -> None:
+    """The other faults depend on how fast a BMC answers."""
+    (planned,) = re.findall(r"power and BMC gone: (\d+) s;", screen)
+    final = re.findall(r"n\d 0 (?:[\d.]+ s ){3}(\d+) s", screen)
+    expect(final == [planned] * 3, f"the plan says {planned} s, and the forecast {final}")
+
+
 def expect_no_secret_left(lab: Lab, node: str) -> None:
     folders = ("/etc/inquest", "/var/lib/inquest", "/run/inquest", "/var/log")
     found = lab.run(node, "grep", "-rlsE", f"inquest-join-|{PASSWORD}", *folders).out.split()
@@ -69,6 +77,7 @@ def test_one_run_arms_three_nodes(lab: Lab) -> None:
         screen = set_up_all(lab, "n2", {"other nodes": "n1 n3", **logins_of(bmcs, THREE), **mail})
         questions = screen.count("]: ") + screen.count("): ") - screen.count("Password of")
         expect(questions <= 10, f"it has asked {questions} questions")
+        expect_planned_time(screen)
         expect(not status(lab, "n1")["token_holds_key"], "the tokens open nothing")
         for node in THREE:
             expect_no_secret_left(lab, node)

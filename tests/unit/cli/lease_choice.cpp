@@ -104,4 +104,11 @@ TEST_CASE_FIXTURE(OneSwitch, "setup: the short lease needs two switches that rea
     CHECK_FALSE(has_independent_paths(*this));
 }
 
+TEST_CASE("setup: the short lease leaves no room for a slow reset") {
+    config::WatchdogConfig watchdog;
+    CHECK(bears_short_lease(watchdog));
+    watchdog.reset_time = 1500ms;
+    CHECK_FALSE(bears_short_lease(watchdog));
+}
+
 }  // namespace inquest::cli::setup::lease_choice_test

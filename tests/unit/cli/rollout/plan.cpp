@@ -159,6 +159,7 @@ TEST_CASE("the short lease is an offer, for independent switches and a board's w
         share_one_switch(plan);
     }
     SUBCASE("watchdog-mux") { plan.nodes[1].watchdog = bare(2).watchdogs[0]; }
+    SUBCASE("a slow reset") { plan.nodes[1].facts.bears_short_lease = false; }
     SUBCASE("no trust") { plan.nodes[1].watchdog.counts = false; }
     SUBCASE("slow timing") { plan.nodes[1].facts.is_virtual = true; }
     CHECK_FALSE(is_on(plan, "short_lease"));
