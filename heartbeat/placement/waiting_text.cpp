@@ -18,6 +18,9 @@ std::string_view reason_for(Hold hold) {
 }
 
 std::string why_not_fenced(const ClusterState& state, const GuardedVm& vm) {
+    if (!vm.owner && !state.recoveries.empty())
+        return "a lease from before the recovery may still run, for up to " +
+               text(state.timing.lease + state.timing.watchdog + state.timing.margin);
     const AgreedMember* owner = vm.owner ? state.member(vm.owner->member) : nullptr;
     if (owner != nullptr && owner->condemnation && owner->condemnation->hold != Hold::none)
         return fmt::format(

@@ -11,6 +11,7 @@ import power
 from agreed import ledger, names, refused, voters
 from check import await_all, await_verdict, events, eventually, expect, needs, status
 from control_socket import await_fresh_keys
+from guests import hosts, start_guarded
 from lab_steps.condemnations import MEMBERS
 from laboratory import Lab, Output
 
@@ -268,3 +269,22 @@ def test_a_damaged_or_foreign_ledger_is_refused_and_kept(lab: Lab) -> None:
     file.write_bytes(good)
     lab.must("n1", "sh", "-c", "setsid inquestd </dev/null >>/var/log/inquestd.log 2>&1 &")
     eventually(lambda: lab.run("n1", "inquest", "status").code == 0, "the sound one is taken")
+
+
+@needs(nodes=4, vms=1, members="ledger")
+def test_a_freed_vm_awaits_the_lease_of_its_old_node(lab: Lab) -> None:
+    """Half of the votes renew the lease of n2 until its inquestd stops, and its guest runs on."""
+    start_guarded(lab, "n2", "vm1")
+    lab.kill("n3")
+    lab.kill("n4")
+    lab.stop_daemon("n2")
+    eventually(lambda: ledger(lab, "n1")["recovery"]["possible"], "n1 would give up the others")
+    lab.must("n1", *RECOVER, *FOR_REAL)
+
+    def vm() -> dict[str, Any]:
+        return json.loads(lab.run("n1", "inquest", "vm", "show", "vm1", "--json").out)
+
+    eventually(lambda: vm()["owner"] or "before the recovery" in vm()["why"], "a reason", seen=vm)
+    eventually(lambda: vm()["owner"] == "n1", "n1 gets vm1", 300, seen=vm)
+    expect("n2" not in hosts(lab, "vm1"), "the old copy has ended by then")
+    eventually(lambda: hosts(lab, "vm1") == ["n1"], "vm1 runs on n1")

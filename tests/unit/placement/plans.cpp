@@ -45,6 +45,21 @@ std::string next_of(const VmsTold& guests, const Hosts& hosts,
 
 }  // namespace
 
+TEST_CASE("placement: a VM that a recovery has freed waits for the lease of its old node") {
+    VmsTold guests = owned_by_n3();
+    ClusterState& state = guests.told.state;
+    state.vms.vm(uuid(1))->owner.reset();
+    state.recoveries.push_back({.wall_seconds = some_time});
+    Host survivor = host(1);
+    survivor.ready_for = 1h;
+    survivor.watched_for = state.timing.lease + state.timing.watchdog;
+    CHECK(next_of(guests, {survivor}) == "vm1 " + std::string(word(VmBlocker::owner_not_fenced)));
+    SUBCASE("the margin has passed too") { survivor.watched_for += state.timing.margin + 1s; }
+    SUBCASE("its owner had released it") { state.vms.vm(uuid(1))->is_released = true; }
+    SUBCASE("the recovery was hours ago") { state.recoveries.back().wall_seconds = 0; }
+    CHECK(next_of(guests, {survivor}) == "vm1->n1");
+}
+
 TEST_CASE("placement: where one VM goes") {
     struct Row {
         const char* why;
