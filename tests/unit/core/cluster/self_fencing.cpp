@@ -437,4 +437,26 @@ TEST_CASE("self-fencing: committed terms count only while their watchdog is open
     CHECK_FALSE(may_run_vms(member, Incarnation(5), open));
 }
 
+TEST_CASE("the wait for a hung node follows the watchdog that would reset the host") {
+    ClusterState state;
+    state.level = 4;
+    state.armed = Armed::yes;
+    AgreedMember& member = state.members.emplace_back();
+    member.id = MemberId(3);
+    member.incarnation = boot;
+    member.boot_tag = 2;
+    member.enforcement = Enforcement::on;
+    Watchdog& watchdog = member.self_fencing.emplace().watchdog;
+    watchdog.reset_within = 9s;
+    CHECK_MESSAGE(!hang_limit(state, member), "it has no VMs");
+    state.vms.list.emplace_back().owner = VmOwner{MemberId(3), boot, 2};
+    CHECK(hang_limit(state, member) == Duration(5s));
+    watchdog.reset_within = 17s;
+    CHECK_MESSAGE(hang_limit(state, member) == Duration(9s), "iTCO may count twice");
+    SUBCASE("watchdog-mux") { watchdog.kind = WatchdogKind::shared; }
+    SUBCASE("no enforced lease") { member.enforcement = Enforcement::unknown; }
+    SUBCASE("disarmed") { state.armed = Armed::no; }
+    CHECK_FALSE(hang_limit(state, member));
+}
+
 }  // namespace inquest::test::self_fencing_test

@@ -1,5 +1,4 @@
 // A peer that was seen to hang is awaited only until its watchdog is overdue.
-#include "heartbeat/core/cluster/self_fencing_rules.hpp"
 #include "tests/unit/core/node/machine.hpp"
 
 #include <doctest/doctest.h>
@@ -72,28 +71,6 @@ TEST_SUITE("core.hangs") {
 
     TEST_CASE("the watchdog of an earlier boot says nothing") {
         Hang(Incarnation(1)).check_condemned_in(8s);
-    }
-
-    TEST_CASE("the limit follows the watchdog that would reset the host") {
-        ClusterState state;
-        state.level = 4;
-        state.armed = Armed::yes;
-        AgreedMember& member = state.members.emplace_back();
-        member.id = n3;
-        member.incarnation = others_boot;
-        member.boot_tag = 2;
-        member.enforcement = Enforcement::on;
-        Watchdog& watchdog = member.self_fencing.emplace().watchdog;
-        watchdog.reset_within = 9s;
-        CHECK_MESSAGE(!hang_limit(state, member), "it has no VMs");
-        state.vms.list.emplace_back().owner = VmOwner{n3, others_boot, 2};
-        CHECK(hang_limit(state, member) == Duration(5s));
-        watchdog.reset_within = 17s;
-        CHECK_MESSAGE(hang_limit(state, member) == Duration(9s), "iTCO may count twice");
-        SUBCASE("watchdog-mux") { watchdog.kind = WatchdogKind::shared; }
-        SUBCASE("no enforced lease") { member.enforcement = Enforcement::unknown; }
-        SUBCASE("disarmed") { state.armed = Armed::no; }
-        CHECK_FALSE(hang_limit(state, member));
     }
 }
 
