@@ -115,6 +115,12 @@ def under_load(lab: str) -> Iterator[dict[str, Writes]]:
     ]
     with ThreadPoolExecutor(len(works)) as threads:
         running = [threads.submit(work, ends) for work in works]
+
+        def stop() -> None:
+            ends.set()
+            threads.shutdown()
+
+        ceph_line.before_hang_up[lab] = stop
         try:
             yield writes
         finally:

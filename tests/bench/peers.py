@@ -61,9 +61,9 @@ BRIEF = replace(FULL, fault_trials=Trials(9, seconds=130))
 MAIN_STAGES = (
     ("pveceph pvegone ceph killed",),
     ("short", "pacemaker-watchdog", "watchdog"),
-    ("away bmc twenty rdma",),
+    ("away bmc twenty",),
     ("hang", "pacemaker-hang", "pacemaker-bmc"),
-    ("idle",),
+    ("idle rdma",),
 )
 MAIN_PARTS = [name for stage in MAIN_STAGES for lane in stage for name in lane.split()]
 

@@ -26,7 +26,7 @@ def measure(binaries: str, cell: Cell) -> None:
     atexit.register(rack.down)
     try:
         while not cell.has_enough():
-            founding.found(rack, {}, founding.over_bond_and_ib, TIMING)
+            founding.found(rack, {}, hanging.paths, TIMING)
             founding.own_vm(rack, "n3")
             if (timeout := hanging.watchdog_timeout(rack, "n3")) != WATCHDOG_SECONDS:
                 raise BenchError(f"the watchdog fires after {timeout} s, not {WATCHDOG_SECONDS}")

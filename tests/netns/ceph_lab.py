@@ -15,6 +15,7 @@ import shutil
 import struct
 import subprocess
 import uuid
+from concurrent.futures import ThreadPoolExecutor
 
 import cage
 import ceph_line
@@ -128,13 +129,19 @@ def found(record: Record) -> None:
         shutil.copy(place / "mon..keyring", place / f"mon.{name}.keyring")
         first = ["--monmap", f"{place}/monmap", "--keyring", f"{place}/all.keyring"]
         run([*inside, "ceph-mon", "-c", f"{place}/ceph.conf", "--mkfs", "-i", name, *first])
-        for osd in osds(name):
-            (place / f"osd.{osd}").mkdir()
-            make_key(record.name, f"osd.{osd}")
-            own = ["-i", str(osd), "--osd-uuid", str(uuid.UUID(int=osd + 1))]
-            run(["ceph-osd", "-c", f"{place}/ceph.conf", "--mkfs", "--no-mon-config", *own])
+    # An OSD mostly waits while it writes its store.
+    with ThreadPoolExecutor() as pool:
+        every = [osd for name in monitors(plan) for osd in osds(name)]
+        list(pool.map(lambda osd: make_osd(record.name, osd), every))
     if plan.proxmox:
         give_proxmox_the_pool(record, conf)
+
+
+def make_osd(lab: str, osd: int) -> None:
+    (folder(lab) / f"osd.{osd}").mkdir()
+    make_key(lab, f"osd.{osd}")
+    own = ["-i", str(osd), "--osd-uuid", str(uuid.UUID(int=osd + 1))]
+    run(["ceph-osd", "-c", f"{folder(lab)}/ceph.conf", "--mkfs", "--no-mon-config", *own])
 
 
 def give_proxmox_the_pool(record: Record, conf: str) -> None:

@@ -10,6 +10,7 @@ import ctypes
 import importlib
 import json
 import threading
+from collections.abc import Callable
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 from typing import Any
@@ -21,6 +22,8 @@ POOL = "vms"
 PATIENCE = "120"  # seconds; a pool is silent while its OSDs peer
 CLONE_NEWNET = 0x40000000
 
+#: By lab: ends the threads that use its line. librados aborts if it is shut down under them.
+before_hang_up: dict[str, Callable[[], None]] = {}
 _lines: dict[str, Any] = {}
 _lock = threading.Lock()
 
@@ -59,6 +62,7 @@ def line(lab: str) -> Any:
 
 
 def hang_up(lab: str) -> None:
+    before_hang_up.pop(lab, lambda: None)()
     if lab in _lines:
         _lines.pop(lab).shutdown()
 

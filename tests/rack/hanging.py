@@ -8,10 +8,16 @@ import re
 import time
 
 from check import eventually, expect, path_states
+from founding import Paths, over_bond_and_ib
 from layout import IB
 from machine import Machine
 from rack import Rack
 from state import FOLDER
+
+
+def paths(node: str) -> Paths:
+    """Without the legs, whose heartbeats would double an emulated machine's work."""
+    return {place: fate for place, fate in over_bond_and_ib(node).items() if "=dev:" not in place}
 
 
 def watchdog_timeout(rack: Rack, node: str) -> int:

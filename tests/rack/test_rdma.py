@@ -67,7 +67,7 @@ def test_who_hangs_is_told_from_who_is_off(rack: Rack) -> None:
 
 def begin_with_long_wait(rack: Rack) -> None:
     timing = founding.RESTART_TIMING | {"condemn_after": "5m", "lease": "5m"}
-    founding.found(rack, {}, founding.over_bond_and_ib, timing)
+    founding.found(rack, {}, hanging.paths, timing)
 
 
 @on(begin_with_long_wait)
