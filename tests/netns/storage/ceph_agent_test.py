@@ -161,7 +161,7 @@ class CephAgents(unittest.TestCase):
     def test_the_reader_confirms_only_a_watch_of_this_host(self):
         login = sys.modules["ceph_reads"].Login({})
         login.connect()
-        for hosts in ([], [LOST], [LOST, OWN]):
+        for hosts in (list[str](), [LOST], [LOST, OWN]):
             self.image.watchers_list.return_value = [{"addr": f"{one}:0/5"} for one in hosts]
             self.assertEqual(login.is_watched("vms/web"), OWN in hosts)
 
