@@ -66,7 +66,7 @@ def test_who_hangs_is_told_from_who_is_off(rack: Rack) -> None:
 
 
 def begin_with_long_wait(rack: Rack) -> None:
-    timing = founding.RESTART_TIMING | {"condemn_after": "5m", "lease": "5m"}
+    timing = founding.RESTART_TIMING | dict.fromkeys(("condemn_after", "boot_grace", "lease"), "5m")
     founding.found(rack, {}, hanging.paths, timing)
 
 
