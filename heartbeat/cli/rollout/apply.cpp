@@ -268,7 +268,7 @@ class Rounds {
     std::string password_file(const std::string& node) const {
         const ClusterState state = setup::must(agreed_state(nodes_.command));
         const AgreedMember* member = state.member(std::string_view(node));
-        if (member == nullptr) setup::stop(node + " is no member", "see `inquest nodes`");
+        if (member == nullptr) setup::stop(node + " is no member", "see `inquest status`");
         return "/etc/inquest/fence/" + setup::bmc_name(*member);
     }
 

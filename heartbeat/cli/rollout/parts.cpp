@@ -37,7 +37,7 @@ AgreedMember named_member(const Session& session) {
     const std::string name = session.written_answer("plan.node");
     const ClusterState state = session.state();
     const AgreedMember* member = state.member(std::string_view(name));
-    if (member == nullptr) setup::stop(name + " is no member", "see `inquest nodes`");
+    if (member == nullptr) setup::stop(name + " is no member", "see `inquest status`");
     return *member;
 }
 
