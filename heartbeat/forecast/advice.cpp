@@ -314,7 +314,7 @@ std::vector<Advice> advice_for(const std::vector<NodeModel>& models,
         // Many kernels and interfaces cannot. Only a node that does shows that these hosts can.
         if (change.apply == announce_panics &&
             std::ranges::none_of(models, &NodeModel::announces_panic))
-            continue;
+            advice.what = "announce panics, if `inquest setup` finds that kernel and network can";
         if (change.apply == speed_up_bmc &&
             std::ranges::any_of(models, is_slow_without_cipher_suite))
             advice.what = "run `inquest setup` to store the BMC's cipher suite, or use Redfish";

@@ -118,8 +118,6 @@ TEST_SUITE("forecast") {
         CHECK(after(Fault::panic) == after(Fault::hang));
         CHECK(after(Fault::power_and_bmc) ==
               "40: its BMC has no power, so its lease (30s) and its watchdog (9s) must run out");
-        CHECK(advice() == Words{"power-strip 13"});
-        inputs.nodes = {{.member = MemberId(2), .announces_panic = true}};
         CHECK(advice() == Words{"power-strip 13", "panic 4"});
         inputs.nodes = {{.member = n1, .announces_panic = true}};
         CHECK(after(Fault::panic) == "4: its BMC switches it off after its panic message");
@@ -136,7 +134,8 @@ TEST_SUITE("forecast") {
         set_levels({"bmc-n1"});
         CHECK(after(Fault::power_and_bmc) ==
               "never: its BMC has no power, and its watchdog is not trusted");
-        CHECK(advice() == Words{"power-strip 13", "board-watchdog 48", "trust-watchdog 172"});
+        CHECK(advice() ==
+              Words{"power-strip 13", "board-watchdog 48", "trust-watchdog 172", "panic 4"});
     }
 
     TEST_CASE_FIXTURE(Rack, "a VM that keeps running rules the watchdog out") {
@@ -145,7 +144,7 @@ TEST_SUITE("forecast") {
         state.vms.list[0].settings.on_isolation = OnIsolation::keep_running;
         CHECK(after(Fault::power_and_bmc) ==
               "never: its BMC has no power, and no fencing level relies on its watchdog alone");
-        CHECK(advice() == Words{"power-strip 13"});
+        CHECK(advice() == Words{"power-strip 13", "panic 4"});
     }
 
     TEST_CASE_FIXTURE(Rack, "a shorter lease is advised only with an independent third path") {
@@ -322,8 +321,8 @@ TEST_SUITE("forecast") {
         CHECK(advice().empty());
     }
 
-    TEST_CASE_FIXTURE(Rack, "panic messages are advised only where another node sends them") {
-        CHECK_FALSE(advises("panic"));
+    TEST_CASE_FIXTURE(Rack, "panic messages are promised only where another node sends them") {
+        CHECK(forecast_of(state, inputs).advice.back().what.starts_with("announce panics, if"));
         inputs.nodes = {{.member = MemberId(2), .announces_panic = true}};
         CHECK(forecast_of(state, inputs).advice.back().what.ends_with("the firewall here"));
     }
