@@ -74,6 +74,7 @@ constexpr Format formats[]{
 }  // namespace
 }  // namespace inquest::fuzz
 
+// NOLINTNEXTLINE(readability-identifier-naming): libFuzzer calls it by this name
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
     return inquest::fuzz::check_format(inquest::fuzz::formats, data, size);
 }
