@@ -63,7 +63,7 @@ class Login:
         return since is not None and time.monotonic() - since >= LOGIN_SECONDS
 
     def read(self, name: str) -> Json:
-        """Each read opens the image anew, so no cache answers it."""
+        """Opens the image for every read, so that librbd cannot answer from its cache."""
         rados, rbd = library("rados"), library("rbd")
         client = self.client
         if client is None:
