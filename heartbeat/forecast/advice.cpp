@@ -311,7 +311,7 @@ std::vector<Advice> advice_for(const std::vector<NodeModel>& models,
         Advice advice{change.word, change.what};
         const Duration gain = evaluate(change, models, copies, today, advice);
         if (gain == Duration::zero()) continue;
-        // Many kernels and interfaces cannot. Only a node that does shows that these hosts can.
+        // Many hosts cannot announce panics. If no node here does, the advice promises nothing.
         if (change.apply == announce_panics &&
             std::ranges::none_of(models, &NodeModel::announces_panic))
             advice.what = "announce panics, if `inquest setup` finds that kernel and network can";
