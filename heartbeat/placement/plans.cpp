@@ -1,5 +1,6 @@
 #include "heartbeat/placement/plans.hpp"
 
+#include "heartbeat/core/cluster/removed_machine_rules.hpp"
 #include "heartbeat/core/cluster/vm_rules.hpp"
 #include "heartbeat/core/cluster/vm_startup.hpp"
 #include "heartbeat/placement/platform_order.hpp"
@@ -41,6 +42,8 @@ std::optional<VmBlocker> own_blocker_of(const ClusterState& state, const Guarded
     const VmFailure* last = last_counted_failure(vm);
     // A guest that has migrated needs no start, and stays paused until it has its owner.
     const bool has_migrated = vm.last_migration && vm.last_migration->epoch == vm.epoch;
+    const bool is_on_member = has_migrated && state.member(vm.last_migration->member) != nullptr;
+    if (!is_on_member && wait_after_recovery(state)) return VmBlocker::owner_not_fenced;
     if (last == nullptr || has_migrated) return std::nullopt;
     // A clock that was set back does not prolong the pause.
     const std::int64_t elapsed = wall_seconds - last->wall_seconds;
@@ -68,20 +71,6 @@ bool awaits_destination(const GuardedVm& vm, const Hosts& hosts) {
     // A new daemon may never have seen the destination ready: it counts from its own start.
     return std::min(destination->since_ready, destination->watched_for) <
            (may_recover ? destination_recovery_timeout : destination_timeout);
-}
-
-/// A recovery frees the VMs of the excluded nodes on a person's word. Where only inquestd was
-/// stopped, they run until their lease ends. A recovery restarts this daemon, so its uptime
-/// measures that wait; the time of day only tells a recent recovery from an old one.
-bool awaits_excluded_owner(const ClusterState& state, const Hosts& hosts, const GuardedVm& vm,
-                           std::int64_t wall_seconds) {
-    if (state.recoveries.empty() || hosts.empty() || vm.epoch == 0 || vm.is_released) return false;
-    SelfFencing longest{.lease = state.timing.lease};
-    longest.watchdog.reset_within = state.timing.watchdog;
-    const Duration wait = self_fence_wait(longest, state.timing.margin);
-    const std::int64_t recent = (wait + std::chrono::hours(1)) / std::chrono::seconds(1);
-    return hosts.front().watched_for < wait &&
-           state.recoveries.back().wall_seconds > wall_seconds - recent;
 }
 
 VmBlocker blocker_of(const Obstacle& obstacle) {
@@ -183,8 +172,6 @@ VmPlan plan_vms(const ClusterState& state, const Hosts& hosts, std::int64_t wall
     const auto waits = [&](const GuardedVm& vm) { return !has_healthy_owner(state, vm); };
     for (const GuardedVm* vm : by_priority(state, waits)) {
         auto blocker = own_blocker_of(state, *vm, wall_seconds);
-        if (!blocker && awaits_excluded_owner(state, hosts, *vm, wall_seconds))
-            blocker = VmBlocker::owner_not_fenced;
         if (!blocker && awaits_destination(*vm, hosts)) blocker = VmBlocker::awaits_destination;
         if (blocker) {
             plan.waiting.push_back({vm->uuid, *blocker});

@@ -1,6 +1,7 @@
 // Formats the reason why a VM waits for a node.
 #include "heartbeat/base/shell_word.hpp"
 #include "heartbeat/core/cluster/last_node.hpp"
+#include "heartbeat/core/cluster/removed_machine_rules.hpp"
 #include "heartbeat/core/cluster/service_options.hpp"
 #include "heartbeat/core/cluster/vm_rules.hpp"
 #include "heartbeat/core/settings/duration_text.hpp"
@@ -18,9 +19,9 @@ std::string_view reason_for(Hold hold) {
 }
 
 std::string why_not_fenced(const ClusterState& state, const GuardedVm& vm) {
-    if (!vm.owner && !state.recoveries.empty())
-        return "a lease from before the recovery may still run, for up to " +
-               text(state.timing.lease + state.timing.watchdog + state.timing.margin);
+    if (const auto wait = wait_after_recovery(state); wait && !is_owned(state, vm))
+        return "a lease from before the recovery may still run; the wait takes about " +
+               text(std::chrono::ceil<std::chrono::seconds>(*wait / 9 * 10));
     const AgreedMember* owner = vm.owner ? state.member(vm.owner->member) : nullptr;
     if (owner != nullptr && owner->condemnation && owner->condemnation->hold != Hold::none)
         return fmt::format(

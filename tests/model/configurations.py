@@ -39,6 +39,7 @@ LEVELS = Model("levels.pml", "levels.pml", "goal of levels")
 POWER_ON = Model("power_on.pml", "power_on.pml", "goal of power-on")
 WRONG_DEVICE = Model("wrong_device.pml", "wrong_device.pml", "goal of wrong-device")
 SUCCESSOR = Model("successor.pml", "successor.pml", "goal of successor")
+RECOVERY = Model("recovery.pml", "recovery.pml", "goal of recovery")
 UNBEGUN = Model("unbegun.pml", "unbegun.pml", "goal of unbegun")
 RESTORED = Model("restored.pml", "restored.pml", "goal of restored")
 HANDOVER = Model("handover.pml", "handover.pml", "goal of handover")
@@ -106,6 +107,12 @@ CONFIGURATIONS = (
         "a member that is only cut off is removed, and a successor unfences itself",
         (),
         model=SUCCESSOR,
+    ),
+    Configuration(
+        "recovery",
+        "one node recovers the quorum, while the owner has only lost its daemon",
+        (),
+        model=RECOVERY,
     ),
     Configuration(
         "unbegun",
@@ -484,6 +491,10 @@ DROPPED = (
             "successor", "DROP_INVITATION_ENDS_POWER", ONE_GUEST),
     Dropped("successor-has-booted", "the same hardware is a proof without a reboot",
             "successor", "DROP_SUCCESSOR_HAS_BOOTED", ONE_GUEST),
+    Dropped("recovery-waits-longest", "the wait has the configured watchdog, not X's own",
+            "recovery", "DROP_RECOVERY_WAITS_LONGEST", ONE_GUEST),
+    Dropped("recovery-holds-all", "only the known guests of X wait",
+            "recovery", "DROP_RECOVERY_HOLDS_ALL", ONE_GUEST),
     Dropped("start-is-recorded", "only the running guard knows of its start",
             "unbegun", "DROP_START_IS_RECORDED", ONE_GUEST),
     Dropped("permit-is-a-beginning", "X releases a guest that may still migrate in",

@@ -192,6 +192,7 @@ EntryRefusal recover_cluster(ClusterState& state, const Recovered& recovered) {
     if (!name_fits(recovered.user)) return Refusal::malformed;
     AgreedMember survivor = *found;
     if (const Refusal refusal = check_survivor(survivor); refusal != Refusal::none) return refusal;
+    keep_excluded_leases(state, survivor.id);
     for (const AgreedMember& member : state.members) {
         if (member.id == survivor.id) continue;
         state.tombstones.push_back({member.id, member.name, state.index});

@@ -89,6 +89,40 @@ EntryRefusal keep_unproven_cut(ClusterState& state, const AgreedMember& member) 
     return EntryRefusal::none;
 }
 
+/// The ledger may be old, so it tells neither which node runs a VM nor which has the slow watchdog.
+void keep_excluded_leases(ClusterState& state, MemberId survivor) {
+    if (state.level < 4 || state.vms.list.empty()) return;
+    SelfFencing longest{.watchdog = {.reset_within = state.timing.watchdog},
+                        .lease = state.timing.lease};
+    for (const AgreedMember& member : state.members) {
+        const SelfFencing own = member.self_fencing.value_or(SelfFencing{});
+        longest.lease = std::max(longest.lease, own.lease);
+        longest.watchdog.reset_within =
+            std::max(longest.watchdog.reset_within, own.watchdog.reset_within);
+    }
+    for (const AgreedMember& member : state.members) {
+        if (member.id == survivor || member.role == Role::witness ||
+            state.removed_machines.size() >= members_max)
+            continue;
+        state.removed_machines.push_back(
+            {.id = member.id,
+             .name = member.name,
+             .condemnation = state.index,
+             .self_fence_wait = self_fence_wait(longest, state.timing.margin)});
+    }
+}
+
+bool is_excluded_by_recovery(const ClusterState& state, const RemovedMachine& machine) {
+    return std::ranges::count(state.recoveries, machine.condemnation, &Recovery::index) > 0;
+}
+
+std::optional<Duration> wait_after_recovery(const ClusterState& state) {
+    for (const RemovedMachine& machine : state.removed_machines) {
+        if (is_excluded_by_recovery(state, machine)) return machine.self_fence_wait;
+    }
+    return std::nullopt;
+}
+
 const RemovedMachine* predecessor_of(const ClusterState& state, const AgreedMember& member) {
     return find_in(state.removed_machines, [&](const RemovedMachine& machine) {
         for (const FenceDevice& cut : machine.cuts) {
@@ -96,7 +130,7 @@ const RemovedMachine* predecessor_of(const ClusterState& state, const AgreedMemb
                 if (uses_plug(state, member, cut, plug)) return true;
             }
         }
-        return machine.name == member.name;
+        return machine.name == member.name && !is_excluded_by_recovery(state, machine);
     });
 }
 

@@ -89,6 +89,7 @@ std::vector<api::CutOffMachine> removed_machines(const ReplyContext& k) {
     if (k.membership.runner() == nullptr) return all;
     const ClusterState& state = k.membership.runner()->agreement().state();
     for (const RemovedMachine& machine : state.removed_machines) {
+        if (is_excluded_by_recovery(state, machine)) continue;
         std::string what =
             "the removed machine " + machine.name +
             " is only cut off from its storage, and may still run VMs. The cut stays";

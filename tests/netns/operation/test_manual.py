@@ -151,6 +151,8 @@ def test_recovery(lab):
         expect(names(lab, "n1") == ["n1"], "n1 has recovered alone")
         lab.stop_daemon("n1")
         shell(lab, "n1", "rm /var/lib/inquest/ledger.db*")
+        lab.must("n1", "sh", "-c", "setsid inquestd </dev/null >>/var/log/inquestd.log 2>&1 &")
+        eventually(lambda: lab.run("n1", "inquest", "paths").out, "inquestd answers")
 
     steps: Steps = {"inquest recover-quorum": lose_majority, "inquest ledger restore": lose_ledger}
     follow(lab, "docs/trouble.md", steps, typed="prod")

@@ -45,18 +45,26 @@ std::string next_of(const VmsTold& guests, const Hosts& hosts,
 
 }  // namespace
 
-TEST_CASE("placement: a VM that a recovery has freed waits for the lease of its old node") {
+TEST_CASE("placement: after a recovery, no VM starts before the slowest watchdog has fired") {
     VmsTold guests = owned_by_n3();
     ClusterState& state = guests.told.state;
-    state.vms.vm(uuid(1))->owner.reset();
-    state.recoveries.push_back({.wall_seconds = some_time});
+    SUBCASE("its owner is known") {}
+    SUBCASE("an old ledger shows it as released") { guests.accept(released(1, 3)); }
+    state.level = 4;
+    state.member(id(2))->self_fencing = SelfFencing{{.reset_within = 141s}, 30s};
+    guests.told.accept(Recovered{2, id(1), key(2), "alice", 0});
     Host survivor = host(1);
     survivor.ready_for = 1h;
-    survivor.watched_for = state.timing.lease + state.timing.watchdog;
-    CHECK(next_of(guests, {survivor}) == "vm1 " + std::string(word(VmBlocker::owner_not_fenced)));
-    SUBCASE("the margin has passed too") { survivor.watched_for += state.timing.margin + 1s; }
-    SUBCASE("its owner had released it") { state.vms.vm(uuid(1))->is_released = true; }
-    SUBCASE("the recovery was hours ago") { state.recoveries.back().wall_seconds = 0; }
+    survivor.watched_for = 1h;
+    REQUIRE(state.removed_machines.size() >= 2);
+    while (!state.removed_machines.empty()) {
+        CHECK(next_of(guests, {survivor}) == "vm1 not-proven");
+        const MemberId excluded = state.removed_machines.back().id;
+        CHECK(guests.tell(RemovedMachineOff{excluded, Receipt::self_fence_elapsed, 171s}) ==
+              word(EntryRefusal::too_soon));
+        REQUIRE(guests.tell(RemovedMachineOff{excluded, Receipt::self_fence_elapsed, 200s}) ==
+                "accepted");
+    }
     CHECK(next_of(guests, {survivor}) == "vm1->n1");
 }
 
