@@ -73,8 +73,11 @@ void note_dead_lock(const Context& context, const Survey& cluster, const std::st
     HostGuest guest(context, id);
     const GuestFile file = guest.file_in(cluster);
     const auto note = find_dead_lock(guest, file, is_locked(file) ? booted_seconds() : 0);
-    if (note && guest.write_dead_lock(*note))
+    if (!note) {
+        if (const auto unowned = find_unowned_lock(guest, file)) guest.write_dead_lock(*unowned);
+    } else if (guest.write_dead_lock(*note)) {
         context.log("vm=" + id + " lock=stale why=\"an earlier boot has left it\"");
+    }
 }
 
 }  // namespace

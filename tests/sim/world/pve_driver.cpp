@@ -151,7 +151,8 @@ void PveDriver::list_container(const proxmox::GuestFile& file, vmguard::ListedVm
 
 void PveDriver::note_dead_lock() {
     const proxmox::GuestFile file = guest_.last_file();
-    const auto note = proxmox::find_dead_lock(guest_, file, pve_seconds(host_.booted));
+    auto note = proxmox::find_dead_lock(guest_, file, pve_seconds(host_.booted));
+    if (!note) note = proxmox::find_unowned_lock(guest_, file);
     if (note && host_.writing() == PveWrite::passes) guest_.note_dead_lock(*note);
 }
 

@@ -137,6 +137,35 @@ TEST_CASE("proxmox: a new boot makes the lock of the last one stale, and no othe
     CHECK_FALSE(find_dead_lock(guest, file, 4000));  // the clock has been set forward
 }
 
+TEST_CASE("proxmox: the lock of a stopped guest holds until its node is off") {
+    FakeGuest guest;
+    GuestFile file{.node = "n2", .is_quorate = true, .lock = "backup", .changed_seconds = 500};
+    guest.wanted.goal = Goal::unowned;
+    CHECK_FALSE(find_unowned_lock(guest, file));  // a failover
+    guest.wanted.is_stopped = true;
+    file.dead_lock = find_unowned_lock(guest, file).value();
+    CHECK_FALSE(find_unowned_lock(guest, file));
+    CHECK_FALSE(is_stale(file));
+
+    SUBCASE("a receipt") { file.is_node_off = true; }
+    SUBCASE("a later lock") { file.changed_seconds = 600; }
+    SUBCASE("a new boot") {
+        file.dead_lock = lock_note(file);
+        CHECK_FALSE(find_unowned_lock(guest, file));
+    }
+    CHECK(is_stale(file));
+}
+
+TEST_CASE("proxmox: a node notes its lock on a guest that it does not own") {
+    FakeGuest guest;
+    guest.file.lock = "rollback";
+    CHECK_FALSE(find_unowned_lock(guest, guest.file));
+    guest.wanted.goal = Goal::foreign;
+    CHECK(find_unowned_lock(guest, guest.file));
+    guest.is_condemned = true;
+    CHECK_FALSE(find_unowned_lock(guest, guest.file));
+}
+
 TEST_CASE("proxmox: a node's boot says nothing about the lock of another node") {
     FakeGuest guest;
     guest.lose_file();

@@ -5,6 +5,16 @@ namespace {
 
 bool has_migration_lock(const GuestFile& file) { return file.is_here && file.lock == "migrate"; }
 
+std::string unowned_lock_note(const GuestFile& file) { return "unowned " + lock_note(file); }
+
+/// In a failover the guest is briefly unowned too, but its lock is then the last owner's.
+bool is_lock_unowned(const Duty& duty, const GuestFile& file) {
+    const bool has_no_owner = duty.has_goal(wire::VmGoal::unowned);
+    if (has_no_owner && duty.vm->is_stopped) return true;
+    return file.is_here && (has_no_owner || duty.has_goal(wire::VmGoal::foreign)) &&
+           !duty.all->condemned && !duty.is_shutting_down;
+}
+
 }  // namespace
 
 std::string lock_note(const GuestFile& file) {
@@ -18,6 +28,7 @@ bool is_locked(const GuestFile& file) { return !file.lock.empty() && file.lock !
 bool is_stale(const GuestFile& file) {
     if (file.lock == "create") return false;
     if (file.lock == "migrate" || file.dead_lock == lock_note(file)) return true;
+    if (file.dead_lock == unowned_lock_note(file) && !file.is_node_off) return false;
     return file.lock == "mounted" ? file.is_node_off : !file.is_node_online;
 }
 
@@ -33,6 +44,14 @@ std::optional<std::string> find_dead_lock(LocalGuest& guest, const GuestFile& fi
     const bool is_old = file.changed_seconds != 0 && file.changed_seconds < booted_seconds;
     if (!is_old || file.dead_lock == lock_note(file)) return std::nullopt;
     return lock_note(file);
+}
+
+std::optional<std::string> find_unowned_lock(const LocalGuest& guest, const GuestFile& file) {
+    if (!file.is_quorate || !is_locked(file) || file.lock == "migrate") return std::nullopt;
+    const bool is_noted =
+        file.dead_lock == lock_note(file) || file.dead_lock == unowned_lock_note(file);
+    if (is_noted || !is_lock_unowned(guest.duty(), file)) return std::nullopt;
+    return unowned_lock_note(file);
 }
 
 bool is_locked_by_task(const LocalGuest& guest, const GuestFile& file) {

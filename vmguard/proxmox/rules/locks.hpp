@@ -28,6 +28,11 @@ bool is_stale(const GuestFile& file);
 std::optional<std::string> find_dead_lock(LocalGuest& guest, const GuestFile& file,
                                           std::int64_t booted_seconds);
 
+/// The note to write if find_dead_lock() has none, and the task's node does not own the guest, as
+/// in the backup of a stopped VM. No fence precedes the next start, so the lock must hold even
+/// after corosync has lost that node.
+std::optional<std::string> find_unowned_lock(const LocalGuest& guest, const GuestFile& file);
+
 /// True if the file has a lock. Without corosync's quorum a backup that has failed cannot clear its
 /// lock, so that one counts only while vzdump runs on this node.
 bool is_locked_by_task(const LocalGuest& guest, const GuestFile& file);
