@@ -172,7 +172,8 @@ class OptionList {
                 /*is_proposed=*/false);
     }
 
-    /// Beside the minutes of watchdog-mux, the gain is not worth the price.
+    /// With watchdog-mux a reset takes minutes. A short lease would save only seconds of that, and
+    /// would still stop VMs after a shorter outage of the network.
     bool suits_short_lease() const {
         const auto gains = [&](const Watchdog& one) {
             return one.timeouts > 0 &&

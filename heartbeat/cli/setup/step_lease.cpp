@@ -47,7 +47,8 @@ bool have_all_joined(const ClusterState& state) {
                               &AgreedMember::join_state) == 0;
 }
 
-/// Beside the minutes of watchdog-mux, the gain is not worth the price.
+/// With watchdog-mux a reset takes minutes. A short lease would save only seconds of that, and
+/// would still stop VMs after a shorter outage of the network.
 bool gains_by_short_lease(const config::HostConfig& host) {
     return host.watchdog && host.watchdog->door != WatchdogDoor::mux &&
            configured_watchdog(*host.watchdog).counts;
