@@ -24,6 +24,8 @@ def turn_to_call(status: Json, plug: set[str]) -> int | str:
     """The monitor's place among those that remain, or the reason to call no election."""
     monitors = status["monmap"]["mons"]
     lost = {one["rank"] for one in monitors if public_addresses(one) & plug}
+    if 2 * len(lost) >= len(monitors):
+        return "the other monitors are no majority"
     will_win = status["rank"] not in lost and lost.issuperset(range(status["rank"]))
     if status["state"] == "electing" and lost and will_win:
         return 0  # another monitor was faster, but only the winner's timer ends an election

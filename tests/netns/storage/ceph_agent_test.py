@@ -148,6 +148,10 @@ class CephAgents(unittest.TestCase):
         self.assertTrue(self.calls_election(mon_status(state="electing", quorum=[])))
         self.assertFalse(self.calls_election(mon_status(state="electing", quorum=[], rank=1)))
 
+    def test_no_election_is_restarted_without_a_majority(self):
+        pair = {"mons": [{"rank": 0, **at(OWN)}, {"rank": 1, **at(LOST)}]}
+        self.assertFalse(self.calls_election(mon_status(state="electing", quorum=[], monmap=pair)))
+
     def test_only_a_client_of_this_host_that_still_watches_is_evicted(self):
         here, there, successor = f"{OWN}:0/5", f"{LOST}:0/6", f"{OWN}:0/7"
         ids = {here: 1, there: 1, successor: 2}
