@@ -3,6 +3,7 @@
 #include "heartbeat/base/shortage.hpp"
 #include "heartbeat/service/clocks.hpp"
 #include "heartbeat/service/shortage_watch.hpp"
+#include "vmguard/ceph/asking.hpp"
 #include "vmguard/storage/pool_volume.hpp"
 #include "vmguard/storage/storage_name.hpp"
 
@@ -81,7 +82,7 @@ void DiskReads::carry_out(const Tasks& tasks, Hypervisor& hypervisor) {
 }
 
 ImageReader& DiskReads::image_reader() {
-    if (!image_reader_) image_reader_ = std::make_shared<ImageReader>(io_);
+    if (!image_reader_) image_reader_ = std::make_shared<ImageReader>(io_, ceph::program);
     return *image_reader_;
 }
 

@@ -4,9 +4,11 @@
 #include "heartbeat/service/program_output.hpp"
 #include "vmguard/ceph/asking.hpp"
 
+#include <boost/asio/steady_timer.hpp>
+
 #include <array>
 #include <csignal>
-#include <limits>
+#include <iterator>
 #include <sys/socket.h>
 #include <sys/wait.h>
 #include <thread>
@@ -18,8 +20,10 @@ namespace {
 /// A program that cannot run is not started again in each round.
 constexpr auto reader_restart_pause = std::chrono::seconds(30);
 constexpr auto confirmation_patience = std::chrono::seconds(1);
-/// No read has this number, and at most one confirmation is open.
-constexpr std::uint64_t confirmation_number = std::numeric_limits<std::uint64_t>::max();
+/// Confirmations count from here, and no read gets that far.
+constexpr std::uint64_t first_confirmation = std::uint64_t{1} << 63;
+/// Each one that Ceph leaves unanswered holds a thread of the program.
+constexpr std::ptrdiff_t open_confirmations_max = 16;
 
 }  // namespace
 
@@ -28,21 +32,22 @@ void ImageReader::read(const domain::RbdImage& image, std::uint64_t number, Done
 }
 
 void ImageReader::confirm_watches(const std::vector<domain::RbdImage>& images, Confirmed done) {
-    if (open_.contains(confirmation_number)) return done(false);
-    confirmation_ = std::move(done);
-    confirmation_timer_.expires_after(confirmation_patience);
-    confirmation_timer_.async_wait([weak = weak_from_this()](boost::system::error_code error) {
-        if (const auto self = weak.lock(); self && !error) self->end_confirmation(false);
+    if (std::distance(open_.lower_bound(first_confirmation), open_.end()) >= open_confirmations_max)
+        return done(false);
+    const auto conclude = [once = std::make_shared<Confirmed>(std::move(done))](bool is_confirmed) {
+        if (const Confirmed first = std::exchange(*once, nullptr)) first(is_confirmed);
+    };
+    const auto timer =
+        std::make_shared<boost::asio::steady_timer>(socket_.get_executor(), confirmation_patience);
+    timer->async_wait([weak = weak_from_this(), conclude](boost::system::error_code error) {
+        if (!error && !weak.expired()) conclude(false);
     });
-    send(ceph::watch_request(images, confirmation_number), confirmation_number,
-         [this](const domain::DiskRead& result) {
-             end_confirmation(result.outcome == domain::DiskRead::Outcome::good);
+    const std::uint64_t number = first_confirmation + confirmations_++;
+    send(ceph::watch_request(images, number), number,
+         [timer, conclude](const domain::DiskRead& result) {
+             timer->cancel();
+             conclude(result.outcome == domain::DiskRead::Outcome::good);
          });
-}
-
-void ImageReader::end_confirmation(bool is_confirmed) {
-    confirmation_timer_.cancel();
-    if (const Confirmed done = std::exchange(confirmation_, nullptr)) done(is_confirmed);
 }
 
 void ImageReader::send(const std::string& line, std::uint64_t number, Done done) {
@@ -60,7 +65,7 @@ bool ImageReader::start() {
     if (::socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, ends.data()) != 0) return false;
     const Descriptor other(ends[1]);
     socket_.assign({}, ends[0]);
-    child_ = service::begin_program({ceph::program, "--reads"}, other.get(),
+    child_ = service::begin_program({program_.c_str(), "--reads"}, other.get(),
                                     service::Errors::dropped, other.get());
     if (child_ == 0) {
         stop();

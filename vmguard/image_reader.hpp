@@ -7,7 +7,6 @@
 
 #include <boost/asio/io_context.hpp>
 #include <boost/asio/local/stream_protocol.hpp>
-#include <boost/asio/steady_timer.hpp>
 
 #include <chrono>
 #include <functional>
@@ -15,6 +14,7 @@
 #include <memory>
 #include <string>
 #include <sys/types.h>
+#include <utility>
 #include <vector>
 
 namespace inquest::vmguard {
@@ -24,7 +24,8 @@ class ImageReader : public std::enable_shared_from_this<ImageReader> {
     using Done = std::function<void(const domain::DiskRead&)>;
     using Confirmed = std::function<void(bool)>;
 
-    explicit ImageReader(boost::asio::io_context& io) : socket_(io), confirmation_timer_(io) {}
+    ImageReader(boost::asio::io_context& io, std::string program)
+        : socket_(io), program_(std::move(program)) {}
     ~ImageReader() { stop(); }
     ImageReader(const ImageReader&) = delete;
     ImageReader& operator=(const ImageReader&) = delete;
@@ -37,7 +38,6 @@ class ImageReader : public std::enable_shared_from_this<ImageReader> {
 
  private:
     void send(const std::string& line, std::uint64_t number, Done done);
-    void end_confirmation(bool is_confirmed);
     bool start();
     void receive();
     void answer(const std::string& line);
@@ -46,8 +46,8 @@ class ImageReader : public std::enable_shared_from_this<ImageReader> {
     void give_up();
 
     boost::asio::local::stream_protocol::socket socket_;
-    boost::asio::steady_timer confirmation_timer_;
-    Confirmed confirmation_;
+    std::string program_;
+    std::uint64_t confirmations_ = 0;
     pid_t child_ = 0;
     std::string received_;
     std::map<std::uint64_t, Done> open_;  ///< by their numbers, which differ
