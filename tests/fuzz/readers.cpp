@@ -170,7 +170,7 @@ void check_ipmitool(Input input) {
 void check_pvs(Input input) {
     using Outcome = domain::DiskRead::Outcome;
     const std::string volume = "/dev/san/vm-101-disk-0";
-    vmguard::VolumeGroups groups([&](const std::string& path) {
+    vmguard::VolumeGroups groups([&](const std::string& path, std::uint64_t) {
         INQUEST_ASSERT(path == volume || (path.starts_with('/') && contains(input, path)));
         return domain::DiskRead{path == volume ? Outcome::missing : Outcome::good};
     });

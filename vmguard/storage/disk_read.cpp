@@ -16,7 +16,7 @@ namespace inquest::storage {
 namespace {
 
 /// Returns the errno, or 0; nothing if the source is not to be opened. Fills in `found`.
-std::optional<int> read_first_block(const domain::Source& source, struct stat& found) {
+std::optional<int> read_one_block(const domain::Source& source, off_t offset, struct stat& found) {
     using Found = domain::Identity::Kind;
     if (::stat(source.path.c_str(), &found) != 0) return errno;
     const Found kind = identify(source).kind;
@@ -27,7 +27,7 @@ std::optional<int> read_first_block(const domain::Source& source, struct stat& f
     if (!fd.is_open()) return errno;
     constexpr std::size_t block_bytes = 4096;
     alignas(block_bytes) std::array<char, block_bytes> block;
-    return ::pread(fd.get(), block.data(), block.size(), 0) < 0 ? errno : 0;
+    return ::pread(fd.get(), block.data(), block.size(), offset) < 0 ? errno : 0;
 }
 
 }  // namespace
@@ -58,15 +58,16 @@ std::optional<Error> read_error(const domain::Source& source) {
     if (source.kind == Named::volume) return read_error(behind_volume("/", source));
     if (source.kind != Named::file && source.kind != Named::block) return std::nullopt;
     struct stat found {};
-    const int error = read_first_block(source, found).value_or(0);
+    const int error = read_one_block(source, 0, found).value_or(0);
     if (is_storage_failure(error)) return Error{std::generic_category().message(error)};
     return std::nullopt;
 }
 
-domain::DiskRead read_disk(const std::string& path) {
+domain::DiskRead read_disk(const std::string& path, std::uint64_t offset) {
     using Outcome = domain::DiskRead::Outcome;
     struct stat found {};
-    const auto error = read_first_block({.kind = domain::Source::Kind::file, .path = path}, found);
+    const auto error = read_one_block({.kind = domain::Source::Kind::file, .path = path},
+                                      static_cast<off_t>(offset), found);
     if (error == 0) return {Outcome::good};
     // A local file may lie where the storage is not mounted.
     if (!error) return {.is_exempt = S_ISBLK(found.st_mode)};

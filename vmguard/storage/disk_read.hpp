@@ -5,6 +5,7 @@
 #include "vmguard/domain/disk_read.hpp"
 #include "vmguard/domain/disks.hpp"
 
+#include <cstdint>
 #include <optional>
 #include <string>
 
@@ -15,8 +16,8 @@ namespace inquest::storage {
 /// Returns the error message for a failure of the storage, and nothing for any other result.
 std::optional<Error> read_error(const domain::Source& source);
 
-/// The same for a storage probe.
-domain::DiskRead read_disk(const std::string& path);
+/// The same for a storage probe, which reads the block at `offset` bytes.
+domain::DiskRead read_disk(const std::string& path, std::uint64_t offset = 0);
 
 /// False for an errno that a healthy storage gives too: a missing file, a reservation, a lock.
 bool is_storage_failure(int error);

@@ -19,7 +19,9 @@ struct Node {
 
     std::map<std::string, Outcome> devices{{"/dev/mapper/a", Outcome::good},
                                            {"/dev/mapper/b", Outcome::good}};
-    VolumeGroups groups{[this](const std::string& path) {
+    std::pair<std::string, std::uint64_t> bad_block;
+    VolumeGroups groups{[this](const std::string& path, std::uint64_t offset) {
+        if (std::pair(path, offset) == bad_block) return domain::DiskRead{Outcome::failed};
         return domain::DiskRead{devices.contains(path) ? devices.at(path) : Outcome::missing};
     }};
 };
@@ -32,6 +34,18 @@ TEST_CASE_FIXTURE(Node, "volume groups: an inactive volume is readable if all it
     CHECK(read() == Outcome::failed);
     devices["/dev/mapper/b"] = Outcome::untested;
     CHECK(read() == Outcome::untested);
+}
+
+TEST_CASE_FIXTURE(Node, "volume groups: an error in one volume shows where it is inactive too") {
+    groups.update_from(
+        "  san /dev/mapper/a 1048576 4194304 0       0 vm-100-disk-0\n"
+        "  san /dev/mapper/a 1048576 4194304 2       0 vm-101-disk-0\n"
+        "  san /dev/mapper/a 1048576 4194304 5 4194304 vm-101-disk-0\n"
+        "  san /dev/mapper/b 1048576 4194304 0       0\n");
+    CHECK(read() == Outcome::good);
+    bad_block = {"/dev/mapper/a", 9 << 20};
+    CHECK(read() == Outcome::failed);
+    CHECK(read("/dev/san/vm-100-disk-0") == Outcome::good);
 }
 
 TEST_CASE_FIXTURE(Node, "volume groups: an active volume speaks for itself") {
