@@ -6,6 +6,7 @@ namespace inquest::domain {
 
 Qcow2Header parse_qcow2_header(std::string_view bytes) {
     constexpr std::uint64_t version_at = 4, base_at = 8, base_size_at = 16, length_at = 100;
+    constexpr std::uint64_t table_entries_at = 36, table_at = 40;
     constexpr std::uint64_t length_of_version_2 = 72;
     constexpr std::uint64_t base_format_type = 0xe2792aca, data_file_type = 0x44415441;
     const auto field = [&](std::uint64_t at, std::uint64_t size) {
@@ -19,6 +20,8 @@ Qcow2Header parse_qcow2_header(std::string_view bytes) {
     };
     Qcow2Header header;
     if (!bytes.starts_with("QFI\xfb")) return header;
+    header.table_offset = number(table_at, 8);
+    header.table_bytes = 8 * number(table_entries_at, 4);
     if (const std::uint64_t at = number(base_at, 8))
         header.base = field(at, number(base_size_at, 4));
     std::uint64_t at = number(version_at, 4) == 2 ? length_of_version_2 : number(length_at, 4);

@@ -8,6 +8,7 @@
 #include "vmguard/libvirt/xml/marking.hpp"
 #include "vmguard/libvirt/xml/media.hpp"
 #include "vmguard/libvirt/xml/start_failure.hpp"
+#include "vmguard/storage/base_images.hpp"
 #include "vmguard/storage/identify.hpp"
 #include "vmguard/storage/presence.hpp"
 
@@ -29,6 +30,21 @@ std::optional<Error> back_up_definition(virDomainPtr domain, const ActionRequest
         return std::nullopt;
     return save_replaced_definition(state / "replaced", file_stem_of(domain), request.replaces,
                                     std::time(nullptr));
+}
+
+/// A node may fail before the cluster learns of its snapshot. A write to the image below would then
+/// corrupt the overlay.
+ActionResult check_start_disks(const ActionRequest& request) {
+    ActionResult result = result_of(request, wrong_disk(request, storage::identify));
+    if (result.error || request.has_seen_last_run) return result;
+    for (const domain::Disk& disk : domain::disks_of(request.definition)) {
+        const std::filesystem::path overlay = storage::newer_overlay(disk);
+        if (overlay.empty()) continue;
+        const std::string why = overlay.filename().string() +
+                                " is a newer snapshot; guard the VM with it, or move it away";
+        return result_of(request, Error{why}, ActionError::Kind::outdated);
+    }
+    return result;
 }
 
 /// The stored definition keeps its media, so a start that fails loses none.
@@ -87,8 +103,7 @@ ActionResult libvirt_start(const Connection& connection, const ActionRequest& re
     if (!before && !is_no_such_domain())
         return result_of(request, Error{libvirt_error()}, Kind::unanswered);
     if (before && virDomainIsActive(before.get()) == 1) return {request.action, request.uuid};
-    if (auto checked = result_of(request, wrong_disk(request, storage::identify)); checked.error)
-        return checked;
+    if (auto checked = check_start_disks(request); checked.error) return checked;
     if (auto restored = result_of(request, FirmwareState(state, request.definition).restore());
         restored.error)
         return restored;

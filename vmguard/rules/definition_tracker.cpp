@@ -41,6 +41,8 @@ std::set<domain::Source> sources_of(const std::vector<domain::Disk>& disks) {
 
 void DefinitionTracker::step(LocalVm& vm, const Step& step) {
     vm.blockers = {};
+    if (vm.desired && !is_ours(*vm.desired) && vm.desired->goal != wire::VmGoal::unowned)
+        ran_ = Instant();
     if (!step.desired.syncs_definitions) changed_ = step.now;
     if (!can_be_tracked(vm)) {
         if (step.desired.syncs_definitions && !vm.has_definition())
@@ -90,7 +92,8 @@ ActionRequest DefinitionTracker::start(const DriverTraits& format, const LocalVm
             .definition = current(vm),
             .replaces = look_.actual.defined,
             .backs_up_replaced = definition_.rests_on == 0 || names_other_disks,
-            .disks = look_.moved.empty() ? vm.desired->disks : std::vector<AgreedDisk>()};
+            .disks = look_.moved.empty() ? vm.desired->disks : std::vector<AgreedDisk>(),
+            .has_seen_last_run = ran_ != Instant()};
 }
 
 void DefinitionTracker::look_at(const LocalVm& vm, const Step& step) {

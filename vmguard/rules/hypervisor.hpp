@@ -181,6 +181,8 @@ struct ActionRequest {
     /// restored. Otherwise saved memory is discarded.
     bool restores = false;
     wire::MigrationPaths paths{};  ///< for a move; empty: inquestd has named only `to`
+    /// For a start: this guard has watched its last run, and so knows its newest disks.
+    bool has_seen_last_run = false;
 };
 
 struct ActionError {
@@ -188,6 +190,7 @@ struct ActionError {
         failed,
         locked,      ///< another process holds the VM's disk
         unanswered,  ///< no answer or no attempt: the next Listing shows whether it was done
+        outdated,    ///< an overlay that the definition lacks has newer data than its disk
     };
     Kind kind = Kind::failed;
     std::string message;

@@ -333,13 +333,14 @@ void Reconciler::finish_start(Entry& entry, const ActionResult& result, const Cl
     // A start that the guard has ended itself is no failure of the VM.
     if (starting == nullptr) return;
     // The VM itself may hold its disk on another node, so a different node would not help.
-    if (result.has_error(ErrorKind::locked)) {
+    const bool is_locked = result.has_error(ErrorKind::locked);
+    if (is_locked || result.has_error(ErrorKind::outdated)) {
         // A start that waits cuts the pause short.
         if (vm.actual && vm.actual->is_start_waiting) entry.refused = now.now;
         const Duration wait = examinations_.lock_wait(vm.uuid);
         const std::string lead(wire::disk_is_in_use);
         const std::string why =
-            wait != wire::LockWait::none
+            is_locked && wait != wire::LockWait::none
                 ? lock_reason(wait, now.now - vm.owned_since)
                 : lead + driver_->cause_in(result.error->message,
                                            wire::guard_why_bytes_max - lead.size());

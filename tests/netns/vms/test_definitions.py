@@ -25,7 +25,7 @@ from chores import (
     source_of,
     start_copy,
 )
-from guests import await_boot, expect_no_twins, hosts, start_guarded
+from guests import await_boot, expect_no_twins, hosts, start_guarded, ticks
 from lab_steps.moving import let_move
 from laboratory import Lab
 
@@ -71,6 +71,55 @@ def test_snapshots_and_pivots_survive_the_node(lab: Lab) -> None:
     await_findings(lab, "n2", "vm1")
     expect_nothing_lost(lab, "vm1")
     expect_no_twins(lab)
+
+
+def guard_on_file(lab: Lab) -> None:
+    shutil.copy(ticker.disk_file(lab.name, "vm1"), ticker.shared_folder(lab.name) / "vm1.img")
+    define_on(lab, "n1", "/srv/vm1.img", "raw")
+    must(lab, "n1", "start", "vm1")
+    await_boot(lab, "vm1", 1)
+    lab.must("n1", "inquest", "vm", "guard", "vm1")
+
+
+def define_on(lab: Lab, node: str, image: str, kind: str) -> None:
+    lab.write(node, "new.xml", on_source("vm1", *source_of(image)).replace("'raw'", f"'{kind}'"))
+    must(lab, node, "define", "/etc/inquest/new.xml")
+
+
+@needs(**CLUSTER)
+def test_a_snapshot_that_the_cluster_missed_holds_the_start(lab: Lab) -> None:
+    guard_on_file(lab)
+    hypervisor.send(lab.record(), "n1", "inquest-guardd", signal.SIGSTOP)
+    must(lab, "n1", "snapshot-create-as", "vm1", "nightly", "--disk-only")
+    expect(ticks(lab, "vm1"), "it writes to the overlay")
+    lab.kill("n1")
+    eventually(lambda: hosts(lab, "vm1") or "vm1.nightly" in shown(lab, "n2", "vm1")["why"], "news")
+    stays(lab, 2, lambda: hosts(lab, "vm1"), "no node starts it from the image below")
+    owner = shown(lab, "n2", "vm1")["owner"]
+    define_on(lab, owner, "/srv/vm1.nightly", "qcow2")
+    lab.must(owner, "inquest", "vm", "guard", "vm1")
+    await_boot(lab, "vm1", 2)
+    expect(disks_of(lab, "vm1") == {"vda": "/srv/vm1.nightly"}, "it goes on in the overlay")
+    expect_nothing_lost(lab, "vm1")
+
+    lab.must(owner, "inquest", "vm", "stop", "vm1")
+    define_on(lab, owner, "/srv/vm1.img", "raw")
+    await_findings(lab, owner, "vm1", "edited")
+    lab.must(owner, "inquest", "vm", "start", "vm1")
+    expect(disks_of(lab, "vm1") == {"vda": "/srv/vm1.img"}, "a person may still discard it")
+
+
+@needs(**CLUSTER)
+def test_leftover_overlays_hold_no_start(lab: Lab) -> None:
+    guard_on_file(lab)
+    snapshot(lab, "vm1", "/srv/vm1.merged")
+    expect(ticks(lab, "vm1"), "it writes to the overlay")
+    commit(lab, "vm1")
+    lab.must("n2", "inquest", "vm", "stop", "vm1")
+    lab.must("n2", "qemu-img", "create", "-fqcow2", "-Fraw", "-b/srv/vm1.img", "/srv/vm1.empty")
+    lab.must("n2", "qemu-img", "convert", "-Oqcow2", "/srv/vm1.img", "/srv/vm1.copy")
+    lab.must("n2", "inquest", "vm", "start", "vm1", "--on", "n2")
+    expect(disks_of(lab, "vm1") == {"vda": "/srv/vm1.img"}, "another node starts it")
 
 
 @needs(**CLUSTER)
