@@ -40,8 +40,9 @@ void Node::track_hang(std::size_t index, Instant now) {
                          has_closed_since_last_beat(peer.evidence);
     // A pulse that was read before the last heartbeat can count as frozen for this long.
     const bool may_be_stale = now - peer.silent_from < timing_.pulse_limit + limits_.limit;
-    if (!may_run && peer.evidence.frozen_since())
-        peer.hung_since = peer.hung_since.value_or(now - timing_.pulse_limit);
+    const std::optional<Instant> last_pulse = peer.evidence.frozen_since();
+    if (!may_run && last_pulse)
+        peer.hung_since = peer.hung_since.value_or(*last_pulse);
     else if (may_run || may_be_stale || !seen.doubting.empty())
         peer.hung_since.reset();
 }
