@@ -22,6 +22,7 @@ const service_titles = new Map([
     ['storage-hangs', 'disk reads hang'],
     ['uplink-lost', 'uplink lost'],
     ['guest-hangs', 'guest hangs'],
+    ['vm-crashes', 'VM crashes'],
 ]);
 const advice_max = 3;
 

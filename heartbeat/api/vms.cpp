@@ -191,6 +191,7 @@ void describe(Fields& field, Outage& outage) {
     field("why", outage.why);
     field("fenced_after_ms", outage.fenced_after);
     field("why_unfenced", outage.why_unfenced);
+    field("condemned_after_ms", outage.condemned_after);
 }
 
 void describe(Fields& field, NodeForecast& forecast) {

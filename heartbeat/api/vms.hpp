@@ -203,7 +203,8 @@ enum class ForecastFault : std::uint8_t {
     storage_fails,
     storage_hangs,
     uplink_lost,
-    guest_hangs
+    guest_hangs,
+    vm_crashes
 };
 
 constexpr std::string_view word(ForecastFault value) {
@@ -216,6 +217,7 @@ constexpr std::string_view word(ForecastFault value) {
         case ForecastFault::storage_hangs: return "storage-hangs";
         case ForecastFault::uplink_lost: return "uplink-lost";
         case ForecastFault::guest_hangs: return "guest-hangs";
+        case ForecastFault::vm_crashes: return "vm-crashes";
     }
     return "?";
 }
@@ -226,6 +228,7 @@ struct Outage {
     std::string why{};
     std::optional<Duration> fenced_after{};  ///< until the last proof, if the node is condemned
     std::string why_unfenced{};              ///< not empty: no proof would come
+    std::optional<Duration> condemned_after{};
 };
 
 struct NodeForecast {

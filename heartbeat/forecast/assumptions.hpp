@@ -30,7 +30,11 @@ inline constexpr Duration rbd_watch_timeout = std::chrono::seconds(30);
 inline constexpr Duration ceph_election = std::chrono::seconds(2);
 /// Placement groups serve again, unless a power-off lets Ceph know that the OSDs are dead.
 inline constexpr Duration ceph_read_lease = std::chrono::seconds(17);
+/// The monitors commit one map in this time (`paxos_propose_interval`).
+inline constexpr Duration ceph_commit = std::chrono::seconds(1);
 /// Counted from the cut: a commit each for the dead OSDs, their successors and the image's lock.
-inline constexpr Duration ceph_takeover = std::chrono::seconds(3);
+inline constexpr Duration ceph_takeover = 3 * ceph_commit;
+/// After the end of a QEMU: a commit each for its watch and for the image's lock.
+inline constexpr Duration ceph_eviction = 2 * ceph_commit;
 
 }  // namespace inquest::forecast

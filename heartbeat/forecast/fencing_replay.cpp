@@ -47,6 +47,7 @@ class Replay {
         result_.silence = std::min(timing.condemn_after, hang_noticed());
         events_.emplace(std::max(lost, result_.silence), [this] { condemn(Cause::silence); });
         while (begin_next_attempt() || take_next_event()) count_self_fence();
+        result_.condemned = condemned_;
         return std::move(result_);
     }
 

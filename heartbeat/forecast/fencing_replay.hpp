@@ -18,6 +18,7 @@ struct Proof {
 
 struct FencingReplay {
     Cause cause = Cause::silence;
+    Duration condemned{};
     Duration silence{};  ///< after which the node is condemned for that alone
     std::vector<std::optional<Proof>> proofs{};  ///< for each VM of the model; nothing: none comes
     std::optional<Duration> powered_off{};       ///< the receipt of a power-off

@@ -40,7 +40,13 @@ inline constexpr std::array all_faults{Fault::power_off, Fault::panic, Fault::ha
 static_assert(all_faults.size() == word_count<Fault>());
 
 /// The host lives, and a service is down.
-enum class ServiceFault : std::uint8_t { storage_fails, storage_hangs, uplink_lost, guest_hangs };
+enum class ServiceFault : std::uint8_t {
+    storage_fails,
+    storage_hangs,
+    uplink_lost,
+    guest_hangs,
+    vm_crashes
+};
 
 constexpr std::string_view word(ServiceFault fault) {
     switch (fault) {
@@ -48,6 +54,7 @@ constexpr std::string_view word(ServiceFault fault) {
         case ServiceFault::storage_hangs: return "storage-hangs";
         case ServiceFault::uplink_lost: return "uplink-lost";
         case ServiceFault::guest_hangs: return "guest-hangs";
+        case ServiceFault::vm_crashes: return "vm-crashes";
     }
     return "?";
 }
@@ -98,6 +105,7 @@ struct Outage {
     std::string why_unfenced{};              ///< not empty: some VM gets none
     /// The VMs whose proof waits for a lease of more than a minute.
     std::vector<std::string> long_lease_vms{};
+    std::optional<Duration> condemned_after{};  ///< nothing: the node would not be condemned
 };
 
 struct NodeForecast {

@@ -7,6 +7,7 @@
 #include "heartbeat/core/cluster/service_options.hpp"
 #include "heartbeat/core/cluster/vm_rules.hpp"
 #include "heartbeat/core/settings/digest.hpp"
+#include "heartbeat/core/settings/libvirt_starts.hpp"
 #include "heartbeat/core/settings/quorum.hpp"
 #include "heartbeat/core/settings/text_format.hpp"
 
@@ -123,13 +124,13 @@ void add_vms(const ClusterState& state, const Index& index, NodeModel& model) {
         GuardedVm copy{.uuid = vm.uuid, .name = vm.name};
         copy.settings.disks = vm.settings.disks;
         copy.settings.on_isolation = vm.settings.on_isolation;
+        copy.settings.restarts = vm.settings.restarts;
         copy.drift.what = vm.drift.what;
         set_service_options(copy.settings, service_options(vm.settings));
         const auto input = index.vms.find(vm.uuid);
         add_vm(std::move(copy), input == index.vms.end() ? VmInput{} : input->second, model);
     }
     model.has_own_vms = !model.vms.empty();
-    model.order = order_wait(state, model.node().id);
     if (model.has_own_vms) return;
     GuardedVm made_up{.name = "a VM"};
     for (const FenceDevice& device : model.state.devices) {
@@ -160,8 +161,19 @@ bool share_rdma_path(const ClusterState& state, const AgreedMember& one,
     });
 }
 
-NodeModel model_of(const ClusterState& state, const AgreedMember& member, const Index& index) {
+/// Nothing: Proxmox VE, which has corosync, runs all starts side by side.
+std::optional<std::size_t> starts_at_once(const NodeModel& model, const Survivors& survivors) {
+    if (model.corosync_wait.current > Duration::zero()) return std::nullopt;
+    const auto hosts = std::ranges::count_if(survivors, [](const AgreedMember* other) {
+        return other->role != Role::witness && other->maintenance == Maintenance::off;
+    });
+    return libvirt_starts_at_once * std::max<std::size_t>(static_cast<std::size_t>(hosts), 1);
+}
+
+NodeModel model_of(const ClusterState& state, const AgreedMember& member, const Index& index,
+                   const CorosyncWait& corosync_wait) {
     NodeModel model;
+    model.corosync_wait = corosync_wait;
     model.state.level = state.level;
     model.state.armed = state.armed;
     model.state.timing = state.timing;
@@ -191,6 +203,7 @@ NodeModel model_of(const ClusterState& state, const AgreedMember& member, const 
     });
     add_devices(state, index, survivors, model);
     add_vms(state, index, model);
+    model.order = order_wait(state, member.id, starts_at_once(model, survivors));
     return model;
 }
 
@@ -201,8 +214,7 @@ std::vector<NodeModel> node_models(const ClusterState& state, const Inputs& inpu
     std::vector<NodeModel> all;
     for (const AgreedMember& member : state.members) {
         if (member.role == Role::witness || !has_joined(member)) continue;
-        all.push_back(model_of(state, member, index));
-        all.back().corosync_wait = inputs.corosync_wait;
+        all.push_back(model_of(state, member, index, inputs.corosync_wait));
     }
     return all;
 }

@@ -66,14 +66,32 @@ class OrderWaits {
     std::map<VmUuid, OrderWait> waits_;
 };
 
+using VmsByPriority = std::map<std::uint16_t, std::size_t>;
+
+/// Each priority waits for the starts of the higher ones.
+OrderWait wait_for_last_round(const VmsByPriority& counts, std::optional<std::size_t> at_once) {
+    std::size_t rounds = 0;
+    for (const auto& [priority, vms] : counts)
+        rounds += at_once ? (vms + *at_once - 1) / *at_once : 1;
+    if (rounds <= 1) return {};
+    return {static_cast<Duration::rep>(rounds - 1) * start_time,
+            fmt::format("its VMs start in {} rounds, each {} if the hosts have processors to spare",
+                        rounds, text(start_time))};
+}
+
 }  // namespace
 
-OrderWait order_wait(const ClusterState& state, MemberId member) {
+OrderWait order_wait(const ClusterState& state, MemberId member,
+                     std::optional<std::size_t> starts_at_once) {
     OrderWaits waits(state, member);
     OrderWait longest;
+    VmsByPriority counts;
     for (const GuardedVm& vm : state.vms.list) {
-        if (waits.fails_over(vm)) keep_longer(longest, waits.of(vm));
+        if (!waits.fails_over(vm)) continue;
+        keep_longer(longest, waits.of(vm));
+        ++counts[vm.settings.priority];
     }
+    keep_longer(longest, wait_for_last_round(counts, starts_at_once));
     return longest;
 }
 

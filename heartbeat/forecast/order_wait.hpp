@@ -1,8 +1,10 @@
-// How long `--after` delays the last start of a failover.
+// How long `--after`, or else the rounds in which many VMs start, delay the last start of a failover.
 #pragma once
 
 #include "heartbeat/core/cluster/cluster_state.hpp"
 
+#include <cstddef>
+#include <optional>
 #include <string>
 
 namespace inquest::forecast {
@@ -13,6 +15,8 @@ struct OrderWait {
 };
 
 /// For the VMs of that member, if all of them stop at once.
-OrderWait order_wait(const ClusterState& state, MemberId member);
+/// `starts_at_once`: on all other nodes together; nothing: any number.
+OrderWait order_wait(const ClusterState& state, MemberId member,
+                     std::optional<std::size_t> starts_at_once);
 
 }  // namespace inquest::forecast

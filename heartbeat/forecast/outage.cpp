@@ -192,13 +192,9 @@ Outage outage_after(const NodeModel& model, Fault fault, const FencingReplay& re
             long_lease_vms(model, replay)};
 }
 
-}  // namespace
-
-Outage outage_of(const NodeModel& model, Fault fault) {
-    std::string never = why_not_condemned(model);
-    if (model.state.armed == Armed::no || is_exempt_from_fencing(model.state, model.node()))
-        return {{}, never};
-    const FencingReplay replay = replay_fencing(model, fault);
+/// `never`: why the node would not be condemned.
+Outage replayed_outage(const NodeModel& model, Fault fault, const FencingReplay& replay,
+                       std::string never) {
     const std::string unproven =
         vm_names(model, [&](std::size_t vm) { return !replay.proofs[vm]; });
     if (!unproven.empty()) {
@@ -213,6 +209,18 @@ Outage outage_of(const NodeModel& model, Fault fault) {
             time(*std::ranges::max_element(replay.proofs, {}, time)),
             "",
             long_lease_vms(model, replay)};
+}
+
+}  // namespace
+
+Outage outage_of(const NodeModel& model, Fault fault) {
+    const std::string never = why_not_condemned(model);
+    if (model.state.armed == Armed::no || is_exempt_from_fencing(model.state, model.node()))
+        return {{}, never};
+    const FencingReplay replay = replay_fencing(model, fault);
+    Outage outage = replayed_outage(model, fault, replay, never);
+    if (never.empty()) outage.condemned_after = replay.condemned;
+    return outage;
 }
 
 }  // namespace inquest::forecast

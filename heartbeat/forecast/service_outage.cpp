@@ -108,6 +108,19 @@ std::optional<Outage> after_hung_guest(const NodeModel& model) {
     return longest;
 }
 
+/// Nothing: no VM may be restarted.
+std::optional<Outage> after_crash(const NodeModel& model) {
+    std::optional<Outage> outage;
+    for (std::size_t vm = 0; vm < model.vms.size(); ++vm) {
+        if (model.state.vms.list[vm].settings.restarts.most == 0) continue;
+        if (model.vms[vm].is_on_rbd)
+            return Outage{ceph_eviction + start_time,
+                          "after a first crash it restarts once Ceph has blocked the old client"};
+        outage = Outage{start_time, "after a first crash it restarts at once"};
+    }
+    return outage;
+}
+
 }  // namespace
 
 std::map<ServiceFault, Outage> service_outages_of(const NodeModel& model) {
@@ -126,6 +139,7 @@ std::map<ServiceFault, Outage> service_outages_of(const NodeModel& model) {
     if (!vm_names(model, migrates).empty())
         all[ServiceFault::uplink_lost] = after_lost_uplink(model, migrates);
     if (const auto outage = after_hung_guest(model)) all[ServiceFault::guest_hangs] = *outage;
+    if (const auto outage = after_crash(model)) all[ServiceFault::vm_crashes] = *outage;
     return all;
 }
 

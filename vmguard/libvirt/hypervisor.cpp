@@ -1,5 +1,6 @@
 #include "vmguard/libvirt/hypervisor.hpp"
 
+#include "heartbeat/core/settings/libvirt_starts.hpp"
 #include "heartbeat/service/clocks.hpp"
 #include "heartbeat/service/shortage_watch.hpp"
 #include "heartbeat/wire/local/fence_line.hpp"
@@ -30,7 +31,6 @@ namespace inquest::vmguard {
 namespace {
 
 constexpr unsigned ended_at_once = 8;
-constexpr unsigned started_at_once = 4;
 constexpr unsigned inspected_at_once = 4;
 /// A start that has been queued for longer is dropped: its preconditions may have changed.
 constexpr Duration start_worth = std::chrono::seconds(30);
@@ -210,7 +210,7 @@ LibvirtHypervisor::LibvirtHypervisor(boost::asio::io_context& io, const Settings
               }),
       ending_(settings.uri, ended_at_once),
       ticking_(settings.uri, ended_at_once),
-      starting_(settings.uri, started_at_once),
+      starting_(settings.uri, libvirt_starts_at_once),
       moving_(settings.uri, migrations_max),
       aborting_(settings.uri, 2 * migrations_max),
       examining_(settings.uri, examinations_max),

@@ -26,7 +26,8 @@ constexpr std::array service_titles{
     FaultTitle{api::ForecastFault::storage_fails, "disk reads fail"},
     FaultTitle{api::ForecastFault::storage_hangs, "disk reads hang"},
     FaultTitle{api::ForecastFault::uplink_lost, "uplink lost"},
-    FaultTitle{api::ForecastFault::guest_hangs, "guest hangs"}};
+    FaultTitle{api::ForecastFault::guest_hangs, "guest hangs"},
+    FaultTitle{api::ForecastFault::vm_crashes, "VM crashes"}};
 
 constexpr std::size_t title_width = 20;
 

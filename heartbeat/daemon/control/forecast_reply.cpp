@@ -159,7 +159,8 @@ api::NodeForecast node_forecast(const forecast::NodeForecast& node) {
                           .seconds = forecast_seconds(node.after(fault).length),
                           .why = node.after(fault).why,
                           .fenced_after = node.after(fault).fenced_after,
-                          .why_unfenced = node.after(fault).why_unfenced});
+                          .why_unfenced = node.after(fault).why_unfenced,
+                          .condemned_after = node.after(fault).condemned_after});
     std::vector<api::Outage> service;
     for (const auto& [fault, outage] : node.service_outages)
         service.push_back({.fault = api::Word<api::ForecastFault>(word(fault)),

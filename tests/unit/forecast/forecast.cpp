@@ -426,6 +426,44 @@ TEST_SUITE("forecast") {
         CHECK(after(Fault::power_off) == "2: its BMC reports it off");
     }
 
+    TEST_CASE_FIXTURE(Rack, "many VMs start in rounds") {
+        const auto length = [&] {
+            return forecast_of(state, inputs).nodes.front().after(Fault::hang).length.value();
+        };
+        const Duration alone = length();
+        while (state.vms.list.size() < 8) add_vm("web", {});
+        CHECK(length() == alone);
+        while (state.vms.list.size() < 20) add_vm("web", {});
+        CHECK(length() == alone + 1s);
+        CHECK(after(Fault::hang).find("; then its VMs start in 3 rounds") != std::string::npos);
+        state.members[1].role = Role::witness;
+        CHECK(length() == alone + 2s);
+        inputs.corosync_wait = {8s, 8s};
+        CHECK_MESSAGE(length() == alone, "Proxmox VE starts all at once");
+        ++state.vms.list[0].settings.priority;
+        CHECK(length() == alone + 500ms);
+    }
+
+    TEST_CASE_FIXTURE(Rack, "a crash has a forecast if a VM may be restarted") {
+        CHECK(after(ServiceFault::vm_crashes) == "1: after a first crash it restarts at once");
+        inputs.vms[0].is_on_rbd = true;
+        CHECK(after(ServiceFault::vm_crashes).starts_with("3: "));
+        state.vms.list[0].settings.restarts.most = 0;
+        CHECK(after(ServiceFault::vm_crashes).empty());
+    }
+
+    TEST_CASE_FIXTURE(Rack, "the condemnation has a time even if no node has room") {
+        const auto condemned = [&] {
+            return forecast_of(state, inputs).nodes.front().after(Fault::hang).condemned_after;
+        };
+        inputs.vms[0].has_room = false;
+        CHECK(condemned() == Duration(10s));
+        state.paths[0].kind = PathKind::rdma;
+        CHECK(condemned() == Duration(5s));
+        inputs.nodes = {{.member = n2, .is_up = false}};
+        CHECK_FALSE(condemned().has_value());
+    }
+
     TEST_CASE_FIXTURE(Rack, "a witness and an invited node have no forecast") {
         state.members[1].role = Role::witness;
         state.members[2].join_state = AgreedMember::JoinState::invited;
