@@ -68,6 +68,7 @@ class Dropped:
 FEW = ("LEASE=1", "DRIFT=0", "TERMS=1", "CRASHES=0")
 LEADERS_DIE = ("LEASE=1", "DRIFT=0", "TERMS=2", "CRASHES=1")
 GROW = ("CHANGES_VOTERS", "OLD_VOTERS=3", "NEW_VOTERS=7")
+FOURTH = ("NODES=4", "CHANGES_VOTERS", "OLD_VOTERS=7", "NEW_VOTERS=15", "LEADERS=2")
 SHRINK = ("NODES=4", "CHANGES_VOTERS", "OLD_VOTERS=15", "NEW_VOTERS=7", "LEADERS=2")
 FROM_GRANT = ("FROM_GRANT", "GRANTS_LOST", "JUDGES_RECEIPTS", "X_LASTS", "DRIFT=0", "TERMS=1")
 
@@ -260,6 +261,11 @@ CONFIGURATIONS = (
         (*FEW, *GROW, "LEADERS=2", "ENTRIES=5"),
     ),
     Configuration(
+        "fourth",
+        "voters 3 -> 4 with `settled`, in time, up to the receipt; X lasts; one leader",
+        (*FEW, *FOURTH, "JUDGES_RECEIPTS", "X_LASTS", "ENTRIES=4"),
+    ),
+    Configuration(
         "shrink",
         "voters 4 -> 3 with `settled`, in time, up to the receipt; X lasts; one leader",
         (*FEW, *SHRINK, "JUDGES_RECEIPTS", "X_LASTS", "ENTRIES=4"),
@@ -427,7 +433,7 @@ DROPPED = (
             "grow", "DROP_BOTH_MAJORITIES", ONE_GUEST),
     Dropped("switch-on-append", "grants name the new voters only when `settled` is committed",
             "grow", "DROP_SWITCH_ON_APPEND", ONE_GUEST),
-    Dropped("grants-name-voters", "X counts grants that name other voters than its own",
+    Dropped("grants-name-voters", "X counts all grants that name other voters than its own",
             "shrink", "DROP_GRANTS_NAME_VOTERS", "receipt_true"),
     Dropped("voters-only", "X counts itself although it is no voter",
             "witnesses", "DROP_VOTERS_ONLY", ONE_GUEST),

@@ -17,7 +17,16 @@
 #ifdef DROP_GRANTS_NAME_VOTERS
 #define SAME(v) 1
 #else
-#define SAME(v) (names[v] == in_new[0])
+#define SAME(v) (names[v] == in_new[0] || names[v] == EITHER)
+#endif
+
+/* While X grants to itself, X and one more voter of both sets block either: no set here has over four. */
+#define EITHER 2
+#ifdef CHANGES_VOTERS
+#define BRIDGES(v) (OLD_VOTERS & NEW_VOTERS & BIT(v))
+#define NAMED(v) (GRANTS(0) && BRIDGES(0) && BRIDGES(v) -> EITHER : in_new[v])
+#else
+#define NAMED(v) in_new[v]
 #endif
 
 /* A blocking set: so many grants that the other voters can form no majority. */
@@ -55,7 +64,7 @@ inline drop_grants() {
 
 inline give(v) {
 	grant[v] = LEASE_X;
-	names[v] = in_new[v];
+	names[v] = NAMED(v);
 #ifdef FROM_GRANT
 	age[v] = 0;
 #endif

@@ -51,7 +51,7 @@ proctype clock() {
 #ifdef GRANTS_LOST
 proctype granter(byte v) {
 	do
-	:: d_step { GRANTS(v) && (grant[v] < LEASE_X || names[v] != in_new[v]) -> give(v); count_grants() }
+	:: d_step { GRANTS(v) && (grant[v] < LEASE_X || names[v] != NAMED(v)) -> give(v); count_grants() }
 	od
 }
 #endif
