@@ -4,6 +4,7 @@
 #include "heartbeat/core/cluster/token_rules.hpp"
 #include "heartbeat/core/cluster/vm_rules.hpp"
 #include "heartbeat/core/detector/disk_limits.hpp"
+#include "heartbeat/core/node/grant_rules.hpp"
 #include "heartbeat/core/settings/quorum.hpp"
 #include "heartbeat/wire/bus/cluster_codec.hpp"
 
@@ -43,23 +44,47 @@ std::uint64_t promotable_from(const Replica& replica) {
     return replica.state.index - std::min<std::uint64_t>(replica.state.index, behind_max);
 }
 
-/// A member that is heard and takes no entries, as with a bad disk, would miss a change of voters.
-/// It would then discard all grants, and its guests would end with its lease.
-bool would_cost_guests(const Replica& replica) {
-    const auto is_left_behind = [&](const AgreedMember& member) {
-        return !member.condemnation && !replica.is_responsive(member.id) &&
-               ledger::contains(replica.reachability.heard, member.id) &&
-               owns_any(replica.state, member.id);
+/// True for an owner of VMs that takes no entries, as with a bad disk. If it is not heard either,
+/// it returns or is condemned, so nothing waits for it without end.
+bool is_left_behind(const Replica& replica, const AgreedMember& member) {
+    const ClusterState& state = replica.state;
+    if (state.armed != Armed::yes || member.condemnation || replica.is_responsive(member.id))
+        return false;
+    return owns_any(state, member.id) && (ledger::contains(replica.reachability.heard, member.id) ||
+                                          !is_exempt_from_fencing(state, member));
+}
+
+/// True if an owner would miss this change and then discard all grants, so that its guests end.
+/// Below level 4 it may run a release that bridges no change.
+bool would_cost_guests(const Replica& replica, const ledger::Change& change) {
+    const ledger::Members& before = replica.raft.membership().now;
+    const ledger::Voters next = ledger::changed(before, change).members.voters;
+    if (next == before.voters) return false;
+    return std::ranges::any_of(replica.state.members, [&](const AgreedMember& member) {
+        const bool keeps_lease =
+            replica.state.level >= 4 && bridges(member.id, before.voters, next);
+        return !keeps_lease && is_left_behind(replica, member);
+    });
+}
+
+/// No command waits for a vote. So it also waits for a running owner that could bridge it: new
+/// voters, which that owner does not know, must not replace all that it knows.
+bool must_vote_wait(const Replica& replica, const VoteSet& vote) {
+    using Kind = ledger::Change::Kind;
+    const auto runs_behind = [&](const AgreedMember& member) {
+        return ledger::contains(replica.reachability.heard, member.id) &&
+               is_left_behind(replica, member);
     };
-    return replica.state.armed == Armed::yes &&
-           std::ranges::any_of(replica.state.members, is_left_behind);
+    const Kind kind = vote.votes == Vote::yes ? Kind::promote : Kind::demote;
+    return std::ranges::any_of(replica.state.members, runs_behind) ||
+           would_cost_guests(replica, {kind, vote.member});
 }
 
 /// The rules refuse the removal of an owner, which need not wait for that answer.
-bool removes_voter(const ClusterState& state, const ClusterEntry& entry) {
+bool must_removal_wait(const Replica& replica, const ClusterEntry& entry) {
     const auto* removed = std::get_if<Removed>(&entry.body);
-    const AgreedMember* member = removed == nullptr ? nullptr : state.member(removed->member);
-    return member != nullptr && member->votes == Vote::yes && !owns_any(state, member->id);
+    return removed != nullptr && !owns_any(replica.state, removed->member) &&
+           would_cost_guests(replica, {ledger::Change::Kind::remove, removed->member});
 }
 
 }  // namespace
@@ -92,6 +117,9 @@ void KeysAndVotes::keys_changed(const Replica& replica) {
 std::vector<ClusterEntry::Body> KeysAndVotes::due(const Replica& replica,
                                                   const Followers& followers) const {
     std::vector<ClusterEntry::Body> all = vote_changes(replica, followers);
+    std::erase_if(all, [&](const ClusterEntry::Body& change) {
+        return must_vote_wait(replica, std::get<VoteSet>(change));
+    });
     // A member without the new key could hear no one once it signs, and could not even learn it.
     const KeyNumber waiting = replica.state.key_waiting;
     if (waiting != KeyNumber{} && followers.have_all_applied(replica, changed_at_))
@@ -123,7 +151,6 @@ bool KeysAndVotes::shall_replace_token_key(const Replica& replica,
 /// member without the current keys gets no vote: the quorum might depend on it.
 std::vector<ClusterEntry::Body> KeysAndVotes::vote_changes(const Replica& replica,
                                                            const Followers& followers) const {
-    if (would_cost_guests(replica)) return {};
     const std::vector<MemberId> expected = expected_votes(replica.state, Counting::joined_only);
     const std::uint64_t ready_from = std::max(promotable_from(replica), changed_at_);
     std::vector<ClusterEntry::Body> demotions;
@@ -146,8 +173,7 @@ std::vector<ClusterEntry::Body> KeysAndVotes::vote_changes(const Replica& replic
 Blocker KeysAndVotes::blocker(const Replica& replica, const Followers& followers,
                               const ClusterEntry& entry) const {
     if (outruns_keys(replica, followers, entry)) return Blocker::members_behind;
-    if (removes_voter(replica.state, entry) && would_cost_guests(replica))
-        return Blocker::members_behind;
+    if (must_removal_wait(replica, entry)) return Blocker::members_behind;
     return keeps_quorum(replica, followers, entry) ? Blocker::none : Blocker::majority_away;
 }
 

@@ -21,7 +21,7 @@ std::optional<wire::ErrorReply> ask_about_bad_disks(const Command& command, cons
             continue;
         say(
             fmt::format("warning: the state disk of {} is {}, so that node cannot follow a "
-                        "change of voters; fix that disk first\n",
+                        "change of members; a new vote or key waits until you fix that disk\n",
                         peer.name, peer.state_disk.text()));
         has_warned = true;
     }

@@ -1,5 +1,5 @@
-// A node with a bad state disk misses a change of voters. It then refuses the grants of the others,
-// and loses its lease and its VMs. From release 0.5 on the coordinator delays such a change.
+// A node with a bad state disk misses a change of members. The coordinator delays each part of the
+// change that would cost that node its lease, and the administrator should know that beforehand.
 #pragma once
 
 #include "heartbeat/cli/arguments/command_line.hpp"

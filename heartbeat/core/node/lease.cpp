@@ -1,5 +1,7 @@
 #include "heartbeat/core/node/lease.hpp"
 
+#include "heartbeat/core/node/grant_rules.hpp"
+
 #include <algorithm>
 
 namespace inquest {
@@ -49,7 +51,10 @@ void Lease::end() {
 }
 
 void Lease::granted(MemberId voter, const VoterSet& voters, const Grant& grant) {
-    if (grant.session != session_ || voters != voters_) return;
+    if (grant.session != session_) return;
+    const bool is_bridged =
+        grants_ && bridges(self_, voters_, voters) && bridges(voter, voters_, voters);
+    if (voters != voters_ && !is_bridged) return;
     const auto* const found = std::find(voters_.begin(), voters_.end(), voter);
     if (found == voters_.end()) return;
     std::optional<ClockSample>& newest = newest_[static_cast<std::size_t>(found - voters_.begin())];

@@ -1,4 +1,5 @@
 // Records evidence: beats heard and refused, this node's links and stalls, and the state of paths.
+#include "heartbeat/core/node/grant_rules.hpp"
 #include "heartbeat/core/node/node.hpp"
 #include "heartbeat/core/settings/text_format.hpp"
 
@@ -130,8 +131,9 @@ void Node::accept(std::size_t index, const BeatHeard& heard, Instant now) {
         relays_.heard(index, heard.beat, arrived);
     const bool is_direct = heard.beat.via == no_member_id;
     const VoterSet& voters = heard.beat.voter_set;
-    peers_[index].discards_grants =
-        (is_direct && heard.retired_key) || (!voters.empty() && voters != ledger_.voters);
+    const bool accepts_voters = voters.empty() || voters == ledger_.voters ||
+                                bridges(heard.beat.sender, voters, ledger_.voters);
+    peers_[index].discards_grants = (is_direct && heard.retired_key) || !accepts_voters;
     if (!is_direct) return;
     note_end_of_isolation(arrived);
     LocalSide& side = sides_[heard.path.value];

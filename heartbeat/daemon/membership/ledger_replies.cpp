@@ -289,11 +289,14 @@ std::string ledger_reply(const LedgerContext& k) {
     return dump(reply);
 }
 
-std::string bad_disks_remark(const LedgerContext& k) {
+/// Members without a vote can delay a change too.
+std::string why_members_lag(const LedgerContext& k) {
     std::string text;
     for (const AgreedMember& member : k.runner->agreement().state().members) {
         if (const auto disk = k.runner->disk_of(member.id).state; disk != wire::StateDisk::ok)
             text += fmt::format("; the state disk of {} is {}", member.name, wire::word(disk));
+        else if (member.votes == Vote::no && !reached(k, member))
+            text += fmt::format("; {} is not reached", member.name);
     }
     return text;
 }
@@ -334,7 +337,7 @@ std::string blocker(const LedgerContext& k, agreement::Blocker holdup) {
         case agreement::Blocker::busy: return "the coordinator, which is busy or has a slow disk";
         case agreement::Blocker::members_behind:
             return "members that have not applied the last change yet" + silent +
-                   bad_disks_remark(k);
+                   why_members_lag(k);
         case agreement::Blocker::majority_away:
             return "a majority of the remaining voters, without which the cluster would lose "
                    "quorum" +

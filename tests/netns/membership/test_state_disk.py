@@ -133,3 +133,16 @@ def test_an_owner_with_a_bad_disk_keeps_its_vm(lab: Lab) -> None:
     stays(lab, lease + 3, lambda: hosts(lab, "vm1") != ["n3"], "vm1 runs on")
     invited = lab.must("n1", "inquest", "invite", "n4", *lab.record().plan.placed("n4"))
     expect("warning: the state disk of n3 is failing" in invited.err, f"a warning: {invited.err}")
+
+
+@needs(**{**GUESTS, "nodes": 4})
+def test_a_voter_leaves_beside_an_owner_with_a_bad_disk(lab: Lab) -> None:
+    start_guarded(lab, "n3", "vm1")
+    lab.stop_daemon("n3")
+    lab.must("n3", "sh", "-ec", READ_ONLY)
+    lab.start("n3")
+    await_disk(lab, "n3", "failing")
+    lab.must("n4", "inquest", "leave")
+    lease = status(lab, "n3")["lease"]["length_ms"] / 1000
+    stays(lab, lease + 3, lambda: hosts(lab, "vm1") != ["n3"], "vm1 runs on")
+    expect(status(lab, "n3")["lease_remaining_ms"] > 0, "n3 has its lease")

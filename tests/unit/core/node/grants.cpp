@@ -185,7 +185,13 @@ TEST_SUITE("core: grants") {
              [](Beat& beat) { beat.row[0].grant->session = Session(3); }, false, false},
             {"who has heard it and grants nothing", [](Beat& beat) { beat.row[0].grant.reset(); },
              false, false},
-            {"among other voters", [](Beat& beat) { beat.voter_set.resize(2); }, false, false},
+            {"among fewer voters", [](Beat& beat) { beat.voter_set.resize(2); }, false, true},
+            {"among five voters",
+             [](Beat& beat) {
+                 beat.voter_set.push_back(MemberId(4));
+                 beat.voter_set.push_back(MemberId(5));
+             },
+             false, false},
             {"for a beat that has not left",
              [](Beat& beat) { ++beat.row[0].grant->sequence.value; }, false, false},
         };

@@ -122,14 +122,30 @@ TEST_SUITE("core: lease") {
         CHECK(lease.remaining(reading(2s)) == 29s);
     }
 
-    TEST_CASE("a grant counts for its own session and its own voters alone") {
+    TEST_CASE("a grant counts for its own session alone") {
         Holder holder(3);
         holder.lease.granted(member(2), voters(3), {Session(6), Sequence(39)});
         CHECK(holder.remaining(40s) == 0s);
-        holder.lease.granted(member(2), voters(4), {session, Sequence(39)});
-        CHECK(holder.remaining(40s) == 0s);
         holder.granted(2, 39);
         CHECK(holder.remaining(40s) == 29s);
+    }
+
+    TEST_CASE("a grant among other voters counts if its sender and this node block both sets") {
+        const auto counts = [](Holder holder, const VoterSet& named) {
+            for (int voter = 2; voter <= 5; ++voter)
+                holder.lease.granted(member(voter), named, {session, Sequence(39)});
+            return holder.remaining(40s) == 29s;
+        };
+        CHECK(counts(Holder(3), voters(4)));
+        CHECK(counts(Holder(4), voters(3)));
+        CHECK(counts(Holder(3), voters(2)));
+        CHECK_FALSE(counts(Holder(4), voters(5)));
+        CHECK_FALSE(counts(Holder(5), voters(4)));
+        CHECK_FALSE(counts(Holder(4, false), voters(3)));
+        CHECK_FALSE(counts(Holder(3), voters(1)));
+        VoterSet others;
+        for (const int voter : {2, 3, 4}) others.push_back(member(voter));
+        CHECK_FALSE(counts(Holder(4), others));
     }
 
     TEST_CASE("without a ledger there is none") {
