@@ -182,3 +182,18 @@ def test_a_move_outlives_whoever_is_at_work_on_it(lab: Lab) -> None:
     survives(lab, "the guard where it comes to", lambda _, target: guard(target))
     survives(lab, "libvirtd where it leaves", lambda source, _: libvirtd(source))
     survives(lab, "libvirtd where it comes to", lambda _, target: libvirtd(target))
+
+
+@needs(**CLUSTER, bound=420.0)
+def test_a_restarted_guard_resumes_the_guest_that_has_arrived(lab: Lab) -> None:
+    begin(lab)
+    before = last_tick(lab.name, GUEST)
+    move = half_way(lab, "n3", "n1", "n2")
+    Guardd(lab, "n1").kill(signal.SIGKILL)
+    lab.must("n1", "nft", "delete table inet trickle")
+    eventually(lambda: hosts(lab, GUEST) == ["n1"], "the migration completes")
+    expect("paused" in virsh(lab, "n1", "domstate", GUEST).out, "the guest waits for a guard")
+    start_guard(lab, "n1")
+    expect(runs_once(lab) == "n1", "which resumes it")
+    expect(last_tick(lab.name, GUEST).nonce == before.nonce, "as it was")
+    move.ended()
