@@ -115,9 +115,15 @@ tl::expected<ledger::Restored, EntryRefusal> new_generation(const ClusterState& 
                                                             ledger::Term term,
                                                             const Recovered& recovered) {
     ClusterEntry entry{.asked_by = recovered.survivor, .wall_seconds = recovered.wall_seconds};
-    entry.body = recovered;
     ClusterState state = base;
-    const EntryRefusal refusal = apply(state, base.index + 1, entry, wire::encode(entry));
+    // Alone, this node would raise the level next. Before the recovery, that keeps the old leases.
+    if (state.level < supported_level && !state.vms.list.empty()) {
+        entry.body = LevelSet{supported_level, std::string(first_version_of(supported_level))};
+        const EntryRefusal refusal = apply(state, state.index + 1, entry, wire::encode(entry));
+        if (refusal != EntryRefusal::none) return tl::unexpected(refusal);
+    }
+    entry.body = recovered;
+    const EntryRefusal refusal = apply(state, state.index + 1, entry, wire::encode(entry));
     if (refusal != EntryRefusal::none) return tl::unexpected(refusal);
     ledger::Voters voters;
     voters.push_back(recovered.survivor);

@@ -10,6 +10,7 @@
 #include "heartbeat/wire/bus/cluster_codec.hpp"
 #include "heartbeat/wire/bus/ledger_backup.hpp"
 #include "tests/unit/agreement/agreed_cluster.hpp"
+#include "tests/unit/core/cluster/vm_states.hpp"
 #include "tests/unit/store/files.hpp"
 
 #include <doctest/doctest.h>
@@ -149,6 +150,17 @@ TEST_SUITE("daemon: recovering") {
         CHECK(after->index == 19);
         CHECK(after->keys[0] == key);
         CHECK_FALSE(new_generation(*base, ledger::Term(6), {.generation = 4}).has_value());
+    }
+
+    TEST_CASE("a ledger of an earlier release keeps the old leases too") {
+        const ClusterState base = test::owned_by_n3().told.state;
+        REQUIRE(base.level < 4);
+        const auto begun = new_generation(base, ledger::Term(6),
+                                          Recovered{2, MemberId(1), test::key(2), "root", 5});
+        REQUIRE(begun.has_value());
+        const auto after = wire::decode_state(begun->snapshot.bytes);
+        REQUIRE(after.has_value());
+        CHECK(after->removed_machines.size() == 2);
     }
 
     TEST_CASE("without a word nothing is begun") {
