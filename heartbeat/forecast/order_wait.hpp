@@ -1,4 +1,4 @@
-// How long `--after`, or else the rounds in which many VMs start, delay the last start of a failover.
+// How long `--after`, or the rounds of many starts, delay the last start of a failover.
 #pragma once
 
 #include "heartbeat/core/cluster/cluster_state.hpp"
