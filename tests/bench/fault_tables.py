@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import steps
-from faults import BY_KEY, FAULTS, NO_CELL, Fault
+from faults import BY_KEY, DETAILS, FAULTS, NO_CELL, Fault
 from figures import short
 from pacemaker import NAME as PACEMAKER
 from results import OURS, OURS_SHORT, Results, Row
@@ -51,18 +51,24 @@ def peer_text(run: Results, fault: Fault) -> str:
     return cell(row, PACEMAKER) + age(run, row, PACEMAKER) if row else fault.no_peer or NO_CELL
 
 
+def fault_lines(run: Results, fault: Fault) -> list[list[str]]:
+    """The forecast ends with the start. It stands beside that time, where that is measured."""
+    whole = row_of(run, f"failover/{fault.key}")
+    compared = row_of(run, f"started/{fault.key}") or whole
+
+    def line(title: str, row: Row | None, goal: float | None, peer: str) -> list[str]:
+        forecast = forecast_text(run, fault, row.figure(OURS)) if row and row is compared else "–"
+        return [title, *judged(run, row, goal), forecast, peer]
+
+    return [line(fault.title, whole, fault.goal, peer_text(run, fault))] + [
+        line(f"… {title}", row, fault.pause_goal if key == "pause" else None, "–")
+        for key, title in DETAILS.items()
+        if (row := row_of(run, f"{key}/{fault.key}"))
+    ]
+
+
 def failovers(run: Results) -> str:
-    lines = []
-    for fault in FAULTS:
-        row = row_of(run, f"failover/{fault.key}")
-        forecast = forecast_text(run, fault, row.figure(OURS)) if row else "–"
-        lines.append([fault.title, *judged(run, row, fault.goal), forecast, peer_text(run, fault)])
-        for key, title, goal in (
-            ("pause", "… the pause of the other guests", fault.pause_goal),
-            ("first", "… the first of them", None),
-        ):
-            if beside := row_of(run, f"{key}/{fault.key}"):
-                lines.append([title, *judged(run, beside, goal), "–", "–"])
+    lines = [line for fault in FAULTS for line in fault_lines(run, fault)]
     return table(["fault", OURS, "goal", "", "forecast", PACEMAKER], lines)
 
 

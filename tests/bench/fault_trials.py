@@ -16,7 +16,7 @@ import steps
 from bench_parts import report
 from check import ask, eventually
 from failover import GUEST
-from faults import KILLED, POWER_AND_BMC, Fault, Trials
+from faults import DETAILS, KILLED, POWER_AND_BMC, Fault, Trials
 from guests import expect_no_twins, hosts
 from laboratory import Lab, each
 from managers import InquestManager, Manager
@@ -46,6 +46,10 @@ class Cell:
         spent = time.monotonic() - self._begun
         report(f"  {self.fault.key}, {self._program}: {took:.1f} s ({spent:.0f} s into the part)")
 
+    def add_details(self, **seconds: float) -> None:
+        for key, value in seconds.items():
+            self.add(f"{key}/{self.fault.key}", f": {DETAILS[key]}", value)
+
     def add_steps(self, lab: Lab, guest: str, since: float, took: float) -> None:
         for name, seconds in steps.measure(lab, guest, since, took).items():
             self.add(f"step/{self.fault.key}/{name}", f": {name}", seconds)
@@ -66,7 +70,7 @@ def forecast(manager: Manager, kind: str, victim: str) -> list[float | None]:
     return [
         one["seconds"]
         for node in ask(manager.lab, asked, "capacity").get("forecast", [])
-        for one in node["faults"]
+        for one in node["faults"] + node.get("service_faults", [])
         if node["node"] == victim and one["fault"] == kind
     ]
 
@@ -75,7 +79,7 @@ def of_inquest(lab: str, binaries: str, cell: Cell) -> None:
     manager = InquestManager(lab, cell.fault.cluster, binaries)
     manager.set_up()
     if cell.fault.kind == KILLED:
-        kill_qemus(manager.lab, cell)
+        kill_qemus(manager, cell)
     elif manager.cluster.has_ceph:
         on_ceph(manager, cell)
     else:
@@ -128,6 +132,8 @@ def lose_full_host(manager: Manager, cell: Cell) -> None:
     each(away, lambda guest: ceph_failover.move_back(lab, guest, victim))
     said = forecast(manager, cell.fault.kind, victim)
     boots = {guest: boot_of(lab, guest) for guest in guests}
+    others = [node for node in manager.nodes if node != victim]
+    work_before = steps.hypervisor_work(lab, others)
     since, took = lab.kill(victim), dict[str, float]()
 
     def all_write() -> bool:
@@ -137,10 +143,12 @@ def lose_full_host(manager: Manager, cell: Cell) -> None:
         return len(took) == len(guests)
 
     wait_until(all_write, cell.fault.bound, "all guests write again", pause=0.05)
+    work = steps.hypervisor_work(lab, others) - work_before
     expect_no_twins(lab)
     first, *_, last = took
     cell.add_failover(took[last])
-    cell.add(f"first/{cell.fault.key}", ": the first", took[first])
+    assigned, started = steps.last_assigned_and_started(lab, others[0], guests, since)
+    cell.add_details(first=took[first], assigned=assigned, started=started, work=work)
     cell.add_forecast(said)
     cell.add_steps(lab, last, since, took[last])
 
@@ -154,7 +162,7 @@ def on_ceph(manager: Manager, cell: Cell) -> None:
             trial = ceph_failover.one_cut(lab, case, writes, guest)
             cell.add_failover(trial.first_write)
             cell.add_forecast(said)
-            cell.add(f"pause/{cell.fault.key}", ": pause of the other guests", trial.pause)
+            cell.add_details(pause=trial.pause)
             cell.add_steps(lab, guest, trial.since, trial.first_write)
             ceph_failover.expect_no_harm(lab, writes)
             if cell.has_enough():
@@ -162,18 +170,20 @@ def on_ceph(manager: Manager, cell: Cell) -> None:
             ceph_failover.bring_back(lab, guest)
 
 
-def kill_qemus(lab: Lab, cell: Cell) -> None:
-    """The guests take turns, so that none reaches its restart limit, and each QEMU has run
-    for a while."""
-    guests = itertools.cycle(ceph_failover.HOMES)
+def kill_qemus(manager: Manager, cell: Cell) -> None:
+    """Each guest only once: the guard pauses before it restarts a VM that has crashed again."""
+    lab = manager.lab
     with ceph_failover.under_load(lab.name) as writes:
         time.sleep(5)
-        while not cell.has_enough():
+        for guest, home in ceph_failover.HOMES.items():
+            if cell.has_enough():
+                return
+            said = forecast(manager, KILLED, home)
             time.sleep(2 + random.random())
-            guest = next(guests)
             boot, pid = boot_of(lab, guest), steps.qemu_id(lab, guest)
             since, why = time.time(), f"{guest} writes again"
             os.kill(pid, signal.SIGKILL)
             again = eventually(lambda: writes[guest].first_after(boot), why, cell.fault.bound)
             cell.add_failover(again - since)
+            cell.add_forecast(said)
             ceph_failover.expect_no_harm(lab, writes)

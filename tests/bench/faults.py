@@ -8,8 +8,20 @@ from dataclasses import dataclass, replace
 
 #: The faults themselves, by the names of `inquest capacity --json`.
 POWER_OFF, PANIC, HANG, POWER_AND_BMC = "power-off", "panic", "hang", "power-and-bmc"
-#: The forecast has no time for these.
-KILLED, HANG_IN_RACK = "killed", "hang-in-rack"
+KILLED = "vm-crashes"
+#: A HANG, until the condemnation.
+HANG_IN_RACK = "hang-in-rack"
+#: The figures below a fault's row, by the first part of their keys.
+DETAILS = {
+    "pause": "the pause of the other guests",
+    "first": "the first of them",
+    "assigned": "until the ledger has assigned the last",
+    "started": "until libvirt has started the last",
+    "work": "the work of QEMU and libvirtd, for each processor",
+    "hung": "until it is seen hung",
+    "overdue": "until its watchdog is overdue",
+    "committed": "from then until the commit",
+}
 MANY_TRIALS, FEW_TRIALS, FEWEST_TRIALS = 20, 5, 3
 #: A failover that takes this long gets few trials.
 SLOW_SECONDS = 20.0
@@ -60,7 +72,7 @@ class Fault:
         if len(seconds) < FEW_TRIALS:
             return False
         is_slow = max(self.goal or 0, min(seconds)) >= SLOW_SECONDS
-        is_hard_to_repeat = self.kind in (KILLED, HANG_IN_RACK) or self.cluster.guests > 1
+        is_hard_to_repeat = self.kind == HANG_IN_RACK or self.cluster.guests > 1
         return is_slow or is_hard_to_repeat or len(seconds) >= MANY_TRIALS
 
 

@@ -10,13 +10,25 @@ sys.path.append(str(FilePath(__file__).resolve().parents[1] / "rack"))
 
 import founding  # noqa: E402
 import hanging  # noqa: E402
+from check import ask  # noqa: E402
 from fault_trials import Cell  # noqa: E402
+from faults import HANG  # noqa: E402
 from figures import BenchError  # noqa: E402
 from rack import Rack  # noqa: E402
 
 #: Emulated machines need slower heartbeats. All other timings are those of `inquest setup`.
 TIMING = {"beat_interval": "250ms", "path_limit": "1500ms"}
 WATCHDOG_SECONDS = 4
+
+
+def forecast(rack: Rack, asked: str, victim: str) -> list[float | None]:
+    said = [
+        one.get("condemned_after_ms")
+        for node in ask(rack, asked, "capacity")["forecast"]
+        for one in node["faults"]
+        if node["node"] == victim and one["fault"] == HANG
+    ]
+    return [None if milliseconds is None else milliseconds / 1000 for milliseconds in said]
 
 
 def measure(binaries: str, cell: Cell) -> None:
@@ -30,7 +42,11 @@ def measure(binaries: str, cell: Cell) -> None:
             founding.own_vm(rack, "n3")
             if (timeout := hanging.watchdog_timeout(rack, "n3")) != WATCHDOG_SECONDS:
                 raise BenchError(f"the watchdog fires after {timeout} s, not {WATCHDOG_SECONDS}")
-            cell.add_failover(hanging.seconds_until_condemned(rack, "n1", "n3", cell.fault.bound))
+            said = forecast(rack, "n1", "n3")
+            hung, overdue, took = hanging.time_hang(rack, "n1", "n3", cell.fault.bound)
+            cell.add_failover(took)
+            cell.add_forecast(said)
+            cell.add_details(hung=hung, overdue=overdue, committed=took - overdue)
     finally:
         rack.down()
         atexit.unregister(rack.down)

@@ -104,6 +104,13 @@ class Judgements(unittest.TestCase):
             run.row("forecast/bmc", "", "s").add(OURS, said)
             self.assertEqual(fault_tables.forecast_text(run, BY_KEY["bmc"], 10), shown)
 
+    def test_the_forecast_stands_beside_the_start_where_that_is_measured(self):
+        run = Results()
+        for key, seconds in (("failover", 9), ("started", 3), ("forecast", 3.4)):
+            run.row(f"{key}/twenty", "", "s").add(OURS, seconds)
+        lines = fault_tables.fault_lines(run, BY_KEY["twenty"])
+        self.assertEqual([line[-2] for line in lines], ["–", "3.4"])
+
     def test_a_slow_failover_gets_few_trials(self):
         fault = BY_KEY["bmc"]
         self.assertFalse(fault.has_enough([25] * 4 + [19] * 15))

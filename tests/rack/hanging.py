@@ -6,6 +6,7 @@ from __future__ import annotations
 
 import re
 import time
+from typing import NamedTuple
 
 from check import eventually, expect, path_states
 from founding import Paths, over_bond_and_ib
@@ -13,6 +14,14 @@ from layout import IB
 from machine import Machine
 from rack import Rack
 from state import FOLDER
+
+
+class HangTimes(NamedTuple):
+    """Seconds from the hang until the observer has logged it."""
+
+    hung: float
+    overdue: float
+    condemned: float
 
 
 def paths(node: str) -> Paths:
@@ -33,7 +42,7 @@ def hang(rack: Rack, node: str) -> float:
     return (share / "hung").stat().st_ctime
 
 
-def seconds_until_condemned(rack: Rack, observer: str, node: str, bound: float) -> float:
+def time_hang(rack: Rack, observer: str, node: str, bound: float) -> HangTimes:
     """Lets the node hang. It reads only the log, since a command would slow the observer."""
     eventually(lambda: path_states(rack, observer, node)[IB] == "fresh", f"{node}'s card is heard")
     known = len(rack.log(observer))
@@ -41,8 +50,18 @@ def seconds_until_condemned(rack: Rack, observer: str, node: str, bound: float) 
     def said() -> str:
         return rack.log(observer)[known:]
 
-    since, sentence = hang(rack, node), f"condemned {node}, "
-    eventually(lambda: sentence in said(), sentence, bound, said, pause=0.005)
-    took = time.time() - since
-    expect(re.search(rf"peer={node} verdict=\S+->hung", said()), f"it was seen hung: {said()}")
-    return took
+    hung, overdue = rf"peer={node} verdict=\S+->hung", f"peer={node} calls-for-condemnation"
+    condemned = f"condemned {node}, "
+    since, logged = hang(rack, node), dict[str, float]()
+
+    def is_condemned() -> bool:
+        text, seconds = said(), time.time() - since
+        for pattern in (hung, overdue, condemned):
+            if re.search(pattern, text):
+                logged.setdefault(pattern, seconds)
+        return condemned in logged
+
+    eventually(is_condemned, condemned, bound, said, pause=0.005)
+    expect(hung in logged, f"it was seen hung: {said()}")
+    # Another coordinator may be quicker than this observer.
+    return HangTimes(logged[hung], logged.get(overdue, logged[condemned]), logged[condemned])

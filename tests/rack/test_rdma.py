@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+import time
 
 import founding
 import hanging
@@ -32,6 +33,7 @@ from rack import Rack
 from stage import on
 
 MINUTE = 60.0
+LONG_WAIT_SECONDS = 90
 BEAT_PORT = "7740"
 
 
@@ -66,8 +68,10 @@ def test_who_hangs_is_told_from_who_is_off(rack: Rack) -> None:
 
 
 def begin_with_long_wait(rack: Rack) -> None:
-    timing = founding.RESTART_TIMING | dict.fromkeys(("condemn_after", "boot_grace", "lease"), "5m")
-    founding.found(rack, {}, hanging.paths, timing)
+    longer = {"condemn_after": f"{LONG_WAIT_SECONDS}s", "boot_grace": "5m", "lease": "5m"}
+    founding.found(rack, {}, hanging.paths, founding.RESTART_TIMING | longer)
+    # A boot that is younger than condemn_after is not condemned for its silence.
+    time.sleep(LONG_WAIT_SECONDS)
 
 
 @on(begin_with_long_wait)
@@ -75,7 +79,7 @@ def test_a_hung_owner_is_condemned_once_its_watchdog_is_due(rack: Rack) -> None:
     """Long before condemn_after, although its card falls silent at the reset."""
     founding.own_vm(rack, "n3")
     first, timeout = boot(rack, "n3"), hanging.watchdog_timeout(rack, "n3")
-    took = hanging.seconds_until_condemned(rack, "n1", "n3", bound=3 * MINUTE)
+    took = hanging.time_hang(rack, "n1", "n3", bound=LONG_WAIT_SECONDS - 10).condemned
     # Its last heartbeat may be as old as path_limit when it hangs.
     expect(took > timeout - 3, f"it had its watchdog's {timeout} s to recover, not {took:.1f}")
     stands = condemned(rack, "n1", "n3")
