@@ -90,3 +90,18 @@ def test_a_drain_without_corosync_restarts_only_if_it_may(lab: Lab) -> None:
     lab.must("n1", "touch", "/run/ended")  # The backup cannot clear its lock.
     done = lab.run("n1", "inquest", "maintenance", "on", "--restart", timeout=180)
     expect(done.code == 0 and settled(lab, 2) != "n1", f"the node is drained: {done}")
+
+
+@needs(nodes=3, vms=1, proxmox=True, members="ledger")
+def test_a_stopped_vm_keeps_its_lock_without_corosync(lab: Lab) -> None:
+    guard(lab, "n1")
+    lab.must("n1", "inquest", "vm", "stop", "101")
+    lab.must("n1", "qm", "set", "101", "--lock", "backup")
+    await_words(lab, "n2", "cat /etc/pve/inquest/101.dead-lock", "unowned")
+    lab.cut("n1", "lan-a")
+    await_words(lab, "n1", "cat /etc/pve/.members", '"quorate": 0')
+    Running(lab, "n2", ("inquest", "vm", "start", "101"))
+    await_words(lab, "n2", "inquest vm show 101", "locked (backup)")
+    expect(not hosts(lab, "vm1"), "it does not start beside the backup")
+    lab.must("n2", "inquest", "fence", "off", "n1", "--yes")
+    settled(lab, 2)

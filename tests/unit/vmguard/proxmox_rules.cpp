@@ -148,6 +148,19 @@ TEST_CASE("proxmox: the lock of a stopped guest holds until its node is off") {
     CHECK_FALSE(is_stale(file));
 
     SUBCASE("a receipt") { file.is_node_off = true; }
+    SUBCASE("a receipt that has ended") {
+        file.is_node_off = true;
+        file.dead_lock = find_unowned_lock(guest, file).value();
+        file.is_node_off = false;
+    }
+    SUBCASE("the guest has begun to run under that lock") {
+        file.is_here = true;
+        guest.wanted.goal = Goal::run;
+        guest.qemu = "prelaunch";
+        CHECK_FALSE(find_unowned_lock(guest, file));
+        guest.qemu = "running";
+        file.dead_lock = find_unowned_lock(guest, file).value();
+    }
     SUBCASE("a later lock") { file.changed_seconds = 600; }
     SUBCASE("a new boot") {
         file.dead_lock = lock_note(file);

@@ -15,6 +15,16 @@ bool is_lock_unowned(const Duty& duty, const GuestFile& file) {
            !duty.all->condemned && !duty.is_shutting_down;
 }
 
+std::optional<std::string> note_after_unowned(const LocalGuest& guest, const GuestFile& file) {
+    // The receipt ends with the node's power-on or removal, and the note keeps what it has proven.
+    if (file.is_node_off && !file.is_node_online) return lock_note(file);
+    // Start has resumed the QEMU of a backup, so a fence precedes the next start after all.
+    if (file.is_here && guest.duty().has_goal(wire::VmGoal::run) && guest.has_qemu() &&
+        guest.status() == "running")
+        return "";
+    return std::nullopt;
+}
+
 }  // namespace
 
 std::string lock_note(const GuestFile& file) {
@@ -48,9 +58,9 @@ std::optional<std::string> find_dead_lock(LocalGuest& guest, const GuestFile& fi
 
 std::optional<std::string> find_unowned_lock(const LocalGuest& guest, const GuestFile& file) {
     if (!file.is_quorate || !is_locked(file) || file.lock == "migrate") return std::nullopt;
-    const bool is_noted =
-        file.dead_lock == lock_note(file) || file.dead_lock == unowned_lock_note(file);
-    if (is_noted || !is_lock_unowned(guest.duty(), file)) return std::nullopt;
+    if (file.dead_lock == unowned_lock_note(file)) return note_after_unowned(guest, file);
+    if (file.dead_lock == lock_note(file) || !is_lock_unowned(guest.duty(), file))
+        return std::nullopt;
     return unowned_lock_note(file);
 }
 

@@ -19,7 +19,7 @@ bool drops_mark(LocalGuest& guest, const GuestFile& file, std::uint64_t epoch) {
 std::string lock_advice(const std::string& id, const GuestFile& file) {
     if (!file.is_node_online && file.lock != "create")
         return "locked (" + file.lock + ") on " + file.node +
-               ", which corosync has lost; bring that node back, or fence it";
+               ", which corosync has lost; fence that node, or see docs/reference/proxmox.md";
     return "locked (" + file.lock + "); if no task runs, `" +
            (file.is_container ? container_kind : vm_kind).tool +
            (file.lock == "mounted" ? " unmount " : " unlock ") + id + "` on " + file.node;
