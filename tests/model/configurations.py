@@ -435,6 +435,8 @@ DROPPED = (
             "grow", "DROP_SWITCH_ON_APPEND", ONE_GUEST),
     Dropped("grants-name-voters", "X counts all grants that name other voters than its own",
             "shrink", "DROP_GRANTS_NAME_VOTERS", "receipt_true"),
+    Dropped("bridge-in-both", "a voter of only one set bridges a change",
+            "shrink", "DROP_BRIDGE_IN_BOTH", "receipt_true"),
     Dropped("voters-only", "X counts itself although it is no voter",
             "witnesses", "DROP_VOTERS_ONLY", ONE_GUEST),
     Dropped("confirm-first", "a member repeats a cut by a state of any age",

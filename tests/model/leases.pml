@@ -22,8 +22,12 @@
 
 /* While X grants to itself, X and one more voter of both sets block either: no set here has over four. */
 #define EITHER 2
-#ifdef CHANGES_VOTERS
+#ifdef DROP_BRIDGE_IN_BOTH
+#define BRIDGES(v) 1
+#else
 #define BRIDGES(v) (OLD_VOTERS & NEW_VOTERS & BIT(v))
+#endif
+#ifdef CHANGES_VOTERS
 #define NAMED(v) (GRANTS(0) && BRIDGES(0) && BRIDGES(v) -> EITHER : in_new[v])
 #else
 #define NAMED(v) in_new[v]
