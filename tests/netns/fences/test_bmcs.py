@@ -100,7 +100,8 @@ def test_a_repaired_slow_bmc_arms_with_a_warning_and_fences(lab: Lab) -> None:
         expect("bmc-n4 needs about" in armed.err, f"it warns: {armed}")
         eventually(lambda: "wrong user" not in str(probes(lab, ready=False)), "all try it at once")
         # A probe that ran out of time is repeated after up to 75 s.
-        eventually(lambda: not probes(lab, ready=False), "each has tested it again", bound=180.0)
+        eventually(lambda: not probes(lab, ready=False), "each has tested it again", bound=180.0,
+                   seen=lambda: probes(lab, ready=False))
         table = lab.must("n1", "inquest", "fence", "status").out
         print(table)
         expect(" slow " in table, "and so does the table")

@@ -121,7 +121,8 @@ def test_a_late_renewal_restarts_no_vm(lab):
 
 
 def hold_up(lab: Lab, source: str, target: str) -> None:
-    lab.must(target, "nft", TRICKLE.replace("49152-49215", "16514"))
+    """Keepalives use the same port as the memory, and must pass."""
+    lab.must(target, "nft", TRICKLE.replace("49152-49215", "16514 meta length > 300"))
     Running(lab, source, ("inquest", "vm", "move", GUEST, target))
     eventually(lambda: come_in(lab, source) > 0, "the memory is on its way")
 
@@ -133,7 +134,8 @@ def test_changes_and_faults_during_a_migration(lab):
     lab.must("n1", "inquest", "rekey")
     log = power.home(lab.record(), "n2") / "log/inquest-migration.log"
     eventually(lambda: log.read_text().count("certificate=loaded") == 2, "n2 has renewed")
-    expect(len(hosts(lab, GUEST)) == 2, "the migration goes on")
+    shown = lab.run("n1", "inquest", "vm", "show", GUEST).out
+    expect(len(hosts(lab, GUEST)) == 2, f"the migration goes on: {shown}")
     lab.must("n2", "nft", "delete table inet trickle")
     expect(runs_once(lab) == "n2", "and completes")
 
