@@ -268,6 +268,21 @@ class Examiner {
             faults.push_back({What::no_medium, medium_name(drive), vm.uuid});
     }
 
+    /// An overlay that was merged or given up can stay newer than an idle disk, and would hold the
+    /// next failover. `vm.live` may predate a snapshot, so libvirt has the last word.
+    void outdate_leftover_overlays(const Examined& vm) const {
+        for (const domain::Disk& disk : domain::disks_of(vm.live)) {
+            if (storage::newer_overlay(disk).empty()) continue;
+            const Domain running = domain_of(connection_, vm.uuid);
+            char* const xml = running ? virDomainGetXMLDesc(running.get(), 0) : nullptr;
+            const auto disks = domain::disks_of(xml == nullptr ? "" : xml);
+            std::free(xml);
+            if (std::ranges::count(disks, disk.source, &domain::Disk::source) > 0 &&
+                virDomainIsActive(running.get()) == 1)
+                storage::touch_image(disk);
+        }
+    }
+
     void examine_filters(const Examined& vm, std::vector<wire::VmFault>& faults) {
         for (const std::string& name : filters_of(vm.definition)) {
             const auto [filter, is_new] = filters_.try_emplace(name);
@@ -324,6 +339,7 @@ PreflightResult libvirt_examination(const Connection& connection, const std::vec
     for (const Examined& vm : vms) {
         examiner.examine_needs(vm, faults);
         examiner.examine_paths(vm, faults);
+        examiner.outdate_leftover_overlays(vm);
         examiner.examine_filters(vm, faults);
         examiner.examine_name(vm, faults);
         links.merge(examiner.links_of(vm));

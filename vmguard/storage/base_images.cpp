@@ -128,4 +128,11 @@ std::string newer_overlay(const domain::Disk& disk) {
     return newest == image ? "" : newest;
 }
 
+void touch_image(const domain::Disk& disk) {
+    const std::string path = image_path(disk);
+    if (::utimensat(AT_FDCWD, path.c_str(), nullptr, 0) == 0) return;
+    const AsOwnerOf owner(path);
+    ::utimensat(AT_FDCWD, path.c_str(), nullptr, 0);
+}
+
 }  // namespace inquest::storage

@@ -18,4 +18,7 @@ std::vector<domain::HostPath> base_images(const domain::Disk& disk);
 /// other may be a stranger's disk, which can hang or begin with a forged header.
 std::string newer_overlay(const domain::Disk& disk);
 
+/// Sets the time of the disk's last write to now.
+void touch_image(const domain::Disk& disk);
+
 }  // namespace inquest::storage
