@@ -128,8 +128,8 @@ std::string version_of(MemberId id, const PeerReport& report, const ReplyContext
     const AgreementRunner* runner = k.membership.runner();
     if (runner == nullptr) return "";
     const std::string reported = runner->version_of(id, k.clocks.now);
-    const bool is_settled =
-        report.verdict == Verdict::alive && k.clocks.now - report.since > std::chrono::seconds(5);
+    const bool is_heard = report.verdict == Verdict::alive || report.verdict == Verdict::degraded;
+    const bool is_settled = is_heard && k.clocks.now - report.since > std::chrono::seconds(5);
     return reported.empty() && is_settled && runner->agreement().state().level == 0 ? "0.1.0"
                                                                                     : reported;
 }
