@@ -16,6 +16,12 @@ bool tells_of_shutdown(const placement::Finding& finding) {
            finding.kind == placement::Finding::Kind::ends_storage;
 }
 
+/// `last_heard` is noted once in each report interval.
+bool has_reported_since(const Replica& replica, const placement::Host& host, Instant last_heard) {
+    return host.is_heard() &&
+           replica.now - last_heard > host.age + 2 * replica.settings.report_interval;
+}
+
 }  // namespace
 
 void Departures::keep_announcement(placement::HypervisorStatus& own, Instant now) {
@@ -49,6 +55,7 @@ Instant Departures::last_heard(const Replica& replica, MemberId member) const {
 placement::QuorumOutlook Departures::outlook(const Replica& replica,
                                              const placement::Hosts& hosts) const {
     int staying = 0;
+    int partitioned = 0;
     int restarting = 0;
     for (const AgreedMember& member : replica.state.members) {
         const auto host = std::ranges::find(hosts, member.id, &placement::Host::member);
@@ -56,9 +63,14 @@ placement::QuorumOutlook Departures::outlook(const Replica& replica,
         const Instant since = last_heard(replica, member.id);
         if (ledger::contains(replica.reachability.heard, member.id))
             ++staying;
+        else if (host != hosts.end() && has_reported_since(replica, *host, since))
+            ++partitioned;
         else if (replica.now < after(since, placement::restart_silence_max))
             ++restarting;
     }
+    // A voter that some other node does not hear still grants to this one, and to those that all
+    // hear. With only such voters left, they may be cut off from each other.
+    if (staying > 0) staying += partitioned;
     // The guests need only the lease quorum, which is two of four votes.
     const auto needed = static_cast<int>(lease_quorum(replica.state.votes()));
     if (staying >= needed) return placement::QuorumOutlook::kept;
