@@ -137,6 +137,10 @@ bool OutageCauses::fits(const GuardedVm& vm, std::size_t host) const {
         return false;
     // A fenced node stays condemned until it boots.
     if (member->condemnation && !hypervisor.cut().empty()) return false;
+    // A container would start on a full node, but only with memory that its guests are using.
+    if (hypervisor.is_container(vm.uuid) && hypervisor.memory_free_mib() == 0 &&
+        owner_of(world_, state_, vm) != host)
+        return false;
     return machine.shutdown() == Host::Shutdown::none && takes_orders(world_, host) &&
            guests_.of(vm.uuid).at[host].disks == Disks::answer &&
            hypervisor.lack(vm.uuid).empty() && !stays_cut_off(vm, host) &&
