@@ -1,5 +1,6 @@
 #include "heartbeat/guests/downtime_meter.hpp"
 
+#include "heartbeat/core/cluster/removed_machine_rules.hpp"
 #include "heartbeat/core/cluster/vm_rules.hpp"
 
 #include <algorithm>
@@ -47,6 +48,11 @@ std::string_view downtime_cause(VmFailure::What what) {
     return is_failure(what) ? "crash" : "user";
 }
 
+/// A recovery from lost quorum restarts inquestd, which then has not seen the lost nodes' VMs run.
+std::string_view cause_if_never_seen(const ClusterState& state, const GuardedVm& vm) {
+    return !is_owned(state, vm) && wait_after_recovery(state) ? "node" : "start";
+}
+
 bool restarts_for_uplink(const GuardedVm& vm) {
     return vm.destination != no_member_id && vm.move.cause == MoveCause::network &&
            !vm.move.is_live_only;
@@ -73,7 +79,7 @@ std::string_view DowntimeMeter::find_cause(const ClusterState& state, const Guar
     if (const auto failure = newest_failure(vm); failure && failure != record.last_failure)
         return downtime_cause(failure->what);
     if (record.phase == Phase::in_doubt) return "unknown";
-    if (!record.owner) return "start";
+    if (!record.owner) return cause_if_never_seen(state, vm);
     const AgreedMember* host = state.member(record.owner->member);
     if (host != nullptr && host->departure != Departure::none && vm.is_released) return "move";
     if (host != nullptr && host->condemnation) return "node";

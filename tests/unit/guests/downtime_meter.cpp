@@ -66,6 +66,21 @@ TEST_CASE(
     CHECK(scene.pass(10s, 1, State::running) == Texts{"running node 2400"});
 }
 
+TEST_CASE("downtime: the wait for the leases from before a recovery is no failed start") {
+    Scene scene;
+    scene.meter = {};
+    ClusterState& state = scene.told.told.state;
+    state.vms.vm(uuid(1))->owner.reset();
+    state.recoveries.push_back({.index = 7, .survivor = id(1), .user = "root"});
+    state.removed_machines.push_back(
+        {.id = id(3), .name = "n3", .condemnation = 7, .self_fence_wait = 200s});
+    CHECK(scene.pass(200s) == Texts{"down node 60000"});
+    state.removed_machines.clear();
+    scene.told.accept(given(1, 1, 2));
+    CHECK(scene.pass(1s, 1, State::starting).empty());
+    CHECK(scene.pass(1s, 1, State::running) == Texts{"running node 201000"});
+}
+
 TEST_CASE("downtime: a silent owner that has kept the VM costs nothing") {
     Scene scene;
     CHECK(scene.pass(30s).empty());
