@@ -207,7 +207,8 @@ Explanation Node::explain_condemnation(std::size_t index, Instant now) const {
         leaf.rule = !left ? "self-fencing does not count for it, so waiting does not fence it"
                           : fmt::format(
                                 "its lease and its watchdog run out at most {} after its "
-                                "condemnation is known ({} left on this node's clock)",
+                                "condemnation is known (at most {} left on this node's clock; "
+                                "`inquest health` says when its VMs are expected to start)",
                                 format_duration(*known.self_fence_wait), format_duration(*left));
     }
     if (known.cause == Cause::power_off)
