@@ -215,7 +215,7 @@ wire::Exit restore(const Command& command, const wire::LedgerBackup& backup, con
     const wire::Exit exit = become_member(command, wire::hex(backup.state.uuid));
     if (exit == wire::Exit::healthy)
         say("generation " + std::to_string(after.generation) + " has begun with " + survivor +
-            " alone. Next: `inquest reset-node` on each other node, and invite it again.\n");
+            " alone. Next: `inquest reset-node` on each other node, then `inquest setup` here.\n");
     return exit;
 }
 

@@ -130,6 +130,7 @@ wire::Exit run_reset_node(const Command& command) {
     }
     if (const auto why = watchdog_objection(command)) return refused({*why, wire::Exit::failed});
     print("These files will be deleted:\n" + listed(files));
+    print("The cluster's VMs may still be defined here. Do not start them on this node.\n");
     const bool has_tls = config::has_managed_tls(command.etc);
     if (has_tls)
         print("libvirtd will restart without its TLS port and certificates. VMs keep running.\n");

@@ -49,7 +49,8 @@ std::string afterwards(const RecoveryPlan& plan) {
     if (plan.left_out.empty()) return "a new key is used";
     return "a new key is used, which the others do not have. A node that returns learns of its "
            "removal as soon as it hears this node: run `inquest reset-node` on it and invite it "
-           "again. Reset them one by one, before two of them can meet without this node";
+           "again. Reset them one by one, before two of them can meet without this node. Guarded "
+           "VMs start here once the old leases have run out: see `inquest vm list`";
 }
 
 /// The only vote of the cluster is the one of this node.

@@ -177,6 +177,9 @@ std::string vm_list_text(const Screen& screen, const api::Vms& reply) {
         remarks_of.cells.push_back(vm_remarks(vm));
         found += findings(screen, vm);
     }
+    if (names.cells.empty() && !reply.ledger)
+        return "No VM is guarded. This node has no ledger; see `inquest status`.\n"
+               "If it was a member, its former VMs may run elsewhere: do not start them here.\n";
     if (names.cells.empty()) return none_guarded;
     return table(screen, {names, states, owners, priorities, sizes, remarks_of}) +
            (found.empty() ? "" : "\n" + found);
