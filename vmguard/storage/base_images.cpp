@@ -50,11 +50,11 @@ domain::Qcow2Header header_of(const std::string& path) {
 bool has_own_data(const std::string& path) {
     constexpr std::uint64_t table_bytes_max = 32 << 20;  // QEMU's limit
     const domain::Qcow2Header header = header_of(path);
-    for (std::uint64_t at = 0; at < std::min(header.table_bytes, table_bytes_max);) {
-        const std::string block = image_block(path, header.table_offset + at);
+    for (std::uint64_t scanned = 0; scanned < std::min(header.table_bytes, table_bytes_max);) {
+        const std::string block = image_block(path, header.table_offset + scanned);
         if (block.empty()) break;
-        if (block.find_first_not_of('\0') < header.table_bytes - at) return true;
-        at += block.size();
+        if (block.find_first_not_of('\0') < header.table_bytes - scanned) return true;
+        scanned += block.size();
     }
     return false;
 }

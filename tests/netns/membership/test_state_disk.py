@@ -135,7 +135,7 @@ def test_an_owner_with_a_bad_disk_keeps_its_vm(lab: Lab) -> None:
     expect("warning: the state disk of n3 is failing" in invited.err, f"a warning: {invited.err}")
 
 
-@needs(**GUESTS | {"nodes": 4})
+@needs(nodes=4, vms=1, members="ledger")
 def test_a_voter_leaves_beside_an_owner_with_a_bad_disk(lab: Lab) -> None:
     start_guarded(lab, "n3", "vm1")
     lab.stop_daemon("n3")
