@@ -16,7 +16,8 @@ bool tells_of_shutdown(const placement::Finding& finding) {
            finding.kind == placement::Finding::Kind::ends_storage;
 }
 
-/// `last_heard` is noted once in each report interval.
+/// True for a partitioned host, whose reports go on after it has ceased to count as heard. The
+/// margin keeps out a dead one, since `last_heard` is noted only once in each report interval.
 bool has_reported_since(const Replica& replica, const placement::Host& host, Instant last_heard) {
     return host.is_heard() &&
            replica.now - last_heard > host.age + 2 * replica.settings.report_interval;

@@ -1,6 +1,7 @@
 #include "heartbeat/fencing/removed_machines.hpp"
 
 #include "heartbeat/core/cluster/fence_planning.hpp"
+#include "heartbeat/core/cluster/removed_machine_rules.hpp"
 
 #include <algorithm>
 
@@ -26,8 +27,7 @@ void RemovedMachines::step(const Context& context, StepWriter& out) {
 
 void RemovedMachines::look_for_proof(const RemovedMachine& machine, Watch& watch, Instant now,
                                      StepWriter& out) const {
-    // NTP may make this clock up to a tenth faster.
-    const Duration waited = (now - watch.condemned) / 10 * 9;
+    const Duration waited = certainly_elapsed(now - watch.condemned);
     const bool is_over = machine.self_fence_wait && waited >= *machine.self_fence_wait;
     const bool is_off = !machine.power.empty() && watch.devices_off == machine.power.size();
     if ((is_over || is_off) && now >= watch.next_request) {

@@ -9,6 +9,11 @@
 
 namespace inquest {
 
+/// NTP may make the clock that times a removed machine up to a tenth faster. So only this part of
+/// its reading counts, and a wait takes that much longer.
+constexpr Duration certainly_elapsed(Duration reading) { return reading / 10 * 9; }
+constexpr Duration with_clock_allowance(Duration wait) { return wait / 9 * 10; }
+
 /// Call it before the member and its plugs are removed.
 EntryRefusal keep_unproven_cut(ClusterState& state, const AgreedMember& member);
 

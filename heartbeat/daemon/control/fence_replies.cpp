@@ -101,7 +101,8 @@ std::vector<api::CutOffMachine> removed_machines(const ReplyContext& k) {
             "switch it off, and run `inquest confirm-off " + machine.name + " --removed`";
         if (machine.self_fence_wait)
             remedy += ", or wait for its watchdog, which takes about " +
-                      format_duration(*machine.self_fence_wait / 9 * 10) + " from its loss";
+                      format_duration(with_clock_allowance(*machine.self_fence_wait)) +
+                      " from its loss";
         all.push_back({.node = machine.name, .what = what, .remedy = remedy});
     }
     return all;

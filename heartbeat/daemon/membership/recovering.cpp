@@ -116,7 +116,8 @@ tl::expected<ledger::Restored, EntryRefusal> new_generation(const ClusterState& 
                                                             const Recovered& recovered) {
     ClusterEntry entry{.asked_by = recovered.survivor, .wall_seconds = recovered.wall_seconds};
     ClusterState state = base;
-    // Alone, this node would raise the level next. Before the recovery, that keeps the old leases.
+    // Only level 4 records the wait for the old leases. As the only member, this node would raise
+    // the level right after the recovery anyway.
     if (state.level < supported_level && !state.vms.list.empty()) {
         entry.body = LevelSet{supported_level, std::string(first_version_of(supported_level))};
         const EntryRefusal refusal = apply(state, state.index + 1, entry, wire::encode(entry));
