@@ -69,9 +69,10 @@ placement::QuorumOutlook Departures::outlook(const Replica& replica,
         else if (replica.now < after(since, placement::restart_silence_max))
             ++restarting;
     }
-    // A voter that some other node does not hear still grants to this one, and to those that all
-    // hear. With only such voters left, they may be cut off from each other.
-    if (staying > 0) staying += partitioned;
+    // A host that leaves cannot tell who does not hear a partitioned voter. So it announces the
+    // end, and each host that stays counts the voters that still reach it.
+    const auto own = std::ranges::find(hosts, replica.self(), &placement::Host::member);
+    if (own != hosts.end() && !own->is_leaving) staying += partitioned;
     // The guests need only the lease quorum, which is two of four votes.
     const auto needed = static_cast<int>(lease_quorum(replica.state.votes()));
     if (staying >= needed) return placement::QuorumOutlook::kept;
