@@ -69,10 +69,12 @@ placement::QuorumOutlook Departures::outlook(const Replica& replica,
         else if (replica.now < after(since, placement::restart_silence_max))
             ++restarting;
     }
-    // A host that leaves cannot tell who does not hear a partitioned voter. So it announces the
-    // end, and each host that stays counts the voters that still reach it.
+    // A host that stays counts the voters that still reach it. One that leaves cannot tell who
+    // misses a partitioned voter, and counts them only in pairs: the two ends of a cut renew their
+    // leases with a third voter. A single one is missed by a voter that seems sound.
     const auto own = std::ranges::find(hosts, replica.self(), &placement::Host::member);
-    if (own != hosts.end() && !own->is_leaving) staying += partitioned;
+    const bool stays = own != hosts.end() && !own->is_leaving;
+    if (stays || (staying > 0 && partitioned >= 2)) staying += partitioned;
     // The guests need only the lease quorum, which is two of four votes.
     const auto needed = static_cast<int>(lease_quorum(replica.state.votes()));
     if (staying >= needed) return placement::QuorumOutlook::kept;
