@@ -88,20 +88,22 @@ tl::expected<std::optional<Begin>, std::string> read_begin(const fs::path& state
 }
 
 tl::expected<ledger::Restored, std::string> beginning_of(const fs::path& state,
+                                                         const Identity& boot,
                                                          const config::HostConfig& here,
                                                          const Begin& begin, std::string_view keys,
                                                          std::int64_t wall_seconds) {
     if (const auto* found = std::get_if<BeginFounding>(&begin))
         return founding(here, found->uuid, keys, wall_seconds);
     if (const auto* restoring = std::get_if<BeginRestoring>(&begin))
-        return restored_ledger(state, here, keys, restoring->wall_seconds, restoring->user);
+        return restored_ledger(state, boot, here, keys, restoring->wall_seconds, restoring->user);
     return ledger::blank();
 }
 
 /// Creates the ledger atomically: the file is either complete or absent.
-std::optional<Error> create(const fs::path& state, const config::HostConfig& here,
-                            const Begin& begin, std::string_view keys, std::int64_t wall_seconds) {
-    const auto restored = beginning_of(state, here, begin, keys, wall_seconds);
+std::optional<Error> create(const fs::path& state, const Identity& boot,
+                            const config::HostConfig& here, const Begin& begin,
+                            std::string_view keys, std::int64_t wall_seconds) {
+    const auto restored = beginning_of(state, boot, here, begin, keys, wall_seconds);
     if (!restored) return Error{restored.error()};
     const store::Identity identity{here.cluster.name, here.self};
     const auto created = store::Database::create(ledger_file(state), identity, *restored);
@@ -143,7 +145,7 @@ ledger::Restored founding(const config::HostConfig& here, const ClusterUuid& uui
     return restored;
 }
 
-tl::expected<LedgerStart, std::string> begin_membership(const fs::path& state,
+tl::expected<LedgerStart, std::string> begin_membership(const fs::path& state, const Identity& boot,
                                                         const config::HostConfig& here,
                                                         std::string_view keys,
                                                         std::int64_t wall_seconds) {
@@ -166,7 +168,7 @@ tl::expected<LedgerStart, std::string> begin_membership(const fs::path& state,
                     "others are lost, see `inquest ledger restore --help`",
                     ledger_file(state).string())};
         }
-        if (const auto problem = create(state, here, **begin, keys, wall_seconds))
+        if (const auto problem = create(state, boot, here, **begin, keys, wall_seconds))
             return tl::unexpected(problem->message);
     }
     if (!is_member) {

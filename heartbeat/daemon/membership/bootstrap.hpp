@@ -10,6 +10,7 @@
 
 #include "heartbeat/base/error.hpp"
 #include "heartbeat/config/host_config.hpp"
+#include "heartbeat/core/node/node.hpp"
 #include "heartbeat/ledger/snapshot.hpp"
 #include "heartbeat/store/database.hpp"
 #include "heartbeat/wire/bus/join_token.hpp"
@@ -67,6 +68,7 @@ struct LedgerStart {
 /// Opens the ledger, or creates it if STATE/begin asks for that. After an error the daemon must not
 /// start.
 tl::expected<LedgerStart, std::string> begin_membership(const std::filesystem::path& state,
+                                                        const Identity& boot,
                                                         const config::HostConfig& here,
                                                         std::string_view keys,
                                                         std::int64_t wall_seconds);

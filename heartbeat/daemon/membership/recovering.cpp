@@ -51,6 +51,24 @@ Recovered recovery_entry(const ClusterState& base, MemberId survivor, std::strin
             .wall_seconds = wall_seconds};
 }
 
+/// The host that restores a backup may be another machine, and count its boots from 1 again. So no
+/// later boot could prove an earlier one ended, and only the running boot keeps its VMs.
+void forget_boots(ClusterState& state, const Identity& running) {
+    for (AgreedMember& member : state.members) {
+        member.incarnation = {};
+        member.boot_tag = 0;
+        member.machine = {};
+    }
+    const auto has_ended = [&](const VmOwner& owner) {
+        return owner.member == running.self &&
+               (owner.incarnation != running.incarnation || owner.boot_tag != running.boot_tag);
+    };
+    for (GuardedVm& vm : state.vms.list) {
+        if (vm.co_owner && has_ended(vm.co_owner->boot)) vm.co_owner.reset();
+        if (vm.owner && has_ended(*vm.owner)) vm.owner.reset();
+    }
+}
+
 /// Steps 1 and 2. The old ledger is closed first, and stays unchanged if anything fails.
 tl::expected<Recovering, std::string> replaced(const config::HostConfig& here,
                                                store::Database::Opened old,
@@ -167,11 +185,9 @@ void end_recovery(const fs::path& state) {
     files::remove_own_file(restore_file(state));
 }
 
-tl::expected<ledger::Restored, std::string> restored_ledger(const fs::path& state,
-                                                            const config::HostConfig& here,
-                                                            std::string_view keys,
-                                                            std::int64_t wall_seconds,
-                                                            const std::string& user) {
+tl::expected<ledger::Restored, std::string> restored_ledger(
+    const fs::path& state, const Identity& boot, const config::HostConfig& here,
+    std::string_view keys, std::int64_t wall_seconds, const std::string& user) {
     constexpr const char* remedy = "run `inquest ledger restore` again";
     const fs::path file = restore_file(state);
     const auto text = files::read_own_file(file, wire::backup_text_max);
@@ -185,11 +201,7 @@ tl::expected<ledger::Restored, std::string> restored_ledger(const fs::path& stat
     if (base.name != here.cluster.name)
         return Said(fmt::format("{}: it belongs to the cluster {}, and cluster.toml to {}: {}",
                                 file.string(), base.name, here.cluster.name, remedy));
-    // This host may count its boots from 1 again, and no other member remembers them.
-    for (AgreedMember& member : base.members) {
-        member.incarnation = {};
-        member.boot_tag = 0;
-    }
+    forget_boots(base, boot);
     base.keys = wire::agreed_keys(keys);
     base.keys.resize(std::min<std::size_t>(base.keys.size(), 1));
     note_token(base);  // the backup knows no later invitation

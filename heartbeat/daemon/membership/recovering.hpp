@@ -80,11 +80,9 @@ void end_recovery(const std::filesystem::path& state);
 
 /// A new ledger from STATE/restore. `keys` is the text of cluster.keys: a former member that
 /// returns with such a key can then be sent a removal notice.
-tl::expected<ledger::Restored, std::string> restored_ledger(const std::filesystem::path& state,
-                                                            const config::HostConfig& here,
-                                                            std::string_view keys,
-                                                            std::int64_t wall_seconds,
-                                                            const std::string& user);
+tl::expected<ledger::Restored, std::string> restored_ledger(
+    const std::filesystem::path& state, const Identity& boot, const config::HostConfig& here,
+    std::string_view keys, std::int64_t wall_seconds, const std::string& user);
 
 /// The event's text: "generation 2 began with n1 alone, ...".
 std::string recovery_summary(const ClusterState& state);

@@ -112,8 +112,9 @@ MembershipStart load_membership(const Identity& identity, HardwareId hardware,
     auto keys = config::read_keys(etc);
     if (!keys) throw service::Failure(to_string(keys.error()));
     const KeysText wiped(*keys);
-    auto start = scratch.empty() ? begin_membership(state, files.config, *keys, wall_seconds())
-                                 : begin_from_copy(state, files.config, scratch);
+    auto start = scratch.empty()
+                     ? begin_membership(state, identity, files.config, *keys, wall_seconds())
+                     : begin_from_copy(state, files.config, scratch);
     if (!start) throw service::Failure(start.error());
     MembershipStart found{std::move(*start), std::nullopt, std::move(files)};
     if (!found.start.opened) return found;

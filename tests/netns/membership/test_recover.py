@@ -288,3 +288,16 @@ def test_a_freed_vm_awaits_the_lease_of_its_old_node(lab: Lab) -> None:
     eventually(lambda: vm()["owner"] == "n1", "n1 gets vm1", 300, seen=vm)
     expect("n2" not in hosts(lab, "vm1"), "the old copy has ended by then")
     eventually(lambda: hosts(lab, "vm1") == ["n1"], "vm1 runs on n1")
+
+
+@needs(nodes=3, vms=1, members="ledger")
+def test_a_reinstalled_owner_starts_its_vm_from_a_backup(lab: Lab) -> None:
+    start_guarded(lab, "n1", "vm1")
+    lab.must("n1", "inquest", "ledger", "backup", "/var/log/kept.backup")
+    for node in (*OTHERS, "n1"):
+        lab.kill(node)
+    lab.start("n1")
+    lab.stop_daemon("n1")
+    lab.must("n1", "inquest", "reset-node", "--yes")
+    lab.must("n1", *"inquest ledger restore /var/log/kept.backup --node n1".split(), *FOR_REAL)
+    eventually(lambda: hosts(lab, "vm1") == ["n1"], "vm1 runs again", 300)

@@ -102,7 +102,7 @@ TEST_CASE("the first entries make a cluster of one member as its files describe 
 
 TEST_CASE("a node without a word of a ledger has none, and makes none") {
     const store::StoreFolder folder;
-    const auto found = begin_membership(folder.path(), here(), keys_file, some_time);
+    const auto found = begin_membership(folder.path(), {}, here(), keys_file, some_time);
     REQUIRE(found.has_value());
     CHECK(found->mode == LedgerStart::Mode::files_only);
     CHECK_FALSE(std::filesystem::exists(folder.path() / "ledger.db"));
@@ -114,7 +114,7 @@ TEST_CASE("a founding is begun once, and goes on where it was killed") {
     REQUIRE_FALSE(files::write_own_file(begin, "found " + uuid_hex, files::Readers::owner));
     for (int run = 0; run < 2; ++run) {
         CAPTURE(run);
-        const auto found = begin_membership(folder.path(), here(), keys_file, some_time);
+        const auto found = begin_membership(folder.path(), {}, here(), keys_file, some_time);
         REQUIRE(found.has_value());
         CHECK(found->mode == LedgerStart::Mode::ledger);
         CHECK(found->opened.has_value());
@@ -128,12 +128,12 @@ TEST_CASE("a joining node keeps its secret until it is a member") {
                                         files::Readers::owner));
     for (int run = 0; run < 2; ++run) {
         CAPTURE(run);
-        const auto found = begin_membership(folder.path(), here(), keys_file, some_time);
+        const auto found = begin_membership(folder.path(), {}, here(), keys_file, some_time);
         REQUIRE(found.has_value());
         CHECK(found->secret.has_value());
     }
     end_bootstrap(folder.path());
-    const auto found = begin_membership(folder.path(), here(), keys_file, some_time);
+    const auto found = begin_membership(folder.path(), {}, here(), keys_file, some_time);
     REQUIRE(found.has_value());
     CHECK_FALSE(found->secret.has_value());
 }
@@ -142,10 +142,10 @@ TEST_CASE("a member that lost its ledger begins no new one") {
     const store::StoreFolder folder;
     REQUIRE_FALSE(
         files::write_own_file(folder.path() / "begin", "found " + uuid_hex, files::Readers::owner));
-    REQUIRE(begin_membership(folder.path(), here(), keys_file, some_time).has_value());
+    REQUIRE(begin_membership(folder.path(), {}, here(), keys_file, some_time).has_value());
     for (const char* part : {"ledger.db", "ledger.db-wal"})
         std::filesystem::remove(folder.path() / part);
-    const auto found = begin_membership(folder.path(), here(), keys_file, some_time);
+    const auto found = begin_membership(folder.path(), {}, here(), keys_file, some_time);
     REQUIRE(found.has_value());
     CHECK(found->mode == LedgerStart::Mode::ledger_lost);
     CHECK_FALSE(found->word.empty());
@@ -154,7 +154,7 @@ TEST_CASE("a member that lost its ledger begins no new one") {
 TEST_CASE("a node that was removed stays so until it is reset") {
     const store::StoreFolder folder;
     mark_removed(folder.path(), "entry 42 has removed this node");
-    const auto found = begin_membership(folder.path(), here(), keys_file, some_time);
+    const auto found = begin_membership(folder.path(), {}, here(), keys_file, some_time);
     REQUIRE(found.has_value());
     CHECK(found->mode == LedgerStart::Mode::removed);
     CHECK(found->word == "entry 42 has removed this node");

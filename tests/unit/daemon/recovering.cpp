@@ -268,7 +268,7 @@ struct RestoringNode {
         REQUIRE_FALSE(files::write_own_file(folder.path() / file, text, files::Readers::owner));
     }
     tl::expected<LedgerStart, std::string> start() const {
-        return begin_membership(folder.path(), here(), keys_file, 1);
+        return begin_membership(folder.path(), self, here(), keys_file, 1);
     }
     store::StoreFolder folder;
 };
@@ -299,6 +299,31 @@ TEST_SUITE("daemon: restoring") {
         CHECK(state->keys[1].number == KeyNumber(1));
         CHECK(state->keys[0].number == KeyNumber(2));
         CHECK_FALSE(std::filesystem::exists(node.folder.path() / "begin"));
+    }
+
+    TEST_CASE("only the boot that restores a backup keeps its VMs, and any machine may restore") {
+        test::VmsTold guests;
+        guests.accept(test::guarded(1));
+        guests.accept(test::given(1, 1));
+        ClusterState backed_up = agreed_cluster();
+        backed_up.vms = guests.told.state.vms;
+        backed_up.index = std::max(backed_up.index, guests.told.state.index);
+        backed_up.members[0].machine = MachineId(7);
+        VmOwner& owner = backed_up.vms.list[0].owner.value();
+        owner.incarnation = self.incarnation;
+        owner.boot_tag = self.boot_tag;
+        bool is_kept = false;
+        SUBCASE("the same boot") { is_kept = true; }
+        SUBCASE("another kernel") { owner.boot_tag = 4; }
+        SUBCASE("before a reset") { owner.incarnation = Incarnation(40); }
+
+        const RestoringNode node(backed_up);
+        const auto found = node.start();
+        REQUIRE(found.has_value());
+        const auto state = whole_state(MemberId(1), found->opened->restored);
+        REQUIRE(state.has_value());
+        CHECK(state->vms.list[0].owner.has_value() == is_kept);
+        CHECK(state->members[0].machine == MachineId{});
     }
 
     TEST_CASE("a start after it begins nothing more") {
