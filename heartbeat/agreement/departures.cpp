@@ -55,26 +55,33 @@ Instant Departures::last_heard(const Replica& replica, MemberId member) const {
 
 placement::QuorumOutlook Departures::outlook(const Replica& replica,
                                              const placement::Hosts& hosts) const {
+    const auto own = std::ranges::find(hosts, replica.self(), &placement::Host::member);
+    const bool stays = own != hosts.end() && !own->is_leaving;
+    const Reachability& reach = replica.reachability;
     int staying = 0;
     int partitioned = 0;
     int restarting = 0;
+    bool has_relay = false;
     for (const AgreedMember& member : replica.state.members) {
         const auto host = std::ranges::find(hosts, member.id, &placement::Host::member);
-        if (member.votes == Vote::no || (host != hosts.end() && host->is_leaving)) continue;
+        if (host != hosts.end() && host->is_leaving) continue;
+        const bool is_direct = ledger::contains(reach.direct, member.id);
+        const bool is_heard = ledger::contains(reach.heard, member.id);
+        has_relay = has_relay || is_direct;
+        if (member.votes == Vote::no) continue;
         const Instant since = last_heard(replica, member.id);
-        if (ledger::contains(replica.reachability.heard, member.id))
+        if (member.id == replica.self() || (stays ? is_direct : is_heard))
             ++staying;
-        else if (host != hosts.end() && has_reported_since(replica, *host, since))
+        else if (is_heard || (host != hosts.end() && has_reported_since(replica, *host, since)))
             ++partitioned;
         else if (replica.now < after(since, placement::restart_silence_max))
             ++restarting;
     }
-    // A host that stays counts the voters that still reach it. One that leaves cannot tell who
-    // misses a partitioned voter, and counts them only in pairs: the two ends of a cut renew their
-    // leases with a third voter. A single one is missed by a voter that seems sound.
-    const auto own = std::ranges::find(hosts, replica.self(), &placement::Host::member);
-    const bool stays = own != hosts.end() && !own->is_leaving;
-    if (stays || (staying > 0 && partitioned >= 2)) staying += partitioned;
+    // A host that stays needs the grants for its own lease, and their relay must stay too. One that
+    // leaves cannot tell who misses a partitioned voter, and counts them only in pairs: the two
+    // ends of a cut renew their leases with a third voter. A single one is missed by a voter that
+    // seems sound.
+    if (stays ? has_relay : staying > 0 && partitioned >= 2) staying += partitioned;
     // The guests need only the lease quorum, which is two of four votes.
     const auto needed = static_cast<int>(lease_quorum(replica.state.votes()));
     if (staying >= needed) return placement::QuorumOutlook::kept;

@@ -8,9 +8,13 @@
 namespace inquest {
 namespace {
 
+bool gets_direct_beats(const PeerObservation& made) {
+    return !made.left &&
+           (made.testimony == Testimony::hears || made.testimony == Testimony::doubts);
+}
+
 bool gets_beats(const PeerObservation& made) {
-    return !made.left && (made.relayed || made.testimony == Testimony::hears ||
-                          made.testimony == Testimony::doubts);
+    return gets_direct_beats(made) || (!made.left && made.relayed);
 }
 
 }  // namespace
@@ -120,6 +124,10 @@ Reachability Node::reachability() const {
         const bool is_lost = assessment.verdict == Verdict::lost;
         if (assessment.verdict == Verdict::alive || assessment.verdict == Verdict::degraded)
             all.heard.push_back(roster_.id(index));
+        // While its daemon restarts, a peer does not testify.
+        if (gets_direct_beats(matrix_.view(roster_.self()).of[index]) &&
+            matrix_.view(index).of[roster_.self()].testimony != Testimony::silent)
+            all.direct.push_back(roster_.id(index));
         if (peers_[index].has_outlived_power_off && heard_incarnation(index) != Incarnation{})
             all.falsely_fenced.push_back(roster_.id(index));
         if (is_lost || (assessment.verdict == Verdict::suspect && assessment.quorate))

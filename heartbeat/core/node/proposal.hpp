@@ -86,6 +86,8 @@ struct Reachability {
     FixedVector<MemberId, members_max> stranded{};
     /// A network has just returned, and storage clients may not have reconnected yet.
     bool awaits_reconnection = false;
+    /// Members that exchange heartbeats with this node both ways, so that grants need no relay.
+    FixedVector<MemberId, members_max> direct{};
 
     friend bool operator==(const Reachability&, const Reachability&) = default;
 };
