@@ -66,6 +66,19 @@ bool is_lost_to_fence(const ClusterState& state, const GuardedVm& vm, const This
            are_disks_fenced(self->condemnation->fenced_storages, vm);
 }
 
+/// Self-fencing does not count: it ends the guarded VMs, and resets the node only if that fails.
+std::vector<std::string> fenced_nodes(const ClusterState& state, const GuardedVm& vm) {
+    std::vector<std::string> names;
+    for (const AgreedMember& member : state.members) {
+        if (!member.condemnation || may_be_powered_on(member)) continue;
+        const Condemnation& current = *member.condemnation;
+        if (current.receipt == Receipt::power_off || !current.user.empty() ||
+            are_disks_fenced(current.fenced_storages, vm))
+            names.push_back(member.name);
+    }
+    return names;
+}
+
 /// The definitions in one DesiredState share one size limit. Those that do not fit are sent when
 /// the earlier ones are done.
 std::vector<wire::Unguarding> unguardings(const ClusterState& state, MemberId self) {
@@ -316,6 +329,7 @@ wire::DesiredState desired_state_of(const ClusterState& state, const ThisBoot& h
         wire::DesiredVm& one = desired.vms.emplace_back(desired_vm_of(state, vm, here));
         one.digest = digests.of(vm);
         one.is_disk_doubted = doubted.contains(vm.uuid);
+        one.fenced_nodes = fenced_nodes(state, vm);
         if (is_heir_out_of_order(state, vm, hosts)) one.is_allowed = false;
         const bool starts = one.goal == wire::VmGoal::run && may_await_start(vm, hosts);
         if (one.goal != wire::VmGoal::leave && !starts) continue;

@@ -34,8 +34,7 @@ const Flags& flags_of(Flag flag) {
     return seen_unlocked;
 }
 
-GuestFile guest_file(const Survey& cluster, const std::string& id,
-                     const wire::DesiredState* desired) {
+GuestFile guest_file(const Survey& cluster, const std::string& id, const Duty& duty) {
     const Guest& guest = cluster.guest(id);
     const auto has_file = [&](const std::string& member) {
         return cluster.node_named(member) == guest.node;
@@ -43,7 +42,9 @@ GuestFile guest_file(const Survey& cluster, const std::string& id,
     return {.node = guest.node,
             .is_here = guest.node == cluster.self,
             .is_node_online = cluster.online.contains(guest.node),
-            .is_node_off = desired != nullptr && std::ranges::any_of(desired->off, has_file),
+            .is_node_off = duty.all && std::ranges::any_of(duty.all->off, has_file),
+            .is_node_fenced =
+                duty.vm != nullptr && std::ranges::any_of(duty.vm->fenced_nodes, has_file),
             .is_quorate = cluster.is_quorate,
             .is_container = guest.is_container,
             .is_in_ha = cluster.in_ha.contains(id),
@@ -68,14 +69,14 @@ bool HostGuest::write(Flag flag, const std::string& content) {
 void HostGuest::clear(Flag flag) { flags_of(flag).clear(id_); }
 
 GuestFile HostGuest::file_in(const Survey& cluster) const {
-    return guest_file(cluster, id_, context_.desired().get());
+    return guest_file(cluster, id_, duty());
 }
 
 /// Both calls take the context's mutex, so they must not nest.
 GuestFile HostGuest::last_file() const {
-    const auto desired = context_.desired();
+    const Duty known = duty();
     return context_.with_survey(
-        [&](const Survey& cluster) { return guest_file(cluster, id_, desired.get()); });
+        [&](const Survey& cluster) { return guest_file(cluster, id_, known); });
 }
 
 std::optional<GuestFile> HostGuest::fresh_file() const {

@@ -128,6 +128,8 @@ struct DesiredVm {
     bool is_departing = false;
     std::uint32_t start_order = UINT32_MAX;  ///< the platform's; the highest value: it has none
     std::vector<VmUuid> starts_after{};
+    /// The nodes on which no process can write to its disks: they are off, or cut off from them.
+    std::vector<std::string> fenced_nodes{};
 
     friend bool operator==(const DesiredVm&, const DesiredVm&) = default;
 };
@@ -181,7 +183,7 @@ struct DesiredState {  // NOLINT(clang-analyzer-optin.performance.Padding): a pr
     DiskReport disk_report{};          ///< questions and answers of the other nodes' guards
     /// The guests of another node need this node's vote or storage until they can shut down.
     bool vote_needed = false;
-    std::vector<std::string> off{};  ///< the nodes that a receipt proves to be off or reset
+    std::vector<std::string> off{};              ///< the nodes that are proven off, or self-fenced
     std::uint16_t disks_max = inline_disks_max;  ///< of one VM, at the cluster's level
     std::vector<Unguarding> unguardings{};
     /// Of one VM, at the cluster's level.

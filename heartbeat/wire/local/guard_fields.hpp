@@ -152,6 +152,7 @@ void fields(Pack& pack, typename Pack::template Of<DesiredVm>& vm) {
     pack.word(vm.is_departing, truth_values);
     pack.number(vm.start_order);
     pack.list(vm.starts_after, guarded_vms_max, [&](auto& other) { pack.fixed(other); });
+    pack.list(vm.fenced_nodes, members_max, [&](auto& name) { pack.text(name, name_bytes_max); });
 }
 
 template <typename Pack>

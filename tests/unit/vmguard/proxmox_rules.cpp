@@ -137,7 +137,7 @@ TEST_CASE("proxmox: a new boot makes the lock of the last one stale, and no othe
     CHECK_FALSE(find_dead_lock(guest, file, 4000));  // the clock has been set forward
 }
 
-TEST_CASE("proxmox: the lock of a stopped guest holds until its node is off") {
+TEST_CASE("proxmox: the lock of a stopped guest holds until its node is off or cut off") {
     FakeGuest guest;
     GuestFile file{.node = "n2", .is_quorate = true, .lock = "backup", .changed_seconds = 500};
     guest.wanted.goal = Goal::unowned;
@@ -147,11 +147,15 @@ TEST_CASE("proxmox: the lock of a stopped guest holds until its node is off") {
     CHECK_FALSE(find_unowned_lock(guest, file));
     CHECK_FALSE(is_stale(file));
 
-    SUBCASE("a receipt") { file.is_node_off = true; }
+    file.is_node_off = true;  // by self-fencing, which the task outlasts
+    CHECK_FALSE(find_unowned_lock(guest, file));
+    CHECK_FALSE(is_stale(file));
+
+    SUBCASE("a power-off or a storage cut") { file.is_node_fenced = true; }
     SUBCASE("a receipt that has ended") {
-        file.is_node_off = true;
+        file.is_node_fenced = true;
         file.dead_lock = find_unowned_lock(guest, file).value();
-        file.is_node_off = false;
+        file.is_node_fenced = false;
     }
     SUBCASE("the guest has begun to run under that lock") {
         file.is_here = true;

@@ -17,7 +17,7 @@ bool is_lock_unowned(const Duty& duty, const GuestFile& file) {
 
 std::optional<std::string> note_after_unowned(const LocalGuest& guest, const GuestFile& file) {
     // The receipt ends with the node's power-on or removal, and the note keeps what it has proven.
-    if (file.is_node_off && !file.is_node_online) return lock_note(file);
+    if (is_stale(file) && !file.is_node_online) return lock_note(file);
     // Start has resumed the QEMU of a backup, so a fence precedes the next start after all.
     if (file.is_here && guest.duty().has_goal(wire::VmGoal::run) && guest.has_qemu() &&
         guest.status() == "running")
@@ -34,12 +34,14 @@ std::string lock_note(const GuestFile& file) {
 bool is_locked(const GuestFile& file) { return !file.lock.empty() && file.lock != "suspended"; }
 
 /// A guest that was never completely created must not run. A migration has ended with its
-/// ownership. `pct mount` needs no owner, so only a boot that has ended has certainly unmounted.
+/// ownership. `pct mount` needs no owner, but a node that keeps the mount without a lease is reset.
+/// Any other task on an unowned guest outlasts its node's self-fencing.
 bool is_stale(const GuestFile& file) {
     if (file.lock == "create") return false;
     if (file.lock == "migrate" || file.dead_lock == lock_note(file)) return true;
-    if (file.dead_lock == unowned_lock_note(file) && !file.is_node_off) return false;
-    return file.lock == "mounted" ? file.is_node_off : !file.is_node_online;
+    if (file.lock == "mounted") return file.is_node_off;
+    return !file.is_node_online &&
+           (file.dead_lock != unowned_lock_note(file) || file.is_node_fenced);
 }
 
 /// pmxcfs stamps a file by the clock of the node that writes it. That clock may be set forward
