@@ -71,8 +71,12 @@ void add_outlook(const Replies& replies, Finding& finding) {
         (has_no_room ? stranded : starting).push_back(name);
     }
     const bool is_one = starting.size() == 1;
+    // A fence device that is late may never answer.
+    const std::string when = *finding.wait == Duration::zero()
+                                 ? "once " + finding.node + " is fenced"
+                                 : countdown(*finding.wait);
     const std::string start =
-        (is_one ? " starts by itself " : " start by themselves ") + countdown(*finding.wait) + ".";
+        (is_one ? " starts by itself " : " start by themselves ") + when + ".";
     const api::Outage* forecast = forecast_of(replies.vms, finding.node, api::ForecastFault::hang);
     if (!stranded.empty()) {
         if (!starting.empty()) finding.impact += " " + vm_listing(replies.status, starting) + start;

@@ -24,7 +24,7 @@ TEST_CASE("health: a dead node is one item, which counts down and offers no conf
         return list.findings[0];
     };
     CHECK(item_at(11s).impact == "101 (web) is down. It starts by itself in 3 s.");
-    CHECK(item_at(20s).impact == "101 (web) is down. It starts by itself in a moment.");
+    CHECK(item_at(20s).impact == "101 (web) is down. It starts by itself once n3 is fenced.");
     CHECK(item_at(153s).impact == "101 (web) is down. It starts by itself in 19 s.");
     CHECK_FALSE(has(api::to_json(item_at(153s)), "confirm-off"));
     view.n3().self_fence_left = 5s;
