@@ -186,10 +186,10 @@ class OptionList {
     }
 
     void add_guests() {
-        add_feature({"live_migration", Topic::guests,
-                     "migrate live by TLS (libvirtd restarts once)",
-                     "Without it, a move restarts the VM. With it, whoever has the cluster key can "
-                     "control libvirt through TCP port 16514."});
+        add_feature(
+            {"live_migration", Topic::guests, "migrate live by TLS",
+             "Without it, a move restarts the VM. With it, whoever has the cluster key can "
+             "control libvirt through TCP port 16514. Setting it up restarts libvirtd once."});
         add_feature({"guard_by_tag", Topic::guests, "guard by the tag `inquest`",
                      "Everybody who may edit a guest's tags can then guard it."});
         add_feature({"proxmox_page", Topic::guests, "serve the page to Proxmox's users",

@@ -129,7 +129,10 @@ std::string bmc_phrase(const Plan& plan, const PlannedNode& node) {
     if (!node.gets_bmc()) {
         const FenceDevice& device = *power_device(plan, node);
         const std::string host = option_of(device, "ip");
-        return device.name + (host.empty() ? "" : " at " + host);
+        const std::string port = option_of(device, "ipport");
+        const bool is_usual = port.empty() || port == "623" || port == "443";
+        return device.name +
+               (host.empty() ? "" : " at " + host + (is_usual ? "" : " port " + port));
     }
     const std::string& address = node.bmc.at("bmc.address");
     const bool is_other =
