@@ -20,8 +20,9 @@ std::string_view reason_for(Hold hold) {
 
 std::string why_not_fenced(const ClusterState& state, const GuardedVm& vm) {
     if (const auto wait = wait_after_recovery(state); wait && !is_owned(state, vm))
-        return "a lease from before the recovery may still run; the whole wait takes about " +
-               text(std::chrono::ceil<std::chrono::seconds>(with_clock_allowance(*wait)));
+        return "a lease from before the recovery may still run; that wait ends by itself, about " +
+               text(std::chrono::ceil<std::chrono::seconds>(with_clock_allowance(*wait))) +
+               " after the recovery";
     const AgreedMember* owner = vm.owner ? state.member(vm.owner->member) : nullptr;
     if (owner != nullptr && owner->condemnation && owner->condemnation->hold != Hold::none)
         return fmt::format(

@@ -215,7 +215,8 @@ wire::Exit restore(const Command& command, const wire::LedgerBackup& backup, con
     const wire::Exit exit = become_member(command, wire::hex(backup.state.uuid));
     if (exit == wire::Exit::healthy)
         say("generation " + std::to_string(after.generation) + " has begun with " + survivor +
-            " alone. Next: `inquest reset-node` on each other node, then `inquest setup` here.\n");
+            " alone. Next: `inquest reset-node` on each old node that you keep, then `inquest "
+            "setup` here. If this is a new machine, enter its BMC there too.\n");
     return exit;
 }
 
@@ -249,7 +250,7 @@ wire::Exit run_ledger_restore(const Command& command) {
             "run `inquest remove " + survivor + "` there, reset this node, and invite it again");
     if (!typed.for_real) {
         say("Nothing was changed. To do it: inquest ledger restore " + clean(typed.file) +
-            " --for-real\n");
+            (typed.name.empty() ? "" : " --node " + clean(typed.name)) + " --for-real\n");
         return wire::Exit::healthy;
     }
     if (!is_confirmed(command, backup->state.name)) return not_confirmed();

@@ -34,7 +34,7 @@ std::string kept(const RecoveryPlan& plan) {
 
 std::string lost(const RecoveryPlan& plan) {
     return "whatever the others agreed on after entry " + std::to_string(plan.last) +
-           ": this node has no record of it. Recover on the survivor with the highest last entry";
+           ": this node has no record of it. Use the ledger or backup with the highest last entry";
 }
 
 std::string must_be_off(const RecoveryPlan& plan) {
