@@ -299,6 +299,6 @@ def test_a_reinstalled_owner_starts_its_vm_from_a_backup(lab: Lab) -> None:
     lab.start("n1")
     lab.stop_daemon("n1")
     lab.must("n1", "inquest", "reset-node", "--yes")
-    plan = lab.must("n1", *"inquest ledger restore /var/log/kept.backup --node n1".split()).out
-    lab.must("n1", *plan.partition("To do it:")[2].split(), *FOR_REAL[1:])
+    plan = lab.must("n1", *"inquest ledger restore /var/log/kept.backup --node n1".split())
+    lab.must("n1", *plan.err.partition("To do it:")[2].split(), *FOR_REAL[1:])
     eventually(lambda: hosts(lab, "vm1") == ["n1"], "vm1 runs again", 300)
