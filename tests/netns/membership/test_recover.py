@@ -290,7 +290,7 @@ def test_a_freed_vm_awaits_the_lease_of_its_old_node(lab: Lab) -> None:
     eventually(lambda: hosts(lab, "vm1") == ["n1"], "vm1 runs on n1")
 
 
-@needs(nodes=3, vms=1, members="ledger")
+@needs(nodes=3, vms=1, members="ledger", bound=420)
 def test_a_reinstalled_owner_starts_its_vm_from_a_backup(lab: Lab) -> None:
     start_guarded(lab, "n1", "vm1")
     lab.must("n1", "inquest", "ledger", "backup", "/var/log/kept.backup")
@@ -298,7 +298,9 @@ def test_a_reinstalled_owner_starts_its_vm_from_a_backup(lab: Lab) -> None:
         lab.kill(node)
     lab.start("n1")
     lab.stop_daemon("n1")
+    watchdog = lab.must("n1", "cat", "/etc/inquest/node.toml").out
     lab.must("n1", "inquest", "reset-node", "--yes")
+    lab.write("n1", "node.toml", watchdog)
     plan = lab.must("n1", *"inquest ledger restore /var/log/kept.backup --node n1".split())
     lab.must("n1", *plan.err.partition("To do it:")[2].split(), *FOR_REAL[1:])
     eventually(lambda: hosts(lab, "vm1") == ["n1"], "vm1 runs again", 300)
