@@ -1,6 +1,7 @@
 #include "heartbeat/cli/rollout/bmc_questions.hpp"
 
 #include "heartbeat/cli/rollout/asking.hpp"
+#include "heartbeat/cli/setup/bmc_login.hpp"
 #include "heartbeat/core/settings/text_format.hpp"
 
 #include <algorithm>
@@ -182,10 +183,10 @@ Keys stored_bmc_answers(const Plan& plan, const PlannedNode& node) {
                  {"bmc.user", option_of(*device, "username")},
                  {"bmc.systems_uri", option_of(*device, "systems_uri")}};
     if (device->agent == "fence_redfish") {
-        answers["bmc.redfish_port"] = port.empty() ? "443" : port;
+        answers["bmc.redfish_port"] = port.empty() ? setup::https_port : port;
         if (answers["bmc.systems_uri"].empty()) answers["bmc.one_machine"] = "yes";
         if (option_of(*device, "ssl_insecure") == "1") answers["bmc.ssl_insecure"] = "yes";
-    } else if (!port.empty() && port != "623") {
+    } else if (!port.empty() && port != setup::ipmi_port) {
         answers["bmc.address"] =
             (host.find(':') == std::string::npos ? host : "[" + host + "]") + ":" + port;
     }

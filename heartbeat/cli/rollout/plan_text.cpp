@@ -5,6 +5,7 @@
 #include "heartbeat/cli/rollout/plan_options.hpp"
 #include "heartbeat/cli/rollout/plan_paths.hpp"
 #include "heartbeat/cli/setup/answers.hpp"
+#include "heartbeat/cli/setup/bmc_login.hpp"
 #include "heartbeat/cli/text/forecast_text.hpp"
 #include "heartbeat/cli/text/reply.hpp"
 #include "heartbeat/cli/text/screen.hpp"
@@ -130,7 +131,7 @@ std::string bmc_phrase(const Plan& plan, const PlannedNode& node) {
         const FenceDevice& device = *power_device(plan, node);
         const std::string host = option_of(device, "ip");
         const std::string port = option_of(device, "ipport");
-        const bool is_usual = port.empty() || port == "623" || port == "443";
+        const bool is_usual = port.empty() || port == setup::usual_port(device);
         return device.name +
                (host.empty() ? "" : " at " + host + (is_usual ? "" : " port " + port));
     }

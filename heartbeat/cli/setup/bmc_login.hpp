@@ -9,6 +9,12 @@ namespace inquest::cli::setup {
 
 inline constexpr const char* ipmi_agent = "fence_ipmilan";
 inline constexpr const char* redfish_agent = "fence_redfish";
+inline constexpr const char* ipmi_port = "623";
+inline constexpr const char* https_port = "443";
+
+inline const char* usual_port(const FenceDevice& device) {
+    return device.agent == redfish_agent ? https_port : ipmi_port;
+}
 
 /// `untrusted`: the BMC's certificate was refused, so the login was not tried.
 enum class Reported : std::uint8_t { on, off, nothing, untrusted };

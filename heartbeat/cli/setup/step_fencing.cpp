@@ -51,7 +51,7 @@ std::optional<Error> taken_address(const ClusterState& state, const std::string&
     for (const FenceDevice& device : state.devices) {
         const std::string theirs = config::redfish_system(device);
         if (!theirs.empty() && system != "" && system != theirs) continue;
-        const std::string usual = device.agent == redfish_agent ? "443" : "623";
+        const std::string usual = usual_port(device);
         std::map<std::string, std::string> options{{"ipport", usual}};
         for (const FenceOption& option : device.options) options[option.name] = option.value;
         if (host_and_port(options["ip"]).first == host &&
@@ -147,7 +147,7 @@ void ask_own_password(const Session& session, const ClusterState& others, const 
 std::vector<FenceOption> ipmi_options(const std::string& address, const std::string& user) {
     const auto [host, port] = host_and_port(address);
     return {{"ip", host},
-            {"ipport", port.empty() ? "623" : port},
+            {"ipport", port.empty() ? ipmi_port : port},
             {"lanplus", "1"},
             {"power_wait", "0"},
             {"privlvl", "operator"},
@@ -157,7 +157,7 @@ std::vector<FenceOption> ipmi_options(const std::string& address, const std::str
 /// In a plan, a new password takes no option away, such as an administrator's `privlvl`. The cipher
 /// suite is searched again, since the board may be another one.
 void keep_options(const FenceDevice& before, FenceDevice& device) {
-    std::map<std::string, std::string> stored{{"ipport", "623"}};
+    std::map<std::string, std::string> stored{{"ipport", ipmi_port}};
     for (const FenceOption& option : before.options) stored[option.name] = option.value;
     const auto is_other_login = [&](const FenceOption& one) {
         return (one.name == "ip" || one.name == "ipport" || one.name == "username") &&
@@ -196,7 +196,7 @@ std::optional<FenceDevice> ask_own_bmc(const Session& session, const AgreedMembe
         // After a failed test it asks, since this BMC may be the exception.
         ask_own_password(session, state, before, std::exchange(is_common, std::nullopt), device);
         const bool is_shared = taken_address(state, host, port, "").has_value();
-        if (is_shared) redfish_port = port.empty() ? "443" : port;
+        if (is_shared) redfish_port = port.empty() ? https_port : port;
         const auto tested =
             find_protocol(session, self, host, user, is_shared, redfish_port, device);
         if (!tested) {
@@ -436,7 +436,7 @@ bool try_bmc(const Session& session, const AgreedMember& node) {
         return false;
     }
     const bool is_shared = taken_address(others, host, port, "").has_value();
-    std::string redfish_port = port.empty() ? "443" : port;
+    std::string redfish_port = port.empty() ? https_port : port;
     ask_password(session, device, "bmc.password", "");
     try {
         const auto power =

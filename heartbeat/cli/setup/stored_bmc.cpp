@@ -16,7 +16,7 @@ namespace {
 
 std::pair<std::string, std::string> stored_address(const FenceDevice& device, MemberId self) {
     std::string host;
-    std::string port = device.agent == redfish_agent ? "443" : "623";
+    std::string port = usual_port(device);
     for (const FenceOption& option : device.options) {
         if (option.name == "ip" || option.name == "ipaddr") host = option.value;
         if (option.name == "ipport") port = option.value;
