@@ -23,6 +23,11 @@ bool has_reported_since(const Replica& replica, const placement::Host& host, Ins
            replica.now - last_heard > host.age + 2 * replica.settings.report_interval;
 }
 
+bool is_leaving(const placement::Hosts& hosts, MemberId member) {
+    const auto host = std::ranges::find(hosts, member, &placement::Host::member);
+    return host != hosts.end() && host->is_leaving;
+}
+
 }  // namespace
 
 void Departures::keep_announcement(placement::HypervisorStatus& own, Instant now) {
@@ -53,40 +58,57 @@ Instant Departures::last_heard(const Replica& replica, MemberId member) const {
     return found == last_heard_.end() ? replica.started : found->second;
 }
 
+Departures::Voters Departures::count_voters(const Replica& replica, const placement::Hosts& hosts,
+                                            const Members& reached) const {
+    Voters voters;
+    for (const AgreedMember& member : replica.state.members) {
+        if (member.votes == Vote::no || is_leaving(hosts, member.id)) continue;
+        const auto host = std::ranges::find(hosts, member.id, &placement::Host::member);
+        const Instant since = last_heard(replica, member.id);
+        if (member.id == replica.self() || ledger::contains(reached, member.id))
+            ++voters.staying;
+        else if (ledger::contains(replica.reachability.heard, member.id) ||
+                 (host != hosts.end() && has_reported_since(replica, *host, since)))
+            ++voters.partitioned;
+        else if (replica.now < after(since, placement::restart_silence_max))
+            ++voters.restarting;
+    }
+    return voters;
+}
+
+/// A host that stays needs the grants for its own lease, and their relay must stay too.
+Departures::Voters Departures::voters_for_staying_host(const Replica& replica,
+                                                       const placement::Hosts& hosts) const {
+    const Members& direct = replica.reachability.direct;
+    const auto is_relay = [&](const AgreedMember& member) {
+        return ledger::contains(direct, member.id) && !is_leaving(hosts, member.id);
+    };
+    Voters voters = count_voters(replica, hosts, direct);
+    if (std::ranges::any_of(replica.state.members, is_relay)) voters.staying += voters.partitioned;
+    return voters;
+}
+
+/// A host that leaves cannot tell who misses a partitioned voter, and counts them only in pairs:
+/// the two ends of a cut renew their leases with a third voter. A single one is missed by a voter
+/// that seems sound.
+Departures::Voters Departures::voters_for_leaving_host(const Replica& replica,
+                                                       const placement::Hosts& hosts) const {
+    Voters voters = count_voters(replica, hosts, replica.reachability.heard);
+    if (voters.staying > 0 && voters.partitioned >= 2) voters.staying += voters.partitioned;
+    return voters;
+}
+
 placement::QuorumOutlook Departures::outlook(const Replica& replica,
                                              const placement::Hosts& hosts) const {
     const auto own = std::ranges::find(hosts, replica.self(), &placement::Host::member);
-    const bool stays = own != hosts.end() && !own->is_leaving;
-    const Reachability& reach = replica.reachability;
-    int staying = 0;
-    int partitioned = 0;
-    int restarting = 0;
-    bool has_relay = false;
-    for (const AgreedMember& member : replica.state.members) {
-        const auto host = std::ranges::find(hosts, member.id, &placement::Host::member);
-        if (host != hosts.end() && host->is_leaving) continue;
-        const bool is_direct = ledger::contains(reach.direct, member.id);
-        const bool is_heard = ledger::contains(reach.heard, member.id);
-        has_relay = has_relay || is_direct;
-        if (member.votes == Vote::no) continue;
-        const Instant since = last_heard(replica, member.id);
-        if (member.id == replica.self() || (stays ? is_direct : is_heard))
-            ++staying;
-        else if (is_heard || (host != hosts.end() && has_reported_since(replica, *host, since)))
-            ++partitioned;
-        else if (replica.now < after(since, placement::restart_silence_max))
-            ++restarting;
-    }
-    // A host that stays needs the grants for its own lease, and their relay must stay too. One that
-    // leaves cannot tell who misses a partitioned voter, and counts them only in pairs: the two
-    // ends of a cut renew their leases with a third voter. A single one is missed by a voter that
-    // seems sound.
-    if (stays ? has_relay : staying > 0 && partitioned >= 2) staying += partitioned;
+    const Voters voters = own != hosts.end() && !own->is_leaving
+                              ? voters_for_staying_host(replica, hosts)
+                              : voters_for_leaving_host(replica, hosts);
     // The guests need only the lease quorum, which is two of four votes.
     const auto needed = static_cast<int>(lease_quorum(replica.state.votes()));
-    if (staying >= needed) return placement::QuorumOutlook::kept;
-    return staying + restarting >= needed ? placement::QuorumOutlook::doubtful
-                                          : placement::QuorumOutlook::ends;
+    if (voters.staying >= needed) return placement::QuorumOutlook::kept;
+    return voters.staying + voters.restarting >= needed ? placement::QuorumOutlook::doubtful
+                                                        : placement::QuorumOutlook::ends;
 }
 
 void Departures::complete(const Replica& replica, placement::Hosts& hosts) const {

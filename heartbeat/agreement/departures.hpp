@@ -22,6 +22,19 @@ class Departures {
     void complete(const Replica& replica, placement::Hosts& hosts) const;
 
  private:
+    using Members = FixedVector<MemberId, members_max>;
+
+    /// The voters that do not shut down.
+    struct Voters {
+        int staying = 0;      ///< their votes can be relied on
+        int partitioned = 0;  ///< alive, but not among those reached
+        int restarting = 0;   ///< silent for no longer than a daemon's restart
+    };
+
+    Voters count_voters(const Replica& replica, const placement::Hosts& hosts,
+                        const Members& reached) const;
+    Voters voters_for_staying_host(const Replica& replica, const placement::Hosts& hosts) const;
+    Voters voters_for_leaving_host(const Replica& replica, const placement::Hosts& hosts) const;
     Instant last_heard(const Replica& replica, MemberId member) const;
     placement::QuorumOutlook outlook(const Replica& replica, const placement::Hosts& hosts) const;
 
