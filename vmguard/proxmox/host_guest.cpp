@@ -42,8 +42,8 @@ GuestFile guest_file(const Survey& cluster, const std::string& id, const Duty& d
     return {.node = guest.node,
             .is_here = guest.node == cluster.self,
             .is_node_online = cluster.online.contains(guest.node),
-            .is_node_off = duty.all && std::ranges::any_of(duty.all->off, has_file),
-            .is_node_fenced =
+            .is_node_fenced = duty.all && std::ranges::any_of(duty.all->off, has_file),
+            .has_node_lost_disks =
                 duty.vm != nullptr && std::ranges::any_of(duty.vm->fenced_nodes, has_file),
             .is_quorate = cluster.is_quorate,
             .is_container = guest.is_container,

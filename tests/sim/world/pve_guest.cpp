@@ -56,17 +56,18 @@ const PveFile& PveGuest::file() const {
 proxmox::GuestFile PveGuest::last_file() const {
     const PveFile& read = file();
     const proxmox::Duty known = duty();
-    return {.node = read.node,
-            .is_here = read.node == host_.name,
-            .is_node_online = host_.is_online(read.node),
-            .is_node_off = host_.desired && std::ranges::count(host_.desired->off, read.node) > 0,
-            .is_node_fenced =
-                known.vm != nullptr && std::ranges::count(known.vm->fenced_nodes, read.node) > 0,
-            .is_quorate = host_.writing() != PveWrite::fails,
-            .is_container = read.is_container,
-            .lock = read.lock.word,
-            .changed_seconds = pve_seconds(read.changed),
-            .dead_lock = read.dead_lock};
+    return {
+        .node = read.node,
+        .is_here = read.node == host_.name,
+        .is_node_online = host_.is_online(read.node),
+        .is_node_fenced = host_.desired && std::ranges::count(host_.desired->off, read.node) > 0,
+        .has_node_lost_disks =
+            known.vm != nullptr && std::ranges::count(known.vm->fenced_nodes, read.node) > 0,
+        .is_quorate = host_.writing() != PveWrite::fails,
+        .is_container = read.is_container,
+        .lock = read.lock.word,
+        .changed_seconds = pve_seconds(read.changed),
+        .dead_lock = read.dead_lock};
 }
 
 std::optional<proxmox::GuestFile> PveGuest::fresh_file() const { return last_file(); }

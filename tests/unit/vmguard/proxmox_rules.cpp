@@ -107,12 +107,12 @@ TEST_CASE("proxmox: a lock is stale when its task cannot live") {
          false},
         {"corosync has lost its node", {.lock = "backup"}, true},
         {"a receipt says nothing about a later boot",
-         {.is_node_online = true, .is_node_off = true, .lock = "backup"},
+         {.is_node_online = true, .is_node_fenced = true, .lock = "backup"},
          false},
         {"a migration ends with its ownership", {.is_node_online = true, .lock = "migrate"}, true},
-        {"half a guest", {.is_node_off = true, .lock = "create"}, false},
+        {"half a guest", {.is_node_fenced = true, .lock = "create"}, false},
         {"a node that is cut off keeps its mounts", {.lock = "mounted"}, false},
-        {"one that is off has none", {.is_node_off = true, .lock = "mounted"}, true},
+        {"one that is off has none", {.is_node_fenced = true, .lock = "mounted"}, true},
     };
     for (const Row& row : rows) {
         CAPTURE(row.why);
@@ -147,15 +147,15 @@ TEST_CASE("proxmox: the lock of a stopped guest holds until its node is off or c
     CHECK_FALSE(find_unowned_lock(guest, file));
     CHECK_FALSE(is_stale(file));
 
-    file.is_node_off = true;  // by self-fencing, which the task outlasts
+    file.is_node_fenced = true;  // by self-fencing, which the task outlasts
     CHECK_FALSE(find_unowned_lock(guest, file));
     CHECK_FALSE(is_stale(file));
 
-    SUBCASE("a power-off or a storage cut") { file.is_node_fenced = true; }
+    SUBCASE("a power-off or a storage cut") { file.has_node_lost_disks = true; }
     SUBCASE("a receipt that has ended") {
-        file.is_node_fenced = true;
+        file.has_node_lost_disks = true;
         file.dead_lock = find_unowned_lock(guest, file).value();
-        file.is_node_fenced = false;
+        file.has_node_lost_disks = false;
     }
     SUBCASE("the guest has begun to run under that lock") {
         file.is_here = true;

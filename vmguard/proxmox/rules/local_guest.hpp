@@ -19,9 +19,9 @@ namespace inquest::proxmox {
 struct GuestFile {
     std::string node{};  ///< in whose folder it is; empty: there is none
     bool is_here = false;
-    bool is_node_online = false;  ///< corosync has that node
-    bool is_node_off = false;     ///< a receipt proves that node to be off or self-fenced
-    bool is_node_fenced = false;  ///< it is off, or cut off from this guest's disks
+    bool is_node_online = false;       ///< corosync has that node
+    bool is_node_fenced = false;       ///< a receipt proves that node to be off or self-fenced
+    bool has_node_lost_disks = false;  ///< it is off, or a storage cut covers this guest's disks
     bool is_quorate = false;
     bool is_container = false;
     bool is_in_ha = false;
