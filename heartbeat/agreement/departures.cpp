@@ -17,7 +17,7 @@ bool tells_of_shutdown(const placement::Finding& finding) {
 }
 
 /// True for a partitioned host, whose reports go on after it has ceased to count as heard. The
-/// margin keeps out a dead one, since `last_heard` is noted only once in each report interval.
+/// margin keeps out a dead one, whose last report may arrive after its last heartbeat.
 bool has_reported_since(const Replica& replica, const placement::Host& host, Instant last_heard) {
     return host.is_heard() &&
            replica.now - last_heard > host.age + 2 * replica.settings.report_interval;
@@ -46,9 +46,8 @@ void Departures::expire_announcement(placement::HypervisorStatus& own, Instant n
 }
 
 void Departures::update_from(const Replica& replica) {
-    if (replica.now < update_due_) return;
-    update_due_ = after(replica.now, replica.settings.report_interval);
     for (const MemberId member : replica.reachability.heard) last_heard_[member] = replica.now;
+    for (const MemberId member : replica.reachability.direct) last_direct_[member] = replica.now;
 }
 
 /// A new daemon counts from its own start.
@@ -58,57 +57,74 @@ Instant Departures::last_heard(const Replica& replica, MemberId member) const {
     return found == last_heard_.end() ? replica.started : found->second;
 }
 
+Departures::Contacts Departures::recent_contacts(const Replica& replica, bool stays) const {
+    const auto is_recent = [&](const std::map<MemberId, Instant>& times, MemberId member) {
+        const auto found = times.find(member);
+        return found != times.end() &&
+               replica.now < after(found->second, placement::restart_silence_max);
+    };
+    // A new daemon announces nothing yet, but has no reason to doubt the announcement of another.
+    const bool is_new =
+        !stays && replica.now < after(replica.started, placement::restart_silence_max);
+    Contacts contacts;
+    for (const AgreedMember& member : replica.state.members) {
+        if (is_new || is_recent(last_heard_, member.id)) contacts.heard.push_back(member.id);
+        if (is_recent(last_direct_, member.id)) contacts.direct.push_back(member.id);
+    }
+    return contacts;
+}
+
 Departures::Voters Departures::count_voters(const Replica& replica, const placement::Hosts& hosts,
-                                            const Members& reached) const {
+                                            const Members& reached, const Members& heard) const {
     Voters voters;
     for (const AgreedMember& member : replica.state.members) {
         if (member.votes == Vote::no || is_leaving(hosts, member.id)) continue;
         const auto host = std::ranges::find(hosts, member.id, &placement::Host::member);
-        const Instant since = last_heard(replica, member.id);
         if (member.id == replica.self() || ledger::contains(reached, member.id))
-            ++voters.staying;
-        else if (ledger::contains(replica.reachability.heard, member.id) ||
-                 (host != hosts.end() && has_reported_since(replica, *host, since)))
+            ++voters.reached;
+        else if (ledger::contains(heard, member.id) ||
+                 (host != hosts.end() &&
+                  has_reported_since(replica, *host, last_heard(replica, member.id))))
             ++voters.partitioned;
-        else if (replica.now < after(since, placement::restart_silence_max))
-            ++voters.restarting;
     }
     return voters;
 }
 
 /// A host that stays needs the grants for its own lease, and their relay must stay too.
-Departures::Voters Departures::voters_for_staying_host(const Replica& replica,
-                                                       const placement::Hosts& hosts) const {
-    const Members& direct = replica.reachability.direct;
+int Departures::votes_for_staying_host(const Replica& replica, const placement::Hosts& hosts,
+                                       const Contacts& contacts) const {
     const auto is_relay = [&](const AgreedMember& member) {
-        return ledger::contains(direct, member.id) && !is_leaving(hosts, member.id);
+        return ledger::contains(contacts.direct, member.id) && !is_leaving(hosts, member.id);
     };
-    Voters voters = count_voters(replica, hosts, direct);
-    if (std::ranges::any_of(replica.state.members, is_relay)) voters.staying += voters.partitioned;
-    return voters;
+    const Voters voters = count_voters(replica, hosts, contacts.direct, contacts.heard);
+    const bool has_relay = std::ranges::any_of(replica.state.members, is_relay);
+    return voters.reached + (has_relay ? voters.partitioned : 0);
 }
 
 /// A host that leaves cannot tell who misses a partitioned voter, and counts them only in pairs:
 /// the two ends of a cut renew their leases with a third voter. A single one is missed by a voter
 /// that seems sound.
-Departures::Voters Departures::voters_for_leaving_host(const Replica& replica,
-                                                       const placement::Hosts& hosts) const {
-    Voters voters = count_voters(replica, hosts, replica.reachability.heard);
-    if (voters.staying > 0 && voters.partitioned >= 2) voters.staying += voters.partitioned;
-    return voters;
+int Departures::votes_for_leaving_host(const Replica& replica, const placement::Hosts& hosts,
+                                       const Contacts& contacts) const {
+    const Voters voters = count_voters(replica, hosts, contacts.heard, contacts.heard);
+    const bool has_pair = voters.reached > 0 && voters.partitioned >= 2;
+    return voters.reached + (has_pair ? voters.partitioned : 0);
 }
 
 placement::QuorumOutlook Departures::outlook(const Replica& replica,
                                              const placement::Hosts& hosts) const {
     const auto own = std::ranges::find(hosts, replica.self(), &placement::Host::member);
-    const Voters voters = own != hosts.end() && !own->is_leaving
-                              ? voters_for_staying_host(replica, hosts)
-                              : voters_for_leaving_host(replica, hosts);
+    const bool stays = own != hosts.end() && !own->is_leaving;
     // The guests need only the lease quorum, which is two of four votes.
-    const auto needed = static_cast<int>(lease_quorum(replica.state.votes()));
-    if (voters.staying >= needed) return placement::QuorumOutlook::kept;
-    return voters.staying + voters.restarting >= needed ? placement::QuorumOutlook::doubtful
-                                                        : placement::QuorumOutlook::ends;
+    const auto suffice = [&](const Contacts& contacts) {
+        return (stays ? votes_for_staying_host(replica, hosts, contacts)
+                      : votes_for_leaving_host(replica, hosts, contacts)) >=
+               static_cast<int>(lease_quorum(replica.state.votes()));
+    };
+    if (suffice({replica.reachability.heard, replica.reachability.direct}))
+        return placement::QuorumOutlook::kept;
+    return suffice(recent_contacts(replica, stays)) ? placement::QuorumOutlook::doubtful
+                                                    : placement::QuorumOutlook::ends;
 }
 
 void Departures::complete(const Replica& replica, placement::Hosts& hosts) const {

@@ -24,22 +24,30 @@ class Departures {
  private:
     using Members = FixedVector<MemberId, members_max>;
 
+    /// As in Reachability.
+    struct Contacts {
+        Members heard{};
+        Members direct{};
+    };
     /// The voters that do not shut down.
     struct Voters {
-        int staying = 0;      ///< their votes can be relied on
-        int partitioned = 0;  ///< alive, but not among those reached
-        int restarting = 0;   ///< silent for no longer than a daemon's restart
+        int reached = 0;
+        int partitioned = 0;  ///< alive, but not reached
     };
 
+    /// Those within restart_silence_max, so that a stall or a restart shuts no guest down.
+    Contacts recent_contacts(const Replica& replica, bool stays) const;
     Voters count_voters(const Replica& replica, const placement::Hosts& hosts,
-                        const Members& reached) const;
-    Voters voters_for_staying_host(const Replica& replica, const placement::Hosts& hosts) const;
-    Voters voters_for_leaving_host(const Replica& replica, const placement::Hosts& hosts) const;
+                        const Members& reached, const Members& heard) const;
+    int votes_for_staying_host(const Replica& replica, const placement::Hosts& hosts,
+                               const Contacts& contacts) const;
+    int votes_for_leaving_host(const Replica& replica, const placement::Hosts& hosts,
+                               const Contacts& contacts) const;
     Instant last_heard(const Replica& replica, MemberId member) const;
     placement::QuorumOutlook outlook(const Replica& replica, const placement::Hosts& hosts) const;
 
     std::map<MemberId, Instant> last_heard_;
-    Instant update_due_{};
+    std::map<MemberId, Instant> last_direct_;
     placement::Findings announced_;
     Instant announced_at_{};
 };
