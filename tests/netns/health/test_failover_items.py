@@ -84,7 +84,7 @@ def watch_countdown(lab: Lab) -> list[tuple[float, float]]:
         expect("confirm-off" not in str(listed), f"nobody is asked to act: {listed}")
         items = items_of(listed)
         if item := items.get("node-failed n3"):
-            impact = r"vm1 is down\. It starts by itself in (\d+ s|a moment)\."
+            impact = r"vm1 is down\. It starts by itself (in \d+ s|once n3 is fenced)\."
             expect(re.fullmatch(impact, item["impact"]), f"it counts down: {item}")
             now = datetime.fromisoformat(listed["time"]).timestamp()
             promises.append((now, now + item["wait_ms"] / 1000))
