@@ -6,6 +6,8 @@
 
 #include <algorithm>
 #include <iterator>
+#include <memory>
+#include <utility>
 
 namespace inquest::agreement {
 namespace {
@@ -28,6 +30,14 @@ bool is_leaving(const placement::Hosts& hosts, MemberId member) {
     return host != hosts.end() && host->is_leaving;
 }
 
+void drop_end_of_quorum(placement::Host& host) {
+    placement::Findings rest = *host.findings;
+    std::erase_if(rest, [](const placement::Finding& finding) {
+        return finding.kind == placement::Finding::Kind::ends_quorum;
+    });
+    host.findings = std::make_shared<const placement::Findings>(std::move(rest));
+}
+
 }  // namespace
 
 void Departures::keep_announcement(placement::HypervisorStatus& own, Instant now) {
@@ -47,7 +57,6 @@ void Departures::expire_announcement(placement::HypervisorStatus& own, Instant n
 
 void Departures::update_from(const Replica& replica) {
     for (const MemberId member : replica.reachability.heard) last_heard_[member] = replica.now;
-    for (const MemberId member : replica.reachability.direct) last_direct_[member] = replica.now;
 }
 
 /// A new daemon counts from its own start.
@@ -57,74 +66,64 @@ Instant Departures::last_heard(const Replica& replica, MemberId member) const {
     return found == last_heard_.end() ? replica.started : found->second;
 }
 
-Departures::Contacts Departures::recent_contacts(const Replica& replica, bool stays) const {
-    const auto is_recent = [&](const std::map<MemberId, Instant>& times, MemberId member) {
-        const auto found = times.find(member);
-        return found != times.end() &&
-               replica.now < after(found->second, placement::restart_silence_max);
-    };
-    // A new daemon announces nothing yet, but has no reason to doubt the announcement of another.
-    const bool is_new =
-        !stays && replica.now < after(replica.started, placement::restart_silence_max);
-    Contacts contacts;
-    for (const AgreedMember& member : replica.state.members) {
-        if (is_new || is_recent(last_heard_, member.id)) contacts.heard.push_back(member.id);
-        if (is_recent(last_direct_, member.id)) contacts.direct.push_back(member.id);
-    }
-    return contacts;
-}
-
 Departures::Voters Departures::count_voters(const Replica& replica, const placement::Hosts& hosts,
-                                            const Members& reached, const Members& heard) const {
+                                            const Members& reached) const {
     Voters voters;
     for (const AgreedMember& member : replica.state.members) {
         if (member.votes == Vote::no || is_leaving(hosts, member.id)) continue;
         const auto host = std::ranges::find(hosts, member.id, &placement::Host::member);
+        const Instant since = last_heard(replica, member.id);
+        const Duration silence = replica.now - since;
+        // After a stall, the first report may arrive while the voter is still missed.
+        const bool may_be_waking = silence < placement::restart_silence_max &&
+                                   ledger::contains(replica.reachability.missed, member.id);
         if (member.id == replica.self() || ledger::contains(reached, member.id))
-            ++voters.reached;
-        else if (ledger::contains(heard, member.id) ||
-                 (host != hosts.end() &&
-                  has_reported_since(replica, *host, last_heard(replica, member.id))))
+            ++voters.staying;
+        else if (ledger::contains(replica.reachability.heard, member.id) ||
+                 (!may_be_waking && host != hosts.end() &&
+                  has_reported_since(replica, *host, since)))
             ++voters.partitioned;
+        else if (silence < placement::restart_silence_max)
+            voters.restarting.push_back(silence);
     }
     return voters;
 }
 
 /// A host that stays needs the grants for its own lease, and their relay must stay too.
-int Departures::votes_for_staying_host(const Replica& replica, const placement::Hosts& hosts,
-                                       const Contacts& contacts) const {
+Departures::Voters Departures::voters_for_staying_host(const Replica& replica,
+                                                       const placement::Hosts& hosts) const {
+    const Members& direct = replica.reachability.direct;
     const auto is_relay = [&](const AgreedMember& member) {
-        return ledger::contains(contacts.direct, member.id) && !is_leaving(hosts, member.id);
+        return ledger::contains(direct, member.id) && !is_leaving(hosts, member.id);
     };
-    const Voters voters = count_voters(replica, hosts, contacts.direct, contacts.heard);
-    const bool has_relay = std::ranges::any_of(replica.state.members, is_relay);
-    return voters.reached + (has_relay ? voters.partitioned : 0);
+    Voters voters = count_voters(replica, hosts, direct);
+    if (std::ranges::any_of(replica.state.members, is_relay)) voters.staying += voters.partitioned;
+    return voters;
 }
 
 /// A host that leaves cannot tell who misses a partitioned voter, and counts them only in pairs:
 /// the two ends of a cut renew their leases with a third voter. A single one is missed by a voter
 /// that seems sound.
-int Departures::votes_for_leaving_host(const Replica& replica, const placement::Hosts& hosts,
-                                       const Contacts& contacts) const {
-    const Voters voters = count_voters(replica, hosts, contacts.heard, contacts.heard);
-    const bool has_pair = voters.reached > 0 && voters.partitioned >= 2;
-    return voters.reached + (has_pair ? voters.partitioned : 0);
+Departures::Voters Departures::voters_for_leaving_host(const Replica& replica,
+                                                       const placement::Hosts& hosts) const {
+    Voters voters = count_voters(replica, hosts, replica.reachability.heard);
+    if (voters.staying > 0 && voters.partitioned >= 2) voters.staying += voters.partitioned;
+    return voters;
 }
 
-placement::QuorumOutlook Departures::outlook(const Replica& replica,
-                                             const placement::Hosts& hosts) const {
+placement::QuorumOutlook Departures::outlook(const Replica& replica, const placement::Hosts& hosts,
+                                             Duration within) const {
     const auto own = std::ranges::find(hosts, replica.self(), &placement::Host::member);
-    const bool stays = own != hosts.end() && !own->is_leaving;
+    const Voters voters = own != hosts.end() && !own->is_leaving
+                              ? voters_for_staying_host(replica, hosts)
+                              : voters_for_leaving_host(replica, hosts);
     // The guests need only the lease quorum, which is two of four votes.
-    const auto suffice = [&](const Contacts& contacts) {
-        return (stays ? votes_for_staying_host(replica, hosts, contacts)
-                      : votes_for_leaving_host(replica, hosts, contacts)) >=
-               static_cast<int>(lease_quorum(replica.state.votes()));
-    };
-    if (suffice({replica.reachability.heard, replica.reachability.direct}))
-        return placement::QuorumOutlook::kept;
-    return suffice(recent_contacts(replica, stays)) ? placement::QuorumOutlook::doubtful
-                                                    : placement::QuorumOutlook::ends;
+    const auto needed = static_cast<int>(lease_quorum(replica.state.votes()));
+    if (voters.staying >= needed) return placement::QuorumOutlook::kept;
+    const auto restarting = std::ranges::count_if(
+        voters.restarting, [&](Duration silence) { return silence < within; });
+    return voters.staying + restarting >= needed ? placement::QuorumOutlook::doubtful
+                                                 : placement::QuorumOutlook::ends;
 }
 
 void Departures::complete(const Replica& replica, placement::Hosts& hosts) const {
@@ -136,8 +135,15 @@ void Departures::complete(const Replica& replica, placement::Hosts& hosts) const
     }
     forget_returned_witnesses(replica.state, hosts);
     if (std::ranges::none_of(hosts, &placement::Host::is_leaving)) return;
-    const placement::QuorumOutlook quorum = outlook(replica, hosts);
-    for (placement::Host& host : hosts) host.quorum = quorum;
+    const placement::QuorumOutlook quorum = outlook(replica, hosts, Duration::max());
+    for (placement::Host& host : hosts) {
+        host.quorum = quorum;
+        // A host that has gone withdraws nothing. Voters that were heard since its last report
+        // outdate its announcement, also while they stall or restart their daemons.
+        if (quorum == placement::QuorumOutlook::doubtful && host.is_leaving &&
+            host.member != replica.self() && outlook(replica, hosts, host.age) == quorum)
+            drop_end_of_quorum(host);
+    }
 }
 
 }  // namespace inquest::agreement

@@ -6,6 +6,7 @@
 #include "heartbeat/placement/host_report.hpp"
 
 #include <map>
+#include <vector>
 
 namespace inquest::agreement {
 
@@ -24,30 +25,24 @@ class Departures {
  private:
     using Members = FixedVector<MemberId, members_max>;
 
-    /// As in Reachability.
-    struct Contacts {
-        Members heard{};
-        Members direct{};
-    };
     /// The voters that do not shut down.
     struct Voters {
-        int reached = 0;
-        int partitioned = 0;  ///< alive, but not reached
+        int staying = 0;      ///< their votes can be relied on
+        int partitioned = 0;  ///< alive, but not among those reached
+        /// The silences of those whose daemon may be restarting.
+        std::vector<Duration> restarting;
     };
 
-    /// Those within restart_silence_max, so that a stall or a restart shuts no guest down.
-    Contacts recent_contacts(const Replica& replica, bool stays) const;
     Voters count_voters(const Replica& replica, const placement::Hosts& hosts,
-                        const Members& reached, const Members& heard) const;
-    int votes_for_staying_host(const Replica& replica, const placement::Hosts& hosts,
-                               const Contacts& contacts) const;
-    int votes_for_leaving_host(const Replica& replica, const placement::Hosts& hosts,
-                               const Contacts& contacts) const;
+                        const Members& reached) const;
+    Voters voters_for_staying_host(const Replica& replica, const placement::Hosts& hosts) const;
+    Voters voters_for_leaving_host(const Replica& replica, const placement::Hosts& hosts) const;
     Instant last_heard(const Replica& replica, MemberId member) const;
-    placement::QuorumOutlook outlook(const Replica& replica, const placement::Hosts& hosts) const;
+    /// Only voters that were heard `within` that time give reason for doubt.
+    placement::QuorumOutlook outlook(const Replica& replica, const placement::Hosts& hosts,
+                                     Duration within) const;
 
     std::map<MemberId, Instant> last_heard_;
-    std::map<MemberId, Instant> last_direct_;
     placement::Findings announced_;
     Instant announced_at_{};
 };

@@ -18,7 +18,7 @@ bool is_announcing(const ClusterState& state, const Host& host) {
 
 /// This node may hear a voter that the host does not, or one that has returned since.
 bool ends_quorum(const ClusterState& state, const Host& host) {
-    return state.armed == Armed::yes && host.quorum == QuorumOutlook::ends &&
+    return state.armed == Armed::yes && host.quorum != QuorumOutlook::kept &&
            finding_of(host, Finding::Kind::ends_quorum) != nullptr;
 }
 
