@@ -117,17 +117,21 @@ Reachability Node::reachability() const {
     all.may_lead = !is_cut_off && lease_state_ != "ended" && !is_overdue;
     all.awaits_reconnection = reconnection_.is_awaited(woke_);
     all.heard.push_back(identity_.self);
-    if (gate_.cannot_testify()) return all;
     for (std::size_t index = 0; index < peers_.size(); ++index) {
         if (index == roster_.self()) continue;
+        const bool beats_arrive = gets_direct_beats(matrix_.view(roster_.self()).of[index]);
+        // While its daemon restarts, a peer does not testify.
+        if (beats_arrive && matrix_.view(index).of[roster_.self()].testimony != Testimony::silent)
+            all.direct.push_back(roster_.id(index));
+        // A node that keeps stalling has outdated verdicts, but it still receives beats.
+        if (gate_.cannot_testify()) {
+            if (beats_arrive) all.heard.push_back(roster_.id(index));
+            continue;
+        }
         const PeerAssessment& assessment = peers_[index].assessment;
         const bool is_lost = assessment.verdict == Verdict::lost;
         if (assessment.verdict == Verdict::alive || assessment.verdict == Verdict::degraded)
             all.heard.push_back(roster_.id(index));
-        // While its daemon restarts, a peer does not testify.
-        if (gets_direct_beats(matrix_.view(roster_.self()).of[index]) &&
-            matrix_.view(index).of[roster_.self()].testimony != Testimony::silent)
-            all.direct.push_back(roster_.id(index));
         if (peers_[index].has_outlived_power_off && heard_incarnation(index) != Incarnation{})
             all.falsely_fenced.push_back(roster_.id(index));
         if (is_lost || (assessment.verdict == Verdict::suspect && assessment.quorate))
