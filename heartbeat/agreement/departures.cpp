@@ -25,10 +25,13 @@ bool has_reported_since(const Replica& replica, const placement::Host& host, Ins
            replica.now - last_heard > host.age + 2 * replica.settings.report_interval;
 }
 
-bool is_leaving(const placement::Hosts& hosts, MemberId member) {
+/// Null for a member that has not reported, such as a witness.
+const placement::Host* host_of(const placement::Hosts& hosts, MemberId member) {
     const auto host = std::ranges::find(hosts, member, &placement::Host::member);
-    return host != hosts.end() && host->is_leaving;
+    return host == hosts.end() ? nullptr : &*host;
 }
+
+bool is_leaving(const placement::Host* host) { return host != nullptr && host->is_leaving; }
 
 void drop_end_of_quorum(placement::Host& host) {
     placement::Findings rest = *host.findings;
@@ -70,8 +73,8 @@ Departures::Voters Departures::count_voters(const Replica& replica, const placem
                                             const Members& reached) const {
     Voters voters;
     for (const AgreedMember& member : replica.state.members) {
-        if (member.votes == Vote::no || is_leaving(hosts, member.id)) continue;
-        const auto host = std::ranges::find(hosts, member.id, &placement::Host::member);
+        const placement::Host* host = host_of(hosts, member.id);
+        if (member.votes == Vote::no || is_leaving(host)) continue;
         const Instant since = last_heard(replica, member.id);
         const Duration silence = replica.now - since;
         // After a stall, the first report may arrive while the voter is still missed.
@@ -80,8 +83,7 @@ Departures::Voters Departures::count_voters(const Replica& replica, const placem
         if (member.id == replica.self() || ledger::contains(reached, member.id))
             ++voters.staying;
         else if (ledger::contains(replica.reachability.heard, member.id) ||
-                 (!may_be_waking && host != hosts.end() &&
-                  has_reported_since(replica, *host, since)))
+                 (!may_be_waking && host != nullptr && has_reported_since(replica, *host, since)))
             ++voters.partitioned;
         else if (silence < placement::restart_silence_max)
             voters.restarting.push_back(silence);
@@ -94,7 +96,7 @@ Departures::Voters Departures::voters_for_staying_host(const Replica& replica,
                                                        const placement::Hosts& hosts) const {
     const Members& direct = replica.reachability.direct;
     const auto is_relay = [&](const AgreedMember& member) {
-        return ledger::contains(direct, member.id) && !is_leaving(hosts, member.id);
+        return ledger::contains(direct, member.id) && !is_leaving(host_of(hosts, member.id));
     };
     Voters voters = count_voters(replica, hosts, direct);
     if (std::ranges::any_of(replica.state.members, is_relay)) voters.staying += voters.partitioned;
@@ -113,8 +115,8 @@ Departures::Voters Departures::voters_for_leaving_host(const Replica& replica,
 
 placement::QuorumOutlook Departures::outlook(const Replica& replica, const placement::Hosts& hosts,
                                              Duration within) const {
-    const auto own = std::ranges::find(hosts, replica.self(), &placement::Host::member);
-    const Voters voters = own != hosts.end() && !own->is_leaving
+    const placement::Host* own = host_of(hosts, replica.self());
+    const Voters voters = own != nullptr && !own->is_leaving
                               ? voters_for_staying_host(replica, hosts)
                               : voters_for_leaving_host(replica, hosts);
     // The guests need only the lease quorum, which is two of four votes.

@@ -190,8 +190,9 @@ class OptionList {
             {"live_migration", Topic::guests, "migrate live by TLS",
              "Without it, a move restarts the VM. With it, whoever has the cluster key can "
              "control libvirt through TCP port 16514. Setting it up restarts libvirtd once."});
-        if (is_on_in(all, "live_migration") && !all.back().was_on)
-            all.back().label += " (libvirtd restarts once)";
+        const auto migration = std::ranges::find(all, "live_migration", &Option::key);
+        if (migration != all.end() && migration->is_on && !migration->was_on)
+            migration->label += " (libvirtd restarts once)";
         add_feature({"guard_by_tag", Topic::guests, "guard by the tag `inquest`",
                      "Everybody who may edit a guest's tags can then guard it."});
         add_feature({"proxmox_page", Topic::guests, "serve the page to Proxmox's users",
