@@ -14,11 +14,13 @@ from shell import LabError, run
 
 PROMPT = r"root@[nw]\d:~# "
 ASKS_MAX = 4
+# With random addresses QEMU translates each program anew at every start.
 KERNEL_OPTIONS = (
-    "console=ttyS0 quiet mitigations=off no_timer_check cryptomgr.notests printk.devkmsg=on"
+    "console=ttyS0 quiet mitigations=off no_timer_check cryptomgr.notests printk.devkmsg=on "
+    "norandmaps"
 )
 HARDWARE = """
-    -nodefaults -display none -machine q35 -accel tcg,tb-size=256 -m 1024
+    -nodefaults -display none -machine q35 -accel tcg,tb-size=1024 -m 1024
     -device i6300esb -global ICH9-LPC.noreboot=false
     -device ipmi-bmc-sim,id=bmc -device isa-ipmi-kcs,bmc=bmc
     -drive if=none,id=root,file=system.qcow2,cache=unsafe -device virtio-blk-pci,drive=root
