@@ -91,6 +91,7 @@ void Agreement::finish(Step& step) {
         replica_.outdated = version_needed_;
         step.emit(Outdated{*version_needed_});
     }
+    replica_.follow_timing();
     requests_.settle(step);
 
     const CoordinatorChanged current{coordinator(), replica_.raft.term().value};
@@ -146,7 +147,7 @@ void Agreement::on(Step& step, const Wake& wake) {
 /// show its earlier proposals. A duty that cannot be done yet does not delay the others.
 void Agreement::coordinate(Step& step) {
     if (!coordinates() || step.now() < coordinate_due_) return;
-    coordinate_due_ = step.now() + replica_.settings.ledger.append_interval;
+    coordinate_due_ = step.now() + replica_.settings.poll_interval();
     if (!replica_.is_all_committed() || !replica_.has_committed_own_term()) return;
     std::vector<ClusterEntry::Body> due = keys_.due(replica_, followers_);
     if (auto level = followers_.next_level(replica_)) due.emplace_back(std::move(*level));

@@ -25,7 +25,7 @@ void GrantAges::report(Step& step, const Proposals& proposals) {
     const Replica& replica = step.replica();
     if (proposals.elapsed_since_grant.empty() || step.now() < report_due_) return;
     if (replica.coordinator() == no_member_id || !may_state_age(replica)) return;
-    report_due_ = step.now() + replica.settings.ledger.append_interval;
+    report_due_ = step.now() + replica.settings.poll_interval();
     for (const ElapsedProposal& own : proposals.elapsed_since_grant)
         step.send(replica.coordinator(), GrantAgeReport{own.member, own.condemnation, own.waited});
 }

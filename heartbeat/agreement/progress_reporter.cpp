@@ -24,7 +24,7 @@ void ProgressReporter::report_if_due(Step& step) {
     const Replica& replica = step.replica();
     const MemberId coordinator = replica.coordinator();
     if (step.now() < due_ || coordinator == no_member_id || replica.coordinates()) return;
-    due_ = step.now() + replica.settings.ledger.append_interval;
+    due_ = step.now() + replica.settings.poll_interval();
     if (!has_keys_of_state(replica) || has_lost_boot_counter(replica)) return;
     if (replica.is_durable()) {
         durable_ = {replica.state.index, replica.state.hash};

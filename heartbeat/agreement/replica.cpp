@@ -41,6 +41,12 @@ bool Replica::is_on_another_machine() const {
     return !is_same_boot && boot.machine != MachineId{} && known->machine != boot.machine;
 }
 
+void Replica::follow_timing() {
+    if (coordinator() == no_member_id || !has_applied_own_term()) return;
+    settings.ledger = with_timeouts(settings.ledger, state.timing, state.level);
+    raft.set_timeouts(settings.ledger);
+}
+
 std::int64_t Replica::wall_seconds() const {
     return last_wake.wall_seconds + (now - last_wake_at) / 1s;
 }

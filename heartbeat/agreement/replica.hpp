@@ -51,6 +51,9 @@ struct Replica {
     /// The cluster still knows this node by another machine, whose VMs may be running.
     bool is_on_another_machine() const;
 
+    /// Gives Raft the timeouts of the agreed timing, once the state is known to be current.
+    void follow_timing();
+
     std::int64_t wall_seconds() const;
     /// An entry that this node proposes without a request.
     ClusterEntry own_entry(ClusterEntry::Body body) const;

@@ -75,7 +75,7 @@ void Requests::send(Open& request, const Admission& admission, ProgressReporter&
     Step& step = admission.step;
     const Replica& replica = step.replica();
     RequestStatus& status = request.status;
-    request.next_try = step.now() + replica.settings.ledger.append_interval;
+    request.next_try = step.now() + replica.settings.poll_interval();
     request.entry.asked_after = replica.state.level >= 3 ? replica.state.index : 0;
     if (replica.is_suspended()) {
         status.blocker = replica.outdated ? Blocker::outdated : Blocker::no_space;

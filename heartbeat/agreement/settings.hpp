@@ -1,4 +1,4 @@
-// What an Agreement must know at its start. Nothing here changes while it runs.
+// What an Agreement must know at its start. Only the ledger's timeouts change while it runs.
 #pragma once
 
 #include "heartbeat/core/cluster/cluster_entry.hpp"
@@ -29,6 +29,12 @@ struct Settings {
     std::optional<IncarnationBegun> boot{};
     LedgerObserver* observer = nullptr;  ///< must outlive the agreement
     HardwareId hardware{};
+
+    /// Paces the coordinator's duties, and retries. Slow heartbeats do not lengthen it.
+    Duration poll_interval() const;
 };
+
+/// Returns `settings` with timeouts that scale with those of the heartbeats.
+ledger::Settings with_timeouts(ledger::Settings settings, const Timing& timing, Level level);
 
 }  // namespace inquest::agreement

@@ -89,6 +89,15 @@ Instant Ledger::next_deadline() const {
                                    : leader_expires(log_.membership(), settings_, heard_leader_);
 }
 
+void Ledger::set_timeouts(const Settings& settings) {
+    INQUEST_ASSERT(settings.sound());
+    settings_.append_interval = settings.append_interval;
+    settings_.election_min = settings.election_min;
+    settings_.election_max = settings.election_max;
+    // The followers are about to expect the new interval.
+    append_due_ = std::min(append_due_, after(now_, settings_.append_interval));
+}
+
 void Ledger::on(const Wake&) {
     if (role_ != Role::leader) {
         if (now_ >= election_due_ && may_campaign()) canvass();

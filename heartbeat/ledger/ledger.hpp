@@ -55,6 +55,8 @@ class Ledger {
     void step(Instant now, const Event& event, Actions& out);
     /// When to wake the ledger at the latest.
     Instant next_deadline() const;
+    /// Takes over the append interval and the election timeouts. Pre: settings.sound().
+    void set_timeouts(const Settings& settings);
 
     Role role() const { return role_; }
     Term term() const { return term_; }

@@ -14,7 +14,6 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <chrono>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -22,20 +21,14 @@
 namespace inquest::daemon {
 namespace {
 
-using namespace std::chrono_literals;
-
-/// The ledger's timeouts scale with those of the heartbeats.
+/// `timing`: that of the files, since the ledger's state may be older at a start.
 agreement::Settings settings_of(const Identity& identity, const Timing& timing) {
     agreement::Settings settings;
     settings.ledger.self = identity.self;
     settings.ledger.seed = random_id();
     settings.boot = {identity.self, identity.incarnation, identity.boot_tag,
                      MachineId(identity.machine)};
-    const bool fast = timing.path_limit < 100ms;
-    settings.ledger.append_interval = fast ? 50ms : 100ms;
-    settings.ledger.election_min =
-        fast ? Duration(150ms) : std::clamp<Duration>(timing.path_limit / 2, 400ms, 2s);
-    settings.ledger.election_max = 2 * settings.ledger.election_min;
+    settings.ledger = agreement::with_timeouts(settings.ledger, timing, 0);
     return settings;
 }
 

@@ -5,12 +5,10 @@
 namespace inquest::sim {
 namespace {
 
-using namespace std::chrono_literals;
-
 /// Messages that wait while the daemon does not come to read them.
 constexpr std::size_t inbox_room = 1024;
 
-/// The default timings. The log is kept short, so that a minute sees snapshots.
+/// The log is kept short, so that a minute sees snapshots.
 agreement::Settings settings_of(const Timing& timing, MemberId self, std::uint64_t seed) {
     agreement::Settings settings;
     settings.ledger = {.self = self,
@@ -22,11 +20,7 @@ agreement::Settings settings_of(const Timing& timing, MemberId self, std::uint64
                        .window_entries = 16,
                        .caught_up_entries = 16,
                        .chunk_bytes_max = 1000};
-    if (timing.path_limit < 100ms) {
-        settings.ledger.append_interval = 50ms;
-        settings.ledger.election_min = 150ms;
-        settings.ledger.election_max = 300ms;
-    }
+    settings.ledger = agreement::with_timeouts(settings.ledger, timing, 0);
     return settings;
 }
 
