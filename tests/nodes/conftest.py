@@ -14,6 +14,7 @@ import pytest
 
 import media
 import server_room
+from clock import Clock
 from cluster import Cluster, founded
 from debian_node import Node
 from debian_release import HOST
@@ -35,7 +36,8 @@ class Room:
     def boot(self, request: pytest.FixtureRequest, count: int) -> list[Node]:
         self.clear()
         self.folder = STORE / short_name(request.node)
-        machines = server_room.machines(self.folder, self.disk, self.medium, count)
+        clock = Clock(getattr(request.module, "SLOWDOWN", 1))
+        machines = server_room.machines(self.folder, self.disk, self.medium, count, clock)
         self.nodes = self.stack.enter_context(machines)
         return self.nodes
 

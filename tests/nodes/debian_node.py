@@ -9,6 +9,7 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
 
+from clock import Clock, remove_faketime_files
 from console import PATIENCE, Line
 from shell import LabError, run
 
@@ -45,6 +46,7 @@ class Node:
 
     def __init__(self, folder: Path, image: Path, number: int) -> None:
         self.folder, self.image, self.number, self.name = folder, image, number, f"n{number}"
+        self.clock = Clock()
         self.cards: dict[str, Card] = {}  # by path
         self.disks: dict[str, Path] = {}  # /dev/disk/by-id/virtio-NAME
         self.qemu: subprocess.Popen[bytes] | None = None
@@ -89,7 +91,10 @@ class Node:
             *("-chardev", f"socket,id=qmp,fd={qmp},logfile=monitor.log,logappend=on"),
         ]
         with (self.folder / "qemu.log").open("a") as log, self.console.theirs, self.monitor.theirs:
-            self.qemu = subprocess.Popen(command, cwd=self.folder, pass_fds=(tty, qmp), stderr=log)
+            self.qemu = subprocess.Popen(
+                command, cwd=self.folder, pass_fds=(tty, qmp), stderr=log,
+                env=self.clock.qemu_environment(),
+            )
         self.order("qmp_capabilities")
 
     def has_power(self) -> bool:
@@ -117,6 +122,7 @@ class Node:
         if self.qemu:
             self.qemu.kill()
             self.qemu.wait()
+            remove_faketime_files(self.qemu.pid)
             self.console.ours.close()
             self.monitor.ours.close()
             self.qemu = None
@@ -135,7 +141,7 @@ class Node:
 
     def is_reset_within(self, seconds: float) -> bool:
         try:
-            self.monitor.wait_for('"event": "RESET"', seconds)
+            self.monitor.wait_for('"event": "RESET"', seconds * self.clock.slowdown)
         except TimeoutError:
             return False
         return True

@@ -5,10 +5,10 @@ from __future__ import annotations
 import contextlib
 import json
 import threading
-import time
 from collections.abc import Iterator
 
 from check import expect, tell
+from clock import Clock
 from cluster import Cluster
 from debian_node import Node
 from installing import await_tick
@@ -22,18 +22,19 @@ UNHEARD = "suspect lost partitioned isolated"
 class Pauses(threading.Thread):
     """Measures the longest time for which a guest has not written to its disk."""
 
-    def __init__(self) -> None:
+    def __init__(self, clock: Clock) -> None:
         super().__init__(daemon=True)
+        self.clock = clock
         self.longest = 0.0
         self.ended = threading.Event()
 
     def run(self) -> None:
-        seen = {guest: (last_tick(DISKS, guest), time.monotonic()) for guest in GUESTS}
+        seen = {guest: (last_tick(DISKS, guest), self.clock.elapsed()) for guest in GUESTS}
         while not self.ended.wait(0.1):
             for guest, (tick, since) in seen.items():
-                self.longest = max(self.longest, time.monotonic() - since)
+                self.longest = max(self.longest, self.clock.elapsed() - since)
                 if (newest := last_tick(DISKS, guest)) != tick:
-                    seen[guest] = newest, time.monotonic()
+                    seen[guest] = newest, self.clock.elapsed()
 
 
 class Logbook:
@@ -70,7 +71,8 @@ class Logbook:
     def chore(self, title: str, *nodes: Node, true: str = "") -> Iterator[None]:
         """`true`: the verdicts beyond `degraded` that the chore makes true of these nodes."""
         print(f"  {title}", flush=True)
-        began, pauses = time.monotonic(), Pauses()
+        clock = self.cluster.nodes[0].clock
+        began, pauses = clock.elapsed(), Pauses(clock)
         boots = [await_tick(guest).boot for guest in GUESTS]
         pauses.start()
         try:
@@ -84,7 +86,7 @@ class Logbook:
         expect(not any(bmc.switched for bmc in self.cluster.bmcs), "no BMC has switched")
         places = ", ".join(f"{vm} on {node}" for vm, node in self.cluster.owners().items())
         print(
-            f"      ok, {time.monotonic() - began:.0f} s: {places}; longest pause "
+            f"      ok, {clock.elapsed() - began:.0f} s: {places}; longest pause "
             f"{pauses.longest:.1f} s; verdicts: {self.judge_verdicts(list(nodes), true)}",
             flush=True,
         )

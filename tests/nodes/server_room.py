@@ -12,6 +12,7 @@ from pathlib import Path
 
 import ticker
 from bmc import Bmc
+from clock import Clock
 from debian_node import Card, Node
 from media import NETWORKS
 from shell import LabError, run
@@ -84,14 +85,16 @@ def power_on(nodes: list[Node]) -> None:
 
 
 @contextlib.contextmanager
-def machines(folder: Path, image: Path, medium: Path, count: int) -> Iterator[list[Node]]:
+def machines(
+    folder: Path, image: Path, medium: Path, count: int, clock: Clock
+) -> Iterator[list[Node]]:
     """Freshly booted, without Inquest."""
     shutil.rmtree(folder, ignore_errors=True)
     nodes = [Node(folder / f"n{number}", image, number) for number in range(1, count + 1)]
     try:
         disks = make_disks() | {"medium": medium}
         for node in nodes:
-            node.disks = disks
+            node.disks, node.clock = disks, clock
             for slot, (path, network) in enumerate(NETWORKS.items(), start=20):
                 node.cards[path] = Card(node.name + path, slot, f"{network}.{node.number}")
         power_on(nodes)

@@ -5,6 +5,8 @@ from __future__ import annotations
 import contextlib
 import time
 
+import pytest
+
 import manual
 from check import eventually, expect
 from cluster import Cluster, prepare
@@ -14,6 +16,8 @@ from following import TRACES, follow
 from installing import await_tick, doctor, guard, run_guest, type_in, wizard
 from logbook import Logbook, expect_no_harm
 from server_room import NodeBmc, on_all
+
+SLOWDOWN = 2
 
 
 def set_up(cluster: Cluster) -> None:
@@ -84,6 +88,7 @@ def upgrade(cluster: Cluster) -> None:
     cluster.nodes[0].must("grep -q 'inquestd.*runs on n1' inquest-n1-*.txt")
 
 
+@pytest.mark.timeout(2 * 3600)
 def test_from_the_installation_to_an_upgrade(nodes):
     on_all(nodes, prepare)
     on_all(nodes, lambda node: node.must("cp /media/now/* ."))

@@ -2,8 +2,6 @@
 
 from __future__ import annotations
 
-import time
-
 from check import eventually, expect
 from cluster import Cluster
 from debian_node import PATIENCE, Node
@@ -64,7 +62,7 @@ def thursday(cluster: Cluster, log: Logbook) -> None:
     title = f"systemctl poweroff on {node.name}; it stays off for {AWAY_SECONDS // 60} minutes"
     with log.chore(title, node, true="left"):
         node.shut_down()
-        time.sleep(AWAY_SECONDS)
+        node.clock.sleep(AWAY_SECONDS)
     card.slot += 2
     with log.chore(f"{node.name} boots with a new card, {card.name}, and gets its address later"):
         node.power_on()
@@ -94,7 +92,7 @@ def saturday(cluster: Cluster, log: Logbook) -> None:
         overlay = "vda,stype=block,file=/dev/disk/by-id/virtio-overlay"
         node.must(f"virsh snapshot-create-as vm1 --disk-only --no-metadata --diskspec {overlay}")
         await_tick("vm1")
-        time.sleep(10)
+        node.clock.sleep(10)
         node.must("virsh blockcommit vm1 vda --active --pivot --wait")
     with log.chore(f"virsh migrate is refused; inquest vm move takes vm1 to {other.name}"):
         uri = f"qemu+tls://{other.cards['lan-a'].address}/system"
@@ -109,7 +107,7 @@ def sunday(cluster: Cluster, log: Logbook) -> None:
     with log.chore(f"the root disk of {node.name} is full for longer than a lease"):
         node.run("fallocate -l 9G /ballast; cat /dev/zero >>/ballast")
         eventually(lambda: "full" in node.ask("status")["trouble"], "the status says so")
-        time.sleep(70)
+        node.clock.sleep(70)
         node.must("rm /ballast")
     node = cluster.named(node.ask("status")["coordinator"])
     with log.chore(f"the clock of {node.name}, the coordinator, jumps an hour ahead and back"):
