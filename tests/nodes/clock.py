@@ -26,6 +26,11 @@ class Clock:
     def elapsed(self) -> float:
         return (time.monotonic() - self.began) / self.slowdown
 
+    def verify(self, uptime: float) -> None:
+        """Without the slowdown, every pause that this clock measures would look too short."""
+        if self.slowdown > 1 and uptime > self.elapsed():
+            raise LabError(f"libfaketime has no effect: {uptime} s passed in {self.elapsed():.0f}")
+
     def qemu_environment(self) -> dict[str, str]:
         """A machine that is switched on later gets the time of day of the others."""
         if self.slowdown == 1:

@@ -36,7 +36,8 @@ class Room:
     def boot(self, request: pytest.FixtureRequest, count: int) -> list[Node]:
         self.clear()
         self.folder = STORE / short_name(request.node)
-        clock = Clock(getattr(request.module, "SLOWDOWN", 1))
+        slowdown = request.node.get_closest_marker("slowdown")
+        clock = Clock(*slowdown.args) if slowdown else Clock()
         machines = server_room.machines(self.folder, self.disk, self.medium, count, clock)
         self.nodes = self.stack.enter_context(machines)
         return self.nodes

@@ -98,6 +98,7 @@ def machines(
             for slot, (path, network) in enumerate(NETWORKS.items(), start=20):
                 node.cards[path] = Card(node.name + path, slot, f"{network}.{node.number}")
         power_on(nodes)
+        clock.verify(uptime=float(nodes[0].must("cat /proc/uptime").split()[0]))
         yield nodes
     finally:
         for node in nodes:

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import contextlib
-import time
 
 import pytest
 
@@ -16,8 +15,6 @@ from following import TRACES, follow
 from installing import await_tick, doctor, guard, run_guest, type_in, wizard
 from logbook import Logbook, expect_no_harm
 from server_room import NodeBmc, on_all
-
-SLOWDOWN = 2
 
 
 def set_up(cluster: Cluster) -> None:
@@ -33,7 +30,7 @@ def set_up(cluster: Cluster) -> None:
         bmc = cluster.bmcs[node.number - 1]
         return {"node's BMC": f"{bmc.address}:{bmc.port}", "user": bmc.user, "Pass": bmc.password}
 
-    began = time.monotonic()
+    began = n1.clock.elapsed()
     screens = wizard(n1, {
         "Create": "create", **login(n1), "nodes to invite": "n2 n3",
         "on lan-a": [node.cards["lan-a"].address for node in (n2, n3)],
@@ -41,7 +38,7 @@ def set_up(cluster: Cluster) -> None:
     second, third = tokens_on(screens)
     screens += wizard(n2, {"Create": "join", "Token": second, **login(n2)})
     screens += wizard(n3, {"Create": "join", "Token": third, **login(n3), "VMs to guard": "vm1"})
-    print(f"{screens}\n  the three wizards took {time.monotonic() - began:.0f} s", flush=True)
+    print(f"{screens}\n  the three wizards took {n1.clock.elapsed() - began:.0f} s", flush=True)
     expect("vm1 is guarded" in screens and n1.ask("status")["armed"], "the wizard alone did it")
     expect(not any(bmc.switched for bmc in cluster.bmcs), "it has switched nothing")
     cluster.settle()
@@ -88,6 +85,7 @@ def upgrade(cluster: Cluster) -> None:
     cluster.nodes[0].must("grep -q 'inquestd.*runs on n1' inquest-n1-*.txt")
 
 
+@pytest.mark.slowdown(2)
 @pytest.mark.timeout(2 * 3600)
 def test_from_the_installation_to_an_upgrade(nodes):
     on_all(nodes, prepare)

@@ -4,10 +4,9 @@ import pytest
 
 import week
 
-SLOWDOWN = 2
 
-
-@pytest.mark.timeout(4 * 3600)
+@pytest.mark.slowdown(2)
+@pytest.mark.timeout(3 * 3600)
 def test_an_ordinary_week(cluster, pytestconfig):
     days = pytestconfig.getoption("days").split()
     assert set(days) <= {day.__name__ for day in week.DAYS}, "choose from monday to sunday"
