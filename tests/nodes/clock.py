@@ -45,6 +45,6 @@ class Clock:
 
 
 def remove_faketime_files(pid: int) -> None:
-    """Those of a killed process, which would stop the next one with its number."""
+    """A killed process leaves them behind, and libfaketime then fails in the next with its PID."""
     for name in (f"faketime_shm_{pid}", f"sem.faketime_sem_{pid}"):
         Path("/dev/shm", name).unlink(missing_ok=True)
