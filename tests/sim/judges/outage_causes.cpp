@@ -138,8 +138,10 @@ bool OutageCauses::fits(const GuardedVm& vm, std::size_t host) const {
     // A fenced node stays condemned until it boots.
     if (member->condemnation && !hypervisor.cut().empty()) return false;
     // A container would start on a full node, but only with memory that its guests are using.
-    if (hypervisor.is_container(vm.uuid) && hypervisor.memory_free_mib() == 0 &&
-        owner_of(world_, state_, vm) != host)
+    const bool is_expected_here = owner_of(world_, state_, vm) == host ||
+                                  guests_.of(vm.uuid).at[host].had_process == world_.now() ||
+                                  (vm.is_started_by_hand && vm.destination == member->id);
+    if (hypervisor.is_container(vm.uuid) && hypervisor.memory_free_mib() == 0 && !is_expected_here)
         return false;
     return machine.shutdown() == Host::Shutdown::none && takes_orders(world_, host) &&
            guests_.of(vm.uuid).at[host].disks == Disks::answer &&
