@@ -138,7 +138,7 @@ def arguments() -> argparse.Namespace:
 
 def carry_out(args: argparse.Namespace) -> int:
     mutants = entries.read_all(sorted(HERE.glob("*.mutants")))
-    entries.applied(args.root, mutants)
+    program.sources(args.root, mutants)
     print(f"{len(mutants)} mutants fit the tree")
     if args.check:
         if args.build:

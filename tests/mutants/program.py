@@ -7,6 +7,7 @@ a build takes as long as one simulator however many mutants there are.
 
 from __future__ import annotations
 
+import re
 import subprocess
 from pathlib import Path
 
@@ -189,6 +190,20 @@ def write(path: Path, text: str) -> None:
     path.write_text(text, encoding="utf-8")
 
 
+def check_includes(files: dict[str, str]) -> None:
+    """Finds a missing header in a moment; the compiler would take minutes."""
+    reached = [file for file in files if file.endswith(".cpp")]
+    for file in reached:
+        for header in re.findall(r'^#include "(.+)"', files[file], re.MULTILINE):
+            if header not in files:
+                raise entries.Fault(
+                    f"{file}: includes {header}, which the mutated program lacks: "
+                    "add it to PAIRS or PARTS of tests/mutants/program.py"
+                )
+            if header not in reached:
+                reached.append(header)
+
+
 def sources(root: Path, mutants: list[entries.Mutant]) -> dict[str, str]:
     """All files of the mutated program by their path below src/."""
     files: dict[str, str] = {}
@@ -212,6 +227,7 @@ def sources(root: Path, mutants: list[entries.Mutant]) -> dict[str, str]:
     )
     files[SWITCH_HEADER] = HEADER.format(enumerators=enumerators)
     files["mutants/main.cpp"] = MAIN.format(rows=rows)
+    check_includes(files)
     return files
 
 
