@@ -191,7 +191,8 @@ def test_vms_start_in_order_and_their_host_returns(lab: Lab) -> None:
 
     eventually(is_back, "n1 is powered on again", 90)
     lab.must("n2", "inquest", "fence", "off", "n1", "--yes")
-    stays(lab, 2, is_back, "n1 is off")
+    stays(lab, 2, lambda: lab.record().nodes["n1"].running(), "n1 is off")
+    eventually(lambda: verdicts(lab, "n2")["n1"] == "fenced", "n2 knows that it is off")
     lab.must("n2", "inquest", "fence", "on", "n1")
     eventually(is_back, "`fence on` has powered n1 on")
     expect_no_twins(lab)
