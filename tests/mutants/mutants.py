@@ -138,7 +138,7 @@ def arguments() -> argparse.Namespace:
 
 def carry_out(args: argparse.Namespace) -> int:
     mutants = entries.read_all(sorted(HERE.glob("*.mutants")))
-    program.sources(args.root, mutants)
+    program.sources(args.root, mutants)  # raises if an entry does not fit, or a header is missing
     print(f"{len(mutants)} mutants fit the tree")
     if args.check:
         if args.build:
