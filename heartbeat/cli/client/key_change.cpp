@@ -34,20 +34,23 @@ bool key_waits(const Json& ledger) {
                        [](const Json& key) { return flag_of(key, "waits"); });
 }
 
-wire::Exit wait_for_key(const Command& command, Waiting& waiting) {
+std::optional<Json> ledger_after_key_change(const Command& command, Waiting& waiting) {
     for (;;) {
         const Or<Json> now = ledger(command);
-        if (now && !key_waits(*now)) {
-            tell_void_tokens(*now);
-            return wire::Exit::healthy;
-        }
-        const std::string blocked = now ? blocker(*now) : now.error().error.what;
-        if (waiting.goes_on(blocked)) continue;
+        if (now && !key_waits(*now)) return *now;
+        if (!waiting.goes_on(now ? blocker(*now) : now.error().error.what)) return std::nullopt;
+    }
+}
+
+wire::Exit wait_for_key(const Command& command, Waiting& waiting) {
+    const std::optional<Json> after = ledger_after_key_change(command, waiting);
+    if (!after)
         return refused(
             waiting.ended("the new key is agreed on, and does not sign yet",
                           "it takes effect automatically when these nodes are back, or are removed",
                           wire::Exit::degraded));
-    }
+    tell_void_tokens(*after);
+    return wire::Exit::healthy;
 }
 
 }  // namespace inquest::cli

@@ -5,10 +5,15 @@
 #include "heartbeat/cli/client/waiting.hpp"
 #include "heartbeat/cli/text/reply.hpp"
 
+#include <optional>
+
 namespace inquest::cli {
 
 /// Is a new key agreed on that does not sign yet? By inquestd's answer to `ledger`.
 bool key_waits(const Json& ledger);
+
+/// The first answer to `ledger` in which no key waits; none if the time runs out.
+std::optional<Json> ledger_after_key_change(const Command& command, Waiting& waiting);
 
 /// Healthy: it signs. Degraded: it is agreed on and still waits for members that are not reached;
 /// it takes over by itself when they are back or removed.

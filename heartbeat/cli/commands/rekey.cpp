@@ -2,7 +2,8 @@
 // with it, and the one before it is understood until the next change.
 //
 // Steps: 1. the key is agreed on; 2. the coordinator lets it sign when all have it, whether this
-// command still waits or not. Given again in between it waits for that key.
+// command still waits or not. A key that waits already is no substitute for its own: a token or a
+// removed node may have it.
 #include "heartbeat/cli/client/agreeing.hpp"
 #include "heartbeat/cli/client/catching_up.hpp"
 #include "heartbeat/cli/client/key_change.hpp"
@@ -17,11 +18,16 @@ wire::Exit run_rekey(const Command& command) {
     const Or<Json> before = ledger(command);
     if (!before) return refused(before.error());
     if (key_waits(*before)) {
-        say("a new key is agreed on already\n");
-    } else if (const Or<Agreed> agreed = agree(command, wire::RekeyChange{}, what, waiting);
-               !agreed) {
-        return refused(agreed.error());
+        say("an earlier key change is under way; this one follows it\n");
+        if (!ledger_after_key_change(command, waiting))
+            return refused(waiting.ended("the earlier key change has not ended",
+                                         "it ends when these nodes are back, or are removed; then "
+                                         "run `inquest rekey` again if you distrust that key",
+                                         wire::Exit::degraded));
+        waiting.begin_step();
     }
+    if (const Or<Agreed> agreed = agree(command, wire::RekeyChange{}, what, waiting); !agreed)
+        return refused(agreed.error());
     const wire::Exit exit = wait_for_key(command, waiting);
     if (exit != wire::Exit::healthy) return exit;
     if (command.json)

@@ -2,7 +2,10 @@
 
 from __future__ import annotations
 
-from check import expect, needs
+import subprocess
+
+from agreed import refused
+from check import await_all, expect, needs
 from laboratory import Lab
 
 # Runs `inquest` through a relay, which changes the key before the first request for a token.
@@ -33,3 +36,27 @@ def test_a_rekey_between_invitation_and_token(lab: Lab) -> None:
     done = lab.must("n1", "/usr/bin/python3", "-c", REKEY_BETWEEN, "invite", "n2", *placed)
     expect("sign with the new key" in done.err and "invited before" not in done.err, f"{done}")
     lab.must("n2", "inquest", "join", "-", text=done.out)
+
+
+@needs(nodes=4, members="nobody")
+def test_a_rekey_voids_a_token_that_holds_the_waiting_key(lab: Lab) -> None:
+    """A key that waits may be in a token, or known to a removed node."""
+    lab.make_cluster(["n1", "n2", "n3"])
+    lab.kill("n3")
+    hurried = ("inquest", "rekey", "--timeout", "5s")
+    first = lab.run("n1", *hurried)
+    expect(first.code == 3 and "does not sign yet" in first.err, f"its key waits: {first}")
+    invite = ("inquest", "invite", "n4", *lab.record().plan.placed("n4"))
+    token = lab.must("n1", *invite).out
+
+    argv, env = lab.command("n1", ["inquest", "rekey", "--timeout", "90s"])
+    with subprocess.Popen(argv, env=env, stderr=subprocess.PIPE, text=True) as patient:
+        expect(any("reach n3" in line for line in patient.stderr), "it waits for n3")
+        impatient = lab.run("n2", *hurried)
+        lab.start("n3")
+        said = patient.stderr.read()
+    expect(patient.returncode == 0 and "n4 was given is no longer valid" in said, said)
+    refused(lab.run("n4", "inquest", "join", "-", text=token, timeout=180), "changed its keys")
+    expect(impatient.code == 3 and "`inquest rekey` again" in impatient.err, f"{impatient}")
+    lab.must("n4", "inquest", "join", "-", text=lab.must("n1", *invite).out)
+    await_all(lab, "alive")

@@ -274,8 +274,8 @@ class Settings:
         )
 
     def rekey(self, kills: list[Kill]) -> Trial:
-        """Given while the key of the one before still waits for a member, it has nothing to ask
-        for and only waits along: each is given when that is over."""
+        """Given while the key of the one before still waits for a member, it first waits
+        for that key, and asks later: each is given when that is over."""
         before = ledger(self.lab, "n1")["index"]
 
         def no_key_waits(said: dict) -> bool:
