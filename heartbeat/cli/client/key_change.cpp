@@ -16,8 +16,12 @@ std::string blocker(const Json& ledger) {
     return "the new key to reach " + names + ", which is not heard";
 }
 
-/// Who was invited before the key changed: the token holds the keys of then.
+/// Who was invited before the key changed: the token holds the keys of then. Where a token has the
+/// signing key, the ledger does not tell whose it is, so none is named.
 void tell_void_tokens(const Json& ledger) {
+    for (const Json& key : list_of(ledger, "keys")) {
+        if (flag_of(key, "signs") && flag_of(key, "in_token")) return;
+    }
     for (const Json& member : list_of(ledger, "members")) {
         if (text_of(member, "standing") != "invited") continue;
         const std::string name = text_of(member, "name");

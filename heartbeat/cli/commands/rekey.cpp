@@ -4,12 +4,36 @@
 // Steps: 1. the key is agreed on; 2. the coordinator lets it sign when all have it, whether this
 // command still waits or not. A key that waits already is no substitute for its own: a token or a
 // removed node may have it.
+#include "heartbeat/cli/client/agreed_config.hpp"
 #include "heartbeat/cli/client/agreeing.hpp"
 #include "heartbeat/cli/client/catching_up.hpp"
 #include "heartbeat/cli/client/key_change.hpp"
 #include "heartbeat/cli/commands/life.hpp"
+#include "heartbeat/core/detector/disk_limits.hpp"
+
+#include <optional>
+#include <thread>
 
 namespace inquest::cli {
+namespace {
+
+std::optional<wire::ErrorReply> follow_earlier_change(const Command& command, Waiting& waiting) {
+    say("an earlier key change is under way; this one follows it\n");
+    if (!ledger_after_key_change(command, waiting))
+        return waiting.ended("the earlier key change has not ended",
+                             "it ends when these nodes are back, or are removed; then run "
+                             "`inquest rekey` again if you distrust that key",
+                             wire::Exit::degraded);
+    const Or<ClusterState> settings = agreed_settings(command);
+    if (!settings) return settings.error();
+    // The next key drops the previous one, whose beats may still be under way, or on the disk.
+    std::this_thread::sleep_for(disk_limits(settings->timing).limit);
+    waiting.renew();
+    waiting.begin_step();
+    return std::nullopt;
+}
+
+}  // namespace
 
 wire::Exit run_rekey(const Command& command) {
     const std::string what = "there is no new key";
@@ -18,13 +42,8 @@ wire::Exit run_rekey(const Command& command) {
     const Or<Json> before = ledger(command);
     if (!before) return refused(before.error());
     if (key_waits(*before)) {
-        say("an earlier key change is under way; this one follows it\n");
-        if (!ledger_after_key_change(command, waiting))
-            return refused(waiting.ended("the earlier key change has not ended",
-                                         "it ends when these nodes are back, or are removed; then "
-                                         "run `inquest rekey` again if you distrust that key",
-                                         wire::Exit::degraded));
-        waiting.begin_step();
+        if (const auto unfinished = follow_earlier_change(command, waiting))
+            return refused(*unfinished);
     }
     if (const Or<Agreed> agreed = agree(command, wire::RekeyChange{}, what, waiting); !agreed)
         return refused(agreed.error());

@@ -70,8 +70,7 @@ wire::ErrorMessage sentence(EntryRefusal refusal) {
         case EntryRefusal::no_key: return {"", "there is no such key", again};
         case EntryRefusal::key_in_use:
             return {"", "a key rotation is already in progress",
-                    "wait until every node has the new key: `inquest rekey` lists the nodes that "
-                    "lack it"};
+                    "wait until every node has the new key; see `inquest status`"};
         case EntryRefusal::already: return {"", "nothing needs to change", ""};
         case EntryRefusal::invalid_state:
             return {"",
