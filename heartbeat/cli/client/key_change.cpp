@@ -2,18 +2,47 @@
 
 #include "heartbeat/cli/client/agreeing.hpp"
 
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
 #include <algorithm>
+#include <string_view>
+#include <vector>
 
 namespace inquest::cli {
 namespace {
 
-std::string blocker(const Json& ledger) {
-    std::string names;
-    for (const Json& name : list_of(ledger, "key_waits_for")) {
-        if (name.is_string()) names += (names.empty() ? "" : ", ") + clean(name.get<std::string>());
+using Names = std::vector<std::string>;
+
+Names members_that_are(const Json& ledger, std::string_view standing) {
+    Names names;
+    for (const Json& member : list_of(ledger, "members")) {
+        if (text_of(member, "standing") == standing) names.push_back(text_of(member, "name"));
     }
-    if (names.empty()) return "every member to have the new key";
-    return "the new key to reach " + names + ", which is not heard";
+    return names;
+}
+
+/// The members that hold a key change up. None waits for a node that is only invited.
+Names missing_members(const Json& ledger) {
+    const Json& unheard = list_of(ledger, "key_waits_for");
+    Names names = members_that_are(ledger, "joined");
+    std::erase_if(names, [&](const std::string& name) {
+        return std::find(unheard.begin(), unheard.end(), Json(name)) == unheard.end();
+    });
+    return names;
+}
+
+std::string blocker(const Json& ledger) {
+    const Names missing = missing_members(ledger);
+    if (missing.empty()) return "every member to have the new key";
+    return fmt::format("the new key to reach {}, which {} not heard", fmt::join(missing, ", "),
+                       missing.size() == 1 ? "is" : "are");
+}
+
+void tell_open_tokens(const Json& ledger) {
+    for (const std::string& name : members_that_are(ledger, "invited"))
+        say(fmt::format(
+            "the token of {0} may still join; `inquest remove {0}` withdraws it at once\n", name));
 }
 
 /// Who was invited before the key changed: the token holds the keys of then. Where a token has the
@@ -22,9 +51,7 @@ void tell_void_tokens(const Json& ledger) {
     for (const Json& key : list_of(ledger, "keys")) {
         if (flag_of(key, "signs") && flag_of(key, "in_token")) return;
     }
-    for (const Json& member : list_of(ledger, "members")) {
-        if (text_of(member, "standing") != "invited") continue;
-        const std::string name = text_of(member, "name");
+    for (const std::string& name : members_that_are(ledger, "invited")) {
         say("the token that " + name + " was given is no longer valid: `inquest invite " + name +
             " --address ...` issues a new one\n");
     }
@@ -39,22 +66,36 @@ bool key_waits(const Json& ledger) {
 }
 
 std::optional<Json> ledger_after_key_change(const Command& command, Waiting& waiting) {
-    for (;;) {
+    for (bool has_warned = false;;) {
         const Or<Json> now = ledger(command);
         if (now && !key_waits(*now)) return *now;
+        if (now && !has_warned && !missing_members(*now).empty()) {
+            tell_open_tokens(*now);
+            has_warned = true;
+        }
         if (!waiting.goes_on(now ? blocker(*now) : now.error().error.what)) return std::nullopt;
     }
 }
 
-wire::Exit wait_for_key(const Command& command, Waiting& waiting) {
+wire::Exit wait_for_key(const Command& command, const std::string& what, Waiting& waiting) {
     const std::optional<Json> after = ledger_after_key_change(command, waiting);
     if (!after)
-        return refused(
-            waiting.ended("the new key is agreed on, and does not sign yet",
-                          "it takes effect automatically when these nodes are back, or are removed",
-                          wire::Exit::degraded));
+        return refused(waiting.ended(
+            what, "it takes effect automatically when each missing node is back, or is removed",
+            wire::Exit::degraded));
     tell_void_tokens(*after);
     return wire::Exit::healthy;
+}
+
+void tell_who_joined(const Json& before, const Json& after) {
+    const Names joined = members_that_are(after, "joined");
+    for (const std::string& name : members_that_are(before, "invited")) {
+        if (std::ranges::count(joined, name) > 0)
+            say(
+                fmt::format("{0} has joined meanwhile, and has the new key; if you did not expect "
+                            "that, run `inquest remove {0}`\n",
+                            name));
+    }
 }
 
 }  // namespace inquest::cli

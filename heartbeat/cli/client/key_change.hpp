@@ -6,6 +6,7 @@
 #include "heartbeat/cli/text/reply.hpp"
 
 #include <optional>
+#include <string>
 
 namespace inquest::cli {
 
@@ -16,7 +17,10 @@ bool key_waits(const Json& ledger);
 std::optional<Json> ledger_after_key_change(const Command& command, Waiting& waiting);
 
 /// Healthy: it signs. Degraded: it is agreed on and still waits for members that are not reached;
-/// it takes over by itself when they are back or removed.
-wire::Exit wait_for_key(const Command& command, Waiting& waiting);
+/// it takes over by itself when they are back or removed. `what` begins that message.
+wire::Exit wait_for_key(const Command& command, const std::string& what, Waiting& waiting);
+
+/// Names the nodes that have used their token between two answers to `ledger`.
+void tell_who_joined(const Json& before, const Json& after);
 
 }  // namespace inquest::cli

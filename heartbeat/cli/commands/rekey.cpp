@@ -21,7 +21,7 @@ std::optional<wire::ErrorReply> follow_earlier_change(const Command& command, Wa
     say("an earlier key change is under way; this one follows it\n");
     if (!ledger_after_key_change(command, waiting))
         return waiting.ended("the earlier key change has not ended",
-                             "it ends when these nodes are back, or are removed; then run "
+                             "it ends when each missing node is back, or is removed; then run "
                              "`inquest rekey` again if you distrust that key",
                              wire::Exit::degraded);
     const Or<ClusterState> settings = agreed_settings(command);
@@ -47,8 +47,10 @@ wire::Exit run_rekey(const Command& command) {
     }
     if (const Or<Agreed> agreed = agree(command, wire::RekeyChange{}, what, waiting); !agreed)
         return refused(agreed.error());
-    const wire::Exit exit = wait_for_key(command, waiting);
+    const wire::Exit exit =
+        wait_for_key(command, "the new key is agreed on, but did not take effect", waiting);
     if (exit != wire::Exit::healthy) return exit;
+    if (const Or<Json> after = ledger(command)) tell_who_joined(*before, *after);
     if (command.json)
         print(line({{"changed", true}}) + "\n");
     else

@@ -33,7 +33,8 @@ bool lists(const Json& ledger, const char* list, const std::string& node) {
 }
 
 wire::Exit wait_for_key_without(const Command& command, const std::string& node, Waiting& waiting) {
-    const wire::Exit exit = wait_for_key(command, waiting);
+    const wire::Exit exit =
+        wait_for_key(command, node + " is removed, but the new key did not take effect", waiting);
     if (exit != wire::Exit::healthy) return exit;
     if (command.json)
         print(line({{"removed", node}}) + "\n");
@@ -164,7 +165,7 @@ wire::Exit run_remove(const Command& command) {
     const Or<Json> before = ledger(command);
     if (!before) return refused(before.error());
     if (!lists(*before, "members", node) && lists(*before, "tombstones", node)) {
-        say(node + " was removed before; revoking its keys now\n");
+        say(node + " was removed before\n");
         return wait_for_key_without(command, node, waiting);
     }
     if (const auto obstacle = in_the_way(command, node, what)) return refused(*obstacle);

@@ -3,9 +3,12 @@
 from __future__ import annotations
 
 import subprocess
+from collections.abc import Iterator
+from contextlib import contextmanager
+from typing import IO
 
-from agreed import ledger, refused
-from check import await_all, eventually, expect, needs
+from agreed import member_of, refused
+from check import await_all, await_verdict, eventually, expect, needs
 from laboratory import Lab
 
 # Runs `inquest` through a relay, which changes the key before the first request for a token.
@@ -38,42 +41,73 @@ def test_a_rekey_between_invitation_and_token(lab: Lab) -> None:
     lab.must("n2", "inquest", "join", "-", text=done.out)
 
 
+def invite(lab: Lab, node: str) -> str:
+    return lab.must("n1", "inquest", "invite", node, *lab.record().plan.placed(node)).out
+
+
+def invite_while_a_key_waits(lab: Lab) -> str:
+    """The token of n4. The key is that of a removal, and waits for n3, which is off."""
+    invite(lab, "n4")
+    lab.kill("n3")
+    await_verdict(lab, ["n1", "n2"], "n3", "lost")
+
+    def removal_waits_for_its_key() -> bool:
+        late = lab.run("n1", "inquest", "remove", "n4", "--timeout", "2s")
+        return late.code == 3 and "n4 is removed, but" in late.err
+
+    eventually(removal_waits_for_its_key, "n4 is removed, and the new key waits for n3")
+    return invite(lab, "n4")
+
+
+@contextmanager
+def waiting_rekey(lab: Lab) -> Iterator[IO[str]]:
+    """What a `rekey` says after it has begun to wait for n3. It must succeed in the end."""
+    argv, env = lab.command("n1", ["inquest", "rekey", "--timeout", "90s"])
+    with subprocess.Popen(argv, env=env, stderr=subprocess.PIPE, text=True) as rekey:
+        assert rekey.stderr is not None
+        expect(any("reach n3" in line for line in rekey.stderr), "it waits for n3")
+        yield rekey.stderr
+    expect(rekey.returncode == 0, f"rekey exits with {rekey.returncode}")
+
+
 @needs(nodes=4, members="nobody")
 def test_a_rekey_voids_a_token_that_holds_the_waiting_key(lab: Lab) -> None:
     """A key that waits may be in a token, or known to a removed node."""
     lab.make_cluster(["n1", "n2", "n3"])
-    invite = ("inquest", "invite", "n4", *lab.record().plan.placed("n4"))
-    lab.must("n1", *invite)
-    lab.kill("n3")
-
-    def removal_has_left_a_waiting_key() -> bool:
-        lab.run("n1", "inquest", "remove", "n4", "--timeout", "2s")
-        return any(key["waits"] for key in ledger(lab, "n1")["keys"])
-
-    eventually(removal_has_left_a_waiting_key, "the key of the removal waits for n3")
-    token = lab.must("n1", *invite).out
-
-    argv, env = lab.command("n1", ["inquest", "rekey", "--timeout", "90s"])
-    with subprocess.Popen(argv, env=env, stderr=subprocess.PIPE, text=True) as patient:
-        assert patient.stderr is not None
-        expect(any("reach n3" in line for line in patient.stderr), "it waits for n3")
+    token = invite_while_a_key_waits(lab)
+    with waiting_rekey(lab) as output:
         impatient = lab.run("n2", "inquest", "rekey", "--timeout", "5s")
         lab.start("n3")
-        said = patient.stderr.read()
-    expect(patient.returncode == 0 and "n4 was given is no longer valid" in said, said)
+        said = output.read()
     refused(lab.run("n4", "inquest", "join", "-", text=token, timeout=180), "changed its keys")
+    expect("n4 was given is no longer valid" in said, said)
     expect(impatient.code == 3 and "`inquest rekey` again" in impatient.err, f"{impatient}")
-    lab.must("n4", "inquest", "join", "-", text=lab.must("n1", *invite).out)
+    lab.must("n4", "inquest", "join", "-", text=invite(lab, "n4"))
     await_all(lab, "alive")
 
 
 @needs(nodes=3, members="nobody")
 def test_a_repeated_removal_calls_no_good_token_void(lab: Lab) -> None:
-    plan = lab.record().plan
     lab.make_cluster(["n1"])
-    lab.must("n1", "inquest", "invite", "n3", *plan.placed("n3"))
+    invite(lab, "n3")
     lab.must("n1", "inquest", "remove", "n3")
-    token = lab.must("n1", "inquest", "invite", "n2", *plan.placed("n2")).out
+    token = invite(lab, "n2")
     again = lab.must("n1", "inquest", "remove", "n3")
     expect("no longer valid" not in again.err, f"{again}")
     lab.must("n2", "inquest", "join", "-", text=token)
+
+
+@needs(nodes=4, members="nobody")
+def test_a_key_change_that_waits_tells_of_open_tokens(lab: Lab) -> None:
+    lab.make_cluster(["n1", "n2", "n3"])
+    token = invite_while_a_key_waits(lab)
+    late = lab.run("n1", "inquest", "rekey", "--timeout", "3s")
+    expect("`inquest remove n4` withdraws it" in late.err, f"it tells how to close it: {late}")
+    expect("reach n3, which is not heard" in late.err, f"it does not wait for n4: {late}")
+
+    with waiting_rekey(lab) as output:
+        lab.run("n4", "inquest", "join", "-", "--timeout", "5s", text=token)
+        eventually(lambda: member_of(lab, "n1", "n4")["standing"] == "joined", "n4 joins")
+        lab.start("n3")
+        said = output.read()
+    expect("n4 has joined meanwhile" in said, said)
