@@ -6,7 +6,6 @@
 #include "heartbeat/daemon/host/wall_time.hpp"
 #include "heartbeat/daemon/network/leg_transition.hpp"
 #include "heartbeat/service/clocks.hpp"
-#include "heartbeat/wire/bus/agreed_keys.hpp"
 
 #include <boost/asio/post.hpp>
 #include <fmt/format.h>
@@ -21,7 +20,7 @@ namespace {
 void pass_notice_key(const Membership& membership, Traffic& traffic) {
     if (!membership.follows_ledger()) return;
     if (const auto& key = membership.runner()->agreement().state().notice_key)
-        traffic.set_notice_keys(wire::keyring_of({*key}, traffic.keys().cluster()));
+        traffic.set_notice_key(*key);
 }
 
 }  // namespace

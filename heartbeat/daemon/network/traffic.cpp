@@ -2,6 +2,7 @@
 
 #include "heartbeat/base/words.hpp"
 #include "heartbeat/wire/beats/size_probe.hpp"
+#include "heartbeat/wire/bus/agreed_keys.hpp"
 
 #include <variant>
 
@@ -54,8 +55,16 @@ void Traffic::reconfigure(const config::HostConfig& config, Instant now) {
 }
 
 void Traffic::set_keys(wire::Keyring keyring) {
-    keyring_ = std::move(keyring);
+    replaced_keys_ = std::exchange(keyring_, std::move(keyring));
     write_pills();
+}
+
+void Traffic::set_notice_key(const AgreedKey& key) {
+    if (std::exchange(notice_key_, key) == key) return;
+    notice_keys_.clear();
+    notice_keys_.push_back(wire::keyring_of({key}, keyring_.cluster()));
+    if (auto replaced = std::exchange(replaced_keys_, std::nullopt))
+        notice_keys_.push_back(std::move(*replaced));
 }
 
 /// An entry that is only appended may never be committed, so it gets no pill.
@@ -147,10 +156,10 @@ void Traffic::on_non_member(const Origin& origin, wire::KeyId key) {
 }
 
 void Traffic::on_unknown_key(Port::Datagram datagram, const Origin& origin) {
-    if (!notice_keys_) return;
-    const auto decoded = wire::decode(datagram, *notice_keys_, beat_);
-    if (decoded && beat_.via == no_member_id)
-        send_removal_notice(origin, *notice_keys_, decoded->id);
+    for (const wire::Keyring& keys : notice_keys_) {
+        const auto decoded = wire::decode(datagram, keys, beat_);
+        if (decoded && beat_.via == no_member_id) send_removal_notice(origin, keys, decoded->id);
+    }
 }
 
 /// Rate-limited, so that replayed beats cannot be used for amplification.

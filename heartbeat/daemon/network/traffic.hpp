@@ -5,6 +5,7 @@
 #pragma once
 
 #include "heartbeat/config/host_config.hpp"
+#include "heartbeat/core/cluster/cluster_state.hpp"
 #include "heartbeat/core/detector/full_size.hpp"
 #include "heartbeat/core/node/node.hpp"
 #include "heartbeat/daemon/network/beat_loss.hpp"
@@ -48,8 +49,10 @@ class Traffic {
     using RemovedAt = std::function<std::optional<std::uint64_t>(MemberId)>;
     /// A removed member that still sends beats gets a notice on the same path.
     void set_removed_lookup(RemovedAt removed_at) { removed_at_ = std::move(removed_at); }
-    /// A beat with one of these keys gets such a notice, and counts for nothing else.
-    void set_notice_keys(wire::Keyring keys) { notice_keys_ = std::move(keys); }
+    /// A beat with this key gets such a notice, and counts for nothing else. So does a beat with
+    /// a key that the removal has just replaced: a node that was lost as `key` took over still
+    /// signs with the one before.
+    void set_notice_key(const AgreedKey& key);
     /// Called with the id, path and address of a sender that is not a configured member.
     using OnUnknownSender = std::function<void(MemberId, PathId, const paths::Endpoint&)>;
     void on_unknown_sender(OnUnknownSender callback) { on_unknown_sender_ = std::move(callback); }
@@ -130,7 +133,9 @@ class Traffic {
     std::optional<wire::PoisonPill> poison_pill_;
     std::vector<wire::PoisonPill> condemned_;  ///< the pills that this node writes
     wire::Keyring keyring_;
-    std::optional<wire::Keyring> notice_keys_;
+    std::optional<wire::Keyring> replaced_keys_;  ///< by the last `set_keys`
+    std::optional<AgreedKey> notice_key_;
+    std::vector<wire::Keyring> notice_keys_;
     wire::KeyId waiting_key_;
     std::vector<std::unique_ptr<Port>> ports_;
     Beat beat_;  ///< the reused decoding buffer

@@ -4,6 +4,7 @@ reset, and never without a word."""
 from __future__ import annotations
 
 import os
+import shutil
 import signal
 
 import power
@@ -77,6 +78,40 @@ def test_cluster_grows_and_a_removed_node_is_told_and_joins_anew(lab: Lab) -> No
     expect(number == 6, f"it is a new member, not number {number}")
     for node in everybody:
         eventually(lambda n=node: voters(lab, n) == everybody, f"{node} knows that all five vote")
+
+
+@needs(nodes=4, members="nobody")
+def test_a_node_that_was_lost_as_a_key_took_over_is_told_of_its_removal(lab: Lab) -> None:
+    """It still signs with the key that its removal drops. A copy of its files holds that moment."""
+    lab.make_cluster(["n1", "n2", "n3", "n4"])
+    home = power.home(lab.record(), "n4")
+
+    def key_waits(node: str) -> bool:
+        return any(key["waits"] for key in ledger(lab, node)["keys"])
+
+    def removal_leaves_a_key() -> bool:
+        lab.run("n1", "inquest", "remove", "n9", "--timeout", "2s")
+        return key_waits("n4")
+
+    for number in (8, 9):  # the open invitation of n8 keeps the cluster from changing keys itself
+        lab.must("n1", "inquest", "invite", f"n{number}", "--address", f"lan-a=192.0.2.{number}")
+    lab.kill("n3")
+    eventually(removal_leaves_a_key, "n4 has a key that waits for n3")
+    lab.kill("n4")
+    for folder in ("etc", "state"):
+        shutil.copytree(home / folder, home / f"{folder}.then")
+    lab.start("n3")
+    lab.start("n4")
+    eventually(lambda: not key_waits("n1"), "the key takes over")
+    lab.kill("n4")
+    for folder in ("etc", "state"):
+        shutil.rmtree(home / folder)
+        (home / f"{folder}.then").rename(home / folder)
+
+    lab.must("n1", "inquest", "remove", "n4")
+    lab.must("n1", "inquest", "rekey")
+    lab.start("n4")
+    eventually(lambda: status(lab, "n4")["removed"], "n4 is told that it was removed")
 
 
 @needs(nodes=4, members="nobody", bound=400.0)
