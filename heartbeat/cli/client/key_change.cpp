@@ -45,8 +45,8 @@ void tell_open_tokens(const Json& ledger) {
             "the token of {0} may still join; `inquest remove {0}` withdraws it at once\n", name));
 }
 
-/// Who was invited before the key changed: the token holds the keys of then. Where a token has the
-/// signing key, the ledger does not tell whose it is, so none is named.
+/// Names the invited nodes whose tokens lack the new key. If any token has that key, this function
+/// names no node, because the ledger does not record which token has it.
 void tell_void_tokens(const Json& ledger) {
     for (const Json& key : list_of(ledger, "keys")) {
         if (flag_of(key, "signs") && flag_of(key, "in_token")) return;

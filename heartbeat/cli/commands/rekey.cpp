@@ -2,8 +2,8 @@
 // with it, and the one before it is understood until the next change.
 //
 // Steps: 1. the key is agreed on; 2. the coordinator lets it sign when all have it, whether this
-// command still waits or not. A key that waits already is no substitute for its own: a token or a
-// removed node may have it.
+// command still waits or not. The command always requests a new key, even if another one is
+// pending, because a token or a removed node may have the pending key.
 #include "heartbeat/cli/client/agreed_config.hpp"
 #include "heartbeat/cli/client/agreeing.hpp"
 #include "heartbeat/cli/client/catching_up.hpp"
