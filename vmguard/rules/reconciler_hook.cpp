@@ -105,7 +105,7 @@ std::optional<Error> Reconciler::answer(const HookRequest& request, const Clocks
                 "it is not stopped: back it up in snapshot mode, or after inquest vm stop"};
         case HookRequest::Operation::prepare: break;
     }
-    if (!desired_) return Error{"inquestd has not said yet whose it is: try again in a moment"};
+    if (!desired_) return Error{"inquestd has not said yet whose it is: see `inquest status`"};
     if (!is_desired)
         return Error{
             "this node's ledger does not know it; if it is a clone, or no longer guarded: " +

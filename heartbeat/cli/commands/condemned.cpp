@@ -30,9 +30,10 @@ Or<api::Peer> condemned_peer(const Command& command, const std::string& what,
         if (or_in_maintenance && !status->armed)
             return none(name + " is not condemned, because the cluster is disarmed",
                         "run `inquest maintenance on " + name + " --keep-vms`, and confirm again");
+        const std::string remedy = "see `inquest explain " + name + "`";
         return none(
             name + " is not condemned",
-            "only an armed cluster condemns a lost node: see `inquest explain " + name + "`");
+            status->armed ? remedy : "only an armed cluster condemns a lost node: " + remedy);
     }
     if (status->node == name)
         return none(name + " is this node, and it runs", "run it on another node");

@@ -17,7 +17,7 @@ TEST_CASE("before inquestd has spoken nobody is told to take a mark away") {
     GuardWorld world;
     using Operation = HookRequest::Operation;
     CHECK(world.reconciler.answer({Operation::prepare, mail, true}, world.now()) ==
-          Error{"inquestd has not said yet whose it is: try again in a moment"});
+          Error{"inquestd has not said yet whose it is: see `inquest status`"});
     CHECK_FALSE(world.reconciler.answer({Operation::prepare, mail, false}, world.now()));
 }
 
