@@ -23,6 +23,7 @@ from plan import Plan
 from power import BINARIES
 from record import folder
 from shell import LabError
+from sshd import Sshd
 from upgrading import GUESTS, NODES, install, undisturbed_guests
 
 ORDERS = ["".join(order) for order in itertools.permutations("123")]
@@ -47,15 +48,22 @@ def upgrade_with_a_cut_path(lab: Lab, node: str, last: str) -> None:
     await_all(lab, "alive")
 
 
-def upgrade_with_a_paused_guest(lab: Lab, node: str, guest: str) -> str:
-    """Like a guest that has just migrated in, but for long enough to meet the drain."""
+def guest_of(node: str) -> str | None:
+    return next((guest for guest, home in GUESTS.items() if home == node), None)
 
-    def state() -> str:
-        listed = json.loads(lab.run(node, "inquest", "vm", "list", "--json").out)
+
+def pause(lab: Lab, node: str, guest: str) -> None:
+    def state(asked: str) -> str:
+        listed = json.loads(lab.run(asked, "inquest", "vm", "list", "--json").out)
         return next(vm["state"] for vm in listed["vms"] if vm["name"] == guest)
 
     expect(virsh(lab, node, "suspend", guest).code == 0, f"{guest} is paused")
-    eventually(lambda: state() == "paused", "the cluster has noticed")
+    eventually(lambda: all(state(asked) == "paused" for asked in NODES), "the cluster has noticed")
+
+
+def upgrade_with_a_paused_guest(lab: Lab, node: str, guest: str) -> str:
+    """Like a guest that has just migrated in, but for long enough to meet the drain."""
+    pause(lab, node, guest)
     install(lab, node, BINARIES)
     with ThreadPoolExecutor() as pool:
         upgrading = pool.submit(lab.must, node, "inquest", "upgrade", "--no-install")
@@ -64,6 +72,24 @@ def upgrade_with_a_paused_guest(lab: Lab, node: str, guest: str) -> str:
         resumed = virsh(lab, node, "resume", guest)
         expect(resumed.code == 0, f"the drain has waited for {guest}: {resumed.err}")
         return upgrading.result().out
+
+
+def upgrade_with_a_guest_that_stays_paused(lab: Lab, node: str, guest: str, helper: str) -> str:
+    """No script powers it off. `helper` is upgraded already."""
+    can_keep_vms = not status(lab, node)["version"].startswith("0.1.")
+    pause(lab, node, guest)
+    moved = lab.run(helper, "inquest", "vm", "move", guest, helper)
+    expect(moved.code == 1 and "resume it first" in moved.err, f"it is not moved: {moved}")
+    if can_keep_vms:
+        Sshd(lab)
+        said = lab.run(helper, "inquest", "upgrade", "--all", "--no-install")
+        expect(said.code == 1 and f"would power off {guest}" in said.err, f"no turn: {said}")
+    install(lab, node, BINARIES)
+    said = lab.run(node, "inquest", "upgrade", "--no-install")
+    expect(said.code == (0 if can_keep_vms else 3) and "it is paused" in said.err, f"{said}")
+    expect("paused" in virsh(lab, node, "domstate", guest).out, f"{guest} is as it was")
+    expect(virsh(lab, node, "resume", guest).code == 0, f"{guest} is resumed")
+    return said.out if can_keep_vms else lab.must(node, "inquest", "upgrade", "--no-install").out
 
 
 def downgrade(lab: Lab, node: str, old: Path) -> None:
@@ -94,7 +120,7 @@ def roll(lab: Lab, order: str, old: Path) -> None:
         upgrade_with_a_cut_path(lab, first, last)
         downgrade(lab, first, old)
         for node in (first, second):
-            guest = next((guest for guest, home in GUESTS.items() if home == node), None)
+            guest = guest_of(node)
             # From level 3 on a paused guest migrates. The first node's guest may be on its way.
             if guest and node == second and level < 3:
                 said = upgrade_with_a_paused_guest(lab, node, guest)
@@ -104,7 +130,11 @@ def roll(lab: Lab, order: str, old: Path) -> None:
             change_things(lab, node)
             change_things(lab, last)
             expect(status(lab, node)["level"] == level, "the level waits for the last node")
-        expect("on all nodes" in upgrade(lab, last), "it reports the end")
+        if (guest := guest_of(last)) and level < 3:
+            said = upgrade_with_a_guest_that_stays_paused(lab, last, guest, first)
+        else:
+            said = upgrade(lab, last)
+        expect("on all nodes" in said, f"it reports the end: {said}")
         for node in NODES:
             eventually(lambda: status(lab, node)["level"] > level, "the level rises by itself")
             eventually(

@@ -131,8 +131,10 @@ class Upgrade {
         return agreed ? wire::Exit::healthy : refused(agreed.error());
     }
 
+    bool can_keep_vms() const { return !before_.version.starts_with("0.1."); }
+
     wire::Exit check() {
-        if (command_.life.keep_vms && before_.version.starts_with("0.1."))
+        if (command_.life.keep_vms && !can_keep_vms())
             return stopped("a restart of 0.1 resets a node that runs guarded VMs",
                            "leave out --keep-vms");
         const auto obstacle = command_.life.anyway ? std::nullopt : upgrade_obstacle(now());
@@ -158,7 +160,8 @@ class Upgrade {
         }
         if (command_.life.keep_vms) return wire::Exit::healthy;
         Waiting waiting(command_.life.timeout);
-        return drain_.run(Drain::Way::away, waiting);
+        return drain_.run(Drain::Way::away, waiting,
+                          can_keep_vms() ? Drain::MayStay::paused : Drain::MayStay::none);
     }
 
     std::vector<std::string> apt(const char* option) const {
@@ -218,8 +221,8 @@ class Upgrade {
     /// inquestd stops first: it disarms the watchdog only while the guard reports no guests.
     wire::Exit restart() {
         const wire::Exit idle = await([&]() -> std::optional<std::string> {
-            const bool may_stop = command_.life.keep_vms || !before_.watchdog.open ||
-                                  now().guests == RunningVms::none;
+            const bool may_stop = command_.life.keep_vms || drain_.has_kept_vms() ||
+                                  !before_.watchdog.open || now().guests == RunningVms::none;
             if (may_stop) return std::nullopt;
             return "inquest-guardd to report that no guarded VM runs here";
         });
@@ -251,7 +254,7 @@ class Upgrade {
             return exit;
         std::filesystem::remove(mark_);
         Waiting waiting(command_.life.timeout);
-        return drain_.run(Drain::Way::back, waiting, Drain::FailedReturn::warns);
+        return drain_.run(Drain::Way::back, waiting, Drain::MayStay::all);
     }
 
     const Command& command_;

@@ -42,11 +42,15 @@ remote::Words turn_arguments(const Command& command, const remote::Words& files)
     return words;
 }
 
+auto upgrade_help(const Command& command, const remote::Host& host) {
+    return remote::run(host,
+                       {.words = remote::inquest_words(host, command, {"upgrade", "--help"})});
+}
+
 /// A turn is run by the `inquest` that the node has before it. Release 0.1 has no `upgrade`, and
 /// 0.3 lacks some of its options.
 std::optional<wire::ErrorReply> turn_obstacle(const Command& command, const remote::Host& host) {
-    const auto help =
-        remote::run(host, {.words = remote::inquest_words(host, command, {"upgrade", "--help"})});
+    const auto help = upgrade_help(command, host);
     if (!help) return help.error().refusal;
     const auto lacks = [&](const std::string& word) {
         return help->output.find(word.substr(0, word.find('='))) == std::string::npos;
@@ -73,6 +77,8 @@ class RollingUpgrade {
             say(fmt::format("Node {} of {}: {}\n", done_.size() + 1, hosts_.size(), host.name));
             std::erase(waiting_nodes_, host.name);
             const auto vms = ask_or_empty<api::Vms>(command_);
+            if (const auto refusal = paused_vm_obstacle(host))
+                return stop_at(host.name, refused(*refusal));
             wire::Exit exit = give_turn(host);
             if (exit == wire::Exit::healthy) exit = await_cluster(vms);
             if (exit != wire::Exit::healthy) return stop_at(host.name, exit);
@@ -96,6 +102,7 @@ class RollingUpgrade {
             const Or<remote::Host> host = remote::reach_member(command_, name);
             if (host) {
                 if (auto obstacle = turn_obstacle(command_, *host)) return obstacle;
+                if (auto obstacle = paused_vm_obstacle(*host)) return obstacle;
                 hosts_.push_back(*host);
                 continue;
             }
@@ -105,6 +112,29 @@ class RollingUpgrade {
             left_out_.push_back(name);
         }
         return std::nullopt;
+    }
+
+    /// Below level 3 a move can power off a paused VM. Only an `inquest` that has --all leaves such
+    /// a VM where it is.
+    std::optional<wire::ErrorReply> paused_vm_obstacle(const remote::Host& host) const {
+        if (before_.level >= 3 || command_.vm.restart) return std::nullopt;
+        const auto vms = ask<api::Vms>(command_);
+        if (!vms) return vms.error();
+        const auto paused = std::ranges::find_if(vms->vms, [&](const api::Vm& vm) {
+            const bool moves =
+                vm.owner == host.name ? !command_.life.keep_vms : vm.home == host.name;
+            return moves && (vm.state == api::VmState::paused || vm.state == api::VmState::unknown);
+        });
+        if (paused == vms->vms.end()) return std::nullopt;
+        const auto help = upgrade_help(command_, host);
+        if (!help) return help.error().refusal;
+        if (help->output.find("--all") != std::string::npos) return std::nullopt;
+        return wire::ErrorReply{
+            {host.name + " is not upgraded",
+             "its release would power off " + api::label(*paused) +
+                 (paused->state == api::VmState::paused ? ", which is paused" : " if it is paused"),
+             "run the command again once the VM runs, or install the packages there with apt "
+             "first"}};
     }
 
     wire::Exit give_turn(const remote::Host& host) const {

@@ -44,11 +44,13 @@ Drain::Drain(const Command& command, std::string node)
     : command_(command), node_(std::move(node)), mover_(command) {}
 
 /// `inquest upgrade --no-install` empties a node whose inquestd is still of an older release.
-Or<Json> Drain::plan() const {
+Or<Json> Drain::plan(const Stayers& stayers) const {
     Or<Json> reply = ask(command_, {.verb = wire::Verb::drain, .node = node_});
     if (reply || !wire::is_unknown_verb(reply.error().error)) return reply;
+    std::set<std::string> staying;
+    for (const auto& [uuid, reason] : stayers) staying.insert(uuid);
     return ask<api::Vms>(command_).map(
-        [&](const api::Vms& vms) { return drain_by_fits(vms, node_); });
+        [&](const api::Vms& vms) { return drain_by_fits(vms, node_, staying); });
 }
 
 std::vector<Move> Drain::next_moves() const {
@@ -93,16 +95,26 @@ std::optional<wire::ErrorReply> Drain::carry_out(Way way, std::vector<Move> move
             state.stage == MoveState::Stage::arrived || state.stage == MoveState::Stage::elsewhere;
         const std::string last = vm == nullptr ? "" : vm->last_stop;
         if (has_left && !last.empty()) say("warning: " + move.label + ": " + last + "\n");
+        const bool stays_paused = state.stage == MoveState::Stage::stays_paused;
+        if (stays_paused) paused_.insert(move.uuid);
         // The drain plans again after another command's move has failed, or its target is lost.
         if (state.stage != MoveState::Stage::arrived && !move.is_under_way &&
-            !liveness.turns_out_silent(move.to))
+            (stays_paused || !liveness.turns_out_silent(move.to)))
             stayers[move.uuid] = move.label + " (" + state.text + ")";
     }
     return std::nullopt;
 }
 
+void Drain::forget_resumed(Stayers& stayers) {
+    if (paused_.empty()) return;
+    for (const api::Vm& vm : ask_or_empty<api::Vms>(command_).vms) {
+        if (vm.state == api::VmState::running && paused_.erase(vm.uuid) != 0)
+            stayers.erase(vm.uuid);
+    }
+}
+
 wire::Exit Drain::conclude_return(const std::set<std::string>& due, const Stayers& stayers,
-                                  const std::string& what, FailedReturn failed) const {
+                                  const std::string& what, MayStay may_stay) const {
     if (due.empty()) return wire::Exit::healthy;
     const auto vms = ask<api::Vms>(command_);
     if (!vms) return refused(vms.error());
@@ -117,14 +129,29 @@ wire::Exit Drain::conclude_return(const std::set<std::string>& due, const Stayer
     const std::string remedy = "`inquest explain VM` says why; then run " + join(commands, ", ");
     if (staying.empty())
         say(node_ + " has its VMs back\n");
-    else if (failed == FailedReturn::warns)
+    else if (may_stay == MayStay::all)
         say("warning: " + what + ": " + join(staying, ", ") + "; " + remedy + "\n");
     else
         return refused(what, join(staying, ", "), remedy, wire::Exit::degraded);
     return wire::Exit::healthy;
 }
 
-wire::Exit Drain::run(Way way, Waiting& waiting, FailedReturn failed) {
+wire::Exit Drain::conclude_with_stayers(const std::vector<std::string>& staying, bool are_paused,
+                                        const std::string& what, MayStay may_stay) {
+    if (are_paused && may_stay == MayStay::paused) {
+        say("warning: " + node_ + " keeps " + join(staying, ", ") + "\n");
+        has_kept_vms_ = true;
+        return wire::Exit::healthy;
+    }
+    return refused(what, join(staying, ", ") + " could not move now",
+                   are_paused ? "resume the VM and run the command again, or add --restart"
+                              : remedy_for_stayers(command_, node_),
+                   wire::Exit::degraded);
+}
+
+wire::Exit Drain::run(Way way, Waiting& waiting, MayStay may_stay) {
+    paused_.clear();
+    has_kept_vms_ = false;
     const std::string what = node_ + (way == Way::away ? " has not handed over all its VMs"
                                                        : " has not got back all its VMs");
     Stayers stayers;
@@ -132,15 +159,18 @@ wire::Exit Drain::run(Way way, Waiting& waiting, FailedReturn failed) {
     bool has_moved = false;
     Waiting patience(room_awaited);
     for (;;) {
-        const Or<Json> reply = plan();
+        forget_resumed(stayers);
+        const Or<Json> reply = plan(stayers);
         if (!reply) return refused(reply.error());
         // The plan rests on the nodes' reports, which outlive a node by some seconds.
         const Liveness liveness(command_);
         std::vector<Move> moves;
         std::vector<std::string> staying, unplaced;
         Stayers reasons = stayers;
+        bool are_paused = true;
         for (const Move& move : planned(command_, *reply, way)) {
             due.insert(move.uuid);
+            are_paused = are_paused && paused_.contains(move.uuid);
             reasons.emplace(move.uuid, move.label + (move.stays_for_uplink ? no_uplink_there : ""));
             if (stayers.contains(move.uuid))
                 staying.push_back(reasons[move.uuid]);
@@ -167,7 +197,7 @@ wire::Exit Drain::run(Way way, Waiting& waiting, FailedReturn failed) {
         if (!unplaced.empty() && is_patient &&
             waiting.goes_on("a node that can take " + unplaced.front()))
             continue;
-        if (way == Way::back) return conclude_return(due, reasons, what, failed);
+        if (way == Way::back) return conclude_return(due, reasons, what, may_stay);
         staying.insert(staying.begin(), unplaced.begin(), unplaced.end());
         if (has_moved && liveness.is_silent(node_))
             say("warning: " + node_ + " was lost during the drain. The VMs that were still there " +
@@ -175,8 +205,7 @@ wire::Exit Drain::run(Way way, Waiting& waiting, FailedReturn failed) {
         else if (staying.empty() && has_moved)
             say(node_ + " has handed over its VMs\n");
         if (staying.empty()) return wire::Exit::healthy;
-        return refused(what, join(staying, ", ") + " could not move now",
-                       remedy_for_stayers(command_, node_), wire::Exit::degraded);
+        return conclude_with_stayers(staying, are_paused, what, may_stay);
     }
 }
 

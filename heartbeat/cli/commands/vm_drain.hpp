@@ -12,14 +12,15 @@
 #include <optional>
 #include <set>
 #include <string>
+#include <vector>
 
 namespace inquest::cli {
 
 class Drain {
  public:
     enum class Way : std::uint8_t { away, back };
-    /// What a VM that does not come back means for the command.
-    enum class FailedReturn : std::uint8_t { degrades, warns };
+    /// Which VMs may stay where they are with only a warning.
+    enum class MayStay : std::uint8_t { none, paused, all };
 
     Drain(const Command& command, std::string node);
 
@@ -27,26 +28,36 @@ class Drain {
     std::optional<wire::ErrorReply> confirm(Way way, const std::string& what);
 
     /// Moves the VMs, also those that arrive meanwhile. Degraded where one has to stay.
-    wire::Exit run(Way way, Waiting& waiting, FailedReturn failed = FailedReturn::degrades);
+    wire::Exit run(Way way, Waiting& waiting, MayStay may_stay = MayStay::none);
+
+    /// True if the last run() has succeeded, and has left paused VMs on the node.
+    bool has_kept_vms() const { return has_kept_vms_; }
 
  private:
     /// The VMs that a move has not taken away, by uuid, each with its name and the reason.
     using Stayers = std::map<std::string, std::string>;
 
-    Or<Json> plan() const;
+    Or<Json> plan(const Stayers& stayers = {}) const;
     /// The moves away in a new plan, without those to silent nodes.
     std::vector<Move> next_moves() const;
     std::optional<wire::ErrorReply> carry_out(Way way, std::vector<Move> moves,
                                               const std::string& what, Stayers& stayers,
                                               Waiting& waiting);
+    /// A VM that stayed because it was paused gets another turn once it runs.
+    void forget_resumed(Stayers& stayers);
     /// Reports where the VMs of `due` are. The plan cannot tell, because the cluster forgets a VM's
     /// home as soon as its return is requested.
     wire::Exit conclude_return(const std::set<std::string>& due, const Stayers& stayers,
-                               const std::string& what, FailedReturn failed) const;
+                               const std::string& what, MayStay may_stay) const;
+    /// Reports the VMs that are still on the node. `are_paused`: each because it is paused.
+    wire::Exit conclude_with_stayers(const std::vector<std::string>& staying, bool are_paused,
+                                     const std::string& what, MayStay may_stay);
 
     const Command& command_;
     std::string node_;
     Mover mover_;
+    std::set<std::string> paused_;  ///< uuids of the stayers that a move would have powered off
+    bool has_kept_vms_ = false;
 };
 
 }  // namespace inquest::cli

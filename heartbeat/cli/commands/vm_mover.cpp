@@ -6,6 +6,7 @@
 #include "heartbeat/cli/client/asking.hpp"
 #include "heartbeat/cli/client/catching_up.hpp"
 #include "heartbeat/cli/client/confirming.hpp"
+#include "heartbeat/cli/client/liveness.hpp"
 #include "heartbeat/cli/commands/proxmox_buttons.hpp"
 #include "heartbeat/cli/text/vm_text.hpp"
 #include "heartbeat/wire/bus/released_sentences.hpp"
@@ -26,8 +27,6 @@ using Clock = std::chrono::steady_clock;
 constexpr std::chrono::seconds progress_interval{5};
 /// A guard resumes an arrived VM well within this time. After it, a person has paused the VM.
 constexpr std::chrono::seconds resume_time{10};
-constexpr const char* paused_on_old_release =
-    "it is paused, so a node before 0.4 would power it off; resume it to let it migrate";
 
 bool is_paused_by_hand(const api::Vm& vm) {
     return vm.state == api::VmState::paused && vm.reason != wire::VmReason::switchover;
@@ -128,12 +127,23 @@ MoveState Mover::follow(Watched& watched, const api::Vms& vms, Waiting& waiting)
 }
 
 bool Mover::must_run_first(const Move& move, const api::Vms& vms) const {
-    if (has_terms_ || move.is_under_way || restartable_.contains(move.uuid)) return false;
+    if (has_terms_ || move.is_under_way) return false;
     const api::Vm* vm = vm_by_uuid(vms, move.uuid);
     if (vm == nullptr || !vm->owner || *vm->owner == move.to || vm->wanted != TargetRole::running)
         return false;
     using enum api::VmState;
     return vm->state == paused || vm->state == starting || vm->state == unknown;
+}
+
+std::optional<MoveState> Mover::power_off_risk(const Move& move, const api::Vms& vms) const {
+    if (!must_run_first(move, vms)) return std::nullopt;
+    const api::Vm& vm = *vm_by_uuid(vms, move.uuid);
+    const std::string risk = ", and a move can power it off until all nodes run 0.4 or later";
+    if (vm.state == api::VmState::paused)
+        return MoveState{Stage::stays_paused, "it is paused" + risk};
+    if (vm.state == api::VmState::unknown && !Liveness(command_).is_silent(*vm.owner))
+        return MoveState{Stage::failed, "its state is unknown" + risk};
+    return std::nullopt;
 }
 
 Or<api::Vms> Mover::await_running(const std::vector<Move>& moves, Waiting& waiting) const {
@@ -166,9 +176,12 @@ Or<std::vector<EndedMove>> Mover::attempt(const std::vector<Move>& moves, Yields
             ended.push_back({move, {Stage::elsewhere, "it was stopped meanwhile"}});
             continue;
         }
-        if (must_run_first(move, *before) && vm->state == api::VmState::paused) {
-            ended.push_back({move, {Stage::needs_restart, paused_on_old_release}});
-            continue;
+        if (const auto risk = power_off_risk(move, *before)) {
+            if (!command_.vm.restart) {
+                ended.push_back({move, *risk});
+                continue;
+            }
+            say("warning: " + move.label + " moves because of --restart: " + risk->text + "\n");
         }
         open.push_back({move, vm != nullptr && is_paused_by_hand(*vm)});
         if (move.is_under_way) continue;
@@ -216,8 +229,7 @@ Or<std::vector<EndedMove>> Mover::run(const std::vector<Move>& moves, Yields yie
 std::optional<Move> Mover::next_migration(EndedMove& ended, const std::vector<Move>& plan) {
     auto& [move, state] = ended;
     const auto planned = std::ranges::find(plan, move.uuid, &Move::uuid);
-    if (!is_own_failure(ended) || planned == plan.end() || state.text == paused_on_old_release)
-        return std::nullopt;
+    if (!is_own_failure(ended) || planned == plan.end()) return std::nullopt;
     const NextTry next = next_try(*planned, tried_[move.uuid]);
     const bool is_new_restart = next == NextTry::restart_only && may_restart(move) &&
                                 !tried_[move.uuid].contains(planned->to);

@@ -2,7 +2,8 @@
 // `upgrade` share it.
 //
 // A move is live-only until a restart of that VM is allowed: by --restart, by an answer at the
-// terminal, or by the lack of a terminal.
+// terminal, or by the lack of a terminal. Only --restart allows a move that cuts a paused VM's
+// power.
 #pragma once
 
 #include "heartbeat/api/vms.hpp"
@@ -24,7 +25,7 @@ namespace inquest::cli {
 
 struct EndedMove {
     Move move;
-    MoveState state;  ///< arrived, needs_restart, failed or elsewhere
+    MoveState state;  ///< arrived, needs_restart, failed, stays_paused or elsewhere
 };
 
 class Mover {
@@ -74,6 +75,8 @@ class Mover {
     /// A guard before 0.4 powers off a VM that is asked to move while it is paused, as it is for a
     /// moment when it starts or has just arrived.
     bool must_run_first(const Move& move, const api::Vms& vms) const;
+    /// How the move of such a VM ends instead, if it is still paused, or may be.
+    std::optional<MoveState> power_off_risk(const Move& move, const api::Vms& vms) const;
     /// Gives such VMs time to run, which does not count in `waiting`. Returns the last listing.
     Or<api::Vms> await_running(const std::vector<Move>& moves, Waiting& waiting) const;
     Or<std::vector<EndedMove>> attempt(const std::vector<Move>& moves, Yields yields,

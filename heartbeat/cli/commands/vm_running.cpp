@@ -167,6 +167,9 @@ wire::Exit report_move(const Command& command, const EndedMove& ended, const std
     const Move& move = ended.move;
     if (ended.state.stage == MoveState::Stage::elsewhere)
         return refused(what, ended.state.text, "see `inquest explain " + shell_word(move.vm) + "`");
+    if (ended.state.stage == MoveState::Stage::stays_paused)
+        return refused(what, ended.state.text,
+                       "it stays on " + move.from + "; resume it first, or add --restart");
     if (ended.state.stage != MoveState::Stage::arrived)
         return refused(what, ended.state.text,
                        "it stays on " + move.from +

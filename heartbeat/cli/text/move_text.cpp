@@ -54,15 +54,18 @@ std::vector<Move> moves_of(const Json& list) {
     return moves;
 }
 
-Json drain_by_fits(const api::Vms& vms, const std::string& node) {
+Json drain_by_fits(const api::Vms& vms, const std::string& node,
+                   const std::set<std::string>& staying) {
     Json away = Json::array(), back = Json::array();
     for (const api::Vm& vm : vms.vms) {
         const std::string owner = vm.owner.value_or("");
         if (vm.wanted != TargetRole::running || owner.empty()) continue;
-        if (owner == node)
-            add_move(away, vm, roomiest(vms, vm, [&](const auto& to) { return to != node; }));
-        else if (vm.home == node)
-            add_move(back, vm, roomiest(vms, vm, [&](const auto& to) { return to == node; }));
+        const bool leaves = owner == node;
+        if (!leaves && vm.home != node) continue;
+        const auto is_wanted = [&](const std::string& to) {
+            return !staying.contains(vm.uuid) && (leaves ? to != node : to == node);
+        };
+        add_move(leaves ? away : back, vm, roomiest(vms, vm, is_wanted));
     }
     return {{"drain", away}, {"return", back}};
 }

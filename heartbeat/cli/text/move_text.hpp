@@ -31,7 +31,9 @@ std::vector<Move> moves_of(const Json& list);
 
 /// The reply to `drain`, made of the reply to `vms` of an inquestd before 0.4. That one reserves no
 /// room, so each list gives a target to one VM only and leaves out the others that fit somewhere.
-Json drain_by_fits(const api::Vms& vms, const std::string& node);
+/// The VMs whose uuids are in `staying` get no target, so that the next one has its turn.
+Json drain_by_fits(const api::Vms& vms, const std::string& node,
+                   const std::set<std::string>& staying);
 
 struct MoveState {
     enum class Stage : std::uint8_t {
@@ -41,6 +43,7 @@ struct MoveState {
         arrived,
         needs_restart,  ///< it runs on where it was; `text`: why
         failed,         ///< the same
+        stays_paused,   ///< the move was not requested; `text`: why
         elsewhere,      ///< it is stopped, or runs on a third node; `text` says which
     };
     Stage stage = Stage::waiting;

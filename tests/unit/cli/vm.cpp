@@ -40,8 +40,9 @@ Json vm(const char* name, const char* state, const char* owner, const char* why 
 
 Json reply(std::initializer_list<Json> vms) { return {{"vms", Json::array_t(vms)}}; }
 
-std::string planned(const Json& vms, const char* node, const char* list) {
-    const Json plan = drain_by_fits(api::parse<api::Vms>(line(vms)).value(), node);
+std::string planned(const Json& vms, const char* node, const char* list,
+                    const std::set<std::string>& staying = {}) {
+    const Json plan = drain_by_fits(api::parse<api::Vms>(line(vms)).value(), node, staying);
     std::string text;
     for (const Move& move : moves_of(list_of(plan, list)))
         text += move.vm + " " + move.from + ">" + move.to + ", ";
@@ -233,6 +234,8 @@ TEST_SUITE("cli vm") {
         all["vms"][2]["fits"] = Json::array({"n1"});
         CHECK(planned(all, "n1", "drain") == "a n1>n3, c n1>, ");
         CHECK(planned(all, "n3", "drain").empty());
+        all["vms"][0]["uuid"] = "stays";
+        CHECK(planned(all, "n1", "drain", {"stays"}) == "a n1>, b n1>n3, c n1>, ");
     }
 
     TEST_CASE("a node that was worked on gets back what has made room, where it runs elsewhere") {
