@@ -5,6 +5,7 @@
 #include "heartbeat/cli/client/waiting.hpp"
 #include "heartbeat/cli/remote/members.hpp"
 #include "heartbeat/cli/remote/upload.hpp"
+#include "heartbeat/cli/text/move_text.hpp"
 #include "heartbeat/cli/text/versions.hpp"
 #include "heartbeat/cli/text/vm_text.hpp"
 #include "heartbeat/core/settings/text_format.hpp"
@@ -114,18 +115,32 @@ class RollingUpgrade {
         return std::nullopt;
     }
 
+    /// The first VM that the turn of `host` could power off. One that starts soon runs.
+    Or<std::optional<api::Vm>> endangered_vm(const remote::Host& host) const {
+        for (Waiting patience("10s");;) {
+            const auto status = ask<api::Status>(command_);
+            if (!status) return tl::unexpected(status.error());
+            if (status->level >= 3) return std::nullopt;
+            const auto vms = ask<api::Vms>(command_);
+            if (!vms) return tl::unexpected(vms.error());
+            const auto found = std::ranges::find_if(vms->vms, [&](const api::Vm& vm) {
+                const bool moves =
+                    vm.owner == host.name ? !command_.life.keep_vms : vm.home == host.name;
+                return moves && move_could_power_off(vm, *status);
+            });
+            if (found == vms->vms.end()) return std::nullopt;
+            if (!patience.goes_on(found->name + " to run")) return *found;
+        }
+    }
+
     /// Below level 3 a move can power off a paused VM. Only an `inquest` that has --all leaves such
     /// a VM where it is.
     std::optional<wire::ErrorReply> paused_vm_obstacle(const remote::Host& host) const {
         if (before_.level >= 3 || command_.vm.restart) return std::nullopt;
-        const auto vms = ask<api::Vms>(command_);
-        if (!vms) return vms.error();
-        const auto paused = std::ranges::find_if(vms->vms, [&](const api::Vm& vm) {
-            const bool moves =
-                vm.owner == host.name ? !command_.life.keep_vms : vm.home == host.name;
-            return moves && (vm.state == api::VmState::paused || vm.state == api::VmState::unknown);
-        });
-        if (paused == vms->vms.end()) return std::nullopt;
+        const auto endangered = endangered_vm(host);
+        if (!endangered) return endangered.error();
+        const std::optional<api::Vm>& paused = *endangered;
+        if (!paused) return std::nullopt;
         const auto help = upgrade_help(command_, host);
         if (!help) return help.error().refusal;
         if (help->output.find("--all") != std::string::npos) return std::nullopt;

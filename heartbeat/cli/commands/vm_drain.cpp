@@ -7,6 +7,7 @@
 #include "heartbeat/cli/text/vm_text.hpp"
 #include "heartbeat/core/settings/text_format.hpp"
 
+#include <algorithm>
 #include <map>
 #include <utility>
 
@@ -95,22 +96,33 @@ std::optional<wire::ErrorReply> Drain::carry_out(Way way, std::vector<Move> move
             state.stage == MoveState::Stage::arrived || state.stage == MoveState::Stage::elsewhere;
         const std::string last = vm == nullptr ? "" : vm->last_stop;
         if (has_left && !last.empty()) say("warning: " + move.label + ": " + last + "\n");
-        const bool stays_paused = state.stage == MoveState::Stage::stays_paused;
-        if (stays_paused) paused_.insert(move.uuid);
+        const bool is_withheld = state.stage == MoveState::Stage::stays_paused ||
+                                 state.stage == MoveState::Stage::stays_unconfirmed;
+        if (is_withheld) withheld_[move.uuid] = state.stage;
         // The drain plans again after another command's move has failed, or its target is lost.
         if (state.stage != MoveState::Stage::arrived && !move.is_under_way &&
-            (stays_paused || !liveness.turns_out_silent(move.to)))
+            (is_withheld || !liveness.turns_out_silent(move.to)))
             stayers[move.uuid] = move.label + " (" + state.text + ")";
     }
     return std::nullopt;
 }
 
 void Drain::forget_resumed(Stayers& stayers) {
-    if (paused_.empty()) return;
+    if (withheld_.empty()) return;
     for (const api::Vm& vm : ask_or_empty<api::Vms>(command_).vms) {
-        if (vm.state == api::VmState::running && paused_.erase(vm.uuid) != 0)
+        if (vm.state == api::VmState::running && withheld_.erase(vm.uuid) != 0)
             stayers.erase(vm.uuid);
     }
+}
+
+bool Drain::stays_paused(const std::string& uuid) const {
+    const auto found = withheld_.find(uuid);
+    return found != withheld_.end() && found->second == MoveState::Stage::stays_paused;
+}
+
+std::string Drain::advice_on_withheld() const {
+    return withheld_.empty() ? ""
+                             : ". A VM that may be paused moves once it runs, or with --restart";
 }
 
 wire::Exit Drain::conclude_return(const std::set<std::string>& due, const Stayers& stayers,
@@ -126,7 +138,8 @@ wire::Exit Drain::conclude_return(const std::set<std::string>& due, const Stayer
                           " could not move now" + (owner.empty() ? "" : " and stays on " + owner));
         commands.push_back("`inquest vm move " + shell_word(vm.name) + " " + node_ + "`");
     }
-    const std::string remedy = "`inquest explain VM` says why; then run " + join(commands, ", ");
+    const std::string remedy =
+        "`inquest explain VM` says why; then run " + join(commands, ", ") + advice_on_withheld();
     if (staying.empty())
         say(node_ + " has its VMs back\n");
     else if (may_stay == MayStay::all)
@@ -139,18 +152,19 @@ wire::Exit Drain::conclude_return(const std::set<std::string>& due, const Stayer
 wire::Exit Drain::conclude_with_stayers(const std::vector<std::string>& staying, bool are_paused,
                                         const std::string& what, MayStay may_stay) {
     if (are_paused && may_stay == MayStay::paused) {
-        say("warning: " + node_ + " keeps " + join(staying, ", ") + "\n");
+        say("warning: " + node_ + " keeps " + join(staying, ", ") +
+            ". As with --keep-vms, its daemons must be back within the lease\n");
         has_kept_vms_ = true;
         return wire::Exit::healthy;
     }
     return refused(what, join(staying, ", ") + " could not move now",
                    are_paused ? "resume the VM and run the command again, or add --restart"
-                              : remedy_for_stayers(command_, node_),
+                              : remedy_for_stayers(command_, node_) + advice_on_withheld(),
                    wire::Exit::degraded);
 }
 
 wire::Exit Drain::run(Way way, Waiting& waiting, MayStay may_stay) {
-    paused_.clear();
+    withheld_.clear();
     has_kept_vms_ = false;
     const std::string what = node_ + (way == Way::away ? " has not handed over all its VMs"
                                                        : " has not got back all its VMs");
@@ -170,7 +184,7 @@ wire::Exit Drain::run(Way way, Waiting& waiting, MayStay may_stay) {
         bool are_paused = true;
         for (const Move& move : planned(command_, *reply, way)) {
             due.insert(move.uuid);
-            are_paused = are_paused && paused_.contains(move.uuid);
+            are_paused = are_paused && stays_paused(move.uuid);
             reasons.emplace(move.uuid, move.label + (move.stays_for_uplink ? no_uplink_there : ""));
             if (stayers.contains(move.uuid))
                 staying.push_back(reasons[move.uuid]);
@@ -180,9 +194,11 @@ wire::Exit Drain::run(Way way, Waiting& waiting, MayStay may_stay) {
                 moves.push_back(move);
         }
         if (!moves.empty()) {
-            if (const auto refusal = carry_out(way, std::move(moves), what, stayers, waiting))
+            if (const auto refusal = carry_out(way, moves, what, stayers, waiting))
                 return refused(*refusal);
-            has_moved = true;
+            has_moved = has_moved || std::ranges::any_of(moves, [&](const Move& move) {
+                            return !withheld_.contains(move.uuid);
+                        });
             patience.renew();
             if (waiting.goes_on("the next moves")) continue;
             return refused(waiting.ended(what, "see `inquest vm list`", wire::Exit::failed));

@@ -45,6 +45,9 @@ class Drain {
                                               Waiting& waiting);
     /// A VM that stayed because it was paused gets another turn once it runs.
     void forget_resumed(Stayers& stayers);
+    bool stays_paused(const std::string& uuid) const;
+    /// Ends a remedy where a move was withheld.
+    std::string advice_on_withheld() const;
     /// Reports where the VMs of `due` are. The plan cannot tell, because the cluster forgets a VM's
     /// home as soon as its return is requested.
     wire::Exit conclude_return(const std::set<std::string>& due, const Stayers& stayers,
@@ -56,7 +59,8 @@ class Drain {
     const Command& command_;
     std::string node_;
     Mover mover_;
-    std::set<std::string> paused_;  ///< uuids of the stayers that a move would have powered off
+    /// By uuid, the stayers that a move could have powered off.
+    std::map<std::string, MoveState::Stage> withheld_;
     bool has_kept_vms_ = false;
 };
 

@@ -1,12 +1,12 @@
 #include "heartbeat/cli/commands/vm_mover.hpp"
 
+#include "heartbeat/api/status.hpp"
 #include "heartbeat/api/vms.hpp"
 #include "heartbeat/base/shell_word.hpp"
 #include "heartbeat/cli/client/agreeing.hpp"
 #include "heartbeat/cli/client/asking.hpp"
 #include "heartbeat/cli/client/catching_up.hpp"
 #include "heartbeat/cli/client/confirming.hpp"
-#include "heartbeat/cli/client/liveness.hpp"
 #include "heartbeat/cli/commands/proxmox_buttons.hpp"
 #include "heartbeat/cli/text/vm_text.hpp"
 #include "heartbeat/wire/bus/released_sentences.hpp"
@@ -41,6 +41,13 @@ bool is_own_failure(const EndedMove& ended) {
 bool forbids_restart(const Command& command, const std::string& reason) {
     const bool is_container = reason.ends_with(proxmox::container_kind.restart_reason);
     return command.vm.live && !(command.vm.restart_containers && is_container);
+}
+
+/// What has made a planned move needless. Empty: nothing.
+std::string change_since_plan(const api::Vm& vm, const Move& move) {
+    if (vm.wanted == TargetRole::stopped) return "it was stopped meanwhile";
+    if (!vm.owner || *vm.owner == move.from || *vm.owner == move.to) return "";
+    return "it is on " + *vm.owner + " instead";
 }
 
 std::vector<EndedMove> once_unlocked(const Command& command, std::vector<EndedMove> ended) {
@@ -126,24 +133,16 @@ MoveState Mover::follow(Watched& watched, const api::Vms& vms, Waiting& waiting)
                                         watched.move.from, watched.move.to)};
 }
 
-bool Mover::must_run_first(const Move& move, const api::Vms& vms) const {
-    if (has_terms_ || move.is_under_way) return false;
-    const api::Vm* vm = vm_by_uuid(vms, move.uuid);
-    if (vm == nullptr || !vm->owner || *vm->owner == move.to || vm->wanted != TargetRole::running)
-        return false;
-    using enum api::VmState;
-    return vm->state == paused || vm->state == starting || vm->state == unknown;
-}
-
 std::optional<MoveState> Mover::power_off_risk(const Move& move, const api::Vms& vms) const {
-    if (!must_run_first(move, vms)) return std::nullopt;
-    const api::Vm& vm = *vm_by_uuid(vms, move.uuid);
+    if (has_terms_ || move.is_under_way) return std::nullopt;
+    const api::Vm* vm = vm_by_uuid(vms, move.uuid);
+    if (vm == nullptr || vm->owner == move.to || vm->state == api::VmState::running ||
+        !move_could_power_off(*vm, ask_or_empty<api::Status>(command_)))
+        return std::nullopt;
     const std::string risk = ", and a move can power it off until all nodes run 0.4 or later";
-    if (vm.state == api::VmState::paused)
+    if (vm->state == api::VmState::paused)
         return MoveState{Stage::stays_paused, "it is paused" + risk};
-    if (vm.state == api::VmState::unknown && !Liveness(command_).is_silent(*vm.owner))
-        return MoveState{Stage::failed, "its state is unknown" + risk};
-    return std::nullopt;
+    return MoveState{Stage::stays_unconfirmed, "its state is " + vm->state.text() + risk};
 }
 
 Or<api::Vms> Mover::await_running(const std::vector<Move>& moves, Waiting& waiting) const {
@@ -153,7 +152,7 @@ Or<api::Vms> Mover::await_running(const std::vector<Move>& moves, Waiting& waiti
         Or<api::Vms> vms = ask<api::Vms>(command_);
         std::string blocker = vms ? "" : "an answer: " + vms.error().error.what;
         for (const Move& move : moves) {
-            if (blocker.empty() && must_run_first(move, *vms)) blocker = move.vm + " to run";
+            if (blocker.empty() && power_off_risk(move, *vms)) blocker = move.vm + " to run";
         }
         if (!blocker.empty() && patience.goes_on(blocker)) continue;
         waiting.extend(Clock::now() - began);
@@ -168,13 +167,16 @@ Or<std::vector<EndedMove>> Mover::attempt(const std::vector<Move>& moves, Yields
     if (!before) return tl::unexpected(before.error());
     std::vector<Watched> open;
     std::vector<EndedMove> ended;
-    for (const Move& move : moves) {
+    for (Move move : moves) {
         const api::Vm* vm = vm_by_uuid(*before, move.uuid);
-        // Without terms the ledger would let the move undo a `vm stop` during that wait.
-        if (!has_terms_ && yields == Yields::yes && vm != nullptr &&
-            vm->wanted == TargetRole::stopped) {
-            ended.push_back({move, {Stage::elsewhere, "it was stopped meanwhile"}});
-            continue;
+        // Without terms the ledger would let the move undo what has happened during that wait.
+        if (!has_terms_ && vm != nullptr) {
+            const std::string change = change_since_plan(*vm, move);
+            if (yields == Yields::yes && !change.empty()) {
+                ended.push_back({move, {Stage::elsewhere, change}});
+                continue;
+            }
+            move.from = vm->owner.value_or(move.from);
         }
         if (const auto risk = power_off_risk(move, *before)) {
             if (!command_.vm.restart) {

@@ -25,7 +25,7 @@ namespace inquest::cli {
 
 struct EndedMove {
     Move move;
-    MoveState state;  ///< arrived, needs_restart, failed, stays_paused or elsewhere
+    MoveState state;  ///< `arrived`, or a later stage
 };
 
 class Mover {
@@ -72,10 +72,7 @@ class Mover {
     /// Offers a restart for the moves that need one.
     Or<std::vector<EndedMove>> restart_rest(Or<std::vector<EndedMove>> ended,
                                             const std::string& what, Waiting& waiting);
-    /// A guard before 0.4 powers off a VM that is asked to move while it is paused, as it is for a
-    /// moment when it starts or has just arrived.
-    bool must_run_first(const Move& move, const api::Vms& vms) const;
-    /// How the move of such a VM ends instead, if it is still paused, or may be.
+    /// How a move ends instead, if it could power off its VM.
     std::optional<MoveState> power_off_risk(const Move& move, const api::Vms& vms) const;
     /// Gives such VMs time to run, which does not count in `waiting`. Returns the last listing.
     Or<api::Vms> await_running(const std::vector<Move>& moves, Waiting& waiting) const;

@@ -170,6 +170,9 @@ wire::Exit report_move(const Command& command, const EndedMove& ended, const std
     if (ended.state.stage == MoveState::Stage::stays_paused)
         return refused(what, ended.state.text,
                        "it stays on " + move.from + "; resume it first, or add --restart");
+    if (ended.state.stage == MoveState::Stage::stays_unconfirmed)
+        return refused(what, ended.state.text,
+                       "it stays on " + move.from + "; wait until it runs, or add --restart");
     if (ended.state.stage != MoveState::Stage::arrived)
         return refused(what, ended.state.text,
                        "it stays on " + move.from +

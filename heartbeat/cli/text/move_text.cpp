@@ -93,6 +93,15 @@ MoveState move_state(const api::Vm& vm, const Move& move) {
     return {Stage::waiting, vm_blocker(vm, {Awaited::State::runs, move.to}).value_or(move.vm)};
 }
 
+bool move_could_power_off(const api::Vm& vm, const api::Status& status) {
+    if (!vm.owner || vm.wanted != TargetRole::running) return false;
+    const api::Peer* owner = find_peer(status, *vm.owner);
+    const bool is_condemned = owner != nullptr && owner->condemned && !owner->condemned->held;
+    if (is_condemned && status.armed && !owner->maintenance) return false;
+    using enum api::VmState;
+    return vm.state == paused || vm.state == starting || vm.state == unknown;
+}
+
 NextTry next_try(const Move& planned, const std::set<std::string>& tried) {
     if (planned.to.empty() || planned.is_under_way || planned.was_cancelled) return NextTry::none;
     return planned.restart_reason.empty() && !tried.contains(planned.to) ? NextTry::migration

@@ -2,6 +2,7 @@
 // replies.
 #pragma once
 
+#include "heartbeat/api/status.hpp"
 #include "heartbeat/api/vms.hpp"
 #include "heartbeat/cli/text/reply.hpp"
 
@@ -41,10 +42,11 @@ struct MoveState {
         migrating,  ///< `text`: the hypervisor's progress
         paused,     ///< on the target, whose guard resumes a VM that ran before
         arrived,
-        needs_restart,  ///< it runs on where it was; `text`: why
-        failed,         ///< the same
-        stays_paused,   ///< the move was not requested; `text`: why
-        elsewhere,      ///< it is stopped, or runs on a third node; `text` says which
+        needs_restart,      ///< it runs on where it was; `text`: why
+        failed,             ///< the same
+        stays_paused,       ///< the move was not requested; `text`: why
+        stays_unconfirmed,  ///< the same, for a VM that may be paused
+        elsewhere,          ///< it is stopped, or runs on a third node; `text` says which
     };
     Stage stage = Stage::waiting;
     std::string text{};
@@ -52,6 +54,10 @@ struct MoveState {
 
 /// `vm`: of a reply to `vms` that is younger than the request for the move.
 MoveState move_state(const api::Vm& vm, const Move& move);
+
+/// Below level 3 a move powers off a paused VM. True if `vm` is paused or may be, as when it
+/// starts, has just arrived, or is not reported. False where the cluster is fencing its node.
+bool move_could_power_off(const api::Vm& vm, const api::Status& status);
 
 enum class NextTry : std::uint8_t { migration, restart_only, none };
 

@@ -238,6 +238,36 @@ TEST_SUITE("cli vm") {
         CHECK(planned(all, "n1", "drain", {"stays"}) == "a n1>, b n1>n3, c n1>, ");
     }
 
+    TEST_CASE("a move could power off a VM that is paused or may be, unless its node is fenced") {
+        const auto could = [](const Json& one, const api::Peer& owner, bool is_armed = true) {
+            api::Status status;
+            status.armed = is_armed;
+            status.peers = {owner};
+            const auto vms = api::parse<api::Vms>(line(reply({one}))).value();
+            return move_could_power_off(vms.vms.at(0), status);
+        };
+        const api::Peer alive{.name = "n2", .verdict = Verdict::alive};
+        const api::Peer silent{.name = "n2", .verdict = Verdict::lost};
+        api::Peer condemned = silent;
+        condemned.condemned.emplace();
+        api::Peer held = condemned;
+        held.condemned.emplace().held = true;
+        api::Peer spared = condemned;
+        spared.maintenance = true;
+        for (const char* state : {"paused", "starting", "unknown"}) {
+            CAPTURE(state);
+            CHECK(could(vm("a", state, "n2"), alive));
+            CHECK(could(vm("a", state, "n2"), silent));
+            CHECK(could(vm("a", state, "n2"), held));
+            CHECK(could(vm("a", state, "n2"), spared));
+            CHECK(could(vm("a", state, "n2"), condemned, false));
+            CHECK_FALSE(could(vm("a", state, "n2"), condemned));
+            CHECK_FALSE(could(vm("a", state, "n2", "", "stopped"), alive));
+        }
+        for (const char* state : {"running", "failed", "vetoed"})
+            CHECK_FALSE(could(vm("a", state, "n2"), alive));
+    }
+
     TEST_CASE("a node that was worked on gets back what has made room, where it runs elsewhere") {
         Json all = reply({vm("a", "running", "n2"), vm("b", "running", "n3"),
                           vm("c", "running", "n2"), vm("d", "stopped", "", "", "stopped")});
