@@ -77,9 +77,9 @@ class RollingUpgrade {
         for (const remote::Host& host : hosts_) {
             say(fmt::format("Node {} of {}: {}\n", done_.size() + 1, hosts_.size(), host.name));
             std::erase(waiting_nodes_, host.name);
-            const auto vms = ask_or_empty<api::Vms>(command_);
             if (const auto refusal = paused_vm_obstacle(host))
                 return stop_at(host.name, refused(*refusal));
+            const auto vms = ask_or_empty<api::Vms>(command_);
             wire::Exit exit = give_turn(host);
             if (exit == wire::Exit::healthy) exit = await_cluster(vms);
             if (exit != wire::Exit::healthy) return stop_at(host.name, exit);

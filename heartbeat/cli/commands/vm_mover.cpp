@@ -43,6 +43,13 @@ bool forbids_restart(const Command& command, const std::string& reason) {
     return command.vm.live && !(command.vm.restart_containers && is_container);
 }
 
+/// Another command's migration may be about to leave the VM paused on its target.
+bool is_between_owners(const Move& move, const api::Vms& vms) {
+    const api::Vm* vm = vm_by_uuid(vms, move.uuid);
+    return !move.is_under_way && !move.from.empty() && vm != nullptr && !vm->owner &&
+           vm->wanted == TargetRole::running;
+}
+
 /// What has made a planned move needless. Empty: nothing.
 std::string change_since_plan(const api::Vm& vm, const Move& move) {
     if (vm.wanted == TargetRole::stopped) return "it was stopped meanwhile";
@@ -152,7 +159,8 @@ Or<api::Vms> Mover::await_running(const std::vector<Move>& moves, Waiting& waiti
         Or<api::Vms> vms = ask<api::Vms>(command_);
         std::string blocker = vms ? "" : "an answer: " + vms.error().error.what;
         for (const Move& move : moves) {
-            if (blocker.empty() && power_off_risk(move, *vms)) blocker = move.vm + " to run";
+            if (blocker.empty() && (is_between_owners(move, *vms) || power_off_risk(move, *vms)))
+                blocker = move.vm + " to run";
         }
         if (!blocker.empty() && patience.goes_on(blocker)) continue;
         waiting.extend(Clock::now() - began);
