@@ -115,7 +115,7 @@ class RollingUpgrade {
         return std::nullopt;
     }
 
-    /// The first VM that the turn of `host` could power off. One that starts soon runs.
+    /// The first VM that the turn of `host` could power off, and that does not run in 10 s.
     Or<std::optional<api::Vm>> endangered_vm(const remote::Host& host) const {
         for (Waiting patience("10s");;) {
             const auto status = ask<api::Status>(command_);

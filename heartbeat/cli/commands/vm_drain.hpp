@@ -43,10 +43,10 @@ class Drain {
     std::optional<wire::ErrorReply> carry_out(Way way, std::vector<Move> moves,
                                               const std::string& what, Stayers& stayers,
                                               Waiting& waiting);
-    /// A VM that stayed because it was paused gets another turn once it runs.
+    /// A VM whose move was withheld gets another turn once it runs.
     void forget_resumed(Stayers& stayers);
     bool stays_paused(const std::string& uuid) const;
-    /// Ends a remedy where a move was withheld.
+    /// The last sentence of a remedy. Empty unless a move was withheld.
     std::string advice_on_withheld() const;
     /// Reports where the VMs of `due` are. The plan cannot tell, because the cluster forgets a VM's
     /// home as soon as its return is requested.

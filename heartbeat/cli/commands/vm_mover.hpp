@@ -25,7 +25,7 @@ namespace inquest::cli {
 
 struct EndedMove {
     Move move;
-    MoveState state;  ///< `arrived`, or a later stage
+    MoveState state;  ///< never waiting, migrating or paused
 };
 
 class Mover {
