@@ -128,6 +128,7 @@ Instant Agreement::next_deadline() const {
 void Agreement::on(Step& step, const Wake& wake) {
     replica_.last_wake = wake;
     replica_.last_wake_at = step.now();
+    replica_.bus_loads_keys = wake.bus_loads_keys;
     if (const auto ahead = seconds_ahead())
         attempts_.holds().date_fences(state(), step.now(), wake.wall_seconds - *ahead);
     const bool waits = campaigns_late(replica_) && step.now() < raft_deadline(replica_);

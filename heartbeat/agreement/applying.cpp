@@ -79,6 +79,7 @@ void Agreement::apply_entry(Step& step, const ledger::Entry& entry) {
     const KeyNumber key_waiting = state().key_waiting;
     applied.outcome = apply(replica_.state, entry.index.value, *read, entry.bytes);
     if (state().key_waiting != key_waiting) {
+        replica_.bus_loads_keys = true;
         keys_.keys_changed(replica_);
         reporter_.hurry();
     }

@@ -37,6 +37,7 @@ struct Wake {
     std::int64_t wall_seconds = 0;  ///< since 1970, for the coordinator's entries
     /// New secret random bytes, in case the coordinator needs a key.
     std::optional<std::array<std::byte, cluster_key_bytes>> spare_key{};
+    bool bus_loads_keys = false;  ///< the bus does not have the keys of the earlier steps yet
 };
 
 /// Submits the request `entry.request`. It is retried until it is applied, or until the deadline;

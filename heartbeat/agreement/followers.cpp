@@ -45,6 +45,7 @@ bool Followers::has_applied(const Replica& replica, MemberId member, std::uint64
 }
 
 bool Followers::have_all_applied(const Replica& replica, std::uint64_t index) const {
+    if (replica.bus_loads_keys) return false;
     return std::ranges::all_of(replica.state.members, [&](const AgreedMember& member) {
         return member.id == replica.self() ||
                member.join_state == AgreedMember::JoinState::invited ||

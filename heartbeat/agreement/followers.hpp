@@ -26,7 +26,8 @@ class Followers {
 
     /// True if the member has lately reported this index or a later one.
     bool has_applied(const Replica& replica, MemberId member, std::uint64_t index) const;
-    /// The same for every member that has joined, lost ones included.
+    /// The same for every member that has joined, lost ones included. False while this node's own
+    /// bus loads keys.
     bool have_all_applied(const Replica& replica, std::uint64_t index) const;
     std::optional<std::uint64_t> applied_by(const Replica& replica, MemberId member) const;
 

@@ -187,7 +187,8 @@ bool KeysAndVotes::outruns_keys(const Replica& replica, const Followers& followe
         return !followers.have_all_applied(replica, changed_at_);
     if (const auto* joined = std::get_if<Joined>(&entry.body))
         return !followers.has_applied(replica, joined->member, changed_at_);
-    return std::holds_alternative<Removed>(entry.body) &&
+    if (!std::holds_alternative<Removed>(entry.body)) return false;
+    return replica.bus_loads_keys ||
            std::ranges::any_of(replica.state.members, [&](const AgreedMember& member) {
                return member.join_state == AgreedMember::JoinState::joined &&
                       followers.has_applied(replica, member.id, 0) &&

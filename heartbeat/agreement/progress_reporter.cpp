@@ -26,7 +26,7 @@ void ProgressReporter::report_if_due(Step& step) {
     if (step.now() < due_ || coordinator == no_member_id || replica.coordinates()) return;
     due_ = step.now() + replica.settings.poll_interval();
     if (!has_keys_of_state(replica) || has_lost_boot_counter(replica)) return;
-    if (replica.is_durable()) {
+    if (replica.is_durable() && !replica.bus_loads_keys) {
         durable_ = {replica.state.index, replica.state.hash};
         due_ = step.now() + replica.settings.report_interval;
     }

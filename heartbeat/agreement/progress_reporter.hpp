@@ -2,7 +2,8 @@
 // that its program reads. The reply carries the coordinator's time of day.
 //
 // The coordinator drops keys and gives votes because of a report. So a node reports only what no
-// crash can undo, and nothing while it lacks a key or while its heartbeats are refused.
+// crash can undo and what its bus has followed, and nothing while it lacks a key or while its
+// heartbeats are refused.
 #pragma once
 
 #include "heartbeat/agreement/step.hpp"

@@ -178,6 +178,8 @@ void KnetBus::set_keys(const wire::Keyring& keyring) {
     parts_->worker->set_keys(keyring);
 }
 
+bool KnetBus::loads_keys() const { return parts_->worker->loads_keys(); }
+
 int KnetBus::fd() const { return parts_->epoll_fd; }
 
 /// Straight to the socket: knet_send would take two of knet's locks for the same.

@@ -50,9 +50,12 @@ class KnetBus : public Carrier {
 
     /// Speaks the keyring's first key and understands its first two. A key is changed as for beats:
     /// add the new one last everywhere, then move it to the front everywhere, then drop the old
-    /// one. It works like set_peers(); after a failure the bus keeps its keys.
+    /// one. It works like set_peers(); after a failure the bus keeps its keys, and tries again.
     /// Pre: the keyring has a key and the tag of the same cluster.
     void set_keys(const wire::Keyring& keyring);
+    /// True until knet has the keys of the last set_keys(). That needs knet's write lock, and MTU
+    /// discovery holds the read lock while it waits for a reply: up to 20 ping timeouts a probe.
+    bool loads_keys() const;
 
     int fd() const override;
     void send(MemberId to, Kind kind, std::span<const std::byte> body) override;

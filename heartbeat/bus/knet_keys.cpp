@@ -25,11 +25,6 @@ wire::Mac block(const wire::Keyring& keyring, std::size_t place, std::string_vie
     return keyring.mac(place, std::as_bytes(std::span(text.data(), text.size())));
 }
 
-/// Tells keys apart without showing them.
-wire::Mac mark_of(const wire::Keyring& keyring, std::size_t place) {
-    return block(keyring, place, mark_context, 0);
-}
-
 /// knet numbers its configurations from 1.
 std::uint8_t number(std::size_t place) { return static_cast<std::uint8_t>(place + 1); }
 
@@ -52,6 +47,10 @@ std::string refused(int outcome, int error) {
 }
 
 }  // namespace
+
+wire::Mac mark_of(const wire::Keyring& keyring, std::size_t place) {
+    return block(keyring, place, mark_context, 0);
+}
 
 BusKey derive_bus_key(const wire::Keyring& keyring, std::size_t place) {
     BusKey key;

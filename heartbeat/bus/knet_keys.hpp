@@ -22,6 +22,9 @@ using BusKey = std::array<std::byte, bus_key_bytes>;
 /// Pre: place < keyring.size(). The caller wipes it.
 BusKey derive_bus_key(const wire::Keyring& keyring, std::size_t place);
 
+/// Tells keys apart without showing them. Pre: place < keyring.size().
+wire::Mac mark_of(const wire::Keyring& keyring, std::size_t place);
+
 class KnetKeys {
  public:
     /// Makes knet speak the keyring's first key and understand the first two; all other keys are

@@ -44,11 +44,16 @@ void KnetWorker::set_peers(std::span<const Peer> peers) {
 
 /// The bus knows a key by its place, so the copy needs no true ids.
 void KnetWorker::set_keys(const wire::Keyring& keyring) {
+    std::vector<wire::Mac> marks;
+    for (std::size_t place = 0; place < keyring.size(); ++place)
+        marks.push_back(mark_of(keyring, place));
+    if (std::exchange(ordered_marks_, marks) == marks) return;
     wire::Keyring& copy = wanted_keys_.place().keyring.emplace(keyring.cluster());
     for (std::size_t place = 0; place < keyring.size(); ++place) {
         const wire::KeyId id(static_cast<std::uint8_t>(place + 1));
         static_cast<void>(copy.add(id, keyring.key(place)));
     }
+    wanted_keys_.place().number = ++keys_ordered_;
     if (!wanted_keys_.publish()) wanted_keys_.place().keyring.reset();
     wake_.ring();
 }
@@ -63,11 +68,7 @@ std::vector<LinkState> KnetWorker::links() {
 
 void KnetWorker::run() {
     while (!ending_) {
-        if (const KeyOrder* order = wanted_keys_.take()) {
-            if (auto problem = keys_.update_from(*order->keyring, handle_))
-                complain(std::move(*problem));
-            order->keyring.reset();
-        }
+        load_keys();
         if (const std::vector<Peer>* peers = wanted_peers_.take()) {
             for (std::string& problem : links_.update_from(*peers, handle_))
                 complain(std::move(problem));
@@ -75,6 +76,18 @@ void KnetWorker::run() {
         read_links();
         wake_.wait(reading_interval);
     }
+}
+
+void KnetWorker::load_keys() {
+    const KeyOrder* const fresh = wanted_keys_.take();
+    if (fresh != nullptr) open_order_ = {std::exchange(fresh->keyring, {}), fresh->number};
+    if (!open_order_.keyring) return;
+    if (auto problem = keys_.update_from(*open_order_.keyring, handle_)) {
+        if (fresh != nullptr) complain(std::move(*problem));
+        return;
+    }
+    open_order_.keyring.reset();
+    keys_loaded_ = open_order_.number;
 }
 
 void KnetWorker::read_links() {

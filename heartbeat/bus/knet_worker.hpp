@@ -10,6 +10,7 @@
 
 #include <atomic>
 #include <chrono>
+#include <cstdint>
 #include <optional>
 #include <span>
 #include <string>
@@ -33,6 +34,8 @@ class KnetWorker {
     // The worker applies only the newest order of each kind.
     void set_peers(std::span<const Peer> peers);
     void set_keys(const wire::Keyring& keyring);
+    /// True until knet has the newest keys. The worker repeats an order of keys that fails.
+    bool loads_keys() const { return keys_loaded_ != keys_ordered_; }
 
     /// Returns a sentence about an order that has failed.
     std::optional<std::string> take_complaint() { return complaints_.pop(); }
@@ -46,9 +49,11 @@ class KnetWorker {
     };
     struct KeyOrder {
         mutable std::optional<wire::Keyring> keyring;  ///< the worker wipes it after use
+        std::uint64_t number = 0;
     };
 
     void run();
+    void load_keys();
     void read_links();
     void complain(std::string complaint);
 
@@ -60,7 +65,11 @@ class KnetWorker {
     threads::NewestWins<KeyOrder> wanted_keys_;
     threads::NewestWins<Reading> readings_;
     threads::Queue<std::string> complaints_{64};
-    Reading last_reading_;  ///< belongs to the caller's thread
+    Reading last_reading_;                  ///< belongs to the caller's thread
+    std::uint64_t keys_ordered_ = 0;        ///< likewise; the number of the newest order
+    std::vector<wire::Mac> ordered_marks_;  ///< likewise; the keys of that order
+    std::atomic<std::uint64_t> keys_loaded_{0};
+    KeyOrder open_order_;  ///< belongs to the worker's thread
     threads::Bell wake_;
     std::atomic<bool> ending_{false};
     std::thread thread_;

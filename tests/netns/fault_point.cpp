@@ -14,7 +14,8 @@
 //              up or down (another version, as long as the file is there)
 //     WHEN     before or after; all but kill want before
 //     CALL     rename link unlink sync connect send signal read write (these two at a place of a
-//              file, as of a disk), or message with up and down
+//              file, as of a disk), key (knet loads one, PART is "knet"), or message with up and
+//              down
 //     PART     a part of what the call is about: the path (of rename and link the new one), the
 //              text that is sent, the number of the signal; of a message the three letters that it
 //              begins with, behind which its version stands
@@ -22,6 +23,7 @@
 #include <array>
 #include <cerrno>
 #include <cstddef>
+#include <cstdint>
 #include <cstdio>
 #include <cstring>
 #include <dlfcn.h>
@@ -277,6 +279,14 @@ int sendmmsg(int fd, mmsghdr* several, unsigned count, int flags) {
     }
     errno = error;
     return real<decltype(sendmmsg)>("sendmmsg")(fd, several, count, flags);
+}
+
+int knet_handle_crypto_set_config(void* handle, void* config, std::uint8_t number) {
+    using Call = decltype(knet_handle_crypto_set_config);
+    while (held("key", "knet")) ::usleep(1000);
+    return around("key", "knet", [&] {
+        return real<Call>("knet_handle_crypto_set_config")(handle, config, number);
+    });
 }
 
 int kill(pid_t process, int number) noexcept {

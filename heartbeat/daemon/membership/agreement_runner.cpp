@@ -130,7 +130,7 @@ fencing::Context AgreementRunner::storage_context() const {
 
 void AgreementRunner::wake() {
     bus_.receive();
-    step(agreement::Wake{wall_seconds(), spare_key_for(agreement_)});
+    step(agreement::Wake{wall_seconds(), spare_key_for(agreement_), bus_.loads_keys()});
     bus_.tick(agreement_.ledger());
     admission_.submit_next();
     fence_.submit_result();

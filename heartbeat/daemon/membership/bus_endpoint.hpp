@@ -44,6 +44,7 @@ class BusEndpoint final : private bus::Sink {
     /// Drops the peers that are no longer needed, and ends the quick pings of the start.
     void tick(const ledger::Ledger& ledger);
 
+    bool loads_keys() const { return bus_->loads_keys(); }
     std::vector<bus::LinkState> links() const { return bus_->links(); }
     bus::Counters counters() const { return bus_->counters(); }
 

@@ -121,6 +121,29 @@ def capture(lab: Lab, node: str) -> None:
     shutil.copy(homes[0] / "log/bus", homes[1] / "log/bus")
 
 
+@needs(nodes=3, members="nobody")
+def test_a_new_key_waits_for_a_bus_that_cannot_load_it(lab: Lab) -> None:
+    admit(lab, MEMBERS)
+    cluster(lab)
+    leader = coordinator(lab, MEMBERS)
+    follower = others_of(leader)[0]
+
+    def active_keys() -> set[int]:
+        return {ledger(lab, node)["keys"][0]["number"] for node in MEMBERS}
+
+    for victim, fault, verb in ((follower, "hold", "arm"), (leader, "EIO", "disarm")):
+        old = active_keys()
+        Point(lab, victim, "inquestd", f"{fault} before key knet").set()
+        lab.run(leader, "inquest", "rekey", "--timeout", "3s")
+        expect(active_keys() == old, f"the new key waits for the bus of {victim}")
+        arms(lab, victim, verb, MEMBERS)
+        Point(lab, victim, "inquestd", "hold before sync no-such-file").set()  # ends the fault
+        eventually(lambda old=old: not active_keys() & old, "the new key is active")
+    said = lab.log(leader) + state_log(lab, leader)
+    expect(said.count("knet's openssl module") == 1, f"{leader} logs the failure once: {said}")
+    nobody_lost(lab, MEMBERS)
+
+
 @needs(nodes=3, members="nobody", bound=300.0)
 def test_other_versions_are_refused_and_named(lab: Lab) -> None:
     """n3's messages, and then its beats, bear a version one up, and one down."""

@@ -238,6 +238,58 @@ TEST_CASE("agreement: a new key waits for every member that has joined, lost one
     CHECK(world.fault() == "");
 }
 
+TEST_CASE("agreement: a new key waits for a bus that is slow to load it") {
+    for (const bool coordinates : {false, true}) {
+        CAPTURE(coordinates);
+        AgreementWorld world(10);
+        world.grow_to(3);
+        const MemberId leader = world.coordinator();
+        const MemberId slow = coordinates ? leader : world.follower();
+        world.stall_bus_keys(slow, true);
+        CHECK(world.fate(world.ask(leader, KeyAdded{key(2)})) == "accepted");
+        world.run(20s);
+        CHECK(world.state(leader.value).key_waiting == KeyNumber{2});
+        CHECK(world.fate(world.ask(slow, ArmedSet{Armed::yes})) == "accepted");
+        world.stall_bus_keys(slow, false);
+        REQUIRE(settles(world));
+        CHECK(world.keys(slow).front() == key(2));
+        CHECK(world.unheard() == 0);
+        CHECK(world.fault() == "");
+    }
+}
+
+TEST_CASE("agreement: no key is dropped while a slow bus still sends with it") {
+    for (const bool coordinates : {false, true}) {
+        for (const bool removes : {false, true}) {
+            CAPTURE(coordinates);
+            CAPTURE(removes);
+            AgreementWorld world(10);
+            world.grow_to(4);
+            const MemberId leader = world.coordinator();
+            const MemberId other = world.follower();
+            const MemberId slow = coordinates ? leader : other;
+            MemberId leaves = id(4);
+            while (leaves == leader || leaves == other) leaves = id(leaves.value - 1);
+            world.stall_bus_keys(leaves, true);
+            CHECK(world.fate(world.ask(leader, KeyAdded{key(2)})) == "accepted");
+            world.run(2s);
+            world.stall_bus_keys(slow, true);
+            world.stall_bus_keys(leaves, false);
+            REQUIRE(world.run_until(2s, [&] { return world.keys(slow).front() == key(2); }));
+            world.run(20ms);
+
+            const RequestId next = removes ? world.ask(leader, Removed{leaves, key(3)})
+                                           : world.ask(leader, KeyAdded{key(3)});
+            world.run(8s);
+            CHECK_FALSE(world.answer(next).has_value());
+            CHECK(world.unheard() == 0);
+            world.stall_bus_keys(slow, false);
+            CHECK(world.fate(next) == "accepted");
+            CHECK(world.fault() == "");
+        }
+    }
+}
+
 TEST_CASE("agreement: who dies before its file of keys is written hears the others all the same") {
     for (std::uint64_t seed = 1; seed <= 20; ++seed) {
         CAPTURE(seed);

@@ -96,6 +96,11 @@ void AgreementWorld::put_back_keys(MemberId member, const std::vector<AgreedKey>
     members_.at(member).keys = keys;
 }
 
+void AgreementWorld::stall_bus_keys(MemberId member, bool stalls) {
+    Member& stalled = members_.at(member);
+    stalled.stalled_keys = stalls ? std::optional(stalled.keys) : std::nullopt;
+}
+
 void AgreementWorld::isolate(MemberId member) {
     for (const auto& [other, unused] : members_) {
         cut(member, other);
@@ -253,6 +258,7 @@ void AgreementWorld::wake_due() {
             if (has_spare_keys)
                 std::ranges::generate(wake.spare_key.emplace(),
                                       [&] { return static_cast<std::byte>(random.next()); });
+            wake.bus_loads_keys = member.bus_keys() != member.keys;
             step(id, wake);
             if (++wakes > wakes_at_once_max) {
                 violated(id, "wants to be woken for ever");
@@ -273,7 +279,7 @@ void AgreementWorld::handle(const Happening& happening) {
     const auto receiver = members_.find(to);
     if (receiver == members_.end() || receiver->second.agreement == nullptr) return;
     if (cuts_.contains({datagram.from, to})) return;
-    const auto& keys = receiver->second.keys;
+    const auto& keys = receiver->second.bus_keys();
     const bool understood = std::any_of(keys.begin(), keys.end(), [&](const AgreedKey& known) {
         return known.number == datagram.key;
     });
@@ -333,7 +339,7 @@ void AgreementWorld::carry_out(MemberId id, const ledger::Persist& persist) {
 
 void AgreementWorld::carry_out(MemberId id, const SendMessage& message) {
     if (cuts_.contains({id, message.to})) return;
-    const KeyNumber signs = members_.at(id).keys.front().number;
+    const KeyNumber signs = members_.at(id).bus_keys().front().number;
     const int copies = 1 + (chance(weather.repeat_percent) ? 1 : 0);
     for (int i = 0; i < copies; ++i) {
         if (chance(weather.loss_percent)) continue;

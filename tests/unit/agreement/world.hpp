@@ -62,6 +62,8 @@ class AgreementWorld {
     void set_clock(MemberId member, std::int64_t seconds) {
         members_.at(member).day_ahead = seconds;
     }
+    /// Its bus keeps the keys that it has, as long as this holds.
+    void stall_bus_keys(MemberId member, bool stalls);
     void tell_space(MemberId member, Space space);
     /// What its core would have decided, as far as it has a say.
     void move(MemberId member, const Proposals& proposals);
@@ -144,6 +146,10 @@ class AgreementWorld {
         std::deque<ledger::Persist> writes;  ///< under way
         Instant last_write{};
         std::vector<AgreedKey> keys;  ///< its file of keys; the first signs
+        std::optional<std::vector<AgreedKey>> stalled_keys;
+        const std::vector<AgreedKey>& bus_keys() const {
+            return stalled_keys ? *stalled_keys : keys;
+        }
         std::optional<RequestId> shown;
         std::optional<Duration> lease;  ///< by which it goes, in this run
         Heard heard;
