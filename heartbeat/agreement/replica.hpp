@@ -67,7 +67,7 @@ struct Replica {
     std::optional<std::string> outdated;  ///< the version that this node needs to take part again
     Reachability reachability;            ///< whose heartbeats the core hears
     bool lacks_entries = false;           ///< RestoredVoter: it neither campaigns nor grants leases
-    bool bus_loads_keys = false;          ///< from a change of the keys until a Wake denies it
+    bool bus_loads_keys = false;          ///< the bus may not have the latest keys yet
 
     std::uint64_t restored_last;  ///< the last surviving entry of the restored log
     std::uint64_t last_write_requested = 0;

@@ -54,7 +54,7 @@ class KnetBus : public Carrier {
     /// Pre: the keyring has a key and the tag of the same cluster.
     void set_keys(const wire::Keyring& keyring);
     /// True until knet has the keys of the last set_keys(). That needs knet's write lock, and MTU
-    /// discovery holds the read lock while it waits for a reply: up to 20 ping timeouts a probe.
+    /// discovery holds the read lock while it waits for a reply, which can take minutes.
     bool loads_keys() const;
 
     int fd() const override;
