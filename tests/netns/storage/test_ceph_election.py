@@ -64,6 +64,19 @@ def setting(lab: Lab) -> Any:
     return json.loads(tell(lab, "config diff"))["diff"][OPTION]
 
 
+def start_monitors(lab: Lab) -> None:
+    """If mon.2 misses the first election, its endless timeout never lets it call another one."""
+    def has_all() -> bool:
+        lab.must("n1", "sleep", "2")
+        said = status(lab)
+        if said["state"] == "electing":
+            tell(lab, "quorum enter")
+        return len(said["quorum"]) == 5
+
+    lab.must("n1", "sh", "-c", MONITORS)
+    eventually(has_all, "all five have a quorum", 120, seen=lambda: status(lab))
+
+
 def elect(lab: Lab) -> None:
     """Only a short election can end. On a slow machine it may lack a vote, and is repeated."""
     def has_won() -> bool:
@@ -81,8 +94,7 @@ def expect_long_election(lab: Lab) -> None:
 
 @needs(nodes=2, vms=1, members="nobody", ceph="apart", bound=420)
 def test_one_election_is_short_and_the_timeout_is_restored(lab: Lab) -> None:
-    lab.must("n1", "sh", "-c", MONITORS)
-    eventually(lambda: len(status(lab)["quorum"]) == 5, "all five have a quorum", 120)
+    start_monitors(lab)
     from_file = setting(lab)
     lab.must("n1", "sh", "-c", "kill -STOP $(cat /run/five/1.pid)")
     elect(lab)
