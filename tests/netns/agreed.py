@@ -20,6 +20,11 @@ def ledger(lab: Lab, node: str) -> dict[str, Any]:
     return ask_daemon(lab, node, "ledger")
 
 
+def key_waits(lab: Lab, node: str) -> bool:
+    """Whether a new key is agreed, but not yet active."""
+    return any(key["waits"] for key in ledger(lab, node)["keys"])
+
+
 def names(lab: Lab, node: str) -> list[str]:
     return sorted(member["name"] for member in ledger(lab, node)["members"])
 

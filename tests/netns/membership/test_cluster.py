@@ -8,7 +8,7 @@ import shutil
 import signal
 
 import power
-from agreed import coordinator, ledger, member_of, names, refused, voters
+from agreed import coordinator, key_waits, ledger, member_of, names, refused, voters
 from check import await_all, await_verdict, events, eventually, expect, needs, nobody_lost, status
 from lab_steps.condemnations import MEMBERS
 from laboratory import Lab
@@ -86,12 +86,9 @@ def test_a_node_that_was_lost_as_a_key_took_over_is_told_of_its_removal(lab: Lab
     lab.make_cluster(["n1", "n2", "n3", "n4"])
     home = power.home(lab.record(), "n4")
 
-    def key_waits(node: str) -> bool:
-        return any(key["waits"] for key in ledger(lab, node)["keys"])
-
     def removal_leaves_a_key() -> bool:
         lab.run("n1", "inquest", "remove", "n9", "--timeout", "2s")
-        return key_waits("n4")
+        return key_waits(lab, "n4")
 
     for number in (8, 9):  # the open invitation of n8 keeps the cluster from changing keys itself
         lab.must("n1", "inquest", "invite", f"n{number}", "--address", f"lan-a=192.0.2.{number}")
@@ -102,7 +99,7 @@ def test_a_node_that_was_lost_as_a_key_took_over_is_told_of_its_removal(lab: Lab
         shutil.copytree(home / folder, home / f"{folder}.then")
     lab.start("n3")
     lab.start("n4")
-    eventually(lambda: not key_waits("n1"), "the key takes over")
+    eventually(lambda: not key_waits(lab, "n1"), "the key takes over")
     lab.kill("n4")
     for folder in ("etc", "state"):
         shutil.rmtree(home / folder)

@@ -6,7 +6,7 @@ from __future__ import annotations
 import shutil
 
 import power
-from agreed import await_agreement, coordinator, ledger, refused
+from agreed import await_agreement, coordinator, key_waits, ledger, refused
 from check import (
     accusations,
     ask,
@@ -131,14 +131,11 @@ def test_a_new_key_waits_for_a_bus_that_cannot_load_it(lab: Lab) -> None:
     def active_keys() -> set[int]:
         return {ledger(lab, node)["keys"][0]["number"] for node in MEMBERS}
 
-    def key_waits() -> bool:
-        return any(key["waits"] for key in ledger(lab, leader)["keys"])
-
     for victim, fault, verb in ((follower, "hold", "arm"), (leader, "EIO", "disarm")):
         old = active_keys()
         Point(lab, victim, "inquestd", f"{fault} before key knet").set()
         lab.run(leader, "inquest", "rekey", "--timeout", "3s")
-        eventually(key_waits, "the new key is agreed")
+        eventually(lambda: key_waits(lab, leader), "the new key is agreed")
         arms(lab, victim, verb, MEMBERS)
         expect(active_keys() == old, f"the new key waits for the bus of {victim}")
         Point(lab, victim, "inquestd", "hold before sync no-such-file").set()  # ends the fault
