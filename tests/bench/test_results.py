@@ -3,6 +3,7 @@
 
 from __future__ import annotations
 
+import subprocess
 import sys
 import tempfile
 import threading
@@ -70,6 +71,11 @@ class Judgements(unittest.TestCase):
         text = compared(old, run_of(Inquest=[4, 4.1, 3.9], peer=[2, 2]))
         for words in ("4.00 (3.55 to 4.56)", "worse", "too few trials", "Inquest, now peer"):
             self.assertIn(words, text)
+
+    def test_dev_compares_two_files(self):
+        dev, run = Path(__file__).resolve().parents[2] / "dev", page.STORED["peers"]
+        text = subprocess.check_output([dev, "bench", "compare", run, run], text=True, timeout=300)
+        self.assertIn("the runs agree in", text)
 
     def test_compare_reads_the_other_benches_and_refuses_the_rest(self):
         Report("bfdd", [Figure("a figure", "s", Spread.of([1, 2, 3]))]).write(str(self.file))
