@@ -5,7 +5,6 @@ from __future__ import annotations
 from concurrent.futures import ThreadPoolExecutor
 
 import guarding
-import power
 from agreed import ledger
 from ceph_fencing import await_ready, fence_by
 from check import await_all, await_verdict, eventually, expect, needs, stays, up_nodes
@@ -45,10 +44,15 @@ def test_new_keys_beside_a_migration_a_dead_path_and_a_reboot(lab: Lab) -> None:
     await_fit(lab, "n3")
 
     lab.must("n2", "touch", HOLD)
-    power.launch(lab.record(), "n2", "inquest vm move 101 n3 --live", "/dev/null")
-    await_words(lab, "n2", "qm status 101", "postmigrate")
-    rekey(lab)
-    lab.must("n2", "rm", HOLD)
+    with ThreadPoolExecutor() as pool:
+        moving = pool.submit(
+            lab.run, "n2", "inquest", "vm", "move", "101", "n3", "--live", timeout=200
+        )
+        await_words(lab, "n2", "qm status 101", "postmigrate")
+        rekey(lab)
+        lab.must("n2", "rm", HOLD)
+        moved = moving.result()
+    expect(moved.code == 0, f"the move succeeds: {moved.err}")
     eventually(lambda: hosts(lab, "vm1") == ["n3"], "the migration ends", 60)
     expect_unharmed(lab)
 
@@ -60,16 +64,23 @@ def test_new_keys_beside_a_migration_a_dead_path_and_a_reboot(lab: Lab) -> None:
     expect_unharmed(lab)
 
     await_ready(lab)
+    lab.must("n3", "touch", HOLD)
     with ThreadPoolExecutor() as pool:
         going = pool.submit(shut_down, lab, "n3")
         await_words(lab, "n1", "inquest events", "n3 shuts down")
+        await_words(lab, "n3", "qm status 101", "postmigrate")
         rekey(lab)
+        lab.must("n3", "rm", HOLD)
         going.result()
         expect_unharmed(lab)
 
         old = active_keys(lab)
+        impatient = lab.run("n1", "inquest", "rekey", "--timeout", "5s")
+        expect(impatient.code != 0, "the command times out while n3 is off")
+        expect("there is no new key" in impatient.err, f"it says so: {impatient.err!r}")
         asked = pool.submit(lab.run, "n1", "inquest", "rekey", "--timeout", "3m", timeout=200)
         stays(lab, 3, lambda: active_keys(lab) - old, "the key stays while n3 is off")
+        expect(not asked.done(), "the command waits for n3")
         lab.start("n3")
         done = asked.result()
     expect(done.code == 0, f"the key changes once n3 is back: {done.err}")
