@@ -210,6 +210,9 @@ class Hypervisor {
  private:
     friend class PveGuest;
 
+    /// For a guest to shut down, or a migration to connect.
+    static constexpr Duration slow_order_time = std::chrono::milliseconds(100);
+
     struct Job {
         vmguard::ActionRequest order;
         Moment ordered;
