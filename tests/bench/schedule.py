@@ -11,8 +11,9 @@ from pathlib import Path as FilePath
 
 from bench_parts import run_part
 from figures import Steal
-from laboratory import Lab, patience
+from laboratory import Lab
 from results import Results
+from teardown import patience
 
 
 @dataclass(frozen=True)

@@ -8,7 +8,6 @@ from __future__ import annotations
 
 import contextlib
 import os
-import shutil
 import signal
 import subprocess
 import threading
@@ -20,7 +19,6 @@ from pathlib import Path as FilePath
 
 import cage
 import ceph_lab
-import ceph_line
 import control_socket
 import guarding
 import hypervisor
@@ -34,7 +32,6 @@ from plan import DISK_INSIDE, SLOW_TIMING, Plan
 from power import BINARIES
 from record import (
     DEFAULT_NAME,
-    ROOT,
     Direction,
     NodeRecord,
     Record,
@@ -43,9 +40,9 @@ from record import (
     known_as,
     option,
     locked,
-    marked_processes,
 )
 from shell import LabError, UsageError, need
+from teardown import leftovers, sweep
 
 # Booting is mostly waiting for the kernel; more at once than this only queues there.
 PARALLEL = 8
@@ -88,11 +85,11 @@ class Lab:
                         f"a lab is already up{known_as(self.name)}: "
                         f"run './dev lab{option(self.name)} down' first, or choose another --name"
                     )
-            self._sweep()
+            sweep(self.name)
             try:
                 self._build(plan)
             except BaseException:
-                self._sweep()
+                sweep(self.name)
                 raise
 
     def _build(self, plan: Plan) -> None:
@@ -230,33 +227,7 @@ class Lab:
         """Takes everything away, whatever state it is in. Nothing to do is no error."""
         if folder(self.name).exists() or leftovers(self.name):
             with locked(self.name):
-                self._sweep()
-
-    def _sweep(self) -> None:
-        """Kills and removes what carries this lab's name, record or no record."""
-        with patience():
-            self._sweep_all()
-
-    def _sweep_all(self) -> None:
-        ceph_line.hang_up(self.name)
-        deadline = time.monotonic() + 30
-        while leftovers(self.name):
-            for process in leftovers(self.name):
-                process.kill()
-            cage.thaw_all(self.name)
-            if time.monotonic() > deadline:
-                raise LabError(f"processes of the lab do not end: {leftovers(self.name)}")
-            time.sleep(0.01)
-        while not cage.remove_groups(self.name):
-            if time.monotonic() > deadline:
-                raise LabError(f"control groups of lab {self.name} cannot be removed")
-            time.sleep(0.01)
-        shutil.rmtree(folder(self.name), ignore_errors=True)
-        power.disk(self.name).unlink(missing_ok=True)
-        ticker.remove_disks(self.name)
-        ceph_lab.remove(self.name)
-        with contextlib.suppress(OSError):
-            ROOT.rmdir()
+                sweep(self.name)
 
     def serve_pages(self, *nodes: str) -> dict[str, str]:
         """A status page for each of these nodes, or for all; result: where, on this machine."""
@@ -482,29 +453,11 @@ class Lab:
             return ""
 
 
-@contextlib.contextmanager
-def patience() -> Iterator[None]:
-    """A second Ctrl-C must not stop what the first one has begun to take down."""
-    before = {}
-    if threading.current_thread() is threading.main_thread():
-        for number in (signal.SIGINT, signal.SIGTERM, signal.SIGHUP):
-            before[number] = signal.signal(number, signal.SIG_IGN)
-    try:
-        yield
-    finally:
-        for number, action in before.items():
-            signal.signal(number, action)
-
-
 def each(nodes: list[str], work: Callable[[str], object]) -> None:
     """Does `work` for all nodes at once and passes the first failure on, when all have ended."""
     with ThreadPoolExecutor(PARALLEL) as pool:
         for future in [pool.submit(work, node) for node in nodes]:
             future.result()
-
-
-def leftovers(name: str) -> list:
-    return list({*marked_processes(name), *cage.grouped_processes(name)})
 
 
 def check_binaries(plan: Plan) -> None:

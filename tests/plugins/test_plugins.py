@@ -10,8 +10,8 @@ from pathlib import Path
 
 import pytest
 
-from laboratory import leftovers
 from record import folder
+from teardown import leftovers
 from tiers import LONG_LABS, LONG_LABS_LINES
 from tools import ROOT
 

@@ -15,8 +15,9 @@ from pathlib import Path as FilePath
 import power
 import ticker
 from check import eventually, expect, needs
-from laboratory import Lab, leftovers
+from laboratory import Lab
 from record import ROOT, folder
+from teardown import leftovers
 
 Pair = tuple[str, str, str]  # receiver, sender, path
 
