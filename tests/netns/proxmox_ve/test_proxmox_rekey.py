@@ -2,7 +2,9 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterator
 from concurrent.futures import ThreadPoolExecutor
+from contextlib import contextmanager
 
 import guarding
 from agreed import ledger
@@ -36,6 +38,15 @@ def expect_unharmed(lab: Lab) -> None:
     expect(not guarding.switched_off(lab.name), "no node was fenced")
 
 
+@contextmanager
+def migration_held(lab: Lab, source: str) -> Iterator[None]:
+    lab.must(source, "touch", HOLD)
+    try:
+        yield
+    finally:
+        lab.must(source, "rm", HOLD)
+
+
 @needs(nodes=3, vms=1, members="ledger", ceph="nodes", proxmox=True, on_request=True, bound=900)
 def test_new_keys_beside_a_migration_a_dead_path_and_a_reboot(lab: Lab) -> None:
     fence_by(lab, "strip+ceph", "strip", "ceph", "self")
@@ -43,15 +54,13 @@ def test_new_keys_beside_a_migration_a_dead_path_and_a_reboot(lab: Lab) -> None:
     await_ready(lab)
     await_fit(lab, "n3")
 
-    lab.must("n2", "touch", HOLD)
-    with ThreadPoolExecutor() as pool:
+    with ThreadPoolExecutor() as pool, migration_held(lab, "n2"):
         moving = pool.submit(
             lab.run, "n2", "inquest", "vm", "move", "101", "n3", "--live", timeout=200
         )
         await_words(lab, "n2", "qm status 101", "postmigrate")
         rekey(lab)
-        lab.must("n2", "rm", HOLD)
-        moved = moving.result()
+    moved = moving.result()
     expect(moved.code == 0, f"the move succeeds: {moved.err}")
     eventually(lambda: hosts(lab, "vm1") == ["n3"], "the migration ends", 60)
     expect_unharmed(lab)
@@ -64,20 +73,21 @@ def test_new_keys_beside_a_migration_a_dead_path_and_a_reboot(lab: Lab) -> None:
     expect_unharmed(lab)
 
     await_ready(lab)
-    lab.must("n3", "touch", HOLD)
-    with ThreadPoolExecutor() as pool:
+    with ThreadPoolExecutor() as pool, migration_held(lab, "n3"):
         going = pool.submit(shut_down, lab, "n3")
         await_words(lab, "n1", "inquest events", "n3 shuts down")
         await_words(lab, "n3", "qm status 101", "postmigrate")
         rekey(lab)
-        lab.must("n3", "rm", HOLD)
-        going.result()
-        expect_unharmed(lab)
+    going.result()
+    expect_unharmed(lab)
 
-        old = active_keys(lab)
-        impatient = lab.run("n1", "inquest", "rekey", "--timeout", "5s")
-        expect(impatient.code != 0, "the command times out while n3 is off")
-        expect("there is no new key" in impatient.err, f"it says so: {impatient.err!r}")
+    old = active_keys(lab)
+    # The coordinator counts a node as present for 5 s after its last report.
+    stays(lab, 6, lambda: active_keys(lab) - old, "the key stays after the shutdown")
+    impatient = lab.run("n1", "inquest", "rekey", "--timeout", "5s")
+    expect(impatient.code != 0, "the command times out while n3 is off")
+    expect("there is no new key" in impatient.err, f"it says so: {impatient.err!r}")
+    with ThreadPoolExecutor() as pool:
         asked = pool.submit(lab.run, "n1", "inquest", "rekey", "--timeout", "3m", timeout=200)
         stays(lab, 3, lambda: active_keys(lab) - old, "the key stays while n3 is off")
         expect(not asked.done(), "the command waits for n3")
