@@ -40,6 +40,8 @@ class Room:
                 return "done"
             case "status":
                 time.sleep(self.lab.record().plan.status_seconds)
+                if self.is_silent(node):  # the BMC may have lost its power meanwhile
+                    return "timed out"
                 return "on" if self.has_power(node) or self.is_in_reset(node) else "off"
             case "off":
                 self.switch_off(node)
