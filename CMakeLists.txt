@@ -3,7 +3,7 @@
 # because each target exports a private view of the tree (a folder of links in the build folder)
 # and nothing else is on the include path. tests/tidy/walls.py proves that the walls stand.
 cmake_minimum_required(VERSION 3.25)
-project(inquest VERSION 0.5.0 DESCRIPTION "Liveness and failover for KVM clusters" LANGUAGES CXX)
+project(inquest VERSION 0.6.0 DESCRIPTION "Liveness and failover for KVM clusters" LANGUAGES CXX)
 
 set(INQUEST_SANITIZE "" CACHE STRING "Sanitizers of the whole build, for example address,undefined")
 option(INQUEST_FUZZ "Build the fuzz targets (needs clang)" OFF)

@@ -320,7 +320,8 @@ wire::DesiredState desired_state_of(const ClusterState& state, const ThisBoot& h
             static_cast<std::uint32_t>(limits_at(state.level).definition_bytes_of_vm),
         .peers = migration_peers(state, here.self, hosts),
         .storage_timeout = recovery_policy(state).storage_timeout,
-        .is_armed = state.armed == Armed::yes};
+        .is_armed = state.armed == Armed::yes,
+        .level = state.level};
     if (const AgreedMember* node = state.member(here.self))
         desired.is_in_maintenance = node->maintenance == Maintenance::on;
     const std::set<VmUuid> doubted = doubted_vms(state, here.self, hosts);

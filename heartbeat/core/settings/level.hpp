@@ -30,6 +30,7 @@
 //                  an owner reports how far a start has come; a VM lists its failed targets;
 //                  a change of a VM names the settings that it is based on;
 //                  an invitation has an expiry, and the keys that tokens hold are replaced
+//       5  0.6     docs/reference/upgrade.md lists its rules
 #pragma once
 
 #include "heartbeat/base/ids.hpp"
@@ -43,7 +44,7 @@ namespace inquest {
 using Level = std::uint8_t;
 
 /// The newest level that this program reads.
-inline constexpr Level supported_level = 4;
+inline constexpr Level supported_level = 5;
 
 /// The most that a cluster may have.
 struct ClusterLimits {
@@ -72,6 +73,7 @@ constexpr std::string_view first_version_of(Level level) {
         case 2: return "0.3";
         case 3: return "0.4";
         case 4: return "0.5";
+        case 5: return "0.6";
         default: return "a later release";
     }
 }

@@ -200,6 +200,7 @@ struct DesiredState {  // NOLINT(clang-analyzer-optin.performance.Padding): a pr
     /// This machine powers off, but stays until another host brings the guests' disks back.
     bool awaits_disks = false;
     std::vector<std::string> condemned_nodes{};  ///< with or without a receipt; only a hint
+    Level level = 4;  ///< of the cluster; an inquestd of 0.5 sends none
 
     friend bool operator==(const DesiredState&, const DesiredState&) = default;
 };

@@ -197,6 +197,8 @@ void fields(Pack& pack, typename Pack::template Of<DesiredState>& desired) {
     pack.word(desired.awaits_disks, truth_values);
     pack.list(desired.condemned_nodes, members_max,
               [&](auto& name) { pack.text(name, name_bytes_max); });
+    if (pack.level() < 4) return;
+    pack.number(desired.level);
 }
 
 template <typename Pack>

@@ -35,7 +35,7 @@
 
 namespace inquest::wire {
 
-inline constexpr std::uint8_t guard_line_level = 3;
+inline constexpr std::uint8_t guard_line_level = 4;
 /// A message longer than this is refused unread.
 inline constexpr std::size_t guard_message_bytes_max = std::size_t{8} * 1024 * 1024;
 /// A file beside the socket. While it exists, no guarded VM runs or starts on this node. The guard
