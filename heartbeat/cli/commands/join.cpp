@@ -99,6 +99,8 @@ std::string refusal(wire::TokenRefusal reason) {
         case wire::TokenRefusal::truncated:
             return "the token was truncated or changed on its way here";
         case wire::TokenRefusal::malformed: return "the token is intact but invalid";
+        case wire::TokenRefusal::outdated:
+            return "the token is from release 0.5 or before, and holds the cluster's keys";
     }
     return "?";
 }

@@ -120,6 +120,7 @@ bool is_node_report(const ClusterEntry& entry) {
 }
 
 Level level_of(const ClusterEntry& entry) {
+    if (is_one_of<TokenUsed>(entry)) return 5;
     if (is_one_of<HardwareReported, ShutdownSet, DevicesContradicted, DevicesConfirmed,
                   ContradictionEnded, RemovedMachineOff, FindingMuted, VmProgressed,
                   VmStartupChanged, ClusterTargetSet>(entry))

@@ -44,6 +44,15 @@ struct Invited {
     friend bool operator==(const Invited&, const Invited&) = default;
 };
 
+/// A machine has asked for the cluster's keys with that token. No other machine gets them for it.
+struct TokenUsed {
+    MemberId member;
+    SecretDigest invitation{};
+    SecretDigest user{};  ///< the digest of that machine's public key
+
+    friend bool operator==(const TokenUsed&, const TokenUsed&) = default;
+};
+
 /// The invited member has presented the secret of its token.
 struct Joined {
     MemberId member;
@@ -442,7 +451,7 @@ using EntryVariant = std::variant<  // The ledger stores the position of each ty
     OrderEnded, VmUnguardDone, HoldSet, EnforcementSet, PowerReported, VmMoveFailed, OvercommitSet,
     RecoveryPolicySet, VmMoveOrdered, PowerOnSet, VmHandover, NotifyTarget, Notified,
     HardwareReported, DevicesContradicted, DevicesConfirmed, ContradictionEnded, RemovedMachineOff,
-    FindingMuted, VmProgressed, ClusterTargetSet, VmStartupChanged, ShutdownSet>;
+    FindingMuted, VmProgressed, ClusterTargetSet, VmStartupChanged, ShutdownSet, TokenUsed>;
 
 struct ClusterEntry {
     /// The payload. Copying, comparing and destroying so large a variant is compiled once, in

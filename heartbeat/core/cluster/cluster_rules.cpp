@@ -114,6 +114,7 @@ Refusal make(ClusterState& state, const Reinvited& payload) {
     return reinvite_member(state, payload);
 }
 Refusal make(ClusterState& state, const AddressSet& payload) { return set_address(state, payload); }
+Refusal make(ClusterState& state, const TokenUsed& payload) { return use_token(state, payload); }
 Refusal make(ClusterState& state, const Joined& payload) { return join_member(state, payload); }
 Refusal make(ClusterState& state, const VoteSet& payload) { return set_vote(state, payload); }
 Refusal make(ClusterState& state, const MaintenanceSet& payload) {

@@ -241,6 +241,7 @@ struct AgreedMember {
     std::vector<Contradiction> contradictions{};
     Departure departure = Departure::none;  ///< of `incarnation`; from level 4 on
     std::int64_t token_expires = 0;         ///< in seconds since 1970; 0: unknown
+    SecretDigest token_user{};              ///< as in TokenUsed; zeros: the token is unused
 
     friend bool operator==(const AgreedMember&, const AgreedMember&) = default;
 };
@@ -333,7 +334,8 @@ struct ClusterState {
     std::vector<NotifyTarget> notify_targets{};
     std::vector<RemovedMachine> removed_machines{};  ///< oldest first
     std::vector<FindingMuted> mutes{};
-    std::vector<KeyNumber> token_keys{};  ///< those of `keys` that a join token may hold
+    std::vector<KeyNumber>
+        token_keys{};  ///< those of `keys` that a token of 0.5 or before may hold
     /// The key of the members that were removed last. It gets a sender its removal notice, no more.
     std::optional<AgreedKey> notice_key{};
 

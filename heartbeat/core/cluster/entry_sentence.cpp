@@ -56,6 +56,9 @@ class Teller {
     std::string operator()(const Invited& invited) const {
         return fmt::format("invited {} as member {}", invited.member.name, invited.member.id.value);
     }
+    std::string operator()(const TokenUsed& used) const {
+        return fmt::format("{} has used its token", name(used.member));
+    }
     std::string operator()(const Joined& joined) const {
         return fmt::format("{} joined", name(joined.member));
     }

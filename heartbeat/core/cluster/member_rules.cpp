@@ -117,6 +117,7 @@ EntryRefusal reinvite_member(ClusterState& state, const Reinvited& reinvited) {
     member->invitation = reinvited.invitation;
     member->addresses = reinvited.addresses;
     member->token_expires = reinvited.token_expires;
+    member->token_user = {};
     note_token(state);
     return refusal;
 }
@@ -130,6 +131,19 @@ EntryRefusal set_address(ClusterState& state, const AddressSet& set) {
     const auto is_later = [&](const PathAddress& other) { return set.address.path < other.path; };
     all.insert(std::find_if(all.begin(), all.end(), is_later), set.address);
     return check_addresses(state, set.member, all);
+}
+
+EntryRefusal use_token(ClusterState& state, const TokenUsed& used) {
+    AgreedMember* member = state.member(used.member);
+    if (member == nullptr) return Refusal::no_member;
+    if (used.user == SecretDigest{}) return Refusal::malformed;
+    if (member->invitation != used.invitation) return Refusal::wrong_invitation;
+    if (member->token_user == used.user) return Refusal::already;
+    if (member->join_state == AgreedMember::JoinState::joined ||
+        member->token_user != SecretDigest{})
+        return Refusal::joined_already;
+    member->token_user = used.user;
+    return Refusal::none;
 }
 
 EntryRefusal join_member(ClusterState& state, const Joined& joined) {

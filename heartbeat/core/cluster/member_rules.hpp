@@ -11,6 +11,8 @@ EntryRefusal invite_member(ClusterState& state, const Invited& invited);
 /// Replaces the invitation of a member that has not joined.
 EntryRefusal reinvite_member(ClusterState& state, const Reinvited& reinvited);
 EntryRefusal set_address(ClusterState& state, const AddressSet& set);
+/// Only the first machine can use a token.
+EntryRefusal use_token(ClusterState& state, const TokenUsed& used);
 EntryRefusal join_member(ClusterState& state, const Joined& joined);
 /// The last voter keeps its vote.
 EntryRefusal set_vote(ClusterState& state, const VoteSet& set);

@@ -32,6 +32,13 @@ void fields(Pack& pack, typename Pack::template Of<Invited>& invited) {
 }
 
 template <typename Pack>
+void fields(Pack& pack, typename Pack::template Of<TokenUsed>& used) {
+    pack.number(used.member);
+    pack.fixed(used.invitation);
+    pack.fixed(used.user);
+}
+
+template <typename Pack>
 void fields(Pack& pack, typename Pack::template Of<Joined>& joined) {
     pack.number(joined.member);
     pack.fixed(joined.digest);

@@ -87,6 +87,7 @@ std::string_view word(TokenRefusal refusal) {
         case TokenRefusal::version: return "version";
         case TokenRefusal::truncated: return "truncated";
         case TokenRefusal::malformed: return "malformed";
+        case TokenRefusal::outdated: return "outdated";
     }
     return "?";
 }

@@ -1,9 +1,10 @@
 // The token that `inquest invite` prints and `inquest join` reads: what a new member needs to reach
 // the cluster, and the one-time secret that admits it.
 //
-// One line of text: "inquest-join-1." and the base64 (RFC 4648, URL alphabet, without padding) of
+// One line of text: "inquest-join-2." and the base64 (RFC 4648, URL alphabet, without padding) of
 // the packed fields and their BLAKE2b-128, so that a token that was cut off or changed on the way
-// is refused before anything is written. It holds the cluster's keys: it is as secret as they are.
+// is refused before anything is written. It holds no key: the first machine that proves the
+// secret gets the keys from a member (key_exchange.hpp).
 #pragma once
 
 #include "heartbeat/core/cluster/cluster_state.hpp"
@@ -24,8 +25,8 @@ struct JoinToken {
     MemberId member;                   ///< the invited member
     Secret secret{};                   ///< its digest is in the invitation
     std::int64_t expires_seconds = 0;  ///< since 1970
-    /// The inviting node's view: name, uuid, timings, paths, members and keys, but no VMs. The new
-    /// member follows the ledger as soon as it reaches the cluster.
+    /// The inviting node's view: name, uuid, timings, paths and members, but no secret and no VMs.
+    /// The new member follows the ledger as soon as it reaches the cluster.
     ClusterState cluster;
 
     friend bool operator==(const JoinToken&, const JoinToken&) = default;
@@ -39,10 +40,11 @@ enum class TokenRefusal : std::uint8_t {
     version,    ///< of a version that this program does not read
     truncated,  ///< its end is missing, or it was changed on the way
     malformed,  ///< intact, but not usable for a join
+    outdated,   ///< intact, but of release 0.5 or before, whose tokens hold the keys
 };
 std::string_view word(TokenRefusal refusal);
 
-/// Pre: the cluster is founded, has a key, and has that member.
+/// Pre: the cluster is founded, and has that member.
 std::string encode(const JoinToken& token);
 /// White space around it does not count.
 tl::expected<JoinToken, TokenRefusal> decode_token(std::string_view text);

@@ -264,6 +264,7 @@ void fields(Pack& pack, typename Pack::template Of<AgreedMember>& member) {
     pack.number(member.confirmed_bmc);
     pack.word(member.departure, departure_kinds);
     pack.number(member.token_expires);
+    if (pack.level() >= 5) pack.fixed(member.token_user);
     pack.list(member.contradictions, fence_devices_max, [&](auto& one) { fields(pack, one); });
 }
 

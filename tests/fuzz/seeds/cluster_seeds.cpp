@@ -142,6 +142,7 @@ std::vector<std::pair<std::string, ClusterEntry::Body>> sentences() {
          VmFailed{web, second, Incarnation(2), 3, VmFailure::What::start_failed, 1000}},
         {"cluster_target_set", ClusterTargetSet{TargetRole::stopped}},
         {"vm_startup_changed", VmStartupChanged{web, {1, 20, 600}}},
+        {"token_used", TokenUsed{second, {}, {std::byte{1}}}},
         {"shutdown_set", ShutdownSet{second, Incarnation(2)}},
     };
 }

@@ -243,6 +243,7 @@ inline std::vector<ClusterEntry> one_of_each() {
     add(ClusterTargetSet{TargetRole::stopped});
     add(VmTargetSet{.target_role = TargetRole::stopped, .is_cluster_stop = true});
     add(FindingMuted{"path-down", std::string(mute_subject_bytes_max, 's'), "alice", 1, 2});
+    add(TokenUsed{id(7), secret_of(8), secret_of(9)});
     add(ShutdownSet{id(1), Incarnation(2), false});
     add(HardwareReported{id(1), Incarnation(2), HardwareId(3), BmcIdentity(4)});
     add(DevicesContradicted{id(1),
