@@ -1,7 +1,7 @@
 #include "fence/device_check.hpp"
 
 #include "fence/agent_call.hpp"
-#include "heartbeat/config/fence_agents.hpp"
+#include "heartbeat/core/settings/fence_agents.hpp"
 
 #include <fmt/format.h>
 
@@ -55,7 +55,7 @@ class Check {
         : checked_(checked), metadata_(metadata), secrets_(secrets) {}
 
     std::vector<wire::DeviceComplaint> run() {
-        if (const auto objection = config::objection_to_agent(agent())) {
+        if (const auto objection = objection_to_agent(agent())) {
             error(*objection);
             return std::move(complaints_);
         }
@@ -80,7 +80,7 @@ class Check {
     void error(std::string_view option, std::string what, std::string why, std::string remedy) {
         complain(Severity::error, option, std::move(what), std::move(why), std::move(remedy));
     }
-    void error(const config::FenceConfigError& objection) {
+    void error(const FenceConfigError& objection) {
         error("", objection.what, objection.why, objection.remedy);
     }
 
@@ -100,13 +100,13 @@ class Check {
 
     bool is_controller() const {
         return metadata_.find("port_as_ip") != nullptr &&
-               config::kind_of_agent(agent()) != config::AgentKind::outlets;
+               kind_of_agent(agent()) != AgentKind::outlets;
     }
 
     /// The metadata of a controller requires neither `ip` nor a plug, but the agent needs one.
     void check_address() {
         if (!checked_.plugs.empty()) {
-            if (const auto objection = config::objection_to_plugs(agent(), checked_.device.options))
+            if (const auto objection = objection_to_plugs(agent(), checked_.device.options))
                 error(*objection);
         } else if (!is_given("ip") && !is_given("ipaddr")) {
             complain(Severity::warning, "ip", "`ip` is missing",

@@ -4,7 +4,7 @@
 #include "fence/identity_call.hpp"
 #include "fence/runnable.hpp"
 #include "fence/secrets_file.hpp"
-#include "heartbeat/config/fence_agents.hpp"
+#include "heartbeat/core/settings/fence_agents.hpp"
 #include "heartbeat/wire/bus/released_sentences.hpp"
 #include "heartbeat/wire/local/fence_identity.hpp"
 
@@ -61,10 +61,9 @@ wire::AgentCall with_arguments(const wire::AgentJob& order) {
 std::string why_no_proof(const wire::AgentCall& call) {
     const std::string& agent = call.device.agent;
     const bool has_doubtful_plug =
-        !call.plug.empty() && config::kind_of_agent(agent) == config::AgentKind::controller;
-    const auto objection = has_doubtful_plug
-                               ? config::objection_to_plugs(agent, call.device.options)
-                               : config::objection_to_agent(agent);
+        !call.plug.empty() && kind_of_agent(agent) == AgentKind::controller;
+    const auto objection = has_doubtful_plug ? objection_to_plugs(agent, call.device.options)
+                                             : objection_to_agent(agent);
     return objection ? objection->line() : "";
 }
 

@@ -1,7 +1,7 @@
 // The settings of a fence_ceph device. Pure.
 #pragma once
 
-#include "heartbeat/config/fence_agents.hpp"
+#include "heartbeat/core/settings/fence_agents.hpp"
 
 #include <optional>
 #include <set>

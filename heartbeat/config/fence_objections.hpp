@@ -4,9 +4,9 @@
 // device still loads. `inquest config push` warns of the device, and inquestd never asks it.
 #pragma once
 
-#include "heartbeat/config/fence_agents.hpp"
 #include "heartbeat/core/cluster/cluster_state.hpp"
 #include "heartbeat/core/settings/config.hpp"
+#include "heartbeat/core/settings/fence_agents.hpp"
 
 #include <optional>
 #include <string>

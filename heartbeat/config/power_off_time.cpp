@@ -1,6 +1,6 @@
 #include "heartbeat/config/power_off_time.hpp"
 
-#include "heartbeat/config/fence_agents.hpp"
+#include "heartbeat/core/settings/fence_agents.hpp"
 #include "heartbeat/core/settings/text_format.hpp"
 
 #include <algorithm>

@@ -1,7 +1,7 @@
 #include "heartbeat/config/split_outlets.hpp"
 
-#include "heartbeat/config/fence_agents.hpp"
 #include "heartbeat/core/cluster/lists.hpp"
+#include "heartbeat/core/settings/fence_agents.hpp"
 
 #include <fmt/format.h>
 

@@ -1,12 +1,12 @@
 #include "heartbeat/forecast/fencing_replay.hpp"
 
 #include "heartbeat/agreement/power_monitor.hpp"
-#include "heartbeat/config/fence_agents.hpp"
 #include "heartbeat/config/power_off_time.hpp"
 #include "heartbeat/core/cluster/fence_planning.hpp"
 #include "heartbeat/core/cluster/fence_rules.hpp"
 #include "heartbeat/core/cluster/self_fencing_rules.hpp"
 #include "heartbeat/core/cluster/vm_rules.hpp"
+#include "heartbeat/core/settings/fence_agents.hpp"
 
 #include <algorithm>
 #include <functional>
@@ -25,9 +25,8 @@ constexpr Duration longest_pause = panic_delay_max + fence_pause_longest;
 /// to notice only the fault in which the devices are said to answer.
 bool notices_power_loss(const FenceDevice& device, Fault fault) {
     if (device.proves != FenceProof::power) return false;
-    if (config::kind_of_agent(device.agent) == config::AgentKind::unknown)
-        return fault == Fault::power_off;
-    return !config::may_switch_outlets(device.agent) &&
+    if (kind_of_agent(device.agent) == AgentKind::unknown) return fault == Fault::power_off;
+    return !may_switch_outlets(device.agent) &&
            (fault == Fault::power_off || fault == Fault::power_and_bmc);
 }
 

@@ -1,12 +1,12 @@
 #include "heartbeat/forecast/node_model.hpp"
 
 #include "heartbeat/config/ceph_device.hpp"
-#include "heartbeat/config/fence_agents.hpp"
 #include "heartbeat/config/fence_objections.hpp"
 #include "heartbeat/core/cluster/fence_planning.hpp"
 #include "heartbeat/core/cluster/service_options.hpp"
 #include "heartbeat/core/cluster/vm_rules.hpp"
 #include "heartbeat/core/settings/digest.hpp"
+#include "heartbeat/core/settings/fence_agents.hpp"
 #include "heartbeat/core/settings/libvirt_starts.hpp"
 #include "heartbeat/core/settings/quorum.hpp"
 #include "heartbeat/core/settings/text_format.hpp"
@@ -234,7 +234,7 @@ std::string vm_names(const NodeModel& model, const std::function<bool(std::size_
 }
 
 bool is_bmc(const FenceDevice& device) {
-    return config::kind_of_agent(device.agent) == config::AgentKind::controller;
+    return kind_of_agent(device.agent) == AgentKind::controller;
 }
 
 bool is_ceph(const FenceDevice& device) { return device.agent == config::ceph_agent; }

@@ -1,6 +1,6 @@
 #include "heartbeat/cli/commands/bmc_loss.hpp"
 
-#include "heartbeat/config/fence_agents.hpp"
+#include "heartbeat/core/settings/fence_agents.hpp"
 #include "heartbeat/core/settings/text_format.hpp"
 #include "heartbeat/watchdog/trust.hpp"
 
@@ -12,8 +12,7 @@ namespace {
 
 bool is_bmc_part(const FenceMethod& part, std::span<const FenceDevice> devices) {
     const auto device = std::ranges::find(devices, part.device, &FenceDevice::name);
-    return device != devices.end() &&
-           config::kind_of_agent(device->agent) == config::AgentKind::controller;
+    return device != devices.end() && kind_of_agent(device->agent) == AgentKind::controller;
 }
 
 bool works_without_bmc(const FenceMethod& part, std::span<const FenceDevice> devices,

@@ -1,10 +1,10 @@
 #include "heartbeat/cli/setup/lease_choice.hpp"
 
 #include "heartbeat/cli/setup/path_proposals.hpp"
-#include "heartbeat/config/fence_agents.hpp"
 #include "heartbeat/core/cluster/storage_cover.hpp"
 #include "heartbeat/core/cluster/vm_rules.hpp"
 #include "heartbeat/core/settings/digest.hpp"
+#include "heartbeat/core/settings/fence_agents.hpp"
 #include "heartbeat/core/settings/watchdog_timing.hpp"
 
 #include <algorithm>
@@ -32,9 +32,9 @@ bool connects_all_hosts(const ClusterState& state, std::size_t path) {
 
 /// An unknown agent may talk to a BMC, unless its device serves several nodes.
 bool outlasts_power_cut(const FenceDevice& device) {
-    const config::AgentKind kind = config::kind_of_agent(device.agent);
-    return device.proves == FenceProof::storage || kind == config::AgentKind::outlets ||
-           (kind == config::AgentKind::unknown && device.plugs.size() > 1);
+    const AgentKind kind = kind_of_agent(device.agent);
+    return device.proves == FenceProof::storage || kind == AgentKind::outlets ||
+           (kind == AgentKind::unknown && device.plugs.size() > 1);
 }
 
 /// What a member's levels prove without its BMC, its watchdog or a person.

@@ -64,11 +64,10 @@ std::vector<FenceDevice> stored_bmcs(const Session& session, const ClusterState&
                                      const AgreedMember& self) {
     std::vector<FenceDevice> found;
     for (const FenceDevice& device : state.devices) {
-        const bool is_own =
-            self.fence.levels.empty()
-                ? device.name == bmc_name(self)
-                : config::names_device(self.fence, device.name) &&
-                      config::kind_of_agent(device.agent) == config::AgentKind::controller;
+        const bool is_own = self.fence.levels.empty()
+                                ? device.name == bmc_name(self)
+                                : config::names_device(self.fence, device.name) &&
+                                      kind_of_agent(device.agent) == AgentKind::controller;
         if (is_own)
             found.insert(
                 has_written_address(session, device, self.id) ? found.begin() : found.end(),

@@ -1,7 +1,7 @@
 #include "heartbeat/cli/import/pacemaker/fence_devices.hpp"
 
 #include "heartbeat/cli/import/plan/ha_files.hpp"
-#include "heartbeat/config/fence_agents.hpp"
+#include "heartbeat/core/settings/fence_agents.hpp"
 
 #include <fmt/format.h>
 
@@ -128,14 +128,14 @@ class StonithReader {
 
     std::string read_agent() {
         device_.agent = resource_.type;
-        kind_ = config::kind_of_agent(device_.agent);
+        kind_ = kind_of_agent(device_.agent);
         if (!device_.agent.starts_with("fence_"))
             return device_.agent + " is no agent of the package fence-agents";
-        if (const auto objection = config::objection_to_agent(device_.agent)) return objection->why;
-        if (kind_ == config::AgentKind::storage || resource_.meta.get("provides") == "unfencing")
+        if (const auto objection = objection_to_agent(device_.agent)) return objection->why;
+        if (kind_ == AgentKind::storage || resource_.meta.get("provides") == "unfencing")
             return "storage fencing needs `covers`, and must not unfence a node while Pacemaker "
                    "runs";
-        if (kind_ != config::AgentKind::unknown)
+        if (kind_ != AgentKind::unknown)
             rename({{"ipaddr", "ip"},
                     {"login", "username"},
                     {"passwd", "password"},
@@ -151,8 +151,8 @@ class StonithReader {
             return "Inquest cannot pass a plug as its pcmk_host_argument";
         rename({{"port", "plug"}});
         const Words fixed = split_list(parameters_.take("plug"), ",");
-        const bool is_bmc = kind_ == config::AgentKind::controller &&
-                            parse_boolean(parameters_.get("port_as_ip")) != true;
+        const bool is_bmc =
+            kind_ == AgentKind::controller && parse_boolean(parameters_.get("port_as_ip")) != true;
         if (is_bmc || argument == "none" || !fixed.empty()) {
             if (targets_.size() > 1)
                 return "it switches one machine, and pcmk_host_list does not say which";
@@ -271,7 +271,7 @@ class StonithReader {
     Notes& notes_;
     Primitive resource_;
     Attributes& parameters_;
-    config::AgentKind kind_ = config::AgentKind::unknown;
+    AgentKind kind_ = AgentKind::unknown;
     std::vector<Target> targets_;
     bool has_host_list_ = false;
     FenceDevice device_;  ///< what all its devices have in common

@@ -11,7 +11,7 @@
 #include <string>
 #include <string_view>
 
-namespace inquest::config {
+namespace inquest {
 
 enum class AgentKind : std::uint8_t {
     unknown,     ///< not in the table: its metadata decides
@@ -42,4 +42,4 @@ std::optional<FenceConfigError> objection_to_agent(std::string_view agent);
 std::optional<FenceConfigError> objection_to_plugs(std::string_view agent,
                                                    std::span<const FenceOption> options);
 
-}  // namespace inquest::config
+}  // namespace inquest

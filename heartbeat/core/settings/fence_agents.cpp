@@ -1,10 +1,10 @@
-#include "heartbeat/config/fence_agents.hpp"
+#include "heartbeat/core/settings/fence_agents.hpp"
 
 #include <algorithm>
 #include <array>
 #include <utility>
 
-namespace inquest::config {
+namespace inquest {
 namespace {
 
 // The lists hold the agents of fence-agents 4.12 and our fence_ceph, each without this prefix and
@@ -87,4 +87,4 @@ std::optional<FenceConfigError> objection_to_plugs(std::string_view agent,
         "write addresses as plugs"};
 }
 
-}  // namespace inquest::config
+}  // namespace inquest
