@@ -53,7 +53,8 @@ bool DefinitionProposals::advance(const ClusterState& state, const LedgerRequest
     }
     const std::string name = proposal.name == vm.name ? "" : proposal.name;
     const bool is_agreed = vm.settings.definition.text() == proposal.definition &&
-                           vm.settings.disks == proposal.disks && name.empty();
+                           vm.settings.disks == proposal.disks &&
+                           vm.settings.evidence == proposal.evidence && name.empty();
     const bool needs_level =
         (!name.empty() && state.level < 3) ||
         proposal.definition.size() > limits_at(state.level).definition_bytes_of_vm;
@@ -71,7 +72,8 @@ bool DefinitionProposals::advance(const ClusterState& state, const LedgerRequest
                                              open.definition,
                                              proposal.disks,
                                              {},
-                                             name});
+                                             name,
+                                             proposal.evidence});
     const auto* part = std::get_if<DefinitionPart>(&next);
     if (open.sends_definition && part != nullptr && part->offset == 0) return false;
     open.sends_definition = part != nullptr;

@@ -205,7 +205,9 @@ wire::DesiredVm desired_vm_of(const ClusterState& state, const GuardedVm& vm,
             .is_stopped = vm.target_role == TargetRole::stopped,
             .health = service.health,
             .health_timeout = service.health.empty() ? Duration::zero() : service.health_timeout,
-            .sharing = sharing_of(vm, here)};
+            .sharing = sharing_of(vm, here),
+            .evidence = vm.settings.evidence,
+            .ran_here_last = vm.last_node == here.self};
 }
 
 /// Lets a health check only report where a restart cannot help.

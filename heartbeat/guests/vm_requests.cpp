@@ -67,6 +67,7 @@ tl::expected<VmSettings, wire::ErrorMessage> options_of(const wire::VmGuardChang
     if (!settings) return refused(flag_sentence(settings.error()), settings.error().remedy);
     // The disks belong to the definition, so an entry that keeps it does not carry them.
     settings->disks.clear();
+    settings->evidence.clear();
     if (known == nullptr || !patch.contains("after")) return std::move(*settings);
     std::vector<std::string> cycle;
     for (const GuardedVm* vm :
@@ -197,6 +198,7 @@ VmAnswer entry_for(const wire::VmGuardChange& change, const ClusterState& state,
     // Until level 3 a VM with more disks is guarded without them, and has a finding.
     if (state.level >= 1 && found->disks.size() <= limits.disks_of_vm)
         settings->disks = found->disks;
+    if (state.level >= 5) settings->evidence = found->evidence;
     VmGuarded request{.uuid = found->uuid, .name = change.vm, .settings = std::move(*settings)};
     request.based_on = basis_of(change, state, known);
     if (found->running) request.running = VmGuarded::Running{here.self, here.incarnation};

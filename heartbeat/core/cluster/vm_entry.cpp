@@ -58,7 +58,8 @@ std::variant<DefinitionPart, VmGuarded> next_to_guard(const GuardedVms& vms,
     auto part_of_text =
         request.keeps_definition ? std::nullopt : next_part(vms, request.settings.definition);
     if (part_of_text) return std::move(*part_of_text);
-    const ExtendedSettings extended{request.settings.disks, request.settings.options};
+    const ExtendedSettings extended{request.settings.disks, request.settings.options,
+                                    request.settings.evidence};
     // An entry has room for a long name or for the disks. `based_on` displaces the last disk.
     const bool is_crowded = (request.name.size() > name_bytes_max && !extended.disks.empty()) ||
                             (request.based_on && extended.disks.size() == inline_disks_max);
@@ -66,6 +67,7 @@ std::variant<DefinitionPart, VmGuarded> next_to_guard(const GuardedVms& vms,
     VmGuarded entry = request;
     entry.settings.disks.clear();
     entry.settings.options.clear();
+    entry.settings.evidence.clear();
     entry.extended = VmDefinition(extended_settings_text(extended));
     if (auto part = next_part(vms, *entry.extended)) return std::move(*part);
     return entry;
@@ -74,10 +76,11 @@ std::variant<DefinitionPart, VmGuarded> next_to_guard(const GuardedVms& vms,
 std::variant<DefinitionPart, VmRedefined> next_to_redefine(const GuardedVms& vms,
                                                            const VmRedefined& request) {
     if (auto part = next_part(vms, request.definition)) return std::move(*part);
-    const ExtendedSettings extended{request.disks, {}};
+    const ExtendedSettings extended{request.disks, {}, request.evidence};
     if (!extended.is_needed()) return request;
     VmRedefined entry = request;
     entry.disks.clear();
+    entry.evidence.clear();
     entry.extended = VmDefinition(extended_settings_text(extended));
     if (auto part = next_part(vms, *entry.extended)) return std::move(*part);
     return entry;

@@ -36,8 +36,8 @@ struct VmGuarded {
     VmSettings settings;
     /// That boot becomes the owner. If empty, the VM stays stopped until a start is requested.
     std::optional<Running> running{};
-    /// Refers to the ExtendedSettings with the disks and options, which are then empty in
-    /// `settings`.
+    /// Refers to the ExtendedSettings with the disks, options and evidence, which are then empty
+    /// in `settings`.
     std::optional<VmDefinition> extended{};
     /// Only the options of a guarded VM change. Its name, definition, size and disks stay.
     bool keeps_definition = false;
@@ -191,6 +191,7 @@ struct VmRedefined {
     std::vector<AgreedDisk> disks;
     std::optional<VmDefinition> extended{};  ///< names the text that has `disks`
     std::string name{};                      ///< its new name; empty: unchanged
+    std::vector<DiskEvidence> evidence{};    ///< travels only in `extended`
 
     friend bool operator==(const VmRedefined&, const VmRedefined&) = default;
 };

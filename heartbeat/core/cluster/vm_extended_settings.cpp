@@ -10,6 +10,7 @@ namespace {
 
 constexpr std::string_view disk_line = "disk ";
 constexpr std::string_view option_line = "option ";
+constexpr std::string_view evidence_line = "evidence ";
 
 /// Takes the text before the next `separator` off `rest`.
 std::string_view take_until(std::string_view& rest, char separator) {
@@ -44,6 +45,8 @@ std::string extended_settings_text(const ExtendedSettings& extended) {
                             disk.shareable ? 1 : 0);
     for (const VmOption& option : extended.options)
         text += fmt::format("{}{}={}\n", option_line, option.name, option.value);
+    for (const DiskEvidence& one : extended.evidence)
+        text += fmt::format("{}{:016x} {:016x}\n", evidence_line, one.subject, one.answer);
     return text;
 }
 
@@ -58,6 +61,9 @@ std::optional<ExtendedSettings> parse_extended_settings(std::string_view text) {
             line.remove_prefix(option_line.size());
             const std::string_view name = take_until(line, '=');
             extended.options.push_back({std::string(name), std::string(line)});
+        } else if (line.starts_with(evidence_line)) {
+            line.remove_prefix(evidence_line.size());
+            extended.evidence.push_back({take_hex(line), take_hex(line)});
         }
     }
     if (extended_settings_text(extended) != text) return std::nullopt;

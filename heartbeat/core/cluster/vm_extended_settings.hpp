@@ -3,6 +3,7 @@
 //
 //     disk 00000000c0ffee01 000000000000beef 0      the disk, its storage, whether it is shareable
 //     option start_delay=30s
+//     evidence 00000000c0ffee02 000000000000cafe    a subject and an answer; from level 5 on
 #pragma once
 
 #include "heartbeat/core/cluster/vm_state.hpp"
@@ -17,9 +18,12 @@ namespace inquest {
 struct ExtendedSettings {
     std::vector<AgreedDisk> disks;
     std::vector<VmOption> options;
+    std::vector<DiskEvidence> evidence{};
 
     /// False where an entry holds all of it by itself.
-    bool is_needed() const { return disks.size() > inline_disks_max || !options.empty(); }
+    bool is_needed() const {
+        return disks.size() > inline_disks_max || !options.empty() || !evidence.empty();
+    }
 
     friend bool operator==(const ExtendedSettings&, const ExtendedSettings&) = default;
 };

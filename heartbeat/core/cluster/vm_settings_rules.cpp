@@ -25,6 +25,11 @@ bool are_in_order(const std::vector<AgreedDisk>& disks) {
            }) == disks.end();
 }
 
+bool is_in_order(const std::vector<DiskEvidence>& evidence) {
+    return evidence.size() <= disk_evidence_max &&
+           std::ranges::adjacent_find(evidence, std::greater_equal<>()) == evidence.end();
+}
+
 bool well_formed(const VmSettings& settings) {
     const bool probes_fit =
         settings.probes.size() <= probe_addresses_max &&
@@ -36,7 +41,8 @@ bool well_formed(const VmSettings& settings) {
         settings.restarts.most < vm_failures_max && settings.restarts.window > Duration::zero();
     return settings.group.size() <= name_bytes_max && probes_fit && nodes_fit && limit_fits &&
            settings.definition.bytes() > 0 && settings.memory_mib > 0 && settings.vcpus > 0 &&
-           are_in_order(settings.disks) && settings.shutdown_timeout >= Duration::zero() &&
+           are_in_order(settings.disks) && is_in_order(settings.evidence) &&
+           settings.shutdown_timeout >= Duration::zero() &&
            settings.shutdown_timeout <= shutdown_timeout_max && are_well_formed(settings.options);
 }
 
@@ -69,6 +75,7 @@ bool are_definitions_too_long(const ClusterState& state) {
     std::size_t bytes = 0;
     for (const GuardedVm& vm : state.vms.list) {
         bytes += vm.settings.definition.bytes();
+        bytes += vm.settings.evidence.size() * sizeof(DiskEvidence);
         for (const VmOption& option : vm.settings.options)
             bytes += option.name.size() + option.value.size();
     }
@@ -85,15 +92,16 @@ void consume(GuardedVms& vms, const VmDefinition& text) {
     std::erase_if(vms.partial, [&](const PartialDefinition& one) { return one.whole == text; });
 }
 
-/// Copies the disks and options from an ExtendedSettings text into the settings.
-Refusal unpack(GuardedVms& vms, const VmDefinition& named, VmSettings& settings) {
-    const VmDefinition text = known_text(vms, named);
+/// Copies an ExtendedSettings text into the settings.
+Refusal unpack(ClusterState& state, const VmDefinition& named, VmSettings& settings) {
+    const VmDefinition text = known_text(state.vms, named);
     if (!text.has_definition()) return Refusal::no_definition;
     auto extended = parse_extended_settings(text.text());
-    if (!extended) return Refusal::malformed;
+    if (!extended || (state.level < 5 && !extended->evidence.empty())) return Refusal::malformed;
     settings.disks = std::move(extended->disks);
     settings.options = std::move(extended->options);
-    consume(vms, named);
+    settings.evidence = std::move(extended->evidence);
+    consume(state.vms, named);
     return Refusal::none;
 }
 
@@ -134,6 +142,7 @@ Refusal set_options(ClusterState& state, const VmUuid& uuid, VmSettings settings
     settings.vcpus = vm->settings.vcpus;
     settings.definition = vm->settings.definition;
     settings.disks = vm->settings.disks;
+    settings.evidence = vm->settings.evidence;
     if (!well_formed(settings)) return Refusal::malformed;
     if (vm->settings == settings) return Refusal::already;
     if (vm->settings.on_isolation != settings.on_isolation && is_owned(state, *vm))
@@ -170,7 +179,7 @@ EntryRefusal guard(ClusterState& state, const VmGuarded& entry) {
         return Refusal::stale_settings;
     VmSettings settings = entry.settings;
     if (const Refusal refusal =
-            entry.extended ? unpack(vms, *entry.extended, settings) : Refusal::none;
+            entry.extended ? unpack(state, *entry.extended, settings) : Refusal::none;
         refusal != Refusal::none)
         return refusal;
     if (entry.keeps_definition) return set_options(state, entry.uuid, std::move(settings));
@@ -220,9 +229,10 @@ EntryRefusal redefine(ClusterState& state, const VmRedefined& entry) {
     settings.memory_mib = entry.memory_mib;
     settings.vcpus = entry.vcpus;
     settings.disks = entry.disks;
+    settings.evidence = entry.evidence;
     settings.definition = entry.definition;
     if (entry.extended) {
-        const Refusal refusal = unpack(state.vms, *entry.extended, settings);
+        const Refusal refusal = unpack(state, *entry.extended, settings);
         if (refusal != Refusal::none) return refusal;
         settings.options = vm->settings.options;
     }

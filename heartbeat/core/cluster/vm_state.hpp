@@ -92,6 +92,16 @@ struct AgreedDisk {
     friend constexpr auto operator<=>(const AgreedDisk&, const AgreedDisk&) = default;
 };
 
+/// One answer of a storage about a disk, a base image or the firmware state of a VM. Both fields
+/// are digests (vmguard/domain/evidence.hpp), and a subject may have several answers.
+struct DiskEvidence {
+    std::uint64_t subject = 0;  ///< the name under which every node looks for it
+    std::uint64_t answer = 0;
+
+    friend constexpr auto operator<=>(const DiskEvidence&, const DiskEvidence&) = default;
+};
+inline constexpr std::size_t disk_evidence_max = 1024;
+
 /// A setting by name. The ledger stores any name and interprets none, so a new option needs no new
 /// codec. An option at its default is absent.
 struct VmOption {
@@ -117,6 +127,8 @@ struct VmSettings {
     /// From the ACPI shutdown request to the forced power-off; zero: the guard's default.
     Duration shutdown_timeout{};
     std::vector<VmOption> options{};  ///< ascending by name, each once
+    /// From level 5 on; ascending, each once. A node must find the same before it runs the VM.
+    std::vector<DiskEvidence> evidence{};
 
     friend bool operator==(const VmSettings&, const VmSettings&) = default;
 };

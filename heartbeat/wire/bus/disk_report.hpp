@@ -92,4 +92,12 @@ void disks(Pack& pack, typename Pack::template Of<std::vector<AgreedDisk>>& all,
     });
 }
 
+template <typename Pack>
+void evidence(Pack& pack, typename Pack::template Of<std::vector<DiskEvidence>>& all) {
+    pack.list(all, disk_evidence_max, [&](auto& one) {
+        pack.number(one.subject);
+        pack.number(one.answer);
+    });
+}
+
 }  // namespace inquest::wire

@@ -152,6 +152,7 @@ void fields(Pack& pack, typename Pack::template Of<GuardedVm>& vm) {
         disks(pack, vm.settings.disks, limits_at(pack.level()).disks_of_vm);
         pack.length(vm.settings.shutdown_timeout);
     }
+    if (pack.level() >= 5) evidence(pack, vm.settings.evidence);
     whole(pack, vm.settings.definition);
     pack.word(vm.target_role, word_count<TargetRole>());
     pack.number(vm.destination);

@@ -130,6 +130,8 @@ struct DesiredVm {
     std::vector<VmUuid> starts_after{};
     /// The nodes on which no process can write to its disks: they are off, or cut off from them.
     std::vector<std::string> fenced_nodes{};
+    std::vector<DiskEvidence> evidence{};  ///< as agreed
+    bool ran_here_last = false;            ///< before its present ownership
 
     friend bool operator==(const DesiredVm&, const DesiredVm&) = default;
 };
@@ -200,7 +202,7 @@ struct DesiredState {  // NOLINT(clang-analyzer-optin.performance.Padding): a pr
     /// This machine powers off, but stays until another host brings the guests' disks back.
     bool awaits_disks = false;
     std::vector<std::string> condemned_nodes{};  ///< with or without a receipt; only a hint
-    Level level = 4;  ///< of the cluster; an inquestd of 0.5 sends none
+    Level level = 4;                             ///< of the cluster; an inquestd of 0.5 sends none
 
     friend bool operator==(const DesiredState&, const DesiredState&) = default;
 };

@@ -127,6 +127,8 @@ void fields(Pack& pack, typename Pack::template Of<DesiredVm>& vm) {
     if (pack.level() < 1) return;
     pack.word(vm.drift, vm_drifts);
     disks(pack, vm.disks, line_disks_max(pack.level()));
+    if (pack.level() >= 4) evidence(pack, vm.evidence);
+    if (pack.level() >= 4) pack.word(vm.ran_here_last, truth_values);
     pack.text(vm.to_node, name_bytes_max);
     pack.length(vm.shutdown_timeout);
     pack.must(vm.shutdown_timeout >= Duration::zero() &&
@@ -350,6 +352,7 @@ void fields(Pack& pack, typename Pack::template Of<VmLookupResult>& found) {
     pack.list(found.notes, domain_problems_max,
               [&](auto& note) { pack.text(note, domain_problem_bytes_max); });
     if (pack.level() >= 3) pack.word(found.is_too_long, truth_values);
+    if (pack.level() >= 4) evidence(pack, found.evidence);
 }
 
 template <typename Pack>
@@ -403,6 +406,7 @@ void fields(Pack& pack, typename Pack::template Of<DefinitionProposal>& proposal
     pack.number(proposal.vcpus);
     disks(pack, proposal.disks, line_disks_max(pack.level()));
     if (pack.level() >= 2) vm_name_field(pack, proposal.name);
+    if (pack.level() >= 4) evidence(pack, proposal.evidence);
 }
 
 }  // namespace inquest::wire

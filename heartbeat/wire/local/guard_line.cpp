@@ -118,7 +118,7 @@ Preflight fitting(Preflight preflight, std::uint8_t level) {
         if (level < 2 && fault.what == VmFault::What::unusable) fault.what = VmFault::What::unfit;
     }
     const std::array known{vm_faults_of_level_0, vm_faults_of_level_1, vm_faults_of_level_2,
-                           vm_faults};
+                           vm_faults, vm_faults};
     std::erase_if(preflight.faults, [&](const VmFault& fault) {
         return static_cast<std::size_t>(fault.what) >= known.at(level);
     });

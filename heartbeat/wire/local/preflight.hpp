@@ -108,6 +108,14 @@ struct GuestLink {
 inline constexpr std::size_t reported_links_max = 8192;
 inline constexpr std::size_t link_name_bytes_max = 15;
 
+/// What the ledger is to have of a VM that runs on this node.
+struct VmEvidence {
+    VmUuid vm{};
+    std::vector<DiskEvidence> evidence;
+
+    friend bool operator==(const VmEvidence&, const VmEvidence&) = default;
+};
+
 /// What the guard has found by examining its node for every guarded VM.
 struct Preflight {
     std::vector<VmFault> faults;
@@ -120,6 +128,8 @@ struct Preflight {
     std::vector<GuestLink> links{};
     /// This node's address in corosync, if that has only one link. From line level 3 on.
     std::string corosync_address{};
+    /// An examination hands this to the guard's rules. It is not sent to inquestd.
+    std::vector<VmEvidence> evidence{};
 
     friend bool operator==(const Preflight&, const Preflight&) = default;
 };

@@ -60,6 +60,7 @@ struct VmLookupResult {
     std::vector<AgreedDisk> disks{};   ///< empty: not known
     std::vector<std::string> notes{};  ///< for a person: what other nodes need, or would lack
     bool is_too_long = false;          ///< the problem is the size of its definition
+    std::vector<DiskEvidence> evidence{};
 
     friend bool operator==(const VmLookupResult&, const VmLookupResult&) = default;
 };
@@ -76,6 +77,7 @@ struct DefinitionProposal {
     std::uint16_t vcpus = 0;
     std::vector<AgreedDisk> disks;
     std::string name{};  ///< that `definition` gives the VM; empty: the agreed one
+    std::vector<DiskEvidence> evidence{};
 
     friend bool operator==(const DefinitionProposal&, const DefinitionProposal&) = default;
 };
