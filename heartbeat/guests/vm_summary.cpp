@@ -121,6 +121,7 @@ VmSummary waiting_standing(const VmOverview& overview, const GuardedVm& vm) {
         case placement::VmBlocker::not_armed:
         case placement::VmBlocker::owner_not_fenced:
         case placement::VmBlocker::drifted:
+        case placement::VmBlocker::saved_memory:
         case placement::VmBlocker::awaits_destination:
         case placement::VmBlocker::awaits_order:
         case placement::VmBlocker::awaits_last_node:

@@ -45,9 +45,10 @@ struct Finding {
         /// tell. From level 4 on.
         needs_member,
         // What a host says while its machine shuts down (going_down.hpp); from level 4 on.
-        shuts_down,    ///< `number` is 1 while it does not know yet whether Ceph can spare it
-        ends_quorum,   ///< the voters that stay are no quorum
-        ends_storage,  ///< the VMs lose their disks with it; the text names the part of Ceph
+        shuts_down,      ///< `number` is 1 while it does not know yet whether Ceph can spare it
+        ends_quorum,     ///< the voters that stay are no quorum
+        ends_storage,    ///< the VMs lose their disks with it; the text names the part of Ceph
+        runs_unguarded,  ///< these VMs run here, and are not guarded; from level 5 on
     };
     Kind kind = Kind::missing;
     std::string text{};  ///< for display, without the names of the host and of the VMs
@@ -58,7 +59,7 @@ struct Finding {
 
     friend auto operator<=>(const Finding&, const Finding&) = default;
 };
-inline constexpr std::size_t finding_kinds = 22;
+inline constexpr std::size_t finding_kinds = 23;
 /// The `number` of a `missing` thing that a live migration does not need. Release 0.4 ignores it.
 inline constexpr std::uint32_t only_for_start = 1;
 /// With these limits a finding fits one datagram. More VMs take several findings.

@@ -19,6 +19,7 @@ std::string refusal_text(EntryRefusal refusal, const AgreedMember& member) {
         {EntryRefusal::predecessor,
          "waits until the removed machine in its place is proven off: see `inquest fence status`"},
         {EntryRefusal::in_maintenance, "is in maintenance"},
+        {EntryRefusal::memory_elsewhere, "does not have its saved memory"},
         {EntryRefusal::drifted, "would start it from outdated disks"},
         {EntryRefusal::no_self_fencing, "has no watchdog open, so it may run no guarded VM"},
         {EntryRefusal::unconfirmed,

@@ -25,6 +25,7 @@ enum class VmBlocker : std::uint8_t {
     given_up,            ///< it has failed too often, and waits for `inquest vm start`
     backing_off,         ///< it has failed, and waits for its back-off
     drifted,             ///< only the lost node reaches its current disks
+    saved_memory,        ///< the node that has its saved memory cannot take it now
     awaits_destination,  ///< it has migrated, and its destination is not ready for the moment
     awaits_order,        ///< a VM that starts before it is not up yet
     no_node,             ///< no node can run it
@@ -43,6 +44,7 @@ constexpr std::string_view word(VmBlocker blocker) {
         case VmBlocker::given_up: return "given-up";
         case VmBlocker::backing_off: return "pausing";
         case VmBlocker::drifted: return "drifted";
+        case VmBlocker::saved_memory: return "saved-memory";
         case VmBlocker::awaits_destination: return "awaits-target";
         case VmBlocker::awaits_order: return "after";
         case VmBlocker::no_node: return "no-node";

@@ -36,6 +36,7 @@ std::optional<Kind> obstacle_of(Finding::Kind kind) {
         case Finding::Kind::shuts_down:
         case Finding::Kind::ends_quorum:
         case Finding::Kind::ends_storage:
+        case Finding::Kind::runs_unguarded:
         case Finding::Kind::is_running:
         case Finding::Kind::is_healthy: break;
     }

@@ -2,6 +2,7 @@
 #include "heartbeat/base/shell_word.hpp"
 #include "heartbeat/core/cluster/last_node.hpp"
 #include "heartbeat/core/cluster/removed_machine_rules.hpp"
+#include "heartbeat/core/cluster/saved_memory.hpp"
 #include "heartbeat/core/cluster/service_options.hpp"
 #include "heartbeat/core/cluster/vm_rules.hpp"
 #include "heartbeat/core/settings/duration_text.hpp"
@@ -43,6 +44,14 @@ std::string why_drifted(const ClusterState& state, const GuardedVm& vm) {
                            vm.drift.about, remedy);
     return fmt::format("waits for {}: only that node reaches its disks ({}){}", node,
                        vm.drift.about, remedy);
+}
+
+std::string why_saved(const ClusterState& state, const GuardedVm& vm) {
+    const AgreedMember* node = state.member(memory_node(state, vm));
+    return fmt::format(
+        "waits for {}, which has its saved memory; `inquest vm move {} NODE --restart` gives that "
+        "up",
+        node == nullptr ? "its last node" : node->name, shell_word(vm.name));
 }
 
 std::string why_after(const GuardedVm& vm, const GuardedVm& awaited) {
@@ -89,6 +98,7 @@ std::string why_waiting(const ClusterState& state, const WaitingVm& waiting) {
                                vm.settings.restarts.most, shell_word(vm.name));
         case VmBlocker::backing_off: return "has failed, and is restarted after a delay";
         case VmBlocker::drifted: return why_drifted(state, vm);
+        case VmBlocker::saved_memory: return why_saved(state, vm);
         case VmBlocker::no_node: return "no node can run it";
         case VmBlocker::awaits_destination: return "waits for the node that it has migrated to";
         case VmBlocker::group:

@@ -178,6 +178,10 @@ wire::ErrorMessage sentence(EntryRefusal refusal) {
         case EntryRefusal::predecessor:
             return {"", "the removed machine in that node's place is not proven off",
                     "see `inquest fence status`"};
+        case EntryRefusal::memory_elsewhere:
+            return {"", "the VM is hibernated, and its saved memory cannot move",
+                    "`inquest vm start VM` restores it on its node; `inquest vm move VM NODE "
+                    "--restart` gives the memory up"};
         case EntryRefusal::moving:
             return {"", "a move of a VM has not ended",
                     "wait for it, or end it with `inquest vm move VM --cancel`"};

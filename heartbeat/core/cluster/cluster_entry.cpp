@@ -120,6 +120,10 @@ bool is_node_report(const ClusterEntry& entry) {
 }
 
 Level level_of(const ClusterEntry& entry) {
+    const auto* assigned = std::get_if<VmAssigned>(&entry.body);
+    if (assigned != nullptr && assigned->is_claim) return 5;
+    const auto* target = std::get_if<VmTargetSet>(&entry.body);
+    if (target != nullptr && target->discards_memory) return 5;
     if (is_one_of<TokenUsed>(entry)) return 5;
     if (is_one_of<HardwareReported, ShutdownSet, DevicesContradicted, DevicesConfirmed,
                   ContradictionEnded, RemovedMachineOff, FindingMuted, VmProgressed,
@@ -133,7 +137,6 @@ Level level_of(const ClusterEntry& entry) {
         (!recovery->policy.migration_path.empty() || !recovery->policy.migration_exclude.empty() ||
          recovery->policy.mend_bonds || recovery->policy.on_network_loss == OnNetworkLoss::recover))
         return 4;
-    const auto* target = std::get_if<VmTargetSet>(&entry.body);
     if (target != nullptr && target->is_cluster_stop) return 4;
     const auto* ordered = std::get_if<VmMoveOrdered>(&entry.body);
     if (ordered != nullptr && ordered->may_restart) return 4;

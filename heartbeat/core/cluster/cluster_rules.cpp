@@ -304,6 +304,8 @@ bool speaks_for_another(const ClusterEntry& entry) {
         return payload->member != entry.asked_by;
     if (const auto* payload = std::get_if<FenceResultRecorded>(&entry.body))
         return payload->by != entry.asked_by;
+    if (const auto* payload = std::get_if<VmAssigned>(&entry.body))
+        return payload->is_claim && payload->member != entry.asked_by;
     if (const auto* payload = std::get_if<VmReleased>(&entry.body))
         return payload->member != entry.asked_by;
     if (const auto* payload = std::get_if<VmFailed>(&entry.body))

@@ -73,6 +73,7 @@ enum class EntryRefusal : std::uint8_t {
     contradicted,      ///< a power device does not switch that node
     predecessor,       ///< a removed machine of that name or address is not proven off
     stale_settings,    ///< another entry has changed the VM since this one was made
+    memory_elsewhere,  ///< another node has the VM's saved memory
 };
 
 constexpr std::string_view word(EntryRefusal refusal) {
@@ -140,6 +141,7 @@ constexpr std::string_view word(EntryRefusal refusal) {
         case EntryRefusal::contradicted: return "contradicted";
         case EntryRefusal::predecessor: return "predecessor";
         case EntryRefusal::stale_settings: return "stale-settings";
+        case EntryRefusal::memory_elsewhere: return "memory-elsewhere";
     }
     return "?";
 }

@@ -81,6 +81,7 @@ struct VmTargetSet {
     bool is_external = false;   ///< as in VmMove
     /// The coordinator stops the VM only while it still stops with the cluster; from level 4 on.
     bool is_cluster_stop = false;
+    bool discards_memory = false;  ///< `--restart` gives its saved memory up; from level 5 on
 
     friend bool operator==(const VmTargetSet&, const VmTargetSet&) = default;
 };
@@ -113,6 +114,10 @@ struct VmAssigned {
     bool has_copy = false;
     /// It starts although a VM of its `--after` is not up.
     bool is_early = false;
+    /// From level 5 on: that member asks for the VM, to cover a QEMU that its guard has not
+    /// started, such as that of a backup. The VM may be stopped, and is released when that QEMU has
+    /// ended.
+    bool is_claim = false;
 
     friend bool operator==(const VmAssigned&, const VmAssigned&) = default;
 };

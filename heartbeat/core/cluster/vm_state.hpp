@@ -374,6 +374,14 @@ struct VmStartup {
     friend constexpr bool operator==(const VmStartup&, const VmStartup&) = default;
 };
 
+/// The memory of a hibernated VM, on the disk of the node that saved it (saved_memory.hpp).
+struct SavedMemory {
+    MemberId member;
+    bool is_lost = false;  ///< that node has failed since, so the VM's next owner boots it
+
+    friend constexpr bool operator==(const SavedMemory&, const SavedMemory&) = default;
+};
+
 struct GuardedVm {
     VmUuid uuid{};
     std::string name;
@@ -408,6 +416,10 @@ struct GuardedVm {
     VmStartup startup{};  ///< from level 4 on
     /// From level 4 on: last_node_of() as it was before the present ownership (last_node.hpp).
     MemberId last_node = no_member_id;
+    std::optional<SavedMemory> saved_memory{};  ///< from level 5 on
+    bool is_claimed = false;  ///< as in VmAssigned, until the owner reports that the guest runs
+    /// From level 5 on: it was stopped before this ownership, so no fence has preceded its start.
+    bool was_stopped = false;
 
     friend bool operator==(const GuardedVm&, const GuardedVm&) = default;
 };

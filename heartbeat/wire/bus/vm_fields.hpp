@@ -209,6 +209,13 @@ void fields(Pack& pack, typename Pack::template Of<GuardedVm>& vm) {
     if (pack.level() >= 4) pack.number(vm.last_node);
     if (pack.level() >= 4) fields(pack, vm.startup);
     if (pack.level() >= 4) pack.word(vm.stops_with_cluster, truth_values);
+    if (pack.level() < 5) return;
+    pack.optional(vm.saved_memory, [&](auto& memory) {
+        pack.number(memory.member);
+        pack.word(memory.is_lost, truth_values);
+    });
+    pack.word(vm.is_claimed, truth_values);
+    pack.word(vm.was_stopped, truth_values);
 }
 
 template <typename Pack>
@@ -283,6 +290,7 @@ void fields(Pack& pack, typename Pack::template Of<VmTargetSet>& request) {
     pack.word(request.is_live_only, truth_values);
     pack.word(request.is_external, truth_values);
     if (pack.level() >= 4) pack.word(request.is_cluster_stop, truth_values);
+    if (pack.level() >= 5) pack.word(request.discards_memory, truth_values);
 }
 
 template <typename Pack>
@@ -299,6 +307,7 @@ void fields(Pack& pack, typename Pack::template Of<VmAssigned>& given) {
     if (pack.level() < 3) return;
     pack.word(given.has_copy, truth_values);
     pack.word(given.is_early, truth_values);
+    if (pack.level() >= 5) pack.word(given.is_claim, truth_values);
 }
 
 template <typename Pack>

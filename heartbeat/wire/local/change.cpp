@@ -268,6 +268,7 @@ void change_fields(Pack& pack, typename Pack::template Of<VmTargetChange>& chang
     pack.optional("from", change.from, name_form);
     pack.optional("live_only", change.is_live_only, form::Flag<>{});
     pack.optional("external", change.is_external, form::Flag<>{});
+    pack.optional("discards_memory", change.discards_memory, form::Flag<>{});
 }
 
 template <typename Pack>

@@ -211,11 +211,12 @@ struct VmUnguardChange {
 struct VmTargetChange {
     std::string vm;
     TargetRole target_role = TargetRole::running;
-    std::string node;            ///< where it should run next; empty: where it is, or fits
-    bool discard_drift = false;  ///< though it has drifted from what is agreed
-    std::string from{};          ///< only if it should now run on that node; empty: always
-    bool is_live_only = false;   ///< as in VmMove
-    bool is_external = false;    ///< as in VmMove
+    std::string node;              ///< where it should run next; empty: where it is, or fits
+    bool discard_drift = false;    ///< though it has drifted from what is agreed
+    std::string from{};            ///< only if it should now run on that node; empty: always
+    bool is_live_only = false;     ///< as in VmMove
+    bool is_external = false;      ///< as in VmMove
+    bool discards_memory = false;  ///< as in VmTargetSet
 
     friend bool operator==(const VmTargetChange&, const VmTargetChange&) = default;
 };

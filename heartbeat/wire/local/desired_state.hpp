@@ -132,6 +132,10 @@ struct DesiredVm {
     std::vector<std::string> fenced_nodes{};
     std::vector<DiskEvidence> evidence{};  ///< as agreed
     bool ran_here_last = false;            ///< before its present ownership
+    /// The ledger has its saved memory on this node, and the VM has run on no other node since.
+    bool has_memory = false;
+    bool is_claimed = false;   ///< as in GuardedVm, with the goal `stop`
+    bool was_stopped = false;  ///< as in GuardedVm
 
     friend bool operator==(const DesiredVm&, const DesiredVm&) = default;
 };

@@ -155,6 +155,10 @@ void fields(Pack& pack, typename Pack::template Of<DesiredVm>& vm) {
     pack.number(vm.start_order);
     pack.list(vm.starts_after, guarded_vms_max, [&](auto& other) { pack.fixed(other); });
     pack.list(vm.fenced_nodes, members_max, [&](auto& name) { pack.text(name, name_bytes_max); });
+    if (pack.level() < 4) return;
+    pack.word(vm.has_memory, truth_values);
+    pack.word(vm.is_claimed, truth_values);
+    pack.word(vm.was_stopped, truth_values);
 }
 
 template <typename Pack>
@@ -322,6 +326,9 @@ void fields(Pack& pack, typename Pack::template Of<GuardStatus>& status) {
         pack.length(*wait);
         pack.must(*wait >= Duration::zero() && *wait <= CorosyncWait::max);
     }
+    if (pack.level() < 4) return;
+    pack.list(status.claims, guarded_vms_max, [&](auto& vm) { pack.fixed(vm); });
+    pack.list(status.unguarded, guarded_vms_max, [&](auto& vm) { pack.fixed(vm); });
 }
 
 template <typename Pack>

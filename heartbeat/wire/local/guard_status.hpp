@@ -144,6 +144,9 @@ struct GuardStatus {  // NOLINT(clang-analyzer-optin.performance.Padding): one f
     /// Its shutdown has delayed that of unguarded guests, and the platform has yet to end them.
     bool owes_unguarded_stops = false;
     CorosyncWait corosync_wait{};
+    /// The VMs without an owner that have or need a QEMU here (VmAssigned::is_claim).
+    std::vector<VmUuid> claims{};
+    std::vector<VmUuid> unguarded{};  ///< the first guarded_vms_max of `unguarded_vms`
 
     friend bool operator==(const GuardStatus&, const GuardStatus&) = default;
 };
