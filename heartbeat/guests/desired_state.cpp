@@ -206,6 +206,7 @@ wire::DesiredVm desired_vm_of(const ClusterState& state, const GuardedVm& vm,
             .health = service.health,
             .health_timeout = service.health.empty() ? Duration::zero() : service.health_timeout,
             .sharing = sharing_of(vm, here),
+            .disks_chosen_at = vm.disks_chosen_at,
             .evidence = vm.settings.evidence,
             .ran_here_last = vm.last_node == here.self};
 }
@@ -324,6 +325,7 @@ wire::DesiredState desired_state_of(const ClusterState& state, const ThisBoot& h
         .storage_timeout = recovery_policy(state).storage_timeout,
         .is_armed = state.armed == Armed::yes,
         .level = state.level};
+    desired.condemn_after = state.timing.condemn_after;
     if (const AgreedMember* node = state.member(here.self))
         desired.is_in_maintenance = node->maintenance == Maintenance::on;
     const std::set<VmUuid> doubted = doubted_vms(state, here.self, hosts);

@@ -242,7 +242,8 @@ VmAnswer entry_for(const wire::VmTargetChange& change, const ClusterState& state
     const GuardedVm* vm = state.vms.vm(std::string_view(change.vm));
     if (vm == nullptr) return no_vm(change.vm);
     VmTargetSet request{.uuid = vm->uuid, .target_role = change.target_role};
-    request.discard_drift = change.discard_drift && vm->drift.what != VmDrift::What::none;
+    request.discard_drift =
+        change.discard_drift && (state.level >= 5 || vm->drift.what != VmDrift::What::none);
     if (change.is_live_only && state.level < 3) return needs_upgrade("--live");
     const auto destination = change.node.empty() ? no_member_id : member_of(state, change.node);
     const auto from = change.from.empty() ? no_member_id : member_of(state, change.from);

@@ -125,6 +125,8 @@ Level level_of(const ClusterEntry& entry) {
     const auto* target = std::get_if<VmTargetSet>(&entry.body);
     if (target != nullptr && target->discards_memory) return 5;
     if (is_one_of<TokenUsed>(entry)) return 5;
+    const auto* drifted = std::get_if<VmDrifted>(&entry.body);
+    if (drifted != nullptr && drifted->what == VmDrift::What::unwatched) return 5;
     if (is_one_of<HardwareReported, ShutdownSet, DevicesContradicted, DevicesConfirmed,
                   ContradictionEnded, RemovedMachineOff, FindingMuted, VmProgressed,
                   VmStartupChanged, ClusterTargetSet>(entry))

@@ -411,6 +411,9 @@ class Teller {
             case VmDrift::What::unreachable:
                 return fmt::format("{} writes disks that only {} reaches: {}", name(drifted.uuid),
                                    name(drifted.member), drifted.about);
+            case VmDrift::What::unwatched:
+                return fmt::format("no guard watches the disks of {} on {}", name(drifted.uuid),
+                                   name(drifted.member));
         }
         return "";
     }

@@ -108,7 +108,9 @@ Refusal change_target(const ClusterState& state, GuardedVm* vm, const VmTargetSe
     const bool had_drifted = vm->drift.what != VmDrift::What::none;
     // Without the drift mark, a storage fence could free a VM that still runs on other disks.
     if (entry.discard_drift && had_drifted && is_owner_condemned(state, *vm)) return Refusal::owned;
-    if (entry.discard_drift) vm->drift = {};
+    const bool chooses_disks = entry.discard_drift && (had_drifted || state.level >= 5);
+    if (chooses_disks) vm->drift = {};
+    if (chooses_disks && state.level >= 5) vm->disks_chosen_at = state.index;
     const bool is_there = is_owned(state, *vm) && vm->owner->member == entry.destination;
     if (entry.destination != no_member_id && !is_there) {
         if (entry.target_role != TargetRole::running) return Refusal::malformed;
@@ -117,8 +119,8 @@ Refusal change_target(const ClusterState& state, GuardedVm* vm, const VmTargetSe
     }
     const MemberId destination = is_there ? no_member_id : entry.destination;
     std::vector<VmFailure> failures = failures_after(state, *vm, entry);
-    const bool is_retry = entry.target_role == TargetRole::running &&
-                          (failures != vm->failures || (entry.discard_drift && had_drifted));
+    const bool is_retry =
+        entry.target_role == TargetRole::running && (failures != vm->failures || chooses_disks);
     const bool is_by_hand =
         state.level >= 3 && entry.target_role == TargetRole::running && !is_owned(state, *vm);
     // `vm move --restart` may follow a live move to the same node.

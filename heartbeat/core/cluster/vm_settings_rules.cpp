@@ -209,8 +209,10 @@ EntryRefusal guard(ClusterState& state, const VmGuarded& entry) {
     if (vm->settings == settings && !adopts && !is_renamed) return Refusal::already;
     if (vm->settings.on_isolation != settings.on_isolation && is_owned(state, *vm))
         return Refusal::owned;
-    if (vm->settings.disks != settings.disks && vm->settings.definition != settings.definition)
+    if (vm->settings.disks != settings.disks && vm->settings.definition != settings.definition) {
         vm->drift = {};
+        if (state.level >= 5) vm->disks_chosen_at = state.index;
+    }
     replace_settings(*vm, std::move(settings), state.level);
     if (are_definitions_too_long(state)) return Refusal::no_room;
     if (are_too_many_disks(state, *vm)) return Refusal::too_many_disks;
@@ -259,6 +261,9 @@ EntryRefusal record_drift(ClusterState& state, const VmDrifted& entry) {
     if (vm == nullptr) return Refusal::no_vm;
     if (!is_from_owner(*vm, entry)) return Refusal::not_owner;
     if (entry.about.size() > drift_bytes_max) return Refusal::malformed;
+    // An older mark says more.
+    if (entry.what == VmDrift::What::unwatched && vm->drift.what != VmDrift::What::none)
+        return Refusal::already;
     const bool has_drifted = entry.what != VmDrift::What::none;
     VmDrift drift = has_drifted ? VmDrift{entry.what, entry.member, entry.about} : VmDrift{};
     if (vm->drift == drift) return Refusal::already;

@@ -245,12 +245,13 @@ constexpr std::size_t vm_failure_kinds(Level level) {
 inline constexpr std::size_t vm_failure_why_bytes_max = 240;
 inline constexpr std::size_t vm_failure_reasons_kept = 4;
 
-/// The VM's disks differ from the stored definition, so other nodes cannot start it.
+/// The VM's disks may differ from the stored definition, so other nodes cannot start it.
 struct VmDrift {
     enum class What : std::uint8_t {
         none,
         changing,     ///< a block job is running, or its new disks are not committed yet
         unreachable,  ///< it writes disks that other nodes do not reach
+        unwatched,    ///< no guard would notice a snapshot or a pivot; from level 5 on
     };
     What what = What::none;
     MemberId member = no_member_id;  ///< the only node where it starts without an override
@@ -258,7 +259,8 @@ struct VmDrift {
 
     friend bool operator==(const VmDrift&, const VmDrift&) = default;
 };
-inline constexpr std::size_t vm_drifts = 3;
+/// The number of kinds that members of that level read.
+constexpr std::size_t vm_drifts(Level level) { return level < 5 ? 3 : 4; }
 inline constexpr std::size_t drift_bytes_max = 200;
 
 enum class MoveCause : std::uint8_t {
@@ -420,6 +422,9 @@ struct GuardedVm {
     bool is_claimed = false;  ///< as in VmAssigned, until the owner reports that the guest runs
     /// From level 5 on: it was stopped before this ownership, so no fence has preceded its start.
     bool was_stopped = false;
+    /// From level 5 on: the index of the entry by which a person last chose its disks. That voids
+    /// the notes that earlier owners have left beside them (vmguard/rules/disk_note.hpp).
+    std::uint64_t disks_chosen_at = 0;
 
     friend bool operator==(const GuardedVm&, const GuardedVm&) = default;
 };

@@ -168,7 +168,7 @@ void fields(Pack& pack, typename Pack::template Of<GuardedVm>& vm) {
         if (pack.level() >= 3) pack.word(failure.uses_restart, truth_values);
     });
     if (pack.level() < 1) return;
-    pack.word(vm.drift.what, vm_drifts);
+    pack.word(vm.drift.what, vm_drifts(pack.level()));
     pack.number(vm.drift.member);
     pack.text(vm.drift.about, drift_bytes_max);
     pack.text(vm.last_stop, last_stop_bytes_max);
@@ -216,6 +216,7 @@ void fields(Pack& pack, typename Pack::template Of<GuardedVm>& vm) {
     });
     pack.word(vm.is_claimed, truth_values);
     pack.word(vm.was_stopped, truth_values);
+    if (pack.level() >= 5) pack.number(vm.disks_chosen_at);
 }
 
 template <typename Pack>
@@ -387,7 +388,7 @@ void fields(Pack& pack, typename Pack::template Of<VmDrifted>& drifted) {
     pack.number(drifted.member);
     pack.number(drifted.incarnation);
     pack.number(drifted.epoch);
-    pack.word(drifted.what, vm_drifts);
+    pack.word(drifted.what, vm_drifts(pack.level()));
     pack.text(drifted.about, drift_bytes_max);
 }
 

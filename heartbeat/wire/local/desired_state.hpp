@@ -130,6 +130,7 @@ struct DesiredVm {
     std::vector<VmUuid> starts_after{};
     /// The nodes on which no process can write to its disks: they are off, or cut off from them.
     std::vector<std::string> fenced_nodes{};
+    std::uint64_t disks_chosen_at = 0;     ///< as in GuardedVm
     std::vector<DiskEvidence> evidence{};  ///< as agreed
     bool ran_here_last = false;            ///< before its present ownership
     /// The ledger has its saved memory on this node, and the VM has run on no other node since.
@@ -207,6 +208,7 @@ struct DesiredState {  // NOLINT(clang-analyzer-optin.performance.Padding): a pr
     bool awaits_disks = false;
     std::vector<std::string> condemned_nodes{};  ///< with or without a receipt; only a hint
     Level level = 4;                             ///< of the cluster; an inquestd of 0.5 sends none
+    Duration condemn_after = std::chrono::seconds(10);  ///< of the cluster's timing
 
     friend bool operator==(const DesiredState&, const DesiredState&) = default;
 };

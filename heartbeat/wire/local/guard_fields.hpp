@@ -125,7 +125,7 @@ void fields(Pack& pack, typename Pack::template Of<DesiredVm>& vm) {
     pack.text(vm.to, address_bytes_max);
     pack.number(vm.ownership_index);
     if (pack.level() < 1) return;
-    pack.word(vm.drift, vm_drifts);
+    pack.word(vm.drift, vm_drifts(pack.level() < 4 ? 4 : 5));
     disks(pack, vm.disks, line_disks_max(pack.level()));
     if (pack.level() >= 4) evidence(pack, vm.evidence);
     if (pack.level() >= 4) pack.word(vm.ran_here_last, truth_values);
@@ -159,6 +159,7 @@ void fields(Pack& pack, typename Pack::template Of<DesiredVm>& vm) {
     pack.word(vm.has_memory, truth_values);
     pack.word(vm.is_claimed, truth_values);
     pack.word(vm.was_stopped, truth_values);
+    if (pack.level() >= 4) pack.number(vm.disks_chosen_at);
 }
 
 template <typename Pack>
@@ -205,6 +206,8 @@ void fields(Pack& pack, typename Pack::template Of<DesiredState>& desired) {
               [&](auto& name) { pack.text(name, name_bytes_max); });
     if (pack.level() < 4) return;
     pack.number(desired.level);
+    pack.length(desired.condemn_after);
+    pack.must(desired.condemn_after >= Duration::zero() && desired.condemn_after <= lease_left_max);
 }
 
 template <typename Pack>
@@ -406,7 +409,7 @@ void fields(Pack& pack, typename Pack::template Of<DefinitionProposal>& proposal
     pack.fixed(proposal.uuid);
     pack.number(proposal.epoch);
     pack.number(proposal.digest);
-    pack.word(proposal.drift, vm_drifts);
+    pack.word(proposal.drift, vm_drifts(4));  // only inquestd says `unwatched`
     pack.text(proposal.about, drift_bytes_max);
     whole_definition(pack, proposal.definition);
     pack.number(proposal.memory_mib);

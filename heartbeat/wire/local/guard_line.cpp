@@ -44,6 +44,7 @@ DesiredState fitting(DesiredState desired, std::uint8_t level) {
         fit(vm.move.obstacle, vm_failure_why_bytes_max);
         fit(vm.health_excuse, guard_why_bytes_max);
         fit(vm.start_obstacle, vm_failure_why_bytes_max);
+        if (level < 4 && vm.drift == VmDrift::What::unwatched) vm.drift = VmDrift::What::changing;
         // An older guard knows no order, and shuts the guest down at once.
         if (level < 3 && vm.goes_down && (vm.goal == VmGoal::run || vm.goal == VmGoal::leave))
             vm.goal = VmGoal::stop;
