@@ -1,6 +1,6 @@
 #include "fence/identity_call.hpp"
 
-#include "heartbeat/wire/local/fence_identity.hpp"
+#include "heartbeat/core/settings/ipmi_agent.hpp"
 
 #include <algorithm>
 #include <map>
@@ -58,7 +58,7 @@ IdentityCall host_identity_call() { return get_system_guid({.arguments = {"-I", 
 tl::expected<IdentityCall, std::string> identity_call(const wire::AgentCall& call,
                                                       const std::vector<FenceOption>& secrets) {
     const std::string& agent = call.device.agent;
-    if (!wire::is_ipmi_agent(agent)) return tl::unexpected(agent + " does not use IPMI");
+    if (!is_ipmi_agent(agent)) return tl::unexpected(agent + " does not use IPMI");
     IpmiOptions options;
     read_as_agent(call.device.options, options);
     read_as_agent(secrets, options);

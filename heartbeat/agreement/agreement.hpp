@@ -17,6 +17,7 @@
 #include "heartbeat/agreement/device_checks.hpp"
 #include "heartbeat/agreement/events.hpp"
 #include "heartbeat/agreement/leadership.hpp"
+#include "heartbeat/agreement/power_off_checks.hpp"
 #include "heartbeat/agreement/requests.hpp"
 #include "heartbeat/agreement/restored_voter.hpp"
 #include "heartbeat/agreement/settings.hpp"
@@ -152,6 +153,7 @@ class Agreement {
     DeviceChecks devices_;
     FenceAttempts attempts_;
     FenceOrders orders_;
+    PowerOffChecks power_offs_;
     VmOwnership vms_;
 
     std::optional<std::string> version_needed_;  ///< by an entry that this node has met

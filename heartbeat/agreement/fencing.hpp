@@ -27,6 +27,8 @@ struct FenceRequest {
     MemberId target;
     std::string node;          ///< the target's name
     bool check_first = false;  ///< it may have run before: a node that is off needs no order
+    /// A BMC is to show its identity, and gets the power-off even if it reports off already.
+    bool identifies = false;
 };
 
 /// Cancels an order whose result is no longer needed.
@@ -39,6 +41,8 @@ struct FenceResult {
     FenceStatus result = FenceStatus::failed;
     std::string why;       ///< of a failure
     bool was_off = false;  ///< the device reported off before it was ordered to switch
+    /// Of a BMC that has shown it, accepted the power-off and reported off, all in one session.
+    BmcIdentity identity{};
 };
 
 /// Asks the device for the node's power state only. It needs a PowerResult.

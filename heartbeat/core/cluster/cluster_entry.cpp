@@ -108,6 +108,13 @@ bool is_one_of(const ClusterEntry& entry) {
     return (std::holds_alternative<Said>(entry.body) || ...);
 }
 
+bool checks_power_off(const ClusterEntry& entry) {
+    if (const auto* begun = std::get_if<FenceBegun>(&entry.body)) return !begun->heard.empty();
+    if (const auto* result = std::get_if<FenceResultRecorded>(&entry.body))
+        return result->identity != BmcIdentity{};
+    return is_one_of<PowerOffChecked>(entry);
+}
+
 }  // namespace
 
 bool is_node_report(const ClusterEntry& entry) {
@@ -124,6 +131,7 @@ Level level_of(const ClusterEntry& entry) {
     if (assigned != nullptr && assigned->is_claim) return 5;
     const auto* target = std::get_if<VmTargetSet>(&entry.body);
     if (target != nullptr && target->discards_memory) return 5;
+    if (checks_power_off(entry)) return 5;
     if (is_one_of<TokenUsed>(entry)) return 5;
     const auto* drifted = std::get_if<VmDrifted>(&entry.body);
     if (drifted != nullptr && drifted->what == VmDrift::What::unwatched) return 5;

@@ -274,6 +274,7 @@ struct FenceBegun {
     bool keeps_others = false;
     /// The node had power when it fell silent: its devices have said so since, or it has panicked.
     bool was_found_on = false;
+    std::vector<MemberId> heard{};  ///< by any member; from cluster level 5 on
 
     friend bool operator==(const FenceBegun&, const FenceBegun&) = default;
 };
@@ -288,7 +289,19 @@ struct FenceResultRecorded {
     FenceStatus result = FenceStatus::failed;
     std::string why;  ///< the reason of a failure
 
+    BmcIdentity identity{};  ///< as in agreement::FenceResult
+
     friend bool operator==(const FenceResultRecorded&, const FenceResultRecorded&) = default;
+};
+
+/// What the heartbeats show, a path limit or more after the power devices have answered.
+struct PowerOffChecked {
+    MemberId member;                ///< the target
+    std::uint64_t power_index = 0;  ///< of its condemnation, when that wait began
+    Duration silence{};             ///< of the target; zero: it is heard
+    std::vector<MemberId> heard{};  ///< by any member
+
+    friend bool operator==(const PowerOffChecked&, const PowerOffChecked&) = default;
 };
 
 /// Every member reads this level: entries are judged by its rules from now on.
@@ -451,7 +464,8 @@ using EntryVariant = std::variant<  // The ledger stores the position of each ty
     OrderEnded, VmUnguardDone, HoldSet, EnforcementSet, PowerReported, VmMoveFailed, OvercommitSet,
     RecoveryPolicySet, VmMoveOrdered, PowerOnSet, VmHandover, NotifyTarget, Notified,
     HardwareReported, DevicesContradicted, DevicesConfirmed, ContradictionEnded, RemovedMachineOff,
-    FindingMuted, VmProgressed, ClusterTargetSet, VmStartupChanged, ShutdownSet, TokenUsed>;
+    FindingMuted, VmProgressed, ClusterTargetSet, VmStartupChanged, ShutdownSet, TokenUsed,
+    PowerOffChecked>;
 
 struct ClusterEntry {
     /// The payload. Copying, comparing and destroying so large a variant is compiled once, in

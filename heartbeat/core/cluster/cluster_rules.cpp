@@ -14,6 +14,7 @@
 #include "heartbeat/core/cluster/lists.hpp"
 #include "heartbeat/core/cluster/member_rules.hpp"
 #include "heartbeat/core/cluster/move_rules.hpp"
+#include "heartbeat/core/cluster/power_off_rules.hpp"
 #include "heartbeat/core/cluster/power_on_rules.hpp"
 #include "heartbeat/core/cluster/recovery_rules.hpp"
 #include "heartbeat/core/cluster/removed_machine_rules.hpp"
@@ -182,6 +183,9 @@ Refusal make(ClusterState& state, const DevicesContradicted& payload) {
 }
 Refusal make(ClusterState& state, const DevicesConfirmed& payload) {
     return confirm_devices(state, payload);
+}
+Refusal make(ClusterState& state, const PowerOffChecked& payload) {
+    return check_power_off(state, payload);
 }
 Refusal make(ClusterState& state, const ContradictionEnded& payload) {
     return end_contradiction(state, payload);

@@ -132,6 +132,8 @@ struct Condemnation {  // NOLINT(clang-analyzer-optin.performance.Padding): at m
     bool was_found_on = false;  ///< as in FenceBegun, of its first attempt
     /// The VMs that a power-off has freed, also if that receipt has proved false.
     std::vector<VmUuid> freed_vms{};
+    std::vector<PowerWatch> watches{};
+    std::uint64_t power_index = 0;  ///< of the newest order to a power device, or answer of one
 
     friend bool operator==(const Condemnation&, const Condemnation&) = default;
 };
@@ -165,11 +167,11 @@ constexpr std::string_view word(PowerOn::Stage stage) {
 
 /// Evidence that a power device does not switch this member (contradiction_rules.hpp).
 struct Contradiction {
-    /// Ascending by weight.
     enum class Evidence : std::uint8_t {
         says_off,        ///< its whole fence level, while the member was heard
         other_identity,  ///< than that of the member's own BMC
         false_fence,     ///< the member has outlived its power-off
+        other_silent,    ///< another member fell silent at its order
     };
 
     std::string device;
@@ -179,6 +181,8 @@ struct Contradiction {
     BmcIdentity reported{};     ///< the other identity
     std::vector<VmUuid> vms{};  ///< that may have run twice
 
+    std::vector<MemberId> silenced{};  ///< of other_silent
+
     friend bool operator==(const Contradiction&, const Contradiction&) = default;
 };
 
@@ -187,9 +191,22 @@ constexpr std::string_view word(Contradiction::Evidence evidence) {
         case Contradiction::Evidence::says_off: return "says-off";
         case Contradiction::Evidence::other_identity: return "other-identity";
         case Contradiction::Evidence::false_fence: return "false-fence";
+        case Contradiction::Evidence::other_silent: return "other-silent";
     }
     return "?";
 }
+
+/// A contradiction whose device or member has left the configuration.
+struct FormerContradiction {
+    std::uint64_t outlet = 0;  ///< a digest of the device's agent, address and plug
+    MemberId member;
+    MemberId newest_id;  ///< at that time: a later member may be the same machine
+    Contradiction known{};
+
+    friend bool operator==(const FormerContradiction&, const FormerContradiction&) = default;
+};
+/// The newest are kept.
+inline constexpr std::size_t former_contradictions_max = 256;
 
 /// What the ledger knows of the end of a member's boot. It proves nothing, and frees no VM.
 enum class Departure : std::uint8_t {
@@ -333,6 +350,7 @@ struct ClusterState {
     std::optional<RecoveryPolicy> recovery{};  ///< nothing: never set, so the defaults apply
     std::vector<NotifyTarget> notify_targets{};
     std::vector<RemovedMachine> removed_machines{};  ///< oldest first
+    std::vector<FormerContradiction> former_contradictions{};
     std::vector<FindingMuted> mutes{};
     std::vector<KeyNumber>
         token_keys{};  ///< those of `keys` that a token of 0.5 or before may hold

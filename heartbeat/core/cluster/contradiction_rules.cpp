@@ -12,15 +12,6 @@
 namespace inquest {
 namespace {
 
-/// Only another board with another identity shows that this one is not the maker's default.
-bool is_own_bmc(const ClusterState& state, const AgreedMember& member, BmcIdentity reported) {
-    const auto count = [&](BmcIdentity identity) {
-        return std::ranges::count(state.members, identity, &AgreedMember::bmc);
-    };
-    return reported != BmcIdentity{} && reported == member.bmc && count(reported) == 1 &&
-           std::ssize(state.members) - count({}) > 1;
-}
-
 /// The VMs that the receipt has given to another owner, while this boot could still run them.
 std::vector<VmUuid> vms_at_risk(const ClusterState& state, const AgreedMember& member) {
     std::vector<VmUuid> all;
@@ -37,33 +28,13 @@ bool gave_receipt(const AgreedMember& member, const std::string& device) {
            std::ranges::count(devices_that_switched_off(*member.condemnation), device) > 0;
 }
 
-/// False if the state knows as much already.
-bool add_contradiction(const ClusterState& state, AgreedMember& member, const std::string& device,
-                       const DevicesContradicted& entry) {
-    const bool is_false_fence = gave_receipt(member, device);
-    const auto evidence = is_false_fence ? Contradiction::Evidence::false_fence : entry.evidence;
-    Contradiction* known = find_in(member.contradictions,
-                                   [&](const Contradiction& one) { return one.device == device; });
-    if (known != nullptr && !known->is_repaired && known->evidence >= evidence) return false;
-    if (known == nullptr) {
-        member.contradictions.push_back({.device = device});
-        known = &member.contradictions.back();
-    }
-    known->evidence = std::max(known->evidence, evidence);
-    known->index = state.index;
-    known->is_repaired = false;
-    if (entry.reported != BmcIdentity{}) known->reported = entry.reported;
-    if (is_false_fence) known->vms = vms_at_risk(state, member);
-    std::erase(member.reported_on, device);
-    return true;
-}
-
 bool is_evidence_current(const AgreedMember& member, const std::string& device,
                          const DevicesContradicted& entry) {
     switch (entry.evidence) {
         case Contradiction::Evidence::says_off: return true;
         case Contradiction::Evidence::other_identity: return is_other_bmc(member, entry.reported);
         case Contradiction::Evidence::false_fence: return gave_receipt(member, device);
+        case Contradiction::Evidence::other_silent: break;
     }
     return false;
 }
@@ -110,6 +81,15 @@ EntryRefusal check_fence_devices(const AgreedMember& member) {
     return refusal;
 }
 
+/// Only another board with another identity shows that this one is not the maker's default.
+bool is_own_bmc(const ClusterState& state, const AgreedMember& member, BmcIdentity reported) {
+    const auto count = [&](BmcIdentity identity) {
+        return std::ranges::count(state.members, identity, &AgreedMember::bmc);
+    };
+    return reported != BmcIdentity{} && reported == member.bmc && count(reported) == 1 &&
+           std::ssize(state.members) - count({}) > 1;
+}
+
 bool is_other_bmc(const AgreedMember& member, BmcIdentity reported) {
     return reported != BmcIdentity{} && member.bmc != BmcIdentity{} && reported != member.bmc &&
            reported != member.confirmed_bmc;
@@ -149,6 +129,32 @@ EntryRefusal record_hardware(ClusterState& state, const HardwareReported& report
     return EntryRefusal::none;
 }
 
+bool outweighs(Contradiction::Evidence one, Contradiction::Evidence other) {
+    constexpr auto lightest = Contradiction::Evidence::other_silent;
+    return one != lightest && (other == lightest || one > other);
+}
+
+bool add_contradiction(const ClusterState& state, AgreedMember& member,
+                       const Contradiction& found) {
+    const bool is_false_fence = gave_receipt(member, found.device);
+    const auto evidence = is_false_fence ? Contradiction::Evidence::false_fence : found.evidence;
+    Contradiction* known = find_in(member.contradictions, [&](const Contradiction& one) {
+        return one.device == found.device;
+    });
+    if (known != nullptr && !known->is_repaired && !outweighs(evidence, known->evidence))
+        return false;
+    if (state.device(found.device) == nullptr) return false;
+    if (known == nullptr) known = &member.contradictions.emplace_back(found);
+    if (outweighs(evidence, known->evidence)) known->evidence = evidence;
+    known->index = state.index;
+    known->is_repaired = false;
+    known->silenced = found.silenced;
+    if (found.reported != BmcIdentity{}) known->reported = found.reported;
+    if (is_false_fence) known->vms = vms_at_risk(state, member);
+    std::erase(member.reported_on, found.device);
+    return true;
+}
+
 EntryRefusal contradict(ClusterState& state, const DevicesContradicted& entry) {
     AgreedMember* member = state.member(entry.member);
     if (member == nullptr) return EntryRefusal::no_member;
@@ -157,8 +163,10 @@ EntryRefusal contradict(ClusterState& state, const DevicesContradicted& entry) {
     bool is_news = false;
     for (const std::string& device : entry.devices) {
         if (state.device(device) == nullptr) continue;
+        const Contradiction found{
+            .device = device, .evidence = entry.evidence, .reported = entry.reported};
         if (is_evidence_current(*member, device, entry))
-            is_news = add_contradiction(state, *member, device, entry) || is_news;
+            is_news = add_contradiction(state, *member, found) || is_news;
     }
     if (!is_news) return EntryRefusal::already;
     if (member->condemnation) void_contradicted_results(state, *member);

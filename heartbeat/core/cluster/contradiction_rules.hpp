@@ -14,6 +14,7 @@ bool is_contradicted(const AgreedMember& member, const FenceLevel& level);
 /// Why no fence level of the member can run a device.
 EntryRefusal check_fence_devices(const AgreedMember& member);
 
+bool is_own_bmc(const ClusterState& state, const AgreedMember& member, BmcIdentity reported);
 bool is_other_bmc(const AgreedMember& member, BmcIdentity reported);
 /// True if an "on" of the device ends this contradiction.
 bool awaits_on(const ClusterState& state, const AgreedMember& member, const Contradiction& known,
@@ -22,6 +23,9 @@ bool awaits_on(const ClusterState& state, const AgreedMember& member, const Cont
 std::vector<std::string> devices_that_switched_off(const Condemnation& condemnation);
 
 EntryRefusal record_hardware(ClusterState& state, const HardwareReported& reported);
+bool outweighs(Contradiction::Evidence one, Contradiction::Evidence other);
+/// False if the state knows as much already.
+bool add_contradiction(const ClusterState& state, AgreedMember& member, const Contradiction& found);
 /// It takes back each "off" of these devices, and with it a receipt.
 EntryRefusal contradict(ClusterState& state, const DevicesContradicted& entry);
 EntryRefusal confirm_devices(ClusterState& state, const DevicesConfirmed& confirmed);

@@ -16,6 +16,9 @@ std::string contradiction_cause(const AgreedMember& member, const Contradiction&
             return fmt::format("it is the BMC of another machine than {}", member.name);
         case Contradiction::Evidence::false_fence:
             return fmt::format("it has confirmed a power-off, and {} kept running", member.name);
+        case Contradiction::Evidence::other_silent:
+            return fmt::format("another node fell silent when it was to switch {} off",
+                               member.name);
     }
     return "";
 }

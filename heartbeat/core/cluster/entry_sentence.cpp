@@ -3,6 +3,7 @@
 #include "heartbeat/core/cluster/contradiction_text.hpp"
 #include "heartbeat/core/cluster/fence_planning.hpp"
 #include "heartbeat/core/cluster/move_rules.hpp"
+#include "heartbeat/core/cluster/power_off_rules.hpp"
 #include "heartbeat/core/cluster/vm_rules.hpp"
 #include "heartbeat/core/cluster/vm_startup.hpp"
 #include "heartbeat/core/settings/duration_text.hpp"
@@ -183,6 +184,9 @@ class Teller {
         const std::string disks = disks_to_check(changed, *known);
         return text + ": " + contradiction_cause(member, *known) +
                (disks.empty() ? "" : "; " + disks);
+    }
+    std::string operator()(const PowerOffChecked& checked) const {
+        return power_off_sentence(before_, checked, name(checked.member));
     }
     std::string operator()(const DevicesConfirmed& confirmed) const {
         return fmt::format("{} vouches for the power devices of {}", confirmed.user,

@@ -44,9 +44,19 @@ struct FenceTask {
     /// The node may have been unfencing itself with this device when the attempt began. The order
     /// "on" may land after the order "off", so this task frees no VM.
     bool races_unfencing = false;
+    /// The device has shown the identity of the node's BMC, in the session that switched it off.
+    bool is_own_bmc = false;
 
     friend bool operator==(const FenceTask&, const FenceTask&) = default;
 };
+
+/// How far the heartbeats bear out the "off" of an attempt's devices (power_off_rules.hpp).
+enum class PowerCheck : std::uint8_t {
+    passed,  ///< or the attempt needs none
+    due,
+    early,  ///< the "off" has also condemned the node, whose silence is still too short
+};
+inline constexpr std::size_t power_checks = 3;
 
 struct FenceAttempt {
     std::uint64_t index = 0;       ///< of its entry: answers name it
@@ -54,8 +64,17 @@ struct FenceAttempt {
     std::vector<FenceTask> tasks;
     std::int64_t wall_seconds = 0;  ///< since 1970, by the coordinator's clock; for display
     bool reported_off = false;      ///< as in FenceBegun
+    PowerCheck check = PowerCheck::passed;
 
     friend bool operator==(const FenceAttempt&, const FenceAttempt&) = default;
+};
+
+/// A power device has had an order, and may have switched off another member than its target.
+struct PowerWatch {
+    std::string device;
+    std::vector<MemberId> heard{};  ///< before the order
+
+    friend bool operator==(const PowerWatch&, const PowerWatch&) = default;
 };
 
 /// An order that a device may still carry out. It is over once order_lifetime() has passed since

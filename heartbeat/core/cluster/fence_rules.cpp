@@ -376,6 +376,11 @@ EntryRefusal record_fence_result(ClusterState& state, const FenceResultRecorded&
     return Refusal::none;
 }
 
+void conclude_attempts(const ClusterState& state, AgreedMember& member) {
+    for (const FenceAttempt* attempt : attempts_of(*member.condemnation))
+        conclude(state, member.id, *attempt, *member.condemnation);
+}
+
 void void_contradicted_results(const ClusterState& state, AgreedMember& member) {
     Condemnation& current = *member.condemnation;
     for (FenceAttempt* attempt : attempts_of(current)) {
@@ -383,8 +388,7 @@ void void_contradicted_results(const ClusterState& state, AgreedMember& member) 
     }
     if (current.receipt != Receipt::power_off) return;
     current.receipt = Receipt::none;
-    for (const FenceAttempt* attempt : attempts_of(current))
-        conclude(state, member.id, *attempt, current);
+    conclude_attempts(state, member);
 }
 
 EntryRefusal expire_attempt(const ClusterState& state, Condemnation& condemnation,

@@ -61,6 +61,8 @@ void keep_open_orders(const ClusterState& state, AgreedMember& member);
 /// covers every VM of the node. Otherwise it frees the VMs that it covers, and the other fence
 /// levels continue. A power-off that is confirmed later replaces the receipt of a storage fence.
 EntryRefusal record_fence_result(ClusterState& state, const FenceResultRecorded& answered);
+/// Gives the condemned member the receipt that its attempts have earned, if any.
+void conclude_attempts(const ClusterState& state, AgreedMember& member);
 /// Fails the condemned member's tasks that a contradicted device has confirmed. A receipt stays
 /// only if another attempt gives it too.
 void void_contradicted_results(const ClusterState& state, AgreedMember& member);

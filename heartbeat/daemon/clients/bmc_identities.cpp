@@ -1,5 +1,6 @@
 #include "heartbeat/daemon/clients/bmc_identities.hpp"
 
+#include "heartbeat/core/settings/ipmi_agent.hpp"
 #include "heartbeat/service/clocks.hpp"
 #include "heartbeat/wire/local/fence_identity.hpp"
 
@@ -16,7 +17,7 @@ constexpr Duration doubted_identity_interval = std::chrono::minutes(2);
 constexpr Duration identity_retry_min = std::chrono::seconds(5);
 
 bool has_identity(const FenceDevice& device) {
-    return device.proves == FenceProof::power && wire::is_ipmi_agent(device.agent);
+    return device.proves == FenceProof::power && is_ipmi_agent(device.agent);
 }
 
 std::uint64_t newest_contradiction(const AgreedMember& member) {

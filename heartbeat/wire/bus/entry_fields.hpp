@@ -198,6 +198,7 @@ void fields(Pack& pack, typename Pack::template Of<FenceBegun>& begun) {
     pack.word(begun.reported_off, truth_values);
     pack.word(begun.keeps_others, truth_values);
     pack.word(begun.was_found_on, truth_values);
+    if (pack.level() >= 5) member_ids(pack, begun.heard);
 }
 
 template <typename Pack>
@@ -209,6 +210,15 @@ void fields(Pack& pack, typename Pack::template Of<FenceResultRecorded>& answere
     pack.number(answered.by);
     pack.word(answered.result, fence_statuses);
     pack.text(answered.why, fence_why_bytes_max);
+    if (pack.level() >= 5) pack.number(answered.identity);
+}
+
+template <typename Pack>
+void fields(Pack& pack, typename Pack::template Of<PowerOffChecked>& checked) {
+    pack.number(checked.member);
+    pack.number(checked.power_index);
+    pack.length(checked.silence);
+    member_ids(pack, checked.heard);
 }
 
 template <typename Pack>
@@ -315,6 +325,7 @@ void fields(Pack& pack, typename Pack::template Of<DevicesContradicted>& entry) 
     pack.list(entry.devices, fence_levels_max * fence_parts_max,
               [&](auto& device) { pack.text(device, fence_name_bytes_max); });
     pack.word(entry.evidence, word_count<Contradiction::Evidence>());
+    pack.must(entry.evidence != Contradiction::Evidence::other_silent);
     pack.number(entry.reported);
 }
 

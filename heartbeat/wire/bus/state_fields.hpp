@@ -41,6 +41,11 @@ void addresses(Pack& pack, typename Pack::template Of<std::vector<PathAddress>>&
 }
 
 template <typename Pack>
+void member_ids(Pack& pack, typename Pack::template Of<std::vector<MemberId>>& all) {
+    pack.list(all, members_max, [&](auto& member) { pack.number(member); });
+}
+
+template <typename Pack>
 void voter_set(Pack& pack, typename Pack::template Of<VoterSet>& voters) {
     pack.bounded(voters, [&](auto& voter) { pack.number(voter); });
 }
@@ -103,9 +108,11 @@ void fields(Pack& pack, typename Pack::template Of<FenceAttempt>& attempt) {
         pack.word(task.result, fence_statuses);
         pack.text(task.why, fence_why_bytes_max);
         if (pack.level() >= 3) pack.word(task.races_unfencing, truth_values);
+        if (pack.level() >= 5) pack.word(task.is_own_bmc, truth_values);
     });
     pack.number(attempt.wall_seconds);
     if (pack.level() >= 3) pack.word(attempt.reported_off, truth_values);
+    if (pack.level() >= 5) pack.word(attempt.check, power_checks);
 }
 
 template <typename Pack>
@@ -144,6 +151,12 @@ void fields(Pack& pack, typename Pack::template Of<Condemnation>& condemnation) 
     pack.word(condemnation.was_found_on, truth_values);
     if (pack.level() < 4) return;
     pack.list(condemnation.freed_vms, limits_at(4).vms, [&](auto& vm) { pack.fixed(vm); });
+    if (pack.level() < 5) return;
+    pack.list(condemnation.watches, fence_devices_max, [&](auto& watch) {
+        pack.text(watch.device, fence_name_bytes_max);
+        member_ids(pack, watch.heard);
+    });
+    pack.number(condemnation.power_index);
 }
 
 template <typename Pack>
@@ -205,6 +218,16 @@ void fields(Pack& pack, typename Pack::template Of<Contradiction>& known) {
     pack.word(known.is_repaired, truth_values);
     pack.number(known.reported);
     pack.list(known.vms, limits_at(4).vms, [&](auto& vm) { pack.fixed(vm); });
+    pack.must(pack.level() >= 5 || known.evidence != Contradiction::Evidence::other_silent);
+    if (pack.level() >= 5) member_ids(pack, known.silenced);
+}
+
+template <typename Pack>
+void fields(Pack& pack, typename Pack::template Of<FormerContradiction>& former) {
+    pack.number(former.outlet);
+    pack.number(former.member);
+    pack.number(former.newest_id);
+    fields(pack, former.known);
 }
 
 template <typename Pack>
@@ -327,6 +350,9 @@ void fields(Pack& pack, typename Pack::template Of<ClusterState>& state) {
     pack.list(state.mutes, mutes_max, [&](auto& one) { fields(pack, one); });
     pack.list(state.token_keys, agreed_keys_max, [&](auto& number) { pack.number(number); });
     pack.optional(state.notice_key, [&](auto& key) { fields(pack, key); });
+    if (pack.level() >= 5)
+        pack.list(state.former_contradictions, former_contradictions_max,
+                  [&](auto& one) { fields(pack, one); });
 }
 
 }  // namespace inquest::wire

@@ -2,17 +2,9 @@
 
 #include "heartbeat/core/settings/digest.hpp"
 
-#include <algorithm>
 #include <string>
 
 namespace inquest::wire {
-
-bool is_ipmi_agent(std::string_view agent) {
-    constexpr std::string_view agents[] = {"fence_idrac",      "fence_ilo3", "fence_ilo4",
-                                           "fence_ilo5",       "fence_imm",  "fence_ipmilan",
-                                           "fence_ipmilanplus"};
-    return std::ranges::count(agents, agent) > 0;
-}
 
 std::uint64_t guid_digest(std::string_view bytes) {
     constexpr std::size_t guid_digits = 32;

@@ -14,9 +14,6 @@ namespace inquest::wire {
 
 inline constexpr Duration identify_timeout = std::chrono::seconds(20);
 
-/// True for fence_ipmilan under each of its names.
-bool is_ipmi_agent(std::string_view agent);
-
 /// The digest of 16 bytes as `ipmitool raw` prints them. It is committed, so it must never change.
 /// 0 for any other text, and for all zeros or all ones.
 std::uint64_t guid_digest(std::string_view bytes);

@@ -83,6 +83,9 @@ struct FenceOff {
     AgentJobId id;
     AgentCall call;
     CheckFirst check_first = CheckFirst::no;
+    /// First, one IPMI session reads the BMC's identity, switches off and reads the status. The
+    /// inquest-fenced of 0.5 closes the connection on which such a job arrives.
+    bool identifies = false;
 
     friend bool operator==(const FenceOff&, const FenceOff&) = default;
 };
@@ -220,6 +223,7 @@ struct AgentReport {
     Duration took{};  ///< since the job was received
     std::vector<FenceStep> steps;
     PowerReply power = PowerReply::none;  ///< any other value replaces `why` on the line
+    std::string guid{};  ///< in hexadecimal digits, if that session of a FenceOff has ended in off
 
     friend bool operator==(const AgentReport&, const AgentReport&) = default;
 };

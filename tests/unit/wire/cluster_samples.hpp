@@ -252,6 +252,9 @@ inline std::vector<ClusterEntry> one_of_each() {
                             {"a", "b"},
                             Contradiction::Evidence::false_fence,
                             BmcIdentity(4)});
+    add(PowerOffChecked{id(1), 2, Duration(3), std::vector<MemberId>(members_max, id(4))});
+    add(FenceBegun{.member = id(1), .by = {id(2)}, .heard = {id(2), id(3)}});
+    add(FenceResultRecorded{.member = id(1), .why = "", .identity = BmcIdentity(2)});
     add(DevicesConfirmed{id(1), "alice"});
     add(ContradictionEnded{id(1), "bmc", 2, BmcIdentity(3)});
     add(RemovedMachineOff{id(1), Receipt::power_off, Duration(2), "alice"});
