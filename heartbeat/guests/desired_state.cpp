@@ -1,6 +1,7 @@
 #include "heartbeat/guests/desired_state.hpp"
 
 #include "heartbeat/core/cluster/handover_rules.hpp"
+#include "heartbeat/core/cluster/last_node.hpp"
 #include "heartbeat/core/cluster/power_on_rules.hpp"
 #include "heartbeat/core/cluster/service_options.hpp"
 #include "heartbeat/core/cluster/unguard_rules.hpp"
@@ -187,6 +188,8 @@ bool is_saved(const GuardedVm& vm) {
 wire::DesiredVm desired_vm_of(const ClusterState& state, const GuardedVm& vm,
                               const ThisBoot& here) {
     const AgreedMember* owner = is_owned(state, vm) ? state.member(vm.owner->member) : nullptr;
+    const bool is_owner = owner != nullptr && owner->id == here.self;
+    const AgreedMember* last = state.member(is_owner ? vm.last_node : last_node_of(state, vm));
     const ServiceOptions service = service_options(vm.settings);
     return {.uuid = vm.uuid,
             .name = vm.name,
@@ -208,7 +211,7 @@ wire::DesiredVm desired_vm_of(const ClusterState& state, const GuardedVm& vm,
             .sharing = sharing_of(vm, here),
             .disks_chosen_at = vm.disks_chosen_at,
             .evidence = vm.settings.evidence,
-            .ran_here_last = vm.last_node == here.self};
+            .last_node = last == nullptr ? "" : last->name};
 }
 
 /// Lets a health check only report where a restart cannot help.

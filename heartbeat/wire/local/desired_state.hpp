@@ -132,7 +132,7 @@ struct DesiredVm {
     std::vector<std::string> fenced_nodes{};
     std::uint64_t disks_chosen_at = 0;     ///< as in GuardedVm
     std::vector<DiskEvidence> evidence{};  ///< as agreed
-    bool ran_here_last = false;            ///< before its present ownership
+    std::string last_node{};  ///< where it ran before this node's ownership; empty: not known
     /// The ledger has its saved memory on this node, and the VM has run on no other node since.
     bool has_memory = false;
     bool is_claimed = false;   ///< as in GuardedVm, with the goal `stop`

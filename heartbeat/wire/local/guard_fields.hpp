@@ -128,7 +128,7 @@ void fields(Pack& pack, typename Pack::template Of<DesiredVm>& vm) {
     pack.word(vm.drift, vm_drifts(pack.level() < 4 ? 4 : 5));
     disks(pack, vm.disks, line_disks_max(pack.level()));
     if (pack.level() >= 4) evidence(pack, vm.evidence);
-    if (pack.level() >= 4) pack.word(vm.ran_here_last, truth_values);
+    if (pack.level() >= 4) pack.text(vm.last_node, name_bytes_max);
     pack.text(vm.to_node, name_bytes_max);
     pack.length(vm.shutdown_timeout);
     pack.must(vm.shutdown_timeout >= Duration::zero() &&
