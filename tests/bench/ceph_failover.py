@@ -177,7 +177,7 @@ def bring_back(lab: Lab, guest: str) -> None:
 
 
 def move_back(lab: Lab, guest: str, home: str) -> None:
-    move = ("inquest", "vm", "move", guest, home)
+    move = ("inquest", "vm", "move", guest, home, "--restart")
     eventually(lambda: lab.run("n1", *move, timeout=BOUND).code == 0, "it may move back", BOUND)
     eventually(lambda: hosts(lab, guest) == [home] and ticks(lab, guest), "it is back")
 

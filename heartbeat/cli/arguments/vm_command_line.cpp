@@ -137,7 +137,7 @@ void describe_move(CLI::App& vm, Command& command) {
         vm, command, "move", Verb::vm_move, "move a guarded VM to another node",
         "Migrates the VM live, and shows the progress. If that fails, the VM runs on where it is.\n"
         "Where only a restart can move the VM, the command says so and asks at a terminal;\n"
-        "without a terminal it restarts the VM. Without --timeout it waits as long as the\n"
+        "a script needs --restart for that. Without --timeout it waits as long as the\n"
         "migration makes progress. The VM never runs on two nodes at once.");
     add_name(move, typed);
     add_timeout(move, typed);

@@ -28,8 +28,10 @@ bool is_typed(const std::string& prompt, const std::string& word) {
     return typed == word;
 }
 
+bool can_ask() { return ::isatty(STDIN_FILENO) == 1 && ::isatty(STDERR_FILENO) == 1; }
+
 bool may_go_on(const std::string& question) {
-    if (::isatty(STDIN_FILENO) != 1 || ::isatty(STDERR_FILENO) != 1) return true;
+    if (!can_ask()) return true;
     say(question + " [y/N] ");
     const std::string typed = input_line().value_or("");
     return typed == "y" || typed == "Y" || typed == "yes";

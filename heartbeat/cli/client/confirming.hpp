@@ -15,8 +15,11 @@ std::optional<std::string> input_line();
 /// Shows `prompt`, and reads a line from standard input: is it `word`?
 bool is_typed(const std::string& prompt, const std::string& word);
 
+/// False in a script.
+bool can_ask();
+
 /// Asks a question for yes or no; Enter means no. Without a terminal it asks nothing, and the
-/// answer is yes.
+/// answer is yes. So a step that can lose data must check can_ask() first.
 bool may_go_on(const std::string& question);
 
 /// Does the person mean the cluster of this name? It is typed, or was given with --confirm.

@@ -102,7 +102,10 @@ std::optional<wire::ErrorReply> Drain::carry_out(Way way, std::vector<Move> move
         // The drain plans again after another command's move has failed, or its target is lost.
         if (state.stage != MoveState::Stage::arrived && !move.is_under_way &&
             (is_withheld || !liveness.turns_out_silent(move.to)))
-            stayers[move.uuid] = move.label + " (" + state.text + ")";
+            stayers[move.uuid] = move.label + " (" + state.text +
+                                 (state.stage == MoveState::Stage::needs_restart
+                                      ? "; --restart moves it by a restart)"
+                                      : ")");
     }
     return std::nullopt;
 }

@@ -40,7 +40,8 @@ bool is_own_failure(const EndedMove& ended) {
 
 bool forbids_restart(const Command& command, const std::string& reason) {
     const bool is_container = reason.ends_with(proxmox::container_kind.restart_reason);
-    return command.vm.live && !(command.vm.restart_containers && is_container);
+    if (is_container) return command.vm.live && !command.vm.restart_containers;
+    return command.vm.live || (!command.vm.restart && !can_ask());
 }
 
 /// Another command's migration may be about to leave the VM paused on its target.
@@ -86,7 +87,11 @@ bool Mover::confirm_restarts(const std::vector<Move>& moves) {
     std::set<std::string> named;
     for (const Move& move : moves) {
         if (move.restart_reason.empty() || restartable_.contains(move.uuid)) continue;
-        if (forbids_restart(command_, move.restart_reason)) continue;
+        if (forbids_restart(command_, move.restart_reason)) {
+            // Without terms the ledger would restart the VM all the same.
+            if (!has_terms_) return false;
+            continue;
+        }
         say(fmt::format("only a restart can move {} to {}: {}\n", move.label, move.to,
                         move.restart_reason));
         named.insert(move.uuid);
@@ -298,7 +303,7 @@ Or<std::vector<EndedMove>> Mover::restart_rest(Or<std::vector<EndedMove>> ended,
 
 wire::ErrorReply restart_declined(const std::string& what) {
     return {{what, "a restart was declined",
-             "make live migration possible (docs/reference/placement.md), or stop the VM at a "
+             "make live migration possible (docs/reference/placement.md), or add --restart at a "
              "better time"},
             wire::Exit::failed};
 }

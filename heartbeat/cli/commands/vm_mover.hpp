@@ -1,9 +1,9 @@
 // Moves VMs at no higher cost than the administrator has agreed to. `vm move`, `maintenance` and
 // `upgrade` share it.
 //
-// A move is live-only until a restart of that VM is allowed: by --restart, by an answer at the
-// terminal, or by the lack of a terminal. Only --restart allows a move that cuts a paused VM's
-// power.
+// A move is live-only until a restart of that VM is allowed: by --restart, or by an answer at the
+// terminal. A script restarts a container unasked, since nothing else moves one. Only --restart
+// allows a move that cuts a paused VM's power.
 #pragma once
 
 #include "heartbeat/api/vms.hpp"

@@ -57,7 +57,8 @@ def cut_off_by_the_switch(lab: Lab) -> None:
 def move_to_n3(lab: Lab) -> None:
     """n3 refuses the VM until the new device has unfenced it."""
     lab.must("n1", "inquest", "vm", "stop", "vm1")
-    eventually(lambda: lab.run("n1", "inquest", "vm", "move", "vm1", "n3").code == 0, "n3 takes it")
+    move = ("inquest", "vm", "move", "vm1", "n3", "--restart")
+    eventually(lambda: lab.run("n1", *move).code == 0, "n3 takes it")
     await_boot(lab, "vm1", 2)
 
 
@@ -112,7 +113,7 @@ def test_unfencing_a_node_that_was_cut_off_is_let_in_by_its_next_boot(lab: Lab) 
     whence = {origin for _, action, _, origin, _ in asked(lab) if action == "on"}
     expect(whence == {"n3"}, f"it sees to it itself: {whence}")
 
-    lab.must("n1", "inquest", "vm", "move", "vm1", "n3")
+    lab.must("n1", "inquest", "vm", "move", "vm1", "n3", "--restart")
     expect(hosts(lab, "vm1") == ["n3"], f"its guest is back: {hosts(lab, 'vm1')}")
     hypervisor.send(lab.record(), "n3", "inquestd", signal.SIGKILL)
     eventually(lambda: lab.run("n3", "inquest", "status").code in (0, 3), "it answers again")

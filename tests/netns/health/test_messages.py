@@ -65,7 +65,7 @@ def test_only_lost_protection_sends_a_message(lab: Lab) -> None:
 
     # Now vm2 has no other node either, and the quorum has no reserve.
     sleep_until(since(stranded) + HEAD_START)
-    lab.must("n1", "inquest", "maintenance", "on", "n2")
+    lab.must("n1", "inquest", "maintenance", "on", "n2", "--restart")
     shut_down(lab, "n3")
     stopped = await_items(lab, OTHERS, "node-stopped n3", "maintenance n2", STRANDED, muted)
     told = await_subject(lab, "no other node can take vm1")

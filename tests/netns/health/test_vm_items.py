@@ -34,7 +34,7 @@ def idle_nodes(lab: Lab) -> list[str]:
 
 def two_of_a_group_share_a_node(lab: Lab) -> None:
     start_guarded(lab, "n1", "vm2", "--group", "pair")
-    cure(lab, ALL, "vm-group vm1", "inquest vm move")
+    cure(lab, ALL, "vm-group vm1", "inquest vm move", "y\n")
 
 
 def a_stopped_vm_is_edited(lab: Lab) -> None:
@@ -51,7 +51,7 @@ def an_old_definition_appears(lab: Lab) -> None:
 
 def it_runs_outside_its_nodes(lab: Lab) -> None:
     vm(lab, "guard vm1 --nodes " + ",".join(idle_nodes(lab)))
-    cure(lab, ALL, "vm-outside-nodes vm1", "inquest vm move")
+    cure(lab, ALL, "vm-outside-nodes vm1", "inquest vm move", "y\n")
     vm(lab, "guard vm1 --nodes all")
 
 

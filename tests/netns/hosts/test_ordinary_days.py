@@ -121,7 +121,7 @@ def test_commands_say_how_a_guest_has_ended(lab: Lab) -> None:
     await_boot(lab, "vm1", 2)
     eventually(lambda: "vm1 was shut down from inside on n3" in agreed(lab, "n1"), "no crash")
 
-    said = lab.must("n1", "inquest", "vm", "move", "vm1", "n2").err
+    said = lab.must("n1", "inquest", "vm", "move", "vm1", "n2", "--restart").err
     expect("only a restart can move vm1" in said, f"a warning comes first: {said}")
     expect("live migration failed" in ask(lab, "n3", "vm", "show", "vm1")["last_stop"], "it stays")
 

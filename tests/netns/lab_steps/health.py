@@ -110,7 +110,7 @@ def follow(lab: Lab, item: Item, beginning: str, typed: str = "") -> str:
     return done.out
 
 
-def cure(lab: Lab, nodes: Sequence[str], name: str, beginning: str) -> None:
+def cure(lab: Lab, nodes: Sequence[str], name: str, beginning: str, typed: str = "") -> None:
     """It is the one item, and its printed command ends it."""
-    follow(lab, await_items(lab, nodes, name, saying="`" + beginning), beginning)
+    follow(lab, await_items(lab, nodes, name, saying="`" + beginning), beginning, typed)
     await_no_item(lab, nodes)

@@ -24,7 +24,7 @@ def test_it_refuses_and_continues(lab):
         await_verdict(lab, ["n1"], "n2", "degraded")
         # A late path degrades the peer, and only a silent one is a fault.
         eventually(lambda: status(lab, "n1")["matrix"]["faults"], "lan-b is silent")
-        said = lab.run("n1", "inquest", "upgrade")
+        said = lab.run("n1", "inquest", "upgrade", "--restart")
         expect(said.code == 1 and "apt-get failed" in said.err, f"it stops: {said}")
         expect(hosts(lab, "vm1") != ["n1"], "n1 is drained")
         expect("may restart instead" not in said.err, f"one path is enough to migrate: {said}")
@@ -37,7 +37,7 @@ def test_it_refuses_and_continues(lab):
         expect("not upgraded: n1 is in maintenance" in said.err, f"one node at a time: {said}")
         expect(not status(lab, "n3")["maintenance"], "n3 is as it was")
 
-        said = lab.must("n1", "inquest", "upgrade", "--no-install")
+        said = lab.must("n1", "inquest", "upgrade", "--no-install", "--restart")
         expect("on all nodes" in said.out and not status(lab, "n1")["maintenance"], f"{said}")
         lab.must("n1", "inquest", "upgrade", "--no-install", "--keep-vms")
 

@@ -108,7 +108,7 @@ def expect_json_fields(lab: Lab) -> None:
         expect(not missing, f"inquest{command}--json lacks{place}{missing}")
 
 
-@needs(nodes=3, vms=2, members="ledger", cluster="prod")
+@needs(nodes=3, vms=2, members="ledger", cluster="prod", live_moves=True)
 def test_fencing_monitoring_and_vms(lab):
     def power_on() -> None:
         expect(not lab.record().nodes["n3"].running(), "n3 is off")

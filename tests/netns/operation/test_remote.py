@@ -179,7 +179,8 @@ def test_upgrade_all_begins_only_if_each_release_can_follow(lab: Lab) -> None:
 @needs(nodes=3, vms=2, members="ledger", slow=True, bound=600)
 def test_upgrade_all_stops_and_continues(lab: Lab) -> None:
     ssh = Sshd(lab)
-    upgrade = ("env", "-C", "/tmp", "inquest", "upgrade", "--all", "--json", "new one.deb")
+    upgrade = ("env", "-C", "/tmp", "inquest", "upgrade", "--all", "--json", "--restart",
+               "new one.deb")
     with undisturbed_guests(lab):
         for node in NODES:
             install(lab, node, Path(lab.record().plan.binaries))

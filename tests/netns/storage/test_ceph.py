@@ -279,7 +279,7 @@ def test_starts_wait_for_a_full_pool_and_for_silent_monitors(lab):
     set_full_ratios(lab, 0.95)
     await_boot(lab, "vm1", 2)
 
-    lab.must("n1", "inquest", "vm", "move", "vm1", "n3")
+    lab.must("n1", "inquest", "vm", "move", "vm1", "n3", "--restart")
     monitor = ceph_lab.monitor_id(lab.name)
     os.kill(monitor, signal.SIGSTOP)
     lab.cut("n3", "lan-*")

@@ -66,7 +66,7 @@ def kill_over_a_stalled_write(lab: Lab, name: str) -> None:
         eventually(lambda: not hosts(lab, "vm1"), "its process is gone")
         guarding.start_services(lab.record(), "n1")
         eventually(lambda: f"still has writes for {DEVICE}" in why(), "it says why", seen=why)
-        lab.run("n2", "inquest", "vm", "move", name, "n2", "--timeout", "1s")
+        lab.run("n2", "inquest", "vm", "move", name, "n2", "--restart", "--timeout", "1s")
         stays(lab, 3, has_moved_on, "vm1 is neither started nor released")
         expect(ticker.last_tick(lab.name, "vm1") == last, "the write has not landed yet")
     tick = await_boot(lab, "vm1", 2)

@@ -51,7 +51,7 @@ def test_a_node_whose_storage_fails_is_degraded(lab: Lab) -> None:
 
     Point(lab, host, "qemu-system-x86_64", "EIO before read disks").set()
     await_verdict(lab, others, host, "degraded")
-    lab.must(others[0], "inquest", "maintenance", "on", host)
+    lab.must(others[0], "inquest", "maintenance", "on", host, "--restart")
     await_boot(lab, "vm1", 3)
     expect(hosts(lab, "vm1") != [host], "whoever follows the advice has it run elsewhere")
     expect(not guarding.switched_off(lab.name), "and still nobody is fenced")

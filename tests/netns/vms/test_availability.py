@@ -52,7 +52,7 @@ def test_a_node_that_was_off_reports_the_same(lab: Lab) -> None:
     lab.must(owner, "inquest", "vm", "start", "vm1")
     eventually(lambda: NAME in lab.run("n1", "inquest", "vm", "list").out, "the new name", 60)
     await_boot(lab, "vm1", 3)
-    lab.must("n1", "inquest", "vm", "move", NAME, "n2" if owner == "n1" else "n1")
+    lab.must("n1", "inquest", "vm", "move", NAME, "n2" if owner == "n1" else "n1", "--restart")
     lab.must("n1", "inquest", "vm", "stop", NAME)
     lab.start("n3")
     await_all(lab, "alive")

@@ -65,7 +65,7 @@ def test_snapshots_and_pivots_survive_the_node(lab: Lab) -> None:
     restart(lab, 4)
     lab.start("n1")
     eventually(lambda: "n1" in shown(lab, "n2", "vm1")["fits"], "n1 is back, with its old XML")
-    lab.must("n2", "inquest", "vm", "move", "vm1", "n1")
+    lab.must("n2", "inquest", "vm", "move", "vm1", "n1", "--restart")
     await_boot(lab, "vm1", 5)
     expect(disks_of(lab, "vm1") == {"vda": "/srv/vm1.new"}, "it runs on the new storage")
     await_findings(lab, "n2", "vm1")
@@ -187,7 +187,8 @@ def test_changes_go_along_in_a_live_migration(lab: Lab) -> None:
     new = f"{hypervisor.DISKS_INSIDE}/vm2"
     must(lab, "n1", "setmaxmem", "vm1", "32M", "--config")
     copy_disk(lab, "vm1", new, "--blockdev", "--reuse-external", "--pivot")
-    eventually(lambda: lab.run("n3", "inquest", "vm", "move", "vm1", "n2").code == 0, "it moves")
+    move = ("inquest", "vm", "move", "vm1", "n2", "--restart")
+    eventually(lambda: lab.run("n3", *move).code == 0, "it moves")
     await_boot(lab, "vm2", 1)  # the disk of that name shows that it was not restarted
     stays(lab, 2, lambda: shown(lab, "n3", "vm1")["findings"], "a migration is no edit")
     lab.kill("n2")
@@ -207,7 +208,7 @@ def test_edits_are_kept(lab: Lab) -> None:
     must(lab, "n1", "attach-disk", "vm1", "/srv/later", "vdc", "--config")
     must(lab, "n1", "setmaxmem", "vm1", "32M", "--config")
     lab.must("n2", "inquest", "vm", "stop", "vm1")
-    lab.must("n2", "inquest", "vm", "move", "vm1", "n2")
+    lab.must("n2", "inquest", "vm", "move", "vm1", "n2", "--restart")
     disks = {"vda": DEVICE, "vdb": data, "vdc": "/srv/later"}
     expect(disks_of(lab, "vm1") == disks, f"another node has all disks: {disks_of(lab, 'vm1')}")
     expect(memory() == "32768", f"and the memory: {memory()}")
@@ -222,7 +223,7 @@ def test_edits_are_kept(lab: Lab) -> None:
     await_boot(lab, "vm1", 3)
     must(lab, "n1", "define", "/etc/libvirt/vm1.xml")
     await_findings(lab, "n3", "vm1", "stray-edit")
-    lab.must("n2", "inquest", "vm", "move", "vm1", "n1")
+    lab.must("n2", "inquest", "vm", "move", "vm1", "n1", "--restart")
     expect(disks_of(lab, "vm1") == disks, "an old file that is defined on another node does not")
     kept = lab.must("n1", "ls", "/var/lib/libvirt/inquest/replaced").out
     expect(kept.startswith("vm1."), f"and is kept aside: {kept}")

@@ -78,14 +78,14 @@ def test_a_vm_is_guarded_started_moved_and_stopped(lab: Lab) -> None:
             f"the contract of `inquest status --json`: {entry}",
         )
 
-        lab.must("n3", "inquest", "vm", "move", "web", other)
+        lab.must("n3", "inquest", "vm", "move", "web", other, "--restart")
         expect(runs_at(guards, "web") == [other], f"it has moved to {other}")
         text = lab.must("n1", "inquest", "explain", "web").out
         expect(f"{other} owns it" in text, f"and explains itself: {text}")
 
-        lab.must("n3", "inquest", "maintenance", "on", other)
+        lab.must("n3", "inquest", "maintenance", "on", other, "--restart")
         expect(runs_at(guards, "web") == where, f"{other} is worked on: it makes room, {where}")
-        lab.must("n3", "inquest", "maintenance", "off", other)
+        lab.must("n3", "inquest", "maintenance", "off", other, "--restart")
         expect(runs_at(guards, "web") == [other], f"that is over: it is on {other} again")
 
         answer = lab.run("n3", "inquest", "remove", other)

@@ -148,6 +148,10 @@ def test_a_restart_and_an_overcommit_need_consent(lab: Lab) -> None:
         screen = at_terminal(lab, typed, "n")
         expect("only a restart can move vm1" in screen and "END=1" in screen, screen)
     expect(not ask(lab, "n1", "status")["maintenance"], "nothing has changed")
+    for typed in ("inquest vm move vm1 n2", "inquest maintenance on", UPGRADE):
+        script = lab.run("n1", *typed.split())
+        expect(script.code != 0 and "--restart moves it" in script.err, f"{typed}: {script}")
+        lab.must("n1", "inquest", "maintenance", "off")
     expect_at(lab, "vm1", "n1")
     screen = at_terminal(lab, "inquest vm move vm1 n2", "y")
     expect("END=0" in screen, screen)

@@ -20,7 +20,7 @@ def defining(lab: Lab, guest: str) -> list[str]:
 def restart_on(lab: Lab, guest: str, node: str) -> None:
     eventually(lambda: node in shown(lab, "n1", guest)["fits"], f"{node} takes VMs")
     lab.must("n1", "inquest", "vm", "stop", guest)
-    lab.must("n1", "inquest", "vm", "move", guest, node)
+    lab.must("n1", "inquest", "vm", "move", guest, node, "--restart")
 
 
 @needs(nodes=3, vms=1, members="ledger", bound=400.0)
