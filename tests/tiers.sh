@@ -16,7 +16,7 @@ quick, the default, on the quick build:
   smoke       ten labs with the main job, on libvirt and Proxmox VE; needs root
 full, on the release build; it repeats nothing of quick:
   labs        most other labs: real daemons in network namespaces; needs root
-  compat      the state, commands, fields, metrics and routes of earlier releases; needs root
+  compat      the stored data of all releases, and the interfaces of the last one; needs root
   dashboards  alerts, dashboards, Cockpit, and one incident on the status page; needs root
   package     the Debian packages: lintian, their contents, man pages and completion
   walls       module walls, purity of the core, clang-tidy

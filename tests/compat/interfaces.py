@@ -94,5 +94,5 @@ def runbook_links(release: Path, _: Path) -> Iterator[str]:
             yield link
 
 
-CHECKS = (commands, configuration_keys, timeline_verbs, documented_metrics, exported_incident,
-          runbook_links)
+DATA_CHECKS = (configuration_keys, exported_incident)
+INTERFACE_CHECKS = (commands, timeline_verbs, documented_metrics, runbook_links)

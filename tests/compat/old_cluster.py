@@ -29,7 +29,6 @@ COMMANDS = {
     "history_n3": f"history n3 {EVER}",
     "history_n4": f"history n4 {EVER}",
     "incident_list": f"incident list {EVER}",
-    "incident_show": "incident show {incident}",
     "report": f"report {EVER}",
     "status_matrix": "status --matrix",
     "vm_apply_check": "vm apply /etc/inquest/vms.toml --check",
@@ -81,7 +80,7 @@ def boot(lab: Lab, release: Path, binaries: Path) -> None:
         eventually(
             lambda: lab.run("n1", "inquest", "notify", "list").code != 1, "inquest-notifyd answers"
         )
-    if "inquest_fence_attempts_total" in (release / "metrics.txt").read_text():
+    if (release / "metrics.txt").exists():
         cause_rare_series(lab)
     eventually(
         lambda: {vm["state"] for vm in ask(lab, "n1", "vm", "list")["vms"]} == {"running"},
@@ -94,17 +93,26 @@ def recorded(release: Path, name: str) -> list[Any]:
     return list(map(json.loads, (release / f"json/{name}.json").read_text().splitlines()))
 
 
-def both(release: Path, lab: Lab, name: str) -> tuple[list[Any], list[Any]]:
-    """The JSON lines of one command, then and today."""
-    incident = recorded(release, "incident_list")[0]["id"]
-    words = COMMANDS.get(name, name.replace("_", " ")).format(incident=incident).split()
+def first_incident(release: Path) -> str:
+    return recorded(release, "incident_list")[0]["id"]
+
+
+def reply(release: Path, lab: Lab, name: str) -> str:
+    """What the command behind a file of json/ prints in this lab."""
+    words = COMMANDS.get(name, name.replace("_", " ")).split()
+    if name == "incident_show":
+        words.append(first_incident(release))
     if name == "config_check":
         # Only a complaint has fields, so the paths of a copy share one switch.
         lab.must("n1", "cp", "-aT", "/etc/inquest", "/tmp/one-switch")
         lab.must("n1", "sed", "-i", "s/sw-b/sw-a/", "/tmp/one-switch/cluster.toml")
         words.append("/tmp/one-switch")
-    today = lab.run("n1", "inquest", *words, "--json").out.splitlines()
-    return recorded(release, name), list(map(json.loads, today))
+    return lab.run("n1", "inquest", *words, "--json").out
+
+
+def both(release: Path, lab: Lab, name: str) -> tuple[list[Any], list[Any]]:
+    """The JSON lines of one command, then and today."""
+    return recorded(release, name), list(map(json.loads, reply(release, lab, name).splitlines()))
 
 
 def fields(value: Any, path: str = "") -> Iterator[str]:
@@ -191,8 +199,6 @@ def plugin_fields(line: str) -> set[str]:
 
 
 def plugin_line(release: Path, lab: Lab) -> Iterator[str]:
-    if not (release / "check.txt").exists():
-        return
     today = lab.run("n1", "inquest", "check")
     yield from sorted(plugin_fields((release / "check.txt").read_text()) - plugin_fields(today.out))
     if today.code != recorded(release, "check")[0]["code"] or len(today.out.splitlines()) != 1:
@@ -212,24 +218,20 @@ def metrics(release: Path, _: Lab) -> Iterator[str]:
     yield from sorted(series((release / "metrics.txt").read_text()) - series(today))
 
 
+def served(route: str) -> str:
+    """A line of routes.txt."""
+    connection = http.client.HTTPConnection(monitoring.address("n1"), timeout=60)
+    connection.request("GET", route)
+    answer = connection.getresponse()
+    connection.close()
+    return f"{route} {answer.status} {answer.getheader('Content-Type')}"
+
+
 def routes(release: Path, _: Lab) -> Iterator[str]:
     for line in (release / "routes.txt").read_text().splitlines():
-        route = line.split()[0]
-        connection = http.client.HTTPConnection(monitoring.address("n1"), timeout=60)
-        connection.request("GET", route)
-        answer = connection.getresponse()
-        connection.close()
-        if (today := f"{route} {answer.status} {answer.getheader('Content-Type')}") != line:
+        if (today := served(line.split()[0])) != line:
             yield today
 
 
-CHECKS = (
-    agreed_state,
-    past_events,
-    json_fields,
-    vm_file,
-    notification_targets,
-    plugin_line,
-    metrics,
-    routes,
-)
+DATA_CHECKS = (agreed_state, past_events, vm_file, notification_targets)
+REPLY_CHECKS = (json_fields, plugin_line, metrics, routes)

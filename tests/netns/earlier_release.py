@@ -9,8 +9,8 @@ from pathlib import Path
 from shell import run
 
 ROOT = Path(__file__).resolve().parents[2]
-LAST = "095efd3"
-LAST_VERSION = "0.4.0"
+LAST = "dbe9fb9"
+LAST_VERSION = "0.5.0"
 PROGRAMS = (
     "inquest inquestd inquest-fenced inquest-guardd inquest-hook inquest-webd "
     "inquest-migration inquest-netconsole inquest-notifyd"
@@ -23,27 +23,21 @@ def export(commit: str, folder: Path) -> None:
     run(["bash", "-o", "pipefail", "-c", script, "bash", str(ROOT), commit, str(folder)])
 
 
-def targets(build: Path) -> list[str]:
-    """Releases before the last one lack some of the programs."""
-    rules = (build / "build.ninja").read_text()
-    return [name for name in PROGRAMS if f"\nbuild {name}:" in rules]
-
-
 def folder_of(commit: str) -> Path:
     return ROOT / "build/releases" / commit
 
 
-def programs(commit: str = LAST) -> Path:
-    """Builds them once."""
-    folder = folder_of(commit)
+def programs() -> Path:
+    """Builds those of the last release once."""
+    folder = folder_of(LAST)
     if not (folder / "bin").exists():
-        print(f"Building the programs of {commit}, which takes a quarter of an hour", flush=True)
+        print(f"Building the programs of {LAST}, which takes a quarter of an hour", flush=True)
         source = folder / "source"
-        export(commit, source)
+        export(LAST, source)
         run(["cmake", "-S", str(source), "--preset", "release", "-G", "Ninja"], timeout=600)
         jobs = f"-j{len(os.sched_getaffinity(0))}"
         build = source / "build"
-        run(["ninja", "-C", str(build), jobs, *targets(build)], timeout=7200)
+        run(["ninja", "-C", str(build), jobs, *PROGRAMS], timeout=7200)
         (build / "bin").rename(folder / "bin")
         shutil.rmtree(source)
     return folder / "bin"

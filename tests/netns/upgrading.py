@@ -39,8 +39,7 @@ def install(lab: Lab, node: str, programs: Path) -> None:
     shutil.rmtree(copied, ignore_errors=True)
     copied.mkdir()
     for name in PROGRAMS:
-        if (programs / name).exists():  # the first releases have fewer
-            shutil.copy(programs / name, copied)
+        shutil.copy(programs / name, copied)
     (copied / "systemctl").write_text(SYSTEMCTL)
     lab.must(node, "sh", "-ec", f"""mount -t tmpfs tmpfs {power.BIN_INSIDE}
         install /var/log/programs/* {power.BIN_INSIDE}

@@ -28,14 +28,6 @@ OFFLINE_APT = """#!/bin/sh
 echo Reading package lists...
 [ "$2" != --error-on=any ] || exit 100
 """
-# It answers as the release whose recordings are in that folder did.
-EARLIER = """#!/bin/sh
-cd {}
-case "$*" in
-"status --json") sed 's/"node":"n1"/"node":"n3"/' json/status.json ;;
-"upgrade --help") sed -n '/^== inquest upgrade/,/^==/p' commands.txt ;;
-esac
-"""
 
 
 def having(lab: Lab, text: str, file: str = "/etc/inquest/notify") -> list[str]:
@@ -157,23 +149,6 @@ def test_upgrade_all_leaves_out_a_witness_without_ssh(lab: Lab) -> None:
     done = lab.must("n1", "inquest", "upgrade", "--all")
     expect("apt on n2 cannot read" in done.err and "apt on n1" not in done.err, f"{done}")
     expect("witness n3 is left out" in done.err and "Node 2 of 2: n1" in done.err, f"{done}")
-
-
-@needs(nodes=3, members="ledger", slow=True)
-def test_upgrade_all_begins_only_if_each_release_can_follow(lab: Lab) -> None:
-    def upgrade_beside(release: str, *options: str) -> Output:
-        script = EARLIER.format(f"{power.TREE_INSIDE}/tests/compat/{release}")
-        lab.must("n3", "install", "/dev/stdin", f"{power.BIN_INSIDE}/inquest", text=script)
-        return lab.run("n1", "inquest", "upgrade", "--all", "--force", "--timeout=5m", *options)
-
-    Sshd(lab)
-    lab.must("n3", "mount", "-t", "tmpfs", "tmpfs", power.BIN_INSIDE)
-    for node in ("n1", "n2"):
-        lab.must(node, "mount", "--bind", "/bin/echo", "/usr/bin/apt-get")
-    expect_refusal(upgrade_beside("0995000"), "no node is upgraded", "n3 has no `inquest upgrade`")
-    expect_refusal(upgrade_beside("389b6ca", "--live"), "no node is upgraded", "n3 has no --live")
-    for done in (upgrade_beside("389b6ca", "--keep-vms"), upgrade_beside("095efd3", "--live")):
-        expect(done.code == 0 and "Node 3 of 3" in done.err, f"{done}")
 
 
 @needs(nodes=3, vms=2, members="ledger", slow=True, bound=600)

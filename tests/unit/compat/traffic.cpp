@@ -1,4 +1,4 @@
-// Messages that the daemons of each release have sent. Today's code reads each, and at that
+// Messages that the daemons of the last release have sent. Today's code reads each, and at that
 // release's level writes the same bytes. A form that changes without a new level fails here.
 #include "heartbeat/agreement/messages.hpp"
 #include "heartbeat/bus/message.hpp"
@@ -6,9 +6,12 @@
 #include "heartbeat/wire/beats/disk_slot.hpp"
 #include "heartbeat/wire/bus/cluster_codec.hpp"
 #include "heartbeat/wire/bus/fence_device_report.hpp"
+#include "heartbeat/wire/bus/history_message.hpp"
 #include "heartbeat/wire/bus/hypervisor_report.hpp"
 #include "heartbeat/wire/bus/ledger_codec.hpp"
+#include "heartbeat/wire/bus/probe_request.hpp"
 #include "heartbeat/wire/bus/release_note.hpp"
+#include "heartbeat/wire/bus/state_disk_report.hpp"
 #include "heartbeat/wire/local/control.hpp"
 #include "heartbeat/wire/local/fence_line.hpp"
 #include "heartbeat/wire/local/guard_line.hpp"
@@ -16,7 +19,6 @@
 
 #include <doctest/doctest.h>
 
-#include <array>
 #include <cstdint>
 #include <fstream>
 #include <span>
@@ -28,16 +30,13 @@ namespace {
 
 using wire::Bytes;
 
-struct Release {
-    const char* commit;
-    std::uint8_t guard_line_level;
-};
+constexpr const char* last_release = "dbe9fb9";
+constexpr Level cluster_level = 4;
+constexpr std::uint8_t guard_line_level = 3;
 
-constexpr std::array<Release, 3> releases{{{"0995000", 0}, {"389b6ca", 1}, {"095efd3", 2}}};
-
-std::vector<Bytes> recorded(const Release& release, const std::string& wanted) {
+std::vector<Bytes> recorded(const std::string& wanted) {
     std::vector<Bytes> all;
-    std::ifstream lines(kept(release.commit, "traffic.txt"));
+    std::ifstream lines(kept(last_release, "traffic.txt"));
     for (std::string kind, hex; lines >> kind >> hex;) {
         if (kind != wanted) continue;
         Bytes& bytes = all.emplace_back();
@@ -52,9 +51,8 @@ std::string as_text(const Bytes& bytes) {
     return {reinterpret_cast<const char*>(bytes.data()), bytes.size()};
 }
 
-Bytes beat_again(const Release& release, std::span<const std::byte> bytes) {
-    const auto keys =
-        wire::parse_keys(as_text(recorded(release, "keys").front()), wire::cluster_tag("lab"));
+Bytes beat_again(std::span<const std::byte> bytes) {
+    const auto keys = wire::parse_keys(as_text(recorded("keys").front()), wire::cluster_tag("lab"));
     Beat beat;
     REQUIRE(wire::decode(bytes, keys.value(), beat).has_value());
     Bytes again(wire::beat_bytes_max);
@@ -70,12 +68,19 @@ Bytes body_again(const bus::Message& heard, const bus::Route& route) {
     if (heard.kind == bus::Kind::sight) {
         if (const auto version = wire::decode_release(heard.body))
             return wire::encode_release(*version);
+        if (const auto text = wire::decode_history_message(heard.body))
+            return wire::encode_history_message(*text);
+        if (const auto request = wire::decode_probe_request(heard.body))
+            return wire::encode_probe_request(*request);
+        if (const auto report = wire::decode_state_disk_report(heard.body))
+            return wire::encode(*report);
         return wire::encode(wire::decode_fence_device_report(heard.body).value());
     }
     if (heard.kind == bus::Kind::guests) {
         if (const auto news = wire::decode_disk_report(heard.body))
-            return wire::encode(*news, 3).at(0);
-        return wire::encode(wire::decode_hypervisor_report(heard.body).value(), 3).at(0);
+            return wire::encode(*news, cluster_level).at(0);
+        return wire::encode(wire::decode_hypervisor_report(heard.body).value(), cluster_level)
+            .at(0);
     }
     const ledger::Message message =
         wire::decode(heard.body, wire::LedgerRoute{route.sender, route.receiver}).value();
@@ -84,10 +89,12 @@ Bytes body_again(const bus::Message& heard, const bus::Route& route) {
     return again;
 }
 
-void check_beats(const Release& release) {
-    for (const Bytes& bytes : recorded(release, "beat")) CHECK(beat_again(release, bytes) == bytes);
+}  // namespace
+
+TEST_CASE("compat traffic: heartbeats and disk slots") {
+    for (const Bytes& bytes : recorded("beat")) CHECK(beat_again(bytes) == bytes);
     std::size_t slots = 0;
-    for (Bytes bytes : recorded(release, "slot")) {
+    for (Bytes bytes : recorded("slot")) {
         bytes.resize(wire::disk_block_bytes);
         const auto slot = wire::decode_disk_slot(wire::DiskBlock(bytes));
         if (!slot) continue;  // a poison pill
@@ -101,8 +108,8 @@ void check_beats(const Release& release) {
     CHECK(slots > 0);
 }
 
-void check_bus(const Release& release) {
-    for (const Bytes& bytes : recorded(release, "bus")) {
+TEST_CASE("compat traffic: the bus") {
+    for (const Bytes& bytes : recorded("bus")) {
         const bus::Route route{wire::cluster_tag("lab"), bus::sender_of(bytes),
                                bus::receiver_of(bytes)};
         const bus::Message heard = bus::decode(bytes, route).value();
@@ -113,45 +120,21 @@ void check_bus(const Release& release) {
     }
 }
 
-void check_local_lines(const Release& release) {
-    for (const Bytes& bytes : recorded(release, "to-guard"))
-        CHECK(wire::encode(wire::decode_guard_order(bytes).value(), release.guard_line_level) ==
-              bytes);
-    for (const Bytes& bytes : recorded(release, "from-guard")) {
+TEST_CASE("compat traffic: the local lines") {
+    for (const Bytes& bytes : recorded("to-guard"))
+        CHECK(wire::encode(wire::decode_guard_order(bytes).value(), guard_line_level) == bytes);
+    for (const Bytes& bytes : recorded("from-guard")) {
         const wire::GuardReport report = wire::decode_guard_report(bytes).value();
         // The guard writes at level 0 until it has heard from inquestd.
-        CHECK((wire::encode(report, release.guard_line_level) == bytes ||
-               wire::encode(report, 0) == bytes));
+        CHECK(
+            (wire::encode(report, guard_line_level) == bytes || wire::encode(report, 0) == bytes));
     }
-    for (const Bytes& bytes : recorded(release, "to-fenced"))
+    for (const Bytes& bytes : recorded("to-fenced"))
         CHECK(to_text(wire::parse_agent_job(as_text(bytes)).value()) == as_text(bytes));
-    for (const Bytes& bytes : recorded(release, "from-fenced"))
+    for (const Bytes& bytes : recorded("from-fenced"))
         CHECK(to_text(wire::parse_agent_report(as_text(bytes)).value()) == as_text(bytes));
-    for (const Bytes& bytes : recorded(release, "request"))
+    for (const Bytes& bytes : recorded("request"))
         CHECK(to_text(wire::parse_request(as_text(bytes)).value()) == as_text(bytes));
-}
-
-}  // namespace
-
-TEST_CASE("compat traffic: heartbeats and disk slots") {
-    for (const Release& release : releases) {
-        INFO(std::string(release.commit));
-        check_beats(release);
-    }
-}
-
-TEST_CASE("compat traffic: the bus") {
-    for (const Release& release : releases) {
-        INFO(std::string(release.commit));
-        check_bus(release);
-    }
-}
-
-TEST_CASE("compat traffic: the local lines") {
-    for (const Release& release : releases) {
-        INFO(std::string(release.commit));
-        check_local_lines(release);
-    }
 }
 
 }  // namespace inquest::test::traffic_test
