@@ -37,6 +37,7 @@ CUTS = Model("orders.pml", "orders.pml", "goal of cuts")
 TAKEOVER = Model("orders.pml", "orders.pml", "goal of takeover")
 LEVELS = Model("levels.pml", "levels.pml", "goal of levels")
 POWER_ON = Model("power_on.pml", "power_on.pml", "goal of power-on")
+POWER_OFF = Model("power_off.pml", "power_off.pml", "goal of power-off")
 WRONG_DEVICE = Model("wrong_device.pml", "wrong_device.pml", "goal of wrong-device")
 SUCCESSOR = Model("successor.pml", "successor.pml", "goal of successor")
 RECOVERY = Model("recovery.pml", "recovery.pml", "goal of recovery")
@@ -96,6 +97,12 @@ CONFIGURATIONS = (
         "a host with two feeds is powered on, gets the guest, and is fenced again",
         (),
         model=POWER_ON,
+    ),
+    Configuration(
+        "power-off",
+        "a power device is right, says off too soon, switches nothing, or switches another node",
+        (),
+        model=POWER_OFF,
     ),
     Configuration(
         "wrong-device",
@@ -485,6 +492,20 @@ DROPPED = (
             "power-on", "DROP_POWER_ON_IS_OPEN", ONE_GUEST),
     Dropped("power-on-is-fresh", "a member powers a host on long after the order",
             "power-on", "DROP_POWER_ON_IS_FRESH", ONE_GUEST),
+    Dropped("off-needs-silence", "the `off` of a node that is heard counts",
+            "power-off", "DROP_OFF_NEEDS_SILENCE", ONE_GUEST),
+    Dropped("off-waits-a-path-limit", "an `off` counts before another node can be missed",
+            "power-off", "DROP_OFF_WAITS_A_PATH_LIMIT", ONE_GUEST),
+    Dropped("reason-is-no-proof", "the `off` that condemned a node also frees its guest",
+            "power-off", "DROP_REASON_IS_NO_PROOF", ONE_GUEST),
+    Dropped("own-bmc-gets-the-order", "an identity counts without a power-off",
+            "power-off", "DROP_OWN_BMC_GETS_THE_ORDER", ONE_GUEST),
+    Dropped("takeover-keeps-the-watch", "a new attempt forgets who was heard before",
+            "power-off", "DROP_TAKEOVER_KEEPS_THE_WATCH", ONE_GUEST),
+    Dropped("doubt-outlasts-retries", "a retry counts while the other node is silent",
+            "power-off", "DROP_DOUBT_OUTLASTS_RETRIES", ONE_GUEST),
+    Dropped("doubt-stays-with-the-outlet", "a push or a new join ends a contradiction",
+            "power-off", "DROP_DOUBT_STAYS_WITH_THE_OUTLET", ONE_GUEST),
     Dropped("on-needs-repair", "any `on` ends a contradiction",
             "wrong-device", "DROP_ON_NEEDS_REPAIR", "condemned_first"),
     Dropped("contradicted-gets-no-order", "a contradicted device is still run",
