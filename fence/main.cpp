@@ -1,4 +1,5 @@
 // inquest-fenced: runs the fence agents that switch lost nodes off, as inquestd orders.
+#include "fence/ipmitool_relay.hpp"
 #include "fence/run.hpp"
 #include "heartbeat/options/options.hpp"
 #include "heartbeat/service/log_line.hpp"
@@ -7,6 +8,9 @@
 #include <exception>
 
 int main(int argc, char** argv) {
+    const std::span arguments(argv, static_cast<std::size_t>(argc));
+    if (inquest::fence::is_ipmitool_call(arguments))
+        return inquest::fence::relay_to_ipmitool(arguments);
     inquest::options::Parser parser{
         "inquest-fenced: runs fence agents to power off lost nodes for inquestd.\n"
         "Normally started by systemd."};

@@ -1,10 +1,11 @@
 #include "fence/orders.hpp"
 
 #include "fence/agent_metadata.hpp"
-#include "fence/identity_call.hpp"
+#include "fence/ipmitool_relay.hpp"
 #include "fence/runnable.hpp"
 #include "fence/secrets_file.hpp"
 #include "heartbeat/core/settings/fence_agents.hpp"
+#include "heartbeat/core/settings/ipmi_agent.hpp"
 #include "heartbeat/wire/bus/released_sentences.hpp"
 #include "heartbeat/wire/local/fence_identity.hpp"
 
@@ -107,6 +108,8 @@ struct Orders::Order {
     Secrets secrets;
     std::optional<Processes::Id> process;
     std::string stopped_because;  ///< not empty: its answer is `failed`, and this is why
+    bool is_in_session = false;   ///< that of FenceOff::identifies runs
+    std::string guid;             ///< if that session has ended in off
     bool has_begun = false;
     bool is_answered = false;
 
@@ -204,7 +207,7 @@ void Orders::begin_asking(const Handle& order, const wire::AgentCall& call) {
         order->plan = ProbeOperation();
     else if (const auto* const ceph = std::get_if<wire::FenceCephAction>(&order->order))
         order->plan = CephOperation(ceph->action);
-    if (!prepare(order, call)) return;
+    if (!prepare(order, call) || begin_identified_off(order, call)) return;
     std::visit(
         [&](auto& plan) {
             if constexpr (!std::is_same_v<std::decay_t<decltype(plan)>, std::monostate>)
@@ -263,9 +266,13 @@ void Orders::run_agent(const Handle& order, const RunAgent& run) {
     const wire::AgentCall call = with_arguments(order->order);
     Launch launch{.program = order->program,
                   .environment = agent_environment(),
-                  .input = agent_input(run.action, call, order->secrets.pairs()),
+                  .input = {},
                   .secrets = {},
                   .limit = std::min(run.limit, order->left())};
+    if (is_ipmi_agent(call.device.agent))
+        give_relayed_input(launch, run.action, call, order->secrets.pairs());
+    else
+        launch.input = agent_input(run.action, call, order->secrets.pairs());
     for (const FenceOption& secret : order->secrets.pairs()) launch.secrets.push_back(secret.value);
     for (const FenceOption& option : call.device.options) {
         if (is_secret(option.name)) launch.secrets.push_back(option.value);
@@ -306,19 +313,45 @@ void Orders::begin_identifying(const Handle& order) {
     auto asked =
         call != nullptr ? identity_call(*call, order->secrets.pairs()) : host_identity_call();
     if (!asked) return conclude(order, AgentOutcome::failed, asked.error());
+    run_ipmitool(order, std::move(*asked), order->left());
+    order->has_begun = true;
+}
+
+/// False if the order needs no such session, or the device's options allow none.
+bool Orders::begin_identified_off(const Handle& order, const wire::AgentCall& call) {
+    const auto* const off = std::get_if<wire::FenceOff>(&order->order);
+    if (off == nullptr || !off->identifies) return false;
+    auto session = identified_off_call(call, order->secrets.pairs());
+    if (!session) return false;
+    order->is_in_session = true;
+    run_ipmitool(order, std::move(*session), status_timeout(order->left()));
+    order->has_begun = true;
+    answer(order, AgentOutcome::begun, "");
+    return true;
+}
+
+/// After any other end of the session the agent takes over, and its result has no identity.
+void Orders::on_identified_off(const Handle& order, const ProcessEnd& end) {
+    const auto guid = identified_off_result(end);
+    if (!guid) return follow(order, std::get<OffOperation>(order->plan).begin(order->left()));
+    order->guid = *guid;
+    conclude(order, AgentOutcome::off, "the BMC " + *guid + " took the power-off, and said off");
+}
+
+void Orders::run_ipmitool(const Handle& order, IpmiCall call, Duration limit) {
     // Only SIGINT makes ipmitool close its session, which the next order may need.
     Launch launch{.program = ipmitool_file,
                   .environment = agent_environment(),
-                  .input = asked->input,
+                  .input = call.input,
                   .secrets = {},
-                  .limit = order->left(),
-                  .arguments = asked->arguments,
-                  .stop_signal = SIGINT};
-    wipe(asked->input);
+                  .limit = limit,
+                  .arguments = call.arguments,
+                  .stop_signal = SIGINT,
+                  .side_input = call.side_input};
+    wipe(call.input);
     for (const FenceOption& secret : order->secrets.pairs()) launch.secrets.push_back(secret.value);
     order->process = processes_.start(
         std::move(launch), [this, order](const ProcessEnd& end) { on_agent_exit(order, end); });
-    order->has_begun = true;
 }
 
 void Orders::on_agent_exit(const Handle& order, const ProcessEnd& end) {
@@ -327,6 +360,7 @@ void Orders::on_agent_exit(const Handle& order, const ProcessEnd& end) {
     if (!order->stopped_because.empty())
         return conclude(order, AgentOutcome::failed, order->stopped_because);
     if (reads_identity(order->order)) return follow(order, identity_result(end));
+    if (std::exchange(order->is_in_session, false)) return on_identified_off(order, end);
     const Step next = std::visit(
         [&](auto& plan) -> Step {
             if constexpr (std::is_same_v<std::decay_t<decltype(plan)>, std::monostate>) {
@@ -370,7 +404,8 @@ void Orders::answer(const Handle& order, AgentOutcome word, const std::string& w
                            .why = why,
                            .took = order->took(),
                            .steps = {},
-                           .power = power};
+                           .power = power,
+                           .guid = order->guid};
     if (const auto* const rehearsal = std::get_if<Rehearsal>(&order->plan))
         said.steps = rehearsal->steps();
     if (word != AgentOutcome::begun) log(*order, said);

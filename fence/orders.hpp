@@ -5,6 +5,7 @@
 // outlasts its timeout, and that no process of an order survives its result.
 #pragma once
 
+#include "fence/ipmi_call.hpp"
 #include "fence/plans.hpp"
 #include "fence/processes.hpp"
 #include "fence/rehearsal.hpp"
@@ -53,6 +54,9 @@ class Orders {
     void begin_asking(const Handle& order, const wire::AgentCall& call);
     void begin_notice(const Handle& order, const wire::FenceNotify& notice);
     void begin_identifying(const Handle& order);
+    bool begin_identified_off(const Handle& order, const wire::AgentCall& call);
+    void on_identified_off(const Handle& order, const ProcessEnd& end);
+    void run_ipmitool(const Handle& order, IpmiCall call, Duration limit);
     bool prepare(const Handle& order, const wire::AgentCall& call);
     void watch(const Handle& order);
     void follow(const Handle& order, const Step& step);

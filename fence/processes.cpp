@@ -124,8 +124,10 @@ Processes::Id Processes::start(Launch launch, Ended ended) {
 }
 
 void Processes::spawn(const Handle& running, Launch& launch) {
-    Spawned made = fence::spawn(launch.program, launch.arguments, launch.environment, launch.input);
+    Spawned made = fence::spawn(launch.program, launch.arguments, launch.environment, launch.input,
+                                launch.side_input);
     wipe(launch.input);
+    wipe(launch.side_input);
     if (made.pid == 0) {
         running->end.how = ProcessEnd::How::not_started;
         running->end.number = made.error;

@@ -36,6 +36,7 @@ struct Launch {
     std::size_t output_bytes_max = 4096;  ///< of the beginning, and again of the end
     std::vector<std::string> arguments{};
     int stop_signal = SIGTERM;
+    std::string side_input{};  ///< as in spawn(); wiped like `input`
 };
 
 class Processes {

@@ -5,6 +5,7 @@
 #include <csignal>
 #include <fcntl.h>
 #include <sched.h>
+#include <sys/mman.h>
 #include <sys/prctl.h>
 #include <sys/resource.h>
 #include <sys/stat.h>
@@ -31,6 +32,7 @@ struct Pipes {
     Pipe output = Pipe::make();
     Pipe mistakes = Pipe::make();
     Pipe refusal = Pipe::make();
+    Descriptor side_input{};
 
     bool are_open() const {
         return input.is_open() && output.is_open() && mistakes.is_open() && refusal.is_open();
@@ -70,14 +72,17 @@ std::vector<char*> pointers(const std::vector<std::string>& texts) {
     ::setrlimit(RLIMIT_CORE, &no_core);
     ::umask(0077);
     int refusal = pipes.refusal.writer.get();
-    const bool placed = ::dup2(pipes.input.reader.get(), STDIN_FILENO) >= 0 &&
-                        ::dup2(pipes.output.writer.get(), STDOUT_FILENO) >= 0 &&
-                        ::dup2(pipes.mistakes.writer.get(), STDERR_FILENO) >= 0 &&
-                        ::chdir("/") == 0;
+    bool placed = ::dup2(pipes.input.reader.get(), STDIN_FILENO) >= 0 &&
+                  ::dup2(pipes.output.writer.get(), STDOUT_FILENO) >= 0 &&
+                  ::dup2(pipes.mistakes.writer.get(), STDERR_FILENO) >= 0 && ::chdir("/") == 0;
     // All of ours are closed by exec; what others have left open is not.
     constexpr int refusal_place = 3;
     if (refusal != refusal_place) refusal = ::dup3(refusal, refusal_place, O_CLOEXEC);
-    ::close_range(refusal_place + 1, ~0U, 0);
+    const int side = pipes.side_input.get();
+    if (side >= 0)
+        placed = placed && ::dup2(side, side_input_descriptor) >= 0 &&
+                 ::fcntl(side_input_descriptor, F_SETFD, 0) == 0;
+    ::close_range(side >= 0 ? side_input_descriptor + 1 : refusal_place + 1, ~0U, 0);
     if (placed) ::execve(argv[0], argv, envp);
     const int error = errno;
     if (::write(refusal, &error, sizeof error) < 0) ::_exit(126);
@@ -86,11 +91,20 @@ std::vector<char*> pointers(const std::vector<std::string>& texts) {
 
 }  // namespace
 
+Descriptor file_in_memory(std::string_view text) {
+    Descriptor file(::memfd_create("inquest", MFD_CLOEXEC));
+    if (file.is_open() && ::write(file.get(), text.data(), text.size()) != std::ssize(text))
+        file.close();
+    return file;
+}
+
 Spawned spawn(const std::string& program, std::vector<std::string> arguments,
-              const std::vector<std::string>& environment, std::string_view input) {
+              const std::vector<std::string>& environment, std::string_view input,
+              std::string_view side_input) {
     Spawned made;
     Pipes pipes;
-    if (!pipes.are_open()) {
+    if (!side_input.empty()) pipes.side_input = file_in_memory(side_input);
+    if (!pipes.are_open() || pipes.side_input.is_open() == side_input.empty()) {
         made.error = errno;
         return made;
     }

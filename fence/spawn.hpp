@@ -1,4 +1,5 @@
-// Starts one program with nothing of ours but its standard input, output and error.
+// Starts one program with nothing of ours but its standard input, output and error, and perhaps a
+// side input.
 #pragma once
 
 #include "heartbeat/base/descriptor.hpp"
@@ -9,6 +10,12 @@
 #include <vector>
 
 namespace inquest::fence {
+
+/// Where a program finds its side input: a file in memory, which can be opened again.
+inline constexpr int side_input_descriptor = 4;
+
+/// Not open after a failure. exec closes it.
+Descriptor file_in_memory(std::string_view text);
 
 struct Spawned {
     pid_t pid = 0;        ///< also of its process group; 0: it could not be started
@@ -21,6 +28,7 @@ struct Spawned {
 /// Its own process group, no signal blocked or ignored, ordinary priority, no core file, and dead
 /// when this process is.
 Spawned spawn(const std::string& program, std::vector<std::string> arguments,
-              const std::vector<std::string>& environment, std::string_view input);
+              const std::vector<std::string>& environment, std::string_view input,
+              std::string_view side_input = {});
 
 }  // namespace inquest::fence

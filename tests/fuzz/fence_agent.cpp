@@ -1,7 +1,7 @@
 // A fence agent's metadata, secrets file and output, and the removal of secrets from texts.
 #include "fence/agent_call.hpp"
 #include "fence/agent_metadata.hpp"
-#include "fence/identity_call.hpp"
+#include "fence/ipmi_call.hpp"
 #include "fence/output_keep.hpp"
 #include "fence/secrets_file.hpp"
 #include "heartbeat/cli/text/redaction.hpp"

@@ -23,7 +23,6 @@ from pathlib import Path
 from shell import LabError, need
 
 START_LIMIT = 30.0
-# The password is visible in ipmitool's arguments: that is how fence_ipmilan calls it.
 LAN = """name "bmc"
 set_working_mc 0x20
 startlan 1
@@ -152,6 +151,7 @@ class Bmc:
     def _write_files(self) -> None:
         switch = self._folder / "switch"
         (self._folder / "state").mkdir()
+        (self._folder / "password").write_text(self.password)
         (self._folder / "commands").write_text(COMMANDS)
         (self._folder / "lan.conf").write_text(
             LAN.format(
@@ -171,7 +171,7 @@ class Bmc:
             [
                 *self._enter,
                 *("ipmitool", "-I", "lan", "-H", self.address, "-p", str(self.port)),
-                *("-U", self.user, "-P", self.password, "-N", "5", "-R", "1"),
+                *("-U", self.user, "-f", str(self._folder / "password"), "-N", "5", "-R", "1"),
                 *("chassis", "power", "status"),
             ],
             stdin=subprocess.DEVNULL,

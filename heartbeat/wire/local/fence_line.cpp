@@ -41,8 +41,10 @@ template <typename Pack, typename Job>
 void job_fields(Pack& pack, Job& job) {
     pack.field("id", job.id, job_id_form);
     if constexpr (requires { job.call; }) call_fields(pack, job.call);
-    if constexpr (std::is_same_v<const Job, const FenceOff>)
+    if constexpr (std::is_same_v<const Job, const FenceOff>) {
         pack.field("look_first", job.check_first, form::Flag<CheckFirst::yes, CheckFirst::no>{});
+        pack.optional("identify", job.identifies, form::Flag<true, false>{});
+    }
     if constexpr (std::is_same_v<const Job, const FenceCephAction>) {
         pack.field("action", job.action, form::Choice{});
         pack.field("started_before", job.started_before, form::Number{0, agent_job_id_max});
@@ -72,6 +74,7 @@ void json_fields(Pack& pack, typename Pack::template Of<AgentReport>& report) {
     pack.field("why", report.why, form::Prose{agent_why_bytes_max});
     pack.field("took_ms", report.took, took_form);
     pack.field("steps", report.steps, form::ObjectList{fence_steps_max, any_step});
+    pack.optional("guid", report.guid, form::Line{1, fence_word_bytes_max});
 }
 
 template <typename Pack>

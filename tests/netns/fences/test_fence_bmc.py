@@ -38,8 +38,10 @@ def stage(lab: Lab, **how: object) -> Iterator[tuple[Fenced, Bmc, Line]]:
         yield fenced, bmc, fenced.line()
 
 
-def order(line: Line, bmc: Bmc, what: str, timeout: float = 60, secrets: str = "bmc") -> dict:
-    look = {"look_first": False} if what == "off" else {}
+def order(
+    line: Line, bmc: Bmc, what: str, timeout: float = 60, secrets: str = "bmc", **more: bool
+) -> dict:
+    look = {"look_first": False, **more} if what == "off" else {}
     number = line.send(
         what,
         device=device("fence_ipmilan", secrets, "bmc-n3", **bmc.options()),
@@ -94,3 +96,36 @@ def test_a_bmc_that_does_not_do_it(lab: Lab) -> None:
         bmc.on_off = None
         bmc.plug_in()
         says(order(line, bmc, "off"), "off")
+
+
+@needs(**ALONE)
+def test_a_bmc_that_says_off_shows_its_identity_and_is_switched_off(lab: Lab) -> None:
+    with stage(lab) as (_, bmc, line):
+        bmc.power = False
+        answer = order(line, bmc, "off", identify=True)
+        says(answer, "off")
+        expect(answer["guid"] == bmc.guid, f"with its identity: {answer}")
+        eventually(lambda: bmc.switched, "it gets the order, although it says off")
+        bmc.power, bmc.off_takes = True, 1.0
+        answer = order(line, bmc, "off", identify=True)
+        says(answer, "off")
+        expect("guid" not in answer, f"the agent's later status has no identity: {answer}")
+
+
+@needs(**ALONE)
+def test_no_process_has_the_password_as_an_argument(lab: Lab, tmp_path: Path) -> None:
+    tool, calls = tmp_path / "ipmitool", tmp_path / "calls"
+    tool.write_text(f'#!/bin/sh\necho "$@" $(tr "\\0" " " </proc/$PPID/cmdline) >>{calls}\n'
+                    f'env >>{calls}\nexec /usr/bin/ipmitool "$@"\n')
+    tool.chmod(0o700)
+    with stage(lab) as (fenced, bmc, line):
+        (tmp_path / "password").write_text(f"{bmc.password}\n")
+        logins = {"probe": f"passwd={bmc.password}",
+                  "rehearse": f"password_script=cat {tmp_path}/password",
+                  "off": f"password={bmc.password}"}
+        for what, login in logins.items():
+            calls.write_text("")
+            fenced.secrets("noted", f"{login}\nipmitool_path={tool}\n")
+            says(order(line, bmc, what, secrets="noted"), "off" if what == "off" else "ready")
+            noted = calls.read_text()
+            expect("chassis power" in noted and bmc.password not in noted, f"{what}: {noted}")

@@ -1,5 +1,5 @@
-// How a BMC is asked for its identity, and which answers count.
-#include "fence/identity_call.hpp"
+// How ipmitool is called, and which of a BMC's answers count.
+#include "fence/ipmi_call.hpp"
 
 #include "heartbeat/wire/local/fence_identity.hpp"
 
@@ -8,7 +8,7 @@
 #include <string>
 #include <vector>
 
-namespace inquest::fence::identity_call_test {
+namespace inquest::fence::ipmi_call_test {
 namespace {
 
 std::string called(const std::string& agent, const std::vector<FenceOption>& options,
@@ -52,5 +52,29 @@ TEST_CASE("only a whole GUID that is set is an identity") {
           wire::AgentOutcome::failed);
 }
 
+TEST_CASE("an identity proves a power-off only if the BMC took the order, and then said off") {
+    const std::string guid = " a1 23 45 67 89 ab cd ef a1 23 45 67 89 ab cd ef\n";
+    const std::string taken = "Chassis Power Control: Down/Off\n";
+    const std::string off = "Chassis Power is off\n";
+    CHECK(identified_off_result({.output = guid + taken + off}) ==
+          "a123456789abcdefa123456789abcdef");
+    for (const std::string& output :
+         {taken + off, guid + off, guid + taken, guid + taken + "Chassis Power is on\n"})
+        CHECK_FALSE(identified_off_result({.output = output}));
+    CHECK_FALSE(identified_off_result({.number = 1, .output = guid + taken + off}));
+}
+
+TEST_CASE("the agent is told no password, under any of its names") {
+    std::vector<FenceOption> options{
+        {"ip", "a"}, {"ipmitool-path", "/opt/tool"}, {"password", "old"}, {"sudo", "1"}};
+    std::vector<FenceOption> secrets{{"login", "u"}, {"passwd", "\"p w\""}, {"passwd_script", "s"}};
+    const IpmiLogin login = take_login(options, secrets);
+    CHECK(login.ipmitool == "/opt/tool");
+    CHECK(login.password == "p w");
+    CHECK(login.password_script == "s");
+    CHECK(options == std::vector<FenceOption>{{"ip", "a"}});
+    CHECK(secrets == std::vector<FenceOption>{{"login", "u"}});
+}
+
 }  // namespace
-}  // namespace inquest::fence::identity_call_test
+}  // namespace inquest::fence::ipmi_call_test
