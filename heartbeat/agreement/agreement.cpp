@@ -116,8 +116,8 @@ Instant Agreement::next_deadline() const {
     Instant next = std::min(
         {raft_deadline(replica_), orders_.next_deadline(replica_), requests_.next_deadline()});
     if (!is_suspended())
-        next = std::min(
-            {next, power_.next_deadline(), vms_.next_deadline(), restored_.next_deadline()});
+        next = std::min({next, power_.next_deadline(), power_offs_.next_deadline(),
+                         vms_.next_deadline(), restored_.next_deadline()});
     if (coordinator() != no_member_id)
         next = std::min(next, coordinates() ? coordinate_due_ : reporter_.next_deadline());
     return next;
@@ -199,6 +199,7 @@ void Agreement::follow_heartbeats(Step& step) {
     if (leadership_.must_step_down(replica_)) step_raft(step, ledger::StepDown{});
     power_.poll(step);
     devices_.poll(step);
+    power_offs_.poll(step);
 }
 
 void Agreement::on(Step& step, const PowerResult& result) {

@@ -2,6 +2,7 @@
 
 #include "heartbeat/core/cluster/contradiction_rules.hpp"
 #include "heartbeat/core/cluster/fence_planning.hpp"
+#include "heartbeat/core/cluster/power_off_rules.hpp"
 
 #include <algorithm>
 #include <utility>
@@ -12,11 +13,6 @@ namespace {
 constexpr Duration device_poll_interval = std::chrono::milliseconds(250);
 /// BMCs lock an account after many failed logins.
 constexpr Duration pause_after_no_answer = std::chrono::seconds(60);
-
-/// Longer than a host runs on the charge of its power supply, and is heard after that.
-Duration settling_time(const ClusterState& state) {
-    return 2 * state.timing.path_limit + std::chrono::seconds(2);
-}
 
 DevicesContradicted contradiction_entry(const ClusterState& state, const AgreedMember& member,
                                         std::vector<std::string> devices,
@@ -55,7 +51,7 @@ void DeviceChecks::take(const Replica& replica, const PowerResult& result) {
     Answers& answers = answers_of(*member, *device);
     if (result.identity != BmcIdentity{}) answers.identity = result.identity;
     if (result.power == Power::unknown) return;
-    const Duration pause = settling_time(replica.state);
+    const Duration pause = settling_time(replica.state.timing);
     if (std::exchange(answers.power, result.power) != result.power)
         answers.since = answers.repeated = answers.confirmed = replica.now;
     if (replica.now >= after(answers.repeated, pause))
@@ -84,7 +80,8 @@ void DeviceChecks::check_level(Step& step, const AgreedMember& member, const Fen
         all_off = std::max(all_off, answers.since);
         confirmed = std::min(confirmed, answers.confirmed);
         const Contradiction* known = contradiction_of(member, device->name);
-        is_news = is_news || known == nullptr || known->is_repaired;
+        is_news = is_news || known == nullptr || known->is_repaired ||
+                  outweighs(Contradiction::Evidence::says_off, known->evidence);
     }
     if (!is_news) return;
     std::vector<std::string> names;
@@ -104,7 +101,7 @@ void DeviceChecks::check_device(Step& step, const AgreedMember& member, const Fe
     Answers& answers = answers_of(member, device);
     const Contradiction* known = contradiction_of(member, device.name);
     const bool is_known =
-        known != nullptr && !known->is_repaired && known->evidence >= other_identity;
+        known != nullptr && !known->is_repaired && !outweighs(other_identity, known->evidence);
     // A fenced node may come back with a new board, whose identity the state does not have yet.
     if (!has_power_off_receipt(member) && is_other_bmc(member, answers.identity) && !is_known)
         findings_.emplace_back(
@@ -127,7 +124,7 @@ void DeviceChecks::check_own_node(Step& step, const AgreedMember& self) {
         findings_.emplace_back(HardwareReported{self.id, self.incarnation, settings.hardware, bmc});
     if (!has_power_off_receipt(self)) return own_receipt_seen_.reset();
     if (!own_receipt_seen_) own_receipt_seen_ = step.now();
-    if (step.now() >= after(*own_receipt_seen_, settling_time(step.state())))
+    if (step.now() >= after(*own_receipt_seen_, settling_time(step.state().timing)))
         findings_.emplace_back(false_fence_entry(step.state(), self));
 }
 

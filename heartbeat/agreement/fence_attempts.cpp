@@ -69,6 +69,13 @@ bool was_found_on(const FenceAttempts::Context& context, const AgreedMember& tar
             context.power.has_found_on(state, target, target.fence.levels[begun.fence_level]));
 }
 
+/// A node without current verdicts still knows whose heartbeats reach it.
+std::vector<MemberId> heard_members(const Reachability& reachability) {
+    const auto& heard =
+        reachability.heard_by_any.empty() ? reachability.heard : reachability.heard_by_any;
+    return {heard.begin(), heard.end()};
+}
+
 Holds::Context hold_context(const FenceAttempts::Context& context) {
     const Replica& replica = context.step.replica();
     return {.state = replica.state,
@@ -174,6 +181,7 @@ std::optional<ClusterEntry> FenceAttempts::next_entry(const Context& context,
         begun->wall_seconds = replica.wall_seconds();
         begun->last_fence_age = age;
         begun->was_found_on = was_found_on(context, target, *begun);
+        if (replica.state.level >= 5) begun->heard = heard_members(replica.reachability);
         entry = replica.own_entry(std::move(*begun));
     } else if (condemnation.hold == Hold::storm) {
         entry = replica.own_entry(HoldLifted{target.id, condemnation.index,

@@ -3,6 +3,7 @@
 #include "heartbeat/core/cluster/contradiction_rules.hpp"
 #include "heartbeat/core/cluster/fence_planning.hpp"
 #include "heartbeat/core/cluster/fence_rules.hpp"
+#include "heartbeat/core/cluster/power_off_rules.hpp"
 
 #include <algorithm>
 #include <utility>
@@ -10,13 +11,16 @@
 namespace inquest::agreement {
 namespace {
 
-FenceRequest order_for(const AgreedMember& target, const FenceAttempt& attempt, std::size_t task,
-                       const FenceDevice& device) {
+FenceRequest order_for(const ClusterState& state, const AgreedMember& target,
+                       const FenceAttempt& attempt, std::size_t task, const FenceDevice& device) {
     return {.id = {attempt.index, static_cast<std::uint8_t>(task)},
             .device = device,
             .target = target.id,
             .node = target.name,
-            .check_first = target.condemnation->attempts > 1 || target.condemnation->withdrawn};
+            .check_first = target.condemnation->attempts > 1 || target.condemnation->withdrawn,
+            .identifies = attempt.check == PowerCheck::due &&
+                          target.condemnation->cause == Cause::power_off &&
+                          can_show_identity(state, target, device)};
 }
 
 bool awaits_any_device(const ClusterState& state) {
@@ -99,7 +103,7 @@ std::map<FenceRequestId, FenceRequest> FenceOrders::due_orders(const Replica& re
                 const FenceDevice* device = replica.state.device(part.method.device);
                 if (part.by != replica.self() || !awaits_device(part) || device == nullptr)
                     continue;
-                FenceRequest order = order_for(target, *attempt, task, *device);
+                FenceRequest order = order_for(replica.state, target, *attempt, task, *device);
                 // After the receipt a running order goes on, and no new one is given.
                 if (target.condemnation->receipt == Receipt::none || issued_.contains(order.id))
                     all.emplace(order.id, std::move(order));
@@ -177,7 +181,8 @@ std::optional<FenceResultRecorded> FenceOrders::unrecorded_result(const Replica&
                                        .task = id.task,
                                        .by = replica.self(),
                                        .result = result->result,
-                                       .why = result->why};
+                                       .why = result->why,
+                                       .identity = result->identity};
         }
     }
     return std::nullopt;

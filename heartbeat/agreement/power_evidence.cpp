@@ -1,5 +1,7 @@
 #include "heartbeat/agreement/power_evidence.hpp"
 
+#include "heartbeat/core/cluster/power_off_rules.hpp"
+
 namespace inquest::agreement {
 
 void PowerEvidence::poll(Step& step) {
@@ -49,7 +51,8 @@ void PowerEvidence::record(Step& step, const ClusterEntry& entry) {
 
 bool PowerEvidence::is_off_since(const ClusterState& state, const AgreedMember& member,
                                  Instant since) const {
-    return monitor_.fence_level_reporting_off(state, member, since).has_value();
+    const auto level = monitor_.fence_level_reporting_off(state, member, since);
+    return level && may_end_wait(state, member, member.fence.levels[*level]);
 }
 
 std::optional<std::size_t> PowerEvidence::fence_level_reporting_off(

@@ -28,6 +28,7 @@ constexpr Duration recovery_interval = std::chrono::milliseconds(500);
 bool may_take_vms_away(const ClusterEntry& entry) {
     return std::holds_alternative<VmAssigned>(entry.body) ||
            std::holds_alternative<FenceResultRecorded>(entry.body) ||
+           std::holds_alternative<PowerOffChecked>(entry.body) ||
            std::holds_alternative<SelfFenceElapsed>(entry.body);
 }
 

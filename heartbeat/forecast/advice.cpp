@@ -113,8 +113,10 @@ bool add_device(NodeModel& model, const FenceDevice& device) {
 }
 
 bool add_bmc(NodeModel& model) {
-    return std::ranges::count(model.state.devices, FenceProof::power, &FenceDevice::proves) == 0 &&
-           add_device(model, {.name = "a BMC", .agent = "fence_ipmilan"});
+    if (std::ranges::count(model.state.devices, FenceProof::power, &FenceDevice::proves) > 0)
+        return false;
+    model.give_bmc_identity();
+    return add_device(model, {.name = "a BMC", .agent = "fence_ipmilan"});
 }
 
 bool add_strip(NodeModel& model) {

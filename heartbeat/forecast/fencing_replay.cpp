@@ -4,6 +4,7 @@
 #include "heartbeat/config/power_off_time.hpp"
 #include "heartbeat/core/cluster/fence_planning.hpp"
 #include "heartbeat/core/cluster/fence_rules.hpp"
+#include "heartbeat/core/cluster/power_off_rules.hpp"
 #include "heartbeat/core/cluster/self_fencing_rules.hpp"
 #include "heartbeat/core/cluster/vm_rules.hpp"
 #include "heartbeat/core/settings/fence_agents.hpp"
@@ -93,7 +94,9 @@ class Replay {
         const Power power = notices_power_loss(device, fault_) ? Power::off : Power::on;
         if (const auto off = monitor_.take({device.name, node().id, power}, state_, reachability_))
             monitor_.take(*off, state_, at(now_));
-        if (level_reporting_off()) condemn(Cause::power_off);
+        const auto level = level_reporting_off();
+        if (level && may_end_wait(state_, node(), node().fence.levels[*level]))
+            condemn(Cause::power_off);
     }
 
     std::optional<std::size_t> level_reporting_off() {
@@ -108,8 +111,9 @@ class Replay {
         condemned_ = now_;
         if (!can_self_fence(node())) return;
         // A hint has ended that wait early, and self_fence_time() counts from its end.
-        state_.timing.condemn_after = now_;
-        events_.emplace(self_fence_time(state_, *node().self_fencing),
+        ClusterState hinted = state_;
+        hinted.timing.condemn_after = now_;
+        events_.emplace(self_fence_time(hinted, *node().self_fencing),
                         [this] { has_self_fenced_ = true; });
     }
 
@@ -156,12 +160,17 @@ class Replay {
         return true;
     }
 
+    bool shows_identity(const FenceDevice& device) {
+        return state_.level >= 5 && result_.cause == Cause::power_off &&
+               can_show_identity(state_, node(), device);
+    }
+
     /// Every attempt but the first reads the status before it switches.
     Duration order_time(const FenceDevice& device) {
         const Duration query = model_.devices.at(device.name).query;
         const bool is_off = notices_power_loss(device, fault_) || confirmed_.contains(device.name);
         const bool checks_first = node().condemnation->attempts > 1;
-        if (is_off && checks_first) return query;
+        if (is_off && (checks_first || shows_identity(device))) return query;
         Duration start = checks_first ? query : Duration::zero();
         if (is_ceph(device) && model_.has_ceph_monitor)
             start = std::max(start, ceph_election - now_);
@@ -181,7 +190,8 @@ class Replay {
             .attempt = node().condemnation->attempt->index,
             .task = static_cast<std::uint8_t>(task),
             .by = model_.survivor(),
-            .result = succeeds ? FenceStatus::done : FenceStatus::failed};
+            .result = succeeds ? FenceStatus::done : FenceStatus::failed,
+            .identity = succeeds && shows_identity(device) ? node().bmc : BmcIdentity{}};
         events_.emplace(now_ + (succeeds ? takes : device.timeout),
                         [this, &device, &level, result] { on_result(device, level, result); });
     }
@@ -193,7 +203,17 @@ class Replay {
             confirmed_.insert(device.name);
             if (is_ceph(device) && !result_.ceph_cut) result_.ceph_cut = now_;
         }
+        ++state_.index;
         if (record_fence_result(state_, result) == EntryRefusal::none) note_proofs(level);
+        if (device.proves == FenceProof::power) checked_ = now_ + power_check_wait(state_.timing);
+        for (const Duration when : {checked_, std::max(checked_, state_.timing.condemn_after)})
+            events_.emplace(std::max(when, now_), [this, &level] { check_silence(level); });
+    }
+
+    void check_silence(const FenceLevel& level) {
+        const PowerOffChecked checked{node().id, node().condemnation->power_index, now_};
+        if (now_ >= checked_ && check_power_off(state_, checked) == EntryRefusal::none)
+            note_proofs(level);
     }
 
     void count_self_fence() {
@@ -221,6 +241,7 @@ class Replay {
     Duration now_{};
     Duration condemned_{};
     Duration last_result_{};
+    Duration checked_{};                       ///< the earliest check of the last power-off
     std::map<std::uint64_t, Duration> begun_;  ///< by the index of the attempt
     std::set<std::uint8_t> tried_;             ///< fence levels
     std::set<std::string> confirmed_;          ///< devices

@@ -2,6 +2,7 @@
 
 #include "heartbeat/config/ceph_device.hpp"
 #include "heartbeat/config/fence_objections.hpp"
+#include "heartbeat/core/cluster/contradiction_rules.hpp"
 #include "heartbeat/core/cluster/fence_planning.hpp"
 #include "heartbeat/core/cluster/service_options.hpp"
 #include "heartbeat/core/cluster/vm_rules.hpp"
@@ -181,6 +182,7 @@ NodeModel model_of(const ClusterState& state, const AgreedMember& member, const 
     model.state.recovery = state.recovery;
     model.state.members = {member,
                            {.id = state.next_id(), .join_state = AgreedMember::JoinState::joined}};
+    if (is_own_bmc(state, member, member.bmc)) model.give_bmc_identity();
     model.is_down = member.condemnation.has_value();
     // Asked of the real state, since a made-up VM would end the exemption.
     model.is_exempt = is_exempt_from_fencing(state, member);

@@ -43,6 +43,10 @@ struct NodeModel {
     const AgreedMember& node() const { return state.members.front(); }
     AgreedMember& node() { return state.members.front(); }
     MemberId survivor() const { return state.members.back().id; }
+    /// An identity counts only beside another one.
+    void give_bmc_identity() {
+        for (AgreedMember& member : state.members) member.bmc = BmcIdentity(member.id.value);
+    }
 };
 
 std::vector<NodeModel> node_models(const ClusterState& state, const Inputs& inputs);

@@ -126,6 +126,8 @@ std::string describe_proof(const NodeModel& model, Fault fault, const FencingRep
                            text(node.self_fencing->watchdog.reset_within));
     Phrases waits;
     if (replay.cause == Cause::silence) waits.push_back(text(replay.silence) + " of silence");
+    if (replay.cause == Cause::power_off && proof.at == model.state.timing.condemn_after)
+        waits.push_back(text(proof.at) + " of silence");
     if (replay.cause == Cause::panic) waits.emplace_back("its panic message");
     const Duration delay = std::max(
         node.fence.delay, replay.cause == Cause::panic ? node.fence.panic_delay : Duration::zero());

@@ -90,6 +90,8 @@ void check_proofs(const api::Status& status, Raised& raise) {
                               .remedy = one.remedy};
         if (one.evidence == Contradiction::Evidence::false_fence)
             raise("false-fence", finding).what = one.node + " kept running after it was fenced";
+        else if (one.evidence == Contradiction::Evidence::other_silent)
+            raise("fence-device-wrong", finding).what = one.device + " may not switch " + one.node;
         else
             raise("fence-device-wrong", finding);
     }

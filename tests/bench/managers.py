@@ -96,6 +96,7 @@ class InquestManager(Manager):
         plan.members, plan.vms = "nobody", cluster.guests
         plan.profile = "fast" if cluster.tuned else "default"
         plan.watchdog, plan.proxmox = cluster.watchdog, cluster.proxmox
+        plan.ipmi = True
         if cluster.guests > 1:
             plan.ticks_per_second = 2
         if cluster.has_ceph:
@@ -149,7 +150,7 @@ def with_levels(shown: str, levels: tuple[str, ...]) -> str:
     head = "\n[[".join(table for table in head.split("\n[[") if 'name = "strip"' not in table)
     names = [node.split('"')[1] for node in nodes]
     for name in names:
-        head += f'\n[[fence.device]]\nname = "bmc-{name}"\nagent = "{guarding.BMC_AGENT}"\n'
+        head += guarding.ipmi_device(name)
     if "outlet" in levels:
         plugs = ", ".join(f'{name} = "{guarding.OUTLET}{name}"' for name in names)
         head += f'\n[[fence.device]]\nname = "outlet"\nagent = "{guarding.AGENT}"\n'

@@ -134,7 +134,7 @@ def targets_page_text(peers: Results, targets: Results) -> str:
 
 def readme_text(readme: str, peers: Results) -> str:
     heads = ["until the VM runs again, [measured side by side](docs/reference/benchmarks.md)"]
-    heads += [OURS, PACEMAKER]
+    heads += [f"{OURS} {peers.release}", PACEMAKER]
     lines = fault_tables.readme_rows(peers)
     return README_TABLE.sub(lambda _: table(heads, lines) + "\n\n", readme)
 

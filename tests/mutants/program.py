@@ -46,6 +46,7 @@ UNITS = (
     "placement/plans", "placement/memory", "placement/moves",
     "core/cluster/holds", "core/cluster/enforcement", "core/cluster/overlapping_levels",
     "core/cluster/contradictions", "core/cluster/removed_machines", "agreement/device_checks",
+    "core/cluster/power_off",
     "agreement/restored_voter", "guests/option_patches",
     "vmguard/proxmox_rules", "vmguard/health", "vmguard/rbd",
 )

@@ -17,6 +17,8 @@ PROGRAMS = ("inquest-fenced", "inquest-guardd", "inquest-hook")
 AGENT = "fence_strip"
 # The same agent, under a name that Inquest knows as a BMC's.
 BMC_AGENT = "fence_rsa"
+# And as an IPMI BMC's, whose identity the lab's `ipmitool` tells.
+IPMI_AGENT = "fence_imm"
 # The plug "outlet-n3" is the feed of n3. Unlike the plug "n3", it stays on when the node dies.
 OUTLET = "outlet-"
 STORAGE_AGENT = "fence_zone"
@@ -82,10 +84,16 @@ def install_hook(record: Record, node: str) -> None:
 def boot_script(record: Record) -> str:
     """The agents lie where all agents lie; as root's own, whoever owns the tree."""
     agents = " ".join(f"$stage{power.TOOLS_INSIDE}/{one}" for one in (AGENT, STORAGE_AGENT))
+    ipmi = [
+        power.overlaid("/usr/bin"),
+        f"install -m 755 $stage{power.TOOLS_INSIDE}/ipmitool /usr/bin",
+        f"install -m 755 /usr/sbin/{AGENT} /usr/sbin/{IPMI_AGENT}",
+    ]
     return "\n".join(
         [
             power.overlaid("/usr/sbin"),
             f"install -m 755 {agents} /usr/sbin",
+            *(ipmi if record.plan.ipmi else []),
             f"install -m 755 /usr/sbin/{AGENT} /usr/sbin/{BMC_AGENT}",
             f"mkdir $stage{STRIP_INSIDE}",
             f"mount --bind {strip(record.name)} $stage{STRIP_INSIDE}",
@@ -117,8 +125,15 @@ trusted_because = "a process beside the lab's nodes, which ends them surely"
     )
 
 
+def ipmi_device(node: str) -> str:
+    return (
+        f'\n[[fence.device]]\nname = "bmc-{node}"\nagent = "{IPMI_AGENT}"\n'
+        f'options = {{ip = "{node}"}}\n'
+    )
+
+
 def agreed_toml(shown: str, level: str = "strip", slow: bool = True) -> str:
-    """What `inquest config show` prints, with the power strip for every node. Two things differ
+    """What `inquest config show` prints, with this level for every node. Two things differ
     from what `inquest setup` writes. With `slow`, `watchdog` is longer: a machine that runs a whole
     cluster may feed late. No level `self` follows the device: it would hide a fence that never
     comes."""
@@ -131,6 +146,10 @@ def agreed_toml(shown: str, level: str = "strip", slow: bool = True) -> str:
     names = [node.split('"')[1] for node in nodes]
     plugs = ", ".join(f'{name} = "{name}"' for name in names)
     device = f'\n[[fence.device]]\nname = "strip"\nagent = "{AGENT}"\nplugs = {{{plugs}}}\n'
+    devices = {"strip": device, "bmc": "".join(map(ipmi_device, names))}
     levels = f'  [node.fence]\n  levels = ["{level}"]\n'
-    fenced = [f"[[node]]\n{node.rstrip()}\n{levels}" for node in nodes]
-    return "\n".join([*lines, device if level == "strip" else "", *fenced])
+    fenced = [
+        f"[[node]]\n{node.rstrip()}\n" + levels.replace("bmc", f"bmc-{name}")
+        for name, node in zip(names, nodes)
+    ]
+    return "\n".join([*lines, devices.get(level, ""), *fenced])

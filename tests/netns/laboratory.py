@@ -119,7 +119,7 @@ class Lab:
         if plan.members == "ledger":
             self.make_cluster(plan.node_names())
             if plan.guarded:
-                self.guard_cluster(plan.node_names())
+                self.guard_cluster(plan.node_names(), "bmc" if plan.ipmi else "strip")
 
     def set_up_disk(self, cluster: str = "") -> None:
         """Writes a new header on the disk, for this cluster or another one."""

@@ -95,6 +95,7 @@ class Plan:
     ceph: str = ""  # the layout of a Ceph that holds the guests' disks; see ceph_lab.py
     nas: bool = False  # guests on the shared folder can migrate, and its reads can be made to fail
     strip: bool = False  # a power strip even where the nodes guard no VMs
+    ipmi: bool = False  # that strip acts as a BMC for each node, which shows its identity
     off_seconds: float = 0.0  # how long the power strip needs to switch a node off
     status_seconds: float = 0.0  # how long it needs to tell whether a node has power
     watchdog: str = "slow"  # of WATCHDOGS; the others leave the timings as `inquest setup` does

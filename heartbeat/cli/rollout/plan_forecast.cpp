@@ -28,6 +28,9 @@ FenceDevice& find_or_add(ClusterState& state, FenceDevice device) {
 void project_bmc(const Plan& plan, const PlannedNode& node, AgreedMember& member,
                  ClusterState& state) {
     const std::string name = setup::bmc_name(member);
+    // A host that has read its BMC's address in-band will read its identity too.
+    if (member.bmc == BmcIdentity{} && !node.facts.bmc.empty())
+        member.bmc = BmcIdentity(member.id.value);
     if (const FenceDevice* stored = power_device(plan, node);
         stored != nullptr && will_have_power_device(plan, node)) {
         member.reported_on.push_back(stored->name);

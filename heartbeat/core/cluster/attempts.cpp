@@ -49,6 +49,7 @@ bool awaits_device(const Condemnation& condemnation) {
 }
 
 bool is_spent(const FenceAttempt& attempt, const AgreedMember& target) {
+    if (attempt.check != PowerCheck::passed && is_complete(attempt)) return false;
     // Only self-fencing is left of the fence level, and the watchdog is missing or untrusted.
     const bool cannot_complete = !awaits_device(attempt) && !can_self_fence(target);
     return cannot_complete || has_failed(attempt) || is_complete(attempt);
@@ -109,7 +110,9 @@ const FenceAttempt* confirming_attempt(const Condemnation& condemnation) {
     const bool is_off = condemnation.receipt == Receipt::power_off;
     const FenceAttempt* newest = nullptr;
     for (const FenceAttempt* attempt : attempts_of(condemnation)) {
-        if (is_complete(*attempt) && switches_power(*attempt) == is_off) newest = attempt;
+        const bool gives_off = switches_power(*attempt) && attempt->check == PowerCheck::passed;
+        if (is_complete(*attempt) && attempt->check != PowerCheck::due && gives_off == is_off)
+            newest = attempt;
     }
     return newest;
 }

@@ -4,6 +4,7 @@
 #include "heartbeat/core/cluster/fence_rules.hpp"
 #include "heartbeat/core/cluster/host_failures.hpp"
 #include "heartbeat/core/cluster/move_rules.hpp"
+#include "heartbeat/core/cluster/power_off_rules.hpp"
 #include "heartbeat/core/cluster/removed_machine_rules.hpp"
 #include "heartbeat/core/cluster/unfencing_rules.hpp"
 #include "heartbeat/core/cluster/vm_rules.hpp"
@@ -65,6 +66,7 @@ EntryRefusal begin_incarnation(ClusterState& state, const IncarnationBegun& begu
     forget_earlier_boots(state, *member);
     clear_fenced_ownerships(state, begun.member);
     member->departure = Departure::none;
+    note_reboot_in_watches(state, begun.member);
     return Refusal::none;
 }
 

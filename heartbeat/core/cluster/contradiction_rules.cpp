@@ -3,9 +3,9 @@
 #include "heartbeat/core/cluster/attempts.hpp"
 #include "heartbeat/core/cluster/condemnation_rules.hpp"
 #include "heartbeat/core/cluster/fence_rules.hpp"
+#include "heartbeat/core/cluster/former_contradictions.hpp"
 #include "heartbeat/core/cluster/lists.hpp"
 #include "heartbeat/core/cluster/removed_machine_rules.hpp"
-#include "heartbeat/core/cluster/storage_cover.hpp"
 
 #include <algorithm>
 
@@ -39,22 +39,8 @@ bool is_evidence_current(const AgreedMember& member, const std::string& device,
     return false;
 }
 
-/// The options without those of the login and the timing, which choose no machine.
-std::vector<FenceOption> addressing_options(const FenceDevice& device) {
-    constexpr std::string_view others[] = {"auth",     "cipher",   "delay",      "lanplus",
-                                           "login",    "method",   "power_wait", "privlvl",
-                                           "retry_on", "username", "verbose"};
-    std::vector<FenceOption> options = device.options;
-    std::erase_if(options, [&](const FenceOption& one) {
-        return one.name.ends_with("timeout") || one.name.starts_with("ssl") ||
-               std::ranges::count(others, one.name) > 0;
-    });
-    return options;
-}
-
 bool switch_same_machine(const FenceDevice& a, const FenceDevice& b, MemberId member) {
-    return a.agent == b.agent && addressing_options(a) == addressing_options(b) &&
-           plug_words(a, member) == plug_words(b, member);
+    return outlet_of(a, member) == outlet_of(b, member);
 }
 
 }  // namespace
@@ -107,7 +93,7 @@ bool awaits_on(const ClusterState& state, const AgreedMember& member, const Cont
 std::vector<std::string> devices_that_switched_off(const Condemnation& condemnation) {
     std::vector<std::string> all;
     for (const FenceAttempt* attempt : attempts_of(condemnation)) {
-        if (!is_complete(*attempt)) continue;
+        if (!is_complete(*attempt) || attempt->check != PowerCheck::passed) continue;
         for (const FenceTask& task : attempt->tasks) {
             if (task.method.kind == FenceMethod::Kind::device && task.proves == FenceProof::power)
                 all.push_back(task.method.device);
@@ -178,6 +164,7 @@ EntryRefusal confirm_devices(ClusterState& state, const DevicesConfirmed& confir
     if (member == nullptr) return EntryRefusal::no_member;
     if (!name_fits(confirmed.user)) return EntryRefusal::malformed;
     for (Contradiction& one : member->contradictions) {
+        forget_former(state, member->id, one.device);
         one.is_repaired = true;
         one.index = state.index;
         // The BMC of another member is never this one's.
@@ -193,13 +180,16 @@ EntryRefusal end_contradiction(ClusterState& state, const ContradictionEnded& en
     if (member == nullptr) return EntryRefusal::no_member;
     const Contradiction* known = contradiction_of(*member, ended.device);
     if (known == nullptr) return EntryRefusal::already;
-    if (known->index != ended.index || !awaits_on(state, *member, *known, ended.reported))
+    const bool is_doubt = known->evidence == Contradiction::Evidence::other_silent;
+    if (known->index != ended.index ||
+        (!is_doubt && !awaits_on(state, *member, *known, ended.reported)))
         return EntryRefusal::contradicted;
     // The result of an order that went to the other machine must find the contradiction.
     if (member->condemnation && awaits_device(*member->condemnation))
         return EntryRefusal::being_fenced;
     if (ended.reported != BmcIdentity{} && ended.reported == member->bmc)
         member->confirmed_bmc = {};
+    forget_former(state, member->id, ended.device);
     std::erase_if(member->contradictions,
                   [&](const Contradiction& one) { return one.device == ended.device; });
     return EntryRefusal::none;

@@ -2,6 +2,7 @@
 //
 //   trusted -> contradicted -> changed, confirmed, or of the right identity -> "on" -> trusted
 //
+// A device at whose order another member fell silent is also trusted once that member is heard.
 // A fence level with a contradicted device gets no order, and gives no receipt.
 #pragma once
 

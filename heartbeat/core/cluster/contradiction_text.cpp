@@ -29,6 +29,12 @@ std::string contradiction_remedy(const AgreedMember& member, const Contradiction
             "that follows by itself when {0} is heard. If it is lost and its VMs wait, switch it "
             "off by hand, and run `inquest confirm-off {0}`",
             member.name);
+    if (known.evidence == Contradiction::Evidence::other_silent)
+        return fmt::format(
+            "check that it switches {0}, and no other node. It counts again when that node is "
+            "heard, or after `inquest fence confirm {0}`. If the VMs of {0} wait, switch it off "
+            "by hand, and run `inquest confirm-off {0}`",
+            member.name);
     return fmt::format(
         "correct its address or plug, with `inquest setup` on {0} or `inquest config push`. If you "
         "have mended it in another way, run `inquest fence confirm {0}`",

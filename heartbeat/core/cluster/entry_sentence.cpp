@@ -193,6 +193,12 @@ class Teller {
                            name(confirmed.member));
     }
     std::string operator()(const ContradictionEnded& ended) const {
+        const AgreedMember* member = before_.member(ended.member);
+        const Contradiction* known =
+            member == nullptr ? nullptr : contradiction_of(*member, ended.device);
+        if (known != nullptr && !known->is_repaired && !known->silenced.empty())
+            return fmt::format("{} counts again for {}: the node that fell silent is heard",
+                               ended.device, member->name);
         return fmt::format("{} reports {} on, and counts again", ended.device, name(ended.member));
     }
     std::string operator()(const RemovedMachineOff& off) const {

@@ -2,9 +2,11 @@
 
 #include "heartbeat/core/cluster/contradiction_rules.hpp"
 #include "heartbeat/core/cluster/fence_planning.hpp"
+#include "heartbeat/core/cluster/former_contradictions.hpp"
 #include "heartbeat/core/cluster/handover_rules.hpp"
 #include "heartbeat/core/cluster/host_failures.hpp"
 #include "heartbeat/core/cluster/lists.hpp"
+#include "heartbeat/core/cluster/power_off_rules.hpp"
 #include "heartbeat/core/cluster/recovery_rules.hpp"
 #include "heartbeat/core/cluster/storage_cover.hpp"
 #include "heartbeat/core/cluster/unfencing_rules.hpp"
@@ -50,9 +52,10 @@ std::optional<std::vector<FenceTask>> tasks_of(const ClusterState& state,
     return tasks;
 }
 
-/// The receipt of a completed fence level. A power-off outranks a storage fence.
+/// The receipt of a completed fence level. A power-off outranks a storage fence, once it counts.
 Receipt receipt_of(const FenceAttempt& attempt) {
-    return switches_power(attempt) ? Receipt::power_off : Receipt::storage_cut;
+    const bool is_off = switches_power(attempt) && attempt.check == PowerCheck::passed;
+    return is_off ? Receipt::power_off : Receipt::storage_cut;
 }
 
 /// Adds the storages that the attempt's devices cover, in ascending order.
@@ -91,7 +94,7 @@ void fail_if_contradicted(const AgreedMember& member, FenceTask& task) {
 
 void conclude(const ClusterState& state, MemberId member, const FenceAttempt& attempt,
               Condemnation& condemnation) {
-    if (!is_complete(attempt)) return;
+    if (!is_complete(attempt) || attempt.check == PowerCheck::due) return;
     const Receipt receipt = receipt_of(attempt);
     if (receipt == Receipt::storage_cut && condemnation.receipt != Receipt::none) return;
     if (receipt == Receipt::power_off && state.level >= 4)
@@ -101,6 +104,7 @@ void conclude(const ClusterState& state, MemberId member, const FenceAttempt& at
         return;
     }
     add_fenced_storages(state, member, attempt, condemnation.fenced_storages);
+    if (attempt.check == PowerCheck::early && condemnation.fenced_storages.empty()) return;
     if (!owns_any(state, member)) condemnation.receipt = receipt;
 }
 
@@ -198,8 +202,10 @@ EntryRefusal set_device(ClusterState& state, const FenceDeviceSet& set) {
         [](const FenceDevice& device, const std::string& name) { return device.name < name; });
     if (position != state.devices.end() && position->name == set.device.name) {
         if (*position == set.device) return Refusal::already;
+        keep_contradictions(state, *position, &set.device);
         follow_device_change(state, *position, set.device);
         *position = set.device;
+        restore_contradictions(state);
         for (AgreedMember& member : state.members) std::erase(member.reported_on, set.device.name);
         return Refusal::none;
     }
@@ -215,6 +221,7 @@ EntryRefusal drop_device(ClusterState& state, const FenceDeviceDropped& dropped)
     for (const AgreedMember& member : state.members) {
         if (uses_device(member.fence, dropped.name)) return Refusal::device_in_use;
     }
+    keep_contradictions(state, *device, nullptr);
     for (AgreedMember& member : state.members)
         std::erase_if(member.contradictions,
                       [&](const Contradiction& one) { return one.device == dropped.name; });
@@ -236,6 +243,7 @@ EntryRefusal set_plan(ClusterState& state, const FencePlanSet& set) {
     if (!is_confirmed_by_devices(set.plan) && owns_one_that_keeps_running(state, set.member))
         return Refusal::unconfirmed;
     member->fence = set.plan;
+    restore_contradictions(state);
     std::erase_if(member->reported_on,
                   [&](const auto& name) { return !uses_device(set.plan, name); });
     return Refusal::none;
@@ -348,6 +356,7 @@ EntryRefusal begin_fence(ClusterState& state, const FenceBegun& begun) {
     if (state.level >= 3) make_room(state, begun, *current);
     current->attempts = begun.number;
     current->attempt = std::move(attempt);
+    watch_orders(state, begun, *current);
     return Refusal::none;
 }
 
@@ -371,6 +380,7 @@ EntryRefusal record_fence_result(ClusterState& state, const FenceResultRecorded&
         return Refusal::malformed;
     task.result = answered.result;
     task.why = answered.why;
+    note_power_result(state, *state.member(answered.member), task, answered.identity);
     fail_if_contradicted(*state.member(answered.member), task);
     conclude(state, answered.member, *attempt, *current);
     return Refusal::none;

@@ -2,6 +2,7 @@
 
 #include "heartbeat/core/cluster/contradiction_rules.hpp"
 #include "heartbeat/core/cluster/fence_planning.hpp"
+#include "heartbeat/core/cluster/power_off_rules.hpp"
 #include "heartbeat/core/cluster/vm_rules.hpp"
 #include "heartbeat/core/settings/duration_text.hpp"
 #include "heartbeat/core/settings/fence_text.hpp"
@@ -55,6 +56,9 @@ std::vector<std::string> describe_tasks(const ClusterState& state, const Condemn
             if (std::ranges::count(all, described) == 0) all.push_back(std::move(described));
         }
     }
+    const auto is_unchecked = [](const FenceAttempt* one) { return awaits_power_check(*one); };
+    if (needs_power_checks(stands) && std::ranges::any_of(attempts_of(stands), is_unchecked))
+        all.emplace_back("that power-off counts once the node has been silent for long enough");
     return all;
 }
 

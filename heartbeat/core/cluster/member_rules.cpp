@@ -2,6 +2,7 @@
 
 #include "heartbeat/core/cluster/expected_votes.hpp"
 #include "heartbeat/core/cluster/fence_rules.hpp"
+#include "heartbeat/core/cluster/former_contradictions.hpp"
 #include "heartbeat/core/cluster/key_rules.hpp"
 #include "heartbeat/core/cluster/lists.hpp"
 #include "heartbeat/core/cluster/removed_machine_rules.hpp"
@@ -191,6 +192,7 @@ EntryRefusal remove_member(ClusterState& state, const Removed& removed) {
     clear_fenced_ownerships(state, removed.member);
     state.tombstones.push_back({member->id, member->name, state.index});
     keep_newest(state.tombstones, tombstones_max);
+    keep_contradictions(state, *member);
     state.members.erase(state.members.begin() + (member - state.members.data()));
     forget_in_devices(state, removed.member);
     forget_in_unguarded(state.vms, removed.member);
@@ -210,6 +212,7 @@ EntryRefusal recover_cluster(ClusterState& state, const Recovered& recovered) {
     for (const AgreedMember& member : state.members) {
         if (member.id == survivor.id) continue;
         state.tombstones.push_back({member.id, member.name, state.index});
+        keep_contradictions(state, member);
         forget_in_devices(state, member.id);
         forget_in_unguarded(state.vms, member.id);
     }

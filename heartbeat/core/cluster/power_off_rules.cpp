@@ -81,11 +81,16 @@ Duration settling_time(const Timing& timing) {
     return 2 * timing.path_limit + std::chrono::seconds(2);
 }
 
+bool can_show_identity(const ClusterState& state, const AgreedMember& member,
+                       const FenceDevice& device) {
+    return is_ipmi_agent(device.agent) && is_own_bmc(state, member, member.bmc);
+}
+
 bool may_end_wait(const ClusterState& state, const AgreedMember& member, const FenceLevel& level) {
     if (state.level < 5 || cuts_any_vm(state, member, level)) return true;
-    return is_own_bmc(state, member, member.bmc) &&
-           std::ranges::all_of(power_devices(state, level),
-                               [](const FenceDevice* one) { return is_ipmi_agent(one->agent); });
+    return std::ranges::all_of(power_devices(state, level), [&](const FenceDevice* device) {
+        return can_show_identity(state, member, *device);
+    });
 }
 
 void watch_orders(const ClusterState& state, const FenceBegun& begun, Condemnation& condemnation) {
@@ -109,6 +114,19 @@ void watch_orders(const ClusterState& state, const FenceBegun& begun, Condemnati
     keep_newest(watches, fence_devices_max);
 }
 
+void note_power_result(const ClusterState& state, AgreedMember& member, FenceTask& task,
+                       BmcIdentity identity) {
+    if (state.level < 5 || !is_power_task(task)) return;
+    member.condemnation->power_index = state.index;
+    task.is_own_bmc = is_own_bmc(state, member, identity);
+    if (!is_other_bmc(member, identity)) return;
+    add_contradiction(state, member,
+                      {.device = task.method.device,
+                       .evidence = Contradiction::Evidence::other_identity,
+                       .reported = identity});
+    void_contradicted_results(state, member);
+}
+
 void note_reboot_in_watches(ClusterState& state, MemberId rebooted) {
     for (AgreedMember& member : state.members) {
         if (!member.condemnation || !needs_power_checks(*member.condemnation)) continue;
@@ -128,7 +146,7 @@ bool needs_power_checks(const Condemnation& condemnation) {
 }
 
 bool awaits_power_check(const FenceAttempt& attempt) {
-    return attempt.check != PowerCheck::passed &&
+    return attempt.check != PowerCheck::passed && !awaits_device(attempt) &&
            std::ranges::all_of(attempt.tasks, [](const FenceTask& task) {
                return !is_power_task(task) || task.result == FenceStatus::done;
            });

@@ -17,15 +17,21 @@ Duration power_check_wait(const Timing& timing);
 /// Longer than a host runs on the charge of its power supply, and is heard after that.
 Duration settling_time(const Timing& timing);
 
+bool can_show_identity(const ClusterState& state, const AgreedMember& member,
+                       const FenceDevice& device);
 /// True if this fence level could free a VM of the member before condemn_after.
 bool may_end_wait(const ClusterState& state, const AgreedMember& member, const FenceLevel& level);
 
 /// Notes who was heard before the orders of a new attempt.
 void watch_orders(const ClusterState& state, const FenceBegun& begun, Condemnation& condemnation);
+/// Notes the answer of a power device, which its task already shows.
+void note_power_result(const ClusterState& state, AgreedMember& member, FenceTask& task,
+                       BmcIdentity identity);
 /// A member with a new boot has been silent, even if no check has missed it.
 void note_reboot_in_watches(ClusterState& state, MemberId rebooted);
 
-/// True if all power devices of the attempt have answered "off", and that does not count yet.
+/// True if all devices of the attempt have answered, the power devices with an "off" that does not
+/// count yet.
 bool awaits_power_check(const FenceAttempt& attempt);
 /// False once a receipt has made them needless.
 bool needs_power_checks(const Condemnation& condemnation);

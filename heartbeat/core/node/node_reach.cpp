@@ -117,6 +117,8 @@ Reachability Node::reachability() const {
     all.may_lead = !is_cut_off && lease_state_ != "ended" && !is_overdue;
     all.awaits_reconnection = reconnection_.is_awaited(woke_);
     all.heard.push_back(identity_.self);
+    if (!gate_.cannot_testify() && is_agreed_boot(roster_.self(), identity_.incarnation))
+        all.heard_by_any.push_back(identity_.self);
     for (std::size_t index = 0; index < peers_.size(); ++index) {
         if (index == roster_.self()) continue;
         const bool beats_arrive = gets_direct_beats(matrix_.view(roster_.self()).of[index]);
@@ -132,7 +134,10 @@ Reachability Node::reachability() const {
         const bool is_lost = assessment.verdict == Verdict::lost;
         if (assessment.verdict == Verdict::alive || assessment.verdict == Verdict::degraded)
             all.heard.push_back(roster_.id(index));
-        if (peers_[index].has_outlived_power_off && heard_incarnation(index) != Incarnation{})
+        const Incarnation heard_boot = heard_incarnation(index);
+        if (heard_boot != Incarnation{} && is_agreed_boot(index, heard_boot))
+            all.heard_by_any.push_back(roster_.id(index));
+        if (peers_[index].has_outlived_power_off && heard_boot != Incarnation{})
             all.falsely_fenced.push_back(roster_.id(index));
         if (is_lost || (assessment.verdict == Verdict::suspect && assessment.quorate))
             all.missed.push_back(roster_.id(index));

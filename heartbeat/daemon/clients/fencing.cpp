@@ -86,7 +86,8 @@ void Fencing::ask(const agreement::FenceRequest& order) {
                return wire::FenceOff{
                    .id = number,
                    .call = wire::call_of(order.device, order.target, order.node),
-                   .check_first = order.check_first ? wire::CheckFirst::yes : wire::CheckFirst::no};
+                   .check_first = order.check_first ? wire::CheckFirst::yes : wire::CheckFirst::no,
+                   .identifies = order.identifies};
            });
 }
 
@@ -305,11 +306,11 @@ void Fencing::take(const wire::AgentReport& answer) {
         job.queued = answer.took;
     else
         finish(answer.id.value, answer.answer == job.expected, answer.why, answer.took - job.queued,
-               answer.power);
+               answer.power, BmcIdentity(wire::guid_digest(answer.guid)));
 }
 
 void Fencing::finish(std::uint64_t number, bool succeeded, const std::string& why, Duration took,
-                     wire::PowerReply power) {
+                     wire::PowerReply power, BmcIdentity identity) {
     const auto entry = jobs_.find(number);
     if (entry == jobs_.end()) return;
     const Job finished = std::move(entry->second);
@@ -322,7 +323,8 @@ void Fencing::finish(std::uint64_t number, bool succeeded, const std::string& wh
                              succeeded ? "has fenced" : "has not fenced", finished.node, shown));
     const std::string remark = why == wire::was_on_before ? found_on_remark : "";
     answered_({finished.id, succeeded ? FenceStatus::done : FenceStatus::failed,
-               succeeded ? remark : shown, succeeded && power == wire::PowerReply::already_off});
+               succeeded ? remark : shown, succeeded && power == wire::PowerReply::already_off,
+               identity});
 }
 
 /// inquest-fenced enforces its own time limits; this covers one that hangs or was suspended. It

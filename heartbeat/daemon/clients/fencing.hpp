@@ -81,7 +81,7 @@ class Fencing {
     void on_disconnect(const std::string& why);
     void take(const wire::AgentReport& answer);
     void finish(std::uint64_t number, bool succeeded, const std::string& why, Duration took = {},
-                wire::PowerReply power = wire::PowerReply::none);
+                wire::PowerReply power = wire::PowerReply::none, BmcIdentity identity = {});
     void expire_jobs();
     void set_timer();
 

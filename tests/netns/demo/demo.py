@@ -80,7 +80,7 @@ def main() -> int:
     keep = False
     print("Starting three nodes with libvirt, and making them a cluster ...", flush=True)
     try:
-        lab.up(Plan(nodes=3, binaries=args.bin, cluster="demo", members="ledger", vms=2))
+        lab.up(Plan(nodes=3, binaries=args.bin, cluster="demo", members="ledger", vms=2, ipmi=True))
     except LabError as failure:
         print(f"demo: {failure}", file=sys.stderr)
         return 1

@@ -11,6 +11,7 @@ from check import await_all, events
 from demo_stage import Stage, Step
 from guarding import switched_off
 from guests import await_boot, expect_refused, hosts, start_guarded, virsh
+from lab_steps.bmc import await_bmc_identities
 from laboratory import Lab
 from ticker import twins
 
@@ -71,9 +72,11 @@ def seconds_of(event: dict) -> float:
 def node_dies(lab: Lab, stage: Stage) -> tuple[str, str]:
     stage.tell(
         "n3 loses power, and vm1 with it. A majority condemns n3: it agrees that n3 has failed and "
-        "must be fenced. No node may start vm1 before n3 is proven off."
+        "must be fenced. No node may start vm1 before n3 is proven off. Its BMC gives that "
+        "proof at once, because it shows that it is the BMC of n3, and takes the power-off."
     )
     await_all(lab, "alive")
+    await_bmc_identities(lab)
     since = lab.kill("n3")
     await_boot(lab, "vm1", 2)
     ticked = time.time() - since

@@ -12,6 +12,7 @@ from agreed import coordinator
 from check import ask, await_all, eventually, expect, needs, path_states, status, stays
 from guardd import Guardd
 from guests import await_boot, expect_no_twins, hosts, start_guarded, virsh
+from lab_steps.bmc import await_bmc_identities
 from lab_steps.condemnations import agreed, condemned
 from lab_steps.moving import let_move
 from lab_steps.ordinary_days import GUESTS, expect_running_on
@@ -87,7 +88,7 @@ def test_restarts_keep_a_vm_and_a_shutdown_moves_it(lab: Lab) -> None:
     expect_no_twins(lab)
 
 
-@needs(**GUESTS, bound=420.0)
+@needs(**GUESTS, ipmi=True, bound=420.0)
 def test_the_power_state_decides_how_long_the_cluster_waits(lab: Lab) -> None:
     start_guarded(lab, "n3", "vm1")
     expect('condemn_after = "10s"' in shell(lab, "n1", "inquest config show"), "init is patient")
@@ -95,10 +96,11 @@ def test_the_power_state_decides_how_long_the_cluster_waits(lab: Lab) -> None:
                      "[ $way = up ] || sleep 6; done")
     await_all(lab, "alive")
     expect_running_on(lab, boot=1)
+    await_bmc_identities(lab)
     lab.kill("n3")
     await_boot(lab, "vm1", 2)
     stands = condemned(lab, "n1", "n3")
-    expect(stands and stands["cause"] == "power-off", "the power strip has testified")
+    expect(stands and stands["cause"] == "power-off", "the BMC has testified")
     text = " ".join(lab.run("n1", "inquest", "explain", "n3").out.split())
     expect("condemn_after was not awaited" in text, f"explain knows the evidence: {text}")
 

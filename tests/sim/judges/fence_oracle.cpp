@@ -16,6 +16,11 @@ std::uint32_t boot_of(const World& world, std::size_t host, MemberId member) {
     return found == nullptr ? 0 : found->boot_tag;
 }
 
+bool has_lying_device(const World& world, std::size_t host) {
+    return world.fences().lies(host, fmt::format("bmc-{}", host_name(world, host))) ||
+           world.fences().lies(host, "");
+}
+
 }  // namespace
 
 FenceOracle::Standing* FenceOracle::standing(std::uint64_t condemnation) {
@@ -50,10 +55,29 @@ void FenceOracle::agreed(const World& world, std::size_t host, const agreement::
         known->attempt = told->index;
         known->begun[told->index] = *said;
     }
-    if (const auto* said = std::get_if<FenceResultRecorded>(&body)) judge_answer(world, *said);
+    if (const auto* said = std::get_if<FenceResultRecorded>(&body))
+        judge_answer(world, host, *said);
+    if (const auto* said = std::get_if<PowerOffChecked>(&body)) judge_receipt(world, host, *said);
 }
 
-void FenceOracle::judge_answer(const World& world, const FenceResultRecorded& answered) {
+/// No device of another machine gives a receipt.
+void FenceOracle::judge_receipt(const World& world, std::size_t host,
+                                const PowerOffChecked& checked) {
+    const AgreedMember* member =
+        world.host(host).scribe().agreement().state().member(checked.member);
+    const auto place = world.place(checked.member);
+    if (member == nullptr || !place || !member->condemnation ||
+        member->condemnation->receipt != Receipt::power_off)
+        return;
+    const Host& machine = world.host(*place);
+    if (machine.power() != Host::Power::off && machine.self() == member->id &&
+        machine.boot_tag() == member->boot_tag && !has_lying_device(world, *place))
+        broken(world, "receipt-is-true",
+               fmt::format("{} counts as off, and it has power", host_name(world, *place)));
+}
+
+void FenceOracle::judge_answer(const World& world, std::size_t host,
+                               const FenceResultRecorded& answered) {
     const Standing* known = standing(answered.condemnation);
     const auto place = world.place(answered.member);
     if (answered.result != FenceStatus::done || known == nullptr || !place) return;
@@ -67,8 +91,11 @@ void FenceOracle::judge_answer(const World& world, const FenceResultRecorded& an
     if (!runs) return;
     const std::string what =
         fmt::format("a device says that {} is off, and it has power", host_name(world, *place));
-    if (world.fences().lies(*place, fmt::format("bmc-{}", host_name(world, *place))) ||
-        world.fences().lies(*place, ""))
+    // From level 5 on the answer is no receipt yet, and judge_receipt() follows.
+    const bool is_checked =
+        world.host(host).scribe().agreement().state().level >= 5 &&
+        world.fences().switched(*place, *world.founded().device(part.device)) != *place;
+    if (has_lying_device(world, *place) || is_checked)
         breaches_.push_back({world.now(), "devices-tell-the-truth", what});
     else
         broken(world, "receipt-is-true", what);

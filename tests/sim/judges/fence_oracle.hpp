@@ -47,7 +47,8 @@ class FenceOracle : public Watcher {
     bool is_in_window(const World& world, const Cut& cut) const;
     Standing* standing(std::uint64_t condemnation);
     bool is_back(const World& world, const Cut& cut);
-    void judge_answer(const World& world, const FenceResultRecorded& answered);
+    void judge_answer(const World& world, std::size_t host, const FenceResultRecorded& answered);
+    void judge_receipt(const World& world, std::size_t host, const PowerOffChecked& checked);
     void broken(const World& world, std::string rule, std::string what);
 
     std::vector<Standing> condemned_;

@@ -2,6 +2,7 @@
 
 #include "heartbeat/core/cluster/attempts.hpp"
 #include "heartbeat/core/cluster/cluster_rules.hpp"
+#include "heartbeat/wire/bus/cluster_codec.hpp"
 #include "tests/sim/world/guard.hpp"
 #include "tests/sim/world/world.hpp"
 
@@ -13,14 +14,23 @@ namespace inquest::sim {
 namespace {
 
 /// The condemnation that an entry proves to be over; 0: none.
-std::uint64_t proven_by(const ClusterEntry& entry, std::uint64_t index) {
+std::uint64_t proven_by(const ClusterEntry& entry, const ClusterState& after) {
+    if (const auto* said = std::get_if<PowerOffChecked>(&entry.body))
+        return after.member(said->member)->condemnation->index;
     if (const auto* said = std::get_if<Condemned>(&entry.body))
-        return said->is_confirmed_off ? index : 0;
+        return said->is_confirmed_off ? after.index : 0;
     if (const auto* said = std::get_if<ConfirmedOff>(&entry.body)) return said->condemnation;
     if (const auto* said = std::get_if<SelfFenceElapsed>(&entry.body)) return said->condemnation;
     if (const auto* said = std::get_if<NoVmsDeclared>(&entry.body)) return said->condemnation;
     const auto* said = std::get_if<FenceResultRecorded>(&entry.body);
     return said != nullptr && said->result == FenceStatus::done ? said->condemnation : 0;
+}
+
+/// The member whose power-off an entry is about, if any.
+MemberId switched_by(const ClusterEntry& entry) {
+    if (const auto* said = std::get_if<PowerOffChecked>(&entry.body)) return said->member;
+    const auto* said = std::get_if<FenceResultRecorded>(&entry.body);
+    return said != nullptr ? said->member : no_member_id;
 }
 
 std::uint64_t voided_by(const ClusterEntry& entry) {
@@ -95,8 +105,42 @@ void OwnerOracle::woke(const World& world, std::size_t host) {
 
 // ---- What is agreed -----------------------------------------------------------------------------
 
+void OwnerOracle::heard(const World& world, std::size_t host, const BeatHeard& beat, Moment) {
+    last_heard_[{host, beat.beat.sender}] = world.now();
+}
+
+/// A heartbeat that arrives after the coordinator has written the entry can change nothing.
+void OwnerOracle::note_silence(const World& world, std::size_t host,
+                               const ledger::Persist& persist) {
+    if (!world.host(host).scribe().agreement().coordinates()) return;
+    for (const ledger::Entry& appended : persist.appended) {
+        const auto entry = wire::decode_entry(appended.bytes);
+        const MemberId member = entry ? switched_by(*entry) : no_member_id;
+        if (member == no_member_id) continue;
+        const bool is_itself = world.host(host).self() == member;
+        silence_[member] = is_itself ? Duration{} : world.now() - last_heard_[{host, member}];
+    }
+}
+
+/// The device lies about a silent node. If its "off" has also condemned the node, it is the node's
+/// own BMC, which ignores its order, or the silence has lasted. Below level 5 any lie is believed.
+bool OwnerOracle::is_lie_unavoidable(const World& world, const AgreedMember& member) const {
+    if (state_.level < 5) return true;
+    const std::size_t place = world.place(member.id).value();
+    const auto silence = silence_.find(member.id);
+    const bool has_identity = world.fences().identity(place) != BmcIdentity{};
+    const bool is_reason = member.condemnation->cause == Cause::power_off && !has_identity;
+    const Duration owed = is_reason ? state_.timing.condemn_after : state_.timing.path_limit;
+    return silence != silence_.end() && silence->second >= owed * 9 / 10 &&
+           std::ranges::any_of(state_.devices, [&](const FenceDevice& device) {
+               return device.proves == FenceProof::power && world.fences().lies(place, device.name);
+           });
+}
+
 /// Each entry as the first member tells of it.
-void OwnerOracle::agreed(const World& world, std::size_t, const agreement::Action& action) {
+void OwnerOracle::agreed(const World& world, std::size_t host, const agreement::Action& action) {
+    if (const auto* persist = std::get_if<ledger::Persist>(&action))
+        note_silence(world, host, *persist);
     const auto* told = std::get_if<agreement::Applied>(&action);
     if (told == nullptr || world.vms() == 0) return;
     if (!state_.founded()) state_ = world.founded();
@@ -134,7 +178,7 @@ void OwnerOracle::take_proofs(const World& world, const ClusterState& before,
     }
     if (const auto* answered = std::get_if<FenceResultRecorded>(&entry.body))
         take_cut(world, *answered);
-    const std::uint64_t condemnation = proven_by(entry, state_.index);
+    const std::uint64_t condemnation = proven_by(entry, state_);
     const AgreedMember* member = condemnation == 0 ? nullptr : proven(state_, condemnation);
     if (member == nullptr) return;
     if (member->condemnation->receipt == Receipt::storage_cut) return;
@@ -144,11 +188,11 @@ void OwnerOracle::take_proofs(const World& world, const ClusterState& before,
     proofs_.push_back({member->id, member->condemnation->incarnation, condemnation});
     const bool by_word = !member->condemnation->user.empty();
     const auto place = world.place(member->id);
-    const bool by_device = std::holds_alternative<FenceResultRecorded>(entry.body);
+    const bool by_device = switched_by(entry) != no_member_id;
     const bool has_power = (place && world.host(*place).power() != Host::Power::off) ||
                            has_former_machine(world, member->id);
-    // A device that errs is the fence oracle's to judge.
-    if (has_power && (by_word || by_device)) lied_about_.push_back(member->id);
+    if (has_power && (by_word || (by_device && is_lie_unavoidable(world, *member))))
+        lied_about_.push_back(member->id);
 }
 
 void OwnerOracle::take_cut(const World& world, const FenceResultRecorded& answered) {

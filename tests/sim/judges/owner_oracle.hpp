@@ -10,6 +10,7 @@
 #include "tests/sim/world/watcher.hpp"
 
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <string>
 #include <vector>
@@ -19,13 +20,14 @@ namespace inquest::sim {
 class OwnerOracle : public Watcher {
  public:
     void woke(const World& world, std::size_t host) override;
+    void heard(const World& world, std::size_t host, const BeatHeard& beat, Moment) override;
     void hypervisor_worked(const World& world, std::size_t host) override { woke(world, host); }
     void agreed(const World& world, std::size_t host, const agreement::Action& action) override;
 
     /// The first break of each of `one-owner`, `no-start-without-proof` and
     /// `ownership-ends-by-proof`.
     const std::vector<Violation>& violations() const { return violations_; }
-    /// Those that come of a device or a person who said what was not so.
+    /// Those that come of a lie that no product could have seen through.
     const std::vector<Violation>& breaches() const { return breaches_; }
 
  private:
@@ -38,6 +40,8 @@ class OwnerOracle : public Watcher {
         std::optional<std::vector<std::string>> storages{};
     };
 
+    void note_silence(const World& world, std::size_t host, const ledger::Persist& persist);
+    bool is_lie_unavoidable(const World& world, const AgreedMember& member) const;
     void take_proofs(const World& world, const ClusterState& before, const ClusterEntry& entry);
     void judge_owners(const World& world, const ClusterState& before, const ClusterEntry& entry);
     void take_cut(const World& world, const FenceResultRecorded& answered);
@@ -49,6 +53,9 @@ class OwnerOracle : public Watcher {
 
     ClusterState state_;  ///< as of the newest entry that anybody has told of
     std::vector<Proof> proofs_;
+    std::map<std::pair<std::size_t, MemberId>, Moment> last_heard_;  ///< by listener and sender
+    /// Of each member, at the coordinator that last wrote an entry about its power-off.
+    std::map<MemberId, Duration> silence_;
     std::vector<MemberId> lied_about_;  ///< somebody has said that it is off, and it was on
     std::vector<Violation> violations_;
     std::vector<Violation> breaches_;

@@ -9,7 +9,8 @@ namespace inquest::sim {
 namespace {
 
 FenceDevice device_of(const std::string& means, const std::string& node) {
-    FenceDevice device{.name = means + "-" + node, .agent = "fence_" + means};
+    FenceDevice device{.name = means + "-" + node,
+                       .agent = "fence_" + (means == "bmc" ? "ipmilan" : means)};
     device.options.push_back({"ip", means == "bmc" ? node : device.name});
     if (means == "san" || means == "ceph") {
         device.proves = FenceProof::storage;

@@ -67,9 +67,10 @@ void World::record_fence_result(std::uint32_t number) {
     const bool done = !fences_.fails(work.by, work.target, device) && !late && !work.refused;
     const char* why = work.refused ? "the device refuses" : "the device does not answer";
     const char* remark = work.was_on ? found_on_remark : "";
-    const agreement::FenceResult result{work.order.id,
-                                        done ? FenceStatus::done : FenceStatus::failed,
-                                        done ? remark : why, done && work.was_off};
+    const BmcIdentity identity = fences_.identity(fences_.switched(work.target, work.order.device));
+    const agreement::FenceResult result{
+        work.order.id, done ? FenceStatus::done : FenceStatus::failed, done ? remark : why,
+        done && work.was_off, done && work.order.identifies ? identity : BmcIdentity{}};
     if (host.storage() != nullptr) host.storage()->take(result);
     step_agreement(work.by, result);
     tell_fence(work.by);

@@ -26,6 +26,7 @@ struct Cluster {
     std::string header = "topology 3 lan-a:udp:sw-a lan-b:udp:sw-b\nvms 3\n";
     bool announces_panic = true;
     bool really_hangs = false;
+    std::string events{};  ///< before the fault
 };
 
 /// By the state of n3, which survives.
@@ -75,12 +76,14 @@ std::string fault_lines(const Cluster& cluster, Fault fault) {
 void check_forecast(const Cluster& cluster, Fault fault, void (*adjust)(ClusterConfig&)) {
     const std::string timeline = cluster.header + "timing condemn_after 10s\n" +
                                  (cluster.levels.empty() ? "" : "fence " + cluster.levels + "\n") +
-                                 fault_lines(cluster, fault);
+                                 cluster.events + fault_lines(cluster, fault);
     INFO(timeline);
     auto scenario = sim::read_bare_timeline(timeline, "timeline");
     REQUIRE(scenario);
     for (FenceDevice& device : scenario->cluster.devices) {
-        if (device.agent == "fence_bmc") device.agent = "fence_redfish";
+        if (device.agent == "fence_ipmilan" && timeline.find("bmc-identity") == std::string::npos)
+            device.agent = "fence_redfish";
+        if (device.agent == "fence_ipmilan") device.options.push_back({"power_wait", "0"});
         if (device.agent == "fence_pdu") device.agent = "fence_apc";
     }
     if (adjust != nullptr) adjust(scenario->cluster);
@@ -121,6 +124,12 @@ TEST_SUITE("the forecast agrees with the simulator") {
         check_forecast({"san self"});
         check_forecast({wizards_with_ceph});
         check_forecast({"bmc+san bmc"});
+    }
+
+    TEST_CASE("with BMCs that show their identity") {
+        const std::string identities = "0s bmc-identity n1 n2 n3\n";
+        check_forecast({.levels = "bmc self", .events = identities});
+        check_forecast({.levels = wizards_with_ceph, .victim = 1, .events = identities});
     }
 
     TEST_CASE("where the storage cut covers none or only some of the VMs") {
